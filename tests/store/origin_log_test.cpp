@@ -179,6 +179,27 @@ TEST_F(OriginLogs, AnUnsignedSecondContentAccusesTheRelayAlone) {
     EXPECT_EQ(notices[0].node, kRelay);
 }
 
+TEST_F(OriginLogs, TakeTheLongerOfTwoWhileTheirOriginIsAway) {
+    (void)lone.hears(author.id(), author.says("a", "1"));
+    Author restored{2};
+    (void)restored.says("a", "2");
+    const auto longer = restored.says("b", "3");
+    const auto requests = [&](const Delta& delta) {
+        return tests::messages<DeltaRequest, Send>(lone.hears(kRelay, delta));
+    };
+    lone.meets(author.id());
+    EXPECT_TRUE(requests(longer).empty()) << "an origin that is there chooses itself";
+    lone.meets(author.id(), Standing::Unreachable);
+    const auto asked = requests(longer);
+    ASSERT_EQ(asked.size(), 1U);
+    EXPECT_EQ(asked[0].log_epoch, 0U);
+    auto garbled = restored.delta(0);
+    garbled.records.pop_back();
+    EXPECT_TRUE(requests(garbled).empty()) << "the same answer would come again";
+    EXPECT_TRUE(requests(restored.delta(0)).empty());
+    EXPECT_EQ(text_of(log(), "a"), "2");
+}
+
 TEST_F(OriginLogs, ShowAnOriginThatFellBehindWhatTheyHold) {
     const auto first = author.says("a", "1");
     (void)lone.hears(author.id(), first);
