@@ -4,8 +4,8 @@
 #include "node/base/mutant.h"
 
 #include <algorithm>
+#include <array>
 #include <iterator>
-#include <set>
 #include <tuple>
 #include <utility>
 
@@ -168,22 +168,30 @@ const Version* SharedMap::made_by(const SubmissionId& submission, const std::str
     return found == known->versions.end() ? nullptr : &found->second;
 }
 
+// Every write asks this several times, so the usual history, one line, allocates nothing.
 std::vector<VersionId> SharedMap::strangers(const Held& held) {
-    std::set<VersionId> ancestors;
-    std::set<VersionId> settled;
-    VersionId at = held.winner;
+    std::array<VersionId, kVersionsKeptMax + 1> ancestors{};
+    std::size_t count = 0;
+    const auto is_ancestor = [&](VersionId id) {
+        return std::find(ancestors.data(), ancestors.data() + count, id) !=
+               ancestors.data() + count;
+    };
+    std::vector<VersionId> settled;
     const Version* oldest = nullptr;
-    while (ancestors.size() <= kVersionsKeptMax) {
+    for (VersionId at = held.winner; count < ancestors.size(); at = oldest->parent) {
         const auto found = held.versions.find(at);
-        if (found == held.versions.end() || !ancestors.insert(at).second) break;
+        if (found == held.versions.end() || is_ancestor(at)) break;
+        ancestors.at(count++) = at;
         oldest = &found->second;
-        settled.insert(oldest->settles.begin(), oldest->settles.end());
-        at = oldest->parent;
+        settled.insert(settled.end(), oldest->settles.begin(), oldest->settles.end());
     }
     std::vector<VersionId> out;
+    if (count == held.versions.size()) return out;
     const bool root = oldest != nullptr && oldest->parent == 0;
     for (const auto& [id, version] : held.versions) {
-        if (ancestors.contains(id) || settled.contains(id)) continue;
+        if (is_ancestor(id) || std::find(settled.begin(), settled.end(), id) != settled.end()) {
+            continue;
+        }
         if (!root && precedence(version, *oldest) < 0) continue;
         out.push_back(id);
     }
