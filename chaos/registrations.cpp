@@ -1,5 +1,6 @@
 #include "chaos/registrations.h"
 
+#include "node/agent/all_logs.h"
 #include "node/agent/facts.h"
 #include "node/catalog/leases.h"
 
@@ -15,7 +16,8 @@ using std::chrono::milliseconds;
 using std::chrono::seconds;
 
 std::vector<Lease> leases_at(const Machine& m) {
-    return catalog::leases_in(m.agent->store(), m.id, std::string{agent::kServicePrefix});
+    return catalog::leases_in(
+        agent::facts_below(m.agent->store(), m.id, std::string{agent::kServicePrefix}));
 }
 
 agent::HostFacts said(const std::string& id, std::optional<Blob> what) {

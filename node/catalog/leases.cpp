@@ -46,25 +46,13 @@ bool is_first(const placement::View& view, const std::string& key) {
     });
 }
 
-void add_leases(const NodeId& node, const store::OriginLog& log, const std::string& prefix,
-                std::vector<Lease>& out) {
-    const auto& records = log.records();
-    for (auto at = records.lower_bound(prefix);
-         at != records.end() && at->first.starts_with(prefix); ++at) {
-        if (at->second.record.tombstone) continue;
-        auto what = decode_registration(at->second.record.value.view());
-        if (what) out.push_back({node, std::move(*what)});
-    }
-}
-
 }  // namespace
 
-std::vector<Lease> leases_in(const store::Store& store, const NodeId& self,
-                             const std::string& prefix) {
+std::vector<Lease> leases_in(const std::vector<std::pair<NodeId, Blob>>& facts) {
     std::vector<Lease> out;
-    add_leases(self, store.own_log(), prefix, out);
-    for (const auto& [node, log] : store.logs()) {
-        add_leases(node, log, prefix, out);
+    for (const auto& [node, value] : facts) {
+        auto what = decode_registration(value.view());
+        if (what) out.push_back({node, std::move(*what)});
     }
     return out;
 }

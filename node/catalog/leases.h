@@ -6,10 +6,10 @@
 
 #include "node/catalog/answers.h"
 #include "node/catalog/registration.h"
-#include "store/store.h"
 
 #include <cstdint>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace shoal::catalog {
@@ -20,9 +20,8 @@ struct Lease {
     Registration what{};
 };
 
-// All that nodes say in their logs, this one in its own, under keys that begin so.
-[[nodiscard]] std::vector<Lease> leases_in(const store::Store& store, const NodeId& self,
-                                           const std::string& prefix);
+// Out of what nodes say in their logs; what cannot be read is left out.
+[[nodiscard]] std::vector<Lease> leases_in(const std::vector<std::pair<NodeId, Blob>>& facts);
 
 // How long a node may be away before another one checks what was registered with it.
 inline constexpr Duration kTakenOverAfter = std::chrono::seconds{10};

@@ -1,5 +1,6 @@
 #include "node/host/faces/known_services.h"
 
+#include "node/agent/all_logs.h"
 #include "node/agent/facts.h"
 
 #include <algorithm>
@@ -42,7 +43,8 @@ Services services_at(const agent::Agent& agent) {
 }  // namespace
 
 std::vector<catalog::Lease> leases_in(const agent::Agent& agent, const std::string& id) {
-    return catalog::leases_in(agent.store(), agent.self(), std::string{agent::kServicePrefix} + id);
+    return catalog::leases_in(
+        agent::facts_below(agent.store(), agent.self(), std::string{agent::kServicePrefix} + id));
 }
 
 bool is_name_of_job(const agent::Agent& agent, const std::string& name) {
