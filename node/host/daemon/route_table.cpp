@@ -106,7 +106,7 @@ constexpr auto kRoutes = std::to_array<Route>({
     {"POST", "/v1/services/{id}/health", Who::Member, "", "health:text output?:text", "id:text", "a registered service says how it is", tell_health},
     {"PUT", "/v1/services/{id}", Who::Member, "", "name:text address?:text port?:number tags?:[text] labels?:{text} weight?:number check?:Check", "id:text", "registers a service that shoal did not start with this node", register_service},
     {"DELETE", "/v1/services/{id}", Who::Member, "", "", "id:text", "forgets a service that was registered with this node", deregister_service},
-    {"GET", "/v1/watch", Who::Member, "prefix:text since:text wait_ms:number", "", "next:text reset:flag changed:[text]", "which keys have changed since an earlier answer", watch_registry},
+    {"GET", "/v1/watch", Who::Member, "prefix:text since:text wait_ms:number", "", "next:text reset:flag changed:[text] as_of:text silent:[text]", "which keys have changed since an earlier answer", watch_registry},
 
     {"GET", "/v1/volumes", Who::Member, "", "", "[Volume]", "the volumes, and who holds them", list_volumes},
     {"PUT", "/v1/volumes/{name}", Who::Member, "", "path:text", "name:text node:text path:text", "lets containers have a folder of this node as a volume", link_volume},

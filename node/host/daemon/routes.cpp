@@ -1,6 +1,7 @@
 #include "node/host/daemon/routes.h"
 
 #include "node/host/daemon/answers.h"
+#include "node/host/daemon/as_of.h"
 #include "node/host/daemon/node_views.h"
 #include "node/host/daemon/requests.h"
 #include "node/host/daemon/route_table.h"
@@ -12,6 +13,7 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <optional>
+#include <string_view>
 #include <utility>
 
 namespace shoal::host {
@@ -49,6 +51,8 @@ std::optional<Response> refuse(const Route& route, const Request& request, Node&
                                 "this node runs no containers and holds no images",
                                 "ask one that does: --node NAME; shoal node ls lists them");
     }
+    // Few routes have words for nodes alone, and reading the list is dear.
+    if (std::string_view{route.query}.find('!') == std::string_view::npos) return std::nullopt;
     for (const auto& asked : parse_members(route.query)) {
         if (asked.for_nodes && request.query.contains(asked.name) && !is_from_node(request)) {
             return http::json_error(403, "forbidden",
@@ -72,10 +76,19 @@ void Routes::handle(const Request& request, const Respond& respond) {
         relay(std::move(without), node->second, respond);
         return;
     }
-    answer_here(request, respond);
+    answer_here(request, stamping(respond));
 }
 
-void Routes::relay(Request request, const std::string& name, const Respond& respond) {
+Respond Routes::stamping(const Respond& respond) const {
+    return [weak = std::weak_ptr{alive_}, respond](Response response) {
+        const auto node = weak.lock();
+        respond(node ? stamped(**node, std::move(response)) : std::move(response));
+    };
+}
+
+// The answer of another node keeps that node's stamp.
+void Routes::relay(Request request, const std::string& name, const Respond& pass_on) {
+    const auto respond = stamping(pass_on);
     Member* member = node_.member();
     if (member == nullptr) {
         respond(
@@ -95,17 +108,18 @@ void Routes::relay(Request request, const std::string& name, const Respond& resp
         respond(http::json_error(403, "forbidden", "a relayed request is not relayed again"));
         return;
     }
-    member->open_relay(*to, [this, request = std::move(request), name,
+    member->open_relay(*to, [this, request = std::move(request), name, pass_on,
                              respond](Result<std::shared_ptr<Pipe>> pipe) {
         if (!pipe) {
             respond(error(Errc::Unavailable,
                           "node " + name + " cannot be reached from here: " + pipe.error().detail));
             return;
         }
-        http::forward(loop_, std::move(*pipe), request, {}, [name, respond](Result<Response> got) {
-            respond(got ? std::move(*got)
-                        : error(got.error().code, "node " + name + ": " + got.error().detail));
-        });
+        http::forward(
+            loop_, std::move(*pipe), request, {}, [name, pass_on, respond](Result<Response> got) {
+                if (got) return pass_on(std::move(*got));
+                respond(error(got.error().code, "node " + name + ": " + got.error().detail));
+            });
     });
 }
 

@@ -8,6 +8,7 @@
 
 #include <asio/io_context.hpp>
 
+#include <memory>
 #include <string>
 
 namespace shoal::host {
@@ -20,7 +21,8 @@ public:
     void handle(const http::Request& request, const Respond& respond);
 
 private:
-    void relay(http::Request request, const std::string& name, const Respond& respond);
+    [[nodiscard]] Respond stamping(const Respond& respond) const;
+    void relay(http::Request request, const std::string& name, const Respond& pass_on);
     void answer_here(const http::Request& request, const Respond& respond);
 
     asio::io_context& loop_;
@@ -29,6 +31,8 @@ private:
     Leases& leases_;
     Pulls pulls_;
     PassedPulls passed_pulls_;
+    // Answers hold this weakly: some are given while the node is taken apart.
+    std::shared_ptr<Node*> alive_ = std::make_shared<Node*>(&node_);
 };
 
 }  // namespace shoal::host

@@ -2,6 +2,7 @@
 
 #include "node/api/quantities.h"
 #include "node/host/daemon/answers.h"
+#include "node/host/daemon/as_of.h"
 #include "node/host/daemon/changes.h"
 #include "node/host/daemon/requests.h"
 #include "node/host/daemon/views.h"
@@ -103,12 +104,6 @@ std::optional<std::uint64_t> number_in(const std::string& token, const NodeId& s
 }  // namespace
 
 void list_services(const Call& call) {
-    const auto& agent = call.member().agent();
-    json silent = json::array();
-    for (const auto& member : agent.membership().members()) {
-        if (member.standing == Standing::Left || member.standing == Standing::Alive) continue;
-        silent.push_back(display_name(agent, member.claim.about));
-    }
     json services = json::array();
     const auto known = call.directory.services();
     for (const auto& service : *known) {
@@ -122,9 +117,7 @@ void list_services(const Call& call) {
                             {"labels", service.labels},
                             {"instances", std::move(instances)}});
     }
-    call.respond(answer({{"as_of", show_time(call.clock().wall())},
-                         {"silent", std::move(silent)},
-                         {"services", std::move(services)}}));
+    call.respond(answer(dated(call.node, {{"services", std::move(services)}})));
 }
 
 void register_service(const Call& call) {
@@ -176,11 +169,11 @@ void watch_registry(const Call& call) {
     const auto since = number_in(word("since"), self);
     const auto known = view_changes(self, changes, prefixes, since);
     if (*wait == 0 || known["reset"] == true || !known["changed"].empty()) {
-        return call.respond(answer(known));
+        return call.respond(answer(dated(call.node, known)));
     }
     changes.await(prefixes, *since, std::chrono::milliseconds{*wait},
-                  [self, &changes, prefixes, since, respond = call.respond] {
-                      respond(answer(view_changes(self, changes, prefixes, since)));
+                  [self, &node = call.node, &changes, prefixes, since, respond = call.respond] {
+                      respond(answer(dated(node, view_changes(self, changes, prefixes, since))));
                   });
 }
 
