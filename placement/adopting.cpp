@@ -3,6 +3,7 @@
 #include "node/base/mutant.h"
 #include "placement/executor.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace shoal::placement {
@@ -130,11 +131,18 @@ bool Executor::healthy_elsewhere(const SlotId& slot) const {
 void Executor::may_restart(Instant now, Effects& out) {
     may_restart_ = true;
     if (!listed_) return;
+    // A ledger that missed the end of a promise still holds it while its successor runs here.
+    const auto later_runs = [all = &runs_.all()](const ContainerId& id) {
+        return std::any_of(all->upper_bound(id), all->end(), [&](const auto& one) {
+            return one.first.slot == id.slot && one.second.running;
+        });
+    };
     for (const ContainerId& id : idle()) {
         const auto& spec = ledger_.find(id)->spec;
         const job::Spec* wanted = view_.spec(id.slot.job);
         const bool done = wanted != nullptr && is_done(id.slot, *wanted);
-        if (done || healthy_elsewhere(id.slot) || must_not_have(spec, id.slot.index)) {
+        if (done || later_runs(id) || healthy_elsewhere(id.slot) ||
+            must_not_have(spec, id.slot.index)) {
             set_state(now, id, ClaimState::Lost, done ? "is done" : "runs elsewhere", out);
             release(id, out);
         } else {

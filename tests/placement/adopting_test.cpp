@@ -50,6 +50,17 @@ TEST_F(Adoption, StartsWhatDoesNotRunOnlyOnceSettled) {
     EXPECT_EQ(all<StartContainer>(effects)[0].id, kAdopted);
 }
 
+TEST_F(Adoption, StartsNothingBesideALaterReplicaOfTheSameSlot) {
+    (void)lone.runs(job());
+    LoneExecutor next = reborn();
+    (void)next.learns(job());
+    (void)next.boots(facts_of("self"), {running({kAdopted.slot, 2})});
+    const auto effects = next.settles();
+    EXPECT_FALSE(has<StartContainer>(effects));
+    (void)next.synced(effects);
+    EXPECT_EQ(next.used(), (Resources{1000, kGiB}));
+}
+
 TEST_F(Adoption, StartsNothingAgainThatRanToItsEndMeanwhile) {
     const struct {
         RestartPolicy policy;
