@@ -16,6 +16,19 @@ std::string in_minutes(Duration duration) {
            " minutes";
 }
 
+// Job and holder both have to say that only an image asked for the volume. A node that has lost its
+// journal finds the directory again without knowing that, and no executor leaves such a one behind.
+bool is_implied(const View& view, const job::Spec& spec, const NodeId& holder, const VolumeId& id) {
+    if (const auto known = view.volumes.find(id); known != view.volumes.end()) {
+        const auto record = known->second.find(holder);
+        if (record != known->second.end() && record->second.job.empty()) return false;
+    }
+    const auto& mounts = spec.container.mounts;
+    return std::any_of(mounts.begin(), mounts.end(), [&](const Mount& mount) {
+        return mount.implied && mount.source == id.name;
+    });
+}
+
 }  // namespace
 
 Instant lost_at(const View& view, const Delays& delays, const NodeId& node, const job::Spec& spec) {
@@ -41,8 +54,9 @@ std::optional<NodeId> Pins::holder_of(Instant now, const VolumeId& id) const {
 }
 
 // When a slot stops waiting for a volume on that node; kNever if it waits until something changes.
-Instant Pins::given_up_at(const NodeId& holder, const job::Spec& spec, const Mount& mount) const {
-    if (!may_leave_behind(view_, spec, holder, mount.implied)) return kNever;
+Instant Pins::given_up_at(const NodeId& holder, const job::Spec& spec, const VolumeId& id) const {
+    const bool implied = is_implied(view_, spec, holder, id);
+    if (!may_leave_behind(view_, spec, holder, implied)) return kNever;
     if (view_.is_present(holder)) return Instant{};
     const auto peer = view_.peers.find(holder);
     if (peer == view_.peers.end()) return kNever;
@@ -65,7 +79,7 @@ Pins::Pin Pins::of(Instant now, const job::Spec& spec, std::uint32_t index) cons
                         "volume " + to_string(id) + ", which is external and which no node holds"};
         }
         const auto name = view_.name_of(*holder);
-        const Instant given_up = given_up_at(*holder, spec, mount);
+        const Instant given_up = given_up_at(*holder, spec, id);
         if (given_up <= now) continue;
         if (!view_.is_present(*holder)) {
             const auto peer = view_.peers.find(*holder);
@@ -106,8 +120,9 @@ Instant Pins::until(Instant now, const job::Spec& spec, std::uint32_t index) con
     }
     for (const Mount& mount : spec.container.mounts) {
         if (mount.kind != MountKind::Volume || !mount.implied) continue;
-        const auto holder = view_.holder({mount.source, index});
-        const Instant given_up = holder ? given_up_at(*holder, spec, mount) : kNever;
+        const VolumeId id{mount.source, index};
+        const auto holder = view_.holder(id);
+        const Instant given_up = holder ? given_up_at(*holder, spec, id) : kNever;
         if (given_up > now) out = std::min(out, given_up);
     }
     return out;

@@ -45,7 +45,7 @@ private:
     };
 
     [[nodiscard]] Instant given_up_at(const NodeId& holder, const job::Spec& spec,
-                                      const Mount& mount) const;
+                                      const VolumeId& id) const;
     [[nodiscard]] std::optional<NodeId> holder_of(Instant now, const VolumeId& id) const;
 
     const View& view_;

@@ -184,5 +184,15 @@ TEST_F(Pinning, LeavesAVolumeOfAnImageBehindWhereTheJobMayNotRun) {
     EXPECT_EQ(asked_of(lone.learns(spec)), (std::vector{kBob}));
 }
 
+// Every executor would refuse the slot, so asking them would never end.
+TEST_F(Pinning, WaitsForAVolumeWhoseHolderDoesNotKnowItAsThatOfAnImage) {
+    (void)lone.sees_volume(kAnn, kData, record_of(""));
+    (void)lone.accepts(all_bid(lone.learns(implied(job(1, 1, name)))));
+    auto effects = lone.stands(kAnn, Standing::Dead);
+    LoneCoordinator::append(effects, lone.waits(seconds{400}));
+    EXPECT_THAT(asked_of(effects), IsEmpty());
+    EXPECT_THAT(lone.machine().sentence(name), HasSubstr("waits for ann, which holds volume"));
+}
+
 }  // namespace
 }  // namespace shoal::placement
