@@ -130,9 +130,10 @@ void Placement::on(Instant /*now*/, const SetVolume& wish, Effects& out) {
     }
 }
 
-void Placement::on(Instant /*now*/, const PermitSeen& seen, Effects& /*out*/) {
+void Placement::on(Instant now, const PermitSeen& seen, Effects& /*out*/) {
     view_.permits.see(seen);
-    coordinator_.wake(seen.job);
+    // The node may have declined the job before, for want of this permit.
+    coordinator_.facts_changed(now, seen.node);
 }
 
 void Placement::on(Instant /*now*/, const HostDevices& devices, Effects& /*out*/) {

@@ -306,5 +306,19 @@ TEST(Market, RemembersADeletedJobUntilItIsToldToForget) {
     EXPECT_EQ(world[0].ledger().highest_epoch({"web", 0}), 0U);
 }
 
+TEST(Permits, ThatComeLateEndTheWaitOfTheirJob) {
+    World world{2};
+    auto spec = job();
+    spec.container.process.devices = {"/dev/dri"};
+    world.submits(spec);
+    world.runs(seconds{100});
+    ASSERT_EQ(world.running(spec.name), (Counts{0, 0}));
+    const PermitSeen permit{world.id(1), spec.name, Permit{reach_of(spec.container.process)}};
+    world.sees(1, permit);
+    world.sees(0, permit);
+    world.runs(seconds{2});
+    EXPECT_EQ(world.running(spec.name), (Counts{0, 1}));
+}
+
 }  // namespace
 }  // namespace shoal::placement

@@ -80,6 +80,11 @@ public:
         settle();
     }
 
+    void sees(std::size_t i, const PermitSeen& permit) {
+        step(i, permit);
+        settle();
+    }
+
     void drains(std::size_t i) {
         step(i, Drain{true});
         settle();
