@@ -1,9 +1,11 @@
 #include "node/host/net/stream.h"
 
 #include <asio/buffer.hpp>
+#include <asio/post.hpp>
 #include <asio/read.hpp>
 #include <asio/write.hpp>
 
+#include <algorithm>
 #include <netinet/tcp.h>
 #include <sys/socket.h>
 #include <utility>
@@ -116,42 +118,58 @@ void Stream::read_hello(Next next) {
                      });
 }
 
-void Stream::read_head(std::size_t max, Next next) {
-    reading_ = true;
-    asio::async_read(
-        socket_, asio::buffer(head_),
-        [self = shared_from_this(), max, next](const std::error_code& error, std::size_t) {
-            if (self->ended_) return;
-            if (error) return self->end_by(error);
-            const auto length = frame_length(self->head_, max);
-            if (!length) return self->garbled(length.error().detail);
-            self->read_rest(*length, next);
-        });
-}
-
-void Stream::read_rest(std::size_t length, Next next) {
-    rest_.resize(length);
-    asio::async_read(socket_, asio::buffer(rest_),
-                     [self = shared_from_this(), next](const std::error_code& error, std::size_t) {
-                         if (self->ended_) return;
-                         if (error) return self->end_by(error);
-                         self->reading_ = false;
-                         (self.get()->*next)();
-                     });
+// How many bytes the inbox needs for the next frame, as far as that is known yet.
+Result<std::size_t> Stream::next_size() const {
+    if (inbox_.held().size() < kFrameHead) return kFrameHead;
+    std::array<std::uint8_t, kFrameHead> head{};
+    std::copy_n(inbox_.held().begin(), head.size(), head.begin());
+    const auto length =
+        frame_length(head, open_ ? kStreamPayloadMax + kFrameOverhead : kIntroFrameMax);
+    if (!length) return fail(length.error());
+    return kFrameHead + *length;
 }
 
 void Stream::read_frames() {
-    read_head(kStreamPayloadMax + kFrameOverhead, &Stream::on_frame);
+    reading_ = true;
+    const auto size = next_size();
+    if (!size || *size <= inbox_.held().size()) {
+        // A pause or the introduction left frames behind. Whoever resumes is not called back from
+        // within that call.
+        asio::post(context_.loop, [self = shared_from_this()] { self->take_frames(); });
+        return;
+    }
+    const auto room = inbox_.room(*size);
+    socket_.async_read_some(
+        asio::buffer(room.data(), room.size()),
+        [self = shared_from_this()](const std::error_code& error, std::size_t got) {
+            if (self->ended_) return;
+            if (error) return self->end_by(error);
+            self->inbox_.filled(got);
+            self->take_frames();
+        });
 }
 
-void Stream::on_frame() {
-    auto frame = unseal_->open(rest_);
+void Stream::take_frames() {
+    while (!ended_ && !paused_ && !goodbye_read_) {
+        const auto size = next_size();
+        if (!size) return garbled(size.error().detail);
+        if (*size > inbox_.held().size()) return read_frames();
+        const auto sealed = inbox_.held().first(*size).subspan(kFrameHead);
+        inbox_.used(*size);
+        if (!open_) {
+            reading_ = false;
+            return on_intro(sealed);
+        }
+        on_frame(sealed);
+    }
+    reading_ = false;
+}
+
+void Stream::on_frame(ByteView sealed) {
+    auto frame = unseal_->open(sealed);
     if (!frame) return garbled(frame.error().detail);
-    context_.counters.stream_bytes_received += rest_.size() + kFrameHead;
+    context_.counters.stream_bytes_received += sealed.size() + kFrameHead;
     last_used_ = std::chrono::steady_clock::now();
-    // A large buffer is not kept for the next small message.
-    if (rest_.capacity() > kWriteBatch) rest_ = {};
-    const auto alive = shared_from_this();
     const auto handlers = handlers_;
     switch (frame->type) {
         case FrameType::Intro:
@@ -165,8 +183,6 @@ void Stream::on_frame() {
             maybe_over();
             return;
     }
-    // The handler may have paused and resumed, and so begun to read already.
-    if (!ended_ && !paused_ && !reading_) read_frames();
 }
 
 void Stream::write_raw(ByteView bytes) {

@@ -8,6 +8,7 @@
 
 #include "node/base/signer.h"
 #include "node/host/net/frame.h"
+#include "node/host/net/inbox.h"
 #include "node/host/net/intro.h"
 #include "node/host/net/keyring.h"
 #include "node/host/net/transport_types.h"
@@ -116,7 +117,7 @@ private:
     void turn_away(const Hello& call, const HelloReply& reply);
     void agree(const TransportKey& key);
     void send_intro(std::uint8_t flags);
-    void on_intro();
+    void on_intro(ByteView sealed);
     void check_caller();
     void check_answerer();
     void opened();
@@ -127,10 +128,10 @@ private:
     void keep_alive();
     void shut();
     void read_hello(Next next);
-    void read_head(std::size_t max, Next next);
-    void read_rest(std::size_t length, Next next);
     void read_frames();
-    void on_frame();
+    [[nodiscard]] Result<std::size_t> next_size() const;
+    void take_frames();
+    void on_frame(ByteView sealed);
     void write_raw(ByteView bytes);
     void pump();
     void on_written(std::size_t bytes);
@@ -156,8 +157,7 @@ private:
     std::optional<FrameSeal> unseal_;
     Intro peer_{};
 
-    std::array<std::uint8_t, kFrameHead> head_{};
-    Bytes rest_;
+    Inbox inbox_;
 
     struct Queued {
         FrameType type = FrameType::Data;

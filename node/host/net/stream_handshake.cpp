@@ -109,7 +109,7 @@ void Stream::on_answer() {
     }
     agree(*key);
     send_intro(0);
-    read_head(kIntroFrameMax, &Stream::on_intro);
+    read_frames();
 }
 
 void Stream::on_call() {
@@ -121,7 +121,7 @@ void Stream::on_call() {
     answer_ = reply.bytes;
     agree(*context_.keys.find(call->key_id));
     write_raw(answer_);
-    read_head(kIntroFrameMax, &Stream::on_intro);
+    read_frames();
 }
 
 void Stream::turn_away(const Hello& call, const HelloReply& reply) {
@@ -152,8 +152,8 @@ void Stream::send_intro(std::uint8_t flags) {
     write_raw(frame);
 }
 
-void Stream::on_intro() {
-    const auto frame = unseal_->open(rest_);
+void Stream::on_intro(ByteView sealed) {
+    const auto frame = unseal_->open(sealed);
     if (!frame) return garbled(frame.error().detail);
     if (frame->type != FrameType::Intro) return garbled("no introduction");
     const auto direction = caller_ ? Direction::FromAnswerer : Direction::FromCaller;
