@@ -6,6 +6,7 @@
 #include <array>
 #include <charconv>
 #include <optional>
+#include <set>
 #include <utility>
 
 namespace shoal::catalog {
@@ -83,22 +84,46 @@ private:
     void add_service(const Service& service, const std::string& name) {
         if (!is_dns_name("_65535._tcp." + name)) return;
         add(name);
+        std::set<std::string> seen;
         std::size_t number = 0;
         for (const Instance& instance : service.instances) {
             ++number;
             if (!instance.answers) continue;
-            auto own = lower(instance.slot) + "." + name;
-            // Ids that clients choose may be longer than a name.
-            if (!is_dns_name(own)) own = "i" + std::to_string(number) + "." + name;
-            add(own).addresses = {instance.address};
-            auto& all = zone_[name].addresses;
-            if (std::find(all.begin(), all.end(), instance.address) == all.end()) {
-                all.push_back(instance.address);
-            }
+            const auto where = address_of(instance);
+            const bool is_host = !job::is_ip_address(where);
+            const auto list = is_host ? &Records::hosts : &Records::addresses;
+            const auto own = name_of(instance, number, name);
+            add(own).*list = {where};
+            if (seen.insert(where).second) (zone_[name].*list).push_back(where);
+            // The address of a node keeps the node's name, whatever runs there.
+            if (!is_host) zone_.try_emplace(reverse_name(where), Records{.name = name});
+            // RFC 2782 wants no alias as a target, but names without a dot are not passed on.
+            const bool is_target = is_host && where.find('.') != std::string::npos;
             for (const Door& door : instance.doors) {
-                add_door(instance, door, name, own);
+                add_door(instance, door, name, is_target ? where : own);
             }
         }
+    }
+
+    // An address, or the name of a host that is no node.
+    [[nodiscard]] std::string address_of(const Instance& instance) const {
+        auto out = lower(instance.address);
+        if (out.ends_with('.')) out.pop_back();
+        const auto node = zone_.find(out + ".node." + wish_.domain);
+        const bool is_node = node != zone_.end() && !node->second.addresses.empty();
+        return is_node ? node->second.addresses.front() : out;
+    }
+
+    // Ids that clients choose may be longer than a name, and the same on two nodes. Those of Eureka
+    // have colons, which resolvers refuse.
+    [[nodiscard]] std::string name_of(const Instance& instance, std::size_t number,
+                                      const std::string& service) const {
+        auto id = lower(instance.slot);
+        std::replace(id.begin(), id.end(), ':', '-');
+        const auto own = id + "." + service;
+        const auto known = zone_.find(own);
+        const bool is_free = known == zone_.end() || known->second == Records{};
+        return is_dns_name(own) && is_free ? own : "i" + std::to_string(number) + "." + service;
     }
 
     void add_door(const Instance& instance, const Door& door, const std::string& name,
@@ -112,9 +137,7 @@ private:
         for (const auto& [number, word] : kPortNames) {
             if (number != door.port.number) continue;
             auto& named = add("_" + std::string{word} + below).places;
-            if (std::find(named.begin(), named.end(), place) == named.end()) {
-                named.push_back(place);
-            }
+            if (named.empty() || named.back() != place) named.push_back(place);
         }
         // Who asks for the service alone, as clients of Consul do, gets its first port.
         if (&door == instance.doors.data()) zone_[name].places.push_back(place);

@@ -21,14 +21,15 @@ namespace shoal::catalog {
 struct PlaceRecord {  // SRV
     std::uint16_t port = 0;
     std::uint16_t weight = 1;
-    std::string host{};  // a name of the same zone
+    std::string host{};  // a name of the same zone, or the one that was registered
     friend bool operator==(const PlaceRecord&, const PlaceRecord&) = default;
 };
 
 struct Records {
     std::vector<std::string> addresses{};  // of both kinds
     std::vector<PlaceRecord> places{};
-    std::string name{};  // PTR
+    std::string name{};                // PTR
+    std::vector<std::string> hosts{};  // CNAME: one of them stands in where there is no address
     friend bool operator==(const Records&, const Records&) = default;
 };
 

@@ -80,6 +80,35 @@ TEST(Zone, HasNodesAndTheWayBack) {
     EXPECT_EQ(zone.at("1.2.0.192.in-addr.arpa").name, "n1.node.shoal.internal");
 }
 
+TEST(Zone, LeadsBackToAServiceFromAnAddressOfItsOwn) {
+    const auto zone =
+        zone_of({{.name = "web",
+                  .instances = {replica("a", "192.0.2.1", 80), replica("b", "192.0.2.9", 80)}}});
+    EXPECT_EQ(zone.at("9.2.0.192.in-addr.arpa").name, "web.shoal.internal");
+    EXPECT_EQ(zone.at("1.2.0.192.in-addr.arpa").name, "n1.node.shoal.internal");
+}
+
+TEST(Zone, HasInstancesThatNameAHost) {
+    const auto zone = zone_of({{.name = "web",
+                                .instances = {replica("a", "App.example", 80),
+                                              replica("b", "n1", 81), replica("c", "short", 82)}}});
+    const auto& web = zone.at("web.shoal.internal");
+    EXPECT_THAT(web.hosts, ElementsAre("app.example", "short"));
+    EXPECT_THAT(web.addresses, ElementsAre("192.0.2.1")) << "n1 is a node";
+    EXPECT_THAT(zone.at("a.web.shoal.internal").hosts, ElementsAre("app.example"));
+    EXPECT_THAT(web.places, ElementsAre(PlaceRecord{80, 1, "app.example"},
+                                        PlaceRecord{81, 1, "b.web.shoal.internal"},
+                                        PlaceRecord{82, 1, "c.web.shoal.internal"}));
+}
+
+TEST(Zone, TellsInstancesWithOneIdApart) {
+    const auto zone = zone_of(
+        {{.name = "web",
+          .instances = {replica("web:80", "192.0.2.1", 80), replica("web:80", "192.0.2.2", 80)}}});
+    EXPECT_THAT(zone.at("web-80.web.shoal.internal").addresses, ElementsAre("192.0.2.1"));
+    EXPECT_THAT(zone.at("i2.web.shoal.internal").addresses, ElementsAre("192.0.2.2"));
+}
+
 TEST(Zone, HasTheNamesOfConsul) {
     const auto zone = zone_of({{.name = "web", .instances = {replica("0", "192.0.2.1", 80)}}});
     EXPECT_THAT(zone.at("plain-web.service.consul").addresses, ElementsAre("192.0.2.1"));

@@ -2,6 +2,8 @@
 #include "node/host/dns/answer.h"
 #include "node/host/dns/server.h"
 
+#include <asio/io_context.hpp>
+#include <asio/ip/udp.hpp>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -101,6 +103,43 @@ TEST_F(Answers, SurviveWhatIsNoName) {
 TEST_F(Answers, LeaveToOthersWhatIsTheirs) {
     EXPECT_THAT(ask("example.org", kA), IsEmpty());
     EXPECT_EQ(counts(ask("web", kA)).status, 3U) << "nobody outside knows names without a dot";
+}
+
+TEST_F(Answers, BringTheAddressesOfARegisteredHostAlong) {
+    Known outside{.domain = "example"};
+    outside.zone["app.example"].addresses = {"192.0.2.9"};
+    known_.zone["users.shoal.internal"].hosts = {"app.example"};
+    Server theirs;
+    Server ours;
+    theirs.show(std::make_shared<Known>(outside));
+    ours.show(std::make_shared<Known>(known_));
+    const Endpoint any{"127.0.0.1", 0};
+    const auto at = ours.listen(any, {theirs.listen(any, {}).value()}).value();
+    asio::io_context loop;
+    asio::ip::udp::socket socket{loop};
+    socket.connect({asio::ip::make_address(at.ip), at.port});
+    socket.send(asio::buffer(question("users.shoal.internal", kA)));
+    Bytes got(512);
+    got.resize(socket.receive(asio::buffer(got)));
+    ASSERT_EQ(counts(got), (Counts{0, 2, 0, false}));
+    EXPECT_THAT(Bytes(got.end() - 4, got.end()), ElementsAre(192, 0, 2, 9));
+}
+
+TEST_F(Answers, AreTheAliasAloneWhereNobodyKnowsItsHost) {
+    known_.zone["users.shoal.internal"].hosts = {"app.example"};
+    const auto bytes = question("users.shoal.internal", kA);
+    EXPECT_EQ(counts(answer_with(known_, {bytes}, {})), (Counts{0, 1, 0, false}));
+    const auto foreign = question("app.example", kA);
+    EXPECT_EQ(question_for_others(known_, {foreign}), foreign);
+    EXPECT_EQ(counts(answer_with(known_, {foreign}, {})).status, 2U);
+}
+
+// The name server of the host may pass such a name back here, and so on for ever.
+TEST_F(Answers, AskNobodyElseForAHostOfTheirOwnZone) {
+    known_.zone["users.shoal.internal"].hosts = {"web.shop.shoal.internal"};
+    EXPECT_EQ(counts(ask("users.shoal.internal", kA)), (Counts{0, 2, 0, false}));
+    known_.zone["users.shoal.internal"].hosts = {"users.shoal.internal"};
+    EXPECT_EQ(counts(ask("users.shoal.internal", kA)), (Counts{0, 1, 0, false}));
 }
 
 TEST_F(Answers, AreCutWhereTheyDoNotFit) {

@@ -52,7 +52,7 @@ THIRD_PARTY = {
     "google/protobuf": ("node/host/containerd/",),
     "archive": ("node/host/containerd/archive.",),
     "spdlog/": ("node/host/",),
-    "ldns/": ("node/host/dns/answer.",),
+    "ldns/": ("node/host/dns/records.",),
     "http_parser": ("node/host/http/",),
     "yaml-cpp/": ("node/host/", "node/compose/", "cli/", "tests/"),
     "valijson/": ("node/compose/schema.",),

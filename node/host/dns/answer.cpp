@@ -1,87 +1,20 @@
 #include "node/host/dns/answer.h"
 
 #include "node/base/hash.h"
+#include "node/host/dns/records.h"
 
 #include <algorithm>
-#include <array>
-#include <cctype>
-#include <ldns/ldns.h>
-#include <memory>
 #include <string_view>
 #include <utility>
 
 namespace shoal::host::dns {
 namespace {
 
-constexpr std::uint32_t kLife = 1;  // seconds; a replica may be gone in the next
 constexpr std::size_t kUdpPlain = 512;
 constexpr std::uint16_t kUdpMost = 1232;  // fits into one packet everywhere
 constexpr std::size_t kTcpMost = 65'535;
+constexpr std::size_t kRecordLeast = 16;  // bytes
 constexpr std::string_view kConsul = "consul";
-
-struct FreePacket {
-    void operator()(ldns_pkt* packet) const { ldns_pkt_free(packet); }
-};
-
-using Packet = std::unique_ptr<ldns_pkt, FreePacket>;
-
-std::string text_of(const ldns_rdf* name) {
-    const std::unique_ptr<char, decltype(&std::free)> text{ldns_rdf2str(name), &std::free};
-    std::string out = text ? text.get() : "";
-    if (out.size() > 1 && out.ends_with('.')) out.pop_back();
-    std::transform(out.begin(), out.end(), out.begin(),
-                   [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-    return out;
-}
-
-// Of what is no name, the root: ldns itself would fall over nothing.
-ldns_rdf* name_data(const std::string& name) {
-    auto* out = ldns_dname_new_frm_str((name + ".").c_str());
-    return out != nullptr ? out : ldns_dname_new_frm_str(".");
-}
-
-ldns_rr* record(const std::string& owner, ldns_rr_type type) {
-    auto* out = ldns_rr_new();
-    ldns_rr_set_owner(out, name_data(owner));
-    ldns_rr_set_type(out, type);
-    ldns_rr_set_class(out, LDNS_RR_CLASS_IN);
-    ldns_rr_set_ttl(out, kLife);
-    return out;
-}
-
-// Null: the address is of the other kind.
-ldns_rr* address_record(const std::string& owner, const std::string& address, ldns_rr_type type) {
-    const bool is_v6 = address.find(':') != std::string::npos;
-    if (is_v6 != (type == LDNS_RR_TYPE_AAAA)) return nullptr;
-    ldns_rdf* data = nullptr;
-    const auto status =
-        is_v6 ? ldns_str2rdf_aaaa(&data, address.c_str()) : ldns_str2rdf_a(&data, address.c_str());
-    if (status != LDNS_STATUS_OK) return nullptr;
-    auto* out = record(owner, type);
-    ldns_rr_push_rdf(out, data);
-    return out;
-}
-
-ldns_rr* place_record(const std::string& owner, const catalog::PlaceRecord& place) {
-    auto* out = record(owner, LDNS_RR_TYPE_SRV);
-    for (const std::uint16_t number : {std::uint16_t{0}, place.weight, place.port}) {
-        ldns_rr_push_rdf(out, ldns_native2rdf_int16(LDNS_RDF_TYPE_INT16, number));
-    }
-    ldns_rr_push_rdf(out, name_data(place.host));
-    return out;
-}
-
-// Says for how long "there is none" may be believed.
-ldns_rr* authority(const std::string& domain) {
-    auto* out = record(domain, LDNS_RR_TYPE_SOA);
-    for (const auto* name : {"ns.", "hostmaster."}) {
-        ldns_rr_push_rdf(out, name_data(name + domain));
-    }
-    for (const std::uint32_t number : {1U, 60U, 60U, 3600U, kLife}) {
-        ldns_rr_push_rdf(out, ldns_native2rdf_int32(LDNS_RDF_TYPE_INT32, number));
-    }
-    return out;
-}
 
 class Reply {
 public:
@@ -92,15 +25,32 @@ public:
         type_ = ldns_rr_get_type(one);
         known_here_ = find(known_.zone, name_);
         if (asked_.near != nullptr) near_ = find_near(*asked_.near);
+        choose_host();
     }
 
     // Names without a dot are nobody's outside, and asking there would make some programs wait.
     [[nodiscard]] bool is_ours() const {
-        const auto below = [&](std::string_view domain) {
-            return name_ == domain || name_.ends_with("." + std::string{domain});
-        };
-        return known_here_ != nullptr || near_ != nullptr || below(known_.domain) ||
-               below(kConsul) || name_.find('.') == std::string::npos;
+        return known_here_ != nullptr || near_ != nullptr || is_in_zone(name_) ||
+               name_.find('.') == std::string::npos;
+    }
+
+    // C libraries do not follow an alias themselves: its addresses have to come with it.
+    [[nodiscard]] bool lacks_addresses() const {
+        return host_ != nullptr && type_ != LDNS_RR_TYPE_CNAME && !is_in_zone(*host_);
+    }
+
+    [[nodiscard]] Bytes question_for_host() const {
+        const Packet out{ldns_pkt_query_new(name_data(*host_), type_, LDNS_RR_CLASS_IN, LDNS_RD)};
+        ldns_pkt_set_id(out.get(), ldns_pkt_id(question_));
+        ldns_pkt_set_edns_udp_size(out.get(), kUdpMost);
+        return bytes_of(out);
+    }
+
+    void add_addresses(const std::vector<std::string>& addresses) {
+        for (const auto& address : addresses) {
+            const bool is_v6 = address.find(':') != std::string::npos;
+            if (wants(is_v6 ? LDNS_RR_TYPE_AAAA : LDNS_RR_TYPE_A)) records_.push_back({address});
+        }
     }
 
     [[nodiscard]] Bytes bytes() {
@@ -108,7 +58,7 @@ public:
         if (is_there) collect();
         const auto rcode = is_there ? LDNS_RCODE_NOERROR : LDNS_RCODE_NXDOMAIN;
         const std::size_t most = room();
-        for (std::size_t count = records_.size();; count = count * 3 / 4) {
+        for (auto count = std::min(records_.size(), most / kRecordLeast);; count = count * 3 / 4) {
             auto out = encode(rcode, count);
             if (out.size() <= most || count == 0) return out;
         }
@@ -132,6 +82,22 @@ private:
         return find(near.zone, name_.substr(0, name_.size() - whole.size()));
     }
 
+    [[nodiscard]] bool is_in_zone(const std::string& name) const {
+        const auto below = [&](std::string_view domain) {
+            return name == domain || name.ends_with("." + std::string{domain});
+        };
+        return below(known_.domain) || below(kConsul);
+    }
+
+    // A name can be the alias of one host only, and only where it has no address.
+    void choose_host() {
+        if (near_ != nullptr || known_here_ == nullptr || !known_here_->addresses.empty()) return;
+        const bool is_wanted =
+            type_ == LDNS_RR_TYPE_A || type_ == LDNS_RR_TYPE_AAAA || type_ == LDNS_RR_TYPE_CNAME;
+        const auto& hosts = known_here_->hosts;
+        if (is_wanted && !hosts.empty()) host_ = &hosts[mix(asked_.draw) % hosts.size()];
+    }
+
     [[nodiscard]] bool wants(ldns_rr_type type) const {
         return type_ == type || type_ == LDNS_RR_TYPE_ANY;
     }
@@ -139,10 +105,8 @@ private:
     // In another order each time, so that callers who take the first spread.
     void collect() {
         const auto& own = near_ != nullptr ? *near_ : *known_here_;
-        for (const auto& address : own.addresses) {
-            const bool is_v6 = address.find(':') != std::string::npos;
-            if (wants(is_v6 ? LDNS_RR_TYPE_AAAA : LDNS_RR_TYPE_A)) records_.push_back({address});
-        }
+        const auto* of_host = host_ == nullptr ? nullptr : find(known_.zone, *host_);
+        add_addresses(of_host == nullptr ? own.addresses : of_host->addresses);
         if (wants(LDNS_RR_TYPE_SRV) && known_here_ != nullptr) {
             for (const auto& place : known_here_->places) {
                 records_.push_back({.place = &place});
@@ -175,25 +139,23 @@ private:
         // With the letters as they came: some check that.
         ldns_pkt_push_rr(out.get(), LDNS_SECTION_QUESTION,
                          ldns_rr_clone(ldns_rr_list_rr(ldns_pkt_question(question_), 0)));
+        if (host_ != nullptr) {
+            ldns_pkt_push_rr(out.get(), LDNS_SECTION_ANSWER,
+                             name_record(name_, *host_, LDNS_RR_TYPE_CNAME));
+        }
         for (std::size_t i = 0; i < count; ++i) {
             push(out.get(), records_[i], count == records_.size());
         }
-        if (records_.empty()) {
+        if (records_.empty() && host_ == nullptr) {
             ldns_pkt_push_rr(out.get(), LDNS_SECTION_AUTHORITY, authority(known_.domain));
         }
-        std::uint8_t* data = nullptr;
-        std::size_t size = 0;
-        if (ldns_pkt2wire(&data, out.get(), &size) != LDNS_STATUS_OK) return {};
-        Bytes bytes{data, data + size};
-        std::free(data);
-        return bytes;
+        return bytes_of(out);
     }
 
     void push(ldns_pkt* out, const One& one, bool whole) const {
         if (!one.name.empty()) {
-            auto* pointer = record(name_, LDNS_RR_TYPE_PTR);
-            ldns_rr_push_rdf(pointer, name_data(one.name));
-            ldns_pkt_push_rr(out, LDNS_SECTION_ANSWER, pointer);
+            ldns_pkt_push_rr(out, LDNS_SECTION_ANSWER,
+                             name_record(name_, one.name, LDNS_RR_TYPE_PTR));
         } else if (one.place != nullptr) {
             ldns_pkt_push_rr(out, LDNS_SECTION_ANSWER, place_record(name_, *one.place));
             // Where that host is: it saves the next question.
@@ -203,7 +165,7 @@ private:
                 push_address(out, LDNS_SECTION_ADDITIONAL, host->first, address);
             }
         } else {
-            push_address(out, LDNS_SECTION_ANSWER, name_, one.address);
+            push_address(out, LDNS_SECTION_ANSWER, host_ == nullptr ? name_ : *host_, one.address);
         }
     }
 
@@ -220,22 +182,47 @@ private:
     std::string name_{};
     const catalog::Records* known_here_ = nullptr;  // what all are told of that name,
     const catalog::Records* near_ = nullptr;        // and this asker
+    const std::string* host_ = nullptr;             // whose alias the name is in this answer
     ldns_rr_type type_ = LDNS_RR_TYPE_A;
     std::vector<One> records_{};
 };
 
+// Null: it is not one question.
+Packet question_in(const Asked& asked) {
+    auto out = read_packet(asked.bytes);
+    const bool good = out && !ldns_pkt_qr(out.get()) &&
+                      ldns_pkt_get_opcode(out.get()) == LDNS_PACKET_QUERY &&
+                      ldns_rr_list_rr_count(ldns_pkt_question(out.get())) == 1;
+    if (!good) out.reset();
+    return out;
+}
+
 }  // namespace
 
 std::optional<Bytes> answer(const Known& known, const Asked& asked) {
-    ldns_pkt* read = nullptr;
-    const auto status = ldns_wire2pkt(&read, asked.bytes.data(), asked.bytes.size());
-    const Packet question{read};
-    const bool good = status == LDNS_STATUS_OK && !ldns_pkt_qr(read) &&
-                      ldns_pkt_get_opcode(read) == LDNS_PACKET_QUERY &&
-                      ldns_rr_list_rr_count(ldns_pkt_question(read)) == 1;
-    if (!good) return std::nullopt;
-    Reply reply{known, asked, read};
-    return reply.is_ours() ? reply.bytes() : Bytes{};
+    const auto question = question_in(asked);
+    if (!question) return std::nullopt;
+    Reply reply{known, asked, question.get()};
+    return reply.is_ours() && !reply.lacks_addresses() ? reply.bytes() : Bytes{};
+}
+
+Bytes question_for_others(const Known& known, const Asked& asked) {
+    const auto question = question_in(asked);
+    if (!question) return {};
+    const Reply reply{known, asked, question.get()};
+    return reply.lacks_addresses() ? reply.question_for_host()
+                                   : Bytes{asked.bytes.begin(), asked.bytes.end()};
+}
+
+Bytes answer_with(const Known& known, const Asked& asked, Bytes of_others) {
+    const auto question = question_in(asked);
+    if (!question) return {};
+    Reply reply{known, asked, question.get()};
+    if (!reply.lacks_addresses()) {
+        return of_others.empty() ? failure(asked.bytes) : std::move(of_others);
+    }
+    if (const auto said = read_packet(of_others)) reply.add_addresses(addresses_in(said));
+    return reply.bytes();
 }
 
 // By hand: a question whose answer nobody knows may be one that ldns does not know either.

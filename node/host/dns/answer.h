@@ -1,4 +1,4 @@
-// Questions of DNS and their answers as bytes. The only place that knows ldns.
+// Questions of DNS and their answers as bytes. Nothing above this knows ldns.
 #pragma once
 
 #include "node/base/bytes.h"
@@ -32,6 +32,12 @@ struct Asked {
 // Nothing: it is no question, and gets no answer. An answer without bytes: others know more of
 // that name.
 [[nodiscard]] std::optional<Bytes> answer(const Known& known, const Asked& asked);
+
+// What others are asked then: the same, or where the host is that a service has registered.
+[[nodiscard]] Bytes question_for_others(const Known& known, const Asked& asked);
+
+// The answer, once others have given theirs; that is empty if none of them did.
+[[nodiscard]] Bytes answer_with(const Known& known, const Asked& asked, Bytes of_others);
 
 // That the servers which know more do not answer.
 [[nodiscard]] Bytes failure(ByteView question);

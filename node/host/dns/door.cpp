@@ -15,6 +15,7 @@ using asio::ip::udp;
 
 constexpr std::chrono::seconds kIdle{10};
 constexpr std::size_t kQuestionMax = 4096;
+constexpr int kInOneTurn = 32;  // questions by UDP; then the other doors have theirs
 constexpr long kCallersMax = 128;
 
 // A caller by TCP: asks one question after another.
@@ -83,6 +84,9 @@ Door::Door(asio::io_context& loop, Desk& desk, Sockets sockets, std::vector<udp:
       pause_(loop) {}
 
 void Door::open() {
+    asio::error_code ignored;
+    sockets_.udp.non_blocking(true, ignored);
+    question_.resize(kQuestionMax);
     receive();
     accept();
 }
@@ -94,31 +98,40 @@ void Door::close() {
     pause_.cancel();
 }
 
-void Door::answer(const Bytes& question, bool by_tcp, const Done& done) {
-    auto out = dns::answer(*desk_.known, {question, by_tcp, ++desk_.draw, near_.get()});
+void Door::answer(ByteView question, bool by_tcp, const Done& done) {
+    const Asked asked{question, by_tcp, ++desk_.draw, near_.get()};
+    auto out = dns::answer(*desk_.known, asked);
     if (!out) return done({});
     if (!out->empty()) return done(std::move(*out));
-    relay_.ask(question, by_tcp, [question, done](Bytes got) {
-        done(got.empty() ? failure(question) : std::move(got));
-    });
+    // The same zone and the same draw lead to the same alias afterwards.
+    relay_.ask(question_for_others(*desk_.known, asked), by_tcp,
+               [known = desk_.known, near = near_, bytes = Bytes{question.begin(), question.end()},
+                by_tcp, draw = asked.draw, done](Bytes got) {
+                   done(answer_with(*known, {bytes, by_tcp, draw, near.get()}, std::move(got)));
+               });
 }
 
 void Door::receive() {
-    question_.resize(kQuestionMax);
-    sockets_.udp.async_receive_from(
-        asio::buffer(question_), from_,
-        [self = shared_from_this()](const asio::error_code& error, std::size_t size) {
-            if (!self->sockets_.udp.is_open()) return;
-            if (!error) {
-                self->question_.resize(size);
-                self->answer(self->question_, false, [self, to = self->from_](const Bytes& answer) {
-                    asio::error_code ignored;
-                    if (answer.empty() || !self->sockets_.udp.is_open()) return;
-                    self->sockets_.udp.send_to(asio::buffer(answer), to, 0, ignored);
-                });
-            }
-            self->receive();
-        });
+    auto then = [self = shared_from_this()](asio::error_code error, std::size_t size) {
+        auto& socket = self->sockets_.udp;
+        if (!socket.is_open()) return;
+        for (int count = 1; !error; ++count) {
+            self->answer_datagram(size);
+            if (count == kInOneTurn) break;
+            size = socket.receive_from(asio::buffer(self->question_), self->from_, 0, error);
+        }
+        self->receive();
+    };
+    sockets_.udp.async_receive_from(asio::buffer(question_), from_, std::move(then));
+}
+
+void Door::answer_datagram(std::size_t size) {
+    answer(ByteView{question_}.first(size), false,
+           [self = shared_from_this(), to = from_](const Bytes& bytes) {
+               asio::error_code ignored;
+               if (bytes.empty() || !self->sockets_.udp.is_open()) return;
+               self->sockets_.udp.send_to(asio::buffer(bytes), to, 0, ignored);
+           });
 }
 
 void Door::accept() {

@@ -41,10 +41,11 @@ public:
     void know(std::shared_ptr<const Near> near) { near_ = std::move(near); }
 
     using Done = std::function<void(Bytes)>;  // empty: no answer
-    void answer(const Bytes& question, bool by_tcp, const Done& done);
+    void answer(ByteView question, bool by_tcp, const Done& done);
 
 private:
     void receive();
+    void answer_datagram(std::size_t size);
     void accept();
 
     asio::io_context& loop_;
