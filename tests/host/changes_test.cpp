@@ -39,6 +39,25 @@ TEST(Changes, ThatAreOldAreForgottenAndThenThereMayHaveBeenSome) {
     EXPECT_GT(changes.last({"kv/"}), before);
 }
 
+TEST(Changes, OfOtherKeysLeaveTheNumberAsItIsForWhoKeepsAsking) {
+    asio::io_context loop;
+    Changes changes{loop, {1}};
+    changes.note("kv/a");
+    const auto seen = changes.last({"kv/"});
+    const auto others_change = [&](int times) {
+        for (int i = 0; i < times; ++i) {
+            changes.note("job/web");
+        }
+    };
+    for (int i = 0; i < 4; ++i) {
+        others_change(6000);
+        EXPECT_EQ(changes.last({"kv/"}), seen);
+    }
+    changes.note("kv/a");
+    others_change(20'000);
+    EXPECT_GT(changes.last({"kv/"}), seen) << "a change that was forgotten unseen still counts";
+}
+
 TEST(Changes, WakeThoseWhoWaitForThem) {
     asio::io_context loop;
     Changes changes{loop, {1}};

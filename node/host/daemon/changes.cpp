@@ -8,6 +8,7 @@ namespace shoal::host {
 namespace {
 
 constexpr std::size_t kRemembered = 10'000;
+constexpr std::size_t kAskedMost = 1024;  // clients choose the prefixes
 // Much that happens at one moment is one piece of news.
 constexpr std::chrono::milliseconds kCrowd{1};
 
@@ -40,10 +41,16 @@ void Changes::note(const std::string& key) {
 }
 
 std::uint64_t Changes::last(const Prefixes& prefixes) const {
-    const auto found = std::find_if(known_.rbegin(), known_.rend(), [&](const Change& change) {
-        return is_below(change.key, prefixes);
-    });
-    return found == known_.rend() ? forgotten_ : found->number;
+    if (asked_.size() >= kAskedMost && !asked_.contains(prefixes)) asked_.clear();
+    Asked& asked = asked_[prefixes];
+    if (asked.at < forgotten_) asked.last = forgotten_;
+    for (auto at = known_.rbegin(); at != known_.rend() && at->number > asked.at; ++at) {
+        if (!is_below(at->key, prefixes)) continue;
+        asked.last = at->number;
+        break;
+    }
+    asked.at = number_;
+    return asked.last;
 }
 
 std::optional<std::vector<std::string>> Changes::after(const Prefixes& prefixes,

@@ -15,6 +15,7 @@
 #include <deque>
 #include <functional>
 #include <list>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -35,7 +36,8 @@ public:
     // The number of the last change of all.
     [[nodiscard]] std::uint64_t now() const { return number_; }
 
-    // The number of the last change below the prefixes.
+    // The number of the last change below the prefixes. For whoever keeps asking it stays the same
+    // when that change is forgotten: clients take a new number for a reason to load all anew.
     [[nodiscard]] std::uint64_t last(const Prefixes& prefixes) const;
 
     // The keys below them that changed after `since`; nothing if that is not remembered.
@@ -53,6 +55,11 @@ private:
         std::string key{};
     };
 
+    struct Asked {
+        std::uint64_t last = 0;  // what last() answered,
+        std::uint64_t at = 0;    // when this was the last change of all
+    };
+
     struct Waiter {
         Prefixes prefixes{};
         std::shared_ptr<asio::steady_timer> timer{};
@@ -63,6 +70,7 @@ private:
     std::uint64_t number_;     // of the last change
     std::uint64_t forgotten_;  // of the last one that is not remembered
     std::deque<Change> known_;
+    mutable std::map<Prefixes, Asked> asked_;
     std::list<Waiter> waiters_;
     std::shared_ptr<Changes*> alive_;
 };
