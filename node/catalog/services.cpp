@@ -60,7 +60,7 @@ std::vector<Service> registered(const Sources& sources) {
                 .slot = what.id,
                 .address = what.address,
                 .answers = what.is_well() && trust_in(sources.view, lease->node) == needed,
-                .state = what.maintenance ? "in maintenance" : std::string{to_string(what.health)},
+                .state = what.maintenance ? kInMaintenance : std::string{to_string(what.health)},
                 .since = what.since,
                 .detail = what.output,
                 .tags = what.tags,

@@ -21,6 +21,8 @@ struct Door {
     friend bool operator==(const Door&, const Door&) = default;
 };
 
+inline constexpr const char* kInMaintenance = "in maintenance";  // a state of an instance
+
 struct Instance {
     std::string slot{};  // its number; of a global job the name of its node; else its id
     placement::Epoch epoch = 0;

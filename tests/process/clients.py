@@ -9,17 +9,35 @@ from harness import free_port
 
 FOLDER = os.path.join(os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache"), "shoal/clients")
 LIBRARIES = os.path.join(FOLDER, "usr/lib/python3/dist-packages")
-
-
+SCRIPTS = os.path.join(os.path.dirname(os.path.abspath(__file__)), "npm")
 NPM = os.path.join(os.path.dirname(FOLDER), "npm/node_modules")
 
 
 def node_program(name, *arguments):
     """(exit status, what it says) of a script in npm/, which has the packages of the npm registry."""
-    script = os.path.join(os.path.dirname(os.path.abspath(__file__)), "npm", name)
+    script = os.path.join(SCRIPTS, name)
     ran = subprocess.run(["node", script, *arguments], env={**os.environ, "NODE_PATH": NPM}, check=False, timeout=60,
                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
     return ran.returncode, ran.stdout.decode()
+
+
+class NodeProgram:
+    """Such a script that runs on."""
+
+    def __init__(self, folder, name, *arguments):
+        self.name = name
+        self.log_path = os.path.join(folder, name + ".log")
+        with open(self.log_path, "wb") as log:
+            self.process = subprocess.Popen(["node", os.path.join(SCRIPTS, name), *arguments],
+                                            env={**os.environ, "NODE_PATH": NPM}, stdout=log, stderr=log)
+
+    def read_log(self):
+        with open(self.log_path, encoding="utf-8") as log:
+            return log.read()
+
+    def close(self):
+        self.process.kill()
+        self.process.wait()
 
 
 def promtool(*arguments, stdin=None):

@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <array>
+#include <iterator>
 #include <set>
 #include <string_view>
 #include <utility>
@@ -97,12 +98,20 @@ json checks_in_state(const Known& known, const Question& question) {
     return out;
 }
 
-json node_checks(const Known& known, const Question& question) {
-    auto out = checks_in_state(known, {.name = "any"});
-    for (auto at = out.begin(); at != out.end();) {
-        at = (*at)["Node"] == question.name ? at + 1 : out.erase(at);
+// An answer about one node does not pay for the instances of all others.
+Services only_on(const Known& known, const std::string& node) {
+    Services out;
+    for (const auto& service : known.services) {
+        out.push_back({service.name, service.registered, service.labels});
+        std::copy_if(service.instances.begin(), service.instances.end(),
+                     std::back_inserter(out.back().instances),
+                     [&](const catalog::Instance& one) { return one.node_name == node; });
     }
     return out;
+}
+
+json node_checks(const Known& known, const Question& question) {
+    return checks_in_state({known.agent, only_on(known, question.name)}, {.name = "any"});
 }
 
 json list_nodes(const Known& known, const Question& /*question*/) {
@@ -111,10 +120,8 @@ json list_nodes(const Known& known, const Question& /*question*/) {
 
 json services_on(const Known& known, const std::string& node) {
     json out = json::object();
-    for (const auto& entry : consul::entries_of(known.services)) {
-        if (entry.node["Node"] == node) {
-            out[entry.service["ID"].get<std::string>()] = entry.service;
-        }
+    for (const auto& entry : consul::entries_of(only_on(known, node))) {
+        out[entry.service["ID"].get<std::string>()] = entry.service;
     }
     return out;
 }

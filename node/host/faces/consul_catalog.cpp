@@ -92,12 +92,16 @@ Entry entry_of(const catalog::Service& service, const catalog::Instance& instanc
                    {"EnableTagOverride", false},
                    {"CreateIndex", 1},
                    {"ModifyIndex", 1}};
-    out.status = instance.answers ? "passing" : "critical";
+    out.status = !instance.answers             ? "critical"
+                 : instance.state == "warning" ? "warning"
+                                               : "passing";
+    // Spring tells by this name that an instance is out of service.
+    const auto check = instance.state == catalog::kInMaintenance ? "Service Maintenance Mode"
+                                                                 : "Service '" + name + "' check";
     out.checks = {
         check_json(out.node, "serfHealth", "Serf Health Status", "passing", "the node is a member",
                    nullptr),
-        check_json(out.node, "service:" + out.service["ID"].get<std::string>(),
-                   "Service '" + name + "' check", out.status,
+        check_json(out.node, "service:" + out.service["ID"].get<std::string>(), check, out.status,
                    instance.detail.empty() ? instance.state : instance.detail, out.service)};
     return out;
 }

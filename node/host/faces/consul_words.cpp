@@ -25,13 +25,23 @@ http::Response with_headers(http::Response response, std::uint64_t index) {
 std::optional<milliseconds> parse_wait(const std::string& text) {
     constexpr std::array<std::pair<std::string_view, std::int64_t>, 4> kUnits{
         {{"ms", 1}, {"s", 1000}, {"m", 60'000}, {"h", 3'600'000}}};
-    const auto end = std::min(text.find_first_not_of("0123456789"), text.size());
-    const auto number = api::parse_number<std::uint32_t>(text.substr(0, end));
-    const auto* unit = std::find_if(kUnits.begin(), kUnits.end(), [&](const auto& one) {
-        return one.first == std::string_view{text}.substr(end);
-    });
-    if (!number || unit == kUnits.end()) return std::nullopt;
-    return milliseconds{*number * unit->second};
+    constexpr std::string_view kDigits = "0123456789";
+    constexpr std::size_t kTextMost = 64;  // keeps the sum within its type
+    if (text.empty() || text.size() > kTextMost) return std::nullopt;
+    milliseconds out{0};
+    // Programs in Go write 90 seconds as "1m30s".
+    for (std::string_view rest = text; !rest.empty();) {
+        const auto digits = rest.substr(0, rest.find_first_not_of(kDigits));
+        rest.remove_prefix(digits.size());
+        const auto word = rest.substr(0, rest.find_first_of(kDigits));
+        rest.remove_prefix(word.size());
+        const auto number = api::parse_number<std::uint32_t>(digits);
+        const auto* unit = std::find_if(kUnits.begin(), kUnits.end(),
+                                        [&](const auto& one) { return one.first == word; });
+        if (!number || unit == kUnits.end()) return std::nullopt;
+        out += milliseconds{*number * unit->second};
+    }
+    return out;
 }
 
 std::string text_of(const nlohmann::json& body) {

@@ -21,12 +21,27 @@ http::Response status_only(int status) {
     return {.status = status};
 }
 
-http::Response shown(const FaceCall& call, const json& document) {
+bool wants_json(const FaceCall& call) {
     const auto accept = call.request.headers.find("accept");
-    const bool as_json =
-        accept != call.request.headers.end() && accept->second.find("json") != std::string::npos;
-    if (!as_json) return {.content_type = "application/xml", .body = eureka::to_xml(document)};
-    return {.body = document.dump(-1, ' ', false, json::error_handler_t::replace)};
+    return accept != call.request.headers.end() && accept->second.find("json") != std::string::npos;
+}
+
+http::Response in_wanted_type(const FaceCall& call, std::string body) {
+    if (wants_json(call)) return {.body = std::move(body)};
+    return {.content_type = "application/xml", .body = std::move(body)};
+}
+
+http::Response shown(const FaceCall& call, const json& document) {
+    return in_wanted_type(call, wants_json(call)
+                                    ? document.dump(-1, ' ', false, json::error_handler_t::replace)
+                                    : eureka::to_xml(document));
+}
+
+// Every client reads all applications twice a minute.
+http::Response all_shown(const FaceCall& call, const Services& services) {
+    const auto make = [&] { return shown(call, eureka::applications_json(services)).body; };
+    return in_wanted_type(call,
+                          call.directory.text(wants_json(call) ? "apps.json" : "apps.xml", make));
 }
 
 // What stands between the slashes behind "/eureka" and "/apps".
@@ -48,7 +63,7 @@ std::vector<std::string> parts_of(std::string_view path) {
 void read(const FaceCall& call, const std::vector<std::string>& parts) {
     const auto known = call.directory.services();
     const auto& services = *known;
-    if (parts.size() == 1) return call.respond(shown(call, eureka::applications_json(services)));
+    if (parts.size() == 1) return call.respond(all_shown(call, services));
     const bool by_vip = parts[0] == "vips" || parts[0] == "svips";
     const auto wanted = parts[0] == "instances" ? std::string{} : http::lower(parts[1]);
     for (const auto& service : services) {

@@ -1,0 +1,41 @@
+"""Resolvers find services by name. What containers see is in containerd/test_name_server.py."""
+from faces import FacesTest
+from harness import main, until
+
+
+class Dns(FacesTest):
+    def test_names_lead_to_services_replicas_and_nodes(self):
+        a, b = self.begin()
+        until(lambda: self.dig(b, "web.shop.shoal.internal") == ["127.0.0.1"], "it has an address", b)
+        places = self.dig(b, "SRV", "_http._tcp.web.shop.shoal.internal")
+        self.assertEqual([place.split()[3] for place in places],
+                         ["0.web.shop.shoal.internal.", "1.web.shop.shoal.internal."])
+        self.assertEqual(self.dig(b, "+tcp", "0.web.shop.shoal.internal", "A", "a.node.shoal.internal", "A"),
+                         ["127.0.0.1", "127.0.0.1"])
+        self.assertEqual(self.dig(b, "shop-web.service.consul"), ["127.0.0.1"])
+        self.assertEqual(self.dig(b, "nobody.shop.shoal.internal"), [])
+        a.kill()
+        until(lambda: len(self.dig(b, "SRV", "web.shop.shoal.internal")) == 1, "one is left", b)
+
+    def test_a_service_that_names_its_host_is_found(self):
+        a, = self.with_faces("a")
+        self.register(a, "users", address="app.example")
+        self.register(a, "billing", address="192.0.2.9")
+        self.register(a, "orders", address="a")
+        until(lambda: self.dig(a, "orders.shoal.internal") == ["127.0.0.1"], "a node's name is its address", a)
+        self.assertEqual(self.dig(a, "CNAME", "users.service.consul"), ["app.example."])
+        self.assertEqual(self.dig(a, "SRV", "users.shoal.internal"), ["0 1 9000 app.example."])
+        self.assertEqual(self.dig(a, "-x", "192.0.2.9"), ["billing.shoal.internal."])
+
+    def test_a_resolver_goes_on_at_the_next_node_when_the_first_is_killed(self):
+        a, b = self.with_faces("a", "b")
+        self.register(b, "users", port=9001)
+        client = self.follower("dns", a.dns, b.dns)
+        until(lambda: "found 9001" in client.read_log(), "it finds the service", client)
+        a.kill()
+        self.register(b, "users", port=9002)
+        until(lambda: "found 9002" in client.read_log(), "and follows it", client, b)
+
+
+if __name__ == "__main__":
+    main()
