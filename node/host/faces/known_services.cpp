@@ -2,6 +2,7 @@
 
 #include "node/agent/all_logs.h"
 #include "node/agent/facts.h"
+#include "node/catalog/revocations.h"
 
 #include <algorithm>
 #include <map>
@@ -27,7 +28,9 @@ Services services_at(const agent::Agent& agent) {
         if (member.standing == Standing::Left) continue;
         sources.addresses[member.claim.about] = member.claim.endpoint.ip;
     }
-    sources.leases = leases_in(agent);
+    sources.leases = catalog::leases_in_force(
+        sources.view,
+        agent::facts_below(agent.store(), agent.self(), std::string{agent::kServicePrefix}));
     auto out = catalog::services(sources);
     // A job that came later may be called so elsewhere.
     std::set<std::string> taken;

@@ -1,6 +1,8 @@
 #include "node/host/leases/leases.h"
 
+#include "node/agent/all_logs.h"
 #include "node/agent/facts.h"
+#include "node/catalog/revocations.h"
 #include "node/host/faces/known_services.h"
 #include "node/host/identity/secret.h"
 
@@ -35,6 +37,23 @@ bool is_looked_at(const Check& check) {
 
 std::string key_of(const std::string& id) {
     return std::string{agent::kServicePrefix} + id;
+}
+
+catalog::ServiceFacts service_facts(const agent::Agent& agent, const std::string& id = "") {
+    return agent::facts_below(agent.store(), agent.self(), key_of(id));
+}
+
+// Replicas need their room in this node's log, however many services it has ended.
+bool has_room_to_revoke(const agent::Agent& agent) {
+    constexpr std::size_t kRevokedBytesMost = std::size_t{128} * 1024;
+    const std::string_view prefix = agent::kServicePrefix;
+    std::size_t bytes = 0;
+    for (const auto& [key, stored] : agent.store().own_log().records()) {
+        const bool revokes =
+            key.starts_with(prefix) && key.find('/', prefix.size()) != std::string::npos;
+        if (revokes) bytes += store::weight(key, stored.record.value);
+    }
+    return bytes < kRevokedBytesMost;
 }
 
 }  // namespace
@@ -120,8 +139,19 @@ bool Leases::set_maintenance(const std::string& id, bool on) {
 
 bool Leases::drop(const std::string& id) {
     resume();
-    if (all_.erase(id) == 0) return false;
-    if (auto* member = node_.member()) member->publish({{{key_of(id), std::nullopt}}});
+    const auto gone = all_.extract(id);
+    if (!gone) return false;
+    auto* member = node_.member();
+    if (member == nullptr) return true;
+    const auto& agent = member->agent();
+    agent::HostFacts told{{{key_of(id), std::nullopt}}};
+    for (const auto& one : catalog::revocations_for(agent.placement().view(),
+                                                    service_facts(agent, id), gone.mapped().what)) {
+        if (!has_room_to_revoke(agent)) break;
+        told.facts.push_back(
+            {key_of(catalog::name_of(one)), Blob{catalog::encode_revocation(one)}});
+    }
+    member->publish(std::move(told));
     return true;
 }
 
@@ -177,11 +207,15 @@ void Leases::share() {
     if (std::exchange(number_, number) != number || !settled) changed_ = now;
     if (now - changed_ > kQuiet) return;
     const auto& view = member->agent().placement().view();
-    const auto all = leases_in(member->agent());
+    const auto facts = service_facts(member->agent());
+    const auto all = catalog::leases_in_force(view, facts);
     for (const auto& id : catalog::taken_over(view, all)) {
         drop(id);
     }
     if (!settled) return;
+    for (const auto& one : catalog::spent_revocations(node_.clock().now(), view, facts)) {
+        node_.member()->publish({{{key_of(catalog::name_of(one)), std::nullopt}}});
+    }
     for (auto& what : catalog::orphans(node_.clock().now(), view, all)) {
         if (!all_.contains(what.id) && has_room(what)) keep(std::move(what));
     }

@@ -1,0 +1,52 @@
+// The end of a service whose lease a silent node still holds.
+//
+// Only that node can take the lease out of its log, so others would take it over again after each
+// deregistration. Who ends the service therefore revokes that lease in its own log. A revocation
+// counts only while the node is silent: one that is back speaks for itself.
+#pragma once
+
+#include "node/catalog/leases.h"
+
+#include <cstdint>
+#include <set>
+#include <string>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+namespace shoal::catalog {
+
+// Names one state of one lease, so that a later registration is not meant.
+struct Revocation {
+    std::uint32_t moves = 0;  // a number first: these bytes never read as a registration
+    NodeId node{};
+    std::string id{};
+    WallTime since{};
+    friend auto operator<=>(const Revocation&, const Revocation&) = default;
+};
+
+auto fields(Is<Revocation> auto& v) {
+    return std::tie(v.moves, v.node, v.id, v.since);
+}
+
+// "ID/NODE": it stands among the registrations, whose ids have no slash.
+[[nodiscard]] std::string name_of(const Revocation& revocation);
+[[nodiscard]] Bytes encode_revocation(const Revocation& revocation);
+
+// What stands below "service/" in the logs, and in whose.
+using ServiceFacts = std::vector<std::pair<NodeId, Blob>>;
+
+// The leases that are not revoked.
+[[nodiscard]] std::vector<Lease> leases_in_force(const placement::View& view,
+                                                 const ServiceFacts& facts);
+
+// What this node publishes when it ends that service.
+[[nodiscard]] std::vector<Revocation> revocations_for(const placement::View& view,
+                                                      const ServiceFacts& facts,
+                                                      const Registration& ended);
+
+// Those of this node whose lease is gone, or whose holder has been back for a while.
+[[nodiscard]] std::set<Revocation> spent_revocations(Instant now, const placement::View& view,
+                                                     const ServiceFacts& facts);
+
+}  // namespace shoal::catalog

@@ -1,0 +1,153 @@
+"""Services that shoal did not start: their checks, who looks after them, and very many of them."""
+import http.client
+import http.server
+import json
+import socket
+import threading
+
+from faces import WEB, FacesTest
+from harness import UnixConnection, free_port, main, until
+
+
+class Registered(FacesTest):
+    def test_what_is_checked_is_as_its_check_finds_it(self):
+        a, b = self.begin()
+        ran = b.cli("service", "register", "api", "--port", str(a.prometheus), "--every", "1s",
+                    "--check-http", f"http://127.0.0.1:{a.prometheus}/metrics")
+        self.assertEqual(ran.code, 0, ran)
+        ran = b.cli("service", "register", "closed", "--port", "9", "--check-tcp", "127.0.0.1:9", "--every", "1s")
+        self.assertEqual(ran.code, 0, ran)
+        until(lambda: self.services(a) == {("api", "api"): "passing", ("closed", "closed"): "critical"},
+              "each is as it answers", a, b)
+        self.shows(a, ("service", "ls", "api"), "api api b answers")
+        self.shows(a, ("service", "ls", "closed"), "critical: ", "refused")
+        self.assertEqual(a.cli("service", "deregister", "api").code, 0, "through the other node")
+        until(lambda: self.services(a) == {("closed", "closed"): "critical"}, "it is gone", a)
+        ran = a.cli("service", "register", "x y")
+        self.assertIn("name: expected letters", ran.err)
+
+    def test_another_node_goes_on_with_what_a_lost_one_had(self):
+        a, b = self.begin()
+        check = ("--check-tcp", f"127.0.0.1:{a.consul}", "--every", "1s")
+        self.assertEqual(b.cli("service", "register", "api", "--port", "80", *check).code, 0)
+        until(lambda: self.services(a) == {("api", "api"): "passing"}, "it is well", a)
+
+        def holder(node):
+            _, known = node.api("GET", "/v1/services")
+            return [one["node"] for service in known["services"] for one in service["instances"]
+                    if service["registered"]]
+        self.assertEqual(holder(a), ["b"])
+        b.kill()
+        until(lambda: holder(a) == ["a"], "the other one has it", a)
+        b.start()
+        until(lambda: b.api("POST", "/v1/services/api/health", {"health": "passing"})[0] == 404,
+              "who comes back leaves it there", a, b)
+        self.assertEqual((holder(a), holder(b)), (["a"], ["a"]))
+        self.assertEqual(b.cli("service", "deregister", "api").code, 0)
+        until(lambda: holder(b) == [] and holder(a) == [], "nobody has it any more", a, b)
+
+    def test_what_was_taken_over_can_be_ended_while_its_first_node_is_away(self):
+        a, b = self.cluster("a", "b")
+        self.register(b, "api")
+        until(lambda: self.services(a), "the other node knows it", a)
+        b.kill()
+        until(lambda: a.api("DELETE", "/v1/services/api")[0] == 200, "and takes it over", a)
+        until(lambda: not self.services(a), "it is gone", a)
+        a.kill()
+        a.start()
+        until(lambda: not self.services(a), "also after a restart", a)
+
+    def test_a_page_of_any_length_is_well(self):
+        class Page(http.server.BaseHTTPRequestHandler):
+            def do_GET(self):
+                self.send_response(200)
+                self.send_header("Content-Length", str(1 << 20))
+                self.end_headers()
+                self.wfile.write(b"x" * (1 << 20))
+
+            def log_message(self, *_):
+                pass
+        server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Page)
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        self.addCleanup(server.server_close)
+        self.addCleanup(server.shutdown)
+        a, _ = self.begin()
+        ran = a.cli("service", "register", "long", "--check-http", f"http://127.0.0.1:{server.server_port}/")
+        self.assertEqual(ran.code, 0, ran)
+        until(lambda: self.services(a) == {("long", "long"): "passing"}, "it is well", a)
+
+    def test_a_storm_of_registrations_is_taken_and_known_everywhere(self):
+        a, b = self.joined(*(self.node(name, flags=["--face", f"consul=127.0.0.1:{free_port()},write"])
+                             for name in ("a", "b")))
+        ports = [int(node.flags[1].split(":")[1].split(",")[0]) for node in (a, b)]
+        connection = http.client.HTTPConnection("127.0.0.1", ports[0], timeout=60)
+        self.addCleanup(connection.close)
+
+        def register(number):
+            body = json.dumps({"ID": f"s{number}", "Name": f"service-{number % 100}", "Port": 80})
+            connection.request("PUT", "/v1/agent/service/register", body)
+            answer = connection.getresponse()
+            return answer.status, answer.read().decode()
+        for number in range(1000):
+            self.assertEqual(register(number), (200, ""))
+        # Replicas need their room in what a node tells the others.
+        status, text = register(1000)
+        self.assertEqual(status, 429, text)
+        self.assertIn("register with another node", text)
+        self.assertEqual(register(7)[0], 200, "those that are there may go on")
+        self.apply(a, **{**WEB, "replicas": 1})
+        until(lambda: len(self.healthy_on(b, "shop%2Fweb")) == 1, "and so may replicas", a, b)
+        until(lambda: len(json.loads(self.ask(ports[1], "GET", "/v1/health/service/service-7")[1])) == 10,
+              "the other node has all", b)
+        self.assertEqual(len(json.loads(self.ask(ports[1], "GET", "/v1/catalog/services")[1])), 102)
+        self.never_read(ports[1])
+        self.assertEqual(len(json.loads(self.ask(ports[1], "GET", "/v1/health/service/service-7")[1])), 10)
+
+    def never_read(self, port):
+        """Clients that ask for all there is, again and again, and read nothing."""
+        for _ in range(30):
+            client = socket.create_connection(("127.0.0.1", port))
+            self.addCleanup(client.close)
+            client.setblocking(False)
+            try:
+                for _ in range(1000):
+                    client.sendall(b"GET /v1/health/state/any HTTP/1.1\r\nHost: x\r\n\r\n")
+            except BlockingIOError:
+                pass
+
+    def register_a_thousand(self, node, network):
+        """Fifty at a time: what comes together is signed and checked together."""
+        connections = [UnixConnection(node.socket, 60) for _ in range(50)]
+        for first in range(0, 1000, len(connections)):
+            for number, connection in enumerate(connections, first):
+                body = {"name": "many", "address": f"127.{network}.{number // 250}.{number % 250 + 1}", "port": 80}
+                connection.request("PUT", f"/v1/services/{node.name}-{number}", json.dumps(body),
+                                   {"Content-Type": "application/json"})
+            for connection in connections:
+                answer = connection.getresponse()
+                self.assertEqual(answer.status, 200, answer.read())
+        for connection in connections:
+            connection.close()
+
+    def test_ten_thousand_instances_are_answered_for_at_every_face(self):
+        a, = self.with_faces("a")
+        others = [self.node(f"n{number}").start() for number in range(9)]
+        for node in others:
+            ran = node.cli("join", a.address, "--token-file", "-", stdin=self.token_of(a).encode())
+            self.assertEqual(ran.code, 0, ran)
+        for network, node in enumerate((a, *others), 1):
+            self.register_a_thousand(node, network)
+
+        def read(port, path):
+            return json.loads(self.ask(port, "GET", path, headers={"Accept": "application/json"})[1])
+        until(lambda: len(self.services(a)) == 10_000, "one node knows all", a)
+        until(lambda: len(read(a.consul, "/v1/health/service/many?passing")) == 10_000, "Consul's clients do", a)
+        self.assertEqual(len(read(a.consul, "/v1/agent/checks")), 1000)
+        self.assertEqual(len(read(a.eureka, "/eureka/apps/MANY")["application"]["instance"]), 10_000)
+        until(lambda: len(read(a.prometheus, "/targets/all")) == 10_000, "Prometheus does", a)
+        until(lambda: self.dig(a, "n8-999.many.shoal.internal") == ["127.10.3.250"], "the last has a name", a)
+        self.assertGreater(len(self.dig(a, "+tcp", "many.shoal.internal")), 3000, "about what 64 KiB hold")
+
+
+if __name__ == "__main__":
+    main()
