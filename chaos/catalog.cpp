@@ -24,6 +24,17 @@ std::vector<Service> services_at(const Machine& m) {
 
 using Place = std::tuple<std::string, NodeId, placement::Epoch>;  // job, node, epoch
 
+// Nobody can tell a host that is off from one that is cut off, so its replicas stay listed until
+// they are replaced. They get connections only where no replica on a running node does.
+bool is_last_resort(const Service& service, const catalog::Instance& instance,
+                    const std::set<NodeId>& up) {
+    if (up.contains(instance.node)) return false;
+    return !instance.answers ||
+           std::none_of(service.instances.begin(), service.instances.end(), [&](const auto& other) {
+               return other.answers && up.contains(other.node);
+           });
+}
+
 }  // namespace
 
 std::string wrong_answer(const View& view, const std::string& job) {
@@ -57,7 +68,9 @@ std::string wrong_answer(const View& view, const std::string& job) {
 // L11: all nodes answer alike, and name what really runs.
 std::optional<std::string> Oracles::l11_all_answer_alike() const {
     std::set<Place> running;
+    std::set<NodeId> up;
     for (const auto& m : cluster_.machines()) {
+        if (m->runs()) up.insert(m->id);
         for (const auto& [id, container] : m->containers) {
             running.insert({id.slot.job, m->id, id.epoch});
         }
@@ -78,7 +91,9 @@ std::optional<std::string> Oracles::l11_all_answer_alike() const {
     for (const auto& service : said) {
         for (const auto& instance : service.instances) {
             const Place place{service.name, instance.node, instance.epoch};
-            if (!running.contains(place)) return service.name + " is answered for and does not run";
+            if (!running.contains(place) && !is_last_resort(service, instance, up)) {
+                return service.name + " is answered for and does not run";
+            }
             if (instance.answers) named.insert(place);
         }
     }

@@ -24,6 +24,11 @@ TEST(Run, AnotherSeedIsAnotherTrace) {
     EXPECT_NE(run(small(7)).trace, run(small(8)).trace);
 }
 
+TEST(Run, AReplicaOfAHostThatIsLostMayStayListedUntilItIsReplaced) {
+    const auto result = run({.nodes = 3, .seed = 30572, .faults_for = std::chrono::seconds{30}});
+    EXPECT_FALSE(result.violation);
+}
+
 TEST(Run, TheCodecChangesNothing) {
     auto bare = small(3);
     bare.wire = false;
