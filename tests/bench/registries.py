@@ -1,4 +1,4 @@
-"""Three nodes of a registry, shoal's or etcd's, and how each is written to and watched by HTTP."""
+"""The nodes of a registry, shoal's or etcd's, and how each is written to and watched by HTTP."""
 import base64
 import http.client
 import json
@@ -20,9 +20,9 @@ class Registry:
     port = 0
     headers = {}
 
-    def __init__(self, folder, network):
+    def __init__(self, folder, network, nodes=NODES):
         self.folder = folder
-        self.addresses = [f"127.{network}.0.{number + 1}" for number in range(NODES)]
+        self.addresses = [f"127.{network}.0.{number + 1}" for number in range(nodes)]
         self.processes = {}
 
     def __enter__(self):
@@ -55,11 +55,17 @@ class Registry:
 
     def write(self, number, key, value, timeout=5):
         """Whether it was acknowledged by two disks or more."""
-        method, path, body = self.put(key, value)
+        return self.answers(number, *self.put(key, value), timeout=timeout)
+
+    def answers(self, number, method, path, body=None, timeout=3):
         try:
             return self.ask(number, method, path, body, timeout)[0] == 200
         except (OSError, http.client.HTTPException, ValueError):
             return False
+
+    def until_all_write(self):
+        for number in range(len(self.addresses)):
+            self.until_written(number)
 
     def until_written(self, number):
         """Seconds until a write succeeds there."""
@@ -88,7 +94,7 @@ class Shoal(Registry):
                                  f"{address}:{self.port}", "--face", f"dns={address}:5353", *enter])
             if not number:
                 self.let_others_in(door, token)
-        self.until_written(0)
+        self.until_all_write()
 
     @staticmethod
     def let_others_in(door, token):
@@ -112,6 +118,8 @@ class Shoal(Registry):
         lines = [f"{method} {path} HTTP/1.1", "Host: localhost", *map(": ".join, self.headers.items()), "", ""]
         return "\r\n".join(lines).encode()
 
+    # A read, a list and a write, each as a client gets it that asks for nothing special.
+    everyday = [("GET", "/v1/kv/probe"), ("GET", "/v1/services"), ("PUT", "/v1/kv/alone", {"value": "x"})]
     news = b'"kv/w/'
     begun = None
 
@@ -121,9 +129,9 @@ class Etcd(Registry):
     port = 2379
 
     def start(self):
-        for number in range(NODES):
+        for number in range(len(self.addresses)):
             self.bring_up(number)
-        self.until_written(0)
+        self.until_all_write()
 
     def bring_up(self, number):
         address = self.addresses[number]
@@ -143,5 +151,8 @@ class Etcd(Registry):
         return (f"POST /v3/watch HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\n"
                 f"Content-Length: {len(body)}\r\n\r\n{body}").encode()
 
+    everyday = [("POST", "/v3/kv/range", {"key": base64_of("probe")}),
+                ("POST", "/v3/kv/range", {"key": base64_of("w/"), "range_end": base64_of("w0")}),
+                ("POST", "/v3/kv/put", {"key": base64_of("alone"), "value": base64_of("x")})]
     news = b'"events"'
     begun = b'"created":true'

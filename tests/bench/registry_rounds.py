@@ -1,5 +1,5 @@
 """Inside the world: `registry_rounds.py [--quick]`. Three nodes of shoal and three of etcd, in turn: durable writes,
-how soon watchers hear of a change, and what a lost node costs. Then names, beside unbound.
+how soon watchers hear of a change, and what lost nodes cost. Then ten nodes of each, and names beside unbound.
 
 The load comes from programs written in C, which are not what limits either.
 """
@@ -84,24 +84,25 @@ class Watchers:
 
     def __init__(self, registry, count):
         self.registry = registry
+        self.nodes = len(registry.addresses)
         self.selector = selectors.DefaultSelector()
         self.sockets = []
         for number in range(count):
-            one = socket.create_connection((registry.addresses[number % NODES], registry.port), 10)
+            one = socket.create_connection((registry.addresses[number % self.nodes], registry.port), 10)
             self.sockets.append(one)
-            self.selector.register(one, selectors.EVENT_READ, number % NODES)
+            self.selector.register(one, selectors.EVENT_READ, number % self.nodes)
         if registry.begun:
             self._ask()
-            self._hear(registry.begun)
+            self._hear(registry.begun, time.monotonic())
 
     def _ask(self):
-        requests = [self.registry.watch(number) for number in range(NODES)]
+        requests = [self.registry.watch(number) for number in range(self.nodes)]
         for number, one in enumerate(self.sockets):
-            one.sendall(requests[number % NODES])
+            one.sendall(requests[number % self.nodes])
 
-    def _hear(self, what):
+    def _hear(self, what, since):
         """Seconds until the last has it."""
-        since, heard = time.monotonic(), set()
+        heard = set()
         while len(heard) < len(self.sockets):
             if time.monotonic() > since + 20:
                 raise Failed(f"{self.registry.name}: {len(self.sockets) - len(heard)} watchers heard nothing")
@@ -114,10 +115,11 @@ class Watchers:
         if not self.registry.begun:
             self._ask()
             time.sleep(0.05)  # Until all wait; what comes before that is no part of the measurement.
-        writer = threading.Thread(target=self.registry.write, args=(number % NODES, f"w/{number}", str(number)))
+        writer = threading.Thread(target=self.registry.write, args=(number % self.nodes, f"w/{number}", str(number)))
+        since = time.monotonic()
         writer.start()
         try:
-            return self._hear(self.registry.news)
+            return self._hear(self.registry.news, since)
         finally:
             writer.join()
 
@@ -137,6 +139,16 @@ def one_round(registry, told):
         watchers.close()
     registry.kill(0)
     yield "node killed -> next write, ms", registry.until_written(1) * 1000
+    registry.kill(1)
+    yield "two dead: of read, list, write succeed", sum(registry.answers(2, *call) for call in registry.everyday)
+
+
+def spread(registry, changes):
+    """The 99th percentile of the seconds from the start of a write until a watcher at each node has it."""
+    watchers = Watchers(registry, len(registry.addresses))
+    took = [watchers.change(number) for number in range(changes)]
+    watchers.close()
+    return statistics.quantiles(took, n=100, method="inclusive")[98]
 
 
 def names(folder, seconds):
@@ -180,6 +192,9 @@ def main():
                 with kind(tempfile.mkdtemp(dir=folder), random.randint(1, 254)) as registry:
                     for row, value in one_round(registry, told):
                         samples[row][kind.name].append(value)
+                with kind(tempfile.mkdtemp(dir=folder), random.randint(1, 254), 10) as registry:
+                    took = spread(registry, 10 * told.changes)
+                    samples["change -> known on ten nodes, p99, ms"][kind.name].append(took * 1000)
             for who, value in names(folder, told.seconds):
                 samples["names/s"][who].append(value)
     print(f"medians; {os.cpu_count()} cores for all nodes and their callers together\n")
