@@ -45,7 +45,8 @@ class NameServer(TwoNodes):
         path = os.path.join(self.folder, "resolv.conf")
         with open(path, "w", encoding="utf-8") as file:
             file.write(text)
-        return ["nsenter", f"--net=/proc/{self.web}/ns/net", "unshare", "--mount", "sh", "-c", AS_INSIDE, path, *program]
+        return ["nsenter", f"--net=/proc/{self.web}/ns/net", "unshare", "--mount", "sh", "-c", AS_INSIDE, path,
+                *program]
 
     def says(self, *program):
         ran = subprocess.run(self.words(*program), stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
@@ -86,14 +87,15 @@ class NameServer(TwoNodes):
         found = {"names": ["_9000._tcp.api.eight.shoal.internal"], "refresh_interval": "1s"}
         with open(scraper, "w", encoding="utf-8") as file:
             json.dump({"scrape_configs": [{"job_name": "api", "dns_sd_configs": [found]}]}, file)
-        self.begin(f"{FOLDER}/usr/bin/prometheus", f"--config.file={scraper}", f"--storage.tsdb.path={self.folder}/data",
-                   "--web.listen-address=127.0.0.1:9090")
+        self.begin(f"{FOLDER}/usr/bin/prometheus", f"--config.file={scraper}",
+                   f"--storage.tsdb.path={self.folder}/data", "--web.listen-address=127.0.0.1:9090")
 
         def targets():
             text = self.fetch(self.web, "127.0.0.1:9090/api/v1/targets")
             found = json.loads(text)["data"]["activeTargets"] if text.startswith("{") else []
             return {one["labels"]["instance"].split(":")[0] for one in found}
-        until(lambda: targets() == {"0.api.eight.shoal.internal", "1.api.eight.shoal.internal"}, "and so has Prometheus")
+        until(lambda: targets() == {"0.api.eight.shoal.internal", "1.api.eight.shoal.internal"},
+              "and so has Prometheus")
 
 
 if __name__ == "__main__":

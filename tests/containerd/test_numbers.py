@@ -1,4 +1,5 @@
-"""A real Prometheus beside two nodes with containers: what the shipped dashboard asks for is there, also after a power cut."""
+"""A real Prometheus beside two nodes with containers: what the shipped dashboard asks for is there, also
+after a power cut."""
 import json
 import os
 import subprocess

@@ -9,7 +9,8 @@ import unittest
 ROOT = os.environ["SHOAL_SOURCE_DIR"]
 sys.path.insert(0, os.path.join(ROOT, "scripts/dev/tidy"))
 import changed  # noqa: E402
-ITSELF = ("dev", "scripts/dev", ".clang-tidy", "setup.cfg", "CMakePresets.json")
+ITSELF = ("dev", "scripts/dev", ".clang-tidy", "setup.cfg", "CMakePresets.json", "tests/process/npm")
+KEPT = os.path.join(os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache"), "shoal")
 # A project of one folder, which CMake is soon done with.
 PROJECT = {
     "CMakeLists.txt": "cmake_minimum_required(VERSION 3.25)\nproject(planted LANGUAGES CXX)\n"
@@ -51,6 +52,10 @@ class Lint(unittest.TestCase):
         protos = os.path.join(self.tree, "build/protos/usr/share/gocode/src/github.com/containerd")
         for path in ("containerd/api/services/tasks/v1/tasks.proto", "cgroups/stats/v1/metrics.proto"):
             self.write(os.path.join(protos, path), "")
+        # `./dev` would fetch these tools of other tests anew for each case.
+        os.makedirs(os.path.join(self.root, "cache/shoal"))
+        for name in ("registry", "buildah", "clients", "npm"):
+            os.symlink(os.path.join(KEPT, name), os.path.join(self.root, "cache/shoal", name))
         for path, text in PROJECT.items():
             self.write(path, text)
         self.environment = {**os.environ, "XDG_CACHE_HOME": os.path.join(self.root, "cache"),
