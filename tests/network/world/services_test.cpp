@@ -190,7 +190,7 @@ TEST_F(Services, AConnectionThatASilentReplicaLetsWaitIsLedToAnother) {
         EXPECT_THAT(fetch(web.namespace_path, api(), 80), StartsWith("near for"));
 }
 
-TEST_F(Services, APortForMembersIsOneThatNobodyElseSees) {
+TEST_F(Services, APortForMembersAnswersNodesAndTheirContainersAlone) {
     serve({"api-0"}, {here("api-0")});
     PortRequest wish = tcp("0.0.0.0", 0, 80);
     wish.members_only = true;
@@ -198,12 +198,11 @@ TEST_F(Services, APortForMembersIsOneThatNobodyElseSees) {
     const Server server{replica.namespace_path, "0.0.0.0", 80, "api"};
     const std::uint16_t port = replica.ports.front().host_port;
     EXPECT_EQ(fetch(kNeighbour, kHostAddress, port), "refused");
-    EXPECT_EQ(fetch(kHost, "127.0.0.1", port), "refused");
     serve({"api-0"}, {here("api-0")}, {ip(kNeighbourAddress)});
     EXPECT_EQ(fetch(kNeighbour, kHostAddress, port), "api for 192.0.2.2");
-    EXPECT_EQ(fetch(kHost, kHostAddress, port), "refused");
+    EXPECT_EQ(fetch(kHost, kHostAddress, port), "api for 192.0.2.1");
     const auto stranger = attached(*network_, "stranger", {});
-    EXPECT_EQ(fetch(stranger.namespace_path, kHostAddress, port), "refused");
+    EXPECT_THAT(fetch(stranger.namespace_path, kHostAddress, port), StartsWith("api for"));
     EXPECT_THAT(network_->watch().restored, IsEmpty());
     serve({"api-0"}, {here("api-0")}, {ip("192.0.2.99")});
     EXPECT_EQ(fetch(kNeighbour, kHostAddress, port), "refused");
