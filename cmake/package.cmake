@@ -40,7 +40,7 @@ pressed(${made}/changelog changelog.Debian.gz)
 pressed(${PROJECT_SOURCE_DIR}/CHANGELOG.md changelog.gz)
 # The pages for whoever runs shoal: those that operations.md lists.
 foreach(page operations install configuration commands compose logs containers volumes images discovery networks nodes writes
-        backup security troubleshooting api)
+        consul dns backup security troubleshooting api)
     pressed(${PROJECT_SOURCE_DIR}/docs/${page}.md ${page}.md.gz)
     list(APPEND pages ${made}/${page}.md.gz)
 endforeach()
