@@ -42,12 +42,13 @@ struct NodeFacts {
     std::uint32_t level = kFirstLevel;  // see node/base/level.h
     // How often a device came that a job had lacked here: then others ask this node again.
     std::uint64_t devices_came = 0;
+    bool routes = false;  // its containers have networks of their own, so they can share a port
     friend bool operator==(const NodeFacts&, const NodeFacts&) = default;
 };
 
 auto fields(Is<NodeFacts> auto& v) {
     return std::tie(v.name, v.zone, v.version, v.labels, v.capacity, v.runtime, v.draining,
-                    v.addresses, v.privileged, v.binds, v.level, v.devices_came);
+                    v.addresses, v.privileged, v.binds, v.level, v.devices_came, v.routes);
 }
 
 [[nodiscard]] Bytes encode_facts(const NodeFacts& facts);

@@ -346,7 +346,8 @@ void Agent::on(Instant /*now*/, const HostFacts& told, Effects& /*out*/) {
     std::erase_if(publish.facts, [](const store::Fact& fact) {
         const std::string_view key{fact.key};
         return !key.starts_with(kImagePrefix) && !key.starts_with(kLoginPrefix) &&
-               !key.starts_with(kPermitPrefix) && !key.starts_with(kServicePrefix);
+               !key.starts_with(kPermitPrefix) && !key.starts_with(kServicePrefix) &&
+               !key.starts_with(kNetworkPrefix);
     });
     if (!publish.facts.empty()) errands_.push_back(store::Input{std::move(publish)});
     if (!told.devices) return;

@@ -24,6 +24,9 @@ inline constexpr std::string_view kPermitPrefix = "permit/";  // placement::Perm
 // A service that was registered with the node: catalog::Registration.
 inline constexpr std::string_view kServicePrefix = "service/";
 
+// The subnet of the node and the addresses of its containers: node/agent/subnets.h.
+inline constexpr std::string_view kNetworkPrefix = "net/";
+
 inline constexpr std::string_view kGravePrefix = "grave/";  // node/agent/grave.h
 
 }  // namespace shoal::agent

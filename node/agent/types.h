@@ -193,8 +193,8 @@ auto fields(Is<Tick> auto& v) {
 }
 
 // Facts of the host for this node's log. Only keys that begin with kImagePrefix, kLoginPrefix,
-// kPermitPrefix or kServicePrefix are taken. What devices it has, if it says so, stays with this
-// node.
+// kPermitPrefix, kServicePrefix or kNetworkPrefix are taken. What devices it has, if it says so,
+// stays with this node.
 struct HostFacts {
     std::vector<store::Fact> facts{};
     std::optional<placement::HostDevices> devices{};

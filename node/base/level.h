@@ -10,8 +10,9 @@
 namespace shoal {
 
 inline constexpr std::uint32_t kFirstLevel = 1;  // shoal 0.1.0, which tells none
-// Keeps what it does not know of a job, and knows that a job may go without the filter of system
-// calls.
-inline constexpr std::uint32_t kLevel = 2;
+// Level 2 keeps what it does not know of a job, and knows that a job may go without the filter of
+// system calls. Level 3 knows ports that replicas share, and networks that keep siblings apart.
+inline constexpr std::uint32_t kOneNetworkLevel = 3;
+inline constexpr std::uint32_t kLevel = kOneNetworkLevel;
 
 }  // namespace shoal

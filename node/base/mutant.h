@@ -84,6 +84,12 @@ enum class Mutant : std::uint8_t {
     MissDeadlines,       // a node that does not answer a request for bids is waited for without end
     KeepGoneJobs,        // placement remembers deleted jobs for ever
     KeepEndedSlots,      // the ledger remembers the replicas of deleted jobs for ever
+    ShareWithAnyJob,     // replicas of two jobs share a published port of one node
+    // subnets
+    OwnSubnetFirst,      // of two claims of a subnet every node prefers its own
+    ForgetSubnetRank,    // a node that restarts claims its subnet as a newcomer would
+    KeepDisputedSubnet,  // who has lost a subnet never takes another
+    DeadKeepSubnets,     // the claim of a node that is gone counts against the living
 };
 
 inline Mutant active_mutant = Mutant::None;

@@ -57,12 +57,14 @@ struct Naming {
     // Where jobs of other projects find it, and it finds them, as siblings do. "shop_default" is
     // the whole project "shop".
     std::vector<std::string> networks{};
+    bool isolated = false;  // it is in `networks` alone, and not with all its siblings
+    bool internal = false;  // its containers reach nothing but the containers of its networks
     Rest rest{};
     friend bool operator==(const Naming&, const Naming&) = default;
 };
 
 auto fields(Is<Naming> auto& v) {
-    return std::tie(v.aliases, v.links, v.networks, v.rest);
+    return std::tie(v.aliases, v.links, v.networks, v.isolated, v.internal, v.rest);
 }
 
 inline constexpr std::size_t kAliasesMax = 64;

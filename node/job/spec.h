@@ -44,13 +44,16 @@ struct PortWish {
     PortReach reach = PortReach::Published;  // if for the other nodes alone, host_ip is empty
     // The lowest free one from host_port to this; 0: host_port alone, as older nodes take it.
     std::uint16_t host_port_last = 0;
+    // All replicas share host_port, and every node answers there. Each replica gets another port
+    // for the other nodes. Set by the accepting node, from Template::publish.
+    bool shared = false;
     Rest rest{};
     friend bool operator==(const PortWish&, const PortWish&) = default;
 };
 
 auto fields(Is<PortWish> auto& v) {
     return std::tie(v.host_ip, v.host_port, v.container_port, v.protocol, v.reach, v.host_port_last,
-                    v.rest);
+                    v.shared, v.rest);
 }
 
 // As a `host_ip`.
@@ -77,6 +80,18 @@ auto fields(Is<Constraint> auto& v) {
 
 inline constexpr std::size_t kImageNameMax = 512;
 
+// Where the ports that a job publishes by number answer.
+enum class Publish : std::uint8_t {
+    Usual = 0,    // as Ingress where the cluster can do that, else as Host
+    Host = 1,     // on the node of each replica
+    Ingress = 2,  // on the other nodes too, in the network that the members share
+    All = 3,      // at every address of every node
+};
+
+[[nodiscard]] constexpr bool valid(Publish where) {
+    return where <= Publish::All;
+}
+
 // All that shapes one container: its hash says whether a change restarts anything.
 struct Template {
     std::string image{};
@@ -92,13 +107,15 @@ struct Template {
     std::vector<Mount> mounts{};
     std::vector<File> files{};
     HealthCheck health{};
+    Publish publish = Publish::Usual;
     Rest rest{};
     friend bool operator==(const Template&, const Template&) = default;
 };
 
 auto fields(Is<Template> auto& v) {
     return std::tie(v.image, v.entrypoint, v.command, v.environment, v.labels, v.need, v.ports,
-                    v.stop_grace_ms, v.init, v.process, v.mounts, v.files, v.health, v.rest);
+                    v.stop_grace_ms, v.init, v.process, v.mounts, v.files, v.health, v.publish,
+                    v.rest);
 }
 
 enum class RestartPolicy : std::uint8_t { Always = 0, OnFailure = 1, Never = 2 };

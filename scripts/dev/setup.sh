@@ -10,7 +10,7 @@ build_packages=(g++ cmake ninja-build pkg-config ccache mold
 test_packages=(libgtest-dev libgmock-dev librapidcheck-dev python3 git
     openssl clang-14 libclang-rt-14-dev clang-format-14 clang-tidy-14 binutils debootstrap mmdebstrap
     shellcheck flake8 mypy
-    nftables iproute2 iptables bind9-dnsutils
+    nftables wireguard-tools wireguard-go iproute2 iptables bind9-dnsutils
     containerd runc busybox-static musl-tools)
 bench_packages=(iproute2 python3)
 # Making and judging the Debian package; the root it is tried in.

@@ -11,6 +11,8 @@ namespace shoal::host {
 namespace {
 
 constexpr std::chrono::seconds kRuntimeAgain{5};
+constexpr std::chrono::milliseconds kPublishSoon{200};
+constexpr std::chrono::seconds kPublishAgain{10};
 
 }  // namespace
 
@@ -18,6 +20,7 @@ Containers::Containers(asio::io_context& loop, World world)
     : loop_(loop),
       world_(std::move(world)),
       again_(loop),
+      publishing_(loop),
       alive_(std::make_shared<Containers*>(this)) {}
 
 Containers::~Containers() {
@@ -49,6 +52,12 @@ void Containers::go() {
     world_.ready();
     services_ = std::make_unique<ServiceWatch>(
         loop_, *agent_, [this](const ServiceTable& services) { runtime_->serve(services); });
+    runtime_->on_network([weak = std::weak_ptr{alive_}](NetworkNews news) {
+        const auto self = weak.lock();
+        if (!self) return;
+        (*self)->network_ = std::move(news);
+        (*self)->publish_network();
+    });
     runtime_->list([weak = std::weak_ptr{alive_}](std::vector<placement::ContainerReport> all) {
         const auto self = weak.lock();
         if (!self) return;
@@ -65,6 +74,20 @@ void Containers::go() {
     for (const auto& what : std::exchange(unstopped_, {})) {
         runtime_->stop(what);
     }
+}
+
+// A subnet is claimed only after the first sync, so that the claims of others are the older ones.
+// The log is compared again later: it shows a fact once that is on disk, and may have refused one.
+void Containers::publish_network() {
+    const bool settled = agent_->placement().settled();
+    agent::HostFacts news;
+    if (settled) {
+        news.facts = agent::network_facts(agent_->store(), agent_->self(), network_->claim,
+                                          network_->addresses);
+    }
+    publishing_.set_in(settled && news.facts.empty() ? kPublishAgain : kPublishSoon,
+                       [this] { publish_network(); });
+    if (!news.facts.empty()) world_.feed(std::move(news));
 }
 
 // What runs here is not known until then, so nothing is said of it.

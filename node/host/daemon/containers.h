@@ -13,6 +13,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -52,7 +53,11 @@ public:
     // Null: there is none, or not yet.
     [[nodiscard]] Runtime* runtime() const { return runtime_.get(); }
 
+    // Null: containers have no network of their own here, or it has not spoken yet.
+    [[nodiscard]] const NetworkNews* network() const { return network_ ? &*network_ : nullptr; }
+
 private:
+    void publish_network();
     void go();
     void try_again(const std::string& why);
 
@@ -63,6 +68,8 @@ private:
     std::string missing_;                          // why there is none yet
     std::vector<agent::StopContainer> unstopped_;  // until there is one
     Alarm again_;
+    std::optional<NetworkNews> network_;
+    Alarm publishing_;
     std::unique_ptr<ServiceWatch> services_;
     std::unique_ptr<DeviceWatch> devices_;
     // Answers of the runtime may come after this object has gone, so they hold it weakly.

@@ -77,7 +77,9 @@ public:
     [[nodiscard]] const agent::Agent& agent() const { return machine_->agent(); }
 
     // Until the loop turns.
-    [[nodiscard]] Sight sight() const { return {agent(), clock_.now(), blocked_, signer_}; }
+    [[nodiscard]] Sight sight() const {
+        return {agent(), clock_.now(), blocked_, signer_, containers_->network()};
+    }
 
     using Written = std::function<void(const store::WriteDone&)>;
     // `request` is set here.

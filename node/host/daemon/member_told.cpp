@@ -96,7 +96,10 @@ void Member::flows(const NodeId& node) {
 }
 
 void Member::carry(const agent::FactChanged& effect) {
-    if (effect.key.starts_with(agent::kClaimPrefix)) containers_->services_changed();
+    if (effect.key.starts_with(agent::kClaimPrefix) ||
+        effect.key.starts_with(agent::kNetworkPrefix)) {
+        containers_->services_changed();
+    }
     events_.changed(effect.key);
     if (effect.key != agent::kSelfFact) return;
     const auto name = display_name(agent(), effect.origin);

@@ -32,7 +32,8 @@ struct AgentOptions {
     std::string bind{};       // address to listen on; empty: all
     std::string advertise{};  // address told to others; empty: found by advertise.h
     std::uint16_t port = 7373;
-    std::string name{};  // empty: the host's name
+    std::uint16_t tunnel_port = 7374;  // UDP; 0: no tunnel
+    std::string name{};                // empty: the host's name
     std::string zone{};
     std::map<std::string, std::string> labels{};
     std::vector<std::string> allow_bind{};  // folders of this host that containers may mount

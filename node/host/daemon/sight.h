@@ -18,11 +18,14 @@ enum class Blocked : std::uint8_t {
     Out,  // from here to it
 };
 
+struct NetworkNews;
+
 struct Sight {
     const agent::Agent& agent;
     Instant now{};
     const std::map<NodeId, Blocked>& blocked;
-    const Signer& signer;  // knows whose a key is
+    const Signer& signer;                  // knows whose a key is
+    const NetworkNews* network = nullptr;  // null: containers have none of their own here
 };
 
 }  // namespace shoal::host

@@ -42,6 +42,22 @@ Digest SodiumSigner::digest(ByteView message) const {
     return out;
 }
 
+TunnelKeys SodiumSigner::tunnel_keys() const {
+    using Key = std::array<std::uint8_t, crypto_scalarmult_BYTES>;
+    const auto in_base64 = [](const Key& key) {
+        std::array<char, 64> text{};
+        return std::string{sodium_bin2base64(text.data(), text.size(), key.data(), key.size(),
+                                             sodium_base64_VARIANT_ORIGINAL)};
+    };
+    Key secret{};
+    Key told{};
+    (void)crypto_kdf_derive_from_key(secret.data(), secret.size(), 1, "shoal-wg",
+                                     secret_key_.data());
+    const int made = crypto_scalarmult_base(told.data(), secret.data());
+    SHOAL_CHECK(made == 0);
+    return {in_base64(secret), in_base64(told)};
+}
+
 NodeId SodiumSigner::id_of(const PublicKey& key) const {
     std::array<std::uint8_t, 16> out{};
     (void)crypto_generichash(out.data(), out.size(), key.bytes.data(), key.bytes.size(), nullptr,

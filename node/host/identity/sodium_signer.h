@@ -5,7 +5,15 @@
 #include "node/base/signer.h"
 #include "node/host/identity/secret.h"
 
+#include <string>
+
 namespace shoal::host {
+
+// In base64, as WireGuard takes them.
+struct TunnelKeys {
+    std::string secret{};
+    std::string told{};  // the public one
+};
 
 class SodiumSigner final : public Signer {
 public:
@@ -23,6 +31,9 @@ public:
     [[nodiscard]] NodeId id_of(const PublicKey& key) const override;
 
     [[nodiscard]] NodeId id() const { return id_of(public_key_); }
+
+    // Derived from the node's key, which cannot be found from them.
+    [[nodiscard]] TunnelKeys tunnel_keys() const;
 
 private:
     SodiumSigner(PublicKey public_key, Secret secret_key)

@@ -6,6 +6,7 @@
 #include "node/base/result.h"
 #include "node/host/disks.h"
 #include "node/host/dns/server.h"
+#include "node/host/identity/sodium_signer.h"
 #include "node/host/runtime/runtime.h"
 
 #include <asio/io_context.hpp>
@@ -33,6 +34,8 @@ struct RuntimeBirth {
     bool forward_for_all = false;  // the host may forward for others than containers
     std::shared_ptr<Disks> disks{};
     std::shared_ptr<dns::Server> names{};  // containers on the bridge are answered by it, too
+    std::uint16_t tunnel_port = 0;         // 0: no tunnel
+    TunnelKeys tunnel_keys{};
 };
 
 using MakeRuntime = std::function<Result<std::unique_ptr<Runtime>>(asio::io_context&, RuntimeBirth,

@@ -9,6 +9,7 @@
 #include "node/host/oci/usage.h"
 #include "node/host/runtime/exec.h"
 #include "node/host/runtime/images.h"
+#include "node/host/runtime/network_news.h"
 #include "node/host/runtime/service_table.h"
 #include "placement/types.h"
 
@@ -55,6 +56,9 @@ public:
     // Says which replicas answer to which names of services, whenever that changes. Containers that
     // start after the call know it.
     virtual void serve(const ServiceTable& /*services*/) {}
+
+    // `tell` is called from the loop, on every change; never if containers have the host's network.
+    virtual void on_network(const std::function<void(NetworkNews)>& /*tell*/) {}
 
     // Called on every change, from the loop. It begins well.
     virtual void on_trouble(Trouble /*tell*/) {}

@@ -2,9 +2,12 @@
 // to know of the cluster.
 #pragma once
 
+#include "node/agent/subnets.h"
 #include "placement/types.h"
 #include "placement/view.h"
 
+#include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
 #include <vector>
@@ -16,6 +19,7 @@ struct ServedReplica {
     placement::ContainerId container{};          // here
     std::string address{};                       // elsewhere: of its node,
     std::vector<placement::ServedPort> ports{};  // and what leads to it there
+    std::uint32_t own_address = 0;  // elsewhere, in a subnet that its node owns; 0: it has none
     friend bool operator==(const ServedReplica&, const ServedReplica&) = default;
 };
 
@@ -36,13 +40,40 @@ struct NamedProject {
     std::vector<NamedService> services{};
     // What the containers of one job call a service: job -> name -> service.
     std::map<std::string, std::map<std::string, std::string>> links{};
+    // Each leads to one slot of a service: "0.db.shop".
+    std::vector<NamedService> slots{};
+    std::vector<std::uint32_t> elsewhere{};  // addresses of its containers on other nodes
     friend bool operator==(const NamedProject&, const NamedProject&) = default;
 };
 
+// A port that this node answers at for a job, wherever its replicas run.
+struct SharedPort {
+    job::PlainPort port{};
+    std::uint16_t container_port = 0;
+    bool everywhere = false;  // at all addresses of the host; else at the one that members know
+    bool ipv6 = false;
+    NamedService service{};  // named as the job is
+    friend bool operator==(const SharedPort&, const SharedPort&) = default;
+};
+
+// Another node that owns its subnet.
+struct NetworkPeer {
+    NodeId node{};
+    std::string address{};
+    agent::SubnetClaim claim{};
+    bool dead = false;
+    friend bool operator==(const NetworkPeer&, const NetworkPeer&) = default;
+};
+
 struct ServiceTable {
-    std::vector<NamedProject> projects{};  // those with containers here
-    std::vector<std::string> members{};    // addresses of the other nodes, sorted
-    std::string self{};                    // the address of this one
+    std::vector<NamedProject> projects{};            // those with containers here
+    std::vector<std::string> members{};              // addresses of the other nodes, sorted
+    std::string self{};                              // the address of this one
+    std::vector<placement::ContainerId> internal{};  // here, and without a way out
+    std::vector<SharedPort> shared{};                // of equal ports the first counts
+    std::vector<NetworkPeer> peers{};                // none unless this node owns its subnet
+    // All claims, if this node has lost its subnet: the next one lies outside of them.
+    std::vector<agent::SubnetClaim> to_avoid{};
     friend bool operator==(const ServiceTable&, const ServiceTable&) = default;
 };
 
@@ -51,6 +82,9 @@ struct ServiceSources {
     std::map<NodeId, std::string> addresses{};       // of the other nodes that have not left
     std::vector<placement::ContainerId> promised{};  // by this node
     std::string self{};                              // the address of this node
+    agent::SubnetClaims subnets{};
+    // What a node says of the address of its container; 0: nothing.
+    std::function<std::uint32_t(const NodeId&, const placement::ContainerId&)> address_of{};
 };
 
 // A pure function of what this node knows. Replicas are those that are healthy on nodes nobody
