@@ -23,6 +23,8 @@ CLEARING_SECONDS_MAX = 30
 THAW = 0xC0045878  # FITHAW of linux/fs.h
 # kind -> what there is of it
 Things = dict[str, Sequence[object]]
+# A network namespace: its inode, which a run beside this one may get as soon as it is free, and its cookie.
+Network = tuple[int, int]
 
 
 def place(run_id: str) -> str:
@@ -157,26 +159,34 @@ def mounts(run_id: str) -> list[str]:
 def note_namespace(folder: str, path: str = "/proc/self/ns/net") -> None:
     """For `noted()`: this network namespace belongs to the run."""
     with open(os.path.join(folder, "netns"), "a", encoding="ascii") as file:
-        file.write(f"{os.stat(path).st_ino}\n")
+        file.write(f"{os.stat(path).st_ino} {kernel.network_cookie(path)}\n")
 
 
-def noted(run_id: str) -> list[int]:
-    return [int(line) for line in _read(os.path.join(place(run_id), "netns")).split()]
+def noted(run_id: str) -> list[Network]:
+    lines = _read(os.path.join(place(run_id), "netns")).splitlines()
+    return [(int(inode), int(cookie)) for inode, cookie in map(bytes.split, lines)]
 
 
-def namespaces(inodes: Iterable[int]) -> list[int]:
-    """Those of these network namespaces that a process or a mount of this machine still holds."""
-    lines = [_link(path) for path in glob.glob("/proc/[0-9]*/ns/net")]
-    text = " ".join(lines) + _read("/proc/self/mountinfo").decode()
-    held = {int(number) for number in re.findall(r"net:\[(\d+)\]", text)}
-    return [inode for inode in inodes if inode in held]
+def _cookie(path: str) -> int | None:
+    try:
+        return kernel.network_cookie(path)
+    except OSError:  # It ended meanwhile.
+        return None
+
+
+def namespaces(networks: Iterable[Network]) -> list[int]:
+    """Inodes of those of these network namespaces that a process or a mount of this machine still holds."""
+    holders = [(_link(path), path) for path in glob.glob("/proc/[0-9]*/ns/net")]
+    holders += re.findall(r" (net:\[\d+\]) (\S+)", _read("/proc/self/mountinfo").decode())
+    return [inode for inode, cookie in networks
+            if any(held == f"net:[{inode}]" and _cookie(path) == cookie for held, path in holders)]
 
 
 def links(run_id: str) -> list[str]:
     return [name for name in os.listdir("/sys/class/net") if run_id in name]
 
 
-def left(run_id: str, networks: Iterable[int] = ()) -> Things:
+def left(run_id: str, networks: Iterable[Network] = ()) -> Things:
     """kind -> what is there of this run, empty kinds left out."""
     found: Things = {
         "processes": processes(run_id), "mounts": mounts(run_id), "network namespaces": namespaces(networks),

@@ -27,7 +27,12 @@ protected:
         auto chain = host::oci::chain_ids(of.config.diff_ids);
         std::reverse(chain.begin(), chain.end());
         for (const auto& layer : chain) {
-            ASSERT_TRUE(ask(client_->remove_snapshot(layer)));
+            // Only the top one is held by the image: once it is gone, the collector may be faster.
+            const auto removed = ask(client_->remove_snapshot(layer));
+            ASSERT_TRUE(removed ||
+                        (layer != chain.front() && removed.error().code == Errc::NotFound))
+                << removed.error().detail;
+            ASSERT_FALSE(ask(client_->has_snapshot(layer)).value_or(true));
         }
     }
 

@@ -116,11 +116,11 @@ class Images(ProcessTest):
             self.assertEqual(a.cli("image", "rm", name).code, 0)
         freed = prune()
         self.assertGreater(freed, 0)
-        self.assertEqual(on_disk(), whole - freed)
+        until(lambda: on_disk() == whole - freed, "the node has published what it removed", a)
         self.assertEqual(a.cli("rm", "web", "-y").code, 0)
         self.assertEqual(a.cli("image", "rm", "test/busybox:1").code, 0)
         until(lambda: (last := prune()) > 0 and freed + last == whole, "the rest goes with the last of them", a)
-        self.assertEqual(on_disk(), 0)
+        until(lambda: on_disk() == 0, "the node has published that nothing is left", a)
 
     def test_an_image_with_two_tags_and_its_signature_is_one(self):
         a = self.with_containerd("a").start()
