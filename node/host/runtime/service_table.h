@@ -3,6 +3,7 @@
 #pragma once
 
 #include "node/agent/subnets.h"
+#include "placement/ledger.h"
 #include "placement/types.h"
 #include "placement/view.h"
 
@@ -42,7 +43,7 @@ struct NamedProject {
     std::map<std::string, std::map<std::string, std::string>> links{};
     // Each leads to one slot of a service: "0.db.shop".
     std::vector<NamedService> slots{};
-    std::vector<std::uint32_t> elsewhere{};  // addresses of its containers on other nodes
+    std::vector<std::uint32_t> addresses{};  // of its containers, as their nodes tell
     friend bool operator==(const NamedProject&, const NamedProject&) = default;
 };
 
@@ -53,6 +54,7 @@ struct SharedPort {
     bool everywhere = false;  // at all addresses of the host; else at the one that members know
     bool ipv6 = false;
     NamedService service{};  // named as the job is
+    std::string why_not{};   // this node leaves the port alone
     friend bool operator==(const SharedPort&, const SharedPort&) = default;
 };
 
@@ -70,8 +72,11 @@ struct ServiceTable {
     std::vector<std::string> members{};              // addresses of the other nodes, sorted
     std::string self{};                              // the address of this one
     std::vector<placement::ContainerId> internal{};  // here, and without a way out
-    std::vector<SharedPort> shared{};                // of equal ports the first counts
-    std::vector<NetworkPeer> peers{};                // none unless this node owns its subnet
+    std::vector<SharedPort> shared{};
+    std::vector<NetworkPeer> peers{};  // none unless this node owns its subnet
+    // Replicas of jobs that networks keep apart, with the ports of hosts that no container may use
+    // to get around that.
+    std::vector<ServedReplica> guarded{};
     // All claims, if this node has lost its subnet: the next one lies outside of them.
     std::vector<agent::SubnetClaim> to_avoid{};
     friend bool operator==(const ServiceTable&, const ServiceTable&) = default;
@@ -85,12 +90,14 @@ struct ServiceSources {
     agent::SubnetClaims subnets{};
     // What a node says of the address of its container; 0: nothing.
     std::function<std::uint32_t(const NodeId&, const placement::ContainerId&)> address_of{};
+    const placement::Ledger* ledger = nullptr;        // what is promised may be older than its job
+    std::map<job::PlainPort, std::string> holders{};  // the job that had each shared port so far
 };
 
 // A pure function of what this node knows. Replicas are those that are healthy on nodes nobody
 // suspects; only where a service has none, those on suspects, and only where it has none of these
 // either, those last heard healthy on nodes that do not answer. A certified death ends them all.
-// Costs what the projects here cost, whatever else runs in the cluster.
+// Costs what the projects here and the shared ports cost, and one look at every other job.
 [[nodiscard]] ServiceTable make_service_table(const ServiceSources& sources);
 
 // True if that container of this node gets new connections, and others could take them over.
