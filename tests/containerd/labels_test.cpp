@@ -3,6 +3,7 @@
 
 #include "node/host/containerd/image_archive.h"
 #include "node/host/containerd/log_files.h"
+#include "node/host/runtime/host_name.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

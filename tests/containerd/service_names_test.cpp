@@ -89,13 +89,21 @@ TEST(CallerNames, AreOfTheNodeItselfAndTheOthersThatHaveIpv4) {
     auto of = table();
     of.self = "192.0.2.1";
     std::vector<std::string> lines;
-    for (const auto& name : caller_names(of, *network::parse_ipv4("10.210.4.1")))
+    for (const auto& name : caller_names(of, "shop/web", *network::parse_ipv4("10.210.4.1")))
         lines.push_back(to_string(name.address) + " " + name.name);
     EXPECT_THAT(lines, ElementsAre("10.210.4.1 host.shoal.internal",
                                    "192.0.2.1 node-192-0-2-1.shoal.internal",
                                    "192.0.2.7 node-192-0-2-7.shoal.internal"));
     of.self = "192.0.2.7";  // Two nodes on one host.
-    EXPECT_THAT(caller_names(of, *network::parse_ipv4("10.210.4.1")), SizeIs(2));
+    EXPECT_THAT(caller_names(of, "shop/web", *network::parse_ipv4("10.210.4.1")), SizeIs(2));
+}
+
+TEST(CallerNames, AreOfSiblingsAndOfTheGatewaysOfOtherNodesToo) {
+    auto of = table();
+    of.projects[0].addresses = {0x0ac00205};
+    of.peers = {{.claim = {.base = 0x0ac00200, .prefix = 24}}};
+    EXPECT_EQ(caller_names(of, "shop/web", {}).back().name, "container-10-192-2-5.shoal.internal");
+    EXPECT_EQ(caller_names(of, "other/web", {}).back().name, "node-10-192-2-1.shoal.internal");
 }
 
 }  // namespace

@@ -78,7 +78,7 @@ DETERMINISM = {
 # touch files at all, and no others are to come: what is done with a file goes through Disks
 # (node/host/disks.h). Each with where it runs.
 ON_A_THREAD = """
-    containerd/blob_files.cpp containerd/bridge_network.cpp containerd/image_archive.cpp containerd/image_fetch.cpp
+    containerd/blob_files.cpp containerd/name_files.cpp containerd/image_archive.cpp containerd/image_fetch.cpp
     containerd/log_files.cpp containerd/root_files.cpp containerd/root_folder.cpp containerd/root_paths.cpp
     daemon/member_images.cpp daemon/space_watch.cpp images/blob_file.cpp images/downloads.cpp images/look_up.cpp
     images/puller.cpp images/spool.cpp images/spool.h images/uploads.cpp logs/keeper.cpp logs/layout.cpp

@@ -57,7 +57,7 @@ TEST(Rules, ReplaceTheTableInOneTransaction) {
         text.starts_with("add table ip shoal_7f3a91c2\ndelete table ip shoal_7f3a91c2\n"
                          "table ip shoal_7f3a91c2 {\n"));
     EXPECT_THAT(text, Not(HasSubstr("elements")));
-    EXPECT_THAT(text, Not(HasSubstr("BRIDGE")));
+    EXPECT_THAT(text, Not(HasSubstr("LINKS")));
     EXPECT_THAT(text, Not(HasSubstr("SUBNET")));
 }
 
@@ -86,9 +86,11 @@ TEST(Rules, AddAndDeleteSinglePorts) {
 
 TEST(Rules, AcceptBothWaysInChainsOfOthers) {
     EXPECT_EQ(accept_text(kNames, {"FORWARD"}),
-              "insert rule ip filter FORWARD oifname \"shoal-7f3a91c2\" counter accept comment "
+              "insert rule ip filter FORWARD meta mark & 4096 == 4096 counter accept comment "
               "\"shoal_7f3a91c2\"\n"
-              "insert rule ip filter FORWARD iifname \"shoal-7f3a91c2\" counter accept comment "
+              "insert rule ip filter FORWARD oifname \"v7f3a91c2-*\" counter accept comment "
+              "\"shoal_7f3a91c2\"\n"
+              "insert rule ip filter FORWARD iifname \"v7f3a91c2-*\" counter accept comment "
               "\"shoal_7f3a91c2\"\n");
     EXPECT_EQ(delete_rules_text({"FORWARD"}, {5, 6}),
               "delete rule ip filter FORWARD handle 5\ndelete rule ip filter FORWARD handle 6\n");
@@ -144,7 +146,7 @@ TEST(Listing, RecognisesOurRulesInChainsOfOthers) {
     const auto read = read_tagged(R"({"nftables": [
         {"rule": {"family": "ip", "table": "filter", "chain": "FORWARD", "handle": 6,
          "comment": "shoal_7f3a91c2", "expr": [{"match": {"op": "==", "left": {"meta":
-         {"key": "iifname"}}, "right": "shoal-7f3a91c2"}}, {"counter": {"packets": 0}},
+         {"key": "iifname"}}, "right": "v7f3a91c2-*"}}, {"counter": {"packets": 0}},
          {"accept": null}]}},
         {"rule": {"family": "ip", "table": "filter", "chain": "FORWARD", "handle": 7,
          "comment": "shoal_00000000", "expr": [{"match": {"op": "==", "left": {"meta":

@@ -39,14 +39,16 @@ Project shop(std::vector<Service> services) {
 }
 
 std::string text_of(const Service& service) {
-    const auto one = translation_of(shop({service}), service, kApi, kHere);
-    return services_text(kServiceNames, kServices, {one});
+    auto one = translation_of(service, {kHere});
+    one.address = kApi;
+    return services_text(kServiceNames, {.services = kServices,
+                                         .translations = {one},
+                                         .projects = {{kHere.at("web"), kHere.at("api")}}});
 }
 
 TEST(Translation, SendsKnownPortsEverywhereAndOthersToWhatIsHere) {
     const Service api{"api", {{"api", {}, {kHttp}}, {"", kFar, {kHttp, kFarDns}}}};
-    const auto one = translation_of(shop({api}), api, kApi, kHere);
-    EXPECT_THAT(one.sources, ElementsAre(kHere.at("web"), kHere.at("api")));
+    const auto one = translation_of(api, {kHere});
     const Target far_http{kFar, 20001};
     const Target far_dns{kFar, 20002};
     const Target near_http{kHere.at("api"), 80};
@@ -58,15 +60,17 @@ TEST(Translation, SendsKnownPortsEverywhereAndOthersToWhatIsHere) {
 
 TEST(Translation, LeavesOutWhatIsNotAttached) {
     const Service api{"api", {{"not-yet", {}, {kHttp}}}};
-    const auto one = translation_of(shop({api}), api, kApi, kHere);
+    const auto one = translation_of(api, {kHere});
     EXPECT_THAT(one.ports, IsEmpty());
     EXPECT_THAT(one.any, IsEmpty());
 }
 
 TEST(ServiceRules, LetOnlyTheProjectIn) {
-    EXPECT_THAT(text_of({"api", {{"api", {}, {}}}}),
-                HasSubstr("elements = { 10.210.4.2 . 10.199.8.2 : goto to_10_199_8_2, "
-                          "10.210.4.3 . 10.199.8.2 : goto to_10_199_8_2 }"));
+    EXPECT_THAT(
+        text_of({"api", {{"api", {}, {}}}}),
+        AllOf(HasSubstr(
+                  "set project_0 {\n    type ipv4_addr\n    elements = { 10.210.4.2, 10.210.4.3 }"),
+              HasSubstr("chain to_10_199_8_2 {\n    ip saddr != @project_0 return\n")));
 }
 
 TEST(ServiceRules, ChooseAmongSeveralByChance) {
@@ -78,9 +82,9 @@ TEST(ServiceRules, ChooseAmongSeveralByChance) {
 
 TEST(ServiceRules, RefuseWhatNobodyAnswers) {
     const auto text = text_of({"api", {}});
-    EXPECT_THAT(text, Not(HasSubstr("dnat")));
-    EXPECT_THAT(text, HasSubstr("ip daddr 10.199.8.0/28 meta l4proto tcp reject with tcp reset"));
-    EXPECT_THAT(services_text(kServiceNames, kServices, {}), Not(HasSubstr("elements")));
+    EXPECT_THAT(text, Not(HasSubstr("dnat ip to")));
+    EXPECT_THAT(text, HasSubstr("ip daddr 10.199.8.0/28 goto refuse"));
+    EXPECT_THAT(services_text(kServiceNames, {.services = kServices}), Not(HasSubstr("goto to_")));
 }
 
 TEST(ServiceAddresses, StayWhileTheProjectIsHere) {

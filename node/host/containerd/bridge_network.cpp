@@ -1,15 +1,10 @@
 #include "node/host/containerd/bridge_network.h"
 
 #include "node/host/contain.h"
-#include "node/host/containerd/container_names.h"
+#include "node/host/containerd/ipv6_doors.h"
 #include "node/host/containerd/labels.h"
-#include "node/host/containerd/own_files.h"
+#include "node/host/containerd/name_files.h"
 #include "node/host/containerd/service_names.h"
-#include "node/host/network/files.h"
-#include "node/host/network/hosts_file.h"
-#include "node/host/network/name_sockets.h"
-#include "node/host/network/resolv.h"
-#include "node/job/words.h"
 
 #include <asio/post.hpp>
 #include <asio/steady_timer.hpp>
@@ -18,8 +13,6 @@
 #include <algorithm>
 #include <chrono>
 #include <ctime>
-#include <filesystem>
-#include <fstream>
 #include <mutex>
 #include <optional>
 #include <set>
@@ -29,8 +22,6 @@
 
 namespace shoal::host::ctrd {
 namespace {
-
-namespace fs = std::filesystem;
 
 constexpr std::chrono::seconds kWatchEvery{3};
 constexpr std::chrono::milliseconds kLookEvery{400};
@@ -56,7 +47,8 @@ Result<std::vector<network::PortRequest>> requests_of(const placement::StartCont
         port.container_port = wish.container_port;
         port.protocol =
             wish.protocol == job::Protocol::Udp ? network::Protocol::Udp : network::Protocol::Tcp;
-        port.members_only = wish.reach != job::PortReach::Published;
+        port.members_only = wish.shared || wish.reach != job::PortReach::Published;
+        if (wish.shared) port.shared_port = wish.host_port;
         out.push_back(port);
     }
     return out;
@@ -69,12 +61,39 @@ std::chrono::nanoseconds worked() {
     return std::chrono::seconds{now.tv_sec} + std::chrono::nanoseconds{now.tv_nsec};
 }
 
-Result<void> write_text(const fs::path& path, const std::string& text) {
-    std::ofstream file{path, std::ios::trunc | std::ios::binary};
-    file << text;
-    file.close();
-    if (!file) return fail(Errc::Io, "cannot write " + path.string());
-    return {};
+// All but the addresses of containers.
+NetworkNews news_of(const network::Network& network, const network::TunnelEnd& end,
+                    const ServiceTable& services) {
+    const auto subnet = network.bridge().subnet;
+    auto tunnel = network.tunnel();
+    NetworkNews out{.claim = {.base = subnet.base.value,
+                              .prefix = subnet.prefix,
+                              .key = end.public_key,
+                              .port = end.port,
+                              .mtu = tunnel.uplink_mtu},
+                    .tunnel = tunnel.kind};
+    for (const auto& peer : services.peers) {
+        const auto detour = tunnel.detours.find(subnet_of(peer.claim));
+        if (detour != tunnel.detours.end()) out.detours[peer.node] = detour->second;
+    }
+    auto closed = network.closed_entrances();
+    for (const auto& one : services.shared) {
+        out.ports.push_back({one.port, one.service.name,
+                             one.why_not.empty() ? closed[port_of(one.port)] : one.why_not,
+                             one.everywhere});
+    }
+    return out;
+}
+
+std::set<std::uint16_t> ipv6_ports(const network::Network& network, const ServiceTable& services) {
+    const auto closed = network.closed_entrances();
+    std::set<std::uint16_t> out;
+    for (const auto& one : services.shared) {
+        const bool open = one.why_not.empty() && !closed.contains(port_of(one.port));
+        if (open && one.ipv6 && one.port.protocol == job::Protocol::Tcp)
+            out.insert(one.port.number);
+    }
+    return out;
 }
 
 }  // namespace
@@ -85,24 +104,21 @@ public:
     Worker(asio::io_context& loop, const network::Settings& settings,
            std::shared_ptr<dns::Server> names, Tell tell)
         : loop_(loop),
-          node_(settings.node),
-          files_(fs::path{settings.run_dir} / "files"),
-          names_(std::move(names)),
+          settings_(settings),
+          files_(settings.run_dir + "/files", std::move(names), tell),
+          doors_(tell),
           tell_(std::move(tell)),
           timer_(pool_),
           looks_(pool_) {}
 
-    Result<void> open(const network::Settings& settings) {
-        auto opened = network::Network::open(settings);
+    Result<void> open() {
+        auto opened = network::Network::open(settings_);
         if (!opened) return fail(opened.error());
         network_ = std::move(*opened);
         for (const auto& notice : network_->notices()) {
             tell_(notice);
         }
-        std::error_code error;
-        fs::create_directories(files_, error);
-        if (error) return fail(Errc::Io, files_.string() + ": " + error.message());
-        return {};
+        return network::make_directory(settings_.run_dir + "/files");
     }
 
     void run() {
@@ -119,8 +135,13 @@ public:
         asio::post(pool_, [this, request = std::move(request), answer = std::move(answer)] {
             Result<NetworkPlace> place = fail(Errc::Io, "making its network failed: see the log");
             contain("the network of a container", [&] { place = place_for(request); });
+            report();  // Other nodes hear of its address before it starts.
             asio::post(loop_, [place = std::move(place), answer] { answer(place); });
         });
+    }
+
+    void on_news(std::function<void(NetworkNews)> tell) {
+        work([this, tell = std::move(tell)] { on_news_ = tell; });
     }
 
     // Only the newest table counts. The worker has it before whatever it is asked next.
@@ -135,11 +156,10 @@ public:
     void detach(const placement::ContainerId& id) {
         work([this, id, name = name_of(id)] {
             here_.erase(id);
-            names_.close(name);
+            files_.remove(name);
             if (const auto gone = network_->detach(name); !gone) {
                 tell_("the network of " + name + " is not wholly removed: " + gone.error().detail);
             }
-            remove_files(name);
         });
     }
 
@@ -154,14 +174,7 @@ public:
             if (!removed) {
                 tell_("networks of ended containers remain: " + removed.error().detail);
             }
-            for (const auto& attachment : network_->attachments()) {
-                const auto open = names_.reopen(attachment.container, attachment.namespace_path);
-                if (!open) tell_(attachment.container + ": " + open.error().detail);
-            }
-            const auto there = network::list_directory(files_.string());
-            for (const auto& name : there ? *there : std::vector<std::string>{}) {
-                if (!names.contains(name)) remove_files(name);
-            }
+            files_.adopt(names, *network_);
         });
     }
 
@@ -169,13 +182,14 @@ private:
     // On the worker's thread, which an exception would end with the whole process.
     template <class What>
     void work(What what) {
-        asio::post(pool_, [what = std::move(what)]() mutable {
+        asio::post(pool_, [this, what = std::move(what)]() mutable {
             contain("the network of containers", what);
+            report();
         });
     }
 
     [[nodiscard]] std::string name_of(const placement::ContainerId& id) const {
-        return containerd_id({node_, id});
+        return containerd_id({settings_.node, id});
     }
 
     void take_services() {
@@ -185,37 +199,54 @@ private:
             news = std::exchange(waiting_, std::nullopt);
         }
         if (!news) return;
-        services_ = std::move(*news);
-        const auto served = network_->serve(
-            projects_of(services_,
-                        [this](const placement::ContainerId& id) { return name_of(id); }),
-            members_of(services_));
+        services_ = std::move(news);
+        leave_lost_subnet();
+        apply_services();
+    }
+
+    void apply_services() {
+        const auto name = [this](const placement::ContainerId& id) { return name_of(id); };
+        const auto served = network_->serve(projects_of(*services_, name), members_of(*services_),
+                                            surroundings_of(*services_, name));
         // The network tries again at every watch.
         if (!served) tell_("services are not all reached by name: " + served.error().detail);
-        const auto from = callers();
-        for (const auto& id : here_)
-            refresh_names(id, from);
+        for (const auto& id : here_) {
+            files_.refresh(id, name_of(id), {*services_, *network_});
+        }
     }
 
-    void refresh_names(const placement::ContainerId& id,
-                       const std::vector<network::HostName>& from) {
-        const auto hosts = files_ / name_of(id) / "hosts";
-        std::error_code ignored;
-        if (!fs::exists(hosts, ignored)) return;  // The container shares the host's network.
-        const auto names = names_for(id);
-        const auto written = network::refresh_hosts(hosts.string(), names, from);
-        if (!written) tell_(written.error().detail);
-        names_.tell(name_of(id), job::project_of(id.slot.job), names);
+    // True if the network is a new one. Nobody is stopped for an address.
+    bool leave_lost_subnet() {
+        const auto old = network_->bridge().subnet;
+        settings_.claimed.clear();
+        for (const auto& claim : services_->to_avoid) {
+            settings_.claimed.push_back(subnet_of(claim));
+        }
+        if (!network::is_within(settings_.claimed, old.base) || !settings_.bridge_subnet.empty() ||
+            !network_->attachments().empty()) {
+            return false;
+        }
+        const auto opened = open();
+        tell_("another node has subnet " + to_string(old) + "; " +
+              (opened ? "this one has taken " + to_string(network_->bridge().subnet)
+                      : opened.error().detail));
+        return opened.has_value();
     }
 
-    [[nodiscard]] std::vector<network::HostName> names_for(const placement::ContainerId& id) const {
-        return host_names(services_, id.slot.job, [this](const auto& project, const auto& service) {
-            return network_->service_address(project, service);
+    // Tells the daemon and the doors for IPv6 how the network is now.
+    void report() {
+        if (!services_ || !on_news_) return;
+        contain("the news of the network", [this] {
+            doors_.open(ipv6_ports(*network_, *services_), network_->bridge().subnet.gateway());
+            auto news = news_of(*network_, settings_.tunnel, *services_);
+            for (const auto& id : here_) {
+                if (const auto has = network_->find(name_of(id)))
+                    news.addresses[id] = has->address.value;
+            }
+            if (news == told_) return;
+            told_ = news;
+            asio::post(loop_, [tell = on_news_, news = std::move(news)] { tell(news); });
         });
-    }
-
-    [[nodiscard]] std::vector<network::HostName> callers() const {
-        return caller_names(services_, network_->bridge().subnet.gateway());
     }
 
     Result<NetworkPlace> place_for(const placement::StartContainer& request) {
@@ -229,47 +260,18 @@ private:
             if (!attached) return fail(attached.error());
             attachment = std::move(*attached);
         }
-        const auto folder = files_ / name;
-        if (const auto made = make_own_files(folder.string()); !made) return fail(made.error());
-        const auto hosts = folder / "hosts";
-        const auto resolver = folder / "resolv.conf";
-        const auto& wished = request.container.process;
-        auto own_name = wished.hostname.empty() ? hostname_of(request.id.slot) : wished.hostname;
-        if (!wished.domainname.empty()) {
-            own_name = own_name + "." + wished.domainname + " " + own_name;
-        }
-        const auto text =
-            network::hosts_file(own_name, attachment->address, {}) +
-            network::extra_hosts(wished.extra_hosts, network_->bridge().subnet.gateway());
-        const auto names = names_for(request.id);
-        const auto whole = network::with_services(text, names, callers());
-        if (const auto written = write_text(hosts, whole); !written) return fail(written.error());
         here_.insert(request.id);
-        auto resolv = network::resolv_conf(network::read_resolv_sources());
-        const auto open = names_.open(name, attachment->namespace_path, wished.dns);
-        names_.tell(name, job::project_of(request.id.slot.job), names);
-        if (open) {
-            resolv.text = network::with_server(resolv.text, network::kNameServer);
-        } else {
-            tell_(name + " finds services by its /etc/hosts alone: " + open.error().detail);
-        }
-        const auto resolver_text =
-            network::with_wishes(resolv.text, {wished.dns, wished.dns_search, wished.dns_opt});
-        if (const auto written = write_text(resolver, resolver_text); !written) {
-            return fail(written.error());
-        }
-        if (!resolv.remark.empty() && !std::exchange(resolver_told_, true)) tell_(resolv.remark);
-        return NetworkPlace{attachment->namespace_path, hosts.string(), resolver.string()};
+        const ServiceTable none;
+        return files_.make(request, *attachment, {services_ ? *services_ : none, *network_});
     }
 
-    void remove_files(const std::string& name) { remove_own_files((files_ / name).string()); }
-
     void watch() {
-        const auto report = network_->watch();
-        for (const auto& line : report.restored) {
+        if (services_ && leave_lost_subnet()) apply_services();
+        const auto found = network_->watch();
+        for (const auto& line : found.restored) {
             tell_("restored: " + line);
         }
-        for (const auto& line : report.failed) {
+        for (const auto& line : found.failed) {
             tell_(line);
         }
     }
@@ -290,21 +292,23 @@ private:
             const auto begun = worked();
             contain("the watch of silent replicas", [this] { network_->look(); });
             const auto took = worked() - begun;
+            report();
             look_after(
                 std::max<std::chrono::steady_clock::duration>(kLookEvery, took * kLookShare));
         });
     }
 
     asio::io_context& loop_;
-    NodeId node_;
-    fs::path files_;
-    ContainerNames names_;  // worker only
-    Tell tell_;
     std::mutex mutex_;
-    std::optional<ServiceTable> waiting_;    // under the mutex
-    ServiceTable services_;                  // worker only
-    std::set<placement::ContainerId> here_;  // with files; worker only
-    bool resolver_told_ = false;             // worker only
+    std::optional<ServiceTable> waiting_;  // under the mutex; all below is the worker's alone
+    network::Settings settings_;
+    NameFiles files_;
+    Ipv6Doors doors_;
+    Tell tell_;
+    std::optional<ServiceTable> services_;
+    std::set<placement::ContainerId> here_;
+    std::function<void(NetworkNews)> on_news_;
+    NetworkNews told_;
     std::unique_ptr<network::Network> network_;
     asio::thread_pool pool_{1};
     asio::steady_timer timer_;
@@ -316,7 +320,7 @@ Result<std::unique_ptr<BridgeNetwork>> BridgeNetwork::open(asio::io_context& loo
                                                            std::shared_ptr<dns::Server> names,
                                                            Tell tell) {
     auto worker = std::make_shared<Worker>(loop, settings, std::move(names), std::move(tell));
-    if (const auto opened = worker->open(settings); !opened) return fail(opened.error());
+    if (const auto opened = worker->open(); !opened) return fail(opened.error());
     worker->run();
     return std::unique_ptr<BridgeNetwork>{new BridgeNetwork{std::move(worker)}};
 }
@@ -329,6 +333,10 @@ BridgeNetwork::~BridgeNetwork() {
 
 void BridgeNetwork::serve(const ServiceTable& services) {
     worker_->serve(services);
+}
+
+void BridgeNetwork::on_news(std::function<void(NetworkNews)> tell) {
+    worker_->on_news(std::move(tell));
 }
 
 ContainerNetwork BridgeNetwork::seam() {

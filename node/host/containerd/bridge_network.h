@@ -1,4 +1,4 @@
-// Containers on the node's bridge: shoal::network behind the runtime's seam.
+// Containers with networks of their own: shoal::network behind the runtime's seam.
 //
 // Calls to the kernel take milliseconds, so one worker thread makes them, in order; answers come
 // back on the loop. Every few seconds the worker checks whether somebody flushed the rules or reset
@@ -8,6 +8,7 @@
 #include "node/host/dns/server.h"
 #include "node/host/network/network.h"
 #include "node/host/runtime/container_network.h"
+#include "node/host/runtime/network_news.h"
 #include "node/host/runtime/service_table.h"
 
 #include <asio/io_context.hpp>
@@ -36,6 +37,9 @@ public:
 
     // What containers reach by name; those attached after the call find it.
     void serve(const ServiceTable& services);
+
+    // `tell` is called from the loop, on every change after the first serve().
+    void on_news(std::function<void(NetworkNews)> tell);
 
     // Usable as long as this lives.
     [[nodiscard]] ContainerNetwork seam();

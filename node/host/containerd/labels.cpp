@@ -1,6 +1,7 @@
 #include "node/host/containerd/labels.h"
 
 #include "node/host/oci/image.h"
+#include "node/host/runtime/host_name.h"
 
 #include <algorithm>
 #include <charconv>
@@ -27,24 +28,6 @@ std::optional<Number> number(const Labels& labels, const char* key) {
     const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), out);
     if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
     return out;
-}
-
-// Letters and digits, with single dashes between them.
-std::string plain(std::string_view text, std::size_t max) {
-    std::string out;
-    for (const char c : text) {
-        const bool word = (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9');
-        if (word) {
-            out.push_back(c);
-        } else if (!out.empty() && out.back() != '-') {
-            out.push_back('-');
-        }
-        if (out.size() == max) break;
-    }
-    while (out.ends_with('-')) {
-        out.pop_back();
-    }
-    return out.empty() ? "job" : out;
 }
 
 }  // namespace
@@ -79,11 +62,7 @@ std::string containerd_id(const Identity& identity) {
     const auto& [slot, epoch] = identity.id;
     const auto numbers = std::to_string(slot.index) + "-" + std::to_string(epoch);
     const auto all = to_hex(identity.node) + " " + slot.job + " " + numbers;
-    return plain(slot.job, kNameInIdMax) + "." + numbers + "-" + oci::sha256(all).substr(7, 8);
-}
-
-std::string hostname_of(const placement::SlotId& slot) {
-    return plain(slot.job, 50) + "-" + std::to_string(slot.index);
+    return dashed(slot.job, kNameInIdMax) + "." + numbers + "-" + oci::sha256(all).substr(7, 8);
 }
 
 }  // namespace shoal::host::ctrd

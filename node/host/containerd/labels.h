@@ -36,7 +36,4 @@ struct Identity {
 // "project-web.2-7-1f0c7a6e": always the same for one identity, on this node and no other.
 [[nodiscard]] std::string containerd_id(const Identity& identity);
 
-// What a program inside sees as the name of its host: "project-web-2".
-[[nodiscard]] std::string hostname_of(const placement::SlotId& slot);
-
 }  // namespace shoal::host::ctrd

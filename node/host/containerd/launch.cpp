@@ -9,6 +9,7 @@
 #include "node/host/containerd/own_files.h"
 #include "node/host/containerd/root_files.h"
 #include "node/host/oci/cgroup_parent.h"
+#include "node/host/runtime/host_name.h"
 #include "node/job/device.h"
 #include "node/job/words.h"
 

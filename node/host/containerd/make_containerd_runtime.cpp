@@ -46,6 +46,10 @@ public:
           ContainerdRuntime(loop, std::move(settings), std::move(report)) {}
 
     void serve(const ServiceTable& services) override { network->serve(services); }
+
+    void on_network(const std::function<void(NetworkNews)>& tell) override {
+        network->on_news(tell);
+    }
 };
 
 }  // namespace
@@ -76,7 +80,8 @@ Result<std::unique_ptr<Runtime>> make_containerd_runtime(asio::io_context& loop,
          .bridge_subnet = birth.bridge_subnet,
          .service_subnet = birth.service_subnet,
          .agent_port = birth.agent_port,
-         .forward_for_all = birth.forward_for_all},
+         .forward_for_all = birth.forward_for_all,
+         .tunnel = {birth.tunnel_port, birth.tunnel_keys.secret, birth.tunnel_keys.told}},
         birth.names, [](const std::string& line) { spdlog::warn("network: {}", line); });
     if (!network) {
         return fail(network.error().code,

@@ -10,10 +10,11 @@
 namespace shoal::host::ctrd {
 namespace {
 
+constexpr std::size_t kNamedCallersMax =
+    1024;  // of one project: every look-up reads the whole file
+
 network::FarPort far_port(const placement::ServedPort& port) {
-    const bool udp = port.port.protocol == job::Protocol::Udp;
-    return {udp ? network::Protocol::Udp : network::Protocol::Tcp, port.port.number,
-            port.host_port};
+    return {port_of(port.port).first, port.port.number, port.host_port};
 }
 
 std::optional<network::Replica> replica_of(const ServedReplica& from,
@@ -27,8 +28,10 @@ std::optional<network::Replica> replica_of(const ServedReplica& from,
         return out;
     }
     const auto address = network::parse_ipv4(from.address);
-    if (!address) return std::nullopt;
-    out.node = *address;
+    if (!address && from.own_address == 0) return std::nullopt;
+    if (!address) out.ports.clear();
+    out.node = address.value_or(network::Ipv4{});
+    out.address = {from.own_address};
     return out;
 }
 
@@ -41,6 +44,23 @@ std::vector<network::Replica> replicas_of(const std::vector<ServedReplica>& all,
     return out;
 }
 
+network::Service in_network_words(const NamedService& service, const NameContainer& name_of) {
+    return {service.name, replicas_of(service.replicas, name_of),
+            replicas_of(service.staying, name_of)};
+}
+
+// The project of the job, if it is not kept apart from that, and then its networks.
+std::vector<const NamedProject*> projects_with(const ServiceTable& table, const std::string& job) {
+    std::vector<const NamedProject*> out;
+    for (const auto& project : table.projects) {
+        const bool is_in =
+            std::any_of(project.containers.begin(), project.containers.end(),
+                        [&](const placement::ContainerId& id) { return id.slot.job == job; });
+        if (is_in) out.insert(project.name.starts_with('~') ? out.end() : out.begin(), &project);
+    }
+    return out;
+}
+
 std::string lower(std::string text) {
     std::transform(text.begin(), text.end(), text.begin(),
                    [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
@@ -49,6 +69,22 @@ std::string lower(std::string text) {
 
 class Names {
 public:
+    explicit Names(const ServiceAddress& address_of) : address_of_(address_of) {}
+
+    // Their own names, then the aliases of those whose own begin with `prefix`.
+    void add(const std::string& project, const std::vector<NamedService>& services,
+             const std::string& prefix) {
+        for (const auto& service : services) {
+            add(service.name, address_of_(project, service.name));
+        }
+        for (const auto& service : services) {
+            if (!service.name.starts_with(prefix)) continue;
+            for (const auto& alias : service.aliases) {
+                add(alias, address_of_(project, service.name));
+            }
+        }
+    }
+
     void add(const std::string& name, std::optional<network::Ipv4> address) {
         // Look-ups of host names ignore upper and lower case.
         if (!address || !job::is_host_name(name) || !taken_.insert(lower(name)).second) return;
@@ -58,6 +94,7 @@ public:
     [[nodiscard]] std::vector<network::HostName> take() { return std::move(out_); }
 
 private:
+    const ServiceAddress& address_of_;
     std::set<std::string> taken_{"localhost"};
     std::vector<network::HostName> out_;
 };
@@ -70,9 +107,13 @@ std::vector<network::Project> projects_of(const ServiceTable& table, const NameC
         network::Project one{.name = project.name};
         for (const auto& id : project.containers)
             one.containers.push_back(name_of(id));
-        for (const auto& service : project.services) {
-            one.services.push_back({service.name, replicas_of(service.replicas, name_of),
-                                    replicas_of(service.staying, name_of)});
+        for (const auto* named : {&project.services, &project.slots}) {
+            for (const auto& service : *named) {
+                one.services.push_back(in_network_words(service, name_of));
+            }
+        }
+        for (const auto address : project.addresses) {
+            one.addresses.push_back({address});
         }
         out.push_back(std::move(one));
     }
@@ -87,34 +128,57 @@ std::vector<network::Ipv4> members_of(const ServiceTable& table) {
     return out;
 }
 
+network::Surroundings surroundings_of(const ServiceTable& table, const NameContainer& name_of) {
+    network::Surroundings out{.self = network::parse_ipv4(table.self).value_or(network::Ipv4{})};
+    for (const auto& [node, address, claim, dead] : table.peers) {
+        out.peers.push_back({subnet_of(claim), claim.key, address, claim.port, claim.mtu, dead});
+    }
+    for (const auto& one : table.shared) {
+        if (!one.why_not.empty()) continue;
+        out.entrances.push_back({port_of(one.port), one.container_port, one.everywhere,
+                                 in_network_words(one.service, name_of)});
+    }
+    for (const auto& id : table.internal) {
+        out.internal.push_back(name_of(id));
+    }
+    for (const auto& replica : replicas_of(table.guarded, name_of)) {
+        for (const auto& port : replica.ports) {
+            out.guarded.insert({port.protocol, {replica.node, port.host_port}});
+        }
+    }
+    return out;
+}
+
+network::Port port_of(const job::PlainPort& port) {
+    const bool udp = port.protocol == job::Protocol::Udp;
+    return {udp ? network::Protocol::Udp : network::Protocol::Tcp, port.number};
+}
+
+network::Subnet subnet_of(const agent::SubnetClaim& claim) {
+    return {{claim.base}, claim.prefix};
+}
+
 std::vector<network::HostName> host_names(const ServiceTable& table, const std::string& job,
                                           const ServiceAddress& address_of) {
-    const std::string name{job::project_of(job)};
-    const auto project = std::find_if(table.projects.begin(), table.projects.end(),
-                                      [&](const NamedProject& one) { return one.name == name; });
-    if (project == table.projects.end()) return {};
-    Names names;
-    if (const auto links = project->links.find(job); links != project->links.end()) {
-        for (const auto& [alias, service] : links->second)
-            names.add(alias, address_of(name, service));
-    }
-    for (const auto& service : project->services)
-        names.add(service.name, address_of(name, service.name));
-    for (const auto& service : project->services) {
-        for (const auto& alias : service.aliases)
-            names.add(alias, address_of(name, service.name));
+    const auto projects = projects_with(table, job);
+    Names names{address_of};
+    for (const auto* project : projects) {
+        const auto links = project->links.find(job);
+        if (links == project->links.end()) continue;
+        for (const auto& [alias, service] : links->second) {
+            names.add(alias, address_of(project->name, service));
+        }
     }
     // Siblings come first: a name of theirs is never somebody else's.
-    for (const auto& network : table.projects) {
-        const bool is_in =
-            network.name.starts_with('~') &&
-            std::any_of(network.containers.begin(), network.containers.end(),
-                        [&](const placement::ContainerId& id) { return id.slot.job == job; });
-        if (!is_in) continue;
-        for (const auto& service : network.services) {
-            for (const auto& alias : service.aliases)
-                names.add(alias, address_of(network.name, service.name));
-        }
+    const auto siblings = std::string{job::project_of(job)} + "/";
+    for (const auto* project : projects) {
+        names.add(project->name, project->services, project->name.starts_with('~') ? siblings : "");
+    }
+    for (const auto* project : projects) {
+        names.add(project->name, project->services, "");
+    }
+    for (const auto* project : projects) {
+        names.add(project->name, project->slots, "");
     }
     return names.take();
 }
@@ -122,17 +186,26 @@ std::vector<network::HostName> host_names(const ServiceTable& table, const std::
 // Names for the addresses that callers come from. They are made from the addresses, since the name
 // of a node may be that of a service or of another node. MariaDB does not accept a name that begins
 // like an address.
-std::vector<network::HostName> caller_names(const ServiceTable& table, network::Ipv4 gateway) {
+std::vector<network::HostName> caller_names(const ServiceTable& table, const std::string& job,
+                                            network::Ipv4 gateway) {
     std::vector<network::HostName> out{{"host.shoal.internal", gateway}};
-    auto nodes = members_of(table);
-    if (const auto self = network::parse_ipv4(table.self)) nodes.insert(nodes.begin(), *self);
-    for (const network::Ipv4 node : nodes) {
-        std::string name = "node-" + to_string(node) + ".shoal.internal";
-        std::replace(name.begin(), name.begin() + static_cast<std::ptrdiff_t>(name.find(".shoal")),
-                     '.', '-');
-        const bool known = std::any_of(out.begin(), out.end(),
-                                       [&](const auto& other) { return other.address == node; });
-        if (!known) out.push_back({std::move(name), node});
+    std::set<network::Ipv4> known{gateway};
+    const auto add = [&](const char* kind, network::Ipv4 address) {
+        std::string name = kind + to_string(address);
+        std::replace(name.begin(), name.end(), '.', '-');
+        if (known.insert(address).second) out.push_back({name + ".shoal.internal", address});
+    };
+    if (const auto self = network::parse_ipv4(table.self)) add("node-", *self);
+    for (const network::Ipv4 node : members_of(table)) {
+        add("node-", node);
+    }
+    for (const auto& peer : table.peers) {
+        add("node-", subnet_of(peer.claim).gateway());
+    }
+    for (const auto* project : projects_with(table, job)) {
+        for (std::size_t i = 0; i < std::min(project->addresses.size(), kNamedCallersMax); ++i) {
+            add("container-", {project->addresses[i]});
+        }
     }
     return out;
 }

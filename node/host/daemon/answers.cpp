@@ -1,6 +1,7 @@
 #include "node/host/daemon/answers.h"
 
 #include "node/host/daemon/link_views.h"
+#include "node/host/daemon/network_views.h"
 #include "node/host/daemon/views.h"
 
 namespace shoal::host {
@@ -56,6 +57,7 @@ json view_status(const Node& node) {
              {"uptime_s", static_cast<double>(node.clock().now().time_since_epoch().count()) / 1e6},
              {"data_dir", options.data_dir},
              {"runtime", to_string(options.runtime)},
+             {"network", nullptr},
              {"seeds", json::array()},
              {"warnings", json::array()}};
     const Member* member = node.member();
@@ -69,6 +71,7 @@ json view_status(const Node& node) {
     out["settled"] = agent.placement().settled();
     out["nodes"] = view_standings(agent);
     out["absent"] = view_absent(member->sight());
+    out["network"] = view_network(member->sight());
     out["warnings"] = member->warnings();
     out["lone_images"] = view_lone_images(agent);
     add_totals(agent, out);

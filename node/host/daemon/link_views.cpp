@@ -1,6 +1,7 @@
 #include "node/host/daemon/link_views.h"
 
 #include "membership/witnesses.h"
+#include "node/host/daemon/network_views.h"
 #include "node/host/daemon/node_views.h"
 
 #include <algorithm>
@@ -76,15 +77,17 @@ std::string detail_of(const Sight& sight, const membership::Member& member) {
 json view_link(const Sight& sight, const membership::Member& member) {
     const bool measured = member.rtt != Duration{};
     const bool heard = member.heard != Instant{};
-    return {{"standing", std::string{to_string(member.standing)}},
-            {"standing_s", seconds(sight.now - member.since)},
-            {"answer", std::string{to_string(member.link)}},
-            {"heard_s", heard ? json(seconds(sight.now - member.heard)) : json(nullptr)},
-            {"local_health", member.health},
-            {"announced", member.announced},
-            {"rtt_ms", measured ? json(seconds(member.rtt) * 1e3) : json(nullptr)},
-            {"udp_blocked", blocked_way(sight, member.claim.about)},
-            {"tcp_blocked", member.streams_blocked ? "out" : ""}};
+    json out{{"standing", std::string{to_string(member.standing)}},
+             {"standing_s", seconds(sight.now - member.since)},
+             {"answer", std::string{to_string(member.link)}},
+             {"heard_s", heard ? json(seconds(sight.now - member.heard)) : json(nullptr)},
+             {"local_health", member.health},
+             {"announced", member.announced},
+             {"rtt_ms", measured ? json(seconds(member.rtt) * 1e3) : json(nullptr)},
+             {"udp_blocked", blocked_way(sight, member.claim.about)},
+             {"tcp_blocked", member.streams_blocked ? "out" : ""}};
+    out.update(view_way(sight, member.claim.about));
+    return out;
 }
 
 json view_links(const Sight& sight) {

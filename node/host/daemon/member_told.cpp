@@ -2,6 +2,7 @@
 #include "node/agent/facts.h"
 #include "node/host/daemon/link_views.h"
 #include "node/host/daemon/member.h"
+#include "node/host/daemon/network_views.h"
 #include "node/host/daemon/views.h"
 #include "placement/level.h"
 
@@ -32,6 +33,9 @@ std::vector<std::string> Member::warnings() const {
     }
     for (auto& clash : name_clashes(agent())) {
         out.push_back(std::move(clash));
+    }
+    for (auto& warning : network_warnings(sight())) {
+        out.push_back(std::move(warning));
     }
     const auto level = placement::common_level(agent().placement().view(), clock_.now());
     if (level.held_by) {

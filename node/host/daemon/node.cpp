@@ -123,7 +123,9 @@ placement::NodeFacts Node::facts() const {
             .addresses = {advertised_},
             .privileged = options_.allow_privileged,
             .binds = options_.allow_bind,
-            .level = kLevel};
+            .level = kLevel,
+            .routes = options_.runtime == RuntimeKind::Containerd &&
+                      options_.network == NetworkKind::Bridge};
 }
 
 Member::MakeRuntimeFor Node::runtime_maker(const ClusterId& cluster,
@@ -160,7 +162,9 @@ Member::MakeRuntimeFor Node::runtime_maker(const ClusterId& cluster,
                            .volume_path = absolute(data_.volumes_path(cluster)),
                            .agent_port = options_.port,
                            .forward_for_all = options_.allow_forwarding,
-                           .disks = disks};
+                           .disks = disks,
+                           .tunnel_port = options_.tunnel_port,
+                           .tunnel_keys = signer_->tunnel_keys()};
         return make_containerd_(loop_, std::move(birth), std::move(report));
     };
 }

@@ -98,6 +98,13 @@ Result<void> apply_runtime(AgentOptions& options, const std::string& value) {
 }
 
 // As containerd has it: letters and digits, joined by single dots, dashes or underscores.
+Result<void> apply_tunnel_port(AgentOptions& options, const std::string& value) {
+    const auto port = api::parse_number<std::uint16_t>(value);
+    if (!port) return bad("tunnel-port", value, "a port from 1 to 65535, or 0 for no tunnel");
+    options.tunnel_port = *port;
+    return {};
+}
+
 Result<void> apply_namespace(AgentOptions& options, const std::string& value) {
     bool good = !value.empty() && value.size() <= 63;
     bool word = false;
@@ -194,6 +201,8 @@ const std::vector<Entry>& entries() {
         {{"advertise", "ADDRESS", "the address other nodes reach this one at"},
          text(&AgentOptions::advertise)},
         {{"port", "PORT", "UDP and TCP port between nodes"}, apply_port},
+        {{"tunnel-port", "PORT", "UDP port of the tunnel between containers; 0: none"},
+         apply_tunnel_port},
         {{"name", "NAME", "this node's name (default: the host's)"}, apply_name},
         {{"zone", "ZONE", "failure domain this node stands in"}, apply_zone},
         {{"label", "KEY=VALUE", "label for constraints; repeatable", true}, apply_label},
@@ -209,7 +218,7 @@ const std::vector<Entry>& entries() {
           "a network for each container, or the host's for all; with containerd"},
          apply_network},
         {{"bridge-subnet", "SUBNET",
-          "of the bridge, for example 10.210.4.0/24 (default: a free one)"},
+          "for containers, for example 10.210.4.0/24 (default: a free one)"},
          text(&AgentOptions::bridge_subnet)},
         {{"service-subnet", "SUBNET", "for the addresses of services (default: a free one)"},
          text(&AgentOptions::service_subnet)},
@@ -326,6 +335,7 @@ std::string print_config(const AgentOptions& options) {
     line("bind", options.bind);
     line("advertise", options.advertise);
     out << YAML::Key << "port" << YAML::Value << options.port;
+    out << YAML::Key << "tunnel-port" << YAML::Value << options.tunnel_port;
     line("name", options.name);
     line("zone", options.zone);
     if (!options.labels.empty()) {

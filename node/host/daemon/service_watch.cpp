@@ -11,7 +11,7 @@ constexpr std::chrono::milliseconds kCrowd{20};
 // and changed their rules, in a fifth of that; busy nodes need longer.
 constexpr std::chrono::milliseconds kParting{1000};
 
-ServiceSources sources_of(const agent::Agent& agent) {
+ServiceSources sources_of(const agent::Agent& agent, const std::optional<ServiceTable>& before) {
     ServiceSources out{.view = agent.placement().view()};
     for (const auto& member : agent.membership().members()) {
         const auto& node = member.claim.about;
@@ -21,6 +21,15 @@ ServiceSources sources_of(const agent::Agent& agent) {
     }
     for (const auto& [id, promise] : agent.placement().ledger().all()) {
         out.promised.push_back(id);
+    }
+    out.ledger = &agent.placement().ledger();
+    out.subnets = agent::subnet_claims(agent.store(), agent.self());
+    out.address_of = [&agent](const NodeId& node, const placement::ContainerId& id) {
+        return agent::container_address(agent.store(), agent.self(), node, id);
+    };
+    if (!before) return out;
+    for (const auto& one : before->shared) {
+        if (one.why_not.empty()) out.holders[one.port] = one.service.name;
     }
     return out;
 }
@@ -62,7 +71,7 @@ void ServiceWatch::changed() {
 
 void ServiceWatch::look() {
     if (!begun_) return;
-    auto now = make_service_table(sources_of(agent_));
+    auto now = make_service_table(sources_of(agent_, told_));
     if (told_ == now) return;
     tell_(now);
     told_ = std::move(now);

@@ -4,6 +4,7 @@
 #include "node/api/content.h"
 #include "node/base/rendezvous.h"
 #include "node/host/daemon/job_json.h"
+#include "node/host/daemon/network_views.h"
 #include "node/host/images/copier.h"
 #include "placement/implied.h"
 #include "placement/slots.h"
@@ -65,6 +66,7 @@ json view_claim(const agent::Agent& agent, const Held& held) {
              {"since", show_time(claim.since)},
              {"detail", claim.detail},
              {"ports", claim.host_ports},
+             {"address", view_address(agent, held)},
              {"health", to_word(claim.health)},
              {"check_failures", claim.check_failures},
              {"check_output", claim.check_output}};
@@ -119,7 +121,7 @@ json view_slot(const agent::Agent& agent, const std::string& job, std::uint32_t 
     json out{{"index", index},      {"state", "pending"},     {"node", ""},
              {"epoch", 0},          {"restarts", 0},          {"since", ""},
              {"detail", ""},        {"ports", json::array()}, {"health", "none"},
-             {"check_failures", 0}, {"check_output", ""}};
+             {"check_failures", 0}, {"check_output", ""},     {"address", ""}};
     const auto& view = agent.placement().view();
     const auto* spec = view.spec(job);
     const auto claims = view.claims_of({job, index});

@@ -1,4 +1,5 @@
-// The bridge of a node and the links of its containers: made, and made good again.
+// The bridge of a node: made, and made good again. It has no ports. It holds the address that is
+// every container's gateway, and the routes that keep both subnets from other programs.
 #pragma once
 
 #include "node/host/network/links.h"
@@ -15,36 +16,15 @@ struct BridgePlan {
     unsigned mtu = 1500;
 };
 
-struct BridgeState {
-    int index = 0;
-    std::vector<std::string> changed{};  // what was not as planned, in words
-};
-
 // Makes the bridge what the plan says, whatever is there: exists, up, its one address, its
-// switches. Conflict: a link of that name is no bridge.
-[[nodiscard]] Result<BridgeState> ensure_bridge(Netlink& kernel, const BridgePlan& plan);
+// switches. Returns what was not so, in words. Conflict: a link of that name is no bridge.
+[[nodiscard]] Result<std::vector<std::string>> ensure_bridge(Netlink& kernel,
+                                                             const BridgePlan& plan);
+
+// Sets the switches that every link of ours has, and returns what they were.
+[[nodiscard]] Result<std::vector<std::string>> ensure_switches(const std::string& link);
 
 // The MTU of the link that the default route uses; 1500 if there is none.
 [[nodiscard]] Result<unsigned> uplink_mtu(Netlink& kernel);
-
-struct Wire {
-    std::string link{};            // name of the host's end
-    std::string namespace_path{};  // of the container
-    std::string remark{};
-    Ipv4 address{};
-    unsigned mtu = 1500;
-};
-
-// The container's end is called so inside.
-inline constexpr const char* kInside = "eth0";
-
-// Gives the container its link, address and default route. On failure the link may be left;
-// removing it is enough.
-[[nodiscard]] Result<void> connect(Netlink& kernel, const BridgePlan& plan, int bridge,
-                                   const Wire& wire);
-
-// All that connect() does once there is a link; again, if need be.
-[[nodiscard]] Result<void> configure(Netlink& kernel, const BridgePlan& plan, int bridge,
-                                     const Wire& wire);
 
 }  // namespace shoal::network

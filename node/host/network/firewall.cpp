@@ -146,9 +146,10 @@ Result<void> Firewall::check_foreign(const std::vector<ForeignChain>& chains,
     for (const ForeignChain& chain : chains) {
         const auto ours = list_tagged(chain, names_);
         if (!ours) return fail(ours.error());
-        if (ours->accepts_from && ours->accepts_to) continue;
+        if (ours->accepts_from && ours->accepts_to && ours->handles.size() == kAcceptRules)
+            continue;
         restored.push_back("chain " + chain.name + " of ip filter did not accept packets of " +
-                           names_.bridge);
+                           names_.links);
         // Half of it may be left.
         const std::string text =
             delete_rules_text(chain, ours->handles) + accept_text(names_, chain);
@@ -176,17 +177,17 @@ void Firewall::take_notice(const ChainsListing& chains) {
         const bool firewalld = chain.find(" firewalld ") != std::string::npos;
         notices_.push_back(
             "chain " + chain + " refuses what it does not know; if containers do not " +
-            "reach the outside, or published ports do not answer, accept " + names_.bridge +
+            "reach the outside, or published ports do not answer, accept " + names_.links +
             " there" +
             (firewalld ? ": firewall-cmd --permanent --zone=trusted --add-interface=" +
-                             names_.bridge + " and firewall-cmd --reload"
+                             names_.link_prefix + "+ and firewall-cmd --reload"
                        : ""));
     }
     if (has_legacy_filter()) {
         notices_.push_back(
             "iptables-legacy has a filter table; if published ports do not answer, "
             "accept " +
-            names_.bridge + " in its FORWARD chain");
+            names_.link_prefix + "+ in its FORWARD chain");
     }
 }
 

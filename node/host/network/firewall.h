@@ -35,7 +35,7 @@ public:
     // The table of services (service_rules.h), in place of the one there is.
     [[nodiscard]] Result<void> set_services(std::string text);
 
-    // The policy of `ip filter FORWARD`, for what no rule there accepts. Packets of our bridge are.
+    // The policy of `ip filter FORWARD`, for what no rule there accepts. Packets of our links are.
     [[nodiscard]] Result<void> set_policy(bool drop);
 
     // An earlier run made it drop. It is restored if the chain goes, and left if others change it.

@@ -61,7 +61,7 @@ bool Change::ends_any() const {
 }
 
 bool Change::ends(const Flow& flow) const {
-    const auto lost = lost_.find(flow.to.address);
+    const auto lost = lost_.find(flow.entered ? Ipv4{} : flow.to.address);
     if (lost == lost_.end()) return false;
     return has(lost->second.ended, flow.answerer) ||
            (!flow.answered && has(lost->second.staying, flow.answerer));

@@ -20,6 +20,7 @@ struct Flow {
     Target to{};           // the service, and its port
     Answerer answerer{};
     bool answered = false;  // at least once
+    bool entered = false;   // by a shared port
 
     friend bool operator==(const Flow&, const Flow&) = default;
 };

@@ -1,5 +1,6 @@
 #include "node/host/network/ipv4.h"
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 
@@ -56,6 +57,10 @@ std::optional<Ipv4> parse_ipv4(std::string_view text) {
 
 std::string to_string(const Subnet& subnet) {
     return to_string(subnet.base) + "/" + std::to_string(subnet.prefix);
+}
+
+bool is_within(const std::vector<Subnet>& subnets, Ipv4 address) {
+    return std::ranges::any_of(subnets, [&](const Subnet& one) { return one.contains(address); });
 }
 
 Result<Subnet> parse_bridge_subnet(std::string_view text, std::string_view kind) {

@@ -1,7 +1,6 @@
 // IPv4 addresses and subnets as numbers, and what is wrong with a subnet somebody typed.
 //
-// Containers speak IPv4 only: one bridge, one private subnet per node, everything beyond it by
-// translation.
+// Containers speak IPv4 only, with one private subnet for each node.
 #pragma once
 
 #include "node/base/result.h"
@@ -11,6 +10,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace shoal::network {
 
@@ -62,6 +62,8 @@ struct Subnet {
 }
 
 [[nodiscard]] std::string to_string(const Subnet& subnet);
+
+[[nodiscard]] bool is_within(const std::vector<Subnet>& subnets, Ipv4 address);
 
 // A larger subnet is more than one node can fill and has no name for its links; a smaller one has
 // no room for containers.

@@ -1,7 +1,6 @@
 #include "node/host/network/links.h"
 
 #include <linux/if.h>
-#include <linux/if_bridge.h>
 #include <linux/if_link.h>
 #include <linux/rtnetlink.h>
 #include <linux/veth.h>
@@ -28,16 +27,6 @@ ifinfomsg with_flag_up(int index) {
 ifinfomsg without_flags(int index) {
     ifinfomsg info{};
     info.ifi_index = index;
-    return info;
-}
-
-rtmsg plain_route(std::uint8_t scope) {
-    rtmsg info{};
-    info.rtm_family = AF_INET;
-    info.rtm_table = RT_TABLE_MAIN;
-    info.rtm_protocol = RTPROT_STATIC;
-    info.rtm_scope = scope;
-    info.rtm_type = RTN_UNICAST;
     return info;
 }
 
@@ -104,6 +93,7 @@ Result<void> make_bridge(Netlink& kernel, const std::string& name, const std::st
 Result<void> make_veth(Netlink& kernel, const VethPlan& plan) {
     Message message{RTM_NEWLINK, kCreate};
     message.fixed(ifinfomsg{}).text(IFLA_IFNAME, plan.name).u32(IFLA_MTU, plan.mtu);
+    if (!plan.hardware.empty()) message.bytes(IFLA_ADDRESS, plan.hardware);
     const auto peer = [&](Message& content) {
         content.fixed(ifinfomsg{}).text(IFLA_IFNAME, plan.peer).u32(IFLA_MTU, plan.mtu);
         content.bytes(IFLA_ADDRESS, plan.peer_hardware);
@@ -114,6 +104,13 @@ Result<void> make_veth(Netlink& kernel, const VethPlan& plan) {
         info.nested(IFLA_INFO_DATA, [&](Message& data) { data.nested(VETH_INFO_PEER, peer); });
     });
     return kernel.tell(message, "making link " + plan.name);
+}
+
+Result<void> make_wireguard(Netlink& kernel, const std::string& name) {
+    Message message{RTM_NEWLINK, kCreate};
+    message.fixed(ifinfomsg{}).text(IFLA_IFNAME, name);
+    message.nested(IFLA_LINKINFO, [](Message& info) { info.text(IFLA_INFO_KIND, "wireguard"); });
+    return kernel.tell(message, "making link " + name);
 }
 
 Result<void> set_up(Netlink& kernel, int index) {
@@ -128,18 +125,17 @@ Result<void> set_mtu(Netlink& kernel, int index, unsigned mtu) {
     return kernel.tell(message, "setting the MTU of a link");
 }
 
-Result<void> set_port(Netlink& kernel, int index, int bridge, const std::string& remark) {
+Result<void> set_up_as(Netlink& kernel, int index, const std::string& hardware,
+                       const std::string& remark) {
     Message message{RTM_NEWLINK, 0};
-    message.fixed(with_flag_up(index)).u32(IFLA_MASTER, unsigned_of(bridge));
-    message.text(IFLA_IFALIAS, remark);
-    if (auto set = kernel.tell(message, "adding a link to the bridge"); !set) return set;
-    // In a message of its own: the kernel looks at these before it takes the link into the bridge.
-    Message hairpin{RTM_NEWLINK, 0};
-    hairpin.fixed(without_flags(index)).nested(IFLA_LINKINFO, [](Message& info) {
-        info.text(IFLA_INFO_SLAVE_KIND, "bridge");
-        info.nested(IFLA_INFO_SLAVE_DATA, [](Message& data) { data.u8(IFLA_BRPORT_MODE, 1); });
-    });
-    return kernel.tell(hairpin, "letting a bridge port hear itself");
+    message.fixed(with_flag_up(index)).bytes(IFLA_ADDRESS, hardware).text(IFLA_IFALIAS, remark);
+    return kernel.tell(message, "setting the link of a container up");
+}
+
+Result<void> take_off_bridge(Netlink& kernel, int index) {
+    Message message{RTM_NEWLINK, 0};
+    message.fixed(without_flags(index)).u32(IFLA_MASTER, 0);
+    return kernel.tell(message, "taking a link off its bridge");
 }
 
 Result<void> remove_link(Netlink& kernel, const std::string& name) {
@@ -176,41 +172,6 @@ Result<void> add_address(Netlink& kernel, const Address& address) {
 Result<void> remove_address(Netlink& kernel, const Address& address) {
     return kernel.tell(address_message(RTM_DELADDR, 0, address),
                        "removing address " + to_string(address.address));
-}
-
-Result<std::vector<Route>> routes(Netlink& kernel) {
-    rtmsg family{};
-    family.rtm_family = AF_INET;
-    Message question{RTM_GETROUTE, NLM_F_DUMP};
-    const auto replies = kernel.ask(question.fixed(family), "listing routes");
-    if (!replies) return fail(replies.error());
-    std::vector<Route> out;
-    for (const Reply& reply : *replies) {
-        const auto info = read_fixed<rtmsg>(reply.payload);
-        if (reply.type != RTM_NEWROUTE || info.rtm_family != AF_INET) continue;
-        const auto attributes = attributes_after<rtmsg>(reply.payload);
-        const Ipv4 destination{attributes.u32_network(RTA_DST).value_or(0)};
-        out.push_back({masked(destination, info.rtm_dst_len),
-                       static_cast<int>(attributes.u32(RTA_OIF).value_or(0)),
-                       attributes.u32(RTA_PRIORITY).value_or(0)});
-    }
-    return out;
-}
-
-Result<void> add_default_route(Netlink& kernel, Ipv4 gateway) {
-    Message message{RTM_NEWROUTE, NLM_F_CREATE | NLM_F_REPLACE};
-    message.fixed(plain_route(RT_SCOPE_UNIVERSE)).u32_network(RTA_GATEWAY, gateway.value);
-    return kernel.tell(message, "adding the default route");
-}
-
-Result<void> add_link_route(Netlink& kernel, const Subnet& destination, int link) {
-    rtmsg info = plain_route(RT_SCOPE_LINK);
-    info.rtm_dst_len = static_cast<std::uint8_t>(destination.prefix);
-    Message message{RTM_NEWROUTE, kCreate};
-    message.fixed(info)
-        .u32_network(RTA_DST, destination.base.value)
-        .u32(RTA_OIF, unsigned_of(link));
-    return kernel.tell(message, "adding the route to " + to_string(destination));
 }
 
 }  // namespace shoal::network

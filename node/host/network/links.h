@@ -1,4 +1,4 @@
-// Links, addresses and routes of one network namespace, by rtnetlink.
+// Links and addresses of one network namespace, by rtnetlink.
 //
 // Indexes are those of the namespace the socket belongs to. Every call is one question to the
 // kernel; none keeps anything.
@@ -37,16 +37,21 @@ struct VethPlan {
     int peer_namespace = 0;  // an open descriptor
     std::string peer_hardware{};
     unsigned mtu = 0;
+    std::string hardware{};  // of the host's end; empty: any
 };
 
 // Conflict: the name is taken.
 [[nodiscard]] Result<void> make_veth(Netlink& kernel, const VethPlan& plan);
 
+// Fails where the kernel has no WireGuard.
+[[nodiscard]] Result<void> make_wireguard(Netlink& kernel, const std::string& name);
+
 [[nodiscard]] Result<void> set_up(Netlink& kernel, int index);
 [[nodiscard]] Result<void> set_mtu(Netlink& kernel, int index, unsigned mtu);
-// Makes it a port of `bridge` that may get its own packets back, up, with a remark for `ip link`.
-[[nodiscard]] Result<void> set_port(Netlink& kernel, int index, int bridge,
-                                    const std::string& remark);
+// Sets it up, with a remark for `ip link`.
+[[nodiscard]] Result<void> set_up_as(Netlink& kernel, int index, const std::string& hardware,
+                                     const std::string& remark);
+[[nodiscard]] Result<void> take_off_bridge(Netlink& kernel, int index);
 // Gone already: fine. Takes some 20 ms: the kernel waits until nobody uses it any more.
 [[nodiscard]] Result<void> remove_link(Netlink& kernel, const std::string& name);
 
@@ -62,17 +67,5 @@ struct Address {
 // Has it already: fine.
 [[nodiscard]] Result<void> add_address(Netlink& kernel, const Address& address);
 [[nodiscard]] Result<void> remove_address(Netlink& kernel, const Address& address);
-
-struct Route {
-    Subnet destination{};
-    int link = 0;
-    std::uint32_t metric = 0;
-};
-
-// IPv4 routes of all tables.
-[[nodiscard]] Result<std::vector<Route>> routes(Netlink& kernel);
-[[nodiscard]] Result<void> add_default_route(Netlink& kernel, Ipv4 gateway);
-// Packets for there leave by this link. Conflict: there is such a route.
-[[nodiscard]] Result<void> add_link_route(Netlink& kernel, const Subnet& destination, int link);
 
 }  // namespace shoal::network

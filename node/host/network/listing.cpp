@@ -153,8 +153,8 @@ Result<TaggedRules> read_tagged(std::string_view text, const Names& names) {
         if (kind != "rule" || text_of(rule, "comment") != names.tag) return;
         out.handles.push_back(rule.at("handle").get<std::uint64_t>());
         if (!accepts(rule)) return;
-        out.accepts_from = out.accepts_from || matches_link(rule, "iifname", names.bridge);
-        out.accepts_to = out.accepts_to || matches_link(rule, "oifname", names.bridge);
+        out.accepts_from = out.accepts_from || matches_link(rule, "iifname", names.links);
+        out.accepts_to = out.accepts_to || matches_link(rule, "oifname", names.links);
     });
     if (!walked) return fail(walked.error());
     return out;

@@ -40,7 +40,7 @@ struct TableListing {
 // Our rules in a chain, as `nft -j -a list chain ip filter NAME` says.
 struct TaggedRules {
     std::vector<std::uint64_t> handles{};
-    bool accepts_from = false;  // packets from our bridge
+    bool accepts_from = false;  // packets from our links
     bool accepts_to = false;
 };
 

@@ -20,6 +20,8 @@ struct Names {
     std::string services{};     // "shoal_7f3a91c2_services": a table of its own
     std::string tag{};          // comment of our rules in tables of others
     std::string link_prefix{};  // "v7f3a91c2-": the host's ends of the containers' links
+    std::string tunnel{};       // "v7f3a91c2-wg"
+    std::string links{};        // "v7f3a91c2-*": both kinds, in a rule
 };
 
 [[nodiscard]] Names names_of(const NodeId& node);

@@ -44,15 +44,17 @@ Result<void> take_over(const RunDirectory& run, const Settings& settings) {
 
 }  // namespace
 
-Network::Network(const Settings& settings, Netlink kernel, BridgePlan bridge, ServiceMemory memory)
+Network::Network(const Settings& settings, Netlink kernel, BridgePlan bridge)
     : names_(names_of(settings.node)),
       run_(settings.run_dir),
       bridge_(std::move(bridge)),
       kernel_(std::move(kernel)),
-      memory_(std::move(memory)),
-      firewall_(names_, {bridge_.subnet, settings.agent_port}, memory_.members),
+      translator_(names_, bridge_, run_),
+      firewall_(names_, {bridge_.subnet, settings.agent_port, bridge_.services},
+                translator_.memory().members),
       forwarding_(firewall_, run_.forwarding_path(), settings.forward_for_all),
-      ports_(settings.dynamic_ports, settings.node.low) {}
+      ports_(settings.dynamic_ports, settings.node.low),
+      tunnel_({names_.tunnel, settings.tunnel, bridge_.subnet.gateway(), run_.tunnelled_path()}) {}
 
 Result<std::unique_ptr<Network>> Network::open(const Settings& settings) {
     if (settings.dynamic_ports.first == 0 ||
@@ -68,18 +70,16 @@ Result<std::unique_ptr<Network>> Network::open(const Settings& settings) {
     if (!kernel) return fail(kernel.error());
 
     const Names names = names_of(settings.node);
-    const SubnetWish wish{settings.subnet_file, settings.bridge_subnet, settings.service_subnet,
-                          names.bridge, settings.node.low};
+    const SubnetWish wish{settings.subnet_file,    settings.bridge_subnet,
+                          settings.service_subnet, names,
+                          settings.node.low,       settings.claimed};
     const auto subnets = decide_subnets(*kernel, wish, contents->alive);
     if (!subnets) return fail(subnets.error());
     const auto mtu = uplink_mtu(*kernel);
     if (!mtu) return fail(mtu.error());
 
-    std::unique_ptr<Network> out{
-        new Network{settings,
-                    std::move(*kernel),
-                    {names.bridge, subnets->bridge, subnets->services, *mtu},
-                    read_memory(read_file(run.services_path()).value_or(""))}};
+    std::unique_ptr<Network> out{new Network{
+        settings, std::move(*kernel), {names.bridge, subnets->bridge, subnets->services, *mtu}}};
     if (auto swept = out->sweep(*contents); !swept) return fail(swept.error());
     out->adopt(contents->alive);
     if (auto begun = out->begin(); !begun) return fail(begun.error());
@@ -104,7 +104,6 @@ Result<void> Network::begin() {
     if (auto installed = firewall_.install(mappings()); !installed) return installed;
     const auto bridge = ensure_bridge(kernel_, bridge_);
     if (!bridge) return fail(bridge.error());
-    bridge_index_ = bridge->index;
     WatchReport report;
     repair_rules(report);
     if (!report.failed.empty()) return fail(Errc::Io, report.failed.front());
@@ -138,7 +137,7 @@ Result<void> Network::sweep(const RunDirectory::Contents& contents) {
     for (const std::string& path : contents.stray) {
         if (auto gone = RunDirectory::remove_stray(path); !gone) return gone;
     }
-    std::set<std::string> wanted;
+    std::set<std::string> wanted{names_.tunnel};
     for (const Record& record : contents.alive) {
         wanted.insert(link_name(names_, bridge_.subnet, record.address));
     }
@@ -158,7 +157,7 @@ Result<Attachment> Network::attach(const std::string& container,
     if (!record) return fail(record.error());
     records_[container] = *record;
     auto up = set_up(*record);
-    if (up && is_in_project(container)) up = translate();
+    if (up) up = translate();
     if (!up) {
         (void)tear_down(*record);  // The first error says more than one of the undoing.
         return fail(up.error());
@@ -177,6 +176,10 @@ Result<Record> Network::reserve(const std::string& container,
         return fail(Errc::Full, "bridge subnet " + to_string(bridge_.subnet) +
                                     " has no address left for container " + container);
     }
+    for (const PortRequest& port : ports) {
+        const auto held = entrances_.insist({port.protocol, port.shared_port});
+        if (!held) return fail(held.error());
+    }
     auto taken = ports_.take(container, ports);
     if (!taken) return fail(taken.error());
     last_address_ = *address;
@@ -187,16 +190,12 @@ Result<void> Network::set_up(const Record& record) {
     if (auto kept = run_.keep(record); !kept) return kept;
     const Wire wire = wire_of(record);
     if (auto made = make_namespace(wire.namespace_path); !made) return made;
-    if (auto connected = connect(kernel_, bridge_, bridge_index_, wire); !connected)
-        return connected;
+    if (auto connected = connect(kernel_, bridge_, wire); !connected) return connected;
     if (auto opened = firewall_.publish(mappings_of(record), mappings()); !opened) return opened;
     // A client that sent UDP before the port was published would otherwise never be translated. If
     // this fails, new flows still work.
-    std::vector<Ipv4> local;
-    const auto all = addresses(kernel_);
-    if (all) std::ranges::transform(*all, std::back_inserter(local), &Address::address);
     for (const Publication& port : record.ports)
-        (void)forget_datagrams_to(port, local);
+        (void)forget_datagrams_to(port);
     return {};
 }
 
@@ -221,7 +220,9 @@ Result<void> Network::tear_down(const Record& record) {
     note(translate(record.container));
     note(firewall_.withdraw(own, others));
     // Clients are told at once that nobody answers; left alone, they would find out later.
-    if (!own.empty() || is_in_project(record.container)) (void)forget_flows_to(record.address);
+    if (!own.empty() || translator_.is_in_project(record.container)) {
+        (void)forget_flows_to(record.address);
+    }
     note(remove_link(kernel_, link_name(names_, bridge_.subnet, record.address)));
     note(remove_namespace(run_.namespace_path(record.container)));
     if (!first) return first;
@@ -256,6 +257,58 @@ std::vector<Attachment> Network::attachments() const {
     return out;
 }
 
+Result<void> Network::serve(std::vector<Project> projects, std::vector<Ipv4> members,
+                            const Surroundings& around) {
+    const std::lock_guard lock{mutex_};
+    const auto without = translator_.take(std::move(projects), std::move(members), around);
+    if (!without) return fail(without.error());
+    entrances_.want(around.entrances);
+    if (tunnel_.want(around.peers, around.self)) (void)tunnel_.ensure(kernel_);  // The watch tells.
+    if (auto set = firewall_.set_members(translator_.memory().members, mappings()); !set)
+        return set;
+    if (auto translated = translate(); !translated) return translated;
+    if (without->empty()) return {};
+    return fail(Errc::Full, "subnet " + to_string(bridge_.services) + " has no address left for " +
+                                std::to_string(without->size()) + " services, " +
+                                without->front().first + "/" + without->front().second +
+                                " among them; a larger one can be given with --service-subnet");
+}
+
+// `leaving`: a container that is as good as gone.
+Result<void> Network::translate(const std::string& leaving) {
+    Ways ways{.tunnelled = tunnel_.reached()};
+    for (const auto& [container, record] : records_) {
+        if (container != leaving) ways.here[container] = record.address;
+    }
+    return translator_.translate(firewall_, ways, entrances_.open(), tunnel_.routed());
+}
+
+void Network::look() {
+    const std::lock_guard lock{mutex_};
+    const bool other_ways = tunnel_.sound();
+    // The watch tries again where the rules are refused.
+    if (translator_.look() || other_ways) (void)translate();
+}
+
+std::optional<Ipv4> Network::service_address(const std::string& project,
+                                             const std::string& service) const {
+    const std::lock_guard lock{mutex_};
+    const auto& all = translator_.memory().addresses;
+    const auto found = all.find({project, service});
+    if (found == all.end()) return std::nullopt;
+    return found->second;
+}
+
+TunnelState Network::tunnel() const {
+    const std::lock_guard lock{mutex_};
+    return tunnel_.state();
+}
+
+std::map<Port, std::string> Network::closed_entrances() const {
+    const std::lock_guard lock{mutex_};
+    return entrances_.troubles();
+}
+
 std::vector<Mapping> Network::mappings() const {
     std::vector<Mapping> out;
     for (const auto& entry : records_) {
@@ -266,9 +319,8 @@ std::vector<Mapping> Network::mappings() const {
 }
 
 Wire Network::wire_of(const Record& record) const {
-    return {link_name(names_, bridge_.subnet, record.address),
-            run_.namespace_path(record.container), "shoal container " + record.container,
-            record.address, bridge_.mtu};
+    return {record.container, link_name(names_, bridge_.subnet, record.address),
+            run_.namespace_path(record.container), record.address};
 }
 
 Attachment Network::attachment_of(const Record& record) const {

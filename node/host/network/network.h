@@ -4,7 +4,7 @@
 //     auto attachment = (*network)->attach(id, ports);    // before the container is made
 //     ... run it in attachment->namespace_path ...
 //     (*network)->detach(id);                             // when it is gone
-//     (*network)->serve(projects, members);               // whenever any of it changes
+//     (*network)->serve(projects, members, around);       // whenever any of it changes
 //     (*network)->watch();                                // every few seconds
 //     (*network)->look();                                 // a few times a second
 //
@@ -17,13 +17,14 @@
 #pragma once
 
 #include "node/base/id.h"
-#include "node/host/network/bridge.h"
+#include "node/host/network/entrances.h"
 #include "node/host/network/firewall.h"
-#include "node/host/network/flows.h"
 #include "node/host/network/forwarding.h"
 #include "node/host/network/host_ports.h"
 #include "node/host/network/run_directory.h"
-#include "node/host/network/service_addresses.h"
+#include "node/host/network/translator.h"
+#include "node/host/network/tunnel.h"
+#include "node/host/network/wire.h"
 
 #include <map>
 #include <memory>
@@ -44,6 +45,8 @@ struct Settings {
     PortRange dynamic_ports{};
     std::uint16_t agent_port = 0;  // where agents listen for one another: closed to containers
     bool forward_for_all = false;  // --allow-forwarding, see forwarding.h
+    TunnelEnd tunnel{};
+    std::vector<Subnet> claimed{};  // by other nodes: a node without containers moves out of them
 };
 
 struct Attachment {
@@ -83,7 +86,8 @@ public:
 
     // What containers here reach by the names of services, and whose ports for members alone
     // answer. Until it is first told, all stays as the run before left it.
-    [[nodiscard]] Result<void> serve(std::vector<Project> projects, std::vector<Ipv4> members);
+    [[nodiscard]] Result<void> serve(std::vector<Project> projects, std::vector<Ipv4> members,
+                                     const Surroundings& around = {});
 
     // Nothing: no container of the project is here, or no address was left.
     [[nodiscard]] std::optional<Ipv4> service_address(const std::string& project,
@@ -92,8 +96,13 @@ public:
     [[nodiscard]] std::optional<Attachment> find(const std::string& container) const;
     [[nodiscard]] std::vector<Attachment> attachments() const;
 
-    // Leads connections past replicas that let them wait. For a few times a second; costs a walk of
-    // the kernel over its flows while a service has replicas to choose from, and else nothing.
+    [[nodiscard]] TunnelState tunnel() const;
+    // Shared ports that this host does not answer at, and why.
+    [[nodiscard]] std::map<Port, std::string> closed_entrances() const;
+
+    // Leads connections past replicas that let them wait, and past a tunnel that is silent. For a
+    // few times a second; costs a walk of the kernel over its flows while a service has replicas to
+    // choose from, and else nothing.
     void look();
 
     // Restores what others removed or reset. Cheap while nothing changed: no program is run.
@@ -110,7 +119,7 @@ public:
                                                                 const std::string& run_dir);
 
 private:
-    Network(const Settings& settings, Netlink kernel, BridgePlan bridge, ServiceMemory memory);
+    Network(const Settings& settings, Netlink kernel, BridgePlan bridge);
 
     [[nodiscard]] Result<void> begin();
     void adopt(const std::vector<Record>& alive);
@@ -120,15 +129,11 @@ private:
     [[nodiscard]] Result<Record> reserve(const std::string& container,
                                          const std::vector<PortRequest>& ports);
 
-    [[nodiscard]] Result<void> remember(ServiceMemory memory);
     [[nodiscard]] Result<void> translate(const std::string& leaving = {});
-    void end_flows(const Change& change) const;
-    [[nodiscard]] bool is_in_project(const std::string& container) const;
 
     void repair_rules(WatchReport& report);
     void repair_links(WatchReport& report);
     void complete_links(WatchReport& report);
-    [[nodiscard]] Result<std::string> repair_link(const Record& record, const Link* link);
 
     [[nodiscard]] std::vector<Mapping> mappings() const;
     [[nodiscard]] Wire wire_of(const Record& record) const;
@@ -138,19 +143,15 @@ private:
     Names names_;
     RunDirectory run_;
     BridgePlan bridge_;
-    int bridge_index_ = 0;
     Netlink kernel_;
-    ServiceMemory memory_;
+    Translator translator_;
     Firewall firewall_;
     Forwarding forwarding_;
     HostPorts ports_;
     std::map<std::string, Record> records_;
     Ipv4 last_address_{};
-    bool serving_ = false;  // told what to serve
-    std::vector<Project> projects_;
-    std::optional<std::vector<Translation>> translations_;  // as the kernel has them
-    std::string services_text_;                             // what it was told of them
-    Silence silence_;
+    Entrances entrances_;
+    Tunnel tunnel_;
     std::vector<std::string> notices_;
     std::vector<std::string> said_;  // failures of the last check
 };

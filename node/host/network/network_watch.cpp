@@ -1,6 +1,5 @@
 // What keeps the network as it should be, and what removes it.
 #include "node/host/network/conntrack.h"
-#include "node/host/network/namespaces.h"
 #include "node/host/network/network.h"
 
 #include <algorithm>
@@ -57,14 +56,11 @@ WatchReport Network::watch() {
     WatchReport report;
     note(report, forwarding_.ensure());
     repair_rules(report);  // before the bridge, as at the start
-    const auto bridge = ensure_bridge(kernel_, bridge_);
-    if (bridge) {
-        bridge_index_ = bridge->index;
-        note(report, Result<std::vector<std::string>>{bridge->changed});
-    } else {
-        report.failed.push_back(bridge.error().detail);
-    }
+    note(report, ensure_bridge(kernel_, bridge_));
     repair_links(report);
+    note(report, tunnel_.ensure(kernel_));
+    entrances_.try_again();
+    note(report, translate().map([] { return std::string{}; }));
     std::vector<std::string> fresh;
     std::ranges::copy_if(report.failed, std::back_inserter(fresh), [&](const std::string& what) {
         return std::ranges::find(said_, what) == said_.end();
@@ -80,50 +76,31 @@ void Network::repair_rules(WatchReport& report) {
                               return what.find(names_.services) != std::string::npos;
                           });
     // What was sent meanwhile went nowhere, and would for as long as it goes on.
-    if (services) (void)forget_datagrams_within(bridge_.services);
-    note(report, translate().map([] { return std::string{}; }));
+    if (!services) return;
+    (void)forget_datagrams_within(bridge_.services);
+    for (const Entrance& one : entrances_.open()) {
+        (void)forget_datagrams_to({.protocol = one.port.first, .host_port = one.port.second});
+    }
 }
 
 void Network::repair_links(WatchReport& report) {
-    const auto there = links(kernel_);
-    if (!there) {
-        report.failed.push_back(there.error().detail);
-        return;
-    }
+    std::vector<Wire> wires;
     for (const auto& entry : records_) {
-        const std::string name = link_name(names_, bridge_.subnet, entry.second.address);
-        const auto found = std::ranges::find(*there, name, &Link::name);
-        note(report, repair_link(entry.second, found == there->end() ? nullptr : &*found));
+        wires.push_back(wire_of(entry.second));
+    }
+    for (const auto& step : repair(kernel_, bridge_, wires)) {
+        note(report, step);
     }
 }
 
 // A run killed while it attached a container may have left any part of it undone.
 void Network::complete_links(WatchReport& report) {
     for (const auto& entry : records_) {
-        const auto done = configure(kernel_, bridge_, bridge_index_, wire_of(entry.second));
+        const auto done = configure(kernel_, bridge_, wire_of(entry.second));
         if (!done) {
             report.failed.push_back("container " + entry.first + ": " + done.error().detail);
         }
     }
-}
-
-Result<std::string> Network::repair_link(const Record& record, const Link* link) {
-    const Wire wire = wire_of(record);
-    if (link == nullptr) {
-        if (!is_namespace(wire.namespace_path)) {
-            return fail(Errc::NotFound, "the namespace of container " + record.container +
-                                            " is gone; it needs a restart");
-        }
-        if (auto connected = connect(kernel_, bridge_, bridge_index_, wire); !connected) {
-            return fail(connected.error());
-        }
-        return "the link of container " + record.container + " was gone";
-    }
-    if (link->up && link->master == bridge_index_) return std::string{};
-    if (auto set = set_port(kernel_, link->index, bridge_index_, wire.remark); !set) {
-        return fail(set.error());
-    }
-    return "link " + wire.link + " of container " + record.container + " was not on the bridge";
 }
 
 Result<std::vector<std::string>> Network::clear(const NodeId& node, const std::string& run_dir) {
@@ -136,6 +113,7 @@ Result<std::vector<std::string>> Network::clear(const NodeId& node, const std::s
     }
     const RunDirectory run{run_dir};
     if (auto gone = remove_file(run.services_path()); !gone) return fail(gone.error());
+    if (auto gone = remove_file(run.tunnelled_path()); !gone) return fail(gone.error());
     // Last: until then it says what remains to be cleared.
     if (auto gone = run.forget_owner(); !gone) return fail(gone.error());
     return cleared;

@@ -64,6 +64,8 @@ Result<pid_t> spawn(const std::string& path, const std::vector<std::string>& wor
     for (int to = 0; to < 3; ++to) {
         posix_spawn_file_actions_adddup2(&actions, files.at(static_cast<std::size_t>(to)), to);
     }
+    // wireguard-go runs on, and would keep the sockets of the agent.
+    posix_spawn_file_actions_addclosefrom_np(&actions, 3);
     // The agent may block or ignore signals; a program expects to start with none of that.
     posix_spawnattr_t attributes;
     posix_spawnattr_init(&attributes);

@@ -23,8 +23,13 @@ struct PortRequest {
     std::uint16_t host_port = 0;  // 0 = one of the dynamic range
     std::uint16_t container_port = 0;
     Protocol protocol = Protocol::Tcp;
-    bool members_only = false;  // answers nodes of the cluster alone
+    bool members_only = false;      // answers nodes of the cluster alone
+    std::uint16_t shared_port = 0;  // leads there as well, and to the other replicas (entrances.h)
 };
+
+// The bit in the marks of a flow that came in by a shared port, and of its packets. Kubernetes,
+// Calico, Tailscale and wg-quick use others.
+inline constexpr std::uint32_t kEnteredMark = 0x1000;
 
 // A published port as the container has it. With `host` 127.0.0.1 it stays on this host.
 struct Publication {

@@ -21,16 +21,20 @@ constexpr std::array<Chain, 6> kChains{{
     {"postrouting", "type nat hook postrouting priority 100"},
 }};
 
-// BRIDGE, SUBNET and PORT, the agents', are filled in.
+// Words in capitals are filled in; PORT is the agents'. Which container reaches which is decided in
+// the table of services.
 struct Rule {
     std::string_view chain;
     std::string_view text;
     std::string_view comment;
 };
 
-constexpr std::array<Rule, 17> kRules{{
+constexpr std::array<Rule, 22> kRules{{
     {"prerouting_raw", "iifname != \"lo\" ip daddr 127.0.0.0/8 counter drop",
      "loopback of the host is the host's alone"},
+    // Unlike rp_filter, no setting of the host weakens it.
+    {"prerouting_raw", "iifname LINKS fib saddr . iif oif missing counter drop",
+     "a container speaks with its own address"},
     {"prerouting", "dnat ip to ip daddr . meta l4proto . th dport map @published_at",
      "ports published at one address"},
     {"prerouting", "fib daddr type local dnat ip to meta l4proto . th dport map @published",
@@ -48,21 +52,31 @@ constexpr std::array<Rule, 17> kRules{{
      "ports published at every address"},
     {"output", "fib daddr type local dnat ip to meta l4proto . th dport map @exposed",
      "ports for the other nodes: for this one, too"},
-    {"input", "iifname \"BRIDGE\" meta l4proto { tcp, udp } th dport PORT counter reject",
+    {"input", "iifname LINKS meta l4proto { tcp, udp } th dport PORT counter reject",
      "the agent is for other agents"},
+    {"input", "iifname TUNNEL ct state new meta l4proto != icmp counter reject",
+     "the tunnel is no way around the firewall of this host"},
     {"forward",
-     "iifname \"BRIDGE\" ip daddr @members meta l4proto { tcp, udp } th dport PORT counter reject",
-     "so are those of other nodes"},
-    {"forward", "iifname \"BRIDGE\" accept", "containers may speak"},
-    {"forward", "oifname \"BRIDGE\" ct state established,related accept", "and be answered"},
-    {"forward", "oifname \"BRIDGE\" ct status dnat accept", "published ports"},
-    {"forward", "oifname \"BRIDGE\" counter drop", "what is not published is not reachable"},
-    {"postrouting", "ip saddr 127.0.0.0/8 oifname \"BRIDGE\" masquerade",
+     "iifname LINKS ip daddr @members meta l4proto { tcp, udp } th dport PORT counter reject",
+     "agents of other nodes are for agents, too"},
+    {"forward", "oifname TUNNEL tcp flags syn tcp option maxseg size set rt mtu",
+     "TCP fits into the tunnel"},
+    {"forward",
+     "iifname TUNNEL ip daddr != SUBNET ct state != { established, related } counter drop",
+     "the tunnel leads to containers alone"},
+    {"forward", "iifname LINKS accept", "containers may speak"},
+    {"forward", "oifname LINKS ct state established,related accept", "and be answered"},
+    {"forward", "oifname LINKS ct status dnat accept", "published ports"},
+    {"forward", "oifname LINKS counter drop", "what is not published is not reachable"},
+    {"postrouting", "ip saddr 127.0.0.0/8 oifname LINKS snat to GATEWAY",
      "the host to its own published ports"},
-    {"postrouting", "ip saddr SUBNET ip daddr SUBNET ct status dnat masquerade",
+    {"postrouting", "ip saddr != SUBNET oifname TUNNEL snat to GATEWAY",
+     "the other end takes addresses of this subnet alone"},
+    {"postrouting",
+     "ip saddr SUBNET oifname LINKS ct status dnat ct original ip daddr != SERVICES snat to "
+     "GATEWAY",
      "a container to a published port, its own included"},
-    {"postrouting", "ip saddr SUBNET oifname != \"BRIDGE\" masquerade",
-     "containers to the outside"},
+    {"postrouting", "ip saddr SUBNET oifname != LINKS masquerade", "containers to the outside"},
 }};
 
 std::string filled(std::string_view text, const Names& names, const Premises& premises) {
@@ -73,7 +87,10 @@ std::string filled(std::string_view text, const Names& names, const Premises& pr
             at += value.size();
         }
     };
-    fill("BRIDGE", names.bridge);
+    fill("LINKS", '"' + names.links + '"');
+    fill("TUNNEL", '"' + names.tunnel + '"');
+    fill("GATEWAY", to_string(premises.subnet.gateway()));
+    fill("SERVICES", to_string(premises.services));
     fill("SUBNET", to_string(premises.subnet));
     fill("PORT", std::to_string(premises.agent_port));
     return out;
@@ -178,9 +195,13 @@ std::string delete_text(const Names& names, const std::vector<Mapping>& mappings
 
 std::string accept_text(const Names& names, const ForeignChain& chain) {
     std::string out;
-    for (const char* side : {"oifname", "iifname"}) {
-        out += "insert rule ip filter " + chain.name + " " + side + " \"" + names.bridge +
-               "\" counter accept comment \"" + names.tag + "\"\n";
+    const std::string mark = std::to_string(kEnteredMark);
+    const std::array<std::string, kAcceptRules> matches{"meta mark & " + mark + " == " + mark,
+                                                        "oifname \"" + names.links + '"',
+                                                        "iifname \"" + names.links + '"'};
+    for (const std::string& match : matches) {
+        out += "insert rule ip filter " + chain.name + " " + match + " counter accept comment \"" +
+               names.tag + "\"\n";
     }
     return out;
 }

@@ -1,7 +1,7 @@
 // The text given to `nft -f -`: one table per node, and accept rules in tables of others.
 //
 // The table translates published ports, hides container addresses from the outside, and keeps the
-// host's loopback to itself: route_localnet on the bridge is what lets 127.0.0.1:PORT of the host
+// host's loopback to itself: route_localnet on our links is what lets 127.0.0.1:PORT of the host
 // be translated at all, and the first rule takes back what that opens. Every rule carries a comment
 // that says what it is for; the comments are also how a check recognises that all rules are there.
 //
@@ -32,6 +32,7 @@ inline constexpr const char* kMembers = "members";
 struct Premises {
     Subnet subnet{};
     std::uint16_t agent_port = 0;  // where agents listen for one another, on all nodes
+    Subnet services{};
 };
 
 // chain -> comments of its rules, in order.
@@ -58,9 +59,10 @@ struct ForeignChain {
     friend auto operator<=>(const ForeignChain&, const ForeignChain&) = default;
 };
 
-// What must stand in a foreign chain: packets from and to our bridge are accepted there. (What may
-// reach a container at all is decided in our own table.) Spelt the way iptables would, which goes
-// on listing and editing its chain.
+// What must stand in a foreign chain: packets from and to our links, and those that a shared port
+// sends on to another host, are accepted there. (What may reach a container at all is decided in
+// our own table.) Spelt the way iptables would, which goes on listing and editing its chain.
+inline constexpr std::size_t kAcceptRules = 3;
 [[nodiscard]] std::string accept_text(const Names& names, const ForeignChain& chain);
 
 // The policy of `ip filter FORWARD`, which is made where it is missing, as iptables would.

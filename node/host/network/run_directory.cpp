@@ -30,6 +30,10 @@ std::string RunDirectory::forwarding_path() const {
     return path_ + "/forwarding";
 }
 
+std::string RunDirectory::tunnelled_path() const {
+    return path_ + "/tunnelled";
+}
+
 std::string RunDirectory::record_path(const std::string& container) const {
     return path_ + "/containers/" + container + kEnding;
 }

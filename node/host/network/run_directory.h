@@ -3,6 +3,7 @@
 //     RUN/netns/ID             the container's network namespace, mounted
 //     RUN/containers/ID.json   its address and its published ports
 //     RUN/services.json        the addresses of services that programs may have kept
+//     RUN/tunnelled            the subnets that the tunnel was last known to reach
 //     RUN/owner                the node all this is of
 //     RUN/forwarding           that the host forwards by our doing, and for whom
 //
@@ -29,6 +30,7 @@ public:
 
     [[nodiscard]] std::string services_path() const;
     [[nodiscard]] std::string forwarding_path() const;
+    [[nodiscard]] std::string tunnelled_path() const;
 
     // A node, and what stays the same when it gets another id: where it remembers its subnets.
     struct Owner {

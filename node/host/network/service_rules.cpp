@@ -22,56 +22,178 @@ std::string destination(const std::vector<Target>& targets) {
     return out + " }";
 }
 
-std::string chain_name(const Translation& one) {
-    std::string out = "to_" + to_string(one.address);
-    std::ranges::replace(out, '.', '_');
-    return out;
-}
+using Lines = std::vector<std::string>;
 
-std::string chain_text(const Translation& one) {
-    std::string out = "  chain " + chain_name(one) + " {\n";
-    for (const auto& [port, targets] : one.ports) {
-        out += std::string{"    "} + to_string(port.first) + " dport " +
-               std::to_string(port.second) + " dnat ip to " + destination(targets) + "\n";
-    }
-    if (!one.any.empty()) {
-        out += "    meta l4proto { tcp, udp } dnat ip to " + destination(one.any) + "\n";
+std::string block(const std::string& head, const Lines& lines) {
+    std::string out = "  " + head + " {\n";
+    for (const std::string& line : lines) {
+        out.append("    ").append(line).append("\n");
     }
     return out + "  }\n";
 }
 
-std::string ways_of(const std::vector<Translation>& translations) {
+std::string set_block(const std::string& head, const std::string& type, const Lines& elements) {
+    std::string all;
+    for (const std::string& element : elements) {
+        all.append(all.empty() ? "" : ", ").append(element);
+    }
+    Lines lines{"type " + type};
+    if (!all.empty()) lines.push_back("elements = { " + all + " }");
+    return block(head, lines);
+}
+
+std::string address_set(const std::string& name, const std::set<Ipv4>& addresses) {
+    Lines elements;
+    for (const Ipv4 address : addresses) {
+        elements.push_back(to_string(address));
+    }
+    return set_block("set " + name, "ipv4_addr", elements);
+}
+
+std::string project_set(std::size_t number) {
+    return "project_" + std::to_string(number);
+}
+
+std::string at_port(const Port& port) {
+    return std::string{to_string(port.first)} + " dport " + std::to_string(port.second);
+}
+
+std::string sets_text(const Routing& routing) {
     std::string out;
-    for (const Translation& one : translations) {
-        for (const Ipv4 source : one.sources) {
-            out += (out.empty() ? "" : ", ") + to_string(source) + " . " + to_string(one.address) +
-                   " : goto " + chain_name(one);
+    std::set<Ipv4> in_projects;
+    Lines itself;
+    for (std::size_t number = 0; number < routing.projects.size(); ++number) {
+        out += address_set(project_set(number), routing.projects[number]);
+        for (const Ipv4 one : routing.projects[number]) {
+            if (!routing.subnet.contains(one) || !in_projects.insert(one).second) continue;
+            itself.push_back(to_string(one) + " . " + to_string(one));
         }
+    }
+    Lines guarded;
+    Lines guarded_here;
+    for (const auto& [protocol, at] : routing.guarded) {
+        const auto port = std::string{to_string(protocol)} + " . " + std::to_string(at.port);
+        if (at.address.is_any()) {
+            guarded_here.push_back(port);
+        } else {
+            guarded.push_back(to_string(at.address) + " . " + port);
+        }
+    }
+    return out + address_set("in_projects", in_projects) +
+           address_set("internal", routing.internal) + address_set("gateways", routing.gateways) +
+           set_block("set itself", "ipv4_addr . ipv4_addr", itself) +
+           set_block("set guarded", "ipv4_addr . inet_proto . inet_service", guarded) +
+           set_block("set guarded_here", "inet_proto . inet_service", guarded_here);
+}
+
+Lines service_chain(const Translation& one) {
+    Lines out{"ip saddr != @" + project_set(one.project) + " return"};
+    for (const auto& [port, targets] : one.ports) {
+        out.push_back(at_port(port) + " dnat ip to " + destination(targets));
+    }
+    if (!one.any.empty())
+        out.push_back("meta l4proto { tcp, udp } dnat ip to " + destination(one.any));
+    return out;
+}
+
+Lines entrance_chain(const Translation& all, const Routing& routing) {
+    Lines out;
+    for (const auto& [port, targets] : all.ports) {
+        std::string rule = at_port(port);
+        if (!routing.everywhere.contains(port)) rule += " ip daddr @known";
+        // The kernel lets nothing that comes from loopback leave by a link that is not ours.
+        const Ipv4 first = targets.front().address;
+        const bool direct = routing.subnet.contains(first) || is_within(routing.tunnelled, first);
+        if (!direct) rule += " ip saddr != 127.0.0.0/8";
+        out.push_back(rule + " ct mark set ct mark | " + std::to_string(kEnteredMark) +
+                      " dnat ip to " + destination(targets));
     }
     return out;
 }
 
+std::string translations_text(const Routing& routing) {
+    constexpr Ipv4 kLoopback{0x7f000001};
+    std::string out = address_set("known", {routing.self, routing.subnet.gateway(), kLoopback});
+    Lines ways;
+    Lines entrances;
+    for (const Translation& one : routing.translations) {
+        if (one.address.is_any()) {
+            entrances = entrance_chain(one, routing);
+            continue;
+        }
+        std::string name = "to_" + to_string(one.address);
+        std::ranges::replace(name, '.', '_');
+        out += block("chain " + name, service_chain(one));
+        ways.push_back(to_string(one.address) + " : goto " + name);
+    }
+    return out + set_block("map ways", "ipv4_addr : verdict", ways) +
+           block("chain entrances", entrances);
+}
+
+// For the first packet of what a container begins, on its own host and again on the other one.
+Lines who_reaches_whom(const Names& names, const Routing& routing) {
+    const std::string links = '"' + names.links + '"';
+    const std::string tunnel = '"' + names.tunnel + '"';
+    const std::string services = to_string(routing.services);
+    Lines out{
+        // There is no replica, or the service is not for this container.
+        "ip daddr " + services + " goto refuse", "oifname \"" + names.bridge + "\" goto refuse",
+        "ct status dnat ct original ip daddr " + services + " accept",
+        // An answer that was not translated back would make the caller reset its connection.
+        "oifname " + links + " ct state invalid drop"};
+    for (std::size_t number = 0; number < routing.projects.size(); ++number) {
+        out.push_back("ip saddr @" + project_set(number) + " ip daddr @" + project_set(number) +
+                      " accept");
+    }
+    out.insert(
+        out.end(),
+        {"ip saddr @internal goto refuse",
+         // The outside and published ports are for all others, and other hosts reach everybody.
+         "oifname != " + links + " accept", "ct status dnat accept", "ip saddr @gateways accept",
+         // It may be a sibling that is not known yet: without an answer it tries again.
+         "iifname " + tunnel + " drop", "oifname " + tunnel + " drop",
+         "ip saddr != @in_projects ip daddr != @in_projects accept", "goto refuse"});
+    return out;
+}
+
+std::string hooks_text(const Names& names, const Routing& routing) {
+    const std::string ours = "iifname \"" + names.links + "\" ";
+    const std::string mark = std::to_string(kEnteredMark);
+    const std::string entered = "ct status dnat ct mark & " + mark + " != 0 ";
+    const std::string enter = "fib daddr type local goto entrances";
+    // Before the chains of others, which might drop the packet without an answer.
+    Lines forward{"type filter hook forward priority -10; policy accept",
+                  entered + "meta mark set meta mark | " + mark};
+    for (const Subnet& dead : routing.dead) {
+        forward.push_back("ip daddr " + to_string(dead) + " goto refuse");
+    }
+    forward.insert(forward.end(), {"ct state established,related accept", ours + "goto begun"});
+    return block(
+               "chain prerouting",
+               {"type nat hook prerouting priority -101; policy accept",
+                ours + "ip daddr vmap @ways",
+                ours + "ip daddr . meta l4proto . th dport @guarded drop",
+                ours + "meta l4proto . th dport @guarded_here fib daddr type local drop", enter}) +
+           block("chain output", {"type nat hook output priority -101; policy accept", enter}) +
+           block("chain input", {"type filter hook input priority -10; policy accept",
+                                 "ct state new ip saddr @internal goto refuse"}) +
+           block("chain forward", forward) +
+           block("chain postrouting",
+                 {"type nat hook postrouting priority 99; policy accept",
+                  // A container that reaches itself would drop a packet from its own address.
+                  "ip saddr . ip daddr @itself snat to " + to_string(routing.subnet.gateway()),
+                  entered + "oifname != \"" + names.links + "\" masquerade"});
+}
+
 }  // namespace
 
-std::string services_text(const Names& names, const Subnet& services,
-                          const std::vector<Translation>& translations) {
-    const std::string ours =
-        "    iifname \"" + names.bridge + "\" ip daddr " + to_string(services) + " ";
-    std::string out = "add table ip " + names.services + "\n" + delete_table_text(names.services) +
-                      "table ip " + names.services + " {\n";
-    for (const Translation& one : translations)
-        out += chain_text(one);
-    const std::string ways = ways_of(translations);
-    out += "  map ways {\n    type ipv4_addr . ipv4_addr : verdict\n" +
-           (ways.empty() ? "" : "    elements = { " + ways + " }\n") + "  }\n";
-    out += "  chain prerouting {\n    type nat hook prerouting priority -100; policy accept\n" +
-           ours + "ip saddr . ip daddr vmap @ways\n  }\n";
-    // Refuses what is left: there is no replica, or the service is not for this container. This
-    // comes before the chains of others, which might drop the packet without an answer.
-    out += "  chain forward {\n    type filter hook forward priority -10; policy accept\n" + ours +
-           "meta l4proto tcp reject with tcp reset\n" + ours +
-           "reject with icmp port-unreachable\n  }\n";
-    return out + "}\n";
+std::string services_text(const Names& names, const Routing& routing) {
+    return "add table ip " + names.services + "\n" + delete_table_text(names.services) +
+           "table ip " + names.services + " {\n" + sets_text(routing) + translations_text(routing) +
+           block("chain refuse",
+                 {"meta l4proto tcp reject with tcp reset", "reject with icmp port-unreachable"}) +
+           block("chain begun", who_reaches_whom(names, routing)) + hooks_text(names, routing) +
+           "}\n";
 }
 
 }  // namespace shoal::network

@@ -4,52 +4,101 @@
 #include <optional>
 
 namespace shoal::network {
+namespace {
 
-Translation translation_of(const Project& project, const Service& service, Ipv4 address,
-                           const std::map<std::string, Ipv4>& here) {
-    const auto address_of = [&](const std::string& container) -> std::optional<Ipv4> {
-        const auto found = here.find(container);
-        if (found == here.end()) return std::nullopt;
-        return found->second;
-    };
-    Translation out{.address = address};
-    for (const std::string& container : project.containers) {
-        if (const auto source = address_of(container)) out.sources.push_back(*source);
+// Nothing: it is reached by ports of its host, if at all.
+std::optional<Ipv4> own_address(const Replica& replica, const Ways& ways) {
+    if (is_within(ways.tunnelled, replica.address)) return replica.address;
+    const auto found = ways.here.find(replica.container);
+    if (found == ways.here.end()) return std::nullopt;
+    return found->second;
+}
+
+// Connections stay, whichever way they took. Datagrams lose nothing by moving: they stay only on
+// the way of today, and only for ports that the replica is still said to have.
+void let_stay(const Replica& replica, const Ways& ways, std::set<Answerer>& staying) {
+    const auto own = own_address(replica, ways);
+    const Ipv4 address = own.value_or(replica.address);
+    if (!address.is_any()) staying.insert({Protocol::Tcp, {address, 0}});
+    if (!replica.container.empty()) return;
+    for (const FarPort& port : replica.ports) {
+        const bool direct = own && port.protocol == Protocol::Udp;
+        staying.insert(
+            {port.protocol, direct ? Target{*own, 0} : Target{replica.node, port.host_port}});
     }
+}
+
+// Takes targets out, unless no other would be left. They keep the flows they have.
+template <class Unwanted>
+void set_aside(std::vector<Target>& targets, Protocol protocol, std::set<Answerer>& staying,
+               const Unwanted& unwanted) {
+    if (std::ranges::all_of(targets, unwanted)) return;
+    for (const Target& target : targets) {
+        if (unwanted(target)) staying.insert({protocol, target});
+    }
+    std::erase_if(targets, unwanted);
+}
+
+}  // namespace
+
+Translation translation_of(const Service& service, const Ways& ways) {
+    Translation out;
     for (const Replica& replica : service.replicas) {
-        for (const FarPort& port : replica.ports) {
-            auto& targets = out.ports[{port.protocol, port.container_port}];
-            if (replica.container.empty()) targets.push_back({replica.node, port.host_port});
+        if (!replica.address.is_any()) let_stay(replica, ways, out.staying);
+        if (const auto own = own_address(replica, ways)) {
+            out.any.push_back({*own, 0});
+        } else if (replica.container.empty()) {
+            for (const FarPort& port : replica.ports) {
+                out.ports[{port.protocol, port.container_port}].push_back(
+                    {replica.node, port.host_port});
+            }
         }
-        if (const auto local = address_of(replica.container)) out.any.push_back({*local, 0});
     }
-    // A replica of this node has every port that one elsewhere has, and takes its share.
+    // A replica with an address of its own has every port that another has, and takes its share.
     for (auto& [port, targets] : out.ports) {
-        for (const Target& local : out.any)
-            targets.push_back({local.address, port.second});
-    }
-    std::erase_if(out.ports, [](const auto& port) { return port.second.empty(); });
-    for (const Replica& replica : service.staying) {
-        for (const FarPort& port : replica.ports) {
-            if (replica.container.empty())
-                out.staying.insert({port.protocol, {replica.node, port.host_port}});
+        for (const Target& direct : out.any) {
+            targets.push_back({direct.address, port.second});
         }
-        // A replica here that ends keeps its connections, but gets no more datagrams.
-        if (const auto local = address_of(replica.container))
-            out.staying.insert({Protocol::Tcp, {*local, 0}});
+    }
+    for (const Replica& replica : service.staying) {
+        let_stay(replica, ways, out.staying);
     }
     return out;
 }
 
-void pass_over(const std::set<Target>& silent, Translation& translation) {
-    const auto is_silent = [&](const Target& target) { return silent.contains(target); };
-    for (auto& [port, targets] : translation.ports) {
-        if (port.first != Protocol::Tcp || std::ranges::all_of(targets, is_silent)) continue;
-        for (const Target& target : targets) {
-            if (is_silent(target)) translation.staying.insert({port.first, target});
+Translation translation_of(const std::vector<Entrance>& entrances, const Ways& ways) {
+    Translation out;
+    for (const Entrance& entrance : entrances) {
+        Translation one = translation_of(entrance.service, ways);
+        out.staying.merge(one.staying);
+        auto& targets = one.ports[{entrance.port.first, entrance.container_port}];
+        if (targets.empty()) {
+            for (const Target& direct : one.any) {
+                targets.push_back({direct.address, entrance.container_port});
+            }
         }
-        std::erase_if(targets, is_silent);
+        if (!targets.empty()) out.ports[entrance.port] = std::move(targets);
     }
+    return out;
+}
+
+void prefer(const std::vector<Subnet>& near, Translation& translation) {
+    for (auto& [port, targets] : translation.ports) {
+        set_aside(targets, port.first, translation.staying,
+                  [&](const Target& target) { return !is_within(near, target.address); });
+    }
+}
+
+void pass_over(const std::set<Target>& silent, Translation& translation) {
+    for (auto& [port, targets] : translation.ports) {
+        if (port.first != Protocol::Tcp) continue;
+        set_aside(targets, port.first, translation.staying,
+                  [&](const Target& target) { return silent.contains(target); });
+    }
+    set_aside(translation.any, Protocol::Tcp, translation.staying, [&](const Target& target) {
+        const auto at_some_port = silent.lower_bound(target);
+        return at_some_port != silent.end() && at_some_port->address == target.address;
+    });
 }
 
 }  // namespace shoal::network

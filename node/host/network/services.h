@@ -28,6 +28,7 @@ struct Replica {
     std::string container{};       // of this node: any port is reached; empty: elsewhere
     Ipv4 node{};                   // elsewhere: its address,
     std::vector<FarPort> ports{};  // and all that is reached there
+    Ipv4 address{};  // elsewhere: its own, where the tunnel reaches any port; any: it has none
 
     friend bool operator==(const Replica&, const Replica&) = default;
 };
@@ -44,8 +45,19 @@ struct Project {
     std::string name{};
     std::vector<std::string> containers{};  // of this node; they alone reach its services
     std::vector<Service> services{};
+    std::vector<Ipv4> addresses{};  // of its containers on other nodes
 
     friend bool operator==(const Project&, const Project&) = default;
+};
+
+using Port = std::pair<Protocol, std::uint16_t>;
+
+// A port of this host that all replicas of a job share, wherever they run.
+struct Entrance {
+    Port port{};
+    std::uint16_t container_port = 0;
+    bool everywhere = false;  // at all addresses of the host; else at the one that members know
+    Service service{};
 };
 
 // ---- what follows from it
@@ -68,21 +80,29 @@ struct Answerer {
 
 // The translation of one service.
 struct Translation {
-    using Port = std::pair<Protocol, std::uint16_t>;
-
-    Ipv4 address{};                               // of the service
-    std::vector<Ipv4> sources{};                  // who is translated
+    Ipv4 address{};                               // of the service; any: these are the entrances
+    std::size_t project = 0;                      // whose containers are translated
     std::map<Port, std::vector<Target>> ports{};  // known ones, wherever the replicas are
-    std::vector<Target> any{};                    // the others: only what runs here
+    std::vector<Target> any{};                    // the others: what has an address of its own
     std::set<Answerer> staying{};  // their flows go on, and nothing new is sent there
 
     friend bool operator==(const Translation&, const Translation&) = default;
 };
 
-// `address`: of the service; `here`: addresses of containers that are attached. What is not
-// attached yet or no longer is left out.
-[[nodiscard]] Translation translation_of(const Project& project, const Service& service,
-                                         Ipv4 address, const std::map<std::string, Ipv4>& here);
+// What is reached at its own address.
+struct Ways {
+    std::map<std::string, Ipv4> here{};  // containers that are attached
+    std::vector<Subnet> tunnelled{};
+};
+
+// What is not attached yet or no longer is left out.
+[[nodiscard]] Translation translation_of(const Service& service, const Ways& ways);
+
+// One for all of them, by the port of the host.
+[[nodiscard]] Translation translation_of(const std::vector<Entrance>& entrances, const Ways& ways);
+
+// For each port that has a target within `near`, sends nothing new to the others.
+void prefer(const std::vector<Subnet>& near, Translation& translation);
 
 // Sends no connection to one of `silent` while another replica has the port.
 void pass_over(const std::set<Target>& silent, Translation& translation);

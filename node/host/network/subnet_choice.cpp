@@ -17,6 +17,10 @@ constexpr std::array<Subnet, 3> kPools{{
 // A route this wide stands for "everything else": some tunnels split the default route in two.
 constexpr unsigned kDefaultLikePrefix = 7;
 
+constexpr Subnet kForServices{{0x0ad00000}, 20};  // 10.208.0.0/20
+
+}  // namespace
+
 const Taken* overlapping(const Subnet& wanted, const std::vector<Taken>& taken) {
     const auto found = std::ranges::find_if(taken, [&](const Taken& other) {
         return other.subnet.prefix > kDefaultLikePrefix && other.subnet.overlaps(wanted);
@@ -24,7 +28,10 @@ const Taken* overlapping(const Subnet& wanted, const std::vector<Taken>& taken) 
     return found == taken.end() ? nullptr : &*found;
 }
 
-}  // namespace
+std::optional<Subnet> choose_service_subnet(std::uint64_t seed, const std::vector<Taken>& taken) {
+    if (overlapping(kForServices, taken) == nullptr) return kForServices;
+    return choose_subnet(seed, taken, kServicesPrefix);
+}
 
 std::optional<Subnet> choose_subnet(std::uint64_t seed, const std::vector<Taken>& taken,
                                     unsigned prefix) {

@@ -1,8 +1,7 @@
 // Chooses the subnet of a node's bridge if no option names one.
 //
-// Any subnet does that the host cannot reach some other way: translation hides it from everybody
-// else, and two nodes may well have the same. They start looking at different places all the same,
-// because an address that belongs to one node only is easier to recognise in a capture.
+// Any subnet does that the host cannot reach some other way and that no other node has. Nodes start
+// looking at different places, so that they rarely choose the same before they know one another.
 #pragma once
 
 #include "node/host/network/ipv4.h"
@@ -28,6 +27,13 @@ inline constexpr unsigned kServicesPrefix = 22;
 [[nodiscard]] std::optional<Subnet> choose_subnet(std::uint64_t seed,
                                                   const std::vector<Taken>& taken,
                                                   unsigned prefix = kBridgePrefix);
+
+// For the addresses of services: outside of what any node chooses for containers, if that is free.
+[[nodiscard]] std::optional<Subnet> choose_service_subnet(std::uint64_t seed,
+                                                          const std::vector<Taken>& taken);
+
+// Null: `wanted` is free.
+[[nodiscard]] const Taken* overlapping(const Subnet& wanted, const std::vector<Taken>& taken);
 
 // Conflict: overlaps a route, which is named with its link. `kind`: "bridge" or "service".
 [[nodiscard]] Result<void> check_free(const Subnet& wanted, const std::vector<Taken>& taken,

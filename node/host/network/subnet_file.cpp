@@ -1,5 +1,6 @@
 #include "node/host/network/subnet_file.h"
 
+#include "node/host/network/routes.h"
 #include "node/host/network/subnet_choice.h"
 
 #include <algorithm>
@@ -12,7 +13,7 @@ namespace {
 constexpr std::string_view kBridge = "bridge-subnet: ";
 constexpr std::string_view kServiceLine = "service-subnet: ";
 
-Result<std::vector<Taken>> taken_by_others(Netlink& kernel, const std::string& bridge) {
+Result<std::vector<Taken>> taken_by_others(Netlink& kernel, const Names& ours) {
     const auto all = routes(kernel);
     if (!all) return fail(all.error());
     const auto there = links(kernel);
@@ -24,7 +25,8 @@ Result<std::vector<Taken>> taken_by_others(Netlink& kernel, const std::string& b
     for (const Route& route : *all) {
         const auto name = names.find(route.link);
         const std::string link = name == names.end() ? "" : name->second;
-        if (link != bridge) out.push_back({route.destination, link});
+        if (link == ours.bridge || link.starts_with(ours.link_prefix)) continue;
+        out.push_back({route.destination, link});
     }
     return out;
 }
@@ -90,7 +92,7 @@ Result<Subnet> decide_services(const SubnetWish& wish, bool empty,
         !check_free(*decided, taken)) {
         decided.reset();
     }
-    if (!decided) decided = choose_subnet(wish.seed, taken, kServicesPrefix);
+    if (!decided) decided = choose_service_subnet(wish.seed, taken);
     if (decided) return *decided;
     return fail(Errc::Unavailable,
                 "no private subnet is free of the host's routes for the addresses of services; "
@@ -101,11 +103,14 @@ Result<Subnet> decide_services(const SubnetWish& wish, bool empty,
 
 Result<Subnets> decide_subnets(Netlink& kernel, const SubnetWish& wish,
                                const std::vector<Record>& alive) {
-    auto taken = taken_by_others(kernel, wish.bridge);
+    auto taken = taken_by_others(kernel, wish.names);
     if (!taken) return fail(taken.error());
+    for (const Subnet& claimed : wish.claimed) {
+        taken->push_back({claimed, {}});
+    }
     const auto bridge = decide(wish, alive, *taken);
     if (!bridge) return fail(bridge.error());
-    taken->push_back({*bridge, wish.bridge});
+    taken->push_back({*bridge, wish.names.bridge});
     const auto services = decide_services(wish, alive.empty(), *taken);
     if (!services) return fail(services.error());
     std::string text;

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "node/host/network/links.h"
+#include "node/host/network/names.h"
 #include "node/host/network/publication.h"
 
 #include <cstdint>
@@ -16,8 +17,9 @@ struct SubnetWish {
     std::string file{};            // where it is remembered
     std::string given{};           // --bridge-subnet; empty: none
     std::string given_services{};  // --service-subnet
-    std::string bridge{};          // routes through it do not count as taken
+    Names names{};                 // routes through its links do not count as taken
     std::uint64_t seed = 0;
+    std::vector<Subnet> claimed{};  // by other nodes
 };
 
 struct Subnets {

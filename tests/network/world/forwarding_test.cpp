@@ -127,7 +127,7 @@ TEST_F(Forwards, UnlessAChainRefusesTheRestWhichIsNamed) {
     const auto network = opened(settings());
     EXPECT_THAT(network->notices(),
                 Contains(testing::AllOf(HasSubstr("inet firewalld filter_FORWARD"),
-                                        HasSubstr("--add-interface=shoal-7f3a91c2"))));
+                                        HasSubstr("--add-interface=v7f3a91c2-+"))));
     EXPECT_THAT(network->notices(), Not(Contains(HasSubstr("inet site pass"))));
 }
 

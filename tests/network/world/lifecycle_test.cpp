@@ -24,13 +24,12 @@ TEST_F(Lifecycle, AContainerFindsItsNetworkReady) {
     EXPECT_THAT(run(kHost, "ip link show shoal-7f3a91c2"), HasSubstr("mtu 1400"));
     EXPECT_THAT(run(kHost, "ip link show v7f3a91c2-0002"),
                 AllOf(HasSubstr("mtu 1400"), HasSubstr("alias shoal container web")));
-    EXPECT_THAT(run(kHost, "bridge -details link show dev v7f3a91c2-0002"),
-                HasSubstr("hairpin on"));
+    EXPECT_THAT(run(kHost, "ip route show dev v7f3a91c2-0002"), HasSubstr(to_string(web.address)));
     EXPECT_EQ(run(web.namespace_path, "ip route show default"),
               "default via " + to_string(network->bridge().subnet.gateway()) +
                   " dev eth0 proto static \n");
     EXPECT_THAT(run(web.namespace_path, "ip -oneline address show dev eth0"),
-                HasSubstr(to_string(web.address) + "/24"));
+                HasSubstr(to_string(web.address) + "/32"));
 }
 
 TEST_F(Lifecycle, DetachingLeavesNothingAndMayBeRepeated) {

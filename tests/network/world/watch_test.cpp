@@ -106,7 +106,7 @@ TEST_F(Watch, RestoresTheBridge) {
     run(kHost, "ip link delete shoal-7f3a91c2");
     EXPECT_THAT(network_->watch().restored,
                 AllOf(Contains("bridge shoal-7f3a91c2 was gone"),
-                      Contains(HasSubstr("of container web was not on the bridge"))));
+                      Contains(HasSubstr("of container web had no route"))));
     expect_well();
     run(kHost, "ip link set shoal-7f3a91c2 down");
     EXPECT_THAT(network_->watch().restored, ElementsAre("bridge shoal-7f3a91c2 was down"));
@@ -115,7 +115,8 @@ TEST_F(Watch, RestoresTheBridge) {
     run(kHost, "ip address add 198.51.100.1/24 dev shoal-7f3a91c2");
     EXPECT_THAT(network_->watch().restored,
                 UnorderedElementsAre("bridge shoal-7f3a91c2 had the address 198.51.100.1",
-                                     HasSubstr("lacked its address")));
+                                     HasSubstr("lacked its address"),
+                                     "the link of container web had no route"));
     expect_well();
 }
 
@@ -159,7 +160,7 @@ protected:
 TEST_F(Strict, PortsAreReachedThoughOthersForwardNothing) {
     open_web();
     EXPECT_THAT(network_->notices(), Contains("chain FORWARD of ip filter did not accept packets "
-                                              "of shoal-7f3a91c2"));
+                                              "of v7f3a91c2-*"));
     const Server site{kNeighbour, "0.0.0.0", 443, "site"};
     EXPECT_THAT(fetch(web_.namespace_path, kNeighbourAddress, 443), StartsWith("site"));
     expect_well();
@@ -172,15 +173,16 @@ TEST_F(Strict, AFlushedForwardChainIsRestored) {
     EXPECT_THAT(network_->watch().restored, ElementsAre(StartsWith("chain FORWARD of ip filter")));
     expect_well();
     // Half of it.
-    run(kHost,
-        "iptables -D FORWARD -o shoal-7f3a91c2 -m comment --comment shoal_7f3a91c2 -j ACCEPT");
+    run(kHost, "iptables -D FORWARD -o v7f3a91c2-+ -m comment --comment shoal_7f3a91c2 -j ACCEPT");
     EXPECT_THAT(network_->watch().restored, testing::SizeIs(1));
     expect_well();
     const std::string rules = run(kHost, "iptables -S FORWARD");
-    EXPECT_EQ(rules,
-              "-P FORWARD DROP\n"
-              "-A FORWARD -i shoal-7f3a91c2 -m comment --comment shoal_7f3a91c2 -j ACCEPT\n"
-              "-A FORWARD -o shoal-7f3a91c2 -m comment --comment shoal_7f3a91c2 -j ACCEPT\n");
+    EXPECT_EQ(
+        rules,
+        "-P FORWARD DROP\n"
+        "-A FORWARD -i v7f3a91c2-+ -m comment --comment shoal_7f3a91c2 -j ACCEPT\n"
+        "-A FORWARD -o v7f3a91c2-+ -m comment --comment shoal_7f3a91c2 -j ACCEPT\n"
+        "-A FORWARD -m mark --mark 0x1000/0x1000 -m comment --comment shoal_7f3a91c2 -j ACCEPT\n");
 }
 
 TEST_F(Strict, AChainForUsersIsServedToo) {
@@ -211,7 +213,7 @@ TEST_F(Watch, NamesChainsOfOthersThatMayBlock) {
         "add chain inet site pass { type filter hook forward priority 0; policy drop; }");
     const auto network = opened(settings());
     EXPECT_THAT(network->notices(),
-                Contains(AllOf(HasSubstr("inet site pass"), HasSubstr("accept shoal-7f3a91c2"))));
+                Contains(AllOf(HasSubstr("inet site pass"), HasSubstr("accept v7f3a91c2-*"))));
 }
 
 }  // namespace

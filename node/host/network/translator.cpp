@@ -1,0 +1,167 @@
+#include "node/host/network/translator.h"
+
+#include "node/host/network/conntrack.h"
+#include "node/host/network/sockets.h"
+
+#include <algorithm>
+#include <iterator>
+#include <map>
+#include <utility>
+
+namespace shoal::network {
+namespace {
+
+bool has_choice(const Translation& one) {
+    return one.any.size() > 1 || std::ranges::any_of(one.ports, [](const auto& port) {
+               return port.first.first == Protocol::Tcp && port.second.size() > 1;
+           });
+}
+
+std::set<Ipv4> addresses_of(const std::vector<std::string>& containers, const Ways& ways) {
+    std::set<Ipv4> out;
+    for (const std::string& container : containers) {
+        const auto found = ways.here.find(container);
+        if (found != ways.here.end()) out.insert(found->second);
+    }
+    return out;
+}
+
+// Those whose node has died or left, or has lost them to another.
+std::vector<Subnet> lost_subnets(const std::vector<Peer>& before, const std::vector<Peer>& after) {
+    std::vector<Subnet> out;
+    if (before == after) return out;
+    for (const Peer& old : before) {
+        const auto now = std::ranges::find(after, old.subnet, &Peer::subnet);
+        if (!old.dead && (now == after.end() || now->dead || now->key != old.key)) {
+            out.push_back(old.subnet);
+        }
+    }
+    return out;
+}
+
+}  // namespace
+
+Translator::Translator(Names names, BridgePlan plan, RunDirectory run)
+    : names_(std::move(names)),
+      plan_(std::move(plan)),
+      run_(std::move(run)),
+      memory_(read_memory(read_file(run_.services_path()).value_or(""))) {}
+
+Result<std::vector<ServiceMemory::Name>> Translator::take(std::vector<Project> projects,
+                                                          std::vector<Ipv4> members,
+                                                          const Surroundings& around) {
+    ServiceMemory memory = memory_;
+    memory.members = std::move(members);
+    std::ranges::sort(memory.members);
+    auto without = give_addresses(memory, plan_.services, projects);
+    // Addresses are on disk before anybody learns of them.
+    if (memory != memory_) {
+        const auto kept = replace_file(run_.services_path(), write_memory(memory));
+        if (!kept) return fail(kept.error());
+        memory_ = std::move(memory);
+    }
+    projects_ = std::move(projects);
+    around_ = around;
+    return without;
+}
+
+bool Translator::is_in_project(const std::string& container) const {
+    return std::ranges::any_of(projects_, [&](const Project& project) {
+        return std::ranges::find(project.containers, container) != project.containers.end();
+    });
+}
+
+Result<void> Translator::translate(Firewall& firewall, const Ways& ways,
+                                   const std::vector<Entrance>& entrances,
+                                   const std::vector<Peer>& peers) {
+    if (!around_) return {};
+    Routing routing = routing_of(ways, peers);
+    for (const Entrance& entrance : entrances) {
+        if (entrance.everywhere) routing.everywhere.insert(entrance.port);
+    }
+    Translation& entering = routing.translations.emplace_back(translation_of(entrances, ways));
+    has_choice_ = std::ranges::any_of(routing.translations, has_choice);
+    for (Translation& one : routing.translations) {
+        pass_over(silence_.targets(), one);
+    }
+    // A replica here sees who calls, and the tunnel hides what is said.
+    prefer({plan_.subnet}, entering);
+    prefer(ways.tunnelled, entering);
+    auto text = services_text(names_, routing);
+    if (text != text_) {
+        if (auto set = firewall.set_services(text); !set) return set;
+        text_ = std::move(text);
+    }
+    for (const auto& [port, targets] : entering.ports) {
+        if (translations_.empty() || translations_.back().ports.contains(port)) continue;
+        (void)forget_datagrams_to({.protocol = port.first, .host_port = port.second});
+    }
+    end_flows({translations_, routing.translations}, lost_subnets(peers_, peers), ways);
+    translations_ = std::move(routing.translations);
+    peers_ = peers;
+    return {};
+}
+
+Routing Translator::routing_of(const Ways& ways, const std::vector<Peer>& peers) const {
+    Routing out{.subnet = plan_.subnet,
+                .services = plan_.services,
+                .internal = addresses_of(around_->internal, ways),
+                .guarded = around_->guarded,
+                .tunnelled = ways.tunnelled,
+                .self = around_->self};
+    for (const Peer& peer : peers) {
+        out.gateways.insert(peer.subnet.gateway());
+        if (peer.dead) out.dead.push_back(peer.subnet);
+    }
+    for (const Project& project : projects_) {
+        add_project(project, ways, out);
+    }
+    return out;
+}
+
+void Translator::add_project(const Project& project, const Ways& ways, Routing& routing) const {
+    auto containers = addresses_of(project.containers, ways);
+    if (containers.empty()) return;
+    // Who has an address of this node is known here better than facts can say.
+    std::ranges::copy_if(project.addresses, std::inserter(containers, containers.end()),
+                         [&](Ipv4 address) { return !plan_.subnet.contains(address); });
+    for (const Service& service : project.services) {
+        const auto address = memory_.addresses.find({project.name, service.name});
+        if (address == memory_.addresses.end()) continue;
+        Translation& one = routing.translations.emplace_back(translation_of(service, ways));
+        one.address = address->second;
+        one.project = routing.projects.size();
+    }
+    routing.projects.push_back(std::move(containers));
+}
+
+// Called after the rules have changed, so the next packet of an ended flow goes to another replica.
+// If this fails, at least new flows go there.
+void Translator::end_flows(const Change& change, const std::vector<Subnet>& lost,
+                           const Ways& ways) const {
+    std::map<Ipv4, std::vector<Flow>> waiting;  // by who began them
+    const auto note = [&](const Result<std::vector<Flow>>& ended) {
+        for (const Flow& flow : ended.value_or(std::vector<Flow>{})) {
+            // One that was never answered is begun again by the caller's kernel.
+            if (flow.answered) waiting[flow.from.address].push_back(flow);
+        }
+    };
+    if (change.ends_any()) {
+        note(forget_flows_within(plan_.services,
+                                 [&](const Flow& flow) { return change.ends(flow); }));
+    }
+    if (!lost.empty()) note(forget_flows_of(lost));
+    for (const auto& [container, address] : ways.here) {
+        const auto flows = waiting.find(address);
+        if (flows != waiting.end())
+            (void)end_connections(run_.namespace_path(container), flows->second);
+    }
+}
+
+bool Translator::look() {
+    if (!has_choice_ && silence_.targets().empty()) return false;
+    const auto flows = unanswered_within(plan_.services);
+    return flows && silence_.look(*flows);
+}
+
+}  // namespace shoal::network

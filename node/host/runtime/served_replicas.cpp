@@ -1,0 +1,120 @@
+#include "node/host/runtime/served_replicas.h"
+
+#include "node/host/runtime/host_name.h"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+namespace shoal::host {
+namespace {
+
+// Leaves a replica its connections, but no flows of datagrams. These lose nothing by moving, and
+// would never notice that the replica is gone.
+void let_stay(ServedReplica replica, NamedService& service) {
+    std::erase_if(replica.ports, [](const placement::ServedPort& port) {
+        return port.port.protocol == job::Protocol::Udp;
+    });
+    if (replica.here || replica.own_address != 0 || !replica.ports.empty()) {
+        service.staying.push_back(std::move(replica));
+    }
+}
+
+// Of two replicas of one slot the lesser has its name.
+auto order_in_slot(const catalog::Candidate& one) {
+    return std::tuple{one.claim->state == placement::ClaimState::Draining,
+                      one.trust,
+                      !stands(*one.claim),
+                      !one.is_healthy(),
+                      one.claim->epoch,
+                      *one.node};
+}
+
+}  // namespace
+
+ServedReplicas::ServedReplicas(const ServiceSources& from)
+    : from_(from), owners_(agent::subnet_owners(from.view, from.subnets)) {
+    if (!owners_.contains(from.view.self)) owners_.clear();
+}
+
+std::uint32_t ServedReplicas::address_of(const NodeId& node, const placement::Claim& claim) const {
+    const auto subnet = from_.subnets.find(node);
+    if (subnet == from_.subnets.end() || (node != from_.view.self && !owners_.contains(node)))
+        return 0;
+    const auto address = from_.address_of(node, {claim.slot, claim.epoch});
+    return subnet->second.contains(address) ? address : 0;
+}
+
+std::vector<catalog::Candidate> ServedReplicas::candidates(const std::string& job) const {
+    auto all = catalog::candidates_for(from_.view, job);
+    std::erase_if(all, [&](const catalog::Candidate& one) {
+        if (*one.node == from_.view.self) return false;
+        return !from_.addresses.contains(*one.node) ||
+               (one.claim->serves.empty() && address_of(*one.node, *one.claim) == 0);
+    });
+    return all;
+}
+
+ServedReplica ServedReplicas::replica_of(const catalog::Candidate& from) const {
+    ServedReplica out{.here = *from.node == from_.view.self, .ports = from.claim->serves};
+    if (out.ports.size() > job::kPortsMax) out.ports.resize(job::kPortsMax);
+    if (out.here) {
+        out.container = {from.claim->slot, from.claim->epoch};
+    } else {
+        out.address = from_.addresses.at(*from.node);
+        out.own_address = address_of(*from.node, *from.claim);
+    }
+    return out;
+}
+
+void ServedReplicas::add(const std::vector<catalog::Candidate>& all, NamedService& service) const {
+    const auto needed = catalog::trust_needed(all);
+    for (const auto& one : all) {
+        if (one.is_healthy() && one.trust == needed) {
+            service.replicas.push_back(replica_of(one));
+        } else if (one.is_healthy() && one.trust == catalog::Trust::Less) {
+            service.staying.push_back(replica_of(one));
+        } else {
+            let_stay(replica_of(one), service);
+        }
+    }
+}
+
+void ServedReplicas::add_slots(const job::Spec& spec, std::vector<NamedService>& slots) const {
+    if (spec.global) return;
+    const auto first = slots.size();
+    const auto count = std::min(spec.replicas, kNamedSlotsMax);
+    for (std::uint32_t index = 0; index < count; ++index) {
+        std::string name = std::to_string(index);
+        name.append(".")
+            .append(job::service_of(spec.name))
+            .append(".")
+            .append(job::project_of(spec.name));
+        slots.push_back({.name = std::move(name), .aliases = {hostname_of({spec.name, index})}});
+    }
+    auto all = candidates(spec.name);
+    std::sort(all.begin(), all.end(),
+              [](const auto& a, const auto& b) { return order_in_slot(a) < order_in_slot(b); });
+    for (const auto& one : all) {
+        if (one.claim->slot.index >= count) continue;
+        NamedService& slot = slots[first + one.claim->slot.index];
+        if (slot.replicas.empty()) {
+            slot.replicas.push_back(replica_of(one));
+        } else {
+            let_stay(replica_of(one), slot);
+        }
+    }
+}
+
+void ServedReplicas::add_addresses(const std::string& job,
+                                   std::vector<std::uint32_t>& addresses) const {
+    const auto& claims = from_.view.claims;
+    for (auto at = claims.lower_bound({job, 0}); at != claims.end() && at->first.job == job; ++at) {
+        for (const auto& [owner, claim] : at->second) {
+            const auto address = address_of(owner.first, claim);
+            if (address != 0) addresses.push_back(address);
+        }
+    }
+}
+
+}  // namespace shoal::host

@@ -1,0 +1,140 @@
+#include "node/host/runtime/shared_ports.h"
+
+#include <algorithm>
+#include <limits>
+#include <map>
+#include <set>
+#include <tuple>
+#include <utility>
+
+namespace shoal::host {
+namespace {
+
+// While sshd restarts, or before it has started, its port is free. Taking it would lock people out.
+constexpr job::PlainPort kSsh{22, job::Protocol::Tcp};
+
+// What one version of a job wants of a port.
+struct PortUse {
+    SharedPort shared{};
+    std::vector<placement::ContainerId> promised{};
+    bool healthy = false;
+    std::int64_t since = std::numeric_limits<std::int64_t>::max();
+};
+
+class PortUses {
+public:
+    PortUses(const ServiceSources& from, const ServedReplicas& replicas)
+        : from_(from), replicas_(replicas) {}
+
+    void add(const placement::Promise& promise) {
+        const auto& wishes = promise.spec.container.ports;
+        for (std::size_t i = 0; i < std::min(wishes.size(), promise.host_ports.size()); ++i) {
+            taken_[{promise.host_ports[i], wishes[i].protocol}] = promise.slot.job;
+            if (!wishes[i].shared) continue;
+            use_of(promise.spec, wishes[i]).promised.push_back({promise.slot, promise.epoch});
+        }
+    }
+
+    void add(const job::Spec& spec) {
+        for (const auto& wish : spec.container.ports) {
+            if (wish.shared && (spec.replicas > 0 || spec.global)) (void)use_of(spec, wish);
+        }
+    }
+
+    [[nodiscard]] std::vector<SharedPort> decide() {
+        std::vector<PortUse> all;
+        for (auto& entry : uses_) {
+            add_replicas(entry.second);
+            all.push_back(std::move(entry.second));
+        }
+        std::stable_sort(all.begin(), all.end(),
+                         [this](const auto& a, const auto& b) { return order(a) < order(b); });
+        std::vector<SharedPort> out;
+        std::set<std::pair<job::PlainPort, std::string>> named;
+        for (PortUse& use : all) {
+            SharedPort& one = use.shared;
+            if (!named.emplace(one.port, one.service.name).second) continue;
+            const auto [holder, is_free] = taken_.emplace(one.port, one.service.name);
+            if (!is_free) {
+                one.why_not = "job " + holder->second + " has that port on this node";
+            } else if (one.port == kSsh && use.promised.empty()) {
+                one.why_not = "a node without a replica leaves port 22 to its ssh";
+            }
+            one.everywhere = one.ipv6 || !use.promised.empty();
+            out.push_back(std::move(one));
+        }
+        return out;
+    }
+
+private:
+    PortUse& use_of(const job::Spec& spec, const job::PortWish& wish) {
+        const job::PlainPort port{wish.host_port, wish.protocol};
+        PortUse& use = uses_[{port, spec.name, wish.container_port}];
+        use.shared = {.port = port,
+                      .container_port = wish.container_port,
+                      .ipv6 = spec.container.publish == job::Publish::All,
+                      .service = {.name = spec.name}};
+        return use;
+    }
+
+    [[nodiscard]] std::tuple<job::PlainPort, bool, bool, bool, std::int64_t> order(
+        const PortUse& use) const {
+        const auto holder = from_.holders.find(use.shared.port);
+        const bool holds =
+            holder != from_.holders.end() && holder->second == use.shared.service.name;
+        return {use.shared.port, use.promised.empty(), !holds, !use.healthy, use.since};
+    }
+
+    void add_replicas(PortUse& use) const {
+        NamedService& service = use.shared.service;
+        const job::PlainPort inside{use.shared.container_port, use.shared.port.protocol};
+        const auto all = replicas_.candidates(service.name);
+        const auto needed = catalog::trust_needed(all);
+        // A new replica without a check is healthy before it listens: one that stands comes first.
+        std::map<int, std::vector<ServedReplica>> by_doubt;
+        for (const auto& one : all) {
+            const auto& serves = one.claim->serves;
+            const bool has_port = std::any_of(serves.begin(), serves.end(), [&](const auto& port) {
+                return port.port == inside;
+            });
+            if (!has_port) {
+                service.staying.push_back(replicas_.replica_of(one));
+                continue;
+            }
+            const bool answers = one.is_healthy() && one.trust == needed;
+            by_doubt[answers ? int{one.claim->on_trial} : 2].push_back(replicas_.replica_of(one));
+            use.healthy = use.healthy || answers;
+            use.since = std::min(use.since, one.claim->since.ms);
+        }
+        // Where none is healthy the port leads to whatever runs, as a port of the host does.
+        for (auto& entry : by_doubt) {
+            auto& into = service.replicas.empty() ? service.replicas : service.staying;
+            into.insert(into.end(), entry.second.begin(), entry.second.end());
+        }
+        if (service.replicas.empty() && !use.promised.empty()) {
+            service.replicas.push_back({.here = true, .container = use.promised.front()});
+        }
+    }
+
+    const ServiceSources& from_;
+    const ServedReplicas& replicas_;
+    std::map<std::tuple<job::PlainPort, std::string, std::uint16_t>, PortUse> uses_;
+    std::map<job::PlainPort, std::string> taken_;  // -> by which job
+};
+
+}  // namespace
+
+std::vector<SharedPort> shared_ports(const ServiceSources& from, const ServedReplicas& replicas) {
+    PortUses uses{from, replicas};
+    if (from.ledger != nullptr) {
+        for (const auto& entry : from.ledger->all()) {
+            uses.add(entry.second);
+        }
+    }
+    for (const auto& entry : from.view.jobs) {
+        if (entry.second.spec) uses.add(*entry.second.spec);
+    }
+    return uses.decide();
+}
+
+}  // namespace shoal::host

@@ -1,0 +1,153 @@
+// What the table of services says of subnets, slots, networks and shared ports.
+#include "node/host/runtime/service_table.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace shoal::host {
+namespace {
+
+using placement::ClaimState;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+using testing::SizeIs;
+
+constexpr NodeId kNearNode{0, 1};
+constexpr NodeId kFarNode{0, 2};
+constexpr std::uint32_t kFarBase = 0x0ac00200;
+
+class OneNetworkTable : public testing::Test {
+protected:
+    OneNetworkTable() {
+        view_.self = kNearNode;
+        view_.see(Instant{}, placement::PeerChanged{kFarNode, Standing::Alive});
+        from_.addresses = {{kFarNode, "192.0.2.2"}};
+        from_.subnets = {{kNearNode, {0x0ac00100, 24, 2}}, {kFarNode, {kFarBase, 24, 1}}};
+        from_.address_of = [](const NodeId&, const placement::ContainerId& id) {
+            return kFarBase + static_cast<std::uint32_t>(id.epoch);
+        };
+        from_.ledger = &ledger_;
+    }
+
+    void submit(const job::Spec& spec) { view_.see({.job = spec.name, .gen = 1, .spec = spec}); }
+
+    void publish(const std::string& name, std::uint16_t port, bool shared = true) {
+        submit({.name = name,
+                .container = {
+                    .ports = {{.host_port = port, .container_port = 80, .shared = shared}}}});
+    }
+
+    void promise(const std::string& name) {
+        from_.promised.push_back({{name, 0}, 1});
+        const auto& spec = *view_.spec(name);
+        const bool shares = !spec.container.ports.empty() && spec.container.ports[0].shared;
+        ledger_.add({{name, 0}, 1, spec, 0, {shares ? std::uint16_t{20'009} : std::uint16_t{0}}});
+    }
+
+    // Its address ends with its epoch, and it is as old.
+    void runs_there(const std::string& name, placement::Epoch epoch, ClaimState state,
+                    bool on_trial = false) {
+        const placement::Claim claim{.slot = {name, 0},
+                                     .epoch = epoch,
+                                     .state = state,
+                                     .since = {static_cast<std::int64_t>(epoch)},
+                                     .serves = {{{80}, 20'001}},
+                                     .on_trial = on_trial};
+        view_.see(placement::ClaimSeen{kFarNode, claim.slot, epoch, claim});
+    }
+
+    [[nodiscard]] ServiceTable table() const { return make_service_table(from_); }
+
+    placement::View view_;
+    placement::Ledger ledger_{{}, {}};
+    ServiceSources from_{.view = view_};
+};
+
+TEST_F(OneNetworkTable, BelievesAnAddressOnlyInASubnetThatItsNodeOwns) {
+    submit({.name = "shop/db"});
+    promise("shop/db");
+    runs_there("shop/db", 5, ClaimState::Awarded);
+    runs_there("shop/db", 999, ClaimState::Healthy);
+    EXPECT_THAT(table().projects.at(0).addresses, ElementsAre(kFarBase + 5));
+    EXPECT_THAT(table().peers, SizeIs(1));
+    EXPECT_THAT(table().to_avoid, IsEmpty());
+    from_.subnets[kNearNode].base = kFarBase;
+    EXPECT_THAT(table().projects.at(0).addresses, IsEmpty());
+    EXPECT_THAT(table().peers, IsEmpty());
+    EXPECT_THAT(table().to_avoid, SizeIs(2));
+}
+
+TEST_F(OneNetworkTable, ASlotHasItsNameBeforeItIsHealthyAndLeadsToOneReplica) {
+    submit({.name = "shop/db", .replicas = 2});
+    promise("shop/db");
+    runs_there("shop/db", 5, ClaimState::Starting);
+    auto slots = table().projects.at(0).slots;
+    ASSERT_THAT(slots, SizeIs(2));
+    EXPECT_EQ(slots[0].name, "0.db.shop");
+    EXPECT_THAT(slots[0].aliases, ElementsAre("shop-db-0"));
+    EXPECT_EQ(slots[0].replicas.at(0).own_address, kFarBase + 5);
+    EXPECT_THAT(slots[1].replicas, IsEmpty());
+    runs_there("shop/db", 6, ClaimState::Healthy);
+    slots = table().projects.at(0).slots;
+    ASSERT_THAT(slots[0].replicas, SizeIs(1));
+    EXPECT_EQ(slots[0].replicas[0].own_address, kFarBase + 6);
+}
+
+TEST_F(OneNetworkTable, AnIsolatedJobIsInItsNetworksAloneUntilItsContainerHasEnded) {
+    submit({.name = "shop/web"});
+    submit({.name = "shop/db",
+            .naming = {.networks = {"shop_back"}, .isolated = true, .internal = true}});
+    promise("shop/web");
+    promise("shop/db");
+    runs_there("shop/db", 5, ClaimState::Healthy);
+    EXPECT_EQ(table().projects.at(0).name, "~shop_back");
+    EXPECT_THAT(table().projects.at(1).services, SizeIs(1));
+    EXPECT_THAT(table().projects.at(1).addresses, IsEmpty());
+    EXPECT_EQ(table().guarded.at(0).ports.at(0).host_port, 20'001);
+    view_.see(placement::JobChanged{.job = "shop/db", .gen = 2});
+    EXPECT_THAT(table().projects.at(1).containers, ElementsAre(from_.promised[0]));
+    EXPECT_THAT(table().internal, ElementsAre(from_.promised[1]));
+}
+
+TEST_F(OneNetworkTable, APortGoesToWhoIsHereThenToWhoHadItThenToTheOlder) {
+    for (const char* name : {"a", "b", "c"}) {
+        publish(name, 80);
+    }
+    runs_there("a", 6, ClaimState::Healthy);
+    runs_there("b", 5, ClaimState::Healthy);
+    EXPECT_EQ(table().shared.at(0).service.name, "b");
+    EXPECT_FALSE(table().shared.at(0).everywhere);
+    EXPECT_THAT(table().shared.at(1).why_not, HasSubstr("job b has"));
+    from_.holders[{80}] = "a";
+    EXPECT_EQ(table().shared.at(0).service.name, "a");
+    promise("c");
+    EXPECT_EQ(table().shared.at(0).service.name, "c");
+    EXPECT_TRUE(table().shared.at(0).everywhere);
+}
+
+TEST_F(OneNetworkTable, PortsOfSshAndOfOtherContainersAreLeftAlone) {
+    publish("forge", 22);
+    publish("web", 80);
+    publish("old", 80, false);
+    promise("old");
+    EXPECT_THAT(table().shared.at(0).why_not, HasSubstr("ssh"));
+    EXPECT_THAT(table().shared.at(1).why_not, HasSubstr("job old has"));
+    promise("forge");
+    EXPECT_EQ(table().shared.at(0).why_not, "");
+}
+
+TEST_F(OneNetworkTable, ASuccessorGetsThePortWhenItStands) {
+    publish("web", 80);
+    runs_there("web", 5, ClaimState::Healthy);
+    runs_there("web", 6, ClaimState::Healthy, true);
+    ASSERT_THAT(table().shared.at(0).service.replicas, SizeIs(1));
+    EXPECT_EQ(table().shared.at(0).service.replicas[0].own_address, kFarBase + 5);
+    runs_there("web", 6, ClaimState::Healthy);
+    runs_there("web", 5, ClaimState::Draining);
+    EXPECT_EQ(table().shared.at(0).service.replicas.at(0).own_address, kFarBase + 6);
+    EXPECT_EQ(table().shared.at(0).service.staying.at(0).own_address, kFarBase + 5);
+}
+
+}  // namespace
+}  // namespace shoal::host

@@ -1,0 +1,118 @@
+// Which way a replica on another node is reached, and what a change of the way ends.
+#include "node/host/network/flows.h"
+#include "node/host/network/soundings.h"
+#include "node/host/network/wireguard.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace shoal::network {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+using testing::Not;
+
+constexpr Subnet kOurs{{0x0ac00100}, 24};
+constexpr Subnet kTheirs{{0x0ac00200}, 24};
+constexpr Ipv4 kTheirHost{0xc0000207};
+constexpr Port kOutside{Protocol::Tcp, 8080};
+
+const Replica kThere{"",
+                     kTheirHost,
+                     {{Protocol::Tcp, 80, 20001}, {Protocol::Udp, 53, 20002}},
+                     kTheirs.at(2)};
+const Ways kByTunnel{{{"near", kOurs.at(2)}}, {kTheirs}};
+
+TEST(Ways, TheTunnelReachesAnyPortAndTheHostThoseThatAreDeclared) {
+    const auto direct = translation_of(Service{"api", {kThere}}, kByTunnel);
+    EXPECT_THAT(direct.any, ElementsAre(Target{kTheirs.at(2), 0}));
+    EXPECT_THAT(direct.ports, IsEmpty());
+    const auto detour = translation_of(Service{"api", {kThere}}, {});
+    EXPECT_THAT(detour.any, IsEmpty());
+    EXPECT_THAT(detour.ports.at({Protocol::Tcp, 80}), ElementsAre(Target{kTheirHost, 20001}));
+}
+
+TEST(Ways, AnotherWayMovesDatagramsAndCutsNoConnection) {
+    const auto direct = translation_of(Service{"api", {kThere}}, kByTunnel);
+    const auto detour = translation_of(Service{"api", {kThere}}, {});
+    const auto answered = [](Protocol protocol, Ipv4 address, std::uint16_t port) {
+        return Flow{.answerer = {protocol, {address, port}}, .answered = true};
+    };
+    const Change closed{{direct}, {detour}};
+    EXPECT_FALSE(closed.ends(answered(Protocol::Tcp, kTheirs.at(2), 80)));
+    EXPECT_TRUE(closed.ends(answered(Protocol::Udp, kTheirs.at(2), 53)));
+    const Change opened{{detour}, {direct}};
+    EXPECT_FALSE(opened.ends(answered(Protocol::Tcp, kTheirHost, 20001)));
+    EXPECT_TRUE(opened.ends(answered(Protocol::Udp, kTheirHost, 20002)));
+    const Change ended{{direct}, {Translation{}}};
+    EXPECT_TRUE(ended.ends(answered(Protocol::Tcp, kTheirHost, 20001)));
+}
+
+TEST(Ways, AnEntranceLeadsToAReplicaHereUnlessThatIsSilent) {
+    const std::vector<Entrance> all{{kOutside, 80, true, {"web", {kThere, {"near"}}}}};
+    const auto targets = [&](const std::set<Target>& silent) {
+        auto one = translation_of(all, kByTunnel);
+        pass_over(silent, one);
+        prefer({kOurs}, one);
+        return one.ports.at(kOutside);
+    };
+    EXPECT_THAT(targets({}), ElementsAre(Target{kOurs.at(2), 80}));
+    EXPECT_THAT(targets({{kOurs.at(2), 80}}), ElementsAre(Target{kTheirs.at(2), 80}));
+}
+
+TEST(Ways, ASilentReplicaIsPassedOverAtAllItsPorts) {
+    auto one = translation_of(Service{"api", {kThere, {"near"}}}, kByTunnel);
+    pass_over({{kTheirs.at(2), 80}}, one);
+    EXPECT_THAT(one.any, ElementsAre(Target{kOurs.at(2), 0}));
+}
+
+TEST(Soundings, OneAnswerOpensTheWayAndOnlyLongSilenceClosesIt) {
+    Soundings soundings;
+    soundings.watch({kTheirs}, {});
+    EXPECT_THAT(soundings.round({}), ElementsAre(kTheirs.gateway()));
+    EXPECT_THAT(soundings.reached(), IsEmpty());
+    (void)soundings.round({kTheirs.gateway()});
+    std::size_t asked = 0;
+    for (int round = 0; round < 100 && !soundings.reached().empty(); ++round) {
+        asked += soundings.round({}).size();
+    }
+    EXPECT_EQ(asked, 9U);
+}
+
+TEST(Soundings, GoOnAfterARestartAsTheyWere) {
+    Soundings soundings;
+    soundings.watch({kOurs, kTheirs}, {kTheirs});
+    EXPECT_THAT(soundings.reached(), ElementsAre(kTheirs));
+}
+
+TEST(Soundings, GiveEachOfAThousandItsTurn) {
+    std::vector<Subnet> all;
+    for (std::uint32_t i = 0; i < 1000; ++i) {
+        all.push_back({kOurs.at(i * 256), 24});
+    }
+    Soundings soundings;
+    soundings.watch(all, {});
+    std::vector<Ipv4> asked;
+    for (int round = 0; round < 40; ++round) {
+        asked = soundings.round({asked.begin(), asked.end()});
+        EXPECT_LE(asked.size(), 32U);
+    }
+    EXPECT_EQ(soundings.reached(), all);
+}
+
+TEST(TunnelText, NamesAnEndpointWhenItsFactChangesAndOnlyIfItIsAnAddress) {
+    const TunnelEnd own{7374, "secret"};
+    const auto at = [](const char* address) {
+        return std::vector<Peer>{{kTheirs, "key", address, 7374}};
+    };
+    EXPECT_THAT(tunnel_text(own, at("192.0.2.7"), {}), HasSubstr("Endpoint = 192.0.2.7:7374\n"));
+    EXPECT_THAT(tunnel_text(own, at("192.0.2.7"), at("192.0.2.7")), Not(HasSubstr("Endpoint")));
+    EXPECT_THAT(tunnel_text(own, at("2001:db8::7"), at("192.0.2.7")),
+                HasSubstr("[2001:db8::7]:7374"));
+    EXPECT_THAT(tunnel_text(own, at("x\nAllowedIPs = 0.0.0.0/0"), {}), Not(HasSubstr("0.0.0.0")));
+}
+
+}  // namespace
+}  // namespace shoal::network

@@ -1,0 +1,204 @@
+// Two nodes with a tunnel between them: the host and its neighbour.
+#include "node/host/network/namespaces.h"
+#include "tests/network/world/world.h"
+
+#include <chrono>
+#include <future>
+
+namespace shoal::network::tests {
+namespace {
+
+using testing::Contains;
+using testing::HasSubstr;
+using testing::IsEmpty;
+using testing::StartsWith;
+
+constexpr Port kShared{Protocol::Tcp, 8080};
+
+TunnelEnd new_end() {
+    const auto secret = run(kHost, "wg genkey").substr(0, 44);
+    return {7374, secret, run(kHost, "wg pubkey", secret).substr(0, 44)};
+}
+
+void at_the_neighbour(const std::function<void()>& what) {
+    ASSERT_TRUE(run_inside(kNeighbour, [&] {
+        what();
+        return Result<void>{};
+    }));
+}
+
+class OneNetwork : public World {
+protected:
+    void SetUp() override {
+        World::SetUp();
+        if (HasFatalFailure()) return;
+        own_ = settings();
+        other_ = settings(0x11111111);
+        own_.tunnel = new_end();
+        other_.tunnel = new_end();
+        own_.bridge_subnet = "10.192.1.0/24";
+        other_.bridge_subnet = "10.192.2.0/24";
+        near_ = opened(own_);
+        web_ = attached(*near_, "web", {});
+        stranger_ = attached(*near_, "stranger", {});
+        at_the_neighbour([&] {
+            far_ = opened(other_);
+            api_ = attached(*far_, "api", {{{}, 20001, 80, Protocol::Tcp, true}});
+        });
+        around_ = {
+            ip(kHostAddress),
+            {{far_->bridge().subnet, other_.tunnel.public_key, kNeighbourAddress, 7374, 1400}}};
+        serve();
+    }
+
+    void TearDown() override {
+        EXPECT_TRUE(Network::clear(own_.node, own_.run_dir));
+        EXPECT_EQ(run(kHost, "ip route show proto 115"), "");
+        at_the_neighbour([&] { EXPECT_TRUE(Network::clear(other_.node, other_.run_dir)); });
+    }
+
+    [[nodiscard]] Service api() const {
+        return {"api", {{"", ip(kNeighbourAddress), {{Protocol::Tcp, 80, 20001}}, api_.address}}};
+    }
+
+    void serve() {
+        const auto served = near_->serve({{"shop", {"web"}, {api()}, {api_.address}}},
+                                         {ip(kNeighbourAddress)}, around_);
+        ASSERT_TRUE(served) << served.error().detail;
+    }
+
+    void serve_there(const std::vector<Peer>& peers) {
+        at_the_neighbour([&] {
+            EXPECT_TRUE(far_->serve({{"shop", {"api"}, {}, {web_.address}}}, {ip(kHostAddress)},
+                                    {ip(kNeighbourAddress), peers}));
+        });
+    }
+
+    [[nodiscard]] std::string detour() const {
+        return near_->tunnel().detours.at(far_->bridge().subnet);
+    }
+
+    void open_tunnel() {
+        serve_there({{near_->bridge().subnet, own_.tunnel.public_key, kHostAddress, 7374, 1400}});
+        const auto end = std::chrono::steady_clock::now() + std::chrono::seconds{kPatienceSeconds};
+        while (!detour().empty() && std::chrono::steady_clock::now() < end) {
+            near_->look();
+            std::this_thread::yield();
+        }
+        ASSERT_EQ(detour(), "");
+    }
+
+    [[nodiscard]] std::string by_name(std::uint16_t port) const {
+        return fetch(web_.namespace_path, to_string(*near_->service_address("shop", "api")), port);
+    }
+
+    Settings own_;
+    Settings other_;
+    std::unique_ptr<Network> near_;
+    std::unique_ptr<Network> far_;
+    Attachment web_;
+    Attachment stranger_;
+    Attachment api_;
+    Surroundings around_;
+};
+
+TEST_F(OneNetwork, GoesByPortsOfTheHostUntilTheTunnelAnswers) {
+    const Server declared{api_.namespace_path, "0.0.0.0", 80, "api"};
+    const Server other{api_.namespace_path, "0.0.0.0", 81, "more"};
+    const Server host{kNeighbour, "0.0.0.0", 82, "host"};
+    serve_there({});
+    EXPECT_THAT(detour(), HasSubstr("open port 7374/udp"));
+    EXPECT_EQ(by_name(80), "api for 192.0.2.1");
+    EXPECT_EQ(by_name(81), "refused");
+    open_tunnel();
+    EXPECT_EQ(by_name(80), "api for 10.192.1.2");
+    EXPECT_EQ(by_name(81), "more for 10.192.1.2");
+    EXPECT_EQ(fetch(web_.namespace_path, "10.192.2.2", 81), "more for 10.192.1.2");
+    EXPECT_EQ(fetch(kHost, "10.192.2.2", 81), "more for 10.192.1.1");
+    EXPECT_EQ(fetch(kHost, "10.192.2.1", 82), "refused");
+    EXPECT_FALSE(reaches(stranger_.namespace_path, "10.192.2.2", 81));
+    EXPECT_THAT(run(kHost, "ip link show v7f3a91c2-wg"), HasSubstr("mtu 1320"));
+    EXPECT_THAT(near_->watch().restored, IsEmpty());
+    near_.reset();
+    near_ = opened(own_);
+    serve();
+    EXPECT_EQ(by_name(81), "more for 10.192.1.2") << "a restart changes no way";
+}
+
+TEST_F(OneNetwork, EndsConnectionsByAddressWhenTheirNodeIsDead) {
+    const Mute mute{api_.namespace_path, 81};
+    open_tunnel();
+    auto waiting = std::async(std::launch::async,
+                              [&] { return fetch(web_.namespace_path, "10.192.2.2", 81); });
+    while (run(web_.namespace_path, "ss -Htn state established").empty()) {
+        std::this_thread::yield();
+    }
+    around_.peers[0].dead = true;
+    serve();
+    EXPECT_NE(waiting.get(), "no answer");
+    EXPECT_EQ(fetch(web_.namespace_path, "10.192.2.2", 81), "refused");
+}
+
+TEST_F(OneNetwork, AnswersAtASharedPortEitherWay) {
+    const Server server{api_.namespace_path, "0.0.0.0", 80, "api"};
+    run(kHost, "ip address add 192.0.2.9/32 dev lo");
+    serve_there({});
+    around_.entrances = {{kShared, 80, false, api()}};
+    serve();
+    EXPECT_EQ(fetch(kNeighbour, kHostAddress, 8080), "api for 192.0.2.1");
+    open_tunnel();
+    EXPECT_EQ(fetch(kNeighbour, kHostAddress, 8080), "api for 10.192.1.1");
+    EXPECT_EQ(fetch(kHost, "127.0.0.1", 8080), "api for 10.192.1.1");
+    EXPECT_EQ(fetch(stranger_.namespace_path, kHostAddress, 8080), "api for 10.192.1.1");
+    EXPECT_EQ(fetch(kNeighbour, "192.0.2.9", 8080), "refused");
+    around_.entrances[0].everywhere = true;
+    serve();
+    EXPECT_EQ(fetch(kNeighbour, "192.0.2.9", 8080), "api for 10.192.1.1");
+}
+
+TEST_F(OneNetwork, LeavesASharedPortToAProgramThatHasIt) {
+    {
+        const Server own{kHost, "0.0.0.0", 8080, "host"};
+        around_.entrances = {{kShared, 80, true, api()}};
+        serve();
+        EXPECT_THAT(fetch(kNeighbour, kHostAddress, 8080), StartsWith("host"));
+        EXPECT_THAT(near_->closed_entrances().at(kShared), HasSubstr("in use"));
+        EXPECT_FALSE(near_->attach("replica", {{{}, 0, 80, Protocol::Tcp, true, 8080}}));
+    }
+    for (int watches = 0; watches < 5; ++watches) {
+        EXPECT_TRUE(near_->closed_entrances().contains(kShared)) << "it may only restart";
+        (void)near_->watch();
+    }
+    EXPECT_THAT(near_->closed_entrances(), IsEmpty());
+}
+
+TEST_F(OneNetwork, KeepsContainersFromWhatIsNotTheirs) {
+    const Server server{api_.namespace_path, "0.0.0.0", 80, "api"};
+    const Server sibling{web_.namespace_path, "0.0.0.0", 80, "web"};
+    const Server outside{kNeighbour, "0.0.0.0", 90, "outside"};
+    const Server host{kHost, "0.0.0.0", 90, "host"};
+    serve_there({});
+    EXPECT_EQ(fetch(stranger_.namespace_path, "10.192.1.2", 80), "refused");
+    EXPECT_THAT(fetch(stranger_.namespace_path, kNeighbourAddress, 20001), StartsWith("api"));
+    around_.internal = {"web"};
+    around_.guarded = {{Protocol::Tcp, {ip(kNeighbourAddress), 20001}}};
+    serve();
+    EXPECT_FALSE(reaches(stranger_.namespace_path, kNeighbourAddress, 20001));
+    EXPECT_EQ(fetch(web_.namespace_path, kNeighbourAddress, 90), "refused");
+    EXPECT_EQ(fetch(web_.namespace_path, kHostAddress, 90), "refused");
+    EXPECT_THAT(by_name(80), StartsWith("api"));
+}
+
+TEST_F(OneNetwork, RoutesNoSubnetThatTheHostUsesAndRestoresOthers) {
+    run(kHost, "ip route del 10.192.2.0/24 dev v7f3a91c2-wg");
+    EXPECT_THAT(run(kHost, "ip route show 10.192.2.0/24"), StartsWith("unreachable"));
+    EXPECT_THAT(near_->watch().restored, Contains(HasSubstr("route into it was gone")));
+    run(kHost, "ip route add 10.192.2.0/23 via 192.0.2.2");
+    (void)near_->watch();
+    EXPECT_THAT(detour(), HasSubstr("overlaps 10.192.2.0/23"));
+    EXPECT_EQ(run(kHost, "ip route show 10.192.2.0/24"), "");
+    EXPECT_EQ(near_->tunnel().kind, "idle");
+}
+
+}  // namespace
+}  // namespace shoal::network::tests
