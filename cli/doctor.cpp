@@ -2,6 +2,7 @@
 #include "cli/checks.h"
 #include "cli/commands.h"
 #include "cli/human.h"
+#include "cli/network_words.h"
 #include "cli/text.h"
 
 #include <fmt/format.h>
@@ -115,7 +116,9 @@ Outcome<Exit> doctor(Context& context, const DoctorArguments& arguments) {
     }
     patient.question = question_for(context, arguments, patient.status);
     patient.facts = context.world.examine(patient.question);
-    const auto checks = checks_of(patient);
+    auto checks = checks_of(patient);
+    const auto ports = published_checks(patient.status);
+    checks.insert(checks.end(), ports.begin(), ports.end());
     print(view_of(context, checks), context.flags.shape, context.world.out);
     const bool sick = std::any_of(checks.begin(), checks.end(), [](const Check& check) {
         return check.state == Check::State::Failed;

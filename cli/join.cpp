@@ -20,6 +20,8 @@ using std::chrono::milliseconds;
 
 constexpr milliseconds kJoinWait{30'000};
 constexpr milliseconds kJoinPoll{200};
+constexpr milliseconds kSeedPatience{2'000};
+constexpr std::size_t kSeedsAskedMax = 3;
 
 struct JoinArguments {
     std::vector<std::string> seeds{};
@@ -85,6 +87,54 @@ bool all_reject(const Json& status) {
                                          [](const Json& seed) { return is_set(seed, "rejected"); });
 }
 
+// A few living members that this node may have called: its seeds first.
+std::vector<Json> members_to_ask(Context& context, const std::vector<std::string>& seeds) {
+    const auto nodes = context.client.call({.wanted = "list the nodes", .path = "/v1/nodes"});
+    std::vector<Json> out;
+    if (!nodes) return out;
+    for (const auto& node : nodes->body) {
+        if (is_set(node, "self") || text_at(node, "standing") != "alive") continue;
+        const auto address = text_at(node, "address");
+        const bool is_seed = std::any_of(seeds.begin(), seeds.end(), [&](const auto& seed) {
+            return address == seed || address.starts_with(seed + ":") ||
+                   text_at(node, "name") == seed;
+        });
+        out.insert(is_seed ? out.begin() : out.end(), node);
+    }
+    out.resize(std::min(out.size(), kSeedsAskedMax));
+    return out;
+}
+
+// The address from which `node` was called by the node `id`; empty if it does not say.
+std::string seen_by(Context& context, const Json& node, const std::string& id) {
+    const auto links = context.client.call_at(
+        text_at(node, "id"),
+        {.wanted = "ask a member", .path = "/v1/links", .timeout = kSeedPatience});
+    if (!links) return {};
+    for (const auto& link : items_at(links->body, "links")) {
+        if (text_at(link, "id") == id) return text_at(link, "calls_from");
+    }
+    return {};
+}
+
+void warn_of_nat(Context& context, const std::vector<std::string>& seeds, const Json& status) {
+    const auto address = text_at(status, "address");
+    const auto own = address.substr(0, address.rfind(':'));
+    // All of 127.0.0.0/8 calls from one address.
+    if (own.empty() || own.starts_with("127.")) return;
+    for (const auto& node : members_to_ask(context, seeds)) {
+        const auto seen = seen_by(context, node, text_at(status, "id"));
+        if (seen.empty()) continue;
+        if (own == seen || own == "[" + seen + "]") return;
+        warn(context,
+             printable(fmt::format("{} sees this node come from {}, and it advertises {}. Across a "
+                                   "NAT containers will not reach one another; if both addresses "
+                                   "are this host's, start the agent with --advertise {}",
+                                   text_at(node, "name"), seen, own, seen)));
+        return;
+    }
+}
+
 Outcome<Exit> wait_for_membership(Context& context, const std::vector<std::string>& seeds) {
     const auto wait = context.flags.timeout.value_or(kJoinWait);
     const auto deadline = context.world.now() + wait;
@@ -104,6 +154,7 @@ Outcome<Exit> wait_for_membership(Context& context, const std::vector<std::strin
                                         counted(alive, "node")),
                             ""};
             print(view, context.flags.shape, context.world.out);
+            warn_of_nat(context, seeds, body);
             return Exit::Ok;
         }
         if (all_reject(body)) {

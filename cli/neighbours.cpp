@@ -63,6 +63,27 @@ Names fixed_ports(const Json& job) {
     return out;
 }
 
+// Whether any number of the job's replicas fit on a node, as placement/publishing.h will decide.
+bool shares_its_ports(const Json& job, const Json& nodes) {
+    const auto publish = text_at(job, "publish");
+    if (is_global(job) || publish == "host") return false;
+    if (text_at(member(job, "process"), "network") == "host") return false;
+    for (const auto& text : texts_at(job, "ports")) {
+        const auto port = parse_published(text);
+        if (port && port->host_port != 0 && !port->host_ip.empty()) return false;
+    }
+    return publish == "ingress" || publish == "all" ||
+           std::all_of(nodes.begin(), nodes.end(), [](const Json& node) {
+               return is_set(node, "routes") || !could_run(node, Json::object());
+           });
+}
+
+// For how many replicas a job needs a node each; `fit` nodes could run it.
+std::uint64_t nodes_needed(const Json& job, const Json& nodes, std::size_t fit) {
+    const std::uint64_t replicas = is_global(job) ? fit : count_at(job, "replicas");
+    return shares_its_ports(job, nodes) ? std::min<std::uint64_t>(replicas, 1) : replicas;
+}
+
 using Holders = std::map<std::string, std::string>;  // node -> job
 
 // Which job holds which port on which node. Jobs that are about to be changed or removed are left
@@ -161,7 +182,7 @@ std::vector<std::string> collisions(const std::vector<Step>& steps, const Neighb
         for (const auto& node : around.nodes) {
             if (could_run(node, step.job)) wish.fit.insert(text_at(node, "name"));
         }
-        wish.replicas = is_global(step.job) ? wish.fit.size() : count_at(step.job, "replicas");
+        wish.replicas = nodes_needed(step.job, around.nodes, wish.fit.size());
         for (const auto& port : fixed_ports(step.job)) {
             const auto held = holders.find(port);
             auto text = shortage(wish, port, wishes[port],

@@ -2,6 +2,7 @@
 // work one way, and firewalls. Not for doctor, which looks at one machine.
 #include "cli/human.h"
 #include "cli/links.h"
+#include "cli/network_words.h"
 #include "cli/node.h"
 #include "cli/text.h"
 
@@ -105,6 +106,7 @@ View view_of(const Context& context, const Links& links) {
         view.text += count == 1 ? "the only link answers both ways\n"
                                 : fmt::format("all {} links answer both ways\n", count);
     }
+    view.text += lines_of_ways(links);
     return view;
 }
 

@@ -28,6 +28,13 @@ compose::Path for_all_services(compose::Path path) {
     return path;
 }
 
+// Keys that an earlier release refused or ignored: scripts still name them.
+bool was_once_needed(const compose::Path& area) {
+    return compose::lies_within(area, {"services", "*", "networks"}) ||
+           compose::lies_within(area, {"services", "*", "ports", "*", "mode"}) ||
+           compose::lies_within(area, {"networks"});
+}
+
 }  // namespace
 
 Outcome<void> judge_keys(ComposeFile& file, const ComposeWords& words) {
@@ -40,7 +47,7 @@ Outcome<void> judge_keys(ComposeFile& file, const ComposeWords& words) {
                            "--allow-ignored '" + text + "': no path of a key",
                            "--allow-ignored services.web.volumes"});
         }
-        allowed.emplace_back(std::move(*path), false);
+        allowed.emplace_back(*path, was_once_needed(*path));
     }
     for (auto& finding : file.project.findings) {
         bool is_allowed = false;

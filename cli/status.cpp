@@ -3,6 +3,7 @@
 #include "cli/conflict.h"
 #include "cli/duration.h"
 #include "cli/human.h"
+#include "cli/network_words.h"
 #include "cli/node.h"
 #include "cli/text.h"
 #include "cli/tones.h"
@@ -62,6 +63,9 @@ Table table_of(const Json& status) {
         std::chrono::milliseconds{static_cast<std::int64_t>(number_at(status, "uptime_s") * 1000)};
     table.row({{"version"}, {text_at(status, "version") + ", up " + short_age(uptime)}});
     table.row({{"runtime"}, {text_at(status, "runtime")}});
+    if (const auto& network = member(status, "network"); network.is_object()) {
+        table.row({{"network"}, {network_line(network)}});
+    }
     if (state == "idle") return table;  // Nothing to count yet.
     table.row({{"capacity"}, {capacity(status)}});
     const bool all_alive = items_at(status, "absent").empty();

@@ -3,6 +3,7 @@
 #include "node/base/mutant.h"
 #include "node/job/text.h"
 #include "placement/executor.h"
+#include "placement/publishing.h"
 #include "placement/slots.h"
 
 #include <algorithm>
@@ -46,6 +47,15 @@ bool absurd(const BidRequest& request) {
            request.image.size() > job::kImageNameMax ||
            request.devices.size() > job::kProcessListMax ||
            std::any_of(request.constraints.begin(), request.constraints.end(), too_long);
+}
+
+// Why this node cannot give a job the ports that it wants to share.
+std::vector<Reason> against_sharing(const NodeFacts& facts, const Ledger& ledger,
+                                    const std::string& job, const std::vector<PortWish>& ports) {
+    if (facts.runtime && !facts.routes && any_shared(ports)) {
+        return {{Filter::Constraint, 0, 0, std::string{kNoRoutes}}};
+    }
+    return shared_by_others(ledger, job, ports);
 }
 
 }  // namespace
@@ -115,7 +125,9 @@ std::vector<Reason> Executor::reasons_against(Instant now, const BidRequest& req
                        "has " + std::to_string(here) + " of at most " +
                            std::to_string(request.per_node_max)});
     }
-    const auto lacking = ledger_.lacking(request.need, request.ports, 1, instead);
+    auto lacking = ledger_.lacking(request.need, request.ports, 1, instead);
+    const auto unshared = against_sharing(facts_, ledger_, request.job, request.ports);
+    lacking.insert(lacking.end(), unshared.begin(), unshared.end());
     out.insert(out.end(), lacking.begin(), lacking.end());
     // There may be room as soon as this is on disk, and nobody would be told.
     const bool writes = !pending_.empty() || !endings_.empty() || !unsaved_ends_.empty();
@@ -239,7 +251,9 @@ std::optional<RefusedSlot> Executor::refusal(const Award& award, const AwardedSl
     // whether it would wait for that one or start beside it: the older of the two would otherwise
     // start last.
     if (ledger_.has_waiting(slot)) return because(Refusal::Taken);
-    if (!ledger_.lacking(reserved(award.spec), award.spec.container.ports, 1, instead).empty()) {
+    const auto& ports = award.spec.container.ports;
+    if (!ledger_.lacking(reserved(award.spec), ports, 1, instead).empty() ||
+        !against_sharing(facts_, ledger_, slot.job, ports).empty()) {
         return because(Refusal::NoCapacity);
     }
     return std::nullopt;

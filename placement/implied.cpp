@@ -17,9 +17,12 @@ bool is_implied(const Mount& mount) {
     return mount.implied;
 }
 
-// The container as the job's author wrote it, without implied volumes.
+// The container as the job's author wrote it, without implied volumes and marks on its ports.
 Template as_said(Template container) {
     std::erase_if(container.mounts, is_implied);
+    for (PortWish& wish : container.ports) {
+        wish.shared = false;
+    }
     auto& privileges = container.process.new_privileges;
     if (privileges == NewPrivileges::AsBefore) {
         privileges =

@@ -1,6 +1,7 @@
 #include "placement/ledger.h"
 
 #include "node/base/mutant.h"
+#include "placement/publishing.h"
 
 #include <algorithm>
 #include <limits>
@@ -19,9 +20,10 @@ std::string ended_key(const SlotId& slot) {
 
 // For how many of these the node has to choose a port of the host.
 std::uint64_t to_choose(const std::vector<PortWish>& ports, Protocol protocol) {
-    return static_cast<std::uint64_t>(std::count_if(
-        ports.begin(), ports.end(),
-        [&](const PortWish& wish) { return wish.host_port == 0 && wish.protocol == protocol; }));
+    return static_cast<std::uint64_t>(
+        std::count_if(ports.begin(), ports.end(), [&](const PortWish& wish) {
+            return (wish.host_port == 0 || wish.shared) && wish.protocol == protocol;
+        }));
 }
 
 // In GiB with one decimal from there on, in MiB below.
@@ -36,7 +38,41 @@ bool holds_port(const Promise& promise, std::uint16_t port, Protocol protocol) {
     for (std::size_t i = 0; i < promise.host_ports.size() && i < wishes.size(); ++i) {
         if (promise.host_ports[i] == port && wishes[i].protocol == protocol) return true;
     }
-    return false;
+    return shares_port(promise, port, protocol);
+}
+
+using Promises = std::map<ContainerId, Promise>;
+
+bool any_shares(const Promises& promises, std::uint16_t port, Protocol protocol) {
+    return std::any_of(promises.begin(), promises.end(),
+                       [&](const auto& item) { return shares_port(item.second, port, protocol); });
+}
+
+// Whether a wish may have its port although that is in use: the replica that it replaces has it, or
+// it is shared. Nobody else may have it in the other way.
+bool may_have_too(const PortWish& wish, const Promise* instead, const Promises& promises,
+                  const Promises& ending) {
+    const auto port = wish.host_port;
+    const auto in_the_way = [&](const auto& item) {
+        const Promise& other = item.second;
+        return &other != instead && holds_port(other, port, wish.protocol) &&
+               shares_port(other, port, wish.protocol) != wish.shared;
+    };
+    const bool offered = (instead != nullptr && holds_port(*instead, port, wish.protocol)) ||
+                         (wish.shared && any_shares(promises, port, wish.protocol));
+    return offered && std::none_of(promises.begin(), promises.end(), in_the_way) &&
+           std::none_of(ending.begin(), ending.end(), in_the_way);
+}
+
+// The ports of the host that a promise has been given so far, and those that it shares.
+std::set<std::pair<std::uint16_t, Protocol>> ports_of(const Promise& promise) {
+    std::set<std::pair<std::uint16_t, Protocol>> out;
+    const auto& wishes = promise.spec.container.ports;
+    for (std::size_t i = 0; i < wishes.size(); ++i) {
+        if (promise.host_ports[i] != 0) out.emplace(promise.host_ports[i], wishes[i].protocol);
+        if (wishes[i].shared) out.emplace(wishes[i].host_port, wishes[i].protocol);
+    }
+    return out;
 }
 
 // What a replica takes on top of what its partner (see Ledger::partner) holds already.
@@ -63,16 +99,18 @@ std::vector<std::uint16_t> published_ports(const Promise& promise) {
     std::vector<std::uint16_t> out;
     const auto& wishes = promise.spec.container.ports;
     for (std::size_t i = 0; i < std::min(wishes.size(), promise.host_ports.size()); ++i) {
-        if (wishes[i].reach == PortReach::Published) out.push_back(promise.host_ports[i]);
+        if (wishes[i].reach != PortReach::Published) continue;
+        out.push_back(wishes[i].shared ? wishes[i].host_port : promise.host_ports[i]);
     }
     return out;
 }
 
 std::vector<ServedPort> served_ports(const Promise& promise) {
     std::vector<ServedPort> out;
-    if (job::project_of(promise.slot.job).empty()) return out;
+    const bool has_siblings = !job::project_of(promise.slot.job).empty();
     const auto& wishes = promise.spec.container.ports;
     for (std::size_t i = 0; i < std::min(wishes.size(), promise.host_ports.size()); ++i) {
+        if (!has_siblings && !wishes[i].shared) continue;
         const auto host = promise.host_ports[i];
         if (host == 0 || !job::is_any_address(wishes[i].host_ip)) continue;
         out.push_back({{wishes[i].container_port, wishes[i].protocol}, host});
@@ -138,9 +176,9 @@ std::vector<Reason> Ledger::lacking(Resources need, const std::vector<PortWish>&
                                std::to_string(wish.host_port_last) + " are taken"});
             continue;
         }
-        const bool spared_too =
-            instead != nullptr && holds_port(*instead, wish.host_port, wish.protocol);
-        if (count > 1 || (!spared_too && !port_free(wish.host_port, wish.protocol))) {
+        const bool free = port_free(wish.host_port, wish.protocol) ||
+                          may_have_too(wish, instead, promises_, ending_);
+        if (!free || (count > 1 && !wish.shared)) {
             out.push_back({Filter::Port, wish.host_port, 0,
                            "host port " + std::to_string(wish.host_port) + " is taken" +
                                by_whom(wish.host_port, wish.protocol)});
@@ -211,9 +249,11 @@ Promise& Ledger::add(Promise promise) {
     // job.
     for (std::size_t i = 0; i < wishes.size(); ++i) {
         auto& port = promise.host_ports[i];
-        if (port == 0 && wishes[i].host_port_last == 0) port = wishes[i].host_port;
-        if (port != 0) ports_.insert({port, wishes[i].protocol});
+        if (port == 0 && wishes[i].host_port_last == 0 && !wishes[i].shared) {
+            port = wishes[i].host_port;
+        }
     }
+    ports_.merge(ports_of(promise));
     for (std::size_t i = 0; i < wishes.size(); ++i) {
         auto& port = promise.host_ports[i];
         for (std::uint32_t next = wishes[i].host_port;
@@ -317,10 +357,11 @@ void Ledger::give_back(const Promise& promise) {
     // A damaged disk may hold whole chains of partners: sums must not wrap.
     cpu_used_ -= std::min<std::uint64_t>(cpu_used_, need.cpu_milli);
     memory_used_ -= std::min(memory_used_, need.memory_bytes);
-    for (std::size_t i = 0; i < promise.host_ports.size(); ++i) {
-        const auto port = promise.host_ports[i];
-        const auto protocol = promise.spec.container.ports[i].protocol;
-        const bool kept = other != nullptr && holds_port(*other, port, protocol);
+    for (const auto& [port, protocol] : ports_of(promise)) {
+        const bool shared_on =
+            shares_port(promise, port, protocol) &&
+            (any_shares(promises_, port, protocol) || any_shares(ending_, port, protocol));
+        const bool kept = shared_on || (other != nullptr && holds_port(*other, port, protocol));
         if (!kept) ports_.erase({port, protocol});
     }
 }

@@ -9,14 +9,19 @@ constexpr std::chrono::hours kAwayMax{24};
 
 }  // namespace
 
+bool is_counted_on(const View& view, const NodeId& node, Instant now) {
+    if (node == view.self) return true;
+    const auto peer = view.peers.find(node);
+    if (peer == view.peers.end()) return false;
+    const auto& [standing, since, announced] = peer->second;
+    return standing != Standing::Left && (present(standing) || now - since < kAwayMax);
+}
+
 CommonLevel common_level(const View& view, Instant now) {
     CommonLevel out;
     for (const auto& [node, facts] : view.facts) {
-        const auto peer = view.peers.find(node);
-        if (node == view.self || peer == view.peers.end() || facts.level >= out.level) continue;
-        const auto& [standing, since, announced] = peer->second;
-        const bool away = !present(standing) && now - since >= kAwayMax;
-        if (standing == Standing::Left || away) continue;
+        if (node == view.self || facts.level >= out.level) continue;
+        if (!is_counted_on(view, node, now)) continue;
         out = {facts.level, node};
     }
     return out;

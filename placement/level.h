@@ -17,6 +17,8 @@ struct CommonLevel {
 };
 
 // A member that has been away for a day counts no more: it may never come back.
+[[nodiscard]] bool is_counted_on(const View& view, const NodeId& node, Instant now);
+
 [[nodiscard]] CommonLevel common_level(const View& view, Instant now);
 
 }  // namespace shoal::placement

@@ -3,6 +3,7 @@
 #include "node/job/text.h"
 #include "placement/coordinator.h"
 #include "placement/executor.h"
+#include "placement/publishing.h"
 #include "placement/slots.h"
 
 #include <algorithm>
@@ -61,6 +62,9 @@ std::vector<Reason> Coordinator::unfit(Instant now, const NodeId& node,
     if (needs_privilege(spec.container.process) && !facts.privileged &&
         !view_.permits.cover(spec, node)) {
         out.push_back({Filter::Privilege, 0, 0, std::string{kNoPrivilege}});
+    }
+    if (facts.runtime && !facts.routes && any_shared(spec.container.ports)) {
+        out.push_back({Filter::Constraint, 0, 0, std::string{kNoRoutes}});
     }
     if (const auto bind = forbidden_bind(spec.container.mounts, facts.binds); !bind.empty()) {
         out.push_back({Filter::Bind, 0, 0,

@@ -3,6 +3,7 @@
 #include "node/base/mutant.h"
 #include "placement/coordinator.h"
 #include "placement/implied.h"
+#include "placement/publishing.h"
 #include "placement/slots.h"
 
 #include <algorithm>
@@ -11,13 +12,35 @@
 namespace shoal::placement {
 namespace {
 
-// Whether the new replica asks for a port of the host by number that the old one has.
+// Whether the new replica asks for a port of the host by number that the old one has, unless both
+// share it.
 bool ports_collide(const Claim& old, const job::Spec& spec) {
     const auto& wishes = spec.container.ports;
     return std::any_of(wishes.begin(), wishes.end(), [&](const PortWish& wish) {
+        if (wish.shared && shares_port(old, wish.host_port)) return false;
         return wish.host_port != 0 && std::find(old.host_ports.begin(), old.host_ports.end(),
                                                 wish.host_port) != old.host_ports.end();
     });
+}
+
+// Whether the port that the new replica wants for itself would still be shared on the node when the
+// old one has ended.
+bool stays_shared(const View& view, const Held& old, const job::Spec& spec) {
+    const auto& wishes = spec.container.ports;
+    const auto is_in_the_way = [&](const Claim& claim) {
+        return std::any_of(wishes.begin(), wishes.end(), [&](const PortWish& wish) {
+            return !wish.shared && shares_port(claim, wish.host_port);
+        });
+    };
+    if (!is_in_the_way(old.claim)) return false;
+    for (auto at = view.claims.lower_bound({spec.name, 0});
+         at != view.claims.end() && at->first.job == spec.name; ++at) {
+        for (const auto& [owner, claim] : at->second) {
+            const bool beside = owner.first == old.node && claim.slot != old.claim.slot;
+            if (beside && is_live(claim.state) && is_in_the_way(claim)) return true;
+        }
+    }
+    return false;
 }
 
 }  // namespace
@@ -54,7 +77,8 @@ Need Coordinator::update_of(Instant now, const job::Spec& spec, const Job& job, 
     const bool no_room =
         ports_collide(old.claim, spec) || (job.failures >= patience && !has_failed(spec, index));
     // If the node may no longer run the job, the new replica starts elsewhere.
-    const bool may_stay = stays && unfit(now, old.node, spec).empty();
+    const bool may_stay =
+        stays && unfit(now, old.node, spec).empty() && !stays_shared(view_, old, spec);
     const bool in_place = pinned ? pinned == old.node : no_room && may_stay;
     if (in_place) {
         need.only = old.node;

@@ -7,8 +7,9 @@
 
 namespace shoal::compose {
 
-inline constexpr std::string_view kOneNetwork = "a project has one network, of its own";
+inline constexpr std::string_view kOneNetwork = "a network says who reaches whom, and no more";
 inline constexpr std::string_view kAddresses = "addresses are chosen by the node";
+inline constexpr std::string_view kByName = "the node chooses the address; call it by its name";
 inline constexpr std::string_view kBuildPrivileges = "a build may do what its tool lets it";
 inline constexpr std::string_view kPlainVolumes = "a volume is a directory of one node";
 inline constexpr std::string_view kHandedOver = "what is in it is read here and handed over";
@@ -35,15 +36,14 @@ inline constexpr auto kKeyRules = std::to_array<KeyRule>({
     {"networks.*", Treatment::Honoured},
     {"networks.*.driver", Treatment::Harmless, kOneNetwork, "bridge|default|overlay"},
     {"networks.*.driver_opts.**", Treatment::Harmless, kOneNetwork},
-    {"networks.*.ipam.**", Treatment::Harmless, kOneNetwork},
+    {"networks.*.ipam.**", Treatment::Harmless, kAddresses},
     {"networks.*.external.**", Treatment::Honoured},
     {"networks.*.attachable", Treatment::Harmless, kOneNetwork},
     {"networks.*.enable_ipv4", Treatment::Harmless, kOneNetwork},
     {"networks.*.enable_ipv6", Treatment::Harmless, kOneNetwork},
     {"networks.*.labels.**", Treatment::Harmless, kOneNetwork},
     {"networks.*.name", Treatment::Honoured},
-    // This also holds for the default network, which no service names.
-    {"networks.*.internal", Treatment::NotYet, "its containers would reach other networks too, and the Internet", "false"},
+    {"networks.*.internal", Treatment::Honoured},
     {"volumes", Treatment::Honoured},
     {"volumes.*", Treatment::Honoured},
     {"volumes.*.name", Treatment::Honoured},
@@ -138,6 +138,7 @@ inline constexpr auto kKeyRules = std::to_array<KeyRule>({
     {"services.*.logging.**", Treatment::Harmless, "logs are kept in files on the node"},
     {"services.*.x-shoal", Treatment::Honoured},
     {"services.*.x-shoal.on_partition", Treatment::Honoured},
+    {"services.*.x-shoal.publish", Treatment::Honoured},
     {"services.*.x-shoal.reconcile", Treatment::Honoured},
     {"services.*.x-shoal.on_volume_node_loss", Treatment::Honoured},
 
@@ -281,7 +282,7 @@ inline constexpr auto kKeyRules = std::to_array<KeyRule>({
     {"services.*.ports.[].published", Treatment::Honoured},
     {"services.*.ports.[].host_ip", Treatment::Honoured},
     {"services.*.ports.[].protocol", Treatment::Honoured},
-    {"services.*.ports.[].mode", Treatment::Harmless, "a port is one of the node the replica runs on"},
+    {"services.*.ports.[].mode", Treatment::Harmless, "the modes are host and ingress", "host|ingress"},
     {"services.*.ports.[].name", Treatment::Harmless, "for people"},
     {"services.*.ports.[].app_protocol", Treatment::Honoured},
     {"services.*.expose.**", Treatment::Honoured},
@@ -289,8 +290,8 @@ inline constexpr auto kKeyRules = std::to_array<KeyRule>({
     {"services.*.networks.[]", Treatment::Honoured},
     {"services.*.networks.*", Treatment::Honoured},
     {"services.*.networks.*.aliases.**", Treatment::Honoured},
-    {"services.*.networks.*.ipv4_address", Treatment::Refused, kAddresses},
-    {"services.*.networks.*.ipv6_address", Treatment::Refused, kAddresses},
+    {"services.*.networks.*.ipv4_address", Treatment::Harmless, kByName},
+    {"services.*.networks.*.ipv6_address", Treatment::Harmless, kByName},
     {"services.*.networks.*.link_local_ips.**", Treatment::Refused, kAddresses},
     {"services.*.networks.*.mac_address", Treatment::Refused, kAddresses},
     {"services.*.networks.*.interface_name", Treatment::Refused, "it is eth0"},

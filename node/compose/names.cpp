@@ -4,15 +4,13 @@
 #include "node/job/words.h"
 
 #include <algorithm>
-#include <set>
+#include <map>
 #include <string_view>
 #include <utility>
 
 namespace shoal::compose {
 namespace {
 
-constexpr std::string_view kApart =
-    "services that share no network would reach one another: a project has one network here";
 constexpr std::string_view kShared = "a name stands for one service; another of this file has it";
 
 class NameReader {
@@ -71,78 +69,26 @@ private:
     job::Naming out_{};
 };
 
-// The networks a service is in; one that names none is in the default network.
-std::set<std::string> networks_of(const Value& service) {
-    const auto& networks = at(service, "networks");
-    std::set<std::string> out;
-    for (const auto& item : networks.items)
-        out.insert(item.text);
-    for (const auto& member : networks.members)
-        out.insert(member.key);
-    if (out.empty()) out.insert("default");
-    return out;
-}
-
-using Networks = std::set<std::string>;
-
-bool share_any(const Networks& a, const Networks& b) {
-    return std::any_of(a.begin(), a.end(), [&](const std::string& one) { return b.contains(one); });
-}
-
-// How many different sets of networks are compared, each with each. No real file has so many.
-constexpr std::size_t kDistinctMax = 256;
-
-bool is_kept_apart(const Networks& own, const std::set<Networks>& all) {
-    return all.size() > kDistinctMax ||
-           std::any_of(all.begin(), all.end(),
-                       [&](const Networks& other) { return !share_any(own, other); });
-}
-
-// What the network is called in the whole cluster; empty if no other project can name it.
-std::string shared_name(const Value& root, const std::string& network) {
-    const auto& declared = at(at(root, "networks"), network);
-    const auto& external = at(declared, "external");
-    for (const auto* from : {&declared, &external}) {
-        if (const auto* name = from->find("name")) return name->text;
-    }
-    return external.is_truth(true) ? network : std::string{};
-}
-
 }  // namespace
 
-job::Naming read_names(const Member& service, const std::string& project, const Value& root,
-                       Problems& problems) {
+job::Naming read_names(const Member& service, const std::string& project, Problems& problems) {
     if (service.value.kind != Value::Kind::Map) return {};
-    auto out = NameReader{service, project, problems}.read();
-    for (const auto& network : networks_of(service.value)) {
-        auto name = shared_name(root, network);
-        if (!name.empty()) out.networks.push_back(std::move(name));
-    }
-    return out;
+    return NameReader{service, project, problems}.read();
 }
 
-std::vector<Finding> judge_networks(const Value& root, const std::vector<std::string>& services) {
+std::vector<Finding> judge_aliases(const Value& root, const std::vector<std::string>& services) {
     std::vector<Finding> out;
-    std::map<std::string, Networks> networks;
-    std::set<Networks> distinct;
-    std::map<std::string, std::string> owners;  // of aliases
+    std::map<std::string, std::string> owners;  // of names
     for (const auto& name : services) {
-        networks[name] = networks_of(at(at(root, "services"), name));
-        distinct.insert(networks[name]);
+        owners[name] = name;
     }
-    const auto complain = [&](const std::string& service, std::string_view why) {
-        const auto& key = at(at(at(root, "services"), service), "networks");
-        if (key.kind == Value::Kind::Null) return;
-        out.push_back({{"services", service, "networks"}, key.mark, Treatment::NotYet, why});
-    };
     for (const auto& name : services) {
-        const auto& own = networks[name];
-        if (is_kept_apart(own, distinct)) complain(name, kApart);
-        for (const auto& network : at(at(at(root, "services"), name), "networks").members) {
+        const auto& networks = at(at(at(root, "services"), name), "networks");
+        for (const auto& network : networks.members) {
             for (const auto& alias : at(network.value, "aliases").items) {
-                const auto owner = owners.emplace(alias.text, name).first->second;
-                const bool of_another = networks.contains(alias.text) && alias.text != name;
-                if (owner != name || of_another) complain(name, kShared);
+                if (owners.emplace(alias.text, name).first->second == name) continue;
+                out.push_back(
+                    {{"services", name, "networks"}, networks.mark, Treatment::NotYet, kShared});
             }
         }
     }

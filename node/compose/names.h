@@ -10,14 +10,11 @@
 
 namespace shoal::compose {
 
-// What a service is called beside its own name, what it calls others, and the networks that other
-// projects name, too. `root`: the whole file.
-job::Naming read_names(const Member& service, const std::string& project, const Value& root,
-                       Problems& problems);
+// What a service is called beside its own name, and what it calls others.
+job::Naming read_names(const Member& service, const std::string& project, Problems& problems);
 
-// What the networks of the services that run ask for beyond the one network a project has: services
-// that are kept apart.
-[[nodiscard]] std::vector<Finding> judge_networks(const Value& root,
-                                                  const std::vector<std::string>& services);
+// Aliases that would stand for several of the services that run. `root`: the whole file.
+[[nodiscard]] std::vector<Finding> judge_aliases(const Value& root,
+                                                 const std::vector<std::string>& services);
 
 }  // namespace shoal::compose

@@ -166,10 +166,15 @@ void add(std::vector<job::PortWish>& out, const Wish& wish, Mark mark, Problems&
     }
 }
 
+bool any_on_host(const Value& ports) {
+    return std::any_of(ports.items.begin(), ports.items.end(),
+                       [](const Value& port) { return at(port, "mode").text == "host"; });
+}
+
 }  // namespace
 
 Ports read_ports(const Value& value, Path path, Problems& problems) {
-    Ports out;
+    Ports out{.on_host = any_on_host(value)};
     if (value.kind != Value::Kind::List && is_said(value)) {
         problems.unfit(value, "ports", "a list");
     }

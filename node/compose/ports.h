@@ -15,6 +15,7 @@ struct Ports {
     std::vector<job::PortWish> wishes{};             // a range becomes as many as it spans
     std::map<std::string, std::string> protocols{};  // what is spoken there, by `to_string(wish)`
     std::vector<Finding> refused{};                  // by what they say, not by their key
+    bool on_host = false;                            // one of them says `mode: host`
 };
 
 // The ports that a service publishes. `path` leads to the list.

@@ -3,6 +3,7 @@
 #include "node/compose/model.h"
 #include "node/compose/mounts.h"
 #include "node/compose/names.h"
+#include "node/compose/networks.h"
 #include "node/compose/schema.h"
 #include "node/compose/size.h"
 
@@ -204,6 +205,7 @@ private:
             remarks.clear();
         }
         judge_names();
+        join_networks(out_, problems_);
         share_volumes();
         settle_order(out_.services, {out_.inactive.begin(), out_.inactive.end()}, problems_);
         std::erase_if(out_.findings, [&](const Finding& finding) {
@@ -248,7 +250,7 @@ private:
         std::vector<std::string> active;
         for (const auto& service : out_.services)
             active.push_back(service.name);
-        for (auto found : {judge_networks(out_.root, active), judge_volumes(out_.root)}) {
+        for (auto found : {judge_aliases(out_.root, active), judge_volumes(out_.root)}) {
             std::move(found.begin(), found.end(), std::back_inserter(out_.findings));
         }
     }

@@ -62,6 +62,7 @@ Json ports(const Service& service) {
         }
         if (!port.host_ip.empty()) one["host_ip"] = port.host_ip;
         one["protocol"] = port.protocol == job::Protocol::Udp ? "udp" : "tcp";
+        if (service.job.container.publish == job::Publish::Host) one["mode"] = "host";
         const auto spoken = service.app_protocols.find(job::to_string(port));
         if (spoken != service.app_protocols.end()) one["app_protocol"] = text(spoken->second);
         out.push_back(std::move(one));

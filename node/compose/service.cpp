@@ -22,6 +22,7 @@ namespace {
 
 using job::OnPartition;
 using job::OnVolumeLoss;
+using job::Publish;
 using job::Reconcile;
 using job::RestartPolicy;
 
@@ -46,6 +47,11 @@ constexpr Words<RestartPolicy, 6> kRestartCondition{{{"none", RestartPolicy::Nev
                                                      {"always", RestartPolicy::Always},
                                                      {"unless-stopped", RestartPolicy::Always},
                                                      {"no", RestartPolicy::Never}}};
+
+constexpr Words<Publish, 4> kPublish{{{"default", Publish::Usual},
+                                      {"host", Publish::Host},
+                                      {"ingress", Publish::Ingress},
+                                      {"all", Publish::All}}};
 
 // A word of a fixed set, and what it means.
 template <class T, std::size_t N>
@@ -101,6 +107,7 @@ public:
             read_labels(from_, around_.variables, around_.read, problems_, remarks_);
         auto ports = read_ports(at(from_, "ports"), {"services", out_.name, "ports"}, problems_);
         container_.ports = std::move(ports.wishes);
+        if (ports.on_host) container_.publish = Publish::Host;
         out_.app_protocols = std::move(ports.protocols);
         std::move(ports.refused.begin(), ports.refused.end(), std::back_inserter(out_.findings));
         read_exposed(at(from_, "expose"), container_.ports, problems_);
@@ -332,7 +339,7 @@ private:
         const auto& ours = at(from_, "x-shoal");
         if (is_said(ours) && ours.kind != Value::Kind::Map) {
             problems_.unfit(ours, "x-shoal",
-                            "a map of on_partition, reconcile and on_volume_node_loss");
+                            "a map of on_partition, reconcile, publish and on_volume_node_loss");
         }
         read_word(
             at(ours, "on_partition"), "on_partition",
@@ -342,6 +349,7 @@ private:
             at(ours, "reconcile"), "reconcile",
             Words<Reconcile, 2>{{{"oldest", Reconcile::Oldest}, {"newest", Reconcile::Newest}}},
             out_.job.reconcile, problems_);
+        read_word(at(ours, "publish"), "publish", kPublish, container_.publish, problems_);
     }
 
     void read_what_is_mounted() {
@@ -385,7 +393,7 @@ private:
 Service read_service(const Member& member, const Surroundings& around, Problems& problems,
                      std::vector<Problem>& remarks) {
     auto out = ServiceReader{member, around, problems, remarks}.read();
-    out.job.naming = read_names(member, around.project, around.root, problems);
+    out.job.naming = read_names(member, around.project, problems);
     return out;
 }
 

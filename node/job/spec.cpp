@@ -168,8 +168,11 @@ Result<void> validate(const Spec& spec) {
 }
 
 std::uint64_t template_hash(const Template& container) {
+    // What `publish` means for a container is marked on its ports.
+    Template shape = container;
+    shape.publish = Publish::Usual;
     TraceHash hash;
-    hash.add(container);
+    hash.add(shape);
     return hash.value();
 }
 

@@ -174,5 +174,17 @@ TEST(Registrations, SayWhatIsWrongWithThem) {
     EXPECT_THAT(wrong([](auto& one) { one.check.every_ms = 10; }), StartsWith("check.every_ms: "));
 }
 
+TEST_F(Services, NameASharedPortAndNotTheOneForMembers) {
+    job::Spec spec{.name = "web"};
+    spec.container.ports = {{.host_port = 8080, .container_port = 80, .shared = true}};
+    submit(spec);
+    const job::PlainPort port{80, job::Protocol::Tcp};
+    claims(kAnn, {.slot = {"web", 0},
+                  .state = ClaimState::Healthy,
+                  .host_ports = {8080},
+                  .serves = {{port, 20'000}}});
+    EXPECT_THAT(all().at(0).instances.at(0).doors, ElementsAre(Door{port, 8080, true}));
+}
+
 }  // namespace
 }  // namespace shoal::catalog

@@ -224,6 +224,10 @@ TEST_F(Config, RefusedKeysStopUpUnlessOneGoesWithoutThem) {
     EXPECT_THAT(
         ran.err,
         HasSubstr("--allow-ignored services.web.nothing: nothing there is refused or ignored"));
+    for (const char* once : {"services.*.networks", "networks.back.internal"}) {
+        ran = run({"config", "-", "--allow-ignored", once}, "name: a\nservices: {a: {image: a}}\n");
+        EXPECT_EQ(ran.exit, Exit::Ok) << "an earlier release asked for " << once;
+    }
 }
 
 }  // namespace

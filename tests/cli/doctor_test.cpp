@@ -287,5 +287,21 @@ TEST(Machine, IsExaminedWithoutAnyRights) {
     EXPECT_FALSE(facts.user.empty());
 }
 
+TEST_F(Doctor, AndStatusTellOfTheNetwork) {
+    auto status = good_status();
+    status["network"] = Json::parse(R"({"subnet": "10.200.3.0/24", "tunnel": "wireguard-go",
+        "tunnel_port": 7374, "ports": [{"port": "80/tcp", "job": "web", "reach": "all"},
+        {"port": "53/udp", "job": "dns", "reach": "cluster"},
+        {"port": "22/tcp", "job": "git", "reach": "none", "detail": "sshd has it"}]})");
+    node_.answers("GET /v1/status", status.dump());
+    const auto ran = run({"doctor"});
+    EXPECT_EQ(ran.exit, Exit::Ok);
+    EXPECT_THAT(ran.out, AllOf(HasSubstr("80/tcp       ok        web answers at every address"),
+                               HasSubstr("dns answers at 10.0.0.1 and loopback"),
+                               HasSubstr("warning   git does not answer here: sshd has it")));
+    EXPECT_THAT(run({"status"}).out,
+                HasSubstr("10.200.3.0/24, tunnel at 7374/udp by wireguard-go, which is slow\n"));
+}
+
 }  // namespace
 }  // namespace shoal::cli

@@ -66,6 +66,11 @@ TEST_F(Everyday, PsListsTheReplicasOfAllJobs) {
     EXPECT_THAT(run({"ps", "-o", "wide"}).out, HasSubstr("EPOCH   SINCE"));
 }
 
+TEST_F(Everyday, WidePsShowsTheAddress) {
+    node_.answers("GET /v1/jobs/a", R"({"name": "a", "slots": [{"address": "10.200.3.7"}]})");
+    EXPECT_THAT(run({"ps", "a", "-o", "wide"}).out, HasSubstr(" 10.200.3.7 "));
+}
+
 TEST_F(Everyday, PsOfAJobIsOfThatJob) {
     job_becomes(node_, "db", {{.state = "healthy"}, {.state = "pending"}});
     EXPECT_EQ(run({"ps", "db", "-o", "name"}).out, "db.0\ndb.1\n");

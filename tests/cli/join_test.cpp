@@ -132,5 +132,20 @@ TEST_F(Join, OfAnotherClusterIsAConflictInTheNodesOwnWords) {
               "       try: shoal reset\n");
 }
 
+TEST_F(Join, WarnsIfTheSeedSeesAnotherAddress) {
+    node_.answers("GET /v1/status", R"({"state": "member", "id": "me", "nodes": {"alive": 3},
+        "address": "10.0.0.2:7373"})");
+    node_.answers("GET /v1/nodes", R"([{"id": "1", "name": "b", "standing": "alive"},
+        {"id": "2", "name": "a", "standing": "alive", "address": "192.0.2.1:7373"}])");
+    node_.answers("GET /v1/links", R"({"links": [{"id": "me", "calls_from": "192.0.2.7"}]})");
+    node_.answers("GET /v1/links", R"({"links": [{"id": "me", "calls_from": "10.0.0.2"}]})");
+    environment_["SHOAL_TOKEN"] = "shoal1-abc";
+    const auto ran = run({"join", "192.0.2.1"});
+    EXPECT_EQ(ran.exit, Exit::Ok);
+    EXPECT_THAT(ran.err,
+                HasSubstr("a sees this node come from 192.0.2.7, and it advertises 10.0.0.2"));
+    EXPECT_THAT(run({"join", "192.0.2.1"}).err, IsEmpty());
+}
+
 }  // namespace
 }  // namespace shoal::cli

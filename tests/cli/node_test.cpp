@@ -150,6 +150,22 @@ TEST_F(Reachability, IsOneLineWhenAllIsWell) {
                                            "GET /v1/links?node=id-b", "GET /v1/links?node=id-c"));
 }
 
+TEST_F(Reachability, SaysWhichWayContainersGo) {
+    node_.answers("GET /v1/nodes", json{node("a"), node("b")}.dump());
+    auto there = link("b");
+    there.update({{"way", "host-ports"}, {"way_detail", "open 7374/udp"}});
+    auto back = link("a");
+    back["way"] = "tunnel";
+    say(std::vector<json>(1, there));
+    say(std::vector<json>(1, back));
+    const auto ran = run({"node", "reachability"});
+    EXPECT_EQ(ran.exit, Exit::Ok) << "a detour works";
+    EXPECT_EQ(ran.out,
+              "the only link answers both ways\n"
+              "containers of a reach those of b by host ports: open 7374/udp\n"
+              "all other containers reach one another through the tunnel\n");
+}
+
 TEST_F(Reachability, NamesWhatWorksOneWayOnlyAndWhatToOpen) {
     node_.answers("GET /v1/nodes", json{node("a"), node("b"), node("c")}.dump());
     say({link("b", "silent"), link("c", "answered", "out")});

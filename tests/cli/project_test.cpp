@@ -76,6 +76,17 @@ TEST(Collisions, AreSaidWhenTooFewNodesHaveThePortFree) {
                             "other/api on a, b"));
 }
 
+TEST(Collisions, AreNoneWhereReplicasShareTheFreeNode) {
+    auto around = town();
+    for (auto& node : around.nodes) {
+        node["routes"] = true;
+    }
+    auto step = creates({"8080:80"}, 3);
+    EXPECT_THAT(collisions({step}, around), IsEmpty());
+    step.job["publish"] = "host";
+    EXPECT_THAT(collisions({step}, around), ElementsAre(HasSubstr("is free on 1 node")));
+}
+
 TEST(Collisions, CountOnlyNodesThatCouldRunIt) {
     auto around = town();
     around.nodes[2]["draining"] = true;

@@ -1,4 +1,4 @@
-// What services are called by one another, and networks that ask for more than there is.
+// What services are called by one another, and who reaches whom.
 #include "node/compose/names.h"
 
 #include "node/api/job_json.h"
@@ -83,20 +83,53 @@ TEST(Networks, ThatAllShareAreHonoured) {
     EXPECT_EQ(refused("  a:\n    image: a\n    networks: [default]\n  b:\n    image: b\n"), "");
 }
 
-TEST(Networks, ThatKeepServicesApartAreRefused) {
-    const std::string apart =
-        "services that share no network would reach one another: a project has one network here\n";
-    EXPECT_EQ(refused("  a:\n    image: a\n    networks: [n]\n"
-                      "  b:\n    image: b\n    networks: [n, m]\n"
-                      "  c:\n    image: c\n    networks: [m]\nnetworks: {n: , m: }\n"),
-              "services.a.networks: " + apart + "services.c.networks: " + apart);
-    EXPECT_EQ(refused("  a:\n    image: a\n    networks: [n]\n  b:\n    image: b\n"
-                      "networks: {n: }\n"),
-              "services.a.networks: " + apart);
-    // What does not run is not kept from anything.
-    EXPECT_EQ(refused("  a:\n    image: a\n    networks: [n]\n"
-                      "  b:\n    image: b\n    profiles: [x]\nnetworks: {n: }\n"),
-              "");
+// "a: shop_n isolated; " for each service.
+std::string joined(const std::string& services, const std::string& networks = "n: , m: ") {
+    const auto text = "  {" + services + "}\nnetworks: {" + networks + "}\n";
+    EXPECT_EQ(refused(text), "");
+    std::string out;
+    for (const auto& one : loaded("services:\n" + text).services) {
+        out += one.name + ":";
+        for (const auto& network : one.job.naming.networks) {
+            out += " " + network;
+        }
+        out += one.job.naming.isolated ? " isolated" : "";
+        out += one.job.naming.internal ? " internal; " : "; ";
+    }
+    return out;
+}
+
+TEST(Networks, KeepServicesApart) {
+    const std::string a = "a: {image: a, networks: [n]}, ";
+    EXPECT_EQ(joined(a + "b: {image: b, networks: [n, m]}, c: {image: c, networks: [m]}"),
+              "a: shop_n isolated; b: shop_m shop_n isolated; c: shop_m isolated; ");
+    EXPECT_EQ(joined(a + "b: {image: b, networks: [n, default]}, c: {image: c}"),
+              "a: shop_n isolated; b: shop_n; c:; ");
+    EXPECT_EQ(joined(a + "b: {image: b}", "n: {name: proxy}"), "a: proxy isolated; b:; ");
+}
+
+TEST(Networks, ThatKeepNobodyApartAreTheProject) {
+    const std::string a = "a: {image: a, networks: {n: {ipv4_address: 10.5.0.2}}}, ";
+    EXPECT_EQ(joined(a + "b: {image: b, networks: [n, m]}"), "a:; b:; ");
+    EXPECT_EQ(joined(a + "b: {image: b, profiles: [x]}"), "a:; ");
+    EXPECT_EQ(joined(a + "b: {image: b, network_mode: host}"), "a:; b:; ");
+}
+
+TEST(Networks, HaveNoWayOutIfAllAreInternal) {
+    EXPECT_EQ(joined("a: {image: a, networks: [n]}, b: {image: b, networks: [n, m]}",
+                     "n: {internal: true}, m: "),
+              "a: internal; b:; ");
+    EXPECT_EQ(joined("a: {image: a}", "default: {internal: true}"), "a: internal; ");
+    EXPECT_THAT(name_complaint("networks: {n: {internal: maybe}}\n"), HasSubstr("true or false"));
+}
+
+TEST(Publish, IsSaidByAPortOrForTheService) {
+    const auto where = [](const char* keys) { return service(keys).job.container.publish; };
+    EXPECT_EQ(where("    ports: [{target: 80, mode: ingress}]\n"), job::Publish::Usual);
+    EXPECT_EQ(where("    ports: [81, {target: 80, mode: host}]\n"), job::Publish::Host);
+    EXPECT_EQ(where("    x-shoal: {publish: all}\n"), job::Publish::All);
+    const auto project = loaded("services: {a: {image: a, ports: [{target: 80, mode: host}]}}\n");
+    EXPECT_EQ(resolved(project)["services"]["a"]["ports"][0]["mode"], "host");
 }
 
 TEST(Networks, ThatOtherProjectsNameAreTheJobs) {

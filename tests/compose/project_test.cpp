@@ -133,10 +133,10 @@ TEST(Findings, AreOnePerPlace) {
     EXPECT_EQ(
         findings("    deploy: {mode: global-job, update_config: {parallelism: 2}}\n"),
         "not yet services.web.deploy.mode 4:14\nharmless services.web.deploy.update_config 4:32\n");
-    EXPECT_EQ(findings("networks: {a: {driver: bridge}, b: {internal: true}}\n"),
-              "not yet networks.b.internal 4:37\n");
-    EXPECT_EQ(findings("    ports: [{target: 80, mode: host}]\n"),
-              "harmless services.web.ports[0].mode 4:26\n");
+    EXPECT_EQ(findings("networks: {a: {driver: bridge}, b: {attachable: true}}\n"),
+              "harmless networks.b.attachable 4:37\n");
+    EXPECT_EQ(findings("    ports: [{target: 80, name: http}]\n"),
+              "harmless services.web.ports[0].name 4:26\n");
 }
 
 TEST(Findings, AreNoneWhereNothingIsAskedFor) {

@@ -155,6 +155,43 @@ TEST_F(Updates, StopFirstForAHostPort) {
     EXPECT_TRUE(awards(all_bid(asked)).at(0).award.slots.at(0).stop_first);
 }
 
+struct SharedUpdates : Updates {
+    // Whether the first of so many replicas on one node ends before its successor starts.
+    bool stops_first(bool was_shared, bool is_shared, std::uint32_t replicas = 1) {
+        for (const NodeId& node : {kAnn, kBob}) {
+            auto facts = facts_of(to_short(node));
+            facts.routes = true;
+            (void)lone.meets(node, facts);
+        }
+        for (std::uint32_t index = 0; index < replicas; ++index) {
+            auto old = claim_of(plain(1, 80), index, 1);
+            old.host_ports = {80};
+            if (was_shared) old.serves = {{{80, Protocol::Tcp}, 20'000}};
+            (void)lone.sees(kBob, old);
+        }
+        auto next = plain(2, 80);
+        next.replicas = replicas;
+        next.container.ports[0].shared = is_shared;
+        return awards(all_bid(lone.learns(next, 2))).at(0).award.slots.at(0).stop_first;
+    }
+};
+
+TEST_F(SharedUpdates, StartFirst) {
+    EXPECT_FALSE(stops_first(true, true));
+}
+
+TEST_F(SharedUpdates, StopFirstToBeginSharing) {
+    EXPECT_TRUE(stops_first(false, true));
+}
+
+TEST_F(SharedUpdates, StopFirstToEndSharing) {
+    EXPECT_TRUE(stops_first(true, false));
+}
+
+TEST_F(SharedUpdates, GoElsewhereWhileASiblingSharesThePort) {
+    EXPECT_FALSE(stops_first(true, false, 2));
+}
+
 TEST_F(Updates, GoElsewhereIfTheOldNodeMayNotHaveIt) {
     place(plain(1, 80), 80);
     auto next = plain(2, 80);

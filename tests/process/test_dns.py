@@ -17,6 +17,18 @@ class Dns(FacesTest):
         a.kill()
         until(lambda: len(self.dig(b, "SRV", "web.shop.shoal.internal")) == 1, "one is left", b)
 
+    def test_services_of_one_name_in_two_projects_are_told_apart(self):
+        a, = self.with_faces("a")
+        for project, port, labels in (("shop", 8081, ""), ("blog", 8082, ""), ("wiki", 8083, "shoal.name: pages")):
+            file = "services: {web: {image: web, ports: ['%d:80'], labels: {%s}}}" % (port, labels)
+            ran = a.cli("up", "-", "-p", project, "-y", stdin=file.encode())
+            self.assertEqual(ran.code, 0, ran)
+
+        def ports(name):
+            return [place.split()[2] for place in self.dig(a, "SRV", name + ".service.consul")]
+        until(lambda: ports("pages") == ["8083"], "a label gives another name", a)
+        self.assertEqual([ports("shop-web"), ports("blog-web"), ports("web")], [["8081"], ["8082"], []])
+
     def test_a_service_that_names_its_host_is_found(self):
         a, = self.with_faces("a")
         self.register(a, "users", address="app.example")

@@ -16,7 +16,7 @@ except ImportError:
 
 MANUAL = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../docs/api.md")
 # Shapes that take a partition, a truncated log, or real containers and images.
-ELSEWHERE = {"Losing", "LogGap", "Usage", "DiskUse", "LoneImage"}
+ELSEWHERE = {"Losing", "LogGap", "Usage", "DiskUse", "LoneImage", "Network", "SharedPort"}
 
 
 def manual_rows(routes):
@@ -209,7 +209,7 @@ class Routes(RouteTest):
 
     def nodes_that_go(self, a, b, c):
         self.ask(a, "GET /v1/nodes")
-        self.settles(a, "GET /v1/links", lambda here: len(here["links"]) == 2)
+        self.settles(a, "GET /v1/links", lambda here: [one["calls_from"] for one in here["links"]] == ["127.0.0.1"] * 2)
         c.kill()
         self.settles(a, "GET /v1/nodes/{name}", lambda node: node["verdict"] and node["verdict"]["votes"], name="c")
         self.settles(a, "GET /v1/status", lambda status: status["absent"])

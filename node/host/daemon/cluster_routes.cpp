@@ -132,7 +132,12 @@ void show_node(const Call& call) {
 }
 
 void list_links(const Call& call) {
-    call.respond(answer(view_links(call.member().sight())));
+    auto out = view_links(call.member().sight());
+    for (auto& link : out["links"]) {
+        const auto node = parse_id<NodeTag>(link["id"].get<std::string>());
+        link["calls_from"] = call.member().calls_from(node.value_or(NodeId{}));
+    }
+    call.respond(answer(out));
 }
 
 }  // namespace shoal::host

@@ -14,6 +14,8 @@
 #include "node/host/images/records.h"
 #include "node/host/images/unkept.h"
 #include "placement/implied.h"
+#include "placement/level.h"
+#include "placement/publishing.h"
 #include "placement/waiting.h"
 
 #include <cstdint>
@@ -69,10 +71,12 @@ void submit_pinned(Member& member, agent::ClientJob job, bool trusted, const Res
     auto& spec = job.spec;
     const auto image = images::told_of(member.agent(), api::digest_in(spec.container.image));
     if (image) job::imply_ports(spec, image->exposed);
-    const auto* before = member.agent().placement().view().spec(spec.name);
+    const auto& view = member.agent().placement().view();
+    const auto* before = view.spec(spec.name);
     placement::imply(spec, {.before = before,
                             .folders = images::folders_to_keep(image, before, spec.container),
                             .submission = job.submission});
+    placement::share_ports(spec, before, placement::can_share_ports(view, member.sight().now));
     auto lost = json::array();
     if (image) lost = images::unkept(image->volumes, spec.container);
     const auto done = [&member, respond, lost, trusted, spec,
@@ -90,6 +94,13 @@ void submit_pinned(Member& member, agent::ClientJob job, bool trusted, const Res
 // Pins the job's image to the digest that its name means now, submits the job, and answers the
 // request.
 void submit(Member& member, agent::ClientJob job, bool trusted, const Respond& respond) {
+    // Older nodes do not know the word, and publish in no other way.
+    const auto common =
+        placement::common_level(member.agent().placement().view(), member.sight().now);
+    auto& publish = job.spec.container.publish;
+    if (common.level < kOneNetworkLevel && publish == job::Publish::Host) {
+        publish = job::Publish::Usual;
+    }
     if (auto refused = refuse_newer(member.sight(), job.spec)) {
         return respond(std::move(*refused));
     }

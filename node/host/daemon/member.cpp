@@ -147,12 +147,21 @@ void Member::received(const NodeId& from, const Endpoint& source, agent::Channel
     machine_->feed(agent::Receive{from, source, channel, std::move(*message)});
 }
 
+std::string Member::calls_from(const NodeId& node) const {
+    const auto found = callers_.find(node);
+    return found == callers_.end() ? std::string{} : found->second;
+}
+
 TransportEvents Member::transport_events() {
     TransportEvents on;
     on.on_datagram = [this](const NodeId& from, const Endpoint& source, const Bytes& payload) {
         received(from, source, agent::Channel::Datagram, payload);
     };
     on.on_stream = [this](const NodeId& from, const Endpoint& source, const Bytes& payload) {
+        // Those who still call are soon known again.
+        constexpr std::size_t kCallersMax = 8192;
+        if (callers_.size() >= kCallersMax) callers_.clear();
+        callers_[from] = source.ip;
         received(from, source, agent::Channel::Stream, payload);
     };
     on.on_stream_broken = [this](const NodeId& peer) { machine_->feed(agent::StreamBroken{peer}); };

@@ -81,6 +81,9 @@ public:
         return {agent(), clock_.now(), blocked_, signer_, containers_->network()};
     }
 
+    // The address from which the node's connection to this one came; empty if that is not known.
+    [[nodiscard]] std::string calls_from(const NodeId& node) const;
+
     using Written = std::function<void(const store::WriteDone&)>;
     // `request` is set here.
     void write(agent::ClientWrite write, Written done);
@@ -223,7 +226,8 @@ private:
     std::map<std::uint64_t, Written> writes_;
     Warnings warnings_;
     std::map<NodeId, Blocked> blocked_;  // whose datagrams do not pass
-    std::vector<std::string> clashes_;   // of names, as last told
+    std::map<NodeId, std::string> callers_;
+    std::vector<std::string> clashes_;  // of names, as last told
     MemberNews news_;
     bool remembering_ = false;  // members remembered from before a restart are being reported
     // Callbacks from other threads hold this weakly: gone with the member.

@@ -133,6 +133,7 @@ json outline(const Sight& sight, const membership::Member& member) {
     out["version"] = facts.version;
     out["draining"] = facts.draining;
     out["runtime"] = facts.runtime;
+    out["routes"] = facts.routes;
     out["privileged"] = facts.privileged;
     out["binds"] = facts.binds;
     out["capacity"] = to_json(facts.capacity);

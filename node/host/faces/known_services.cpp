@@ -15,7 +15,7 @@ namespace {
 
 std::string plain_name_of(const std::string& job,
                           const std::map<std::string, std::string>& labels) {
-    const auto said = labels.find("shoal.service");
+    const auto said = labels.find("shoal.name");
     if (said != labels.end() && !said->second.empty()) return said->second;
     auto out = job;
     std::replace(out.begin(), out.end(), '/', '-');

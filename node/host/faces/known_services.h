@@ -52,7 +52,7 @@ private:
 [[nodiscard]] bool is_name_of_job(const agent::Agent& agent, const std::string& name);
 
 // What clients that know no projects call a service: "shop-web" for "shop/web", or what its label
-// `shoal.service` says.
+// `shoal.name` says.
 [[nodiscard]] std::string plain_name(const catalog::Service& service);
 
 // The door that clients use which know one port of an instance: the first published TCP port, else

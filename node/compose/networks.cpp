@@ -1,0 +1,83 @@
+#include "node/compose/networks.h"
+
+#include <algorithm>
+#include <set>
+#include <string>
+#include <utility>
+
+namespace shoal::compose {
+namespace {
+
+// The networks a service is in; one that names none is in the default network.
+std::set<std::string> networks_of(const Value& service) {
+    const auto& networks = at(service, "networks");
+    std::set<std::string> out;
+    for (const auto& item : networks.items)
+        out.insert(item.text);
+    for (const auto& member : networks.members)
+        out.insert(member.key);
+    if (out.empty()) out.insert("default");
+    return out;
+}
+
+using Networks = std::set<std::string>;
+
+bool share_any(const Networks& a, const Networks& b) {
+    return std::any_of(a.begin(), a.end(), [&](const std::string& one) { return b.contains(one); });
+}
+
+// How many different sets of networks are compared, each with each. No real file has so many.
+constexpr std::size_t kDistinctMax = 256;
+
+bool keeps_services_apart(const Project& project) {
+    std::set<Networks> all;
+    for (const auto& service : project.services) {
+        if (service.job.container.process.host_network) continue;
+        all.insert(networks_of(at(at(project.root, "services"), service.name)));
+    }
+    const auto is_kept_apart = [&](const Networks& own) {
+        return std::any_of(all.begin(), all.end(),
+                           [&](const Networks& other) { return !share_any(own, other); });
+    };
+    return all.size() > kDistinctMax || std::any_of(all.begin(), all.end(), is_kept_apart);
+}
+
+// What the network is called in the whole cluster; empty if no other project can name it.
+std::string shared_name(const Value& root, const std::string& network) {
+    const auto& declared = at(at(root, "networks"), network);
+    const auto& external = at(declared, "external");
+    for (const auto* from : {&declared, &external}) {
+        if (const auto* name = from->find("name")) return name->text;
+    }
+    return external.is_truth(true) ? network : std::string{};
+}
+
+bool are_internal(const Value& root, const Networks& networks) {
+    return std::all_of(networks.begin(), networks.end(), [&](const std::string& network) {
+        return at(at(at(root, "networks"), network), "internal").is_truth(true);
+    });
+}
+
+}  // namespace
+
+void join_networks(Project& project, Problems& problems) {
+    for (const auto& network : at(project.root, "networks").members) {
+        const auto& said = at(network.value, "internal");
+        if (is_said(said) && !is_empty_text(said)) (void)read_truth(said, "internal", problems);
+    }
+    const bool apart = keeps_services_apart(project);
+    for (auto& service : project.services) {
+        auto& naming = service.job.naming;
+        const auto networks = networks_of(at(at(project.root, "services"), service.name));
+        for (const auto& network : networks) {
+            auto name = shared_name(project.root, network);
+            if (name.empty() && apart && network != "default") name = project.name + "_" + network;
+            if (!name.empty()) naming.networks.push_back(std::move(name));
+        }
+        if (service.job.container.process.host_network) continue;
+        naming.isolated = apart && !networks.contains("default");
+        naming.internal = are_internal(project.root, networks);
+    }
+}
+
+}  // namespace shoal::compose

@@ -1,0 +1,13 @@
+// The networks of a file: who is kept from whom, and who from the world.
+#pragma once
+
+#include "node/compose/project.h"
+#include "node/compose/reading.h"
+
+namespace shoal::compose {
+
+// Gives each service that runs its networks. Where all services can reach one another, the project
+// is their one network, and a job names only those that other projects can name too.
+void join_networks(Project& project, Problems& problems);
+
+}  // namespace shoal::compose
