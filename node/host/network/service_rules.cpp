@@ -165,6 +165,9 @@ std::string hooks_text(const Names& names, const Routing& routing) {
     Lines forward{"type filter hook forward priority -10; policy accept",
                   entered + "meta mark set meta mark | " + mark};
     for (const Subnet& dead : routing.dead) {
+        // A flow that is not answered yet is about to be forgotten: its caller tries again,
+        // elsewhere.
+        forward.push_back("ip daddr " + to_string(dead) + " ct status dnat ct state new drop");
         forward.push_back("ip daddr " + to_string(dead) + " goto refuse");
     }
     forward.insert(forward.end(), {"ct state established,related accept", ours + "goto begun"});
