@@ -13,15 +13,6 @@ namespace {
 using catalog::Service;
 using placement::View;
 
-std::vector<Service> services_at(const Machine& m) {
-    catalog::Sources sources{.view = m.agent->placement().view()};
-    for (const auto& member : m.agent->membership().members()) {
-        if (member.standing == Standing::Left) continue;
-        sources.addresses[member.claim.about] = member.claim.endpoint.ip;
-    }
-    return catalog::services(sources);
-}
-
 using Place = std::tuple<std::string, NodeId, placement::Epoch>;  // job, node, epoch
 
 // Nobody can tell a host that is off from one that is cut off, so its replicas stay listed until
@@ -36,6 +27,15 @@ bool is_last_resort(const Service& service, const catalog::Instance& instance,
 }
 
 }  // namespace
+
+std::vector<Service> services_at(const Machine& m) {
+    catalog::Sources sources{.view = m.agent->placement().view()};
+    for (const auto& member : m.agent->membership().members()) {
+        if (member.standing == Standing::Left) continue;
+        sources.addresses[member.claim.about] = member.claim.endpoint.ip;
+    }
+    return catalog::services(sources);
+}
 
 std::string wrong_answer(const View& view, const std::string& job) {
     const auto all = catalog::candidates_for(view, job);

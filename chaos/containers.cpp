@@ -1,5 +1,6 @@
-// Invariants of containers that start, run and stop: S6, S7, S9, S19, S26, S40 and S41.
+// Invariants of containers that start, run and stop: S6, S7, S9, S19, S26, S40, S41 and S43.
 #include "chaos/oracles.h"
+#include "chaos/ports.h"
 #include "placement/slots.h"
 
 #include <algorithm>
@@ -34,6 +35,9 @@ void Oracles::effect(const Machine& m, const agent::StartContainer& e) {
         const auto& all = m.devices.names;
         if (std::find(all.begin(), all.end(), device) != all.end()) continue;
         fail("S41", m.facts.name + " starts " + key + " and has no " + device);
+    }
+    if (const auto rival = rival_for_ports(m, e.id, e.container)) {
+        fail("S43", m.facts.name + " starts " + key + " on a port of " + to_string(rival->slot));
     }
     auto& started = disk_of(m).started[e.id.slot];
     if (!started.empty() && !started.contains(e.id.epoch) && e.id.epoch < *started.rbegin()) {

@@ -1,5 +1,6 @@
 // What must come true once nothing goes wrong any more.
 #include "chaos/oracles.h"
+#include "chaos/ports.h"
 #include "node/agent/grave.h"
 #include "placement/slots.h"
 #include "placement/waiting.h"
@@ -178,6 +179,8 @@ bool Oracles::has_place_for(const job::Spec& spec) const {
         const bool reaches = job::needs_privilege(spec.container.process);
         if (reaches && !m->agent->placement().view().permits.cover(spec, m->id)) return false;
         if (!placement::lacking(m->devices, spec.container.process.devices).empty()) return false;
+        const auto rival = rival_for_ports(*m, {{spec.name, 0}, 0}, spec.container);
+        if (rival && rival->slot.job != spec.name) return false;
         const auto here = std::count_if(
             m->containers.begin(), m->containers.end(),
             [&](const auto& container) { return container.first.slot.job == spec.name; });

@@ -107,6 +107,11 @@ const std::vector<Case>& cases() {
         {Mutant::IgnoreDamping, "IgnoreDamping", {"S23"}, 5},
         {Mutant::NeverBrake, "NeverBrake", {"S22"}, 12},
         {Mutant::BidWhileUnwell, "BidWhileUnwell", {"S24"}, 5},
+        {Mutant::ShareWithAnyJob, "ShareWithAnyJob", {"S43"}},
+        {Mutant::OwnSubnetFirst, "OwnSubnetFirst", {"L13"}},
+        {Mutant::ForgetSubnetRank, "ForgetSubnetRank", {"S44"}},
+        {Mutant::KeepDisputedSubnet, "KeepDisputedSubnet", {"L13"}, 5},
+        {Mutant::DeadKeepSubnets, "DeadKeepSubnets", {"S45", "L13"}, 5},
     };
     return kAll;
 }

@@ -3,6 +3,7 @@
 #include "chaos/everyday.h"
 #include "chaos/nemesis.h"
 #include "chaos/registrations.h"
+#include "chaos/subnets.h"
 #include "chaos/workload.h"
 
 #include <algorithm>
@@ -33,9 +34,7 @@ Duration await(Cluster& cluster, Oracles& oracles, const std::string& name, Dura
     return cluster.now() - healed;
 }
 
-}  // namespace
-
-RunResult run(const RunOptions& options) {
+agent::Config config_for(const RunOptions& options) {
     agent::Config config;
     // Deleted facts are forgotten while somebody is still away who has not heard of it, in every
     // third cluster because there are so many.
@@ -48,12 +47,63 @@ RunResult run(const RunOptions& options) {
     // Every other cluster waits less for unreachable nodes, because a run is short.
     if (options.seed % 2 == 0) config.placement.coordinator.delays.unreachable = seconds{5};
     if (options.everyday) Everyday::shorten_memory(config.store);
+    return config;
+}
+
+void await_subnets(Cluster& cluster, Oracles& oracles, const std::optional<Subnets>& subnets) {
+    if (!subnets || oracles.violation()) return;
+    (void)await(
+        cluster, oracles, "L13", LivenessLimits{}.l2, [&] { return subnets->wrong(); },
+        cluster.now());
+}
+
+// All that must come right, from the moment of healing on.
+RunResult await_recovery(Cluster& cluster, Oracles& oracles,
+                         const std::optional<Registrations>& registrations,
+                         const std::optional<Subnets>& subnets) {
+    RunResult result;
+    const Instant healed = cluster.now();
+    const LivenessLimits limits;
+    const auto check = [&](const char* name, Duration limit, auto predicate) {
+        if (oracles.violation()) return Duration{};
+        return await(
+            cluster, oracles, name, limit, [&] { return (oracles.*predicate)(); }, healed);
+    };
+    const auto& all = cluster.machines();
+    const bool lost = std::any_of(all.begin(), all.end(), [](const auto& m) { return m->lost; });
+    result.l1 = check("L1", limits.l1 + (lost ? limits.find_lost : Duration{}),
+                      &Oracles::l1_views_are_true);
+    result.l2 = check("L2", limits.l2, &Oracles::l2_stores_are_equal);
+    const Duration replaced = lost ? limits.replace_lost : Duration{};
+    result.l3 = check("L3", limits.l3 + replaced, &Oracles::l3_jobs_are_whole);
+    const auto l6 = check("L6", limits.l6 + replaced, &Oracles::l6_jobs_are_up_to_date);
+    (void)check("L3", l6 + limits.l3, &Oracles::l3_jobs_are_whole);
+    (void)check("L4", l6 + limits.l4 + replaced, &Oracles::l4_nothing_waits);
+    (void)check("L8", l6 + limits.l4 + replaced, &Oracles::l8_ended_jobs_are_gone);
+    (void)check("L7", l6 + limits.l3 + replaced, &Oracles::l7_all_run_where_they_may);
+    (void)check("L11", l6 + limits.l4 + replaced, &Oracles::l11_all_answer_alike);
+    if (registrations && !oracles.violation()) {
+        (void)await(
+            cluster, oracles, "L12", l6 + limits.l4 + replaced,
+            [&] { return registrations->wrong(); }, healed);
+    }
+    await_subnets(cluster, oracles, subnets);
+    // Jobs that remove themselves are written for as long as some end.
+    const Duration since = cluster.now() - healed;
+    (void)check("L5", since + limits.l5, &Oracles::l5_disks_hold_what_is_shown);
+    if (!oracles.violation()) oracles.check_at_rest();
+    return result;
+}
+
+}  // namespace
+
+RunResult run(const RunOptions& options) {
     Cluster cluster{{.nodes = options.nodes,
                      .wire = options.wire,
                      .hostile = options.hostile,
                      .hash = options.hash,
                      .narrate = options.narrate,
-                     .agent = config},
+                     .agent = config_for(options)},
                     options.seed};
     Oracles oracles{cluster};
     Workload workload{cluster, oracles, cluster.random().fork()};
@@ -61,7 +111,11 @@ RunResult run(const RunOptions& options) {
     const Faults faults = Faults::draw(cluster.random());
     Nemesis nemesis{cluster, oracles, faults, cluster.random().fork()};
 
+    // In every fourth cluster containers have subnets, and share ports.
+    std::optional<Subnets> subnets;
+    if (options.seed % 4 == 3) subnets.emplace(cluster, oracles, Random{~options.seed});
     for (Host host = 0; host < options.nodes; ++host) {
+        cluster.machine(host).facts.routes = subnets.has_value();
         cluster.at(Instant{milliseconds{20} * host}, [&cluster, host] { cluster.boot(host); });
     }
     cluster.run_for(seconds{5} + milliseconds{20} * options.nodes);
@@ -77,6 +131,7 @@ RunResult run(const RunOptions& options) {
     if (options.seed % 4 == 1) {
         registrations.emplace(cluster, cluster.random().fork()).run_until(end);
     }
+    if (subnets) subnets->mix_up_until(end);
     workload.run_until(end);
     nemesis.run_until(end);
     while (cluster.now() < end && !oracles.violation()) {
@@ -89,36 +144,7 @@ RunResult run(const RunOptions& options) {
     // authenticated network lets happen: such a run asks for safety of the machines alone.
     if (!oracles.violation() && !options.hostile) {
         nemesis.heal();
-        const Instant healed = cluster.now();
-        const LivenessLimits limits;
-        const auto check = [&](const char* name, Duration limit, auto predicate) {
-            if (oracles.violation()) return Duration{};
-            return await(
-                cluster, oracles, name, limit, [&] { return (oracles.*predicate)(); }, healed);
-        };
-        const auto& all = cluster.machines();
-        const bool lost =
-            std::any_of(all.begin(), all.end(), [](const auto& m) { return m->lost; });
-        result.l1 = check("L1", limits.l1 + (lost ? limits.find_lost : Duration{}),
-                          &Oracles::l1_views_are_true);
-        result.l2 = check("L2", limits.l2, &Oracles::l2_stores_are_equal);
-        const Duration replaced = lost ? limits.replace_lost : Duration{};
-        result.l3 = check("L3", limits.l3 + replaced, &Oracles::l3_jobs_are_whole);
-        const auto l6 = check("L6", limits.l6 + replaced, &Oracles::l6_jobs_are_up_to_date);
-        (void)check("L3", l6 + limits.l3, &Oracles::l3_jobs_are_whole);
-        (void)check("L4", l6 + limits.l4 + replaced, &Oracles::l4_nothing_waits);
-        (void)check("L8", l6 + limits.l4 + replaced, &Oracles::l8_ended_jobs_are_gone);
-        (void)check("L7", l6 + limits.l3 + replaced, &Oracles::l7_all_run_where_they_may);
-        (void)check("L11", l6 + limits.l4 + replaced, &Oracles::l11_all_answer_alike);
-        if (registrations && !oracles.violation()) {
-            (void)await(
-                cluster, oracles, "L12", l6 + limits.l4 + replaced,
-                [&] { return registrations->wrong(); }, healed);
-        }
-        // Jobs that remove themselves are written for as long as some end.
-        const Duration since = cluster.now() - healed;
-        (void)check("L5", since + limits.l5, &Oracles::l5_disks_hold_what_is_shown);
-        if (!oracles.violation()) oracles.check_at_rest();
+        result = await_recovery(cluster, oracles, registrations, subnets);
         if (!oracles.violation() && options.everyday) Everyday{cluster, oracles, workload}.run();
     }
     result.violation = oracles.violation();

@@ -72,7 +72,8 @@ void Cluster::started(const Started& event) {
                             .check = job::resolve(container.health, {}),
                             .sick = container.image == "sick",
                             .up_at = container.image == "slow" ? now_ + kSlowStart : now_,
-                            .deaf = random_.below(8) == 0};
+                            .deaf = random_.below(8) == 0,
+                            .ports = container.ports};
         if (observer_ != nullptr) observer_->container_runs(now_, m, id);
         if (container.image == "brief" || container.image == "once") fall_over(event.host, id);
     }

@@ -1,5 +1,7 @@
 #include "chaos/workload.h"
 
+#include "chaos/ports.h"
+
 #include <algorithm>
 #include <utility>
 
@@ -217,6 +219,7 @@ void Workload::submit(Host host, job::Spec spec) {
     if (spec.name == "errand-2") offer_folder(host);
     if (spec.container.process.devices == kPermitted) permit(host, spec);
     const Machine& m = cluster_.machine(host);
+    if (m.facts.routes) add_ports(spec);
     cluster_.feed(host, agent::ClientJob{.request = request,
                                          .spec = std::move(spec),
                                          .submission = submission(),

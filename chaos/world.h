@@ -32,6 +32,7 @@ struct Container {
     Instant up_at{};           // its check fails before
     bool passed = false;       // its check has, since it started
     bool deaf = false;         // ends when it is killed, not when it is asked to
+    std::vector<job::PortWish> ports{};
 };
 
 struct Machine {
