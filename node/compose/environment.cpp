@@ -56,7 +56,8 @@ std::optional<NamedFile> environment_file(const Value& item, Problems& problems)
 
 void add_label(Texts& labels, const std::string& name, std::string value, Mark mark,
                Problems& problems) {
-    if (name.starts_with("shoal.")) {
+    const bool for_people = name == "shoal.name" || name == "shoal.service-variables";
+    if (name.starts_with("shoal.") && !for_people) {
         problems.add(mark,
                      "label " + shown(name) + ": names that begin with 'shoal.' are shoal's own");
     }

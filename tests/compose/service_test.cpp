@@ -173,6 +173,9 @@ TEST(Labels, AreMapsOrLists) {
     EXPECT_EQ(service("    labels: {a: 1, b:}\n").job.container.labels,
               (Labels{{"a", "1"}, {"b", ""}}));
     EXPECT_THAT(complaint("    labels: {shoal.project: x}\n"), HasSubstr("are shoal's own"));
+    EXPECT_EQ(service("    labels: {shoal.name: a, shoal.service-variables: 'true'}\n")
+                  .job.container.labels.size(),
+              2U);
 }
 
 TEST(Replicas, AreSaidInOneOfTwoPlaces) {
