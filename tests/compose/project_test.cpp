@@ -218,7 +218,7 @@ TEST(Problems, OfShape) {
         {"services: {web: {image: a, secrets: [{source: s}]}}\n",
          "f:1:47: 's' is not among the secrets"},
         {"services: {web: {image: a, x-shoal: {a: 1}}}\n",
-         "unknown key 'a' in services.web.x-shoal; allowed are on_partition, reconcile"},
+         "unknown key 'a' in services.web.x-shoal; allowed are on_partition, publish, reconcile"},
         {"services: {web: {image: a, cap_add: [KILL, KILL]}}\n",
          "f:1:37: services.web.cap_add: two items are the same"},
         {"x-shoal: 1\nservices: {web: {image: a}}\n", "f:1:1: unknown key 'x-shoal'"}};
