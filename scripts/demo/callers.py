@@ -1,9 +1,10 @@
-"""Callers that ask a service again and again from inside of containers, and what became of each request.
+"""Callers that ask a service again and again from containers or from outside, and what became of each request.
 
     callers.py ADDRESS PORT PATIENCE    asks until its input ends, then prints [[began, failure or ""], ...]
 """
 import asyncio
 import json
+import os
 import subprocess
 import sys
 import time
@@ -18,12 +19,21 @@ class Request(NamedTuple):
 
 
 class Caller:
-    """One that runs in the network of the process `pid`, and waits so many seconds for each answer."""
+    """One that is asking, and waits so many seconds for each answer."""
 
-    def __init__(self, pid: int, service: str, port: int, patience: float) -> None:
-        words = ["nsenter", "--target", str(pid), "--net", sys.executable, __file__, address_of(pid, service),
-                 str(port), str(patience)]
+    def __init__(self, inside: list[str], address: str, port: int, patience: float) -> None:
+        words = [*inside, sys.executable, __file__, address, str(port), str(patience)]
         self.process = subprocess.Popen(words, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+        assert self.process.stdout
+        self.process.stdout.readline()
+
+    @classmethod
+    def from_container(cls, pid: int, service: str, port: int, patience: float) -> "Caller":
+        return cls(["nsenter", "--target", str(pid), "--net"], address_of(pid, service), port, patience)
+
+    @classmethod
+    def from_outside(cls, address: str, port: int, patience: float) -> "Caller":
+        return cls([], address, port, patience)
 
     def requests(self) -> list[Request]:
         """All of them; it asks no more."""
@@ -61,7 +71,7 @@ async def ask(address: str, port: int, patience: float, into: list[Request]) -> 
     except asyncio.TimeoutError:
         failure = "no answer"
     except OSError as wrong:
-        failure = wrong.strerror or type(wrong).__name__
+        failure = os.strerror(wrong.errno) if wrong.errno else type(wrong).__name__
     into.append(Request(began, failure))
 
 
@@ -69,6 +79,7 @@ async def main(address: str, port: int, patience: float) -> None:
     out: list[Request] = []
     over = asyncio.get_running_loop().run_in_executor(None, sys.stdin.read)
     asked = []
+    print("asking", flush=True)
     while not over.done():
         asked.append(asyncio.create_task(ask(address, port, patience, out)))
         await asyncio.sleep(EVERY)

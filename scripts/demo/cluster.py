@@ -1,4 +1,5 @@
 """Three agents on the lab's hosts, over one containerd; asked and told through the shoal program alone."""
+import contextlib
 import glob
 import os
 import signal
@@ -11,6 +12,7 @@ from harness import Node, Ran, until
 from lab import Host
 
 PORT = 7373
+ENTRANCE = 8080  # of every node
 PROJECT = "demo"
 JOB = PROJECT + "/web"  # what people see
 BEHIND = PROJECT + "/api"  # what it asks, by name
@@ -48,9 +50,29 @@ class Member:
         pids: dict[str, int] = self.containerd.pids(self.name_space)
         return pids
 
+    def link_prefix(self) -> str:
+        """How the names of its containers' links and of its tunnel begin."""
+        return f"v{self.agent.api('GET', '/v1/status')[1]['id'][:8]}-"
+
+    def ways(self) -> list[dict[str, Any]]:
+        """How it reaches each of the others."""
+        told = self.agent.api("GET", "/v1/links")[1]
+        return [link for link in told["links"] if link["id"] != told["id"]]
+
+    def tunnel_programs(self) -> dict[int, str]:
+        """pid -> link of each wireguard-go on its host. There is none where the kernel has WireGuard."""
+        out = {}
+        for path in glob.glob("/proc/[0-9]*"):
+            with contextlib.suppress(OSError), open(path + "/cmdline", "rb") as file:
+                words = file.read().rstrip(b"\0").split(b"\0")
+                if words[0].endswith(b"wireguard-go") and os.path.samefile(path + "/ns/net", self.host.network):
+                    out[int(os.path.basename(path))] = words[-1].decode()
+        return out
+
     def tree(self) -> list[int]:
-        """Every process of this node: shims, what runs in its containers, the agent."""
+        """Every process of this node: shims, what runs in its containers, the agent, its tunnel."""
         out = [self.agent.process.pid] if self.agent.process else []
+        out += self.tunnel_programs()
         for path in glob.glob("/proc/[0-9]*"):
             try:
                 with open(path + "/cmdline", "rb") as file:
@@ -66,13 +88,16 @@ class Member:
 
     def kill_tree(self) -> int:
         """All of them in one blow; how many that were."""
-        pids = self.tree()
+        links, pids = self.tunnel_programs().values(), self.tree()
         for pid in pids:
             try:
                 os.kill(pid, signal.SIGKILL)
             except ProcessLookupError:
                 pass  # Its end followed from another's.
         self.agent.kill()
+        for link in links:  # A machine that boots has an empty /run.
+            with contextlib.suppress(FileNotFoundError):
+                os.unlink(f"/run/wireguard/{link}.sock")
         return len(pids)
 
 
@@ -96,6 +121,11 @@ class Cluster:
     def all_alive(self) -> bool:
         return all(self.standings(member) == ["alive"] * len(self.members) for member in self.members)
 
+    def all_go_by(self, way: str) -> None:
+        """Waits until each reaches the containers of all others so."""
+        self.wait(f"all go by {way}", lambda: all(
+            [link["way"] for link in member.ways()] == [way] * (len(self.members) - 1) for member in self.members))
+
     def standings(self, through: Member) -> list[str]:
         return [node["standing"] for node in through.ask("node", "ls")]
 
@@ -103,6 +133,14 @@ class Cluster:
         """Those healthy, on other nodes than this one."""
         return [replica for replica in through.ask("ps", job)
                 if replica["state"] == "healthy" and (without is None or replica["node"] != without.name)]
+
+    def entrances(self) -> int:
+        """How many nodes answer with a whole page at the port that is published on all."""
+        good = 0
+        for member in self.members:
+            with urllib.request.urlopen(f"http://{member.host.address}:{ENTRANCE}/cgi-bin/page", timeout=5) as page:
+                good += page.read().decode().split()[1:] == [f"{PROJECT}-api"]
+        return good
 
     def pages(self, through: Member) -> int:
         """How many replicas answer with a page that names them and what the api told them, asked for from

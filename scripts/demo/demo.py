@@ -15,7 +15,8 @@ HERE = os.path.dirname(os.path.abspath(__file__))
 ROOT = os.path.dirname(os.path.dirname(HERE))
 PATHS = [HERE] + [os.path.join(ROOT, part) for part in ("scripts/lab", "tests/process", "tests/containerd")]
 PROGRAMS = {"containerd": "containerd", "ctr": "containerd", "runc": "runc", "nft": "nftables", "ip": "iproute2",
-            "setpriv": "util-linux", "unshare": "util-linux", "nsenter": "util-linux", "busybox": "busybox-static"}
+            "setpriv": "util-linux", "unshare": "util-linux", "nsenter": "util-linux", "busybox": "busybox-static",
+            "wg": "wireguard-tools", "wireguard-go": "wireguard-go"}
 REPLICAS = 6
 
 sys.path[:0] = PATHS
@@ -41,6 +42,7 @@ def verdict(figures: Mapping[str, float], left: int) -> tuple[bool, str]:
                   f"process tree killed: replaced in {figures['tree']:.1f} s, "
                   f"host cut: replaced in {figures['cut']:.1f} s, "
                   f"{figures['failed']} of {figures['begun']} requests failed{last}, "
+                  f"{figures['lost']} of {figures['visits']} lost at port 8080, "
                   f"pages {figures['pages']}/{REPLICAS}, left {left} resources")
 
 

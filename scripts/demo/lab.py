@@ -21,11 +21,12 @@ class Host:
         self.address = f"10.99.0.{number}"
         self.namespace = f"{run_id}-{name}"
         self.cable = f"{run_id}-{name}"
-        self.inside = ["nsenter", f"--net=/run/netns/{self.namespace}"]
+        self.network = f"/run/netns/{self.namespace}"
+        self.inside = ["nsenter", f"--net={self.network}"]
 
     def connect(self, bridge: str) -> None:
         ip("netns", "add", self.namespace)
-        run.note_namespace(os.environ["TMPDIR"], f"/run/netns/{self.namespace}")
+        run.note_namespace(os.environ["TMPDIR"], self.network)
         ip("link", "add", self.cable, "type", "veth", "peer", "name", "eth0", "netns", self.namespace)
         ip("link", "set", self.cable, "master", bridge, "up")
         for words in (("link", "set", "lo", "up"), ("address", "add", f"{self.address}/24", "dev", "eth0"),

@@ -34,16 +34,17 @@ def _mounts(member: Member) -> list[str]:
 def of_jobs(member: Member) -> run.Things:
     """kind -> what is there of containers that run, or ran."""
     agent = member.agent.process.pid if member.agent.process else None
+    tunnel = member.tunnel_programs()  # the node's, like its link
     listed = [member.containerd.ctr(kind, "list", "-q", name_space=member.name_space).split()
               for kind in ("containers", "tasks")]
     return {
-        "processes": [pid for pid in member.tree() if pid != agent],
+        "processes": [pid for pid in member.tree() if pid != agent and pid not in tunnel],
         "containers": listed[0],
         "tasks": listed[1],
         "snapshots": _active_snapshots(member),
         "cgroups": [path for path in run.cgroups(os.environ["SHOAL_RUN"]) if f"/{member.name_space}/" in path],
         "mounts": _mounts(member),
-        "links": [name for name in member.host.links() if name.startswith("v")],
+        "links": [name for name in member.host.links() if name.startswith("v") and not name.endswith("-wg")],
         "published ports": _published_ports(member),
         "services": _services(member),
         "network files": glob.glob(os.path.join(member.agent.dir, "network", "files", "*")),

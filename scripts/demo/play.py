@@ -11,7 +11,7 @@ import lab
 import left
 import make_image
 from callers import Caller, Request
-from cluster import BEHIND, PROJECT, Cluster, Failed, Member
+from cluster import BEHIND, ENTRANCE, PROJECT, Cluster, Failed, Member
 from containerd_process import Containerd
 from harness import until
 
@@ -34,13 +34,12 @@ services:
         echo; hostname; timeout 2 wget -q -O - http://api:9000/' > /tmp/cgi-bin/page
         chmod +x /tmp/cgi-bin/page
         httpd -f -p 8000 -h /tmp & wait
-    ports: ["8000"]
+    ports: ["8000", "{ENTRANCE}:8000"]  # one for each replica, and one that every node has
     restart: always
     deploy: {{replicas: {REPLICAS}}}
   api:
     image: {make_image.NAME}
     command: [sh, -c, "trap exit INT TERM; echo {PROJECT}-api > /tmp/index.html; httpd -f -p 9000 -h /tmp & wait"]
-    expose: ["9000"]
     restart: always
     deploy: {{replicas: {APIS}}}
 """
@@ -64,9 +63,11 @@ class Play:
         self.first, self.second, self.third = self.members
         self.begun = 0  # requests, while a node was lost
         self.failed: list[float] = []  # how many seconds after the loss each of these began
+        self.visits: list[Request] = []  # from outside, likewise
 
     def boot(self) -> None:
         self.cluster.boot()
+        self.cluster.all_go_by("tunnel")
         say(f"three nodes are a cluster: n2 and n3 joined through {self.first.host.address}")
 
     def load(self) -> None:
@@ -98,6 +99,11 @@ class Play:
         say(f"pages fetched from outside, each with an answer of http://api:9000 in it: {found}/{REPLICAS}")
         return found
 
+    def entrances(self) -> None:
+        self.cluster.wait(f"a page at port {ENTRANCE} of each node",
+                          lambda: self.cluster.entrances() == len(self.members))
+        say(f"a page comes through port {ENTRANCE} of every node")
+
     def kill_agent(self) -> None:
         before = self.first.containers()
         self.first.agent.kill()
@@ -118,18 +124,26 @@ class Play:
                     sum(len(member.containers()) for member in self.members) == REPLICAS + APIS)
 
         self.cluster.wait(f"three nodes alive, {REPLICAS}/{REPLICAS} run", settled)
+        self.cluster.all_go_by("tunnel")
 
     def replaced(self, lost: Member, lose: Callable[[], None]) -> float:
         """Seconds until n3 lists all replicas healthy without the lost node. The containers of the others ask for
-        pages by name meanwhile."""
-        asking = [Caller(pid, "web", 8000, PATIENCE)
-                  for member in self.members if member is not lost for pid in member.containers().values()]
+        pages by name meanwhile, and visitors from outside at the published port of the others."""
+        self.entrances()
+        others = [member for member in self.members if member is not lost]
+        asking = [Caller.from_container(pid, "web", 8000, PATIENCE)
+                  for member in others for pid in member.containers().values()]
+        visitors = [Caller.from_outside(member.host.address, ENTRANCE, PATIENCE) for member in others]
         since = time.monotonic()
         lose()
         self.cluster.wait(f"all replicas run without {lost.name}",
                           lambda: len(self.cluster.healthy(self.third, without=lost)) == REPLICAS)
         took = time.monotonic() - since
-        self.count([one for caller in asking for one in caller.requests()], since)
+        self.count([one for caller in asking for one in caller.requests() if one.began > since or one.failure], since)
+        visits = [one for caller in visitors for one in caller.requests() if one.began > since or one.failure]
+        self.visits += visits
+        say(f"requests from outside at port {ENTRANCE} of {' and '.join(member.name for member in others)}: "
+            f"{len(visits)} begun, {sum(bool(one.failure) for one in visits)} lost")
         return took
 
     def count(self, requests: list[Request], since: float) -> None:
@@ -185,6 +199,8 @@ def main() -> None:
     figures["tree"] = play.kill_tree()
     figures["cut"] = play.cut_host()
     figures |= {"begun": play.begun, "failed": len(play.failed), "last": max(play.failed, default=0)}
+    figures |= {"visits": len(play.visits), "lost": sum(bool(one.failure) for one in play.visits)}
+    play.entrances()
     figures["left"] = play.remove()
     with os.fdopen(int(sys.argv[1]), "w") as outside:
         json.dump(figures, outside)

@@ -87,10 +87,10 @@ deep_demo() {
     run_tests release deep -R '^containerd\.(demo|isolation)$'
 }
 
-# Ten projects as people have them, on the images of real servers.
+# Ten projects as people have them, on the images of real servers; databases that lose a node.
 deep_stacks() {
     compile release test_programs shoal
-    run_tests release deep -R '^containerd\.stacks$'
+    run_tests release deep -R '^containerd\.(stacks|failover)$'
 }
 
 # Three agents, busy for an hour, or for as long as soak_minutes says.

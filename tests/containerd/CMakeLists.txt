@@ -24,15 +24,15 @@ add_dependencies(containerd_tests containerd_udp_echo)
 target_compile_definitions(containerd_tests PRIVATE SHOAL_TEST_IMAGE="${image}" SHOAL_TEST_SAVED_IMAGE="${saved}")
 
 # The playground, the demo, interrupted, and the isolation of runs are looked at from outside of any world. The
-# last two take minutes, and so do the stacks: `./dev test deep demo stacks`.
-foreach(name agent bridge bad_cases builds causes exec fixtures flows hanging image_routes images logs name_server names numbers passed_pulls pulls servers shutdown specification stacks volumes play demo isolation)
+# last two take minutes, and so do the stacks and failover: `./dev test deep demo stacks`.
+foreach(name agent bridge bad_cases builds causes entrances exec failover fixtures flows hanging image_routes images logs name_server names networks numbers passed_pulls pulls servers shutdown specification stacks tunnel tunnel_changes volumes play demo isolation)
     set(command ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py)
     if(NOT name MATCHES "demo|isolation|play")
         list(PREPEND command ${world})
     endif()
     add_test(NAME containerd.${name} COMMAND ${command})
     set(label containerd)
-    if(name MATCHES "demo|isolation|stacks")
+    if(name MATCHES "demo|isolation|stacks|failover")
         set(label deep)
     endif()
     set_tests_properties(containerd.${name} PROPERTIES LABELS ${label} TIMEOUT 600 ENVIRONMENT
@@ -47,6 +47,6 @@ add_test(NAME containerd.server_images
     COMMAND ${Python3_EXECUTABLE} ${PROJECT_SOURCE_DIR}/tests/images/real_images.py)
 set_tests_properties(containerd.server_images PROPERTIES LABELS containerd TIMEOUT 1800 FIXTURES_SETUP server_images
     ENVIRONMENT PYTHONDONTWRITEBYTECODE=1)
-set_tests_properties(containerd.servers containerd.stacks containerd.play containerd.pulls
+set_tests_properties(containerd.servers containerd.stacks containerd.failover containerd.play containerd.pulls
     PROPERTIES FIXTURES_REQUIRED server_images)
 set_tests_properties(containerd.stacks PROPERTIES TIMEOUT 900)

@@ -17,7 +17,8 @@ ROW = re.compile(r"^\| (\S+) \| ([^|`]+) \|", re.MULTILINE)
 class Fixture:
     def __init__(self, name, folder, cli):
         """`cli`: runs shoal with some words."""
-        self.name = name
+        self.title = name
+        self.name = name.lower()  # of its project
         self.folder = os.path.join(folder, name)
         self._cli = cli
         shutil.copytree(os.path.join(FIXTURES, "awesome-compose", name), self.folder)
@@ -65,11 +66,11 @@ class Fixture:
 
     def folders_of_the_host(self):
         """How many it keeps; what is only read travels."""
-        with open(os.path.join(FIXTURES, "expected", self.name + ".txt"), encoding="utf-8") as file:
+        with open(os.path.join(FIXTURES, "expected", self.title + ".txt"), encoding="utf-8") as file:
             return file.read().count('"type": "bind"')
 
     def expected_refusals(self):
-        with open(os.path.join(FIXTURES, "expected", self.name + ".txt"), encoding="utf-8") as file:
+        with open(os.path.join(FIXTURES, "expected", self.title + ".txt"), encoding="utf-8") as file:
             return {(kind + ": " if kind else "") + what for kind, what in EXPECTED.findall(file.read())}
 
     def volumes(self):

@@ -24,9 +24,10 @@ from containerd_process import Containerd
 from harness import main, until
 
 # So that no file goes over to another set, or vanishes, unseen.
-COUNTS = {"runs": 28, "refuses": 11}
-# The files that need more than a node gives by default, wireguard's and plex's, name these folders of their node.
-ITS_FOLDERS = ["/usr/share/appdata/wireguard/config", "/usr/src", "/lib/modules", "/srv/media"]
+COUNTS = {"runs": 35, "refuses": 4}
+# The files that need more than a node gives by default (wireguard, plex, pihole) name these folders of their node.
+ITS_FOLDERS = ["/usr/share/appdata/wireguard/config", "/usr/src", "/lib/modules", "/srv/media", "/etc/pihole",
+               "/etc/dnsmasq.d"]
 
 
 def make_folder(path):
@@ -74,7 +75,7 @@ class Fixtures(unittest.TestCase):
         cls.free = queue.SimpleQueue()
         for member in cls.members:
             cls.free.put(member)
-        # One node alone gives what wireguard asks for.
+        # One node alone gives what wireguard and pihole ask for.
         cls.third.agent.flags += ["--allow-privileged"]
         for path in ITS_FOLDERS:
             cls.third.agent.flags += ["--allow-bind", path]
@@ -92,7 +93,7 @@ class Fixtures(unittest.TestCase):
 
     def test_each_is_of_the_kind_that_the_documentation_says(self):
         self.assertEqual(collections.Counter(one.verdict for one in self.fixtures), COUNTS)
-        self.assertEqual({one.name: one.verdict for one in self.fixtures}, compose_fixtures.documented())
+        self.assertEqual({one.title: one.verdict for one in self.fixtures}, compose_fixtures.documented())
 
     def test_what_is_refused_says_why_and_makes_no_job(self):
         refused = [one for one in self.fixtures if one.verdict != "runs"]

@@ -65,6 +65,7 @@ class Flows(unittest.TestCase):
         self.cluster.boot()
         self.members[0].load(IMAGE)
         self.up("first")
+        self.cluster.all_go_by("tunnel")
 
     def up(self, text):
         self.members[0].shoal("up", "-y", "-", stdin=PROJECT.format(text=text).encode())
@@ -80,7 +81,8 @@ class Flows(unittest.TestCase):
 
     def ask(self, but=None):
         """From every node but this one."""
-        out = [Caller(self.caller_on(member), "api", 9000, PATIENCE) for member in self.members if member is not but]
+        out = [Caller.from_container(self.caller_on(member), "api", 9000, PATIENCE)
+               for member in self.members if member is not but]
         for caller in out:
             self.addCleanup(caller.end)
         return out

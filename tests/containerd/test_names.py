@@ -5,6 +5,7 @@ In a world of its own (scripts/lab), with the demo's hosts: a network namespace 
 import os
 import subprocess
 
+from callers import address_of
 from harness import main, until
 from two_nodes import TwoNodes, service
 
@@ -21,7 +22,7 @@ class Names(TwoNodes):
         for name in ("api", "Api", "backend", "database"):
             self.answers(web, f"{name}:9000", "one-api-0")
         # It listens there, and nobody has said so.
-        self.assertIn("refused", self.fetch(web, "api:81"))
+        self.answers(web, "api:81", "one-api-0")
         # A service calls itself, too.
         self.answers(self.pid(self.second, "one", "api"), "api:9000", "one-api-0")
 
@@ -42,7 +43,7 @@ class Names(TwoNodes):
             return {"three-api-0", "three-api-1"} <= both
 
         until(seen, "both replicas answer", self.first.agent, self.second.agent)
-        address = self.inside(web, "/bin/grep", "api", "/etc/hosts").stdout
+        address = address_of(web, "api")
         self.first.shoal("scale", "three/api=1")
         until(lambda: {self.fetch(web, "api:9000") for _ in range(20)} == {"three-api-0"},
               "only one replica answers", self.first.agent)
@@ -52,7 +53,7 @@ class Names(TwoNodes):
         self.answers(web, "api:9000", "three-api-0")
         self.first.shoal("scale", "three/api=0")
         until(lambda: "refused" in self.fetch(web, "api:9000"), "who asks is refused", self.first.agent)
-        self.assertEqual(self.inside(web, "/bin/grep", "api", "/etc/hosts").stdout, address)
+        self.assertEqual(address_of(web, "api"), address)
 
     def test_names_that_come_and_go_are_known_to_what_runs(self):
         web = service("web", "==n1", command="sleep 1000")
@@ -77,25 +78,29 @@ class Names(TwoNodes):
     def test_whoever_calls_has_a_name_and_no_name_server_is_asked_for_it(self):
         self.up("seven", service("far", "==n2", command="sleep 1000"), service("near", "==n1", command="sleep 1000"),
                 service("api", "==n1", command=GREETER, more="    ports: ['9007:9000']\n"))
-        there = self.second.host.address
-        self.answers(self.pid(self.second, "seven", "far"), "api:9000/cgi-bin/who",
-                     f"{there}\tnode-{there.replace('.', '-')}.shoal.internal")
-        near = self.pid(self.first, "seven", "near")
-        gateway = self.inside(near, "/bin/grep", "host.shoal.internal", "/etc/hosts").stdout.strip()
-        self.answers(near, "api:9000/cgi-bin/who", gateway)
+        for member, name in ((self.second, "far"), (self.first, "near")):
+            own = member.agent.api("GET", f"/v1/jobs/seven%2F{name}")[1]["slots"][0]["address"]
+            self.answers(self.pid(member, "seven", name), "api:9000/cgi-bin/who",
+                         f"{own}\tcontainer-{own.replace('.', '-')}.shoal.internal")
+
+        def told(member):
+            asks = ["busybox", "wget", "-q", "-O", "-", f"http://{member.host.address}:9007/cgi-bin/who"]
+            return subprocess.run([*member.host.inside, *asks], stdout=subprocess.PIPE, text=True, check=True,
+                                  timeout=60).stdout.strip()
+
         # The node itself, at the address that others call, too.
         here = self.first.host.address
-        asks = ["busybox", "wget", "-q", "-O", "-", f"http://{here}:9007/cgi-bin/who"]
-        told = subprocess.run([*self.first.host.inside, *asks], stdout=subprocess.PIPE, text=True, check=True,
-                              timeout=60).stdout
-        self.assertEqual(told.strip(), f"{here}\tnode-{here.replace('.', '-')}.shoal.internal")
+        self.assertEqual(told(self.first), f"{here}\tnode-{here.replace('.', '-')}.shoal.internal")
+        # Who enters at another node comes from the gateway there.
+        gateway = address_of(self.pid(self.second, "seven", "far"), "host.shoal.internal")
+        self.assertRegex(told(self.second), rf"^{gateway}\t\S+\.shoal\.internal$")
 
     def test_other_projects_are_kept_out(self):
         self.up("five", service("web", "==n1", command="sleep 1000"), service("api", "==n1"))
         self.up("six", service("web", "==n1", command="sleep 1000"))
         web = self.pid(self.first, "five", "web")
         self.answers(web, "api:9000", "five-api-0")
-        address = self.inside(web, "/bin/grep", "api", "/etc/hosts").stdout.split()[0]
+        address = address_of(web, "api")
         stranger = self.pid(self.first, "six", "web")
         self.assertNotIn("api", self.inside(stranger, "/bin/cat", "/etc/hosts").stdout)
         self.assertIn("refused", self.fetch(stranger, f"{address}:9000"))

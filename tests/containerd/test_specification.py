@@ -33,7 +33,7 @@ networks: {sea: }
 """
 APART = """
 services:
-  entry: {image: "test/server:1", networks: [front]}
+  entry: {image: "test/server:1", networks: [front], dns: 127.0.0.1}
   target: {image: "test/server:1", networks: [back]}
 networks: {front: , back: }
 """
@@ -180,17 +180,11 @@ class Specification(unittest.TestCase):
         self.assertNotEqual(ran.code, 0)
         self.assertIn("bad address 'elsewhere", ran.err)
 
-    def test_services_without_a_common_network_are_refused_unless_they_may_reach_one_another(self):
-        ran = self.first.agent.cli("up", "-y", self.write("apart", APART))
-        self.assertEqual(ran.code, 1, ran)
+    def test_services_without_a_common_network_do_not_find_one_another(self):
+        self.up("apart", APART, "-d")
         for service in ("entry", "target"):
-            self.assertIn(f"refused: not yet: services.{service}.networks: services that share no network would reach "
-                          "one another", ran.err)
-        self.assertEqual(self.jobs("apart"), [])
-        flags = shlex.split(ran.err.partition("try: ")[2])
-        self.assertEqual(flags, ["--allow-ignored", "services.*.networks"])
-        self.up("apart", APART, "-d", *flags)
-        self.says("apart/entry", ask("target"), page_of("apart-target-0"))
+            self.says(f"apart/{service}", ask(service), page_of(f"apart-{service}-0"))
+        self.assertIn("bad address 'target", self.inside("apart/entry", ask("target")).err)
 
     def test_projects_that_name_one_network_find_one_another_there(self):
         self.up("front", PROXY, "-d")

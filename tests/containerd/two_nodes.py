@@ -43,6 +43,7 @@ class TwoNodes(unittest.TestCase):
         cls.first, cls.second = cls.members
         Cluster(cls.members).boot()
         cls.second.load(IMAGE)
+        Cluster(cls.members).all_go_by("tunnel")
 
     def up(self, project, *services):
         text = f"name: {project}\nservices:" + "".join(services)

@@ -1,0 +1,136 @@
+"""The network of a cluster that changes: another address, a disputed subnet, an upgrade from the released shoal.
+
+In a world of its own (scripts/lab). Each test has two of the demo's hosts that nobody had before.
+"""
+import ipaddress
+import lzma
+import os
+import subprocess
+
+import lab
+from cluster import Cluster
+from harness import SHOAL, main
+from wired import ECHO, EXPOSED, IMAGE, OUTSIDE, REFUSED, Wired, call, compose, network_of, on_host, server
+
+RELEASED = os.path.join(os.path.dirname(__file__), "../fixtures/released/shoal-3075345.xz")
+SUBNET = "10.200.7.0/24"
+
+
+class Changes(Wired):
+    HOSTS = 8
+
+    def setUp(self):
+        self.members = self.first, self.second = Changes.members.pop(), Changes.members.pop()
+        for member in self.members:
+            self.addCleanup(member.kill_tree)
+
+    def begin(self, program=SHOAL, **more):
+        """A project with a service on each node, brought up by this program."""
+        Cluster(self.members).boot()
+        text = compose("shop", web=server(self.first), far=server(self.second, expose=[EXPOSED, ECHO]), **more)
+        for words, given in ((["image", "load", IMAGE], b""), (["up", "-y", "-d", "-"], text)):
+            subprocess.run([program, *words], input=given, env={"SHOAL_ADDR": "unix://" + self.first.agent.socket},
+                           stdout=subprocess.DEVNULL, check=True)
+        return self.replica("shop/web"), self.replica("shop/far")
+
+    def by_host_ports(self, web, far):
+        self.hears(web.place, web.finds("far"), EXPOSED, f"{far.name} saw {self.first.host.address}")
+        self.hears(far.place, far.finds("web"), EXPOSED, f"{web.name} saw {self.second.host.address}")
+
+    def by_tunnel(self, web, far):
+        self.all_go_by("tunnel")
+        for caller, called, name in ((web, far, "far"), (far, web, "web")):
+            self.reaches(caller, called)
+            self.reaches(caller, called, name)
+
+    def test_a_node_gets_another_address(self):
+        web, far = self.begin()
+        self.by_tunnel(web, far)
+        line = self.line(web.place, far.address)
+        self.second.agent.terminate()
+        moved = "10.99.0.200"
+        on_host(self.second, "ip", "-4", "address", "flush", "dev", "eth0")
+        on_host(self.second, "ip", "address", "add", f"{moved}/24", "dev", "eth0")
+        on_host(self.second, "ip", "route", "add", "default", "via", lab.OUTSIDE)
+        self.second.agent.start("--bind", moved, "--advertise", moved)
+        self.by_tunnel(web, far)
+        self.holds(line)
+
+    def test_a_node_without_a_tunnel_is_reached_by_host_ports(self):
+        self.second.agent.flags += ["--tunnel-port", "0"]
+        web, far = self.begin()
+        self.all_go_by("host-ports")
+        self.by_host_ports(web, far)
+        self.assertEqual(network_of(self.second)["tunnel"], "off")
+        self.assertNotIn(self.second.link_prefix() + "wg", self.second.host.links())
+        self.second.agent.terminate()
+        self.second.agent.start("--tunnel-port", "7400")
+        self.by_tunnel(web, far)
+
+    def test_the_loser_of_a_subnet_stops_nobody_and_takes_another_once_it_is_empty(self):
+        for member in self.members:
+            member.agent.flags += ["--bridge-subnet", SUBNET]
+        web, far = self.begin()
+        self.all_go_by("host-ports")
+        self.assertIn(SUBNET, self.first.ways()[0]["way_detail"])
+        self.by_host_ports(web, far)
+        self.second.agent.terminate()
+        del self.second.agent.flags[-2:]
+        self.second.agent.start()
+        self.all_go_by("host-ports")
+        self.by_host_ports(web, far)
+        self.assertEqual(self.replica("shop/far"), far)
+        self.first.shoal("scale", "shop/far=0")
+        self.until(lambda: network_of(self.second)["subnet"] not in ("", SUBNET), "the later one gives way")
+        self.first.shoal("scale", "-d", "shop/far=1")
+        far = self.replica("shop/far")
+        self.assertIn(ipaddress.ip_address(far.address), ipaddress.ip_network(network_of(self.second)["subnet"]))
+        self.by_tunnel(web, far)
+        self.assertEqual(network_of(self.first)["subnet"], SUBNET)
+
+    def upgrade(self, member):
+        before = member.containers()
+        self.assertIn(" master ", on_host(member, "ip", "link"))
+        member.agent.terminate()
+        member.agent.program = SHOAL
+        member.agent.start()
+        self.until(lambda: " master " not in on_host(member, "ip", "link"), "its containers hang on routes")
+        self.assertEqual(member.containers(), before)
+
+    def test_a_cluster_of_the_released_shoal_is_upgraded_under_open_connections(self):
+        released = os.path.join(self.first.agent.dir, "released")
+        with lzma.open(RELEASED) as packed, open(released, "wb") as program:
+            program.write(packed.read())
+        os.chmod(released, 0o700)
+        for number, member in enumerate(self.members):
+            member.agent.program = released
+            member.agent.flags += ["--bridge-subnet", f"10.210.{number}.0/24"]
+        web, far = self.begin(released, near=server(self.first, ports=[f"7007:{ECHO}", f"8080:{EXPOSED}"]))
+        near = self.replica("shop/near")
+        self.by_host_ports(web, far)
+        self.hears(web.place, web.finds("near"), EXPOSED, near.name)
+        lines = {"by address": self.line(web.place, near.address),
+                 "to a service here": self.line(web.place, web.finds("near")),
+                 "to a service there": self.line(web.place, web.finds("far")),
+                 "from outside": self.line(OUTSIDE, self.first.host.address, 7007)}
+
+        def all_hold(when):
+            for name, line in lines.items():
+                with self.subTest(name, when=when):
+                    self.holds(line)
+
+        self.upgrade(self.first)
+        self.until(lambda: [link["way"] for link in self.first.ways()] == ["host-ports"], "the old node has its way")
+        self.by_host_ports(web, far)
+        self.reaches(web, near, "near")
+        all_hold("half old")
+        self.upgrade(self.second)
+        self.by_tunnel(web, far)
+        all_hold("all new")
+        # What the released one published stays a port of its host.
+        self.hears(OUTSIDE, self.first.host.address, 8080, near.name)
+        self.assertEqual(call(OUTSIDE, self.second.host.address, 8080), REFUSED)
+
+
+if __name__ == "__main__":
+    main()
