@@ -53,6 +53,7 @@ install(FILES ${parts}/agent.yaml DESTINATION /etc/shoal)
 install(FILES ${made}/shoal.1.gz DESTINATION /usr/share/man/man1)
 install(FILES ${made}/copyright ${made}/changelog.Debian.gz ${made}/changelog.gz ${pages}
     DESTINATION /usr/share/doc/shoal)
+install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs/examples DESTINATION /usr/share/doc/shoal)
 install(FILES ${parts}/lintian-overrides DESTINATION /usr/share/lintian/overrides RENAME shoal)
 install(FILES ${made}/bash DESTINATION /usr/share/bash-completion/completions RENAME shoal)
 install(FILES ${made}/zsh DESTINATION /usr/share/zsh/vendor-completions RENAME _shoal)
@@ -70,8 +71,10 @@ set(CPACK_DEBIAN_PACKAGE_PRIORITY optional)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 # containerd.io is Docker's package: it conflicts with Debian's two, and provides them without a version,
 # which satisfies no dependency that names one.
-set(CPACK_DEBIAN_PACKAGE_DEPENDS "adduser, nftables, iproute2, ca-certificates, \
+set(CPACK_DEBIAN_PACKAGE_DEPENDS "adduser, nftables, iproute2, wireguard-tools, ca-certificates, \
 containerd (>= 1.6) | containerd.io (>= 1.6), runc | containerd.io")
+# For kernels without WireGuard. Debian's have it.
+set(CPACK_DEBIAN_PACKAGE_SUGGESTS wireguard-go)
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 set(CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA ${parts}/postinst ${parts}/prerm ${parts}/postrm ${made}/conffiles)
 set(CPACK_DEBIAN_PACKAGE_DESCRIPTION "container scheduler and service registry with no master

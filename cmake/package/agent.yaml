@@ -10,6 +10,7 @@ runtime: containerd
 #   - disk=ssd
 # capacity: cpus=2,memory=4GiB      # default: the host, less 10 %
 # port: 7373                        # UDP and TCP, between nodes
+# tunnel-port: 7374                 # UDP, between nodes, for what containers send; 0: no tunnel
 # advertise: 192.0.2.1              # where other nodes reach this one, if it cannot be found out
 # bind: 192.0.2.1                   # default: all addresses
 # http: 127.0.0.1:7380              # the API on TCP too, with the token in /var/lib/shoal/api-token

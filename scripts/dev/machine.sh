@@ -55,9 +55,10 @@ new_machine_root() {
 }
 
 vm() {
+    [[ $* =~ ^(tunnel)?$ ]] || usage "vm takes nothing or 'tunnel'"
     have_root || die 'the machine and its disk need root: sudo ./dev vm'
     need vm
     package
     machine_root "$(package_file)"
-    as_root 'a virtual machine' scripts/machine/vm.py "$(machine_folder)" "$(package_file)"
+    as_root 'a virtual machine' scripts/machine/vm.py "$(machine_folder)" "$(package_file)" "$@"
 }

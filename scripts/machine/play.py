@@ -1,6 +1,6 @@
 """What happens on the virtual machine, act after act; an act that does not come true ends it.
 
-    play.py FOLDER DEB
+    play.py FOLDER DEB [tunnel]
 """
 import json
 import os
@@ -15,6 +15,7 @@ import cgroups
 import database
 import make_image
 import shutdown
+import tunnel
 from disk import Disk
 from guest import PATIENCE, Failed, Guest, wait
 
@@ -80,15 +81,18 @@ class Play:
         mode = self.guest.run("stat -c '%a %U' /var/lib/shoal")
         say(f"installed by apt: {self.guest.run('systemctl is-active shoal')}, {state}, data directory {mode}")
 
-    def up(self) -> None:
+    def found(self, *images: Callable[[str], object]) -> None:
         # On an emulated machine it may take longer than the client waits, and happens all the same.
         self.guest.run("shoal init", check=PATIENCE == 1)
         wait("a cluster is founded", lambda: bool(self.ask("status")["state"] == "member"))
-        for save in (make_image.save_oci, database.save_image):
+        for save in images:
             archive = os.path.join(self.guest.folder, "image.tar")
             save(archive)
             self.guest.put(archive, "/root/image.tar")
             self.guest.run("shoal image load /root/image.tar && rm /root/image.tar")
+
+    def up(self) -> None:
+        self.found(make_image.save_oci, database.save_image)
         self.guest.put(os.path.join(HERE, "compose.yaml"), "/root/compose.yaml")
         say(f"doctor: {self.guest.run('shoal doctor | tail -n 1; exit ${PIPESTATUS[0]}')}")
         # Given up by itself, so that it says what it waited for.
@@ -161,7 +165,8 @@ class Play:
         left: dict[str, object] = {
             "containers": self.pids(),
             "cgroups": self.guest.run(f"ls -d {cgroups.ROOT} {cgroups.PLACE} 2>/dev/null", check=False),
-            "links": self.guest.run("ip -brief link | grep -c shoal-", check=False).replace("0", ""),
+            "links": self.guest.run("ip -brief link | grep -e shoal- -e -wg", check=False),
+            "routes": self.guest.run("ip route show proto 115"),
             "rules": self.guest.run("nft list ruleset | grep shoal_", check=False),
             "mounts": self.guest.run("grep /run/shoal/ /proc/mounts", check=False),
             "agents": self.guest.run("pgrep -x shoal", check=False),
@@ -173,6 +178,8 @@ class Play:
         if self.gone():
             raise Failed(f"removing the package left {self.gone()}")
         say("removed: containers, their network and the agent ended, the data stays")
+
+    def install_again(self) -> None:
         self.guest.run(INSTALL.format(""), timeout=300)
         self.running("after another installation")
         self.pages("installed again")
@@ -192,9 +199,20 @@ class Play:
             raise Failed(f"units failed: {failed}")
         say("purged: nothing is left of it on the machine but the volume of the database")
 
+    def two_nodes(self) -> str:
+        """From an installation to its removal; how fast the tunnel is."""
+        self.install()
+        tunnel.prepare(self.guest)
+        self.found(make_image.save_oci)
+        tunnel.join(self.guest)
+        speed = tunnel.measure(self.guest)
+        say(f"two agents in two network namespaces: {speed}")
+        tunnel.end_second(self.guest)
+        self.remove()
+        return speed
 
-def act(play: Play) -> None:
-    play.boot()
+
+def one_node(play: Play) -> str:
     play.install()
     play.up()
     running = play.pages("up")
@@ -207,9 +225,10 @@ def act(play: Play) -> None:
     play.untouched("upgraded over itself", lambda: play.guest.run(INSTALL.format("--reinstall"), timeout=300))
     running = min(running, play.pages("after the upgrade"))
     play.remove()
+    play.install_again()
     play.purge()
-    print(f"vm: installed, rebooted ({took}), {running}/{len(PAGES)} running, {play.database.rows} rows kept, "
-          "nftables restarted, upgraded untouched, purged")
+    return (f"installed, rebooted ({took}), {running}/{len(PAGES)} running, {play.database.rows} rows kept, "
+            "nftables restarted, upgraded untouched, purged")
 
 
 def main() -> None:
@@ -219,9 +238,13 @@ def main() -> None:
     disk.make()
     guest = Guest(disk, os.environ["TMPDIR"], PAGES.values())
     try:
-        act(Play(guest, sys.argv[2]))
+        play = Play(guest, sys.argv[2])
+        play.boot()
+        before = "" if sys.argv[3:] else one_node(play) + "; "
+        print(f"vm: {before}{play.two_nodes()}")
     except (Failed, subprocess.TimeoutExpired) as wrong:
-        print(guest.run("journalctl -b -n 60 --no-pager -u shoal -u containerd", check=False), guest.told(), sep="\n")
+        print(guest.run("journalctl -b -n 60 --no-pager -u shoal -u second -u containerd", check=False),
+              guest.told(), sep="\n")
         sys.exit(f"vm: {wrong}")
     finally:
         guest.end()

@@ -1,10 +1,11 @@
 #!/usr/bin/env python3
 """The package on a machine of its own, with systemd and cgroup v2 alone. `./dev vm` builds and runs it.
 
-    scripts/machine/vm.py FOLDER DEB
+    scripts/machine/vm.py FOLDER DEB [tunnel]
 
 FOLDER holds the Debian that `./dev vm` keeps. The machine is virtual and ends with this process, however
-that ends; it runs in a world that scripts/lab makes, so its ports and files are nobody else's.
+that ends; it runs in a world that scripts/lab makes, so its ports and files are nobody else's. With `tunnel`
+only the last act is played: two agents and the kernel's WireGuard.
 """
 import os
 import sys
@@ -19,15 +20,15 @@ from world import World, describe  # noqa: E402  pylint: disable=wrong-import-po
 
 
 def main() -> None:
-    if len(sys.argv) != 3:
+    if len(sys.argv) < 3 or sys.argv[3:] not in ([], ["tunnel"]):
         sys.exit(__doc__)
     try:
         real_images.ensure()  # Out here, where there is a network.
     except real_images.CannotMake as wrong:
         sys.exit(f"vm: {wrong}")
     world = World()
-    paths = [os.path.abspath(path) for path in sys.argv[1:]]
-    code = world.carry_out([sys.executable, os.path.join(HERE, "play.py"), *paths],
+    paths = [os.path.abspath(path) for path in sys.argv[1:3]]
+    code = world.carry_out([sys.executable, os.path.join(HERE, "play.py"), *paths, *sys.argv[3:]],
                            env={"PYTHONPATH": ":".join(PATHS), "PYTHONDONTWRITEBYTECODE": "1"})
     if world.left:
         sys.exit(f"vm: LEFT BEHIND {describe(world.left)}")
