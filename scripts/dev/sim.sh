@@ -22,7 +22,7 @@ sim() {
 # How much a simulated node costs; --long adds the large cluster, which takes many minutes.
 bench() {
     case ${1:-} in
-        first-light | membership | images | registry)
+        first-light | membership | images | network | registry)
             "bench_${1/-/_}" "${@:2}"
             return
             ;;
@@ -48,6 +48,14 @@ bench_images() {
     need test
     compile release shoal >&2
     as_root 'measuring with real containers' tests/bench/images.py "$@"
+}
+
+# The ways to a container, beside a plain veth and HAProxy.
+bench_network() {
+    have_root || die 'this makes real containers and networks of its own, and needs root: sudo ./dev bench network'
+    need test
+    compile release shoal >&2
+    as_root 'measuring with real containers' tests/bench/network.py "$@"
 }
 
 # How fast agents know of one another, beside serf's.

@@ -11,7 +11,8 @@ set_tests_properties(bench.first_light PROPERTIES LABELS containerd TIMEOUT 600 
     "SHOAL=$<TARGET_FILE:shoal>;SHOAL_BARE_START=$<TARGET_FILE:bare_start>;PYTHONDONTWRITEBYTECODE=1")
 
 add_test(NAME bench.images COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/images.py --smoke)
-set_tests_properties(bench.images PROPERTIES LABELS containerd TIMEOUT 600 ENVIRONMENT
+add_test(NAME bench.network COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/network.py --smoke)
+set_tests_properties(bench.images bench.network PROPERTIES LABELS containerd TIMEOUT 600 ENVIRONMENT
     "SHOAL=$<TARGET_FILE:shoal>;PYTHONDONTWRITEBYTECODE=1")
 
 # Outside of a world: what it says of traffic is everybody's, the rest holds.
