@@ -11,6 +11,7 @@
 #include "node/host/containerd/log_files.h"
 #include "node/host/network/network.h"
 #include "node/host/oci/spec.h"
+#include "node/host/runtime/host_name.h"
 
 #include <asio/co_spawn.hpp>
 #include <asio/io_context.hpp>
@@ -149,7 +150,7 @@ private:
     std::string spec_of(const std::string& id, const placement::ContainerId& slot,
                         const std::string& network) const {
         host::oci::SpecWish wish{.id = id,
-                                 .hostname = host::ctrd::hostname_of(slot.slot),
+                                 .hostname = host::hostname_of(slot.slot),
                                  .image = image_.config,
                                  .user = checked(host::oci::find_user("", "", ""), "the user"),
                                  .cgroups_path = "/shoal/" + client_.name_space() + "/" + id,
