@@ -40,6 +40,7 @@ services:
     image: test/busybox:1
     command: [sh, -c, "trap exit TERM; echo {text} > /tmp/index.html; httpd -f -p 9000 -h /tmp & wait"]
     expose: ["9000"]
+    ports: {ports}
     restart: always
     deploy: {{replicas: 2, placement: {{max_replicas_per_node: 1}}}}
 """
@@ -52,23 +53,25 @@ class Flows(unittest.TestCase):
         cls.addClassCleanup(cls.containerd.remove)
         cls.containerd.start()
         # Each test has some that nobody had before.
-        cls.hosts = lab.make(os.environ["SHOAL_RUN"], [f"n{number}" for number in range(1, 21)])
+        cls.hosts = lab.make(os.environ["SHOAL_RUN"], [f"n{number}" for number in range(1, 26)])
 
-    def boot(self, count):
+    def boot(self, count, tunnel=True, ports=()):
         """A cluster on which two replicas are asked from each node."""
+        self.ports = list(ports)
         folder = tempfile.mkdtemp(prefix="s-")
         self.members = [Member(self.hosts.pop(), self.containerd, folder, os.environ["SHOAL_RUN"])
                         for _ in range(count)]
         for member in self.members:
+            member.agent.flags += [] if tunnel else ["--tunnel-port", "0"]
             self.addCleanup(member.kill_tree)
         self.cluster = Cluster(self.members)
         self.cluster.boot()
         self.members[0].load(IMAGE)
         self.up("first")
-        self.cluster.all_go_by("tunnel")
+        self.cluster.all_go_by("tunnel" if tunnel else "host-ports")
 
     def up(self, text):
-        self.members[0].shoal("up", "-y", "-", stdin=PROJECT.format(text=text).encode())
+        self.members[0].shoal("up", "-y", "-", stdin=PROJECT.format(text=text, ports=self.ports).encode())
 
     def with_a_replica(self):
         """The last of them, so that the first can be asked and told."""
@@ -83,6 +86,9 @@ class Flows(unittest.TestCase):
         """From every node but this one."""
         out = [Caller.from_container(self.caller_on(member), "api", 9000, PATIENCE)
                for member in self.members if member is not but]
+        if self.ports:
+            out += [Caller.from_outside(member.host.address, 8080, PATIENCE)
+                    for member in self.members if member is not but]
         for caller in out:
             self.addCleanup(caller.end)
         return out
@@ -93,8 +99,8 @@ class Flows(unittest.TestCase):
             self.assertTrue([one for one in requests if one.began > since and not one.failure], "it was answered")
             self.assertEqual([one for one in requests if one.began > since and one.failure], [])
 
-    def power_cut(self, count):
-        self.boot(count)
+    def power_cut(self, count, **how):
+        self.boot(count, **how)
         lost = self.with_a_replica()
         asking = self.ask(but=lost)
         lost.host.cut()
@@ -112,6 +118,12 @@ class Flows(unittest.TestCase):
 
     def test_of_ten_nodes_one_loses_its_power(self):
         self.power_cut(10)
+
+    def test_a_node_without_a_tunnel_loses_its_power(self):
+        self.power_cut(2, tunnel=False)
+
+    def test_a_node_behind_a_published_port_loses_its_power(self):
+        self.power_cut(3, ports=["8080:9000"])
 
     def test_silence_alone_ends_no_connection(self):
         self.boot(2)
