@@ -79,6 +79,14 @@ class Mixed(ProcessTest):
         self.assertEqual(late.api("PUT", "/v1/kv/count", {"value": "last"})[0], 200)
         self.holds((a, late), "count", "last")
 
+    def test_ports_are_those_of_the_host_beside_a_released_node(self):
+        a, b = self.mixed(SHOAL, self.released)
+        web = {"name": "web", "image": "example/web", "replicas": 2, "ports": ["8080:80"]}
+        status, answer = a.api("PUT", "/v1/jobs/web", {**web, "publish": "all"})
+        self.assertEqual(status, 409, answer)
+        self.apply(a, **web, publish="host")
+        self.runs((a, b), "web", 2)
+
     def test_what_a_released_node_does_not_know_is_refused_until_it_is_upgraded(self):
         a, b = self.mixed(SHOAL, self.released)
         newer = {"name": "web", "image": "example/web", "process": {"seccomp": "unconfined"}}
