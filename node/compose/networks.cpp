@@ -52,6 +52,14 @@ std::string shared_name(const Value& root, const std::string& network) {
     return external.is_truth(true) ? network : std::string{};
 }
 
+// A word that is not understood must not leave a way out.
+void check_internal(const Value& root, Problems& problems) {
+    for (const auto& network : at(root, "networks").members) {
+        const auto& said = at(network.value, "internal");
+        if (is_said(said) && !is_empty_text(said)) (void)read_truth(said, "internal", problems);
+    }
+}
+
 bool are_internal(const Value& root, const Networks& networks) {
     return std::all_of(networks.begin(), networks.end(), [&](const std::string& network) {
         return at(at(at(root, "networks"), network), "internal").is_truth(true);
@@ -61,10 +69,7 @@ bool are_internal(const Value& root, const Networks& networks) {
 }  // namespace
 
 void join_networks(Project& project, Problems& problems) {
-    for (const auto& network : at(project.root, "networks").members) {
-        const auto& said = at(network.value, "internal");
-        if (is_said(said) && !is_empty_text(said)) (void)read_truth(said, "internal", problems);
-    }
+    check_internal(project.root, problems);
     const bool apart = keeps_services_apart(project);
     for (auto& service : project.services) {
         auto& naming = service.job.naming;
