@@ -129,6 +129,7 @@ public:
     void stop() {
         pool_.stop();
         pool_.join();
+        contain("the network of containers", [this] { take_services(); });
     }
 
     void attach(placement::StartContainer request, ContainerNetwork::Attached answer) {

@@ -32,7 +32,8 @@ public:
                                                        Tell tell);
     BridgeNetwork(const BridgeNetwork&) = delete;
     BridgeNetwork& operator=(const BridgeNetwork&) = delete;
-    // Waits for the call under way and drops the rest. Containers keep their network.
+    // Waits for the call under way and drops the rest, but for the last serve(). Containers keep
+    // their network.
     ~BridgeNetwork();
 
     // What containers reach by name; those attached after the call find it.

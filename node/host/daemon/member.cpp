@@ -321,6 +321,10 @@ void Member::leave(bool now, Duration deadline) {
     machine_->feed(agent::Leave{now, deadline});
 }
 
+void Member::leave_network() {
+    if (runtime() != nullptr) runtime()->serve({});
+}
+
 void Member::look_for(const std::vector<std::string>& seeds) {
     if (!birth_.seeds.empty()) birth_.seeds = seeds;  // A founder has none, and stays one.
     seeds_ = std::make_unique<Seeds>(loop_, seeds);

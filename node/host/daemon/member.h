@@ -106,6 +106,8 @@ public:
     [[nodiscard]] volumes::Keeper& volumes() { return volumes_; }
 
     void leave(bool now, Duration deadline);
+    // Before it ends for good: nobody would look after the shared ports and the tunnel of its host.
+    void leave_network();
     void announce_restart();
     // Replaces the seeds, and asks the new ones at once, even if other members are present.
     void look_for(const std::vector<std::string>& seeds);

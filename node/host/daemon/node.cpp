@@ -284,6 +284,7 @@ Result<std::vector<std::string>> Node::reset() {
                         std::to_string(member_->agent().placement().ledger().all().size()) +
                         " replicas");
     }
+    if (member_) member_->leave_network();
     member_.reset();
     membership_.reset();
     leaving_ = false;
@@ -366,6 +367,7 @@ void Node::ended(const membership::MustStop& why) {
                            "one of the two and join again");
         return;
     }
+    member_->leave_network();
     // All nodes are leaving at once, or the others have gone down meanwhile.
     if (member_->is_last()) {
         const auto stays = forget_doing(data_.path(), Doing::Leaving);

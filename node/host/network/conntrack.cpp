@@ -55,6 +55,10 @@ bool has_status(const Attributes& flow, std::uint32_t bit) {
     return (flow.u32_network(CTA_STATUS).value_or(0) & bit) != 0;
 }
 
+bool has_entered(const Attributes& flow) {
+    return (flow.u32_network(CTA_MARK).value_or(0) & kEnteredMark) != 0;
+}
+
 // Nothing: it is neither TCP nor UDP, or over.
 std::optional<Flow> read_flow(const Attributes& flow) {
     const auto original = flow.nested(CTA_TUPLE_ORIG);
@@ -68,7 +72,7 @@ std::optional<Flow> read_flow(const Attributes& flow) {
                 .answerer = {protocol, end_of(flow.nested(CTA_TUPLE_REPLY), CTA_IP_V4_SRC,
                                               CTA_PROTO_SRC_PORT)},
                 .answered = has_status(flow, IPS_SEEN_REPLY),
-                .entered = (flow.u32_network(CTA_MARK).value_or(0) & kEnteredMark) != 0};
+                .entered = has_entered(flow)};
 }
 
 // Nothing, too, if it goes neither to a service nor to a shared port.
@@ -223,6 +227,7 @@ Result<std::size_t> forget_datagrams_to(const Publication& port) {
     });
     limit(began, kByProtocol | kByDestinationPort, 0);
     return forget(began, [&](const Attributes& flow) {
+        if (has_entered(flow)) return false;  // It is translated, and ends with its replica.
         const Ipv4 destination = destination_of(flow);
         return port.host.is_any() ? std::ranges::count(*local, destination, &Address::address) > 0
                                   : destination == port.host;

@@ -93,7 +93,7 @@ Result<void> Translator::translate(Firewall& firewall, const Ways& ways,
         text_ = std::move(text);
     }
     for (const auto& [port, targets] : entering.ports) {
-        if (translations_.empty() || translations_.back().ports.contains(port)) continue;
+        if (!translations_.empty() && translations_.back().ports.contains(port)) continue;
         (void)forget_datagrams_to({.protocol = port.first, .host_port = port.second});
     }
     end_flows({translations_, routing.translations}, lost_subnets(peers_, peers), ways);
