@@ -35,6 +35,23 @@ bool was_once_needed(const compose::Path& area) {
            compose::lies_within(area, {"networks"});
 }
 
+// Who names these keys goes without them, as under 0.1.0. Beside a node of that release, nothing
+// else would be taken.
+void ignore_networks(const compose::Path& area, compose::Project& project) {
+    if (area.size() != 3) return;
+    const bool as_one = compose::lies_within(area, {"services", "*", "networks"});
+    for (auto& service : project.services) {
+        auto& naming = service.job.naming;
+        if (compose::lies_within(area, {"networks", "*", "internal"})) naming.internal = false;
+        if (!as_one) continue;
+        naming.isolated = false;
+        for (const auto& own : compose::at(project.root, "networks").members) {
+            if (own.value.find("name") == nullptr)
+                std::erase(naming.networks, project.name + "_" + own.key);
+        }
+    }
+}
+
 }  // namespace
 
 Outcome<void> judge_keys(ComposeFile& file, const ComposeWords& words) {
@@ -48,6 +65,7 @@ Outcome<void> judge_keys(ComposeFile& file, const ComposeWords& words) {
                            "--allow-ignored services.web.volumes"});
         }
         allowed.emplace_back(*path, was_once_needed(*path));
+        ignore_networks(*path, file.project);
     }
     for (auto& finding : file.project.findings) {
         bool is_allowed = false;

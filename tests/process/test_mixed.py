@@ -87,6 +87,15 @@ class Mixed(ProcessTest):
         self.apply(a, **web, publish="host")
         self.runs((a, b), "web", 2)
 
+    def test_networks_can_be_ignored_beside_a_released_node_as_they_could_before(self):
+        a, _ = self.mixed(SHOAL, self.released)
+        text = b"""{name: shop, networks: {back: {internal: true}},
+                    services: {web: {image: example/web}, db: {image: example/db, networks: [back]}}}"""
+        self.assertIn("runs shoal 0.1.0", a.cli("up", "-y", "-d", "-", stdin=text).err)
+        ran = a.cli("up", "-y", "-", "--allow-ignored", "services.*.networks",
+                    "--allow-ignored", "networks.back.internal", stdin=text)
+        self.assertEqual(ran.code, 0, ran)
+
     def test_what_a_released_node_does_not_know_is_refused_until_it_is_upgraded(self):
         a, b = self.mixed(SHOAL, self.released)
         newer = {"name": "web", "image": "example/web", "process": {"seccomp": "unconfined"}}
