@@ -62,6 +62,14 @@ TEST(Ways, AnEntranceLeadsToAReplicaHereUnlessThatIsSilent) {
     EXPECT_THAT(targets({{kOurs.at(2), 80}}), ElementsAre(Target{kTheirs.at(2), 80}));
 }
 
+TEST(Ways, AReplicaKeepsItsConnectionsWhenItsTurnAtAnEntranceComes) {
+    const auto with = [](const Service& service) {
+        return translation_of(std::vector<Entrance>{{kOutside, 80, true, service}}, kByTunnel);
+    };
+    const Change change{{with({"web", {kThere}, {{"near"}}})}, {with({"web", {kThere, {"near"}}})}};
+    EXPECT_FALSE(change.ends_any());
+}
+
 TEST(Ways, ASilentReplicaIsPassedOverAtAllItsPorts) {
     auto one = translation_of(Service{"api", {kThere, {"near"}}}, kByTunnel);
     pass_over({{kTheirs.at(2), 80}}, one);

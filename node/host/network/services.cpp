@@ -44,7 +44,7 @@ void set_aside(std::vector<Target>& targets, Protocol protocol, std::set<Answere
 Translation translation_of(const Service& service, const Ways& ways) {
     Translation out;
     for (const Replica& replica : service.replicas) {
-        if (!replica.address.is_any()) let_stay(replica, ways, out.staying);
+        let_stay(replica, ways, out.staying);
         if (const auto own = own_address(replica, ways)) {
             out.any.push_back({*own, 0});
         } else if (replica.container.empty()) {

@@ -84,7 +84,7 @@ struct Translation {
     std::size_t project = 0;                      // whose containers are translated
     std::map<Port, std::vector<Target>> ports{};  // known ones, wherever the replicas are
     std::vector<Target> any{};                    // the others: what has an address of its own
-    std::set<Answerer> staying{};  // their flows go on, and nothing new is sent there
+    std::set<Answerer> staying{};  // their flows go on, whether new ones are sent there or not
 
     friend bool operator==(const Translation&, const Translation&) = default;
 };

@@ -13,6 +13,20 @@ namespace {
 // While sshd restarts, or before it has started, its port is free. Taking it would lock people out.
 constexpr job::PlainPort kSsh{22, job::Protocol::Tcp};
 
+// New connections go to the replicas of least doubt. So where none is healthy, the port leads to
+// whatever runs, as a port of the host does.
+enum class Doubt : std::uint8_t {
+    None,
+    OnTrial,  // Without a check it is healthy before it listens.
+    Unwell,
+    Unclaimed,  // What is promised here may run before its claim says so.
+};
+
+Doubt doubt_of(const catalog::Candidate& one, catalog::Trust needed) {
+    if (!one.is_healthy() || one.trust != needed) return Doubt::Unwell;
+    return one.claim->on_trial ? Doubt::OnTrial : Doubt::None;
+}
+
 // What one version of a job wants of a port.
 struct PortUse {
     SharedPort shared{};
@@ -90,8 +104,7 @@ private:
         const job::PlainPort inside{use.shared.container_port, use.shared.port.protocol};
         const auto all = replicas_.candidates(service.name);
         const auto needed = catalog::trust_needed(all);
-        // A new replica without a check is healthy before it listens: one that stands comes first.
-        std::map<int, std::vector<ServedReplica>> by_doubt;
+        std::map<Doubt, std::vector<ServedReplica>> by_doubt;
         for (const auto& one : all) {
             const auto& serves = one.claim->serves;
             const bool has_port = std::any_of(serves.begin(), serves.end(), [&](const auto& port) {
@@ -101,18 +114,20 @@ private:
                 service.staying.push_back(replicas_.replica_of(one));
                 continue;
             }
-            const bool answers = one.is_healthy() && one.trust == needed;
-            by_doubt[answers ? int{one.claim->on_trial} : 2].push_back(replicas_.replica_of(one));
-            use.healthy = use.healthy || answers;
+            by_doubt[doubt_of(one, needed)].push_back(replicas_.replica_of(one));
             use.since = std::min(use.since, one.claim->since.ms);
         }
-        // Where none is healthy the port leads to whatever runs, as a port of the host does.
-        for (auto& entry : by_doubt) {
-            auto& into = service.replicas.empty() ? service.replicas : service.staying;
-            into.insert(into.end(), entry.second.begin(), entry.second.end());
+        use.healthy = !by_doubt.empty() && by_doubt.begin()->first < Doubt::Unwell;
+        for (const auto& id : use.promised) {
+            const bool known = std::any_of(all.begin(), all.end(), [&](const auto& one) {
+                return *one.node == from_.view.self && one.claim->slot == id.slot &&
+                       one.claim->epoch == id.epoch;
+            });
+            if (!known) by_doubt[Doubt::Unclaimed].push_back({.here = true, .container = id});
         }
-        if (service.replicas.empty() && !use.promised.empty()) {
-            service.replicas.push_back({.here = true, .container = use.promised.front()});
+        for (const auto& [doubt, some] : by_doubt) {
+            auto& into = service.replicas.empty() ? service.replicas : service.staying;
+            into.insert(into.end(), some.begin(), some.end());
         }
     }
 
