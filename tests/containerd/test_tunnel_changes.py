@@ -17,7 +17,7 @@ SUBNET = "10.200.7.0/24"
 
 
 class Changes(Wired):
-    HOSTS = 8
+    HOSTS = 12
 
     def setUp(self):
         self.members = self.first, self.second = Changes.members.pop(), Changes.members.pop()
@@ -87,6 +87,25 @@ class Changes(Wired):
         self.assertIn(ipaddress.ip_address(far.address), ipaddress.ip_network(network_of(self.second)["subnet"]))
         self.by_tunnel(web, far)
         self.assertEqual(network_of(self.first)["subnet"], SUBNET)
+
+    def test_a_node_that_leaves_gives_up_shared_ports_and_the_tunnel(self):
+        self.begin(site=server(self.first, ports=[f"8080:{EXPOSED}"]))
+        self.all_go_by("tunnel")
+        self.hears(OUTSIDE, self.second.host.address, 8080, "shop-site-0")
+        self.second.shoal("leave", "-y")
+        self.until(lambda: not any(link.endswith("-wg") for member in self.members for link in member.host.links()),
+                   "both tunnels end")
+        self.hears(OUTSIDE, self.second.host.address, 8080, REFUSED)
+
+    def test_join_tells_of_a_nat(self):
+        seen = "10.99.0.201"
+        on_host(self.second, "ip", "address", "add", f"{seen}/24", "dev", "eth0")
+        on_host(self.second, "iptables", "-t", "nat", "-A", "POSTROUTING", "-o", "eth0", "-j", "SNAT", "--to", seen)
+        Cluster([self.first]).boot()
+        self.second.agent.start()
+        token = self.first.shoal("token", "-q").out.encode()
+        self.assertIn(f"come from {seen}",
+                      self.second.shoal("join", self.first.host.address, "--token-file", "-", stdin=token).err)
 
     def upgrade(self, member):
         before = member.containers()

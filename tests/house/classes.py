@@ -20,7 +20,6 @@ LARGER = {
     "node/host/net/transport_impl.h:Transport": (26, 17),
     "chaos/crowd/crowd.h:Crowd": (21, 19),
     "node/host/http/connection.h:Connection": (19, 18),
-    "node/host/network/network.h:Network": (18, 19),
     "node/host/http/message_parser.h:MessageParser": (7, 17),
     "store/own_log.h:OwnLog": (7, 18),
 }

@@ -90,7 +90,7 @@ AT_A_START = """
     containerd/helper_files.cpp containerd/make_containerd_runtime.cpp containerd/parting.cpp daemon/agent_main.cpp
     daemon/journal.cpp daemon/node.cpp daemon/options_file.cpp http/unix_socket.cpp identity/data_directory.cpp
     identity/files.cpp identity/files.h identity/migration.cpp identity/token.cpp identity/unfinished.cpp
-    net/advertise.cpp network/bridge.cpp network/program.cpp oci/cgroup_parent.cpp""".split()
+    net/advertise.cpp network/program.cpp network/wire.cpp oci/cgroup_parent.cpp""".split()
 # Files that no disk has: /proc, /sys, /dev, /run. Or a path as a text.
 IN_MEMORY = """
     containerd/containerd_runtime.cpp containerd/fifo.cpp containerd/mounting.cpp containerd/own_files.cpp

@@ -229,7 +229,6 @@ private:
     Warnings warnings_;
     std::map<NodeId, Blocked> blocked_;  // whose datagrams do not pass
     std::map<NodeId, std::string> callers_;
-    std::vector<std::string> clashes_;  // of names, as last told
     MemberNews news_;
     bool remembering_ = false;  // members remembered from before a restart are being reported
     // Callbacks from other threads hold this weakly: gone with the member.

@@ -65,4 +65,11 @@ std::string MemberNews::changed(const membership::MemberChanged& change, const K
     return with(known.name + " is " + std::string{to_string(change.after)}, known.detail);
 }
 
+std::vector<std::string> MemberNews::new_clashes(std::vector<std::string> now) {
+    for (const auto& told : std::exchange(clashes_, now)) {
+        std::erase(now, told);
+    }
+    return now;
+}
+
 }  // namespace shoal::host

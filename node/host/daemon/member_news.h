@@ -8,6 +8,7 @@
 
 #include <map>
 #include <string>
+#include <vector>
 
 namespace shoal::host {
 
@@ -29,6 +30,9 @@ public:
     // A member that is remembered from before a restart is no news.
     void remembers(const membership::MemberChanged& change);
 
+    // Of the clashes of names that there are now, those that were not there last time.
+    std::vector<std::string> new_clashes(std::vector<std::string> now);
+
 private:
     struct Newcomer {
         Endpoint endpoint{};
@@ -42,6 +46,7 @@ private:
 
     std::map<NodeId, Process> last_;
     std::map<NodeId, Newcomer> unnamed_;
+    std::vector<std::string> clashes_;
 };
 
 }  // namespace shoal::host

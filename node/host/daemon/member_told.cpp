@@ -108,12 +108,9 @@ void Member::carry(const agent::FactChanged& effect) {
     if (effect.key != agent::kSelfFact) return;
     const auto name = display_name(agent(), effect.origin);
     tell_member(name, news_.named(effect.origin, name));
-    auto now = name_clashes(agent());
-    for (const auto& text : now) {
-        const bool told = std::find(clashes_.begin(), clashes_.end(), text) != clashes_.end();
-        if (!told) tell("notice", "", text);
+    for (const auto& text : news_.new_clashes(name_clashes(agent()))) {
+        tell("notice", "", text);
     }
-    clashes_ = std::move(now);
 }
 
 void Member::carry(const agent::EntryChanged& effect) {
