@@ -138,15 +138,18 @@ class Pulls(ProcessTest):
 
     def test_the_one_that_pulls_is_killed_half_way(self):
         registry = self.registry()
-        registry.push_archive(IMAGE, NAME + ":1", NAME)
         nodes = self.cluster("abc")
         # After a document, in the middle of a layer, near the end; and the next time another one is killed.
         for round_, bytes_ in enumerate((2_000, 300_000, 900_000)):
+            # A layer that no node can have: whoever kept one of an earlier round would spare the registry.
+            noise = random.Random(round_).randbytes(1 << 20)
+            name = self.made_image(registry, f"test/round{round_}",
+                                   lambda tar, noise=noise: make_image.add(tar, "noise", noise))
             slow = SlowWay(registry.host)
             self.addCleanup(slow.close)
             first, *others = nodes[round_:] + nodes[:round_]
             job = f"web{round_}"
-            ran = first.cli("run", "-d", "--name", job, "--global", f"{slow.host}/{NAME}:1", timeout=60)
+            ran = first.cli("run", "-d", "--name", job, "--global", f"{slow.host}/{name}", timeout=60)
             self.assertEqual(ran.code, 0, ran)
             until(lambda slow=slow, bytes_=bytes_: slow.passed >= bytes_, "it pulls", *nodes)
             first.kill()
