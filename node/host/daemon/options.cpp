@@ -97,7 +97,6 @@ Result<void> apply_runtime(AgentOptions& options, const std::string& value) {
     return {};
 }
 
-// As containerd has it: letters and digits, joined by single dots, dashes or underscores.
 Result<void> apply_tunnel_port(AgentOptions& options, const std::string& value) {
     const auto port = api::parse_number<std::uint16_t>(value);
     if (!port) return bad("tunnel-port", value, "a port from 1 to 65535, or 0 for no tunnel");
@@ -105,6 +104,7 @@ Result<void> apply_tunnel_port(AgentOptions& options, const std::string& value) 
     return {};
 }
 
+// As containerd has it: letters and digits, joined by single dots, dashes or underscores.
 Result<void> apply_namespace(AgentOptions& options, const std::string& value) {
     bool good = !value.empty() && value.size() <= 63;
     bool word = false;
