@@ -68,7 +68,6 @@ SharedMap::Merged SharedMap::merge(const std::string& key, const Version& versio
     if (known != held.versions.end() && precedence(version, known->second) <= 0) return out;
 
     const VersionId winner_before = held.winner;
-    const bool conflict_before = winner_before != 0 && !strangers(held).empty();
     const std::uint64_t share_before = winner_before == 0 ? 0 : share(key, held.hash);
     if (const auto before = deletion(key, held)) deleted_.erase(*before);
     if (known != held.versions.end()) {
@@ -99,7 +98,8 @@ SharedMap::Merged SharedMap::merge(const std::string& key, const Version& versio
     // A retry accepted by a second node can raise the winning version without changing its id. That
     // counts as a change, too.
     out.winner_changed = out.stored && (held.winner != winner_before || held.winner == id);
-    out.conflict_changed = conflict_before != !strangers(held).empty();
+    const bool conflict = !strangers(held).empty();
+    out.conflict_changed = std::exchange(held.conflict, conflict) != conflict;
     return out;
 }
 
@@ -168,7 +168,7 @@ const Version* SharedMap::made_by(const SubmissionId& submission, const std::str
     return found == known->versions.end() ? nullptr : &found->second;
 }
 
-// Every write asks this several times, so the usual history, one line, allocates nothing.
+// Every write asks this, so the usual history, one line, allocates nothing.
 std::vector<VersionId> SharedMap::strangers(const Held& held) {
     std::array<VersionId, kVersionsKeptMax + 1> ancestors{};
     std::size_t count = 0;
@@ -200,12 +200,12 @@ std::vector<VersionId> SharedMap::strangers(const Held& held) {
 
 bool SharedMap::conflict(const std::string& key) const {
     const Held* known = held(key);
-    return known != nullptr && !strangers(*known).empty();
+    return known != nullptr && known->conflict;
 }
 
 std::vector<VersionId> SharedMap::conflicting(const std::string& key) const {
     const Held* known = held(key);
-    return known == nullptr ? std::vector<VersionId>{} : strangers(*known);
+    return known != nullptr && known->conflict ? strangers(*known) : std::vector<VersionId>{};
 }
 
 std::vector<Version> SharedMap::losing(const std::string& key) const {

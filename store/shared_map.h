@@ -29,6 +29,7 @@ public:
         std::map<VersionId, Version> versions{};
         VersionId winner = 0;
         std::uint64_t hash = 0;  // over all versions
+        bool conflict = false;   // follows from them; every write asks several times
     };
 
     struct Merged {
