@@ -16,6 +16,21 @@ ldns_rr* record(const std::string& owner, ldns_rr_type type) {
     return out;
 }
 
+// Empty: it does not fit so into the answer that every asker takes.
+Bytes uncompressed(const Packet& packet) {
+    constexpr std::size_t kRoom = 512;
+    constexpr std::size_t kRecordsMost = 8;
+    if (ldns_pkt_ancount(packet.get()) > kRecordsMost) return {};
+    const std::unique_ptr<ldns_buffer, decltype(&ldns_buffer_free)> buffer{ldns_buffer_new(kRoom),
+                                                                           &ldns_buffer_free};
+    const bool good = buffer && ldns_pkt2buffer_wire_compress(buffer.get(), packet.get(),
+                                                              nullptr) == LDNS_STATUS_OK;
+    const std::size_t size = good ? ldns_buffer_position(buffer.get()) : 0;
+    Bytes out(size > kRoom ? 0 : size);
+    if (!out.empty()) ldns_buffer_read_at(buffer.get(), 0, out.data(), out.size());
+    return out;
+}
+
 }  // namespace
 
 Packet read_packet(ByteView bytes) {
@@ -27,6 +42,8 @@ Packet read_packet(ByteView bytes) {
 }
 
 Bytes bytes_of(const Packet& packet) {
+    // Compressing names takes half of the time of a short answer.
+    if (auto plain = uncompressed(packet); !plain.empty()) return plain;
     std::uint8_t* data = nullptr;
     std::size_t size = 0;
     if (ldns_pkt2wire(&data, packet.get(), &size) != LDNS_STATUS_OK) return {};
