@@ -3,10 +3,33 @@
 In a world of its own (scripts/lab), on two of the demo's hosts.
 """
 import socket
+import subprocess
+import threading
 
 import lab
 from harness import main
 from wired import HIDDEN, Wired, call, server, socket_at
+
+
+class OtherNameServer:
+    """Outside. It knows no name, and remembers the questions."""
+
+    def __init__(self):
+        self.asked = b""
+        self.door = socket.socket(type=socket.SOCK_DGRAM)
+        self.door.bind((lab.OUTSIDE, 53))
+        threading.Thread(target=self.serve, daemon=True).start()
+
+    def serve(self):
+        while True:
+            question, asker = self.door.recvfrom(512)
+            self.asked += question
+            self.door.sendto(question[:2] + b"\x81\x83" + question[4:], asker)
+
+
+def dig(replica, name):
+    return subprocess.run(["nsenter", f"--net={replica.place}", "dig", "@127.0.0.11", "+tries=1", name],
+                          stdout=subprocess.PIPE, text=True, check=False).stdout
 
 
 class Networks(Wired):
@@ -70,6 +93,23 @@ class Networks(Wired):
             with socket_at(db.place) as door, self.assertRaises(OSError):
                 door.settimeout(1)
                 door.connect(outside.getsockname())
+
+    def test_names_are_passed_on_to_the_servers_of_a_job_unless_it_is_internal(self):
+        other = OtherNameServer()
+        self.up("ask", {"back": {"internal": True}},
+                app=server(self.second, networks=["default", "back"], dns=[lab.OUTSIDE]),
+                db=server(self.second, networks=["back"], dns=[lab.OUTSIDE]))
+        app, db = self.replica("ask/app"), self.replica("ask/db")
+        for moment in ("before", "after"):
+            self.until(lambda: db.finds("app") in dig(db, "app"), "it finds its sibling")
+            self.assertIn("SERVFAIL", dig(db, "secret.example"))
+            self.until(lambda moment=moment: "NXDOMAIN" in dig(app, f"{moment}.example"), "the other one answers")
+            self.assertIn(moment.encode(), other.asked)
+            self.assertNotIn(b"secret", other.asked)
+            if moment == "before":
+                self.second.agent.kill()
+                self.second.agent.start()
+        self.all_go_by("tunnel")
 
     def test_an_external_network_joins_those_services_of_two_projects_that_name_it(self):
         self.up("edge", {"web": {"name": "proxy"}}, entry=server(self.first, networks=["web"]))

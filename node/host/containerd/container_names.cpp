@@ -1,7 +1,5 @@
 #include "node/host/containerd/container_names.h"
 
-#include "node/host/network/name_sockets.h"
-
 #include <algorithm>
 #include <cctype>
 
@@ -34,19 +32,21 @@ std::string lower(std::string text) {
 Result<void> ContainerNames::open(const std::string& container, const std::string& namespace_path,
                                   const std::vector<std::string>& servers) {
     if (open_.contains(container)) return {};
-    auto sockets = network::open_name_sockets(namespace_path);
+    return serve(container, network::open_name_sockets(namespace_path), servers);
+}
+
+Result<void> ContainerNames::reopen(const std::string& container, const std::string& namespace_path,
+                                    const std::vector<std::string>& servers) {
+    if (open_.contains(container)) return {};
+    return serve(container, network::reopen_name_sockets(namespace_path), servers);
+}
+
+Result<void> ContainerNames::serve(const std::string& container,
+                                   Result<network::NameSockets> sockets,
+                                   const std::vector<std::string>& servers) {
     if (!sockets) return fail(sockets.error());
     server_->open(container,
                   {sockets->udp.release(), sockets->tcp.release(), upstream_of(servers)});
-    open_.insert(container);
-    return {};
-}
-
-Result<void> ContainerNames::reopen(const std::string& container,
-                                    const std::string& namespace_path) {
-    auto sockets = network::reopen_name_sockets(namespace_path);
-    if (!sockets) return fail(sockets.error());
-    server_->open(container, {sockets->udp.release(), sockets->tcp.release(), upstream_of({})});
     open_.insert(container);
     return {};
 }
@@ -56,10 +56,11 @@ void ContainerNames::close(const std::string& container) {
 }
 
 void ContainerNames::tell(const std::string& container, std::string_view project,
-                          const std::vector<network::HostName>& names) {
+                          const std::vector<network::HostName>& names, bool walled_in) {
     if (!open_.contains(container)) return;
     auto near = std::make_shared<dns::Near>();
     near->project = lower(std::string{project});
+    near->walled_in = walled_in;
     for (const auto& [name, address] : names) {
         const auto text = network::to_string(address);
         const auto own = lower(name);

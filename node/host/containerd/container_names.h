@@ -4,6 +4,7 @@
 
 #include "node/base/result.h"
 #include "node/host/dns/server.h"
+#include "node/host/network/name_sockets.h"
 #include "node/host/network/resolv.h"
 
 #include <memory>
@@ -24,14 +25,19 @@ public:
                                     const std::vector<std::string>& servers);
     // For one that runs.
     [[nodiscard]] Result<void> reopen(const std::string& container,
-                                      const std::string& namespace_path);
+                                      const std::string& namespace_path,
+                                      const std::vector<std::string>& servers);
     void close(const std::string& container);
 
-    // What /etc/hosts says there.
+    // What /etc/hosts says there. `walled_in`: its networks are internal.
     void tell(const std::string& container, std::string_view project,
-              const std::vector<network::HostName>& names);
+              const std::vector<network::HostName>& names, bool walled_in);
 
 private:
+    [[nodiscard]] Result<void> serve(const std::string& container,
+                                     Result<network::NameSockets> sockets,
+                                     const std::vector<std::string>& servers);
+
     std::shared_ptr<dns::Server> server_;
     std::set<std::string> open_{};
 };

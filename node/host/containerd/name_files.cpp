@@ -6,7 +6,9 @@
 #include "node/host/network/name_sockets.h"
 #include "node/host/runtime/host_name.h"
 
+#include <algorithm>
 #include <fstream>
+#include <iterator>
 #include <vector>
 
 namespace shoal::host::ctrd {
@@ -31,6 +33,27 @@ std::vector<network::HostName> names_for(const placement::SlotId& slot,
     return out;
 }
 
+bool is_walled_in(const placement::ContainerId& id, const NameFiles::Known& known) {
+    return std::ranges::count(known.services.internal, id) > 0;
+}
+
+// The name servers of a job, for an agent that restarts. Not out of the container's resolv.conf,
+// which programs inside may write.
+constexpr const char* kServersFile = "/servers";
+
+Result<void> keep_servers(const std::string& folder, const std::vector<std::string>& servers) {
+    std::string text;
+    for (const auto& server : servers) {
+        text.append(server).append("\n");
+    }
+    return write_text(folder + kServersFile, text);
+}
+
+std::vector<std::string> kept_servers(const std::string& folder) {
+    std::ifstream file{folder + kServersFile};
+    return {std::istream_iterator<std::string>{file}, {}};
+}
+
 }  // namespace
 
 Result<NetworkPlace> NameFiles::make(const placement::StartContainer& request,
@@ -53,7 +76,8 @@ Result<NetworkPlace> NameFiles::make(const placement::StartContainer& request,
         return fail(written.error());
     auto resolv = network::resolv_conf(network::read_resolv_sources());
     const auto open = names_.open(name, attachment.namespace_path, wished.dns);
-    names_.tell(name, job::project_of(slot.job), names);
+    names_.tell(name, job::project_of(slot.job), names, is_walled_in(request.id, known));
+    if (const auto kept = keep_servers(folder, wished.dns); !kept) return fail(kept.error());
     if (open) {
         resolv.text = network::with_server(resolv.text, network::kNameServer);
     } else {
@@ -74,7 +98,7 @@ void NameFiles::refresh(const placement::ContainerId& id, const std::string& con
         network::refresh_hosts(folder_ + "/" + container + "/hosts", names, callers);
     // There is no file where the container shares the host's network.
     if (!written && written.error().code != Errc::NotFound) tell_(written.error().detail);
-    names_.tell(container, job::project_of(id.slot.job), names);
+    names_.tell(container, job::project_of(id.slot.job), names, is_walled_in(id, known));
 }
 
 void NameFiles::remove(const std::string& container) {
@@ -84,7 +108,8 @@ void NameFiles::remove(const std::string& container) {
 
 void NameFiles::adopt(const std::set<std::string>& running, const network::Network& network) {
     for (const auto& attachment : network.attachments()) {
-        const auto open = names_.reopen(attachment.container, attachment.namespace_path);
+        const auto open = names_.reopen(attachment.container, attachment.namespace_path,
+                                        kept_servers(folder_ + "/" + attachment.container));
         if (!open) tell_(attachment.container + ": " + open.error().detail);
     }
     for (const auto& name : network::list_directory(folder_).value_or(std::vector<std::string>{})) {

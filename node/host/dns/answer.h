@@ -19,7 +19,8 @@ struct Known {
 // What one asker finds under short names: "web", for one in the project shop.
 struct Near {
     catalog::Zone zone{};
-    std::string project{};  // web.shop.DOMAIN is the same to it
+    std::string project{};   // web.shop.DOMAIN is the same to it
+    bool walled_in = false;  // nothing is asked elsewhere for it: a name can carry secrets out
 };
 
 struct Asked {

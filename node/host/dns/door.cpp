@@ -103,6 +103,7 @@ void Door::answer(ByteView question, bool by_tcp, const Done& done) {
     auto out = dns::answer(*desk_.known, asked);
     if (!out) return done({});
     if (!out->empty()) return done(std::move(*out));
+    if (near_ && near_->walled_in) return done(answer_with(*desk_.known, asked, {}));
     // The same zone and the same draw lead to the same alias afterwards.
     relay_.ask(question_for_others(*desk_.known, asked), by_tcp,
                [known = desk_.known, near = near_, bytes = Bytes{question.begin(), question.end()},

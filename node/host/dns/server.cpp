@@ -70,14 +70,15 @@ public:
                         to_string(at) + ": " + error.message());
         }
         const Endpoint out{at.ip, port};
-        begin(to_string(out), std::move(sockets), upstream);
+        begin(to_string(out), std::move(sockets), upstream, nullptr);
         return out;
     }
 
     void open(const std::string& name, const Inside& inside) {
         Door::Sockets sockets{udp::socket{loop_, udp::v4(), inside.udp},
                               tcp::acceptor{loop_, tcp::v4(), inside.tcp}};
-        begin(name, std::move(sockets), inside.upstream);
+        begin(name, std::move(sockets), inside.upstream,
+              std::make_shared<Near>(Near{.walled_in = true}));
     }
 
     void close(const std::string& name) {
@@ -102,8 +103,10 @@ public:
     }
 
 private:
-    void begin(std::string name, Door::Sockets sockets, const std::vector<Endpoint>& upstream) {
+    void begin(std::string name, Door::Sockets sockets, const std::vector<Endpoint>& upstream,
+               std::shared_ptr<const Near> near) {
         auto door = std::make_shared<Door>(loop_, desk_, std::move(sockets), endpoints(upstream));
+        door->know(std::move(near));
         asio::post(loop_, [this, name = std::move(name), door = std::move(door)] {
             auto& place = doors_[name];
             if (place) place->close();

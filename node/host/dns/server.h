@@ -32,7 +32,7 @@ public:
         std::vector<Endpoint> upstream{};
     };
 
-    // Answers there as well, until close(name).
+    // Answers there as well, until close(name). Before tell(name) nothing is passed on from there.
     void open(const std::string& name, Inside inside);
     void close(const std::string& name);
     // From now on this is answered there, before all that others are told.
