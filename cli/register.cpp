@@ -101,7 +101,7 @@ void add_register_commands(Program& program, CLI::App& group) {
     registration.add_option("--id", wish->id, "of this instance (default: the name)");
     registration.add_option("--tag", wish->tags, "repeatable");
     registration.add_option("--check-http", wish->http, "an address that answers while it is well");
-    registration.add_option("--check-tcp", wish->tcp, "ADDRESS:PORT that is open while it is well");
+    registration.add_option("--check-tcp", wish->tcp, "HOST:PORT that is open while it is well");
     registration.add_option("--ttl", wish->ttl, "it says itself that it is well, this often");
     registration.add_option("--every", wish->every, "between two looks (default: 10s)");
 

@@ -46,6 +46,13 @@ bool is_first(const placement::View& view, const std::string& key) {
     });
 }
 
+// Such a one goes on speaking to the node that it knows.
+bool speaks_for_itself(const Registration& what) {
+    const auto checks = what.checks();
+    return std::any_of(checks.begin(), checks.end(),
+                       [](const Check& one) { return one.kind == Check::Kind::Ttl; });
+}
+
 }  // namespace
 
 std::vector<Lease> leases_in(const std::vector<std::pair<NodeId, Blob>>& facts) {
@@ -82,7 +89,7 @@ std::vector<Registration> orphans(Instant now, const placement::View& view,
         const auto* last =
             *std::max_element(leases.begin(), leases.end(),
                               [](const Lease* a, const Lease* b) { return comes_before(*a, *b); });
-        if (!all_lost || last->what.check.kind == Check::Kind::Ttl) continue;
+        if (!all_lost || speaks_for_itself(last->what)) continue;
         if (!is_first(view, last->what.id)) continue;
         out.push_back(last->what);
         ++out.back().moves;

@@ -6,14 +6,13 @@
 
 #include <algorithm>
 #include <string_view>
+#include <utility>
 
 namespace shoal::catalog {
 namespace {
 
 constexpr std::size_t kListMax = 64;
 constexpr std::size_t kTextMax = 512;
-constexpr std::uint32_t kEveryLeast = 1'000;
-constexpr std::uint32_t kTimeoutMost = 60'000;
 constexpr std::uint32_t kWeightMost = 65'535;
 
 Result<void> bad(std::string_view member, std::string_view allowed) {
@@ -33,7 +32,42 @@ bool is_name(const std::string& text) {
            });
 }
 
+Result<void> validate_check(const Check& check) {
+    if (!is_text(check.target)) return bad("check.target", "up to 512 bytes");
+    if (check.kind == Check::Kind::Http && !check.target.starts_with("http://") &&
+        !check.target.starts_with("https://")) {
+        return bad("check.target", "an address that begins with http:// or https://");
+    }
+    if (check.every_ms < kCheckEveryLeast) return bad("check.every_ms", "at least 1000");
+    if (check.timeout_ms == 0 || check.timeout_ms > kCheckTimeoutMost) {
+        return bad("check.timeout_ms", "1 to 60000");
+    }
+    return {};
+}
+
 }  // namespace
+
+std::vector<Check> Registration::checks() const {
+    std::vector<Check> out{check};
+    out.insert(out.end(), more_checks.begin(), more_checks.end());
+    return out;
+}
+
+void Registration::add(Check one) {
+    // Words of its own that have no name are told apart by their place.
+    const auto is_replaced = [&](const Check& old) {
+        return old.kind == Check::Kind::None ||
+               (old.kind == one.kind && old.target == one.target && !one.target.empty());
+    };
+    const auto same = std::find_if(more_checks.begin(), more_checks.end(), is_replaced);
+    if (is_replaced(check)) {
+        check = std::move(one);
+    } else if (same != more_checks.end()) {
+        *same = std::move(one);
+    } else {
+        more_checks.push_back(std::move(one));
+    }
+}
 
 Bytes encode_registration(const Registration& registration) {
     return wire::encode(registration);
@@ -64,15 +98,9 @@ Result<void> validate(const Registration& registration) {
     if (one.labels.size() > kListMax || !labels_fit) {
         return bad("labels", "at most 64, of up to 512 bytes");
     }
-    const auto& check = one.check;
-    if (!is_text(check.target)) return bad("check.target", "up to 512 bytes");
-    if (check.kind == Check::Kind::Http && !check.target.starts_with("http://") &&
-        !check.target.starts_with("https://")) {
-        return bad("check.target", "an address that begins with http:// or https://");
-    }
-    if (check.every_ms < kEveryLeast) return bad("check.every_ms", "at least 1000");
-    if (check.timeout_ms == 0 || check.timeout_ms > kTimeoutMost) {
-        return bad("check.timeout_ms", "1 to 60000");
+    if (one.more_checks.size() >= kChecksMax) return bad("checks", "at most 8");
+    for (const Check& check : one.checks()) {
+        if (const auto good = validate_check(check); !good) return good;
     }
     if (one.output.size() > kOutputMax) return bad("output", "up to 1024 bytes");
     return {};

@@ -66,14 +66,20 @@ struct Registration {
     WallTime since{};          // in this health
     bool maintenance = false;  // somebody wants it to get nothing new
     std::uint32_t moves = 0;   // how often another node has taken it over
+    std::vector<Check> more_checks{};
     friend bool operator==(const Registration&, const Registration&) = default;
 
     [[nodiscard]] bool is_well() const { return health != Health::Critical && !maintenance; }
+
+    // `check`, which may be of no kind, and then the others.
+    [[nodiscard]] std::vector<Check> checks() const;
+    // In the place of one of that kind and target, if there is one.
+    void add(Check one);
 };
 
 auto fields(Is<Registration> auto& v) {
     return std::tie(v.id, v.name, v.address, v.port, v.tags, v.labels, v.weight, v.check, v.health,
-                    v.output, v.since, v.maintenance, v.moves);
+                    v.output, v.since, v.maintenance, v.moves, v.more_checks);
 }
 
 [[nodiscard]] Bytes encode_registration(const Registration& registration);
@@ -81,6 +87,9 @@ auto fields(Is<Registration> auto& v) {
 
 inline constexpr std::size_t kServiceNameMax = 255;
 inline constexpr std::size_t kOutputMax = 1024;
+inline constexpr std::size_t kChecksMax = 8;
+inline constexpr std::uint32_t kCheckEveryLeast = 1'000;
+inline constexpr std::uint32_t kCheckTimeoutMost = 60'000;
 
 // Malformed or TooLarge: says which member, and what would be valid.
 [[nodiscard]] Result<void> validate(const Registration& registration);

@@ -2,13 +2,15 @@
 # The deep tests: what takes minutes and seldom finds anything new. Each run of `./dev test` has one part.
 
 deep_parts=(host threads clang sim mutants package demo stacks soak)
+asked_parts=(tidy consul) # never in the gate
 
 # deep [PART..]: without any, all of them.
 deep() {
     local part
     [ $# -gt 0 ] || set -- "${deep_parts[@]}"
     for part in "$@"; do
-        [[ " ${deep_parts[*]} tidy " == *" $part "* ]] || usage "no deep part '$part'; there are: ${deep_parts[*]} tidy"
+        [[ " ${deep_parts[*]} ${asked_parts[*]} " == *" $part "* ]] ||
+            usage "no deep part '$part'; there are: ${deep_parts[*]} ${asked_parts[*]}"
     done
     need test
     for part in "$@"; do
@@ -101,3 +103,15 @@ deep_soak() {
 
 # clang-tidy over every source: hours on two cores, so only by hand.
 deep_tidy() { lint_all; }
+
+# Traefik and the command `consul` themselves. Debian has neither, nor micromamba, so only by hand.
+deep_consul() {
+    # shellcheck disable=SC2154  # in scripts/dev/setup.sh
+    local programs=$kept/consul
+    if [ ! -x "$programs/bin/traefik" ] || [ ! -x "$programs/bin/consul" ]; then
+        command -v micromamba >/dev/null || die 'Traefik and consul come from conda-forge: install micromamba first'
+        micromamba create -y -q -p "$programs" --override-channels -c conda-forge traefik consul
+    fi
+    compile release shoal >&2
+    SHOAL=$root/build/release/cli/shoal SHOAL_TEST_PROGRAMS=$programs/bin python3 -B tests/process/consul_programs.py
+}

@@ -51,8 +51,12 @@ TEST(Leases, OfALostNodeGoOnAtExactlyOneOther) {
 TEST(Leases, OfWhatSpeaksForItselfEnd) {
     auto speaks = api();
     speaks.check.kind = Check::Kind::Ttl;
+    auto speaks_too = api();
+    speaks_too.more_checks = {speaks.check};
     for (const NodeId& node : {kOne, kTwo}) {
-        EXPECT_THAT(orphans(kLater, view_of(node, Standing::Dead), {{kLost, speaks}}), IsEmpty());
+        const auto view = view_of(node, Standing::Dead);
+        EXPECT_THAT(orphans(kLater, view, {{kLost, speaks}}), IsEmpty());
+        EXPECT_THAT(orphans(kLater, view, {{kLost, speaks_too}}), IsEmpty());
     }
 }
 

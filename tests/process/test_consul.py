@@ -1,10 +1,11 @@
 """Real clients of Consul find and register services unchanged."""
 import json
+import socket
 import threading
 
 from clients import consul, node_program
 from faces import FacesTest
-from harness import main, until
+from harness import free_port, main, until
 
 
 class Consul(FacesTest):
@@ -95,6 +96,50 @@ class Consul(FacesTest):
         a, = self.with_faces("a")
         consul().Consul("127.0.0.1", a.consul).agent.service.register("users", check={"ttl": "1m30s"})
         until(lambda: self.services(a) == {("users", "users"): "critical"}, "it has a check, and has said nothing", a)
+        fast = {"TCP": f"127.0.0.1:{a.consul}", "Interval": "500ms", "Timeout": "1.5s"}
+        self.assertEqual(self.put(a, "service/register", Name="fast", Check=fast), (200, ""))
+        status, text = self.put(a, "service/register", Name="vague", Check={"TTL": "soon"})
+        self.assertEqual((status, text), (400, "check: ttl: expected a time, as 10s or 1m30s"))
+
+    def put(self, node, what, **body):
+        return self.ask(node.consul, "PUT", "/v1/agent/" + what, json.dumps(body))[:2]
+
+    def is_found(self, node, name, state):
+        until(lambda: self.services(node).get((name, name)) == state, f"{name} is {state}", node)
+
+    def test_a_service_is_as_well_as_the_worst_of_its_checks(self):
+        a, = self.with_faces("a")
+        door = self.enterContext(socket.create_server(("127.0.0.1", 0)))
+        checks = [{"TCP": f"localhost:{door.getsockname()[1]}", "Interval": "1s"}, {"TTL": "1h"}]
+        self.assertEqual(self.put(a, "service/register", Name="users", Checks=checks), (200, ""))
+        self.assertEqual(self.put(a, "check/pass/service:users:2")[0], 200)
+        self.is_found(a, "users", "passing")
+        self.assertEqual(self.put(a, "check/warn/service:users:2")[0], 200)
+        self.is_found(a, "users", "warning")
+        self.assertEqual(self.put(a, "check/pass/service:users:3")[0], 404)
+        # One that comes later stands beside the others, also after a restart.
+        self.assertEqual(self.put(a, "check/register", ServiceID="users", Name="disk", TTL="1h"), (200, ""))
+        self.is_found(a, "users", "critical")
+        a.terminate()
+        a.start()
+        for name in ("disk", "service:users:2"):
+            until(lambda name=name: self.put(a, "check/pass/" + name)[0] == 200, f"{name} is known", a)
+        self.is_found(a, "users", "passing")
+        door.close()
+        self.is_found(a, "users", "critical")
+        self.assertEqual(self.put(a, "check/pass/disk")[0], 200)
+        self.assertEqual(self.services(a), {("users", "users"): "critical"})
+
+    def test_no_check_is_dropped_without_a_word(self):
+        a, = self.with_faces("a")
+        for name, port, state in (("up", a.consul, "passing"), ("down", free_port(), "critical")):
+            check = {"GRPC": f"127.0.0.1:{port}/health", "Interval": "1s"}
+            self.assertEqual(self.put(a, "service/register", Name=name, Check=check), (200, ""))
+            self.is_found(a, name, state)
+        status, text = self.put(a, "service/register", Name="x", Check={"Args": ["true"], "Interval": "1s"})
+        self.assertEqual((status, text), (400, "check: args: no node runs such a check; use http, tcp, grpc or ttl"))
+        status, text = self.put(a, "service/register", Name="x", Checks=[{"TTL": "1s"}] * 9)
+        self.assertEqual((status, text), (400, "checks: expected at most 8"))
 
 
 if __name__ == "__main__":

@@ -1,5 +1,5 @@
-"""The calls of Traefik, Spring Cloud Consul and consul-template, which Debian does not have, one by one, and what
-each program reads in the answers."""
+"""The calls of Traefik, Spring Cloud Consul, consul-template and `consul`, which Debian does not have, one by one,
+and what each program reads in the answers."""
 import base64
 import concurrent.futures
 import json
@@ -60,6 +60,18 @@ class Conversations(FacesTest):
         self.follow(a, "/v1/catalog/services", lambda: self.register(b, "users"), lambda found: "users" in found)
         self.follow(a, "/v1/health/state/any", b.kill, lambda found: ["a"] == [
             one["Node"] for one in found if one["ServiceName"] == "shop-web" and one["Status"] == "passing"])
+
+    def test_the_command_consul(self):
+        a, b = self.with_faces("a", "b")
+        self.assertIn("Stats", self.read(a, "/v1/agent/self")[1], "consul info")
+        self.put(a, REGISTER, USERS)
+        self.follow(a, "/v1/agent/checks", lambda: self.put(a, "/v1/agent/service/maintenance/users-8080?enable=true"),
+                    lambda found: "_service_maintenance:users-8080" in found)
+        self.put(a, "/v1/kv/color?flags=0", "blue")
+        self.put(a, "/v1/kv/color?flags=42", "red", status=400)
+        self.follow(a, "/v1/agent/members", b.kill, lambda found: sorted(
+            (one["Name"], one["Port"], one["Status"], one["Tags"]["dc"]) for one in found
+        ) == [("a", a.port, 1, "dc1"), ("b", b.port, 4, "dc1")])
 
     def test_spring_discovery(self):
         a, b = self.with_faces("a", "b")

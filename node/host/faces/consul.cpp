@@ -158,11 +158,7 @@ json own_checks(const Known& known, const Question& /*question*/) {
 }
 
 json list_members(const Known& known, const Question& /*question*/) {
-    json out = json::array();
-    for (const auto& node : consul::nodes_of(known.agent)) {
-        out.push_back({{"Name", node["Node"]}, {"Addr", node["Address"]}, {"Status", 1}});
-    }
-    return out;
+    return consul::members_of(known.agent);
 }
 
 json list_datacenters(const Known& /*known*/, const Question& /*question*/) {

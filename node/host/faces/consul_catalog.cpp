@@ -95,15 +95,34 @@ Entry entry_of(const catalog::Service& service, const catalog::Instance& instanc
     out.status = !instance.answers             ? "critical"
                  : instance.state == "warning" ? "warning"
                                                : "passing";
-    // Spring tells by this name that an instance is out of service.
-    const auto check = instance.state == catalog::kInMaintenance ? "Service Maintenance Mode"
-                                                                 : "Service '" + name + "' check";
-    out.checks = {
-        check_json(out.node, "serfHealth", "Serf Health Status", "passing", "the node is a member",
-                   nullptr),
-        check_json(out.node, "service:" + out.service["ID"].get<std::string>(), check, out.status,
-                   instance.detail.empty() ? instance.state : instance.detail, out.service)};
+    const std::string id = out.service["ID"];
+    // Spring tells by this name that an instance is out of service, and `consul maint` by this id.
+    const bool resting = instance.state == catalog::kInMaintenance;
+    out.checks = {check_json(out.node, "serfHealth", "Serf Health Status", "passing",
+                             "the node is a member", nullptr),
+                  check_json(out.node, (resting ? "_service_maintenance:" : "service:") + id,
+                             resting ? "Service Maintenance Mode" : "Service '" + name + "' check",
+                             out.status, instance.detail.empty() ? instance.state : instance.detail,
+                             out.service)};
     return out;
+}
+
+// As serf numbers them.
+int status_of(Standing standing) {
+    constexpr int kAlive = 1;
+    constexpr int kLeft = 3;
+    constexpr int kFailed = 4;
+    if (standing == Standing::Left) return kLeft;
+    return present(standing) ? kAlive : kFailed;
+}
+
+// `consul members` ends in a panic without the tags.
+json member_json(const std::string& name, const Endpoint& at, Standing standing) {
+    return {{"Name", name},
+            {"Addr", at.ip},
+            {"Port", at.port},
+            {"Status", status_of(standing)},
+            {"Tags", {{"role", "consul"}, {"dc", kDatacenter}, {"vsn", "2"}}}};
 }
 
 }  // namespace
@@ -111,17 +130,26 @@ Entry entry_of(const catalog::Service& service, const catalog::Instance& instanc
 json self_of(const agent::Agent& agent) {
     const auto name = display_name(agent, agent.self());
     const auto self = agent.membership().find(agent.self());
-    const auto address = self ? self->claim.endpoint.ip : std::string{};
-    return {{"Config",
-             {{"Datacenter", kDatacenter},
-              {"PrimaryDatacenter", kDatacenter},
-              {"NodeName", name},
-              {"NodeID", uuid_of(agent.self())},
-              {"Server", true},
-              {"Version", SHOAL_VERSION}}},
-            {"Member",
-             {{"Name", name}, {"Addr", address}, {"Status", 1}, {"Tags", {{"dc", kDatacenter}}}}},
-            {"Meta", json::object()}};
+    return {
+        {"Config",
+         {{"Datacenter", kDatacenter},
+          {"PrimaryDatacenter", kDatacenter},
+          {"NodeName", name},
+          {"NodeID", uuid_of(agent.self())},
+          {"Server", true},
+          {"Version", SHOAL_VERSION}}},
+        {"Member", member_json(name, self ? self->claim.endpoint : Endpoint{}, Standing::Alive)},
+        {"Stats", {{"build", {{"version", SHOAL_VERSION}}}}},
+        {"Meta", json::object()}};
+}
+
+json members_of(const agent::Agent& agent) {
+    json out = json::array();
+    for (const auto& member : agent.membership().members()) {
+        out.push_back(member_json(display_name(agent, member.claim.about), member.claim.endpoint,
+                                  member.standing));
+    }
+    return out;
 }
 
 json nodes_of(const agent::Agent& agent) {

@@ -19,6 +19,8 @@ struct Entry {
 
 [[nodiscard]] nlohmann::json self_of(const agent::Agent& agent);
 [[nodiscard]] nlohmann::json nodes_of(const agent::Agent& agent);
+// Those that are lost or have left, too.
+[[nodiscard]] nlohmann::json members_of(const agent::Agent& agent);
 
 // Of all services, by name and then always in the same order; or of those with that name alone.
 [[nodiscard]] std::vector<Entry> entries_of(const Services& services, const std::string& name = "");

@@ -117,6 +117,9 @@ void answer_values(const FaceCall& call, const std::string& key) {
             plain(403, "Permission denied: this face only reads; --face consul=ADDRESS,write"));
     }
     if (method == "PUT") {
+        if (call.has("flags") && call.word("flags") != "0") {
+            return call.respond(plain(400, "flags: values have none here; put it into the value"));
+        }
         if (key.empty() || key.size() > kKeyMax) {
             return call.respond(plain(400, "a key of 1 to " + std::to_string(kKeyMax) + " bytes"));
         }

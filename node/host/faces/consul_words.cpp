@@ -20,13 +20,25 @@ http::Response with_headers(http::Response response, std::uint64_t index) {
     return response;
 }
 
+// "1.5" -> 1500
+std::optional<std::int64_t> thousandths(std::string_view number) {
+    constexpr std::uint32_t kWholeMost = 1'000'000'000;  // as hours too, it fits into the sum
+    const auto point = std::min(number.find('.'), number.size());
+    const auto whole = api::parse_number<std::uint32_t>(number.substr(0, point));
+    const std::string behind{number.substr(std::min(point + 1, number.size()))};
+    const auto part = api::parse_number<std::uint32_t>((behind + "000").substr(0, 3));
+    if (!whole || !part || *whole > kWholeMost) return std::nullopt;
+    return std::int64_t{*whole} * 1000 + *part;
+}
+
 }  // namespace
 
 std::optional<milliseconds> parse_wait(const std::string& text) {
     constexpr std::array<std::pair<std::string_view, std::int64_t>, 4> kUnits{
         {{"ms", 1}, {"s", 1000}, {"m", 60'000}, {"h", 3'600'000}}};
-    constexpr std::string_view kDigits = "0123456789";
+    constexpr std::string_view kDigits = "0123456789.";
     constexpr std::size_t kTextMost = 64;  // keeps the sum within its type
+    if (text == "0") return milliseconds{0};
     if (text.empty() || text.size() > kTextMost) return std::nullopt;
     milliseconds out{0};
     // Programs in Go write 90 seconds as "1m30s".
@@ -35,11 +47,11 @@ std::optional<milliseconds> parse_wait(const std::string& text) {
         rest.remove_prefix(digits.size());
         const auto word = rest.substr(0, rest.find_first_of(kDigits));
         rest.remove_prefix(word.size());
-        const auto number = api::parse_number<std::uint32_t>(digits);
+        const auto number = thousandths(digits);
         const auto* unit = std::find_if(kUnits.begin(), kUnits.end(),
                                         [&](const auto& one) { return one.first == word; });
         if (!number || unit == kUnits.end()) return std::nullopt;
-        out += milliseconds{*number * unit->second};
+        out += milliseconds{*number * unit->second / 1000};
     }
     return out;
 }

@@ -22,7 +22,7 @@ void answer_when_new(const FaceCall& call, Changes::Prefixes prefixes,
 // Consul says what is wrong in plain text.
 [[nodiscard]] http::Response plain(int status, std::string text);
 
-// "30s", "120000ms", "5m"; nothing if it is none.
+// "30s", "120000ms", "1m30s", "1.5s"; nothing if it is none.
 [[nodiscard]] std::optional<std::chrono::milliseconds> parse_wait(const std::string& text);
 
 }  // namespace shoal::host::consul

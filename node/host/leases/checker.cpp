@@ -2,6 +2,7 @@
 
 #include "node/host/net/address.h"
 
+#include <asio/connect.hpp>
 #include <asio/ip/tcp.hpp>
 #include <asio/post.hpp>
 #include <asio/steady_timer.hpp>
@@ -10,6 +11,7 @@
 #include <memory>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace shoal::host {
 namespace {
@@ -30,10 +32,39 @@ Finding judge(const registry::Answer& answer) {
             said};
 }
 
-struct Knock {
-    tcp::socket socket;
-    asio::steady_timer deadline;
-};
+// Of "localhost:8080", "10.0.0.1:8080" or "[::1]:8080". Asks name servers, so not for the loop.
+Result<std::vector<tcp::endpoint>> resolved(asio::thread_pool& threads, const std::string& target) {
+    const auto colon = target.rfind(':');
+    if (colon == std::string::npos) return fail(Errc::Malformed, "expected HOST:PORT");
+    // Go's programs mean their own host by ":8080".
+    const auto host = colon == 0 ? "localhost" : target.substr(0, colon);
+    asio::error_code error;
+    const auto found = tcp::resolver{threads}.resolve(host, target.substr(colon + 1),
+                                                      tcp::resolver::numeric_service, error);
+    if (error) return fail(Errc::NotFound, error.message());
+    return std::vector<tcp::endpoint>{found.begin(), found.end()};
+}
+
+// Tries the addresses in turn, until one accepts or the time is over.
+void knock(asio::io_context& loop, const catalog::Check& check,
+           const Result<std::vector<tcp::endpoint>>& at, std::function<void(Finding)> done) {
+    const auto subject = "TCP to " + check.target;
+    if (!at) return done({.output = subject + ": " + at.error().detail});
+    const auto socket = std::make_shared<tcp::socket>(loop);
+    const auto deadline =
+        std::make_shared<asio::steady_timer>(loop, milliseconds{check.timeout_ms});
+    deadline->async_wait([socket](const asio::error_code& error) {
+        asio::error_code ignored;
+        if (!error) socket->close(ignored);
+    });
+    asio::async_connect(*socket, *at,
+                        [socket, deadline, subject, done = std::move(done)](
+                            const asio::error_code& error, const tcp::endpoint& /*where*/) {
+                            deadline->cancel();
+                            if (error) return done({.output = subject + ": " + error.message()});
+                            done({Health::Passing, subject + " is accepted"});
+                        });
+}
 
 }  // namespace
 
@@ -86,27 +117,14 @@ void Checker::ask_http(const catalog::Check& check, std::function<void(Finding)>
 }
 
 void Checker::ask_tcp(const catalog::Check& check, std::function<void(Finding)> done) {
-    const auto at = parse_endpoint(check.target, 0);
-    const auto address = at ? to_address(at->ip) : Result<asio::ip::address>{fail(at.error())};
-    if (!address) {
-        return asio::post(loop_, [done = std::move(done), why = address.error().detail] {
-            done({.output = why});
-        });
+    if (const auto at = parse_endpoint(check.target, 0)) {
+        const std::vector<tcp::endpoint> one{{*to_address(at->ip), at->port}};
+        return knock(loop_, check, one, std::move(done));
     }
-    const auto knock =
-        std::make_shared<Knock>(Knock{tcp::socket{loop_}, asio::steady_timer{loop_}});
-    knock->deadline.expires_after(milliseconds{check.timeout_ms});
-    knock->deadline.async_wait([knock](const asio::error_code& error) {
-        asio::error_code ignored;
-        if (!error) knock->socket.close(ignored);
+    asio::post(threads_, [this, check, done = std::move(done)]() mutable {
+        asio::post(loop_, [&loop = loop_, check, at = resolved(threads_, check.target),
+                           done = std::move(done)] { knock(loop, check, at, done); });
     });
-    knock->socket.async_connect(
-        {*address, at->port},
-        [knock, target = check.target, done = std::move(done)](const asio::error_code& error) {
-            knock->deadline.cancel();
-            if (error) return done({.output = "TCP to " + target + ": " + error.message()});
-            done({Health::Passing, "TCP to " + target + " is accepted"});
-        });
 }
 
 }  // namespace shoal::host

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "node/catalog/registration.h"
+#include "node/host/leases/probes.h"
 #include "node/host/registry/transfer.h"
 
 #include <asio/io_context.hpp>
@@ -9,14 +10,9 @@
 
 #include <cstddef>
 #include <functional>
-#include <string>
+#include <memory>
 
 namespace shoal::host {
-
-struct Finding {
-    catalog::Health health = catalog::Health::Critical;
-    std::string output{};
-};
 
 class Checker {
 public:

@@ -21,7 +21,6 @@ using std::chrono::milliseconds;
 
 constexpr std::chrono::seconds kTendEvery{1};
 constexpr std::chrono::seconds kShareEvery{3};  // looks at all that anybody has registered
-constexpr std::chrono::hours kDropAfter{72};
 constexpr std::string_view kNodes = "node/";
 // So long after the last change nothing is left to take over: longer than another node waits.
 constexpr std::chrono::seconds kQuiet{60};
@@ -29,10 +28,6 @@ constexpr std::chrono::seconds kQuiet{60};
 // Not all at one moment, for thousands may have been registered at one.
 milliseconds some_of(std::uint32_t every_ms) {
     return milliseconds{random_u64() % std::max<std::uint32_t>(every_ms, 1)};
-}
-
-bool is_looked_at(const Check& check) {
-    return check.kind == Check::Kind::Http || check.kind == Check::Kind::Tcp;
 }
 
 std::string key_of(const std::string& id) {
@@ -80,7 +75,7 @@ Result<void> Leases::take(catalog::Registration wish) {
     }
     // Clients register again whenever they are unsure: what is known of its health stays.
     if (known != all_.end()) wish.maintenance = known->second.what.maintenance;
-    const bool same = known != all_.end() && known->second.what.check == wish.check;
+    const bool same = known != all_.end() && known->second.what.checks() == wish.checks();
     if (same) {
         wish.health = known->second.what.health;
         wish.output = known->second.what.output;
@@ -110,20 +105,23 @@ void Leases::keep(catalog::Registration what) {
     const auto now = std::chrono::steady_clock::now();
     const auto id = what.id;
     Lease lease{.what = std::move(what), .ill_since = now};
-    lease.next = now + (is_looked_at(lease.what.check) ? milliseconds{0}
-                                                       : milliseconds{lease.what.check.every_ms});
+    lease.probes = probes_of(lease.what);
+    for (Probe& probe : lease.probes) {
+        probe.next = probe.is_looked_at() ? now : now + probe.every();
+    }
     lease.bytes = catalog::encode_registration(lease.what).size();
     publish(lease);
     all_.insert_or_assign(id, std::move(lease));
 }
 
-bool Leases::hear(const std::string& id, Health health, const std::string& output) {
+bool Leases::hear(const std::string& id, Health health, const std::string& output,
+                  std::size_t check) {
     resume();
     const auto found = all_.find(id);
-    if (found == all_.end()) return false;
-    auto& lease = found->second;
-    lease.next = std::chrono::steady_clock::now() + milliseconds{lease.what.check.every_ms};
-    judge(lease, health, output);
+    if (found == all_.end() || check >= found->second.probes.size()) return false;
+    Probe& probe = found->second.probes[check];
+    probe.next = std::chrono::steady_clock::now() + probe.every();
+    judge(found->second, check, {health, output});
     return true;
 }
 
@@ -160,12 +158,15 @@ const catalog::Registration* Leases::find(const std::string& id) const {
     return found == all_.end() ? nullptr : &found->second.what;
 }
 
-std::string Leases::with_check(const std::string& name) const {
-    const auto found = std::find_if(all_.begin(), all_.end(), [&](const auto& item) {
-        const auto& check = item.second.what.check;
-        return check.kind == Check::Kind::Ttl && check.target == name;
-    });
-    return found == all_.end() || name.empty() ? std::string{} : found->first;
+std::optional<Leases::CheckOf> Leases::with_check(const std::string& name) const {
+    if (name.empty()) return std::nullopt;
+    for (const auto& [id, lease] : all_) {
+        for (std::size_t i = 0; i < lease.probes.size(); ++i) {
+            const auto& check = lease.probes[i].check;
+            if (check.kind == Check::Kind::Ttl && check.target == name) return CheckOf{id, i};
+        }
+    }
+    return std::nullopt;
 }
 
 // What stands in this node's log since an earlier start is its own still.
@@ -184,11 +185,13 @@ void Leases::resume() {
         if (at->second.record.tombstone) continue;
         auto what = catalog::decode_registration(at->second.record.value.view());
         if (!what) continue;
-        // Whoever has to say that he lives could not while this agent was away.
-        const auto every = what->check.every_ms;
         Lease lease{.what = std::move(*what), .ill_since = now};
-        lease.next =
-            now + (is_looked_at(lease.what.check) ? some_of(every) : 2 * milliseconds{every});
+        lease.probes = probes_of(lease.what);
+        for (Probe& probe : lease.probes) {
+            // Whoever has to say that he lives could not while this agent was away.
+            probe.next =
+                now + (probe.is_looked_at() ? some_of(probe.check.every_ms) : 2 * probe.every());
+        }
         lease.bytes = at->second.record.value.size();
         const auto id = lease.what.id;
         all_.emplace(id, std::move(lease));
@@ -230,12 +233,11 @@ void Leases::tend() {
     }
     std::vector<std::string> gone;
     for (auto& [id, lease] : all_) {
-        tend(lease, now);
-        const auto& check = lease.what.check;
-        const auto patience =
-            check.drop_after_ms == 0 ? milliseconds{kDropAfter} : milliseconds{check.drop_after_ms};
+        for (std::size_t check = 0; check < lease.probes.size(); ++check) {
+            tend(lease, check, now);
+        }
         const bool is_ill = lease.what.health == Health::Critical;
-        if (is_ill && now - lease.ill_since > patience) gone.push_back(id);
+        if (is_ill && now - lease.ill_since > patience_of(lease.probes)) gone.push_back(id);
     }
     for (const auto& id : gone) {
         drop(id);
@@ -243,26 +245,32 @@ void Leases::tend() {
     alarm_.set_in(kTendEvery, [this] { tend(); });
 }
 
-void Leases::tend(Lease& lease, Time now) {
-    const auto& check = lease.what.check;
-    if (check.kind == Check::Kind::None || lease.next > now || lease.asking) return;
-    if (check.kind == Check::Kind::Ttl) {
-        if (lease.what.health != Health::Critical) {
-            judge(lease, Health::Critical, "it has not said for too long that it is well");
+void Leases::tend(Lease& lease, std::size_t check, Time now) {
+    Probe& probe = lease.probes[check];
+    if (probe.check.kind == Check::Kind::None || probe.next > now || probe.asking) return;
+    if (!probe.is_looked_at()) {
+        if (probe.found.health != Health::Critical) {
+            judge(lease, check, {Health::Critical, "it has not said for too long that it is well"});
         }
         return;
     }
-    lease.asking = checker_.look(check, [this, id = lease.what.id, check](const Finding& finding) {
-        const auto found = all_.find(id);
-        if (found == all_.end()) return;
-        found->second.asking = false;
-        if (found->second.what.check == check) judge(found->second, finding.health, finding.output);
-    });
-    if (lease.asking) lease.next = now + milliseconds{check.every_ms};
+    probe.asking = checker_.look(
+        probe.check, [this, id = lease.what.id, check, asked = probe.check](Finding finding) {
+            const auto found = all_.find(id);
+            if (found == all_.end()) return;
+            // It may have been registered anew meanwhile.
+            auto& probes = found->second.probes;
+            if (check >= probes.size() || probes[check].check != asked) return;
+            probes[check].asking = false;
+            judge(found->second, check, std::move(finding));
+        });
+    if (probe.asking) probe.next = now + probe.every();
 }
 
 // Others hear of changes alone, and once why it is ill from the beginning.
-void Leases::judge(Lease& lease, Health health, const std::string& output) {
+void Leases::judge(Lease& lease, std::size_t check, Finding finding) {
+    lease.probes[check].found = std::move(finding);
+    const auto& [health, output] = worst_of(lease.probes);
     auto& what = lease.what;
     const bool is_first_word = what.output.empty() && !output.empty();
     if (what.health == health && !is_first_word) return;

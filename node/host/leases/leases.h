@@ -13,7 +13,9 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
+#include <vector>
 
 namespace shoal::host {
 
@@ -30,8 +32,10 @@ public:
     // name; TooLarge: there are too many; Unavailable: this node is in no cluster.
     [[nodiscard]] Result<void> take(catalog::Registration wish);
 
-    // A service's own word of its health. False: nobody registered it here.
-    bool hear(const std::string& id, catalog::Health health, const std::string& output);
+    // A service's own word of its health, for the check at that place among its checks. False:
+    // nobody registered that here.
+    bool hear(const std::string& id, catalog::Health health, const std::string& output,
+              std::size_t check = 0);
 
     // Takes it out of service without forgetting it, or back in. False: nobody registered it here.
     bool set_maintenance(const std::string& id, bool on);
@@ -41,27 +45,31 @@ public:
 
     [[nodiscard]] const catalog::Registration* find(const std::string& id) const;
 
-    // The id of the service whose client calls its own word of health so; empty: there is none.
-    [[nodiscard]] std::string with_check(const std::string& name) const;
+    struct CheckOf {
+        std::string id{};
+        std::size_t check = 0;
+    };
+
+    // The word of health that its client calls so.
+    [[nodiscard]] std::optional<CheckOf> with_check(const std::string& name) const;
 
 private:
     using Time = std::chrono::steady_clock::time_point;
 
     struct Lease {
         catalog::Registration what{};
-        Time next{};       // the next look; or when its own word is missed
+        std::vector<Probe> probes{};
         Time ill_since{};  // critical without a break
         std::size_t bytes = 0;
-        bool asking = false;  // a look is under way
     };
 
     void tend();
-    void tend(Lease& lease, Time now);
+    void tend(Lease& lease, std::size_t check, Time now);
     void keep(catalog::Registration what);
     [[nodiscard]] bool has_room(const catalog::Registration& what) const;
     void share();
     void resume();
-    void judge(Lease& lease, catalog::Health health, const std::string& output);
+    void judge(Lease& lease, std::size_t check, Finding finding);
     void publish(const Lease& lease);
 
     Node& node_;
