@@ -10,11 +10,11 @@ namespace shoal::chaos {
 
 void add_ports(job::Spec& spec) {
     // Two jobs want the same port, and the errand has its own now for itself, now shared.
-    static const std::map<std::string, std::uint16_t> kPorts{
+    static const std::map<std::string, std::uint16_t> ports{
         {"picky-0", 80}, {"picky-1", 80}, {"job-1", 81}, {"job-3", 82}, {"errand-0", 83}};
-    const auto port = kPorts.find(spec.name);
+    const auto port = ports.find(spec.name);
     // With a port, what must not run twice would count as a server.
-    if (port == kPorts.end() || spec.restart == job::RestartPolicy::Never) return;
+    if (port == ports.end() || spec.restart == job::RestartPolicy::Never) return;
     spec.container.ports = {{.host_port = port->second, .container_port = 8000}};
     spec.container.publish = spec.remove_after_ms == 0 ? job::Publish::Ingress : job::Publish::Host;
     placement::share_ports(spec, nullptr, true);

@@ -24,6 +24,19 @@ agent::HostFacts said(const std::string& id, std::optional<Blob> what) {
     return {{{std::string{agent::kServicePrefix} + id, std::move(what)}}};
 }
 
+// Of each service that anybody knows: the running nodes that look after it.
+std::map<std::string, std::vector<NodeId>> holders_in(const Cluster& cluster) {
+    std::map<std::string, std::vector<NodeId>> out;
+    for (const auto& m : cluster.machines()) {
+        if (!m->runs()) continue;
+        for (const auto& lease : leases_at(*m)) {
+            auto& own = out[lease.what.id];
+            if (lease.node == m->id) own.push_back(m->id);
+        }
+    }
+    return out;
+}
+
 }  // namespace
 
 void Registrations::run_until(Instant end) {
@@ -76,14 +89,7 @@ void Registrations::tend(Machine& m) {
 }
 
 std::optional<std::string> Registrations::wrong() const {
-    std::map<std::string, std::vector<NodeId>> holders;
-    for (const auto& m : cluster_.machines()) {
-        if (!m->runs()) continue;
-        for (const auto& lease : leases_at(*m)) {
-            auto& own = holders[lease.what.id];
-            if (lease.node == m->id) own.push_back(m->id);
-        }
-    }
+    auto holders = holders_in(cluster_);
     for (const auto& [id, nodes] : holders) {
         if (nodes.size() == 1) continue;
         return id + " is looked after by " + std::to_string(nodes.size()) + " nodes";

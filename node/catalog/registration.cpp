@@ -100,7 +100,7 @@ Result<void> validate(const Registration& registration) {
     }
     if (one.more_checks.size() >= kChecksMax) return bad("checks", "at most 8");
     for (const Check& check : one.checks()) {
-        if (const auto good = validate_check(check); !good) return good;
+        if (auto good = validate_check(check); !good) return good;
     }
     if (one.output.size() > kOutputMax) return bad("output", "up to 1024 bytes");
     return {};

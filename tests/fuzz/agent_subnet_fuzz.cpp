@@ -19,6 +19,7 @@ void take(ByteView bytes) {
 
 }  // namespace
 
+// NOLINTNEXTLINE(readability-identifier-naming): libFuzzer decides the name.
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     take({data, size});
     fuzz::Feed feed{data, size};

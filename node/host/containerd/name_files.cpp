@@ -63,7 +63,7 @@ Result<NetworkPlace> NameFiles::make(const placement::StartContainer& request,
     const auto& wished = request.container.process;
     const auto folder = folder_ + "/" + name;
     if (const auto made = make_own_files(folder); !made) return fail(made.error());
-    const NetworkPlace out{attachment.namespace_path, folder + "/hosts", folder + "/resolv.conf"};
+    NetworkPlace out{attachment.namespace_path, folder + "/hosts", folder + "/resolv.conf"};
     auto own_name = wished.hostname.empty() ? hostname_of(slot) : wished.hostname;
     if (!wished.domainname.empty()) own_name = own_name + "." + wished.domainname + " " + own_name;
     const auto gateway = known.network.bridge().subnet.gateway();

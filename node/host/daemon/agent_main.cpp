@@ -42,7 +42,8 @@ public:
     explicit Process(const AgentOptions& options) : options_(options), signals_(loop_) {}
 
     Result<void> start(const MakeRuntime& make_containerd) {
-        const auto make_runtime = [make_containerd, names = names_](auto& loop, RuntimeBirth birth,
+        const auto make_runtime = [make_containerd, names = names_](asio::io_context& loop,
+                                                                    RuntimeBirth birth,
                                                                     Runtime::Report report) {
             birth.names = names;
             return make_containerd(loop, std::move(birth), std::move(report));

@@ -4,10 +4,13 @@
 #include "node/base/bytes.h"
 #include "node/catalog/zone.h"
 
-#include <ldns/ldns.h>
 #include <memory>
 #include <string>
 #include <vector>
+
+// Without this, ldns makes macros of bool, true and false for all that is compiled after it.
+#define HAVE_STDBOOL_H 1
+#include <ldns/ldns.h>
 
 namespace shoal::host::dns {
 

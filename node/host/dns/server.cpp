@@ -130,7 +130,7 @@ Result<Endpoint> Server::listen(const Endpoint& at, const std::vector<Endpoint>&
     return impl_->listen(at, upstream);
 }
 
-void Server::open(const std::string& name, Inside inside) {
+void Server::open(const std::string& name, const Inside& inside) {
     impl_->open(name, inside);
 }
 

@@ -33,7 +33,7 @@ public:
     };
 
     // Answers there as well, until close(name). Before tell(name) nothing is passed on from there.
-    void open(const std::string& name, Inside inside);
+    void open(const std::string& name, const Inside& inside);
     void close(const std::string& name);
     // From now on this is answered there, before all that others are told.
     void tell(const std::string& name, std::shared_ptr<const Near> near);

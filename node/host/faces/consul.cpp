@@ -152,7 +152,7 @@ json own_checks(const Known& known, const Question& /*question*/) {
     json out = json::object();
     for (const auto& check :
          node_checks(known, {.name = display_name(known.agent, known.agent.self())})) {
-        if (check["ServiceID"] != "") out[check["CheckID"].get<std::string>()] = check;
+        if (check["CheckID"] != "serfHealth") out[check["CheckID"].get<std::string>()] = check;
     }
     return out;
 }

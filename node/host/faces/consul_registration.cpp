@@ -16,12 +16,12 @@ using nlohmann::json;
 
 // Null: there is none.
 const json& member(const json& object, std::string_view name) {
-    static const json kNone;
-    if (!object.is_object()) return kNone;
+    static const json none;
+    if (!object.is_object()) return none;
     for (auto at = object.begin(); at != object.end(); ++at) {
         if (http::lower(at.key()) == name) return at.value();
     }
-    return kNone;
+    return none;
 }
 
 std::uint32_t number_in(const json& object, std::string_view name, std::uint32_t otherwise) {
@@ -58,7 +58,7 @@ Result<void> read_kind(const json& from, Check& out) {
     for (const auto* name : {"args", "scriptargs", "script", "dockercontainerid", "aliasservice",
                              "aliasnode", "udp", "osservice"}) {
         const auto& said = member(from, name);
-        if (said.empty() || said == "") continue;
+        if (said.is_string() ? text_in(from, name).empty() : said.empty()) continue;
         return fail(Errc::Malformed, std::string{"check: "} + name +
                                          ": no node runs such a check; use http, tcp, grpc or ttl");
     }

@@ -10,8 +10,8 @@
 namespace shoal::host::oci {
 namespace {
 
-constexpr std::size_t kUsageFileMax = 1024 * 1024;  // /proc/stat names each interrupt
-constexpr std::uint64_t kNoLimit = 1ULL << 60U;     // version 1 says "none" with a number near 2^63
+constexpr std::size_t kUsageFileMax = std::size_t{1024} * 1024;  // /proc/stat names each interrupt
+constexpr std::uint64_t kNoLimit = 1ULL << 60U;  // version 1 says "none" with a number near 2^63
 
 std::string_view first_line(std::string_view text) {
     return text.substr(0, text.find('\n'));
