@@ -110,6 +110,7 @@ class Lint(unittest.TestCase):
         self.write("node/two.cpp", PROJECT["node/two.cpp"] + "int third() { return 3; }\n")
         self.commit("2026-01-03T12:00:00Z")
         self.assertIn("1 files changed, 0 known to be clean, 1 looked at", self.lint(0))
+        shutil.rmtree(os.path.join(self.tree, "build/release"))  # as in another clone
         self.assertIn("1 files changed, 1 known to be clean, 0 looked at", self.lint(0))
         self.assertIn("node/old.cpp:1:5: error: invalid case style for function 'Old'",
                       self.lint(1, LINT_SINCE=self.empty_commit()))

@@ -177,7 +177,8 @@ def main() -> None:
         return
     verdicts.forget_old()
     began = time.monotonic()
-    wrong = check(Tidy(build[0], files, lines), unknown, verdicts)
+    # With nothing to look at, nobody has configured a build.
+    wrong = check(Tidy(build[0], files, lines), unknown, verdicts) if unknown else set()
     print(f"clang-tidy: {len(files)} files changed, {len(files) - len(unknown)} known to be clean, "
           f"{len(unknown)} looked at in {time.monotonic() - began:.0f} s, {len(wrong)} with findings")
     sys.exit(1 if wrong else 0)
