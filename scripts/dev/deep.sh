@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154  # root comes from ./dev
 # The deep tests: what takes minutes and seldom finds anything new. Each run of `./dev test` has one part.
 
-deep_parts=(host threads clang sim mutants package demo stacks soak)
+deep_parts=(host cli threads clang sim mutants package demo stacks soak)
 asked_parts=(tidy consul) # never in the gate
 
 # deep [PART..]: without any, all of them.
@@ -19,10 +19,17 @@ deep() {
     done
 }
 
-# What reads bytes from the world, under the sanitizers; then every fuzz target, longer than the gate has.
-deep_host() {
-    local tests=(api compose host registry network cli rocks crowd chaos) fuzzers
-    mapfile -t fuzzers < <(fuzz_targets)
+# What reads bytes from the world, under the sanitizers. In two parts, for compiling both takes half an hour.
+host_fuzzers='^(host|registry)_'
+
+deep_host() { under_sanitizers "$(fuzz_targets | grep -E "$host_fuzzers")" host registry network rocks; }
+
+deep_cli() { under_sanitizers "$(fuzz_targets | grep -vE "$host_fuzzers")" api compose cli crowd chaos; }
+
+# under_sanitizers FUZZERS TEST..: these unit tests; then the fuzz targets, one a line, longer than the gate has.
+under_sanitizers() {
+    local tests=("${@:2}") fuzzers
+    mapfile -t fuzzers <<<"$1"
     compile sanitized "${tests[@]/%/_tests}" "${fuzzers[@]}"
     run_tests sanitized unit -R "^($(any_of "${tests[@]}"))\.unit$"
     fuzz_seed=1 fuzz_all 15 "${fuzzers[@]}"
