@@ -307,7 +307,12 @@ void Agent::on(Instant now, const Tick& tick, Effects& out) {
         bury_the_long_dead(now);
         forget_the_gone();
     }
-    if (leave_by_ <= now) follow_leave(now, out);
+    run_errands(now, out);
+    // A step of leaving may be done as soon as it begins: a node alone has nothing to hand over.
+    while (leave_by_ <= now) {
+        follow_leave(now, out);
+        run_errands(now, out);
+    }
 }
 
 void Agent::bury_the_long_dead(Instant now) {

@@ -115,6 +115,14 @@ TEST(Leaving, WaitsForAMinuteUntilOthersHaveWhatWasWrittenHere) {
     EXPECT_TRUE(has<MustStop>(out));
 }
 
+TEST(Leaving, LeavesNothingDueAfterATick) {
+    Lone lone;
+    (void)lone.starts();
+    (void)lone.synced(lone.step(Leave{false, seconds{20}}));
+    (void)lone.step(Tick{{3000}});
+    EXPECT_GT(lone.agent().wakeup(), lone.now());
+}
+
 TEST(Leaving, WithNothingRunningTakesAMoment) {
     Lone lone;
     (void)lone.starts();
