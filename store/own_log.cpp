@@ -63,6 +63,12 @@ std::optional<Blob> OwnLog::said(const std::string& key) const {
     return known == log_.records().end() ? std::nullopt : value_of(known->second.record);
 }
 
+bool OwnLog::is_pending(const std::string& key) const {
+    if (queue_.contains(key) || waiting_.contains(key)) return true;
+    return staged_ && std::any_of(staged_->delta.records.begin(), staged_->delta.records.end(),
+                                  [&](const Record& record) { return record.key == key; });
+}
+
 bool OwnLog::fits(const std::string& key, const std::optional<Blob>& value) const {
     if (!value) return true;
     const auto before = sizes_.find(key);

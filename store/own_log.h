@@ -46,6 +46,9 @@ public:
     // Something waits and nothing is staged.
     [[nodiscard]] bool ready() const { return !staged_ && (touched_ || !queue_.empty()); }
 
+    // What was published last of that fact is not in the log yet.
+    [[nodiscard]] bool is_pending(const std::string& key) const;
+
     // Makes the next batch out of what waits; it is staged until `commit`.
     [[nodiscard]] Batch stage(Instant now);
     [[nodiscard]] Batch staged_rows() const;  // to ask for again after a failure

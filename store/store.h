@@ -86,6 +86,9 @@ public:
 
     [[nodiscard]] const OriginLog& own_log() const { return own_.log(); }
 
+    // What was published last of that fact is not on the disk, and so not in own_log().
+    [[nodiscard]] bool is_pending(const std::string& key) const { return own_.is_pending(key); }
+
     // Equal on two nodes that hold the same.
     [[nodiscard]] std::uint64_t logs_fingerprint() const;
 

@@ -1,7 +1,9 @@
 """Services that shoal did not start: their checks, who looks after them, and very many of them."""
+import concurrent.futures
 import http.client
 import http.server
 import json
+import resource
 import socket
 import threading
 
@@ -56,6 +58,46 @@ class Registered(FacesTest):
         a.kill()
         a.start()
         until(lambda: not self.services(a), "also after a restart", a)
+
+    def changes(self, node):
+        """Ways to change a service, each with the state that it has afterwards; None: it is gone."""
+        def consul(what, body=None):
+            return lambda: self.ask(node.consul, "PUT", "/v1/agent/" + what, json.dumps(body))[0]
+
+        def eureka(method, what, body=None):
+            return lambda: self.ask(node.eureka, method, "/eureka/apps/" + what, body and json.dumps(body),
+                                    {"Content-Type": "application/json"})[0]
+
+        def api(method, what, *body):
+            return lambda: node.api(method, "/v1/services/" + what, *body)[0]
+        instance = {"instanceId": "e", "app": "E", "hostName": "127.0.0.1", "ipAddr": "127.0.0.1", "status": "UP"}
+        return {
+            "c": [(consul("service/register", {"Name": "c", "Check": {"TTL": "1h"}}), "critical"),
+                  (consul("check/pass/service:c"), "passing"), (consul("service/deregister/c"), None)],
+            "e": [(eureka("POST", "E", {"instance": instance}), "passing"),
+                  (eureka("PUT", "E/e?status=DOWN"), "critical"), (eureka("DELETE", "E/e"), None)],
+            "s": [(api("PUT", "s", {"name": "s"}), "passing"),
+                  (api("POST", "s/health", {"health": "warning"}), "warning"), (api("DELETE", "s"), None)]}
+
+    def test_a_change_is_listed_when_it_is_answered(self):
+        a, = self.with_faces("a")
+        for name, changes in self.changes(a).items():
+            for change, state in changes * 20:
+                self.assertIn(change(), (200, 204))
+                self.assertEqual(self.services(a).get((name, name)), state, name)
+
+    def test_a_change_is_not_confirmed_while_the_disk_is_full(self):
+        a, = self.with_faces("a")
+        first = [changes[0] for changes in self.changes(a).values()]
+        resource.prlimit(a.process.pid, resource.RLIMIT_FSIZE, (0, resource.RLIM_INFINITY))
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            self.assertEqual(list(pool.map(lambda one: one[0](), first)), [503] * 3)
+        resource.prlimit(a.process.pid, resource.RLIMIT_FSIZE, (resource.RLIM_INFINITY,) * 2)
+        for change, _ in first:
+            until(lambda change=change: change() in (200, 204), "there is room again", a)
+        a.kill()
+        a.start()
+        self.assertEqual(sorted(name for name, _ in self.services(a)), ["c", "e", "s"])
 
     def test_a_page_of_any_length_is_well(self):
         class Page(http.server.BaseHTTPRequestHandler):

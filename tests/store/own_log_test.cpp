@@ -50,6 +50,19 @@ TEST_F(OwnLogs, ShowAndSendNothingBeforeItIsOnDisk) {
     EXPECT_EQ(sent[0].head.boot, 1U);
 }
 
+TEST_F(OwnLogs, SayWhichFactsAreNotOnDiskYet) {
+    const auto first = lone.step(fact("a", "1"));
+    (void)lone.step(fact("b", "2"));
+    EXPECT_TRUE(lone.store().is_pending("a"));
+    EXPECT_TRUE(lone.store().is_pending("b"));
+    EXPECT_FALSE(lone.store().is_pending("c"));
+    const auto second = lone.synced(first);
+    EXPECT_FALSE(lone.store().is_pending("a"));
+    EXPECT_TRUE(lone.store().is_pending("b"));
+    (void)lone.synced(second);
+    EXPECT_FALSE(lone.store().is_pending("b"));
+}
+
 TEST_F(OwnLogs, GatherWhileABatchIsAway) {
     const auto first = lone.step(fact("a", "1"));
     EXPECT_TRUE(lone.step(fact("b", "2")).empty());

@@ -7,6 +7,7 @@
 #include "node/host/daemon/requests.h"
 #include "node/host/daemon/views.h"
 #include "node/host/faces/known_services.h"
+#include "node/host/leases/kept.h"
 #include "node/host/leases/leases.h"
 
 #include <chrono>
@@ -85,6 +86,10 @@ http::Response not_registered(const Call& call) {
                      "shoal service ls says with which; ask that one: --node NAME");
 }
 
+void confirm_service(const Call& call) {
+    answer_when_kept(call.node, call.name, answer({{"id", call.name}}), call.respond);
+}
+
 // What has changed since the number that the token has; without one, that all has to be read anew.
 // A number says nothing to another node, so it stands behind the node's id.
 json view_changes(const NodeId& self, const Changes& changes, const Changes::Prefixes& prefixes,
@@ -134,7 +139,8 @@ void register_service(const Call& call) {
         if (self) wish->address = self->claim.endpoint.ip;
     }
     const auto taken = call.leases.take(std::move(*wish));
-    call.respond(taken ? answer({{"id", call.name}}) : error(taken.error()));
+    if (!taken) return call.respond(error(taken.error()));
+    confirm_service(call);
 }
 
 void tell_health(const Call& call) {
@@ -144,14 +150,14 @@ void tell_health(const Call& call) {
          {catalog::Health::Passing, catalog::Health::Warning, catalog::Health::Critical}) {
         if (health != std::string{to_string(one)} || !output.is_string()) continue;
         const bool known = call.leases.hear(call.name, one, output.get<std::string>());
-        return call.respond(known ? answer({{"id", call.name}}) : not_registered(call));
+        return known ? confirm_service(call) : call.respond(not_registered(call));
     }
     call.respond(error(Errc::Malformed, "health: passing, warning or critical"));
 }
 
 void deregister_service(const Call& call) {
-    const bool known = call.leases.drop(call.name);
-    call.respond(known ? answer({{"id", call.name}}) : not_registered(call));
+    if (!call.leases.drop(call.name)) return call.respond(not_registered(call));
+    confirm_service(call);
 }
 
 void watch_registry(const Call& call) {

@@ -4,6 +4,7 @@
 #include "node/host/daemon/requests.h"
 #include "node/host/faces/consul_registration.h"
 #include "node/host/faces/consul_words.h"
+#include "node/host/leases/kept.h"
 #include "node/host/leases/leases.h"
 
 #include <algorithm>
@@ -39,22 +40,32 @@ http::Response no_service(const std::string& id) {
     return plain(404, "Unknown service ID \"" + id + "\"; register it first");
 }
 
-http::Response answer_to(const Result<void>& taken) {
-    if (taken) return plain(200, "");
-    const auto code = taken.error().code;
-    return plain(code == Errc::Conflict   ? 409
-                 : code == Errc::TooLarge ? 429
-                                          : 400,
-                 taken.error().detail);
+http::Response refusal_of(const Error& why) {
+    return plain(why.code == Errc::Conflict   ? 409
+                 : why.code == Errc::TooLarge ? 429
+                                              : 400,
+                 why.detail);
 }
 
-void take(const FaceCall& call) {
+// Answers a change of a service; `known`: somebody has registered it here.
+void conclude(const FaceCall& call, const std::string& id, bool known) {
+    if (!known) return call.respond(no_service(id));
+    answer_when_kept(call.node, id, plain(200, ""), call.respond);
+}
+
+void take(const FaceCall& call, catalog::Registration wish) {
+    const auto id = call.leases.take(std::move(wish));
+    if (!id) return call.respond(refusal_of(id.error()));
+    conclude(call, *id, true);
+}
+
+void take_service(const FaceCall& call) {
     const auto body = body_of(call.request);
     if (!body) return call.respond(plain(400, "Request decode failed: " + body.error().detail));
-    call.respond(answer_to(registration_in(*body).and_then([&](catalog::Registration wish) {
-        if (wish.address.empty()) wish.address = own_address(call);
-        return call.leases.take(std::move(wish));
-    })));
+    auto wish = registration_in(*body);
+    if (!wish) return call.respond(refusal_of(wish.error()));
+    if (wish->address.empty()) wish->address = own_address(call);
+    take(call, std::move(*wish));
 }
 
 // A check by itself belongs to a service that is there.
@@ -63,7 +74,7 @@ void take_check(const FaceCall& call) {
     const auto* known = call.leases.find(text_in(body, "serviceid"));
     if (known == nullptr) return call.respond(no_service(text_in(body, "serviceid")));
     auto check = check_in(body);
-    if (!check) return call.respond(answer_to(fail(check.error())));
+    if (!check) return call.respond(refusal_of(check.error()));
     if (check->kind == Check::Kind::None) {
         return call.respond(plain(400, "check: expected one of http, tcp, grpc and ttl"));
     }
@@ -72,12 +83,12 @@ void take_check(const FaceCall& call) {
     auto changed = *known;
     changed.add(std::move(*check));
     changed.health = text_in(body, "status") == "passing" ? changed.health : Health::Critical;
-    call.respond(answer_to(call.leases.take(std::move(changed))));
+    take(call, std::move(changed));
 }
 
 void hear(const FaceCall& call, const std::string& name, Health health, const std::string& output) {
     const auto [id, check] = check_called(call.leases, name);
-    call.respond(call.leases.hear(id, health, output, check) ? plain(200, "") : no_service(id));
+    conclude(call, id, call.leases.hear(id, health, output, check));
 }
 
 std::optional<Health> health_of(std::string_view word) {
@@ -105,14 +116,13 @@ bool answer_agent(const FaceCall& call, const std::string& what) {
         call.respond(
             plain(403, "Permission denied: this face only reads; --face consul=ADDRESS,write"));
     } else if (what == "service/register") {
-        take(call);
+        take_service(call);
     } else if (what == "check/register") {
         take_check(call);
     } else if (const auto id = behind("service/deregister/")) {
-        call.respond(call.leases.drop(*id) ? plain(200, "") : no_service(*id));
+        conclude(call, *id, call.leases.drop(*id));
     } else if (const auto kept = behind("service/maintenance/")) {
-        const bool known = call.leases.set_maintenance(*kept, call.word("enable") != "false");
-        call.respond(known ? plain(200, "") : no_service(*kept));
+        conclude(call, *kept, call.leases.set_maintenance(*kept, call.word("enable") != "false"));
     } else if (behind("check/deregister/")) {
         call.respond(plain(200, ""));  // It goes with its service.
     } else if (const auto updated = behind("check/update/")) {

@@ -4,6 +4,7 @@
 #include "node/host/faces/eureka_shapes.h"
 #include "node/host/faces/known_services.h"
 #include "node/host/http/text.h"
+#include "node/host/leases/kept.h"
 #include "node/host/leases/leases.h"
 
 #include <algorithm>
@@ -81,13 +82,18 @@ void read(const FaceCall& call, const std::vector<std::string>& parts) {
     call.respond(by_vip ? shown(call, eureka::applications_json({})) : status_only(404));
 }
 
+// Answers a change of an instance; `known`: somebody has registered it here.
+void conclude(const FaceCall& call, const std::string& id, bool known) {
+    if (!known) return call.respond(status_only(404));
+    answer_when_kept(call.node, id, status_only(200), call.respond);
+}
+
 void take(const FaceCall& call, const std::string& app) {
     const auto body = body_of(call.request);
     auto wish = body ? eureka::registration_in(*body, app) : std::nullopt;
     if (!wish) {
         return call.respond(http::json_error(400, "malformed", "expected {\"instance\": {..}}"));
     }
-    const auto id = wish->id;
     const auto health = wish->health;
     const auto taken = call.leases.take(std::move(*wish));
     if (!taken) {
@@ -96,8 +102,8 @@ void take(const FaceCall& call, const std::string& app) {
                                              taken.error().detail));
     }
     // Whoever registers again may have changed his mind about his health.
-    call.leases.hear(id, health, "as it says itself");
-    call.respond(status_only(204));
+    call.leases.hear(*taken, health, "as it says itself");
+    answer_when_kept(call.node, *taken, status_only(204), call.respond);
 }
 
 // A word that it lives, or that somebody wants it out of service.
@@ -112,7 +118,7 @@ void hear(const FaceCall& call, const std::vector<std::string>& parts) {
         const auto health = said.empty() || said == "UP" ? Health::Passing : Health::Critical;
         known = call.leases.hear(id, health, said);
     }
-    call.respond(status_only(known ? 200 : 404));
+    conclude(call, id, known);
 }
 
 }  // namespace
@@ -137,7 +143,7 @@ void answer_eureka(const FaceCall& call) {
     if (method == "POST" && parts.size() == 2) return take(call, parts[1]);
     if (parts.size() < 3 || parts.size() > 4) return call.respond(status_only(404));
     if (method == "DELETE" && parts.size() == 3) {
-        return call.respond(status_only(call.leases.drop(parts[2]) ? 200 : 404));
+        return conclude(call, parts[2], call.leases.drop(parts[2]));
     }
     if (method == "PUT" || method == "DELETE") return hear(call, parts);
     call.respond(status_only(405));

@@ -57,11 +57,11 @@ Leases::Leases(asio::io_context& loop, Node& node) : node_(node), checker_(loop)
     tend();
 }
 
-Result<void> Leases::take(catalog::Registration wish) {
+Result<std::string> Leases::take(catalog::Registration wish) {
     resume();
     if (node_.member() == nullptr) return fail(Errc::Unavailable, "this node is in no cluster");
     if (wish.id.empty()) wish.id = wish.name;
-    if (const auto good = validate(wish); !good) return good;
+    if (const auto good = validate(wish); !good) return fail(good.error());
     const auto& agent = node_.member()->agent();
     if (is_name_of_job(agent, wish.name)) {
         return fail(Errc::Conflict, "a job has the name '" + wish.name + "'; choose another");
@@ -85,9 +85,8 @@ Result<void> Leases::take(catalog::Registration wish) {
         wish.since = node_.clock().wall();
     }
     wish.moves = catalog::moves_of(agent.self(), leases_in(agent, wish.id), wish);
-    if (known != all_.end() && known->second.what == wish) return {};
-    keep(std::move(wish));
-    return {};
+    if (known == all_.end() || known->second.what != wish) keep(wish);
+    return wish.id;
 }
 
 bool Leases::has_room(const catalog::Registration& what) const {

@@ -28,9 +28,10 @@ public:
     // `node` must outlive it.
     Leases(asio::io_context& loop, Node& node);
 
-    // Registers a service, or changes one. Malformed: says what is wrong; Conflict: a job has the
-    // name; TooLarge: there are too many; Unavailable: this node is in no cluster.
-    [[nodiscard]] Result<void> take(catalog::Registration wish);
+    // Registers a service, or changes one, and returns its id. Malformed: says what is wrong;
+    // Conflict: a job has the name; TooLarge: there are too many; Unavailable: this node is in no
+    // cluster.
+    [[nodiscard]] Result<std::string> take(catalog::Registration wish);
 
     // A service's own word of its health, for the check at that place among its checks. False:
     // nobody registered that here.
