@@ -52,9 +52,11 @@ class Numbers(TwoNodes):
         for text in asked:
             text = text.replace("$__rate_interval", "1m").replace("$project", "nine")
             until(lambda text=text: self.query(text), f"an answer to {text}", *agents)
+        # The last sample of a node may be older than its replica, or than the first visit to that.
+        until(lambda: self.query("container_network_receive_bytes_total{name='nine/web.0'} > 0"),
+              "what the replica received is counted", *agents)
         began = self.query("time() - container_start_time_seconds{name='nine/web.0'}")
         self.assertTrue(0 <= began[0][1] < 600, began)
-        self.assertGreater(self.query("container_network_receive_bytes_total{name='nine/web.0'}")[0][1], 0)
         self.second.kill_tree()
         until(lambda: self.nodes("shoal_node_up") == {"n1": 1, "n2": 0}, "the node is missed", self.first.agent)
         until(lambda: self.nodes("up{job='services'}") == {"n1": 1}, "the other replica alone is read",

@@ -6,7 +6,9 @@ from harness import main, until
 class Dns(FacesTest):
     def test_names_lead_to_services_replicas_and_nodes(self):
         a, b = self.begin()
-        until(lambda: self.dig(b, "web.shop.shoal.internal") == ["127.0.0.1"], "it has an address", b)
+        # The name server hears of a replica a moment after the API does.
+        until(lambda: len(self.dig(b, "SRV", "web.shop.shoal.internal")) == 2, "both have a name", b)
+        self.assertEqual(self.dig(b, "web.shop.shoal.internal"), ["127.0.0.1"])
         places = self.dig(b, "SRV", "_http._tcp.web.shop.shoal.internal")
         self.assertEqual([place.split()[3] for place in places],
                          ["0.web.shop.shoal.internal.", "1.web.shop.shoal.internal."])
