@@ -21,6 +21,8 @@ struct Wish {
     std::string port{};
     std::vector<std::string> tags{};
     std::string http{};
+    std::vector<std::string> headers{};
+    bool insecure = false;
     std::string tcp{};
     std::string ttl{};
     std::string every = "10s";
@@ -36,9 +38,16 @@ Outcome<Json> check_of(const Wish& wish, const std::string& wanted) {
     if (!every) {
         return failed({Exit::Usage, wanted, "'" + text + "' is no duration", "as in 10s or 1m"});
     }
+    if (wish.http.empty() && (wish.insecure || !wish.headers.empty())) {
+        return failed({Exit::Usage, wanted,
+                       "--check-header and --check-insecure are for a check by HTTP",
+                       "add --check-http ADDRESS"});
+    }
     return Json{{"kind", kind},
                 {"target", wish.http.empty() ? wish.tcp : wish.http},
-                {"every_ms", every->count()}};
+                {"every_ms", every->count()},
+                {"headers", wish.headers},
+                {"insecure", wish.insecure}};
 }
 
 Outcome<Exit> register_service(Context& context, const Wish& wish) {
@@ -101,6 +110,8 @@ void add_register_commands(Program& program, CLI::App& group) {
     registration.add_option("--id", wish->id, "of this instance (default: the name)");
     registration.add_option("--tag", wish->tags, "repeatable");
     registration.add_option("--check-http", wish->http, "an address that answers while it is well");
+    registration.add_option("--check-header", wish->headers, "'Name: value' for it; repeatable");
+    registration.add_flag("--check-insecure", wish->insecure, "any certificate will do for it");
     registration.add_option("--check-tcp", wish->tcp, "HOST:PORT that is open while it is well");
     registration.add_option("--ttl", wish->ttl, "it says itself that it is well, this often");
     registration.add_option("--every", wish->every, "between two looks (default: 10s)");

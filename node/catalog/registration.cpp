@@ -12,6 +12,7 @@ namespace shoal::catalog {
 namespace {
 
 constexpr std::size_t kListMax = 64;
+constexpr std::size_t kHeadersMax = 16;
 constexpr std::size_t kTextMax = 512;
 constexpr std::uint32_t kWeightMost = 65'535;
 
@@ -32,11 +33,23 @@ bool is_name(const std::string& text) {
            });
 }
 
+// One line of a request: a line break in it would begin another.
+bool is_header(const std::string& text) {
+    const auto colon = text.find(':');
+    const auto is_control = [](unsigned char c) { return c < ' ' || c == 0x7F; };
+    return colon != std::string::npos && is_name(text.substr(0, colon)) && is_text(text) &&
+           std::none_of(text.begin(), text.end(), is_control);
+}
+
 Result<void> validate_check(const Check& check) {
     if (!is_text(check.target)) return bad("check.target", "up to 512 bytes");
     if (check.kind == Check::Kind::Http && !check.target.starts_with("http://") &&
         !check.target.starts_with("https://")) {
         return bad("check.target", "an address that begins with http:// or https://");
+    }
+    if (check.headers.size() > kHeadersMax ||
+        !std::all_of(check.headers.begin(), check.headers.end(), is_header)) {
+        return bad("check.headers", "at most 16 lines as 'Name: value', of up to 512 bytes");
     }
     if (check.every_ms < kCheckEveryLeast) return bad("check.every_ms", "at least 1000");
     if (check.timeout_ms == 0 || check.timeout_ms > kCheckTimeoutMost) {

@@ -41,6 +41,8 @@ struct Check {
     std::uint32_t every_ms = 10'000;  // between two looks, or between two words of its own
     std::uint32_t timeout_ms = 5'000;
     std::uint32_t drop_after_ms = 0;  // it is forgotten when it was critical for so long; 0: 3 days
+    std::vector<std::string> headers{};  // of Http: "Name: value"
+    bool insecure = false;               // of Http: any certificate will do
     friend bool operator==(const Check&, const Check&) = default;
 
     [[nodiscard]] friend constexpr bool valid(Kind one) { return one <= Kind::Tcp; }
@@ -49,7 +51,8 @@ struct Check {
 };
 
 auto fields(Is<Check> auto& v) {
-    return std::tie(v.kind, v.target, v.every_ms, v.timeout_ms, v.drop_after_ms);
+    return std::tie(v.kind, v.target, v.every_ms, v.timeout_ms, v.drop_after_ms, v.headers,
+                    v.insecure);
 }
 
 struct Registration {

@@ -172,6 +172,11 @@ TEST(Registrations, SayWhatIsWrongWithThem) {
                 }),
                 StartsWith("check.target: "));
     EXPECT_THAT(wrong([](auto& one) { one.check.every_ms = 10; }), StartsWith("check.every_ms: "));
+    EXPECT_EQ(wrong([](auto& one) { one.check.headers = {"X-Token: a b"}; }), "");
+    for (const std::string header : {"X-Token", ": a", "X Token: a", "X-Token: a\r\nHost: b"}) {
+        EXPECT_THAT(wrong([&](auto& one) { one.check.headers = {header}; }),
+                    StartsWith("check.headers: "));
+    }
 }
 
 TEST_F(Services, NameASharedPortAndNotTheOneForMembers) {

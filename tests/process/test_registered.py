@@ -5,10 +5,17 @@ import http.server
 import json
 import resource
 import socket
+import ssl
 import threading
 
+from debian import Certificates
 from faces import WEB, FacesTest
 from harness import UnixConnection, free_port, main, until
+
+
+class Quiet(http.server.BaseHTTPRequestHandler):
+    def log_message(self, *_):
+        pass
 
 
 class Registered(FacesTest):
@@ -99,22 +106,52 @@ class Registered(FacesTest):
         a.start()
         self.assertEqual(sorted(name for name, _ in self.services(a)), ["c", "e", "s"])
 
+    def serve(self, page, certificate=None):
+        """The port of a web server."""
+        server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), page)
+        if certificate:
+            tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+            tls.load_cert_chain(*certificate)
+            server.socket = tls.wrap_socket(server.socket, server_side=True)
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        self.addCleanup(server.server_close)
+        self.addCleanup(server.shutdown)
+        return server.server_port
+
+    def test_a_check_brings_its_token_and_may_take_any_certificate(self):
+        class Page(Quiet):
+            def do_GET(self):
+                self.send_response(200 if self.headers["X-Token"] == "sesame" else 401)
+                self.end_headers()
+        url = f"https://127.0.0.1:{self.serve(Page, Certificates(self.root).sign('own'))}/"
+        a, = self.with_faces("a")
+        token = ("--check-header", "X-Token: sesame")
+        for name, flags in (("both", (*token, "--check-insecure")), ("wary", token), ("mute", ("--check-insecure",))):
+            ran = a.cli("service", "register", name, "--check-http", url, *flags)
+            self.assertEqual(ran.code, 0, ran)
+        check = {"HTTP": url, "Header": {"X-Token": ["sesame"]}, "TLSSkipVerify": True, "Method": "HEAD"}
+
+        def register(**more):
+            body = json.dumps({"Name": "consul-way", "Check": {**check, **more}})
+            return self.ask(a.consul, "PUT", "/v1/agent/service/register", body)[:2]
+        self.assertEqual(register(Method="POST"), (400, "check: method: expected GET or HEAD"))
+        self.assertEqual(register(), (200, ""))
+        self.shows(a, ("service", "ls", "wary"), "critical: ", "certificate")
+        self.shows(a, ("service", "ls", "mute"), "critical: HTTP 401")
+        until(lambda: [name for (name, _), state in self.services(a).items() if state == "passing"] ==
+              ["both", "consul-way"], "those with both are well", a)
+        self.assertNotIn("sesame", json.dumps(a.api("GET", "/v1/services")[1]))
+        self.assertEqual(a.cli("service", "register", "tcp", *token).code, 2)
+
     def test_a_page_of_any_length_is_well(self):
-        class Page(http.server.BaseHTTPRequestHandler):
+        class Page(Quiet):
             def do_GET(self):
                 self.send_response(200)
                 self.send_header("Content-Length", str(1 << 20))
                 self.end_headers()
                 self.wfile.write(b"x" * (1 << 20))
-
-            def log_message(self, *_):
-                pass
-        server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Page)
-        threading.Thread(target=server.serve_forever, daemon=True).start()
-        self.addCleanup(server.server_close)
-        self.addCleanup(server.shutdown)
         a, _ = self.begin()
-        ran = a.cli("service", "register", "long", "--check-http", f"http://127.0.0.1:{server.server_port}/")
+        ran = a.cli("service", "register", "long", "--check-http", f"http://127.0.0.1:{self.serve(Page)}/")
         self.assertEqual(ran.code, 0, ran)
         until(lambda: self.services(a) == {("long", "long"): "passing"}, "it is well", a)
 

@@ -57,6 +57,8 @@ std::optional<catalog::Check> check_in(const json& from) {
         out.every_ms = from.value("every_ms", out.every_ms);
         out.timeout_ms = from.value("timeout_ms", out.timeout_ms);
         out.drop_after_ms = from.value("drop_after_ms", out.drop_after_ms);
+        out.headers = from.value("headers", out.headers);
+        out.insecure = from.value("insecure", out.insecure);
         return out;
     } catch (const json::exception&) {
         return std::nullopt;

@@ -81,6 +81,24 @@ Result<void> read_kind(const json& from, Check& out) {
     return read_time(from, "ttl", out.every_ms);
 }
 
+// How a check by HTTP asks. Whoever answers a HEAD answers a GET, too.
+Result<void> read_request(const json& from, Check& out) {
+    if (out.kind != Check::Kind::Http) return {};
+    const auto method = http::lower(text_in(from, "method"));
+    if (!method.empty() && method != "get" && method != "head") {
+        return fail(Errc::Malformed, "check: method: expected GET or HEAD");
+    }
+    const auto& headers = member(from, "header");
+    for (auto at = headers.begin(); headers.is_object() && at != headers.end(); ++at) {
+        for (const auto& value : at.value()) {
+            if (value.is_string())
+                out.headers.push_back(at.key() + ": " + value.get<std::string>());
+        }
+    }
+    out.insecure = member(from, "tlsskipverify") == true || member(from, "tls_skip_verify") == true;
+    return {};
+}
+
 Result<void> read_checks(const json& body, catalog::Registration& out) {
     const auto& list = member(body, "checks");
     if (list.size() > catalog::kChecksMax)
@@ -110,6 +128,7 @@ Result<Check> check_in(const json& from) {
     Check out;
     const auto read =
         read_kind(from, out)
+            .and_then([&] { return read_request(from, out); })
             .and_then([&] { return read_time(from, "timeout", out.timeout_ms); })
             .and_then([&] {
                 return read_time(from, "deregistercriticalserviceafter", out.drop_after_ms);

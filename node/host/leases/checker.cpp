@@ -96,7 +96,11 @@ bool Checker::look(const catalog::Check& check, std::function<void(Finding)> don
 
 void Checker::ask_http(const catalog::Check& check, std::function<void(Finding)> done) {
     const milliseconds patience{check.timeout_ms};
-    registry::Question question{.url = check.target, .connect_in = patience};
+    // Headers may hold a token, which a redirect must not carry to another server.
+    registry::Question question{
+        .url = check.target, .secrets = check.headers, .connect_in = patience};
+    question.identity.anybody = check.insecure;
+    question.identity.place = "the node's /etc/ssl/certs, or let the check take any certificate";
     question.stalled_after =
         std::max(std::chrono::seconds{1}, std::chrono::ceil<std::chrono::seconds>(patience));
     // However long the page is: what it says is not read.
