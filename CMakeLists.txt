@@ -1,5 +1,6 @@
 cmake_minimum_required(VERSION 3.25)
-project(shoal VERSION 0.1.0 LANGUAGES CXX)
+# The last release. cmake/version.cmake derives the version of a build from it.
+project(shoal VERSION 0.2.0 LANGUAGES CXX)
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
@@ -7,6 +8,7 @@ set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 
 include(cmake/flags.cmake)
+include(cmake/libraries.cmake)
 include(cmake/targets.cmake)
 
 # In dependency order; each folder's CMakeLists.txt names the one library it builds and all that

@@ -1,13 +1,11 @@
 # The command line. shoal::cli holds every command but `agent` and speaks to a node through the HTTP
 # API alone; the executable `shoal` adds the daemon.
 find_package(CLI11 REQUIRED)
-find_package(CURL REQUIRED)
-find_package(fmt REQUIRED)
 find_package(nlohmann_json REQUIRED)
-find_package(yaml-cpp REQUIRED)
 
 shoal_library(cli TOGETHER EXCLUDE main.cpp agent_command.cpp
-    DEPENDS shoal::base shoal::job shoal::api shoal::compose CLI11::CLI11 CURL::libcurl fmt::fmt nlohmann_json::nlohmann_json yaml-cpp
+    DEPENDS shoal::base shoal::job shoal::api shoal::compose shoal::version CLI11::CLI11 CURL::libcurl external::fmt
+    nlohmann_json::nlohmann_json external::yaml
     PRECOMPILE <fmt/format.h> <nlohmann/json.hpp>)
 
 if(TARGET shoal_containerd AND EXISTS ${PROJECT_SOURCE_DIR}/node/host/daemon/agent_main.cpp)

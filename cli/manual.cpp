@@ -1,6 +1,7 @@
 // The hidden `__manual`: the page for man(1), made of the words of --help, so that it can never say
 // less or otherwise.
 #include "cli/commands.h"
+#include "node/base/version.h"
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
@@ -87,7 +88,7 @@ void add_commands_of(const CLI::App& app, const std::string& line, std::string& 
 }
 
 std::string manual(const CLI::App& root) {
-    std::string out = ".TH SHOAL 1 \"\" \"shoal " SHOAL_VERSION "\" \"User Commands\"\n";
+    std::string out = ".TH SHOAL 1 \"\" \"shoal " + build_version() + "\" \"User Commands\"\n";
     out += ".SH NAME\nshoal \\- container scheduler and service registry with no master\n";
     out += ".SH SYNOPSIS\n.B shoal\n.RI [ options ]\n.I command\n.RI [ words ]\n";
     out += kAbout;

@@ -9,6 +9,7 @@
 #include "cli/text.h"
 #include "cli/volume.h"
 #include "cli/word_order.h"
+#include "node/base/version.h"
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
@@ -58,7 +59,8 @@ Program::Program(World& world)
     app_->fallthrough();  // global flags may stand after the command
     app_->footer(kFooter);
     app_->set_help_flag("-h,--help", "say what a command does and takes");
-    app_->set_version_flag("--version", "shoal " SHOAL_VERSION, "say the version of this program");
+    app_->set_version_flag("--version", "shoal " + build_version(),
+                           "say the version of this program");
     app_->add_option("-o,--output", words_.format, "table, wide, json, yaml or name")
         ->type_name("FORMAT");
     app_->add_flag("-q,--quiet", words_.flags.shape.quiet, "names only, or nothing but the answer");

@@ -1,5 +1,7 @@
 // `shoal version`: of this program and of the agent that answers. Without an agent: exit 7, so that
 // a script can wait for one.
+#include "node/base/version.h"
+
 #include "cli/commands.h"
 #include "cli/text.h"
 
@@ -16,10 +18,10 @@ std::string agent_line(const Json& agent) {
 Outcome<Exit> version(Context& context) {
     const auto agent =
         context.client.call({.wanted = "ask the agent's version", .path = "/v1/version"});
-    const Json own = {{"version", SHOAL_VERSION}};
+    const Json own = {{"version", build_version()}};
     View view{{{"shoal", own}, {"agent", agent ? agent->body : Json{}}},
-              {SHOAL_VERSION},
-              fmt::format("shoal  {}\n", SHOAL_VERSION),
+              {build_version()},
+              fmt::format("shoal  {}\n", build_version()),
               {}};
     if (agent) view.text += agent_line(agent->body);
     print(view, context.flags.shape, context.world.out);

@@ -2,6 +2,7 @@
 
 #include "node/base/backlog.h"
 #include "node/base/check.h"
+#include "node/base/version.h"
 #include "store/rocks_queue.h"
 #include "store/rocks_wiper.h"
 
@@ -114,8 +115,8 @@ Result<void> check_known(const std::string& path) {
                            std::find(kFamilies.begin(), kFamilies.end(), name) != kFamilies.end();
         if (!known) {
             return fail(Errc::Refused, path + " was written by a newer shoal (it has a table '" +
-                                           name +
-                                           "'); this is " SHOAL_VERSION ". Nothing was changed");
+                                           name + "'); this is " + build_version() +
+                                           ". Nothing was changed");
         }
     }
     return {};

@@ -1,19 +1,11 @@
 # The world: sockets, keys and files around one agent. The only library that links asio and sodium.
-find_package(Threads REQUIRED)
-find_package(spdlog REQUIRED)
-find_package(PkgConfig REQUIRED)
-pkg_check_modules(sodium REQUIRED IMPORTED_TARGET libsodium)
 find_package(nlohmann_json REQUIRED)
 find_path(SHOAL_ASIO_INCLUDE asio.hpp REQUIRED)
-find_library(SHOAL_HTTP_PARSER http_parser REQUIRED)
-
-find_package(yaml-cpp REQUIRED)
-find_library(SHOAL_LDNS ldns REQUIRED)
 
 shoal_library(host TOGETHER FOLDERS net identity http dns faces leases daemon runtime oci images logs volumes
     EXCLUDE ${SHOAL_IN_REGISTRY}
-    DEPENDS shoal::base shoal::agent shoal::catalog shoal::api shoal::rocks shoal::registry PkgConfig::sodium spdlog::spdlog
-    nlohmann_json::nlohmann_json yaml-cpp ${SHOAL_HTTP_PARSER} ${SHOAL_LDNS} Threads::Threads
+    DEPENDS shoal::base shoal::agent shoal::catalog shoal::api shoal::rocks shoal::registry shoal::version external::sodium
+    nlohmann_json::nlohmann_json external::spdlog external::yaml external::http_parser external::ldns Threads::Threads
     PRECOMPILE <asio/io_context.hpp> <asio/ip/tcp.hpp> <asio/steady_timer.hpp> <nlohmann/json.hpp>)
 target_include_directories(shoal_host SYSTEM PUBLIC ${SHOAL_ASIO_INCLUDE})
 # asio looks for aligned_alloc by a macro of libstdc++, which a source that includes asio before anything

@@ -1,4 +1,5 @@
 // Commands that only ask: what they ask for, and what they print.
+#include "node/base/version.h"
 #include "tests/cli/cli_test.h"
 
 namespace shoal::cli {
@@ -271,13 +272,14 @@ TEST_F(Queries, KvLsListsByPrefix) {
 
 TEST_F(Queries, VersionIsOfBothAndFailsWithoutAnAgent) {
     node_.answers("GET /v1/version", R"({"version": "9.9.9", "proto_min": 1, "proto_max": 2})");
-    EXPECT_EQ(run({"version"}).out, "shoal  " SHOAL_VERSION "\nagent  9.9.9, protocol 1 to 2\n");
-    EXPECT_EQ(run({"version", "-q"}).out, SHOAL_VERSION "\n");
+    EXPECT_EQ(run({"version"}).out,
+              "shoal  " + build_version() + "\nagent  9.9.9, protocol 1 to 2\n");
+    EXPECT_EQ(run({"version", "-q"}).out, build_version() + "\n");
     EXPECT_THAT(run({"version", "-o", "json"}).out, HasSubstr("\"proto_max\": 2"));
     environment_["SHOAL_ADDR"] = "unix://" + node_.folder() + "/none";
     const auto ran = run({"version"});
     EXPECT_EQ(ran.exit, Exit::Unreachable);
-    EXPECT_EQ(ran.out, "shoal  " SHOAL_VERSION "\n");
+    EXPECT_EQ(ran.out, "shoal  " + build_version() + "\n");
 }
 
 TEST_F(Queries, EventsAreATableAndDocuments) {

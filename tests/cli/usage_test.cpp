@@ -2,6 +2,7 @@
 #include "cli/dial_stdio.h"
 #include "cli/habits.h"
 #include "cli/text.h"
+#include "node/base/version.h"
 #include "tests/cli/cli_test.h"
 
 #include <cctype>
@@ -196,7 +197,7 @@ TEST_F(Usage, HelpIsAnAnswer) {
 TEST_F(Usage, SaysItsVersionWithoutAnAgent) {
     const auto ran = run({"--version"});
     EXPECT_EQ(ran.exit, Exit::Ok);
-    EXPECT_EQ(ran.out, "shoal " SHOAL_VERSION "\n");
+    EXPECT_EQ(ran.out, "shoal " + build_version() + "\n");
 }
 
 TEST_F(Usage, NamesThatAreAlsoCommandsAreNames) {

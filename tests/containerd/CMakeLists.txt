@@ -1,7 +1,5 @@
 # Against a real containerd that each test starts for itself, in a world of its own: see
 # scripts/lab/world.py. Needs root; without it the tests fail, they do not pass over in silence.
-find_package(Protobuf REQUIRED)
-find_package(gRPC CONFIG REQUIRED)
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 set(world ${Python3_EXECUTABLE} ${PROJECT_SOURCE_DIR}/scripts/lab/world.py)
 set(image ${CMAKE_CURRENT_BINARY_DIR}/busybox.tar)
@@ -14,7 +12,7 @@ add_custom_target(containerd_test_image DEPENDS ${image} ${saved})
 shoal_tests(containerd LABEL containerd RUNNER ${world} DEPENDS shoal::containerd)
 add_dependencies(containerd_tests containerd_test_image)
 target_sources(containerd_tests PRIVATE private_containerd.cpp fake_containerd.cpp)
-target_link_libraries(containerd_tests PRIVATE gRPC::grpc++)
+target_link_libraries(containerd_tests PRIVATE external::grpc)
 # Runs inside of an image that holds nothing else: static, and not instrumented.
 add_executable(containerd_udp_echo udp_echo.cpp)
 target_link_libraries(containerd_udp_echo PRIVATE shoal_flags)

@@ -1,2 +1,1 @@
-find_package(RocksDB REQUIRED)
-shoal_tests(rocks DEPENDS shoal::rocks RocksDB::rocksdb-shared)
+shoal_tests(rocks DEPENDS shoal::rocks external::rocksdb)

@@ -1,14 +1,13 @@
 # containerd: the only library that knows gRPC. Linked by the program and by its own tests, so that
 # everything else of the host builds, is fuzzed and runs under the thread sanitizer without it.
 include(${PROJECT_SOURCE_DIR}/cmake/containerd_protos.cmake)
-find_package(LibArchive REQUIRED)
 shoal_containerd_protos(shoal_containerd_api)
 
 shoal_library(containerd TOGETHER DEPENDS shoal::host shoal::network
     PRECOMPILE <asio/io_context.hpp> <asio/post.hpp> <filesystem> <nlohmann/json.hpp>)
 # g++ 12 sees a mismatch in how asio's coroutine frames are allocated; there is none.
 target_compile_options(shoal_containerd PUBLIC $<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
-target_link_libraries(shoal_containerd PRIVATE shoal_containerd_api LibArchive::LibArchive)
+target_link_libraries(shoal_containerd PRIVATE shoal_containerd_api external::archive)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
     # clang 14 has coroutines and does not say so to libstdc++ and asio.
     target_compile_definitions(shoal_containerd PUBLIC __cpp_impl_coroutine=201902L

@@ -1,4 +1,5 @@
 // `shoal agent`: the process around a node. Signals, logging, the API's doors, and the loop.
+#include "node/base/version.h"
 #include "node/host/contain.h"
 #include "node/host/daemon/daemon.h"
 #include "node/host/daemon/heap.h"
@@ -70,7 +71,7 @@ public:
         if (const auto open = listen_tcp(); !open) return open;
         if (const auto open = open_faces(); !open) return open;
         spdlog::info(
-            "shoal {} answers at unix://{}{}", SHOAL_VERSION, options_.socket,
+            "shoal {} answers at unix://{}{}", build_version(), options_.socket,
             node_->member() == nullptr ? "; in no cluster yet: shoal init or shoal join" : "");
         starter_.tell_ready();
         return {};

@@ -1,5 +1,6 @@
 #include "node/host/daemon/answers.h"
 
+#include "node/base/version.h"
 #include "node/host/daemon/link_views.h"
 #include "node/host/daemon/network_views.h"
 #include "node/host/daemon/views.h"
@@ -43,7 +44,7 @@ http::Response error(const Error& why) {
 }
 
 json view_version() {
-    return {{"version", SHOAL_VERSION}, {"proto_min", kProto.min}, {"proto_max", kProto.max}};
+    return {{"version", build_version()}, {"proto_min", kProto.min}, {"proto_max", kProto.max}};
 }
 
 json view_status(const Node& node) {
@@ -53,7 +54,7 @@ json view_status(const Node& node) {
              {"state", "idle"},
              {"cluster", nullptr},
              {"address", nullptr},
-             {"version", SHOAL_VERSION},
+             {"version", build_version()},
              {"uptime_s", static_cast<double>(node.clock().now().time_since_epoch().count()) / 1e6},
              {"data_dir", options.data_dir},
              {"runtime", to_string(options.runtime)},

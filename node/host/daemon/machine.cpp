@@ -1,5 +1,6 @@
 #include "node/host/daemon/machine.h"
 
+#include "node/base/version.h"
 #include "node/host/contain.h"
 
 #include <algorithm>
@@ -17,7 +18,7 @@ Machine::Machine(asio::io_context& loop, const Clock& clock, Birth birth, const 
       carry_out_(std::move(carry_out)),
       alarm_(loop) {
     if (!recorder_) return;
-    recorder_->header({.version = SHOAL_VERSION,
+    recorder_->header({.version = build_version(),
                        .self = birth.identity.self,
                        .boot = birth.identity.boot,
                        .seed = birth.seed,

@@ -2,6 +2,7 @@
 
 #include "node/api/quantities.h"
 #include "node/base/utf8.h"
+#include "node/base/version.h"
 #include "node/host/daemon/own_address.h"
 #include "node/host/faces/face.h"
 #include "node/host/identity/files.h"
@@ -116,7 +117,7 @@ placement::NodeFacts Node::facts() const {
     if (options_.capacity.memory_bytes != 0) capacity.memory_bytes = options_.capacity.memory_bytes;
     return {.name = options_.name.empty() ? host_name() : options_.name,
             .zone = options_.zone,
-            .version = SHOAL_VERSION,
+            .version = build_version(),
             .labels = options_.labels,
             .capacity = capacity,
             .runtime = options_.runtime != RuntimeKind::None,

@@ -1,6 +1,7 @@
 #include "node/host/daemon/openapi.h"
 
 #include "node/api/exec_frame.h"
+#include "node/base/version.h"
 #include "node/host/daemon/job_schema.h"
 #include "node/host/daemon/route_table.h"
 #include "node/host/daemon/schema.h"
@@ -91,7 +92,7 @@ json view_openapi() {
                     {"description", "the node that is to answer instead of the one asked"},
                     {"schema", schema_of_type("text")}};
     return {{"openapi", "3.0.3"},
-            {"info", {{"title", "shoal"}, {"version", SHOAL_VERSION}}},
+            {"info", {{"title", "shoal"}, {"version", build_version()}}},
             {"paths", std::move(paths)},
             {"components", {{"parameters", {{"node", node}}}, {"schemas", std::move(schemas)}}}};
 }

@@ -1,5 +1,6 @@
 #include "node/host/faces/consul_catalog.h"
 
+#include "node/base/version.h"
 #include "node/host/daemon/node_views.h"
 
 #include <algorithm>
@@ -137,9 +138,9 @@ json self_of(const agent::Agent& agent) {
           {"NodeName", name},
           {"NodeID", uuid_of(agent.self())},
           {"Server", true},
-          {"Version", SHOAL_VERSION}}},
+          {"Version", build_version()}}},
         {"Member", member_json(name, self ? self->claim.endpoint : Endpoint{}, Standing::Alive)},
-        {"Stats", {{"build", {{"version", SHOAL_VERSION}}}}},
+        {"Stats", {{"build", {{"version", build_version()}}}}},
         {"Meta", json::object()}};
 }
 

@@ -1,5 +1,6 @@
 #include "node/host/faces/metrics.h"
 
+#include "node/base/version.h"
 #include "node/host/daemon/views.h"
 
 #include <fmt/format.h>
@@ -148,7 +149,7 @@ std::string metrics_of(Member& member, WallTime now) {
     const auto& agent = member.agent();
     const auto& view = agent.placement().view();
     Samples out;
-    out.add("shoal_build_info", {{"version", SHOAL_VERSION}}, 1);
+    out.add("shoal_build_info", {{"version", build_version()}}, 1);
     for (const auto& [id, promise] : agent.placement().ledger().all()) {
         add_container(out, member, id, promise, now);
     }

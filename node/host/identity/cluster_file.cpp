@@ -1,5 +1,7 @@
 #include "node/host/identity/cluster_file.h"
 
+#include "node/base/version.h"
+
 #include <algorithm>
 #include <charconv>
 #include <optional>
@@ -26,7 +28,7 @@ std::string one_line(std::string_view text) {
 }  // namespace
 
 std::string write_cluster_file(const ClusterFile& file) {
-    return "# Written by shoal " SHOAL_VERSION
+    return "# Written by shoal " + build_version() +
            ". Not meant to be edited.\n"
            "format: " +
            std::to_string(file.format) + "\nneeds: " + file.needs +
@@ -60,7 +62,7 @@ Result<ClusterFile> read_cluster_file(std::string_view text, unsigned newest,
         const auto needed =
             out.needs.empty() ? "a newer shoal" : "shoal " + out.needs + " or newer";
         return fail(Errc::Refused, path + " is of format " + std::to_string(out.format) +
-                                       "; shoal " SHOAL_VERSION " reads up to format " +
+                                       "; shoal " + build_version() + " reads up to format " +
                                        std::to_string(newest) + ": this data directory needs " +
                                        needed);
     }

@@ -1,5 +1,6 @@
 #include "node/host/identity/migration.h"
 
+#include "node/base/version.h"
 #include "node/host/identity/cluster_file.h"
 #include "node/host/identity/files.h"
 
@@ -142,8 +143,7 @@ Result<void> check_way(const FormatPlan& plan, unsigned from, const std::string&
     for (auto format = from; format < plan.newest; ++format) {
         if (step_from(plan, format) != nullptr) continue;
         return fail(Errc::Refused, "data directory " + directory + " is of format " +
-                                       std::to_string(from) +
-                                       ", which shoal " SHOAL_VERSION
+                                       std::to_string(from) + ", which shoal " + build_version() +
                                        " no longer reads: start an older shoal on it first");
     }
     return {};

@@ -1,6 +1,7 @@
 #include "node/host/identity/token.h"
 
 #include "node/base/check.h"
+#include "node/base/version.h"
 #include "node/host/identity/files.h"
 
 #include <sodium.h>
@@ -53,7 +54,7 @@ Result<std::string_view> after_prefix(std::string_view text) {
     }
     if (version != "1") {
         return fail(Errc::Refused, "the join token is of version " + std::string{version} +
-                                       "; shoal " SHOAL_VERSION " reads version 1");
+                                       "; shoal " + build_version() + " reads version 1");
     }
     return text.substr(dash + 1);
 }

@@ -1,5 +1,4 @@
 # The container network of one node: a library of its own, without a loop, a thread or the daemon.
 find_package(nlohmann_json REQUIRED)
-find_package(Threads REQUIRED)
 shoal_library(network TOGETHER DEPENDS shoal::base)
 target_link_libraries(shoal_network PRIVATE nlohmann_json::nlohmann_json Threads::Threads)

@@ -1,12 +1,9 @@
 # Registries of images: a library of its own, the only one of the host that knows libcurl.
-find_package(CURL REQUIRED)
 find_package(nlohmann_json REQUIRED)
-find_package(OpenSSL REQUIRED)
-find_package(PkgConfig REQUIRED)
-pkg_check_modules(sodium REQUIRED IMPORTED_TARGET libsodium)
 find_path(SHOAL_TOML_INCLUDE toml++/toml.h REQUIRED)
 
-shoal_library(registry TOGETHER DEPENDS shoal::base shoal::api shoal::job PkgConfig::sodium nlohmann_json::nlohmann_json
+shoal_library(registry TOGETHER DEPENDS shoal::base shoal::api shoal::job shoal::version external::sodium
+    nlohmann_json::nlohmann_json
     PRECOMPILE <nlohmann/json.hpp>)
 # The host pulls images with this library, so this one cannot link the host: what both need is in here.
 set(shared http/text.cpp images/blob_file.cpp oci/health.cpp oci/image.cpp)

@@ -1,5 +1,6 @@
 #include "node/host/registry/transfer.h"
 
+#include "node/base/version.h"
 #include "node/host/registry/curl_words.h"
 
 #include <algorithm>
@@ -139,7 +140,7 @@ Outcome<Hop> exchange_once(CURL* handle, const Question& question, const std::st
     if (is_same_server(url, question.url)) add(lines, question.secrets);
     curl_easy_setopt(handle, CURLOPT_URL, url.c_str());
     curl_easy_setopt(handle, CURLOPT_HTTPHEADER, lines.get());
-    curl_easy_setopt(handle, CURLOPT_USERAGENT, "shoal/" SHOAL_VERSION);
+    curl_easy_setopt(handle, CURLOPT_USERAGENT, ("shoal/" + build_version()).c_str());
     if (question.method == Question::Method::Head) curl_easy_setopt(handle, CURLOPT_NOBODY, 1L);
     if (question.method == Question::Method::Post) {
         curl_easy_setopt(handle, CURLOPT_POSTFIELDSIZE, static_cast<long>(question.form.size()));

@@ -1,0 +1,52 @@
+# The libraries of others, as targets external::NAME.
+#
+# One program is to run on every current distribution, so it loads only libraries that all of them have under
+# one name: libc, libstdc++, libcurl, OpenSSL and zlib. The rest is linked statically
+# (docs/decisions/licences.md). Where a distribution has no static build, the shared library is used.
+find_package(CURL REQUIRED)
+find_package(OpenSSL REQUIRED)
+find_package(PkgConfig REQUIRED)
+find_package(Threads REQUIRED)
+find_package(ZLIB REQUIRED)
+
+# shoal_external(NAME LIBRARY.. [SHARED TARGET..]): the archives of one target may refer to one another.
+function(shoal_external name)
+    cmake_parse_arguments(ARG "" "" SHARED ${ARGN})
+    foreach(library IN LISTS ARG_UNPARSED_ARGUMENTS)
+        find_library(SHOAL_LIB_${library} NAMES lib${library}.a ${library} REQUIRED)
+        list(APPEND files ${SHOAL_LIB_${library}})
+    endforeach()
+    list(JOIN files , group)
+    add_library(external::${name} INTERFACE IMPORTED)
+    target_link_libraries(external::${name} INTERFACE "$<LINK_GROUP:RESCAN,${group}>" ${ARG_SHARED})
+    list(FILTER files INCLUDE REGEX "\\.a$")
+    set_property(GLOBAL APPEND PROPERTY SHOAL_STATIC_LIBRARIES ${files})
+endfunction()
+
+shoal_external(archive archive lzma zstd SHARED ZLIB::ZLIB)
+shoal_external(http_parser http_parser)
+shoal_external(ldns ldns SHARED OpenSSL::SSL)
+shoal_external(rocksdb rocksdb snappy bz2 lz4 zstd SHARED ZLIB::ZLIB Threads::Threads)
+shoal_external(sodium sodium)
+shoal_external(yaml yaml-cpp)
+
+# containerd is reached over a UNIX socket, so gRPC needs no TLS. Abseil is dozens of archives, which
+# change with its version.
+pkg_check_modules(grpc REQUIRED QUIET grpc++_unsecure)
+list(FILTER grpc_STATIC_LIBRARIES INCLUDE REGEX "^absl_")
+list(REMOVE_DUPLICATES grpc_STATIC_LIBRARIES)
+shoal_external(grpc grpc++_unsecure grpc_unsecure gpr upb address_sorting cares protobuf ${grpc_STATIC_LIBRARIES}
+    SHARED ZLIB::ZLIB Threads::Threads)
+
+# These two are compiled once from their headers.
+foreach(name fmt spdlog)
+    add_library(external_${name} STATIC ${CMAKE_CURRENT_LIST_DIR}/libraries/${name}.cpp)
+    add_library(external::${name} ALIAS external_${name})
+    target_compile_options(external_${name} PRIVATE -w)
+    set_target_properties(external_${name} PROPERTIES CXX_CLANG_TIDY "" EXPORT_COMPILE_COMMANDS OFF)
+endforeach()
+target_compile_definitions(external_spdlog PUBLIC SPDLOG_COMPILED_LIB SPDLOG_FMT_EXTERNAL)
+target_link_libraries(external_spdlog PUBLIC external::fmt Threads::Threads)
+
+# libcurl loads the system's zstd, and must not be handed the functions of the static one.
+add_link_options(LINKER:--exclude-libs,libzstd.a)
