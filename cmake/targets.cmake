@@ -11,9 +11,9 @@ endfunction()
 
 # Most of g++'s time goes into headers, so neighbours in a folder are compiled in one go: half the time.
 # Where a group ends follows from the names alone, so a new file changes its own group and no other. The
-# other compiler takes each source by itself, which finds what one of them only borrowed from another.
+# presets `clang` and `tidy` take each source by itself, which finds what one of them only borrowed from another.
 function(shoal_together target)
-    if(NOT CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    if(NOT CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND NOT SHOAL_FUZZ)
         return()
     endif()
     set(group "")
@@ -22,8 +22,8 @@ function(shoal_together target)
         file(RELATIVE_PATH name ${PROJECT_SOURCE_DIR} ${source})
         string(MD5 hash ${name})
         string(SUBSTRING ${hash} 0 6 hash)
-        math(EXPR ends "0x${hash} % 5")
-        if(size EQUAL 0 OR size EQUAL 6 OR ends EQUAL 0)
+        math(EXPR ends "0x${hash} % 10")
+        if(size EQUAL 0 OR size EQUAL 12 OR ends EQUAL 0)
             string(MAKE_C_IDENTIFIER ${name} group)
             set(size 0)
         endif()
@@ -32,13 +32,14 @@ function(shoal_together target)
     endforeach()
     set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP)
     # It takes the sources of a group for headers.
-    target_compile_options(${target} PRIVATE -Wno-subobject-linkage)
+    target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
 endfunction()
 
 # shoal_library(NAME [DEPENDS ...] [PRECOMPILE ...]): all .cpp files directly in this folder become
-# shoal::NAME. PRECOMPILE: more headers that most of them include. TOGETHER: see above.
+# shoal::NAME. PRECOMPILE: more headers that most of them include. TOGETHER: see above. COLD: it runs once
+# for a command, so optimising it fully would cost minutes and save nothing that anybody notices.
 function(shoal_library name)
-    cmake_parse_arguments(ARG "TOGETHER" "" "DEPENDS;EXCLUDE;FOLDERS;PRECOMPILE" ${ARGN})
+    cmake_parse_arguments(ARG "COLD;TOGETHER" "" "DEPENDS;EXCLUDE;FOLDERS;PRECOMPILE" ${ARGN})
     file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp)
     foreach(folder IN LISTS ARG_FOLDERS)
         file(GLOB more CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/*.cpp)
@@ -51,8 +52,15 @@ function(shoal_library name)
     add_library(shoal::${name} ALIAS shoal_${name})
     target_link_libraries(shoal_${name} PUBLIC shoal_flags ${ARG_DEPENDS})
     shoal_precompile(shoal_${name} ${ARG_PRECOMPILE})
-    if(ARG_TOGETHER)
+    # The other libraries have planted bugs, which replace single sources; no sanitized build has those.
+    if(ARG_TOGETHER OR SHOAL_FUZZ)
         shoal_together(shoal_${name} ${sources})
+    endif()
+    # Only the simulator needs the speed, and optimising instrumented code takes most of the time.
+    if(ARG_TOGETHER AND SHOAL_FUZZ)
+        target_compile_options(shoal_${name} PRIVATE -O0)
+    elseif(ARG_COLD)
+        target_compile_options(shoal_${name} PRIVATE $<$<CONFIG:Release>:-O1>)
     endif()
 endfunction()
 

@@ -11,7 +11,6 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-constexpr std::uint32_t kAll = 1'000'000;
 constexpr double kLossyBytesMax = 1500;
 
 // One in a hundred hears nothing for 20 s, hears everything for 20 s, and so on.
@@ -46,10 +45,6 @@ void few_lossy(Stage& stage) {
     stage.none_is_lost_oftener(bad, 1);
     crowd.heal();
     stage.settles(seconds{10});
-}
-
-void nothing_false(Outcome& outcome) {
-    outcome.no_false_deaths();
 }
 
 void lossy(Stage& stage, std::uint32_t loss_percent) {

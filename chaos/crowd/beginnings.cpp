@@ -41,10 +41,6 @@ void mass_restart(Stage& stage) {
     stage.settles(seconds{30});
 }
 
-void nothing_false(Outcome& outcome) {
-    outcome.no_false_deaths();
-}
-
 }  // namespace
 
 std::vector<Scenario> beginnings() {

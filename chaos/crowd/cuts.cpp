@@ -11,8 +11,6 @@ namespace {
 
 using std::chrono::seconds;
 
-constexpr std::uint32_t kAll = 1'000'000;
-
 // How many views are wrong while the crowd is in two: near ones lost, far ones kept.
 std::size_t wrong_views(const Crowd& crowd, const std::map<Host, std::uint32_t>& far) {
     std::size_t out = 0;
@@ -136,10 +134,6 @@ void found_behind_firewalls(Outcome& outcome) {
     outcome.at_most("process killed to all know", percentile(outcome.all_verdict, 99), seconds{4});
     outcome.no_false_deaths();
     outcome.bytes_at_most(1500);
-}
-
-void nothing_false(Outcome& outcome) {
-    outcome.no_false_deaths();
 }
 
 }  // namespace

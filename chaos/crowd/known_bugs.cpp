@@ -11,8 +11,6 @@ namespace {
 
 using std::chrono::seconds;
 
-constexpr std::uint32_t kAll = 1'000'000;
-
 // A tenth, and whoever is named never among them.
 std::map<Host, std::uint32_t> a_tenth(Stage& stage, Host not_this) {
     std::map<Host, std::uint32_t> out;
@@ -156,10 +154,6 @@ void far_ahead(Stage& stage) {
     stage.settles(seconds{10});
     const auto now = crowd.people()[host].machine->incarnation();
     stage.expect(now > kFar, "it forgot the incarnation it had");
-}
-
-void nothing_false(Outcome& outcome) {
-    outcome.no_false_deaths();
 }
 
 }  // namespace

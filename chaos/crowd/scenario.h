@@ -93,6 +93,14 @@ private:
     std::unique_ptr<Crowd> crowd_;
 };
 
+// A loss of every packet, per million.
+inline constexpr std::uint32_t kAll = 1'000'000;
+
+// Judges a scenario that has no other bound.
+inline void nothing_false(Outcome& outcome) {
+    outcome.no_false_deaths();
+}
+
 struct Scenario {
     const char* name;
     const char* story;

@@ -10,8 +10,6 @@ namespace {
 
 using std::chrono::seconds;
 
-constexpr std::uint32_t kAll = 1'000'000;
-
 enum class Failure : std::uint8_t { AgentKilled, HostSilent, Stopped, CutOff };
 
 constexpr Failure kFailures[] = {Failure::AgentKilled, Failure::HostSilent, Failure::Stopped,
@@ -103,10 +101,6 @@ void every_failure(Stage& stage) {
             }
         }
     }
-}
-
-void nothing_false(Outcome& outcome) {
-    outcome.no_false_deaths();
 }
 
 }  // namespace

@@ -1,7 +1,7 @@
 # Compose files: text in, a project out (README.md).
 find_package(nlohmann_json REQUIRED)
 find_package(valijson REQUIRED)
-shoal_library(compose TOGETHER DEPENDS shoal::api shoal::job shoal::base nlohmann_json::nlohmann_json valijson external::yaml)
+shoal_library(compose TOGETHER COLD DEPENDS shoal::api shoal::job shoal::base nlohmann_json::nlohmann_json valijson external::yaml)
 
 # The schema becomes part of the program, in pieces that any compiler takes for a literal.
 set(schema ${CMAKE_CURRENT_SOURCE_DIR}/specification/compose-spec.json)

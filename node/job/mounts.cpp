@@ -6,7 +6,7 @@
 namespace shoal::job {
 namespace {
 
-constexpr std::size_t kNameMax = 128;
+constexpr std::size_t kVolumeNameMax = 128;
 constexpr std::uint32_t kModeMax = 07777;
 
 bool is_alphanumeric(char c) {
@@ -89,7 +89,8 @@ std::string forbidden_bind(const std::vector<Mount>& mounts,
 }
 
 bool is_volume_name(std::string_view name) {
-    if (name.empty() || name.size() > kNameMax || !is_alphanumeric(name.front())) return false;
+    if (name.empty() || name.size() > kVolumeNameMax || !is_alphanumeric(name.front()))
+        return false;
     return std::all_of(name.begin(), name.end(), [](char c) {
         return is_alphanumeric(c) || c == '_' || c == '.' || c == '-';
     });

@@ -9,7 +9,7 @@
 namespace shoal::store {
 namespace {
 
-const NodeId kAnn{0, 11};
+const NodeId kAuthor{0, 11};
 
 Config small() {
     Config out;
@@ -133,7 +133,7 @@ TEST_F(Contents, OfAnEarlierReleaseAreTakenAndThenBounded) {
     for (std::uint64_t i = 1; i <= 9; ++i) {
         const Version version{.gen = i,
                               .wall = {static_cast<std::int64_t>(i)},
-                              .author = kAnn,
+                              .author = kAuthor,
                               .submission = {0, i},
                               .parent = parent,
                               .body = to_blob("text" + std::to_string(i))};
@@ -179,25 +179,25 @@ TEST_F(Contents, OfWritesThatAreOnTheirWayCount) {
 TEST_F(Contents, FromOthersAreAlwaysTaken) {
     for (std::uint64_t i = 1; i <= 5; ++i) {
         const Version version{.gen = 1,
-                              .author = kAnn,
+                              .author = kAuthor,
                               .submission = {1, i},
                               .body = to_blob(std::string(20 * 1024, 'x'))};
-        (void)lone.hears(kAnn, Entry{.key = "kv/" + std::to_string(i), .version = version});
+        (void)lone.hears(kAuthor, Entry{.key = "kv/" + std::to_string(i), .version = version});
     }
     EXPECT_EQ(lone.store().map().bytes(), 5U * 20 * 1024);
 }
 
 TEST_F(Contents, ThatAreGoneDoNotWin) {
-    const Version bare{.gen = 7, .author = kAnn, .submission = {1, 1}, .bare = true};
-    (void)lone.hears(kAnn, Entry{.key = "kv/a", .version = bare});
+    const Version bare{.gen = 7, .author = kAuthor, .submission = {1, 1}, .bare = true};
+    (void)lone.hears(kAuthor, Entry{.key = "kv/a", .version = bare});
     EXPECT_EQ(lone.store().find("kv/a"), nullptr);
     (void)writes("kv/a", "here");
-    (void)lone.hears(kAnn, Entry{.key = "kv/a", .version = bare});
+    (void)lone.hears(kAuthor, Entry{.key = "kv/a", .version = bare});
     EXPECT_EQ(to_text(lone.store().find("kv/a")->body.view()), "here");
 }
 
 TEST_F(Contents, OfAReplacedWriteAreNotToldWhenItIsAskedAgain) {
-    lone.meets(kAnn);
+    lone.meets(kAuthor);
     const auto first = write_of("kv/a", "first");
     (void)does(first);
     (void)does(write_of("kv/a", "second"));
@@ -208,7 +208,7 @@ TEST_F(Contents, OfAReplacedWriteAreNotToldWhenItIsAskedAgain) {
     EXPECT_EQ(to_text(told[0].version.body.view()), "third");
     EXPECT_TRUE(on_disk("first"));
     const auto done = all<WriteDone>(
-        lone.hears(kAnn, EntryAck{"kv/a", version_id("kv/a", *lone.store().find("kv/a"))}));
+        lone.hears(kAuthor, EntryAck{"kv/a", version_id("kv/a", *lone.store().find("kv/a"))}));
     ASSERT_EQ(done.size(), 2U) << "that of the third write, too";
     EXPECT_EQ(done[1].gen, 1U);
 }

@@ -1,5 +1,5 @@
-// The parser of hosts.toml, toml++ 3.3 or 3.4, with two of its mistakes made harmless: text that people
-// get wrong would end the process instead of being complained of.
+// The parser of hosts.toml, toml++ 3.3 or 3.4, with two of its mistakes made harmless: text that
+// people get wrong would end the process instead of being complained of.
 #pragma once
 
 // clang-format off: what follows has to be in this order.

@@ -22,7 +22,7 @@ constexpr const char* kHalf = ".new-";
 constexpr const char* kGone = ".gone-";
 constexpr mode_t kMode = 0755;
 constexpr std::size_t kFilesMeasured = 20'000;
-constexpr std::uint64_t kBlock = 512;  // of stat, whatever the file system has
+constexpr std::uint64_t kStatBlock = 512;  // of stat, whatever the file system has
 
 std::string folder_of(const std::string& root, const VolumeId& id) {
     return root + "/" + id.name;
@@ -164,7 +164,7 @@ Size size_of(const std::string& root, const VolumeId& id) {
         struct stat facts {};
 
         if (::lstat(at->path().c_str(), &facts) != 0) continue;
-        out.bytes += static_cast<std::uint64_t>(facts.st_blocks) * kBlock;
+        out.bytes += static_cast<std::uint64_t>(facts.st_blocks) * kStatBlock;
     }
     return out;
 }
