@@ -3,21 +3,19 @@
 In a world of its own (scripts/lab). Each test has two of the demo's hosts that nobody had before.
 """
 import ipaddress
-import lzma
-import os
 import subprocess
 
 import lab
+import releases
 from cluster import Cluster
 from harness import SHOAL, main
 from wired import ECHO, EXPOSED, IMAGE, OUTSIDE, REFUSED, Wired, call, compose, network_of, on_host, server
 
-RELEASED = os.path.join(os.path.dirname(__file__), "../fixtures/released/shoal-3075345.xz")
 SUBNET = "10.200.7.0/24"
 
 
 class Changes(Wired):
-    HOSTS = 12
+    HOSTS = 14
 
     def setUp(self):
         self.members = self.first, self.second = Changes.members.pop(), Changes.members.pop()
@@ -117,10 +115,7 @@ class Changes(Wired):
         self.assertEqual(member.containers(), before)
 
     def test_a_cluster_of_the_released_shoal_is_upgraded_under_open_connections(self):
-        released = os.path.join(self.first.agent.dir, "released")
-        with lzma.open(RELEASED) as packed, open(released, "wb") as program:
-            program.write(packed.read())
-        os.chmod(released, 0o700)
+        released = releases.unpack("0.1.0", self.first.agent.dir)
         for number, member in enumerate(self.members):
             member.agent.program = released
             member.agent.flags += ["--bridge-subnet", f"10.210.{number}.0/24"]
@@ -149,6 +144,22 @@ class Changes(Wired):
         # What the released one published stays a port of its host.
         self.hears(OUTSIDE, self.first.host.address, 8080, near.name)
         self.assertEqual(call(OUTSIDE, self.second.host.address, 8080), REFUSED)
+
+    def test_a_cluster_of_the_second_release_keeps_its_containers_and_connections_in_an_upgrade(self):
+        released = releases.unpack("0.2.0", self.first.agent.dir)
+        for member in self.members:
+            member.agent.program = released
+        web, far = self.begin(released)
+        self.by_tunnel(web, far)
+        line = self.line(web.place, web.finds("far"))
+        for member in self.members:
+            before = member.containers()
+            member.agent.terminate()
+            member.agent.program = SHOAL
+            member.agent.start()
+            self.by_tunnel(web, far)
+            self.holds(line)
+            self.assertEqual(member.containers(), before)
 
 
 if __name__ == "__main__":

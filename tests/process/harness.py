@@ -18,6 +18,8 @@ import time
 import unittest
 
 SHOAL = os.environ["SHOAL"]
+# The deep tests run the agents under sanitizers, and the commands as they ship.
+AGENT = os.environ.get("SHOAL_TEST_AGENT", SHOAL)
 DEADLINE = float(os.environ.get("SHOAL_TEST_DEADLINE", "60"))
 
 
@@ -85,7 +87,7 @@ class UnixConnection(http.client.HTTPConnection):
 class Node:
     """One agent: its folder, its port, its process."""
 
-    def __init__(self, root, name, port=None, flags=(), inside=(), program=SHOAL):
+    def __init__(self, root, name, port=None, flags=(), inside=(), program=AGENT):
         """`inside`: the words of a command that runs the agent in some surroundings."""
         self.program = program
         self.name = name

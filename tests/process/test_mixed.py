@@ -1,33 +1,19 @@
-"""Nodes of the released shoal and of this one in one cluster, as while it is upgraded node by node."""
-import lzma
-import os
-import stat
-
-from harness import SHOAL, ProcessTest, main, until
-
-RELEASED = os.path.join(os.path.dirname(__file__), "../fixtures/released/shoal-3075345.xz")
+"""Nodes of a released shoal and of this one in one cluster, as while it is upgraded node by node."""
+import releases
+from harness import AGENT, ProcessTest, main, until
 
 
-class Mixed(ProcessTest):
+class Mixed:
+    """What holds beside every release."""
+    VERSION = None
+
     def setUp(self):
         super().setUp()
-        self.released = os.path.join(self.root, "released")
-        with lzma.open(RELEASED) as packed, open(self.released, "wb") as program:
-            program.write(packed.read())
-        os.chmod(self.released, stat.S_IRWXU)
+        self.released = releases.unpack(self.VERSION, self.root)
 
     def mixed(self, *programs):
         """a, b, c ... by these programs; the first founds the cluster."""
-        nodes = [self.node(name, program=program).start() for name, program in zip("abc", programs)]
-        self.assertEqual(nodes[0].cli("init").code, 0)
-        token = self.token_of(nodes[0]).encode()
-        for other in nodes[1:]:
-            ran = other.cli("join", nodes[0].address, "--token-file", "-", stdin=token)
-            self.assertEqual(ran.code, 0, ran)
-        for node in nodes:
-            self.all_see(nodes, node, "alive")
-            until(lambda: node.api("GET", "/v1/status")[1]["settled"], f"{node.name} bids", node)
-        return nodes
+        return self.joined(*(self.node(name, program=program) for name, program in zip("abc", programs)))
 
     def holds(self, nodes, key, value):
         for node in nodes:
@@ -41,7 +27,7 @@ class Mixed(ProcessTest):
 
     def upgrade(self, node):
         node.kill()
-        node.program = SHOAL
+        node.program = AGENT
         node.start()
 
     def test_a_cluster_is_upgraded_node_by_node(self):
@@ -65,7 +51,7 @@ class Mixed(ProcessTest):
             until(lambda: node.api("GET", "/v1/kv/count")[0] == 404, f"{node.name} has deleted it", node)
 
     def test_a_released_node_that_joins_late_learns_everything(self):
-        nodes = a, b = self.mixed(SHOAL, SHOAL)
+        nodes = a, b = self.mixed(AGENT, AGENT)
         for value in range(10):
             self.assertEqual(nodes[value % 2].api("PUT", "/v1/kv/count", {"value": str(value)})[0], 200)
         self.apply(a, name="web", image="example/web", replicas=2, restart="always")
@@ -79,8 +65,19 @@ class Mixed(ProcessTest):
         self.assertEqual(late.api("PUT", "/v1/kv/count", {"value": "last"})[0], 200)
         self.holds((a, late), "count", "last")
 
+    def test_the_list_of_nodes_tells_the_versions_apart(self):
+        a, _ = self.mixed(AGENT, self.released)
+        expected = {"a": a.cli("version", "-q").out.strip(), "b": self.VERSION}
+        until(lambda: {node["name"]: node["version"] for node in a.api("GET", "/v1/nodes")[1]} == expected,
+              f"the versions are {expected}", a)
+        self.shows(a, ("node", "ls"), *expected.values())
+
+
+class BesideTheFirstRelease(Mixed, ProcessTest):
+    VERSION = "0.1.0"
+
     def test_ports_are_those_of_the_host_beside_a_released_node(self):
-        a, b = self.mixed(SHOAL, self.released)
+        a, b = self.mixed(AGENT, self.released)
         web = {"name": "web", "image": "example/web", "replicas": 2, "ports": ["8080:80"]}
         status, answer = a.api("PUT", "/v1/jobs/web", {**web, "publish": "all"})
         self.assertEqual(status, 409, answer)
@@ -88,7 +85,7 @@ class Mixed(ProcessTest):
         self.runs((a, b), "web", 2)
 
     def test_networks_can_be_ignored_beside_a_released_node_as_they_could_before(self):
-        a, _ = self.mixed(SHOAL, self.released)
+        a, _ = self.mixed(AGENT, self.released)
         text = b"""{name: shop, networks: {back: {internal: true}},
                     services: {web: {image: example/web}, db: {image: example/db, networks: [back]}}}"""
         self.assertIn("runs shoal 0.1.0", a.cli("up", "-y", "-d", "-", stdin=text).err)
@@ -97,7 +94,7 @@ class Mixed(ProcessTest):
         self.assertEqual(ran.code, 0, ran)
 
     def test_what_a_released_node_does_not_know_is_refused_until_it_is_upgraded(self):
-        a, b = self.mixed(SHOAL, self.released)
+        a, b = self.mixed(AGENT, self.released)
         newer = {"name": "web", "image": "example/web", "process": {"seccomp": "unconfined"}}
         status, answer = a.api("PUT", "/v1/jobs/web", newer)
         self.assertEqual(status, 409, answer)
@@ -108,6 +105,27 @@ class Mixed(ProcessTest):
         until(lambda: a.api("PUT", "/v1/jobs/web", newer)[0] == 200, "the upgraded node knows it", a, b)
         for node in (a, b):
             until(lambda: self.job(node, "web")["process"] == newer["process"], f"{node.name} has it", node)
+
+
+class BesideTheSecondRelease(Mixed, ProcessTest):
+    VERSION = "0.2.0"
+
+    def test_what_it_introduced_is_accepted_and_runs_on_both(self):
+        nodes = a, b = self.mixed(AGENT, self.released)
+        self.apply(a, name="web", image="example/web", mode="global", networks=["back"], isolated=True)
+        self.runs(nodes, "web", 2)
+        self.assertEqual(b.api("PUT", "/v1/services/db-1", {"name": "db", "address": "192.0.2.1", "port": 1})[0], 200)
+        self.shows(a, ("service", "ls"), "db")
+        self.upgrade(b)
+        self.shows(b, ("service", "ls"), "db")
+        self.runs(nodes, "web", 2)
+
+    def test_all_three_versions_share_a_cluster(self):
+        nodes = self.mixed(releases.unpack("0.1.0", self.root), self.released, AGENT)
+        for node in nodes:
+            self.apply(node, name="from-" + node.name, image="example/web", mode="global")
+        for node in nodes:
+            self.runs(nodes, "from-" + node.name, 3)
 
 
 if __name__ == "__main__":

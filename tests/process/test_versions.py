@@ -3,18 +3,19 @@ import os
 import subprocess
 
 from harness import ProcessTest, main, until
+import releases
 import version_fixtures
 
 SIM = os.environ["SHOAL_SIM"]
-NOT_RELEASED = "0.1.0"
 
 
 class Versions(ProcessTest):
-    def test_there_is_one_of_this_version(self):
-        if os.environ.get("SHOAL_REWRITE"):
-            version_fixtures.make(self, NOT_RELEASED)
+    def test_every_release_has_left_one(self):
+        if wanted := os.environ.get("SHOAL_REWRITE"):
+            version_fixtures.make(self, wanted, releases.unpack(wanted, self.root))
+        self.assertEqual(version_fixtures.names(), list(releases.COMMITS))
         version = self.node("v").start().api("GET", "/v1/version")[1]["version"]
-        self.assertEqual(version_fixtures.names()[-1], version)
+        self.assertEqual(version_fixtures.names()[-1], version.partition("+")[0])
 
     def test_a_node_goes_on_with_what_it_held(self):
         for name in version_fixtures.names():

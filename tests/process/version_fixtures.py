@@ -35,10 +35,10 @@ def held_by(node):
             "volumes": sorted(v["name"] for v in node.api("GET", "/v1/volumes")[1])}
 
 
-def make(test, name):
-    """Of this build, under this name, in place of what is there."""
+def make(test, name, program):
+    """Of this program, under this name, in place of what is there."""
     recording = os.path.join(test.root, "recording")
-    node = test.node("a").start("--record", recording)
+    node = test.node("a", program=program).start("--record", recording)
     test.assertEqual(node.cli("init").code, 0)
     for job in JOBS:
         test.apply(node, **job)

@@ -2,6 +2,7 @@
 
 #include "node/host/daemon/job_json.h"
 #include "node/host/daemon/link_views.h"
+#include "node/host/daemon/newer_job.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -130,7 +131,7 @@ json outline(const Sight& sight, const membership::Member& member) {
     if (const auto found = all.find(node); found != all.end()) facts = found->second;
     out["zone"] = facts.zone;
     out["labels"] = facts.labels;
-    out["version"] = facts.version;
+    out["version"] = version_of(facts);
     out["draining"] = facts.draining;
     out["runtime"] = facts.runtime;
     out["routes"] = facts.routes;
