@@ -7,7 +7,9 @@ file(MAKE_DIRECTORY ${made})
 set(CPACK_GENERATOR DEB)
 set(CPACK_PACKAGE_CONTACT "The shoal project <shoal@shoal.invalid>")
 set(CPACK_DEBIAN_PACKAGE_RELEASE 1)
-set(SHOAL_DEB_VERSION ${PROJECT_VERSION}-${CPACK_DEBIAN_PACKAGE_RELEASE})
+# The version is known only at build time (version.cmake).
+set(CPACK_PROJECT_CONFIG_FILE ${made}/version.cmake)
+file(WRITE ${CPACK_PROJECT_CONFIG_FILE} "file(STRINGS ${PROJECT_BINARY_DIR}/version.txt CPACK_PACKAGE_VERSION)\n")
 
 # "librocksdb: Apache-2.0 OR GPL-2", for every row of the tables of licences.md.
 file(STRINGS ${PROJECT_SOURCE_DIR}/docs/decisions/licences.md rows REGEX "^\\| (lib|nlohmann)")
@@ -17,7 +19,17 @@ foreach(row IN LISTS rows)
 endforeach()
 list(JOIN linked "\n" SHOAL_LINKED)
 configure_file(${parts}/copyright.in ${made}/copyright @ONLY)
-configure_file(${parts}/changelog.in ${made}/changelog @ONLY)
+configure_file(${parts}/changelog.in ${made}/changelog.in @ONLY)
+add_custom_command(OUTPUT ${made}/changelog
+    COMMAND sh -c [[sed "s/VERSION/$(cat version.txt)/" package/changelog.in > package/changelog]]
+    DEPENDS ${PROJECT_BINARY_DIR}/version.txt ${made}/changelog.in VERBATIM)
+
+# The licences of the code that is inside the program ask for their notices to come with it.
+get_property(archives GLOBAL PROPERTY SHOAL_STATIC_LIBRARIES)
+list(REMOVE_DUPLICATES archives)
+add_custom_command(OUTPUT ${made}/third-party-notices
+    COMMAND ${parts}/notices ${PROJECT_SOURCE_DIR}/docs/decisions/licences.md ${archives} > ${made}/third-party-notices
+    DEPENDS ${parts}/notices ${PROJECT_SOURCE_DIR}/docs/decisions/licences.md ${archives} VERBATIM)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/docs/decisions/licences.md)
 
 # Words of the program itself: the manual page, and what shells complete with.
@@ -37,6 +49,7 @@ function(pressed source file)
 endfunction()
 pressed(${made}/shoal.1 shoal.1.gz)
 pressed(${made}/changelog changelog.Debian.gz)
+pressed(${made}/third-party-notices third-party-notices.gz)
 pressed(${PROJECT_SOURCE_DIR}/CHANGELOG.md changelog.gz)
 # The pages for whoever runs shoal: those that operations.md lists.
 foreach(page operations install configuration commands compose logs containers volumes images discovery networks nodes writes
@@ -51,7 +64,7 @@ install(TARGETS shoal RUNTIME DESTINATION /usr/bin)
 install(FILES ${parts}/shoal.service ${parts}/shoal-containers.service DESTINATION /lib/systemd/system)
 install(FILES ${parts}/agent.yaml DESTINATION /etc/shoal)
 install(FILES ${made}/shoal.1.gz DESTINATION /usr/share/man/man1)
-install(FILES ${made}/copyright ${made}/changelog.Debian.gz ${made}/changelog.gz ${pages}
+install(FILES ${made}/copyright ${made}/changelog.Debian.gz ${made}/changelog.gz ${made}/third-party-notices.gz ${pages}
     DESTINATION /usr/share/doc/shoal)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs/examples DESTINATION /usr/share/doc/shoal)
 install(FILES ${parts}/lintian-overrides DESTINATION /usr/share/lintian/overrides RENAME shoal)

@@ -1,4 +1,5 @@
 """What programs load, what docs/decisions/licences.md says of it, and what Debian's copyright files say."""
+import functools
 import os
 import re
 import subprocess
@@ -64,14 +65,19 @@ def loaded(program):
     return found
 
 
+@functools.cache
+def _libraries_by_package():
+    """file -> package. One question, because dpkg reads its whole database for each."""
+    listing = subprocess.run(["dpkg", "-S", "*/lib/*-linux-gnu/lib*"], stdout=subprocess.PIPE, text=True, check=True)
+    return {line.rpartition(": ")[2]: line.split(":")[0] for line in listing.stdout.splitlines()}
+
+
 def package_of(file):
     """The Debian package a file came in; /lib and /usr/lib are one folder, dpkg knows either name."""
     real = os.path.realpath(file)
     for path in (file, real, real.removeprefix("/usr"), "/usr" + file):
-        ran = subprocess.run(["dpkg", "-S", path], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL,
-                             text=True, check=False)
-        if ran.returncode == 0:
-            return ran.stdout.split(":")[0]
+        if path in _libraries_by_package():
+            return _libraries_by_package()[path]
     raise ValueError(f"{file} belongs to no Debian package")
 
 

@@ -1,5 +1,7 @@
 """Every library our programs load is listed, under a licence its copyright file confirms."""
 import os
+import re
+import subprocess
 import unittest
 
 import licences
@@ -8,7 +10,11 @@ ROOT = os.environ["SHOAL_SOURCE_DIR"]
 PROGRAMS = os.environ["SHOAL_PROGRAMS"].split(os.pathsep)
 # Headers leave no trace in a program; what CMake finds of them is this list.
 HEADERS = ("libasio-dev", "libmsgpack-cxx-dev", "libexpected-dev", "libcli11-dev", "nlohmann-json3-dev",
-           "libvalijson-dev")
+           "libvalijson-dev", "libtomlplusplus-dev", "libspdlog-dev", "libfmt-dev")
+ARCHIVES = {os.path.basename(path).removesuffix(".a"): path for path in os.environ["SHOAL_ARCHIVES"].split(os.pathsep)}
+# What Debian 12, Debian 13 and Ubuntu 24.04 all have.
+EVERYWHERE = {"libc.so.6", "libm.so.6", "ld-linux-x86-64.so.2", "libstdc++.so.6", "libgcc_s.so.1", "libcurl.so.4",
+              "libcrypto.so.3", "libssl.so.3", "libz.so.1"}
 
 
 class Programs(unittest.TestCase):
@@ -16,13 +22,29 @@ class Programs(unittest.TestCase):
         with open(os.path.join(ROOT, "docs/decisions/licences.md"), encoding="utf-8") as file:
             self.rows = licences.table(file.read())
 
+    def complaints(self, files):
+        return list(licences.complaints(files, self.rows,
+                                        lambda name: licences.copyright_of(licences.package_of(files[name]))))
+
     def test_load_only_what_is_listed_and_may_be_linked(self):
         for program in PROGRAMS:
             with self.subTest(program):
                 files = licences.loaded(program)
                 self.assertIn("libstdc++", files)
-                text = lambda name, files=files: licences.copyright_of(licences.package_of(files[name]))
-                self.assertEqual([], list(licences.complaints(files, self.rows, text)))
+                self.assertEqual([], self.complaints(files))
+
+    def test_need_only_libraries_that_every_distribution_has(self):
+        for program in PROGRAMS:
+            with self.subTest(program):
+                headers = subprocess.run(["objdump", "-p", program], check=True, stdout=subprocess.PIPE, text=True)
+                needed = set(re.findall(r"NEEDED +(\S+)", headers.stdout))
+                self.assertIn("libc.so.6", needed)
+                self.assertEqual(set(), needed - EVERYWHERE)
+
+    def test_static_libraries_are_listed_and_may_be_inside_a_program(self):
+        self.assertIn("librocksdb", ARCHIVES)
+        self.assertEqual([], self.complaints(ARCHIVES))
+        self.assertEqual([], [name for name in ARCHIVES if "GPL" in licences.row_of(name, self.rows)[0]])
 
     def test_headers_are_listed_and_may_be_used(self):
         self.assertEqual([], list(licences.complaints(HEADERS, self.rows, licences.copyright_of)))
