@@ -10,6 +10,7 @@ set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 include(cmake/flags.cmake)
 include(cmake/libraries.cmake)
 include(cmake/targets.cmake)
+include(cmake/sanitized_agent.cmake)
 
 # In dependency order; each folder's CMakeLists.txt names the one library it builds and all that
 # library may link.

@@ -12,3 +12,4 @@ target_include_directories(shoal_host SYSTEM PUBLIC ${SHOAL_ASIO_INCLUDE})
 # else has not seen: it would free by other means than the rest. The address sanitizer tells.
 target_compile_definitions(shoal_host PUBLIC ASIO_STANDALONE ASIO_NO_DEPRECATED
     ASIO_SEPARATE_COMPILATION ASIO_HAS_STD_ALIGNED_ALLOC=1)
+shoal_sanitized_objects(host)

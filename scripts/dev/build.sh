@@ -4,7 +4,9 @@
 # configure PRESET: with the test programs only when what they need is installed.
 configure() {
     local preset=$1 tests=ON log=$root/build/$1-configure.log
-    [ -z "$(missing_of test)" ] || tests=OFF
+    if ! { [ -e /usr/include/gmock/gmock.h ] && [ -e /usr/include/rapidcheck.h ] && command -v python3 >/dev/null; }; then
+        tests=OFF
+    fi
     mkdir -p "$root/build"
     cmake --preset "$preset" -DSHOAL_TESTS=$tests >"$log" 2>&1 || {
         cat "$log" >&2
@@ -71,24 +73,22 @@ check() {
 # By folder, not by git: an exported tree has no repository.
 sources() {
     local folder folders=()
-    for folder in membership store placement node cli chaos tests; do
+    for folder in membership store placement node cli chaos tests cmake; do
         [ ! -d "$folder" ] || folders+=("$folder")
     done
     find "${folders[@]}" \( -name '*.h' -o -name '*.cpp' \) -print0
 }
 
-formatter() { command -v clang-format-14 || command -v clang-format || die 'no clang-format; run: ./dev setup test'; }
-
-check_format() {
-    local tool
-    tool=$(formatter)
-    sources | xargs -0 -n 16 -P "$(jobs_count)" "$tool" --dry-run -Werror ||
-        die 'some files are not formatted; run: ./dev fmt'
+# format_sources OPTION..
+format_sources() {
+    local folder=$kept/formatter/usr
+    sources | LD_LIBRARY_PATH=$folder/lib/x86_64-linux-gnu PATH=$folder/bin:$PATH \
+        xargs -0 -n 16 -P "$(jobs_count)" clang-format-14 "$@"
 }
 
+check_format() { format_sources --dry-run -Werror || die 'some files are not formatted; run: ./dev fmt'; }
+
 format_in_place() {
-    local tool
     need test
-    tool=$(formatter)
-    sources | xargs -0 -n 16 -P "$(jobs_count)" "$tool" -i
+    format_sources -i
 }

@@ -30,6 +30,9 @@ jobs_count() {
     echo "$cores"
 }
 
+# Another commit to compare with than the last landing (landing.sh).
+DEV_BASE=${DEV_BASE:-}
+
 # Clones at different paths share the cache.
 # Precompiled headers: the cache is to go by what they hold, not by when they were made.
 export CCACHE_BASEDIR=$root CCACHE_NOHASHDIR=1 CCACHE_SLOPPINESS=pch_defines,time_macros

@@ -1,12 +1,14 @@
 # shellcheck shell=bash disable=SC2154  # root comes from ./dev
 # The deep tests: what takes minutes and seldom finds anything new. Each run of `./dev test` has one part.
 
-deep_parts=(host cli threads clang sim mutants package demo stacks soak)
+# A part takes at most ten minutes with all that it compiles beyond the release build. Split one that outgrows that.
+deep_parts=(daemon package host clang1 sim faces threads clang2 stacks containers cli clang3 seeds
+    mutants demo clang4 traces soak)
 asked_parts=(tidy consul) # never in the gate
 
 # deep [PART..]: without any, all of them.
 deep() {
-    local part
+    local part began
     [ $# -gt 0 ] || set -- "${deep_parts[@]}"
     for part in "$@"; do
         [[ " ${deep_parts[*]} ${asked_parts[*]} " == *" $part "* ]] ||
@@ -15,16 +17,53 @@ deep() {
     need test
     for part in "$@"; do
         say "== deep: $part"
+        began=$SECONDS
         "deep_$part"
+        say "== deep: $part passed after $((SECONDS - began)) s"
     done
 }
 
-# What reads bytes from the world, under the sanitizers. In two parts, for compiling both takes half an hour.
-host_fuzzers='^(host|registry)_'
+# The tests of real processes, with the daemon's own code under the sanitizers.
+deep_daemon() { with_sanitized_agent shoal-sanitized-daemon -R '^process\.'; }
 
-deep_host() { under_sanitizers "$(fuzz_targets | grep -E "$host_fuzzers")" host registry network rocks; }
+# Tests with real containers, with the clients of containerd, of registries and of the kernel under the sanitizers.
+deep_containers() {
+    with_sanitized_agent shoal-sanitized-containers \
+        -R '^containerd\.(agent|bridge|causes|exec|images|logs|names|networks|shutdown|tunnel|volumes)$'
+}
 
-deep_cli() { under_sanitizers "$(fuzz_targets | grep -vE "$host_fuzzers")" api compose cli crowd chaos; }
+# with_sanitized_agent PROGRAM CTEST_ARGUMENT..: a test may take an agent that died for one that it has killed,
+# so reports go to files, and any of them is a failure.
+with_sanitized_agent() {
+    local program=$root/build/release/cli/$1 reports status=0
+    compile release "$1" test_programs
+    nm "$program" | grep __asan_report_load >/dev/null || die "$program has no sanitizer"
+    reports=$root/build/sanitizer-reports
+    rm -rf "$reports" && mkdir -m 777 "$reports"
+    SHOAL_TEST_AGENT=$program ASAN_OPTIONS=log_path=$reports/report:quarantine_size_mb=16 \
+        UBSAN_OPTIONS=log_path=$reports/report:print_stacktrace=1 run_waiting_tests "${@:2}" || status=1
+    if compgen -G "$reports/*" >/dev/null; then
+        head -n 60 "$reports"/* >&2
+        die "the sanitizers have reported faults: $reports"
+    fi
+    return "$status"
+}
+
+# What reads bytes from the world, under the sanitizers: unit tests, and the fuzz targets that the gate leaves out.
+face_fuzzers='^host_(consul|eureka|prometheus)_'
+
+deep_host() {
+    under_sanitizers "$(fuzz_targets | grep -E '^(host|registry)_' | grep -vE "$face_fuzzers")" host registry network rocks
+}
+
+deep_faces() {
+    local fuzzers
+    mapfile -t fuzzers < <(fuzz_targets | grep -E "$face_fuzzers")
+    compile sanitized "${fuzzers[@]}"
+    fuzz_seed=1 fuzz_all 40 "${fuzzers[@]}"
+}
+
+deep_cli() { under_sanitizers "$(fuzz_targets | grep -vE '^(host|registry)_')" api compose cli crowd chaos; }
 
 # under_sanitizers FUZZERS TEST..: these unit tests; then the fuzz targets, one a line, longer than the gate has.
 under_sanitizers() {
@@ -42,23 +81,32 @@ deep_threads() {
     run_tests tsan network
 }
 
-# Everything under the other compiler, for its warnings and its idea of the order of things.
-deep_clang() {
-    compile clang
-    same_traces clang
+# A quarter of all sources under the other compiler, each by itself: for its warnings, and for missing includes.
+clang_quarter() {
+    local objects
+    configure clang-debug
+    mapfile -t objects < <(ninja -C "$root/build/clang-debug" -t inputs all shoal-mutants | grep '\.cpp\.o$' |
+        awk -v quarter="$1" 'NR % 4 == quarter - 1')
+    [ ${#objects[@]} -gt 0 ] || die 'ninja has listed no sources'
+    ninja -C "$root/build/clang-debug" -j "$(jobs_count)" -k 0 "${objects[@]}"
 }
 
-deep_sim() {
-    sweep 20 100
-    untried_seeds
-}
+deep_clang1() { clang_quarter 1; }
+deep_clang2() { clang_quarter 2; }
+deep_clang3() { clang_quarter 3; }
+deep_clang4() { clang_quarter 4; }
+
+# The other compiler's optimiser must not change the order of anything.
+deep_traces() { same_traces clang; }
+
+deep_sim() { sweep 20 100; }
 
 # Small clusters, which most people have: 3,000 short runs of seeds that nobody has tried. All of them are
 # run, whatever fails, and each that fails says how it is replayed.
-untried_seeds() {
+deep_seeds() {
     local first=${first_seed:-$(date +%s)000}
     compile release shoal-sim >&2
-    say "small clusters from seed $first on; the same again: first_seed=$first ./dev test deep sim"
+    say "small clusters from seed $first on; the same again: first_seed=$first ./dev test deep seeds"
     both "small_clusters $first 1 2 5" "small_clusters $first 3 4"
 }
 
@@ -84,10 +132,13 @@ small_clusters() {
 
 deep_mutants() { mutants 2 1; }
 
-# The package, and its scripts in a new Debian without a running system; ./dev vm has one that runs.
+# One package in a new root of each Debian, without a running systemd; ./dev vm has one that runs.
 deep_package() {
+    local release
     package
-    try_package "$(package_file)"
+    for release in $(releases_for_package); do
+        try_package "$release" "$(package_file)"
+    done
 }
 
 # Real containers, interrupted and beside one another.

@@ -1,41 +1,20 @@
 # shellcheck shell=bash disable=SC2154  # root comes from ./dev
-# Does HEAD build on a machine that has only what `./dev setup` installs? A new minimal Debian says.
+# Do the two commands of the README work on a machine that has nothing? A new minimal Debian says.
 
+# test_fresh [RELEASE]
 test_fresh() {
+    local release=${1:-12} home=$root/build/fresh status=0
     need test
-    local home=$root/build/fresh
-    as_root 'a new Debian root' rm -rf --one-file-system "$home"
     mkdir -p "$root/build"
-    as_root 'a new Debian root' debootstrap --variant=minbase --include=ca-certificates \
-        bookworm "$home" "$(debian_mirror)"
-    copy_apt_configuration "$home"
+    new_debian_root "$release" "$home"
     as_root 'filling the new root' mkdir "$home/shoal"
     git archive HEAD | as_root 'filling the new root' tar -x -C "$home/shoal"
-    # A mount namespace of its own: its /proc goes when it ends, however it ends.
-    # shellcheck disable=SC2016  # the inner shell expands it
-    as_root 'building in the new root' unshare --mount bash -euc '
-        mount -t proc proc "$1/proc"
-        exec chroot "$1" /usr/bin/env -i HOME=/root PATH="$PATH" \
-            ${http_proxy:+http_proxy="$http_proxy"} ${https_proxy:+https_proxy="$https_proxy"} \
-            bash -euc "cd /shoal && apt-get update && ./dev setup build && ./dev build && ./dev check"
-    ' fresh "$home"
+    # The npm registry may be behind a proxy whose certificate only this machine trusts.
+    as_root 'filling the new root' cp -L /etc/ssl/certs/ca-certificates.crt "$home/etc/host-certificates.crt"
+    as_root 'testing in the new root' scripts/machine/enter "$home" env NODE_EXTRA_CA_CERTS=/etc/host-certificates.crt \
+        ${http_proxy:+http_proxy="$http_proxy"} ${https_proxy:+https_proxy="$https_proxy"} \
+        bash -c 'cd /shoal && ./dev demo && ./dev test' || status=1
+    [ "$status" = 0 ] || die "HEAD fails on a new Debian $release; to look: sudo scripts/machine/enter $home bash"
     as_root 'removing the new root' rm -rf --one-file-system "$home"
-    say 'test fresh: HEAD builds and passes with nothing but what setup installs'
-}
-
-# The archive this machine itself uses, or Debian's.
-debian_mirror() {
-    local mirror
-    # shellcheck disable=SC2016  # apt expands it
-    mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' 2>/dev/null |
-        grep -E '/debian/?$' | head -n 1 || true)
-    echo "${mirror:-http://deb.debian.org/debian}"
-}
-
-copy_apt_configuration() {
-    local part
-    for part in sources.list sources.list.d apt.conf.d trusted.gpg.d keyrings; do
-        [ ! -e "/etc/apt/$part" ] || as_root 'filling the new root' cp -a "/etc/apt/$part" "$1/etc/apt/"
-    done
-    as_root 'filling the new root' cp -L /etc/resolv.conf "$1/etc/resolv.conf"
+    say "test fresh: the demo and the gate pass on a new Debian $release"
 }

@@ -17,23 +17,29 @@ package() {
 
 package_file() { echo "$root"/build/release/shoal_*.deb; }
 
-# try_package DEB: installed, upgraded over itself, removed and purged where nothing runs.
+# A package needs at least the C library that it was built with.
+releases_for_package() {
+    if [ "$(distribution)" = 'debian 12' ]; then
+        echo "${debian_releases[@]}"
+        return
+    fi
+    say 'NOT RUN on Debian 12: only a package that is built there installs there' >&2
+    echo "${debian_releases[@]:1}"
+}
+
+# try_package RELEASE DEB: in a new root it is installed, runs containers, and is upgraded, removed and purged.
 try_package() {
     have_root || die 'installing a package into a new root needs root: sudo ./dev test deep package'
-    local home=$root/build/package-root
-    machine_root "$1"
+    local home=$root/build/package-root status=0
+    machine_root "$1" "$2"
+    say "Debian $1:"
     as_root 'a new root' rm -rf --one-file-system "$home"
-    mkdir "$home"
-    as_root 'filling a new root' cp -a "$(machine_folder)/root/." "$home"
-    as_root 'filling a new root' cp "$1" "$home/shoal.deb"
-    as_root 'filling a new root' cp scripts/machine/package_acts "$home/package_acts"
-    # Mounts, processes and a network of its own, which end with it: nothing of the machine is in reach.
-    # shellcheck disable=SC2016  # the inner shell expands it
-    if ! as_root 'installing into a new root' unshare --mount --pid --fork --net --uts --ipc --kill-child \
-        bash -c 'mount -t proc proc "$1/proc" && exec chroot "$1" /usr/bin/env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin /package_acts' \
-        acts "$home"; then
-        as_root 'removing the new root' rm -rf --one-file-system "$home"
-        die 'the package failed in a new root'
-    fi
+    as_root 'filling a new root' cp -a "$(machine_folder "$1")/root" "$home"
+    as_root 'filling a new root' cp "$2" "$home/shoal.deb"
+    as_root 'filling a new root' mkdir "$home/source"
+    as_root 'filling a new root' cp -a --parents scripts tests/{process,containerd} "$home/source"
+    as_root 'installing into a new root' unshare --net scripts/machine/enter "$home" \
+        /source/scripts/machine/package_acts || status=1
     as_root 'removing the new root' rm -rf --one-file-system "$home"
+    [ "$status" = 0 ] || die "the package failed in a new root of Debian $1"
 }

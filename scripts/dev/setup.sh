@@ -2,23 +2,30 @@
 # Five sets of packages, each fetched only by the verb that needs it. Nothing is ever removed, no
 # service started, Docker never touched.
 
-build_packages=(g++ cmake ninja-build pkg-config ccache mold
+build_packages=(g++ cmake ninja-build pkg-config ccache mold git
     libasio-dev libmsgpack-cxx-dev libsodium-dev librocksdb-dev libspdlog-dev libfmt-dev
     libexpected-dev libcli11-dev libyaml-cpp-dev nlohmann-json3-dev libvalijson-dev libhttp-parser-dev
-    libcurl4-openssl-dev libssl-dev libldns-dev libarchive-dev libtomlplusplus-dev
+    libcurl4-openssl-dev libssl-dev libldns-dev libarchive-dev liblzma-dev libtomlplusplus-dev
     libgrpc++-dev protobuf-compiler-grpc libprotobuf-dev protobuf-compiler)
-test_packages=(libgtest-dev libgmock-dev librapidcheck-dev python3 git
-    openssl clang-14 libclang-rt-14-dev clang-format-14 clang-tidy-14 binutils debootstrap mmdebstrap
+test_packages=(libgtest-dev libgmock-dev librapidcheck-dev python3 valgrind
+    openssl clang libclang-rt-dev clang-tidy binutils mmdebstrap debian-archive-keyring
     shellcheck flake8 mypy
     nftables wireguard-tools wireguard-go iproute2 iptables bind9-dnsutils
     containerd runc busybox-static musl-tools)
 bench_packages=(iproute2 python3)
 # Making and judging the Debian package; the root it is tried in.
-package_packages=(dpkg-dev file lintian debootstrap python3)
+package_packages=(dpkg-dev file lintian mmdebstrap python3)
 # A machine to install it on.
 vm_packages=(qemu-system-x86 qemu-utils seabios openssh-client e2fsprogs iproute2 busybox-static)
 # Never installed (their dependencies are a hundred packages of Go), only unpacked for their protos.
 proto_packages=(golang-github-containerd-containerd-dev golang-github-containerd-cgroups-dev)
+
+# The following come from Debian 12 on every distribution, so that tests meet the same programs everywhere.
+# Each version of clang-format formats a little differently.
+formatter_packages=(clang-format-14 libclang-cpp14 libllvm14 libz3-4 libxml2 libicu72 libedit2 libbsd0)
+# What the released binaries load (tests/fixtures/released).
+released_packages=(librocksdb7.8 libfmt9 libspdlog1.10 libyaml-cpp0.7 libabsl20220623 libre2-9
+    libgrpc29 libgrpc++1.51 libprotobuf32)
 # What shoal is measured beside. Installed, it would listen from the machine's next start on.
 peer_packages=(serf etcd-server wrk libluajit-5.1-2 dnsperf unbound libunbound8 libevent-2.1-7 libhiredis0.14 libnghttp2-14)
 # What images are pulled from in tests; likewise.
@@ -30,17 +37,18 @@ client_packages=(prometheus victoria-metrics python3-consul
     haproxy liblua5.3-0 libopentracing1 libopentracing-c-wrapper0
     python3-requests python3-six python3-urllib3 python3-certifi python3-chardet python3-idna)
 
-supported() {
-    local id version architecture
-    id=$(. /etc/os-release && echo "${ID:-}")
-    version=$(. /etc/os-release && echo "${VERSION_ID:-}")
-    architecture=$(dpkg --print-architecture 2>/dev/null || uname -m)
-    case "$id $version $architecture" in
-        'debian 12 amd64') ;;
-        'ubuntu 24.04 amd64') say 'Ubuntu 24.04: best effort; Debian 12 is what is tested.' ;;
-        *) die "this is ${id:-unknown} ${version:-} on $architecture. Supported: Debian 12 on amd64; Ubuntu 24.04 with best effort. Nothing was installed." ;;
-    esac
-}
+is_supported() { [[ "$(distribution) $(uname -m)" =~ ^debian\ (12|13)\ x86_64$ ]]; }
+
+has_apt() { command -v apt-get >/dev/null && command -v dpkg-query >/dev/null; }
+
+# warn_of_distribution SET
+warn_of_distribution() {
+    say "warning: this is $(distribution) on $(uname -m); shoal is built and tested on Debian 12 and 13 on x86_64."
+    say "The set '$1' needs what these packages of Debian contain:"
+    packages_of "$1" | xargs | fold -s -w 100 | sed 's/^/  /'
+    say "The build also needs the sources of containerd 1.7 and its cgroups 3.0, for their .proto files, in"
+    say "  build/protos/$proto_folder/{containerd,cgroups}"
+} >&2
 
 packages_of() {
     case $1 in
@@ -53,11 +61,13 @@ packages_of() {
     esac
 }
 
+# Without apt nothing is known to be missing: CMake and the tests then name what they cannot find.
 missing_of() {
-    local package
-    packages_of "$1" | while read -r package; do
-        dpkg-query -W -f='${db:Status-Status}' "$package" 2>/dev/null | grep -qx installed || echo "$package"
-    done
+    local installed
+    has_apt || return 0
+    installed=$(dpkg-query -W -f='${db:Status-Status} ${Package} ${Provides}\n' |
+        sed -n 's/^installed //p' | tr -s ', ' '\n')
+    packages_of "$1" | grep -vxFf <(echo "$installed") || true
 }
 
 # Packages with a daemon must not start it: invoke-rc.d asks policy-rc.d, and 101 means no. A policy
@@ -74,10 +84,27 @@ install_quietly() (
         apt-get install -y --no-remove --no-install-recommends -o DPkg::Lock::Timeout=600 "$@"
 )
 
+# Another distribution may have a package under another name.
+install_available() {
+    local package available=()
+    for package in "$@"; do
+        if is_supported || apt-cache policy "$package" | grep -E 'Candidate: [0-9]' >/dev/null; then
+            available+=("$package")
+        else
+            say "warning: there is no package $package here; install its equivalent" >&2
+        fi
+    done
+    [ ${#available[@]} = 0 ] || install_quietly "${available[@]}" || die "apt-get could not install: ${available[*]}"
+}
+
 setup() {
     local wanted=$1 missing
     packages_of "$wanted" >/dev/null
-    supported
+    is_supported || warn_of_distribution "$wanted"
+    if ! has_apt; then
+        say "setup $wanted: there is no apt here, so nothing was installed; install the equivalents" >&2
+        return
+    fi
     missing=$(missing_of "$wanted")
     if [ -z "$missing" ]; then
         say "setup $wanted: nothing is missing"
@@ -89,7 +116,7 @@ setup() {
         install_quietly $missing || {
             as_root 'refreshing the package lists' apt-get update -o DPkg::Lock::Timeout=600
             # shellcheck disable=SC2086
-            install_quietly $missing || die "apt-get could not install: ${missing//$'\n'/ }"
+            install_available $missing
         }
     fi
     unpacked_for "$wanted"
@@ -105,10 +132,13 @@ need() {
 }
 
 unpacked_for() {
+    has_apt || return 0
     protos
     case $1 in
         bench) peers ;;
         test)
+            formatter_program
+            released_libraries
             registry_server
             image_builder
             service_clients
@@ -119,13 +149,18 @@ unpacked_for() {
 # What was fetched once serves every clone of the same user.
 kept=${XDG_CACHE_HOME:-$HOME/.cache}/shoal
 
-# unpack FOLDER PACKAGE...
-unpack() {
-    local target=$1 part
-    shift
+# unpack FOLDER PACKAGE..: of Debian 12.
+unpack() { unpack_with download_from_debian_12 "$@"; }
+
+download_from_here() { apt_as_caller download "$@"; }
+
+# unpack_with DOWNLOAD FOLDER PACKAGE..
+unpack_with() {
+    local download=$1 target=$2 part
+    shift 2
     say "unpacking into $target, not installing: $*"
     rm -rf "$target" && mkdir -p "$target/debs"
-    (cd "$target/debs" && apt-get download "$@" >/dev/null) ||
+    (cd "$target/debs" && "$download" "$@") ||
         die "could not download $*; try: apt-get update"
     for part in "$target"/debs/*.deb; do dpkg -x "$part" "$target"; done
     rm -rf "$target/debs"
@@ -135,6 +170,14 @@ serf=$kept/peers/usr/bin/serf
 
 peers() {
     if [ ! -x "$serf" ] || [ ! -x "$kept/peers/usr/bin/etcd" ]; then unpack "$kept/peers" "${peer_packages[@]}"; fi
+}
+
+formatter_program() {
+    [ -x "$kept/formatter/usr/bin/clang-format-14" ] || unpack "$kept/formatter" "${formatter_packages[@]}"
+}
+
+released_libraries() {
+    [ -d "$kept/released/usr" ] || unpack "$kept/released" "${released_packages[@]}"
 }
 
 registry_server() {
@@ -161,14 +204,15 @@ image_builder() {
     [ -x "$kept/buildah/usr/bin/buildah" ] || unpack "$kept/buildah" "${builder_packages[@]}"
 }
 
-# containerd's protos, taken out of Debian's packages. CMake never touches the network.
+proto_folder=usr/share/gocode/src/github.com/containerd
+
+# containerd's protos, taken out of this distribution's packages. CMake never touches the network.
 protos() {
-    local target=$root/build/protos source=usr/share/gocode/src/github.com/containerd
-    local wanted=(containerd/api/services/tasks/v1/tasks.proto cgroups/stats/v1/metrics.proto)
+    local target=$root/build/protos
     has_protos "$target" && return 0
     if ! has_protos "$kept/protos"; then
-        unpack "$kept/protos" "${proto_packages[@]}"
-        has_protos "$kept/protos" || die "the protos are not where they should be: $kept/protos/$source"
+        unpack_with download_from_here "$kept/protos" "${proto_packages[@]}"
+        has_protos "$kept/protos" || die "the protos are not where they should be: $kept/protos/$proto_folder"
     fi
     mkdir -p "$root/build"
     rm -rf "$target"
@@ -176,6 +220,5 @@ protos() {
 }
 
 has_protos() {
-    local part
-    for part in "${wanted[@]}"; do [ -f "$1/$source/$part" ] || return 1; done
+    [ -f "$1/$proto_folder/containerd/api/services/tasks/v1/tasks.proto" ] && [ -d "$1/$proto_folder/cgroups" ]
 }

@@ -131,9 +131,10 @@ fuzz_targets() { (cd tests/fuzz && printf '%s\n' *_fuzz.cpp) | sed 's/\.cpp$//';
 fuzz_one() {
     local target=$1 seconds=$2 corpus=$root/build/corpus/$1 log=$root/build/sanitized/$1.log
     mkdir -p "$corpus" "$root/build/crashes"
-    # Long inputs from the start: a machine's bugs lie many steps deep.
+    [ ! -d "tests/fuzz/seeds/$target" ] || cp "tests/fuzz/seeds/$target"/* "$corpus"
+    # Long inputs from the start: a machine's bugs lie many steps deep. Leaks are looked for once, at the end.
     "$root/build/sanitized/tests/fuzz/$target" -max_total_time="$seconds" -timeout=10 -rss_limit_mb=2048 \
-        -len_control=0 ${fuzz_seed:+-seed=$fuzz_seed} \
+        -len_control=0 -detect_leaks=0 ${fuzz_seed:+-seed=$fuzz_seed} \
         -artifact_prefix="$root/build/crashes/$target-" "$corpus" >"$log" 2>&1 || {
         tail -n 60 "$log" >&2
         die "$target failed; the input is in build/crashes; replay: build/sanitized/tests/fuzz/$target FILE"

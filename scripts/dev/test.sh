@@ -4,23 +4,37 @@
 
 test_stages=(style release sanitized sim mutants package demo rotation ctest)
 test_minutes_max=85
+tidy_seconds_max=${DEV_TIDY_SECONDS:-480}
 
 # What only computes: everything the simulator runs.
 pure_libraries=(base job membership store placement agent catalog)
 
 test_all() {
+    local stages stage action remark began result table='' failed=''
+    stages=$(plan) || exit
+    describe_base
     need test
-    local stage began table=''
-    for stage in "${test_stages[@]}"; do
+    table=$(summary_row setup "$SECONDS s")$'\n'
+    while read -r -u 3 stage action remark; do
         began=$SECONDS
-        if [ "$stage" = ctest ] && [ -n "$table" ]; then
-            printf '\n%s' "$table"
+        if [ "$action" = skip ]; then
+            result=skipped
+        elif [ -n "$failed" ] && [ -z "${DEV_KEEP_GOING:-}" ]; then
+            result='not run'
+        elif run_stage "$stage" 3<&-; then
+            result="$((SECONDS - began)) s"
+            # A pass says little if it does not mention what it has left out.
+            [ "$stage" != style ] || remark=$(cat "$tidy_summary")
+        else
+            result=FAILED failed=${failed:-$stage} remark="after $((SECONDS - began)) s${remark:+; $remark}"
         fi
-        run_stage "$stage" || die "stage '$stage' failed after $((SECONDS - began)) s; again: ./dev test $stage"
-        [ "$stage" = ctest ] || say "== $stage: $((SECONDS - began)) s"
-        table+=$(printf '%-9s %5d s' "$stage" $((SECONDS - began)))$'\n'
-    done
+        table+=$(summary_row "$stage" "$result" "$remark")$'\n'
+    done 3<<<"$stages"
+    printf '\n%s%s\n' "$table" "$(summary_row total "$SECONDS s")"
+    [ -z "$failed" ] || die "stage '$failed' failed; again: ./dev test $failed"
 }
+
+summary_row() { printf '%-9s %7s%s\n' "$1" "$2" "${3:+  $3}"; }
 
 # In time, or not at all: what hangs must not hang a machine for hours.
 run_stage() {
@@ -32,7 +46,7 @@ run_stage() {
     timeout $foreground "$left" "$root/dev" test "$1"
 }
 
-is_stage() { [[ " ${test_stages[*]} " == *" $1 "* ]]; }
+is_stage() { [[ " ${test_stages[*]} daemon " == *" $1 "* ]]; }
 
 test_stage() {
     need test
@@ -41,7 +55,7 @@ test_stage() {
 
 stage_style() {
     check_format
-    lint_changes
+    lint_changes "$tidy_seconds_max"
 }
 
 stage_release() { compile release; }
@@ -95,8 +109,8 @@ both() {
     [ "$status" = 0 ] || die "one of these failed: $1; $2"
 }
 
-# A third of the planted bugs, another one for another commit.
-stage_mutants() { mutants 6 $((2 * $(choice 3) + 1)); }
+# A third of the planted bugs, another one after each landing.
+stage_mutants() { mutants 6 $((2 * ($(landing_counter) % 3) + 1)); }
 
 # mutants OF FIRST: the shares FIRST and FIRST + 1 of OF.
 mutants() {
@@ -105,33 +119,30 @@ mutants() {
         "$root/build/release/chaos/shoal-mutants --share $(($2 + 1))/$1"
 }
 
-# choice N: a number below N that follows from the commit.
-choice() {
-    local commit
-    commit=$(git rev-parse --short=7 HEAD 2>/dev/null || echo 0)
-    echo $((0x$commit % $1))
-}
-
 stage_package() { package; }
 
 stage_demo() { demo; }
 
-# One part of the deep tests, another one for another commit: all have their turn, and nobody waits for all.
+# One part of the deep tests, the next one after each landing: all have their turn, and nobody waits for all.
 stage_rotation() {
-    # shellcheck disable=SC2154  # in scripts/dev/deep.sh
-    local part=${deep_parts[$(choice ${#deep_parts[@]})]}
-    say "by this commit's number: $part"
-    # Untried seeds, too, follow from the commit: what fails fails again.
-    soak_minutes=8 first_seed=$(choice 1000000000) deep "$part"
+    local part
+    part=$(rotating_part) || exit
+    # New seeds, too, follow from the counter: what fails fails again.
+    soak_minutes=8 first_seed=$((10000000 + 10000 * $(landing_counter))) deep "$part"
 }
 
-# Last, so that the output ends with ctest's own summary. What exists as source and is not
-# registered would be missing without a word: look first.
+stage_daemon() { deep daemon; }
+
+# What exists as source and is not registered would be missing without a word: look first.
 stage_ctest() {
     compile release
     every_folder_is_registered release
-    # Most of these wait for containers and agents, not for a processor.
-    ctest --test-dir "$root/build/release" -j $((2 * $(jobs_count))) --no-tests=error --output-on-failure -LE deep
+    run_waiting_tests -LE deep
+}
+
+# run_waiting_tests CTEST_ARGUMENT..: most of these wait for containers and agents, not for a processor.
+run_waiting_tests() {
+    ctest --test-dir "$root/build/release" -j $((2 * $(jobs_count))) --no-tests=error --output-on-failure "$@"
 }
 
 every_folder_is_registered() {

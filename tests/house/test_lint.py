@@ -1,16 +1,10 @@
 """`./dev lint` finds a violation planted for each of its tools, and only in what changed."""
 import os
 import shutil
-import subprocess
-import sys
-import tempfile
 import unittest
 
-ROOT = os.environ["SHOAL_SOURCE_DIR"]
-sys.path.insert(0, os.path.join(ROOT, "scripts/dev/tidy"))
-import changed  # noqa: E402
-ITSELF = ("dev", "scripts/dev", ".clang-tidy", "setup.cfg", "CMakePresets.json", "tests/process/npm")
-KEPT = os.path.join(os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache"), "shoal")
+from checkout import Checkout
+
 # A project of one folder, which CMake is soon done with.
 PROJECT = {
     "CMakeLists.txt": "cmake_minimum_required(VERSION 3.25)\nproject(planted LANGUAGES CXX)\n"
@@ -19,7 +13,7 @@ PROJECT = {
                       "file(GLOB sources CONFIGURE_DEPENDS node/*.cpp)\nadd_library(node STATIC ${sources})\n"
                       "set_source_files_properties(node/bugs.cpp PROPERTIES COMPILE_DEFINITIONS SHOAL_MUTANTS)\n"
                       "add_custom_target(shoal_containerd_api_generated)\n",
-    ".gitignore": "/build/\n",
+    ".clang-format": "DisableFormat: true\n",
     "node/one.h": "#pragma once\ninline int one() { return 1; }\n",
     "node/one.cpp": '#include "node/one.h"\nstatic int same() { return one(); }\nint first() { return same(); }\n',
     # Its helper has the name of another's: the two cannot be read as one.
@@ -39,52 +33,15 @@ ANALYSED = """int read(bool there) {
 """
 
 
-class Lint(unittest.TestCase):
+class Lint(Checkout):
     def setUp(self):
-        self.root = tempfile.mkdtemp(prefix="shoal-lint-")
-        self.addCleanup(shutil.rmtree, self.root)
-        self.tree = os.path.join(self.root, "tree")
-        for part in ITSELF:
-            copy = shutil.copytree if os.path.isdir(os.path.join(ROOT, part)) else shutil.copy
-            os.makedirs(os.path.dirname(os.path.join(self.tree, part)), exist_ok=True)
-            copy(os.path.join(ROOT, part), os.path.join(self.tree, part))
-        # Unpacked once for all clones; nothing here needs them, so any will do for "they are there".
-        protos = os.path.join(self.tree, "build/protos/usr/share/gocode/src/github.com/containerd")
-        for path in ("containerd/api/services/tasks/v1/tasks.proto", "cgroups/stats/v1/metrics.proto"):
-            self.write(os.path.join(protos, path), "")
-        # `./dev` would fetch these tools of other tests anew for each case.
-        os.makedirs(os.path.join(self.root, "cache/shoal"))
-        for name in ("registry", "buildah", "clients", "npm"):
-            os.symlink(os.path.join(KEPT, name), os.path.join(self.root, "cache/shoal", name))
+        super().setUp()
         for path, text in PROJECT.items():
             self.write(path, text)
-        self.environment = {**os.environ, "XDG_CACHE_HOME": os.path.join(self.root, "cache"),
-                            "GIT_CONFIG_GLOBAL": os.devnull, "GIT_CONFIG_SYSTEM": os.devnull}
-        self.environment.pop("LINT_SINCE", None)
-        self.git("init", "-q", "-b", "main")
-        self.commit("2026-01-01T12:00:00Z")
-        self.write("README.md", "# A landing without code\n")
-        self.commit("2026-01-02T12:00:00Z")
-
-    def write(self, path, text):
-        path = os.path.join(self.tree, path)
-        os.makedirs(os.path.dirname(path), exist_ok=True)
-        with open(path, "w", encoding="utf-8") as file:
-            file.write(text)
-
-    def git(self, *words, **more):
-        subprocess.run(["git", "-c", "user.name=a", "-c", "user.email=a@b.invalid", *words], cwd=self.tree,
-                       env={**self.environment, **more}, check=True)
-
-    def commit(self, when):
-        self.git("add", "-A")
-        self.git("commit", "-q", "-m", "a landing", GIT_COMMITTER_DATE=when, GIT_AUTHOR_DATE=when)
+        self.land()
 
     def lint(self, code, **more):
-        ran = subprocess.run(["./dev", "lint"], cwd=self.tree, env={**self.environment, **more}, text=True,
-                             stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
-        self.assertEqual(ran.returncode, code, ran.stdout)
-        return ran.stdout
+        return self.dev("lint", code=code, **more)
 
     def test_each_tool_finds_what_is_planted_and_says_how_to_ask_again(self):
         self.write("node/two.cpp", PROJECT["node/two.cpp"] + "int Wrong() { return 3; }\n")
@@ -108,40 +65,56 @@ class Lint(unittest.TestCase):
 
     def test_only_what_changed_counts_and_is_looked_at_once(self):
         self.write("node/two.cpp", PROJECT["node/two.cpp"] + "int third() { return 3; }\n")
-        self.commit("2026-01-03T12:00:00Z")
+        self.commit()
         self.assertIn("1 files changed, 0 known to be clean, 1 looked at", self.lint(0))
         shutil.rmtree(os.path.join(self.tree, "build/release"))  # as in another clone
         self.assertIn("1 files changed, 1 known to be clean, 0 looked at", self.lint(0))
         self.assertIn("node/old.cpp:1:5: error: invalid case style for function 'Old'",
-                      self.lint(1, LINT_SINCE=self.empty_commit()))
+                      self.lint(1, DEV_BASE=self.empty_commit()))
 
     def test_old_faults_in_a_changed_file_do_not_count(self):
         self.write("node/old.cpp", PROJECT["node/old.cpp"] + "int fine() { return 0; }\n")
         self.lint(0)
         # Remembered as clean for the lines that counted, not for all.
-        self.assertIn("function 'Old'", self.lint(1, LINT_SINCE=self.empty_commit()))
+        self.assertIn("function 'Old'", self.lint(1, DEV_BASE=self.empty_commit()))
 
     def empty_commit(self):
-        tree = subprocess.run(["git", "hash-object", "-w", "-t", "tree", "/dev/null"], cwd=self.tree, check=True,
-                              env=self.environment, stdout=subprocess.PIPE, text=True).stdout.strip()
-        return subprocess.run(["git", "-c", "user.name=a", "-c", "user.email=a@b.invalid", "commit-tree", "-m", "empty",
-                               tree], cwd=self.tree, check=True, env=self.environment, stdout=subprocess.PIPE,
-                              text=True).stdout.strip()
+        return self.git("commit-tree", "-m", "empty", self.git("hash-object", "-w", "-t", "tree", os.devnull))
 
     def test_an_exported_tree_has_its_scripts_looked_at_and_says_what_is_not(self):
         shutil.rmtree(os.path.join(self.tree, ".git"))
         self.write("tests/planted.py", "import os\n")
         said = self.lint(1)
-        self.assertIn("no git repository here", said)
+        self.assertIn("clang-tidy: NOT RUN", said)
         self.assertIn("tests/planted.py:1:1: F401", said)
 
     def test_a_commit_that_is_none_is_refused(self):
-        self.assertIn("'nowhere' is none", self.lint(2, LINT_SINCE="nowhere"))
+        self.assertIn("not 'nowhere'", self.lint(2, DEV_BASE="nowhere"))
 
-    def test_more_than_fits_into_a_gate_is_left_and_told_of(self):
-        for number in range(changed.FILES_MAX + 1):
-            self.write(f"node/many{number}.h", "#pragma once\nint Wrong();\n")
-        self.assertIn("clang-tidy: NOT RUN: 121 C++ files changed", self.lint(0))
+    def test_a_large_change_is_read(self):
+        for number in range(121):
+            self.write(f"node/many{number}.h", f"#pragma once\nint {'Wrong' if number == 77 else 'right'}{number}();\n")
+        self.assertIn("node/many77.h:2:5: error: invalid case style", self.lint(1))
+
+    def test_what_the_time_does_not_suffice_for_is_listed_new_files_first(self):
+        self.write("node/old.cpp", PROJECT["node/old.cpp"] + "int fine() { return 0; }\n")
+        self.write("node/young.cpp", "int Wrong() { return 0; }\n")
+        said = self.dev("test", "style", DEV_TIDY_SECONDS="0")
+        self.assertIn("no time was left for node/young.cpp\nclang-tidy: no time was left for node/old.cpp", said)
+        self.assertIn("2 LEFT", said)
+        self.assertIn("function 'Wrong'", self.dev("test", "style", code=1))
+
+    def test_moved_files_and_changed_includes_are_not_read(self):
+        self.git("mv", "node/old.cpp", "node/moved.cpp")
+        self.write("node/two.cpp", '#include "node/one.h"\n\n' + PROJECT["node/two.cpp"])
+        self.assertIn("clang-tidy: 0 files changed", self.lint(0))
+
+    def test_a_fault_counts_until_it_has_landed(self):
+        self.write("node/two.cpp", PROJECT["node/two.cpp"] + "int Wrong() { return 3; }\n")
+        self.commit()
+        self.write("README.md", "# A later commit\n")
+        self.commit(GIT_COMMITTER_DATE="2099-01-01T12:00:00Z")
+        self.assertIn("function 'Wrong'", self.lint(1))
 
 
 if __name__ == "__main__":

@@ -28,3 +28,4 @@ foreach(helper init log)
 endforeach()
 set_source_files_properties(helper_files.cpp PROPERTIES OBJECT_DEPENDS "${helpers}"
     COMPILE_DEFINITIONS "SHOAL_HELPERS=\"${CMAKE_CURRENT_BINARY_DIR}\"")
+shoal_sanitized_objects(containerd)

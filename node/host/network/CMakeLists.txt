@@ -2,3 +2,4 @@
 find_package(nlohmann_json REQUIRED)
 shoal_library(network TOGETHER DEPENDS shoal::base)
 target_link_libraries(shoal_network PRIVATE nlohmann_json::nlohmann_json Threads::Threads)
+shoal_sanitized_objects(network)

@@ -1,8 +1,10 @@
 """clang-tidy over some files, many at a time; `./dev lint` names them.
 
-    changed.py unknown VERDICTS SINCE <FILES         those whose verdict is not remembered
-    changed.py check VERDICTS SINCE BUILD <FILES     findings in FILES, in lines that changed since that
-                                                     commit; 1 if there are any
+    changed.py unknown VERDICTS SINCE <FILES               those whose verdict is not remembered
+    changed.py check VERDICTS SINCE BUILD SECONDS <FILES   findings in FILES, in lines that changed since that
+                                                           commit; 1 if there are any
+
+New files are read first. What is not read within SECONDS is listed, and is no failure.
 
 Most of clang-tidy's time goes into headers that all sources share. So some files are read as one, which
 takes a third of the time; those whose names collide go into the next round. The analyser looks less deep
@@ -10,6 +12,7 @@ than by itself; what it finds then must come true for the file alone, looked at 
 """
 import collections
 import concurrent.futures
+import math
 import os
 import re
 import subprocess
@@ -18,51 +21,33 @@ import tempfile
 import time
 from collections.abc import Iterable, Iterator, Sequence
 
+from changes import Changes
 from tree import CONFIG, TOOL, Compiled, Flags, Lines, Verdicts, closure
 
-COMPILER = "clang++-14"
+COMPILER = "clang++"
 AT_ONCE = 2
 TOGETHER_MAX = 10
-# More take longer than a gate may: a merge of many branches, or the first look at a tree.
-FILES_MAX = 120
 SHALLOW = ("-Xclang", "-analyzer-config", "-Xclang", "mode=shallow")
 FINDING = re.compile(r"^(?P<path>/[^:\n]+):(?P<line>\d+):\d+: (?:error|warning|fatal error): .*$", re.MULTILINE)
 ANALYSED = "[clang-analyzer-"
 BROKEN = "[clang-diagnostic-error]"
 
-HUNK = re.compile(r"^@@ -\S+ \+(\d+)(?:,(\d+))? @@")
-
 # path -> what was found in it, each with its notes
 Findings = dict[str, list[str]]
-
-
-def changed_lines(since: str) -> Lines:
-    """Of all files that git knows: those that stand otherwise, or not at all, in the commit."""
-    ran = subprocess.run(("git", "diff", "--unified=0", "--no-color", "--no-ext-diff", "--no-prefix", since),
-                         stdout=subprocess.PIPE, text=True, errors="replace", check=True)
-    lines: Lines = {}
-    path = ""
-    for line in ran.stdout.splitlines():
-        if line.startswith("+++ "):
-            path = line[4:]
-            lines[path] = set()
-        elif hunk := HUNK.match(line):
-            first, count = int(hunk[1]), int(hunk[2] or 1)
-            lines[path].update(range(first, first + count))
-    return lines
 
 
 class Tidy:
     """Looks at files, some at a time; of what it finds in others only that they do not compile counts."""
 
-    def __init__(self, build: str, files: Iterable[str], lines: Lines) -> None:
+    def __init__(self, build: str, files: Iterable[str], lines: Lines, deadline: float) -> None:
+        self.deadline = deadline
         self.root = os.getcwd()
         self.compiled = Compiled(build)
         self.files = frozenset(files)
         self.lines = lines
 
-    def look(self, paths: Sequence[str]) -> tuple[Findings, list[str]]:
-        """What is found, and which of them must be read apart from the others."""
+    def look(self, paths: Sequence[str]) -> Findings:
+        """What is found in these files."""
         apart: list[str] = []
         if len(paths) == 1:
             found = self._alone(paths[0], SHALLOW)
@@ -71,7 +56,10 @@ class Tidy:
         for path, said in list(found.items()):
             if any(ANALYSED in text for text in said):
                 found[path] = self._alone(path).get(path, [])
-        return {path: said for path, said in found.items() if said}, apart
+        if apart:
+            for path, said in self.look(apart).items():
+                found.setdefault(path, []).extend(said)
+        return {path: said for path, said in found.items() if said}
 
     def _alone(self, path: str, more: Flags = ()) -> Findings:
         """A header: through a source that includes it."""
@@ -126,8 +114,11 @@ class Tidy:
         return path in self.files and (path not in self.lines or line in self.lines[path])
 
     def _run(self, *words: str) -> subprocess.CompletedProcess[str]:
+        left = self.deadline - time.monotonic()
+        if left <= 0:
+            raise subprocess.TimeoutExpired(words, 0)
         return subprocess.run(words, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
-                              errors="replace", check=False)
+                              errors="replace", check=False, timeout=None if math.isinf(left) else left)
 
 
 def batches(paths: Sequence[str]) -> Iterator[list[str]]:
@@ -138,49 +129,52 @@ def batches(paths: Sequence[str]) -> Iterator[list[str]]:
         yield from (near[first:first + size] for first in range(0, len(near), size))
 
 
-def check(tidy: Tidy, paths: Sequence[str], verdicts: Verdicts) -> set[str]:
-    """Prints what is found; the files it is in."""
+def check(tidy: Tidy, paths: Sequence[str], verdicts: Verdicts) -> tuple[set[str], set[str]]:
+    """Prints what is found. Returns the files it is in, and the files for which no time was left."""
+    left: set[str] = set()
     told: set[str] = set()
     wrong: set[str] = set()
     pool = concurrent.futures.ThreadPoolExecutor(AT_ONCE)
     try:
-        while paths:
-            running = {pool.submit(tidy.look, batch): batch for batch in batches(paths)}
-            paths = []
-            for done in concurrent.futures.as_completed(running):
-                found, apart = done.result()
-                paths += apart
-                wrong.update(found)
-                # A finding in a header may need the source to be seen: then neither is clean.
-                verdicts.remember(path for path in running[done]
-                                  if path not in apart and not closure(path) & found.keys())
-                for said in sorted({said for all_said in found.values() for said in all_said} - told):
-                    print(said, flush=True)
-                    told.add(said)
+        running = {pool.submit(tidy.look, batch): batch for batch in batches(paths)}
+        for done in concurrent.futures.as_completed(running):
+            try:
+                found = done.result()
+            except subprocess.TimeoutExpired:
+                left.update(running[done])
+                continue
+            wrong.update(found)
+            # A finding in a header may need the source to be seen: then neither is clean.
+            verdicts.remember(path for path in running[done] if not closure(path) & found.keys())
+            for said in sorted({said for all_said in found.values() for said in all_said} - told):
+                print(said, flush=True)
+                told.add(said)
     finally:
         pool.shutdown(cancel_futures=True)
-    return wrong
+    return wrong, left
 
 
 def main() -> None:
-    verb, folder, since, *build = sys.argv[1:]
-    files = sys.stdin.read().splitlines()
-    lines = changed_lines(since)
-    verdicts = Verdicts(folder, lines)
+    verb, folder, since, *more = sys.argv[1:]
+    changes = Changes(since)
+    files = changes.worth_reading(path for path in sys.stdin.read().splitlines() if path)
+    verdicts = Verdicts(folder, changes.lines)
     unknown = [path for path in files if not verdicts.clean(path)]
     if verb == "unknown":
         print("\n".join(unknown))
         return
-    if len(files) > FILES_MAX:
-        print(f"clang-tidy: NOT RUN: {len(files)} C++ files changed, and more than {FILES_MAX} at once take too long; "
-              "by hand: ./dev test deep tidy")
-        return
     verdicts.forget_old()
+    build, seconds = more
     began = time.monotonic()
-    # With nothing to look at, nobody has configured a build.
-    wrong = check(Tidy(build[0], files, lines), unknown, verdicts) if unknown else set()
+    wrong: set[str] = set()
+    left: set[str] = set()
+    if unknown:  # With nothing to look at, nobody has configured a build.
+        wrong, left = check(Tidy(build, files, changes.lines, began + float(seconds)), unknown, verdicts)
+    for path in sorted(left, key=unknown.index):
+        print(f"clang-tidy: no time was left for {path}")
     print(f"clang-tidy: {len(files)} files changed, {len(files) - len(unknown)} known to be clean, "
-          f"{len(unknown)} looked at in {time.monotonic() - began:.0f} s, {len(wrong)} with findings")
+          f"{len(unknown) - len(left)} looked at in {time.monotonic() - began:.0f} s, {len(wrong)} with findings"
+          + (f"; {len(left)} LEFT, which ./dev lint reads" if left else ""))
     sys.exit(1 if wrong else 0)
 
 

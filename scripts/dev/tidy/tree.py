@@ -7,11 +7,11 @@ import json
 import os
 import re
 import shlex
+import subprocess
 import time
 from collections.abc import Iterable, Iterator
 
-# Part of every key: verdicts of another tool are no verdicts.
-TOOL = "clang-tidy-14"
+TOOL = "clang-tidy"
 CONFIG = ".clang-tidy"
 REMEMBERED_DAYS = 60
 INCLUDE = re.compile(rb'^\s*#\s*include\s+["<]([^">]+)[">]', re.MULTILINE)
@@ -62,11 +62,13 @@ class Verdicts:
     def __init__(self, folder: str, lines: Lines) -> None:
         self.folder = folder
         self.lines = lines
+        # Part of every key: verdicts of another tool are no verdicts.
+        self.tool = subprocess.run((TOOL, "--version"), stdout=subprocess.PIPE, text=True, check=True).stdout
         os.makedirs(folder, exist_ok=True)
 
     def _place(self, path: str) -> str:
         counted = sorted(self.lines[path]) if path in self.lines else "all"
-        key = hashlib.sha256(f"{TOOL}\0{path}\0{counted}\0".encode())
+        key = hashlib.sha256(f"{self.tool}\0{path}\0{counted}\0".encode())
         for part in (CONFIG, *sorted(closure(path))):
             key.update(hashlib.sha256(text(part)).digest())
         return os.path.join(self.folder, key.hexdigest())

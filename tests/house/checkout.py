@@ -1,0 +1,64 @@
+"""A git repository with a copy of `./dev` and nothing else, for tests of `./dev` itself."""
+import os
+import shutil
+import subprocess
+import tempfile
+import unittest
+
+ROOT = os.environ["SHOAL_SOURCE_DIR"]
+ITSELF = ("dev", "scripts/dev", ".clang-tidy", "setup.cfg", "CMakePresets.json", "tests/process/npm", ".gitignore",
+          ".gitattributes", "cmake/version.cmake")
+KEPT = os.path.join(os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache"), "shoal")
+
+
+class Checkout(unittest.TestCase):
+    def setUp(self):
+        self.root = tempfile.mkdtemp(prefix="shoal-dev-")
+        self.addCleanup(shutil.rmtree, self.root)
+        self.tree = os.path.join(self.root, "tree")
+        for part in ITSELF:
+            copy = shutil.copytree if os.path.isdir(os.path.join(ROOT, part)) else shutil.copy
+            os.makedirs(os.path.dirname(os.path.join(self.tree, part)), exist_ok=True)
+            copy(os.path.join(ROOT, part), os.path.join(self.tree, part))
+        os.makedirs(os.path.join(self.tree, ".ci"))
+        # Unpacked once for all clones; nothing here needs them, so any will do for "they are there".
+        protos = os.path.join(self.tree, "build/protos/usr/share/gocode/src/github.com/containerd")
+        for path in ("containerd/api/services/tasks/v1/tasks.proto", "cgroups/stats/v1/metrics.proto"):
+            self.write(os.path.join(protos, path), "")
+        # `./dev` would fetch these tools of other tests anew for each case.
+        os.makedirs(os.path.join(self.root, "cache/shoal"))
+        for name in ("registry", "buildah", "clients", "npm", "formatter", "released"):
+            os.symlink(os.path.join(KEPT, name), os.path.join(self.root, "cache/shoal", name))
+        self.environment = {name: value for name, value in os.environ.items() if not name.startswith("DEV_")}
+        self.environment.update(XDG_CACHE_HOME=os.path.join(self.root, "cache"), GIT_CONFIG_GLOBAL=os.devnull,
+                                GIT_CONFIG_SYSTEM=os.devnull)
+        self.git("init", "-q", "-b", "main")
+
+    def write(self, path, text):
+        path = os.path.join(self.tree, path)
+        os.makedirs(os.path.dirname(path), exist_ok=True)
+        with open(path, "w", encoding="utf-8") as file:
+            file.write(text)
+
+    def command(self, *words, code=0, **more):
+        """Returns what it printed. `more`: variables of its environment."""
+        ran = subprocess.run(words, cwd=self.tree, env={**self.environment, **more}, text=True,
+                             stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
+        self.assertEqual(ran.returncode, code, ran.stdout)
+        return ran.stdout.strip()
+
+    def git(self, *words, **more):
+        return self.command("git", "-c", "user.name=a", "-c", "user.email=a@b.invalid", *words, **more)
+
+    def dev(self, *words, **more):
+        return self.command("./dev", *words, **more)
+
+    def commit(self, **more):
+        self.git("add", "-A")
+        self.git("commit", "-q", "--allow-empty", "-m", "a change", **more)
+
+    def land(self):
+        """Commits everything, and begins the next change."""
+        self.commit()
+        self.dev("landed")
+        self.commit()
