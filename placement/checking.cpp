@@ -77,6 +77,10 @@ void Executor::became(Instant now, const ContainerId& id, Health health, Effects
         got_well(now, id, "", out);
         return;
     }
+    if (health == Health::Starting) {
+        set_state(now, id, ClaimState::Starting, "adopted; its check has not passed since", out);
+        return;
+    }
     std::string why = "its check failed " + std::to_string(run.watch.failures()) + " times";
     if (!run.watch.output().empty()) why += ": " + run.watch.output();
     const bool stays = ledger_.find(id)->spec.restart == RestartPolicy::Never;

@@ -17,6 +17,7 @@ Duration span(std::uint32_t ms) {
 void HealthWatch::begin(Instant now, const HealthCheck& check, bool was_well) {
     check_ = check;
     health_ = was_well ? Health::Healthy : Health::Starting;
+    has_passed_ = false;
     since_ = now;
     asked_ = 0;
     failures_ = 0;
@@ -52,6 +53,7 @@ bool HealthWatch::answer(Instant now, std::uint64_t number, CheckOutcome outcome
     }
     if (outcome == CheckOutcome::Passed) {
         failures_ = 0;
+        has_passed_ = true;
         health_ = Health::Healthy;
     } else if (outcome == CheckOutcome::Failed) {
         failed();
@@ -62,9 +64,12 @@ bool HealthWatch::answer(Instant now, std::uint64_t number, CheckOutcome outcome
 
 void HealthWatch::failed() {
     const Duration grace = span(std::max(check_.start_period_ms, check_.interval_ms));
-    if (health_ == Health::Starting && asked_at_ - since_ < grace) return;
+    const bool may_be_starting = !has_passed_ && asked_at_ - since_ < grace;
+    if (health_ == Health::Starting && may_be_starting) return;
     if (failures_ < job::kCheckRetriesMax) ++failures_;
-    if (failures_ >= std::max(1U, check_.retries)) health_ = Health::Unhealthy;
+    if (failures_ < std::max(1U, check_.retries)) return;
+    health_ = may_be_starting ? Health::Starting : Health::Unhealthy;
+    if (may_be_starting) failures_ = 0;
 }
 
 Duration HealthWatch::pause(Instant now) const {

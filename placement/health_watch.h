@@ -4,6 +4,10 @@
 // the start period, or within the first interval, do not count. So a program that is slow to start
 // is unhealthy no sooner than under Docker, and healthy as soon as its check passes. A check that
 // could not be run (the runtime was away) says nothing.
+//
+// A replica that an agent adopts as healthy may be a later run than the journal describes, because
+// a full disk does not record restarts. If it fails before it has passed once, it is treated as
+// starting, with a start period that begins at the adoption.
 #pragma once
 
 #include "node/base/time.h"
@@ -61,6 +65,7 @@ private:
 
     HealthCheck check_{};
     Health health_ = Health::None;
+    bool has_passed_ = false;  // since begin()
     Instant since_{};
     Instant asked_at_{};
     Instant due_ = kNever;

@@ -102,6 +102,26 @@ TEST(Wellbeing, AnUpdateMayTakeItsTimeToGetWell) {
         "both are new");
 }
 
+TEST(Wellbeing, ASlowStartThatAFullDiskDidNotRecordIsNotCutShort) {
+    Scenario story{1};
+    auto& cluster = story.cluster();
+    auto slow = job("web");
+    chaos::start_slowly(slow);
+    story.workload().submit(0, slow);
+    story.comes_true([&] { return healthy(story, "web") == 1; }, "healthy");
+    cluster.machine(0).disk.set_full(true);
+    containers_of(story, "web").at(0).container->sick = true;
+    story.comes_true([&] { return cluster.counters().placements == 2; }, "started again");
+    cluster.kill_agent(0);
+    cluster.run_for(seconds{1});
+    cluster.machine(0).disk.set_full(false);
+    cluster.boot(0);
+    cluster.run_for(seconds{3});
+    EXPECT_EQ(healthy(story, "web"), 0U);
+    story.comes_true([&] { return healthy(story, "web") == 1; }, "healthy again");
+    EXPECT_EQ(cluster.counters().placements, 2U);
+}
+
 TEST(Wellbeing, AJobWaitsForWhatItComesAfter) {
     Scenario story{3};
     auto web = job("web", 2);

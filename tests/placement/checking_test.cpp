@@ -151,6 +151,41 @@ TEST_F(CheckedPromises, StayAsWellAsTheyWereOverARestartOfTheAgent) {
     EXPECT_EQ(said(found).state, ClaimState::Starting) << "nothing is known of it";
 }
 
+// The journal says "healthy" of an earlier run, and the container that is found may still start.
+struct AdoptedAsHealthy : CheckedPromises {
+    AdoptedAsHealthy() {
+        auto spec = checked_job();
+        spec.container.health.start_period_ms = 60'000;
+        (void)lone.runs(spec);
+        const auto well = answers(CheckOutcome::Passed);
+        lone = LoneExecutor{lone.disk()};
+        (void)lone.sees(kSelf, said(well));
+        (void)lone.starts(facts_of("self"), {{.id = kChecked}});
+    }
+};
+
+TEST_F(AdoptedAsHealthy, IsNotRestartedWithinItsStartPeriod) {
+    const auto failed = falls_ill();
+    EXPECT_FALSE(has<StopContainer>(failed));
+    EXPECT_EQ(said(failed).state, ClaimState::Starting);
+    EXPECT_EQ(said(failed).health, Health::Starting);
+    EXPECT_FALSE(has<StopContainer>(falls_ill()));
+    EXPECT_EQ(said(answers(CheckOutcome::Passed)).state, ClaimState::Healthy);
+}
+
+TEST_F(AdoptedAsHealthy, IsRestartedIfItStillFailsAfterItsStartPeriod) {
+    int failures = 1;
+    while (failures < 50 && !has<StopContainer>(answers(CheckOutcome::Failed))) {
+        ++failures;
+    }
+    EXPECT_EQ(failures, 25) << "3 until second 20, 19 more before second 60, and 3 that count";
+}
+
+TEST_F(AdoptedAsHealthy, HasNoStartPeriodOnceItsCheckHasPassed) {
+    (void)answers(CheckOutcome::Passed);
+    EXPECT_TRUE(has<StopContainer>(falls_ill()));
+}
+
 TEST_F(CheckedPromises, AreNotAskedOnceTheyDrain) {
     (void)lone.runs(checked_job());
     (void)answers(CheckOutcome::Passed);
