@@ -45,6 +45,7 @@ void Oracles::effect(const Machine& m, const agent::StartContainer& e) {
              m.facts.name + " starts " + key + " after epoch " + std::to_string(*started.rbegin()));
     }
     started.insert(e.id.epoch);
+    disk_of(m).unrecorded[e.id] = m.instance;
 }
 
 // S9: a container stops only on evidence, and the evidence is true in the node's own view when the

@@ -69,6 +69,25 @@ bool may_move(const placement::View& view, const job::Spec* spec) {
            !placement::runs_once(view, *spec);
 }
 
+bool runs_anywhere(const Cluster& cluster, const placement::SlotId& slot) {
+    return std::any_of(cluster.machines().begin(), cluster.machines().end(), [&](const auto& m) {
+        const auto found = m->containers.lower_bound({slot, 0});
+        return found != m->containers.end() && found->first.slot == slot;
+    });
+}
+
+// Whether one more replica fits beside the containers that really run. The ledger is not asked, so
+// that a promise which was never released does not excuse an empty slot.
+bool has_room(const Machine& m, const job::Spec& spec) {
+    job::Resources sum = placement::reserved(spec);
+    for (const auto& [id, container] : m.containers) {
+        sum.cpu_milli += container.need.cpu_milli;
+        sum.memory_bytes += container.need.memory_bytes;
+    }
+    return sum.cpu_milli <= m.facts.capacity.cpu_milli &&
+           sum.memory_bytes <= m.facts.capacity.memory_bytes;
+}
+
 }  // namespace
 
 // L1: everybody sees exactly who is there.
@@ -140,7 +159,9 @@ bool Oracles::waits_rightly(const placement::SlotId& slot, const job::Spec& spec
             const auto* other = view.spec(after.job);
             if (other == nullptr) continue;
             for (const auto& needed : placement::wanted_slots(view, *other)) {
-                if (waits_rightly({after.job, needed.index}, *other)) return true;
+                const placement::SlotId first{after.job, needed.index};
+                if (waits_rightly(first, *other)) return true;
+                if (!runs_anywhere(cluster_, first) && !has_place_for(*other)) return true;
             }
         }
     }
@@ -176,6 +197,7 @@ bool Oracles::has_place_for(const job::Spec& spec) const {
     const auto& all = cluster_.machines();
     return std::any_of(all.begin(), all.end(), [&](const auto& m) {
         if (!m->runs() || m->leaving || !placement::is_meant(spec, m->facts)) return false;
+        if (!has_room(*m, spec)) return false;
         const bool reaches = job::needs_privilege(spec.container.process);
         if (reaches && !m->agent->placement().view().permits.cover(spec, m->id)) return false;
         if (!placement::lacking(m->devices, spec.container.process.devices).empty()) return false;

@@ -43,12 +43,9 @@ void Oracles::hear_of_trouble(const Machine& m, const agent::Input& input) {
 // After the effects of the step: what gathered behind a refused batch is asked for as soon as that
 // is written, and is then the last.
 void Oracles::hear_of_disk(const Machine& m, const agent::Input& input) {
-    PerDisk& disk = disk_of(m);
-    const auto* failed = std::get_if<agent::PersistFailed>(&input);
-    if (failed != nullptr && disk.behind == 0) disk.behind = m.instance;
     const auto* persisted = std::get_if<agent::Persisted>(&input);
     if (persisted == nullptr || persisted->token != process(m).own_words) return;
-    if (disk.behind == m.instance) disk.behind = 0;
+    std::erase_if(disk_of(m).unrecorded, [&](const auto& one) { return one.second == m.instance; });
 }
 
 void Oracles::stepped(Instant /*now*/, const Machine& m, const agent::Input& input,
@@ -69,6 +66,7 @@ void Oracles::stepped(Instant /*now*/, const Machine& m, const agent::Input& inp
     }
     hear_of_disk(m, input);
     check_takers(m, effects);
+    note_awards(m, effects);
     if (ledger_moved) {
         check_ledger(m);
         check_own_head(m);
@@ -116,6 +114,10 @@ void Oracles::effect(const Machine& m, const agent::Transmit& e) {
         check_offer(m, *market);
         const auto* request = std::get_if<placement::BidRequest>(market);
         if (request != nullptr) note_asked(m, e.to, *request);
+    }
+    if (const auto* gossip = std::get_if<membership::Message>(&e.message)) {
+        const auto* request = std::get_if<membership::VoteRequest>(gossip);
+        if (request != nullptr) questions_[{m.id, request->question}] = m.instance;
     }
     // What is said of our own log and of acknowledgements is checked where it is received.
     const auto* message = std::get_if<store::Message>(&e.message);
@@ -225,9 +227,7 @@ bool Oracles::was_rolled_back(const NodeId& node) const {
 
 // S4, facts: what was read never gets older.
 void Oracles::effect(const Machine& m, const agent::FactChanged& e) {
-    // A disk that has not taken what changed since gives the next process an older word, and
-    // containers are adopted as it has them.
-    if (e.origin == m.id && disk_of(m).behind == 0) check_health(m, e);
+    if (e.origin == m.id) check_health(m, e);
     const auto* log = m.agent->store().log(e.origin);
     if (log == nullptr) return;  // Given up with all that was in it; what comes next is above.
     const std::uint64_t epoch = log->head().log_epoch;

@@ -9,12 +9,15 @@ namespace shoal::chaos {
 
 using placement::ClaimState;
 
-// S21: nobody calls a replica healthy whose check has not passed since it started.
+// S21: nobody calls a replica healthy whose check has not passed since it started. A start does
+// not wait for the node's own log, or a full disk would keep replicas down. So until the log
+// records the start, it may still describe the run before, and the next agent adopts the replica as
+// that.
 void Oracles::check_health(const Machine& m, const agent::FactChanged& e) {
     const auto key = placement::parse_claim_key(e.key);
     if (!key || !e.value) return;
     const auto found = m.containers.find({key->slot, key->epoch});
-    if (found == m.containers.end()) return;
+    if (found == m.containers.end() || disk_of(m).unrecorded.contains(found->first)) return;
     if (found->second.passed || !job::asks(found->second.check)) return;
     const auto claim = placement::decode_claim(e.value->view());
     if (!claim || claim->state != ClaimState::Healthy) return;

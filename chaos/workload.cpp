@@ -114,7 +114,7 @@ void Workload::next(Instant end) {
         } else if (kind < 6) {
             write(host, "kv/" + std::to_string(random_.below(20)));
         } else if (kind < 9) {
-            // Never more than fits: what cannot be placed would wait for ever, rightly.
+            // No more than fits is asked for. A lost deletion may still leave the cluster full.
             const auto replicas = static_cast<std::uint32_t>(random_.below(6));
             if (total_wanted() + replicas <= nodes * 5) submit(host, some_job(number, replicas));
         } else {
