@@ -72,6 +72,7 @@ void Oracles::check_verdict(const Machine& m, const agent::MemberChanged& e) {
         }
     }
     if (!against.contains(accuser)) return wrong("its accuser has not signed");
+    if (against.size() == 1) return wrong("no witness has signed");
     const auto members = m.agent->membership().members();
     const auto count = static_cast<std::size_t>(
         std::count_if(members.begin(), members.end(), [&](const membership::Member& one) {
