@@ -102,17 +102,25 @@ private:
         return end.replica.empty() ? end.path : end.replica + ":" + end.path;
     }
 
+    // The user of `cp` has not asked for a command, so a broken connection is about the files.
+    [[nodiscard]] Failure for_copying(Failure failure) const {
+        if (failure != exec_connection_broke()) return failure;
+        failure.wanted = wanted_;
+        failure.hint = "the same again; the copy may be incomplete";
+        return failure;
+    }
+
     // The status of a command there.
     Outcome<int> ask(const std::vector<std::string>& command, int in, int out, int err) {
         const HeldSignals signals;
         Json body{{"command", command}, {"user", "0"}};
         if (in >= 0) body["input"] = true;
         const auto line = call_in(context_, replica_, wanted_, std::move(body));
-        if (!line) return failed(line.error());
+        if (!line) return failed(for_copying(line.error()));
         const auto ended =
             talk(line->socket, line->first,
                  {.in = in, .out = out, .err = err, .signals = signals.descriptor()});
-        if (!ended) return failed(ended.error());
+        if (!ended) return failed(for_copying(ended.error()));
         return static_cast<int>(*ended);
     }
 

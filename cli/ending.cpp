@@ -63,6 +63,7 @@ private:
             const auto exit = answer.error().exit;
             const bool may_pass = exit == Exit::Unreachable || exit == Exit::TimedOut;
             if (!silent_since_) silent_since_ = now();
+            silence_ = answer.error().happened;
             if (may_pass && now() - *silent_since_ < kEndingSilenceMax) return {};
             return failed(answer.error());
         }
@@ -98,6 +99,7 @@ private:
         for (const auto& line : lines()) {
             still.push_back(line.name + " " + line.text);
         }
+        if (silent_since_) still.push_back(silence_);
         return {Exit::TimedOut, wanted_, join(still, "\n"),
                 "the same again waits on; a program has its stop_grace_period, and is killed then"};
     }
@@ -114,6 +116,7 @@ private:
     std::vector<Json> running_{};
     std::vector<Json> away_{};
     std::optional<milliseconds> silent_since_{};
+    std::string silence_{};  // why the last question got no answer
     bool shown_ = false;
 };
 

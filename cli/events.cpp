@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <iterator>
 #include <memory>
 
 namespace shoal::cli {
@@ -77,18 +78,25 @@ Outcome<View> events_view(Context& context) {
 // Goes on when the node goes away and comes back, or another address answers.
 Outcome<Exit> follow(Context& context) {
     std::uint64_t since = 0;
+    Json last_shown{};
     bool begun = false;
     for (;;) {
         const auto answer = ask(context, since, begun);
         if (!answer) {
             if (!begun || answer.error().exit == Exit::Failed) return failed(answer.error());
             print(answer.error(), context.world.err);
+            // An agent that has restarted counts from 1 again, and may be past our number already.
+            since = 0;
             if (!context.world.pause(kRetryEvery)) return Exit::Ok;
             continue;
         }
         begun = true;
-        for (const auto& event : items_at(answer->body, "events")) {
-            print_line(context, event);
+        const auto& events = items_at(answer->body, "events");
+        const auto shown = std::find(events.begin(), events.end(), last_shown);
+        for (auto event = shown == events.end() ? events.begin() : std::next(shown);
+             event != events.end(); ++event) {
+            print_line(context, *event);
+            last_shown = *event;
         }
         context.world.out.flush();
         since = last_of(answer->body, since);

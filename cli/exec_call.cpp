@@ -1,5 +1,6 @@
 #include "cli/exec_call.h"
 
+#include "cli/exec_talk.h"
 #include "cli/job.h"
 #include "cli/named_jobs.h"
 #include "cli/replicas.h"
@@ -46,6 +47,11 @@ bool is_unknown_path(const Failure& failure) {
     return failure.happened.starts_with("there is nothing at /v1/slots/");
 }
 
+// A relaying node answers so if it passed the request on, and lost the connection to `node` then.
+bool is_broken_relay(const Failure& failure, const std::string& node) {
+    return failure.exit == Exit::Unreachable && failure.happened.starts_with("node " + node + ": ");
+}
+
 }  // namespace
 
 Outcome<Json> replica_to_ask(Context& context, const std::string& name, const std::string& wanted) {
@@ -64,6 +70,7 @@ Outcome<ExecLine> call_in(Context& context, const Json& replica, const std::stri
                     .body = std::move(body)};
     if (!node.empty()) request.query.emplace_back("node", node);
     auto line = open_exec_line(context.client.settings(), request);
+    if (!line && is_broken_relay(line.error(), node)) return failed(exec_connection_broke());
     if (line || !is_unknown_path(line.error())) return line;
     auto failure = line.error();
     failure.happened = "node " + node + " runs an older shoal, which has no exec";

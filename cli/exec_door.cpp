@@ -1,5 +1,6 @@
 #include "cli/exec_door.h"
 
+#include "cli/exec_talk.h"
 #include "cli/text.h"
 #include "node/api/exec_frame.h"
 
@@ -59,11 +60,14 @@ public:
         if (out.status == 101) return out;
         const auto length = std::min(length_in(head), kRefusalMax);
         heard_ = std::move(out.body);
-        while (heard_.size() < length && hear()) {
+        while (heard_.size() < length) {
+            if (!hear()) return std::nullopt;
         }
         out.body = std::move(heard_);
         return out;
     }
+
+    [[nodiscard]] bool has_timed_out() const { return steady_clock::now() >= end_; }
 
 private:
     static long status_in(const std::string& head) {
@@ -84,7 +88,7 @@ private:
     }
 
     bool wait_for(short what) {
-        const auto left = std::chrono::duration_cast<milliseconds>(end_ - steady_clock::now());
+        const auto left = std::chrono::ceil<milliseconds>(end_ - steady_clock::now());
         pollfd watched{socket_, what, 0};
         return left.count() > 0 && ::poll(&watched, 1, static_cast<int>(left.count())) > 0;
     }
@@ -154,11 +158,12 @@ Outcome<ExecLine> open_exec_line(const Client::Settings& settings, const Request
         auto answer = asking.send(text_of(request, address, settings.bearer))
                           ? asking.answer()
                           : std::optional<RawAnswer>{};
-        if (!answer) {
+        if (!answer && asking.has_timed_out()) {
             return failed({Exit::Unreachable, request.wanted,
-                           to_string(address) + ": the connection broke, or there was no answer",
-                           "again, with a longer --timeout"});
+                           to_string(address) + ": no answer in time; the command may have started",
+                           "again, with a longer --timeout, if it can safely run twice"});
         }
+        if (!answer) return failed(exec_connection_broke());
         if (answer->status != 101) return failed(refusal(request, address, *answer));
         return ExecLine{std::move(connection), *socket, std::move(answer->body)};
     }

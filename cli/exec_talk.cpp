@@ -41,8 +41,7 @@ public:
             if (watched[0].revents != 0 && !hear()) break;
         }
         if (end_) return std::move(*end_);
-        return failed({Exit::Unreachable, "hear the end of it", "the connection to the node broke",
-                       "the command is ended there, if that has not happened yet"});
+        return failed(exec_connection_broke());
     }
 
 private:
@@ -149,6 +148,11 @@ private:
 
 Outcome<Exit> talk(int socket, const std::string& first, const ExecEnds& ends) {
     return Talk{socket, ends}.run(first);
+}
+
+Failure exec_connection_broke() {
+    return {Exit::Unreachable, "hear the end of it", "the connection to the node broke",
+            "the command is ended there, if that has not happened yet"};
 }
 
 HeldSignals::HeldSignals() {

@@ -21,6 +21,10 @@ struct ExecEnds {
 // were read from the socket before.
 Outcome<Exit> talk(int socket, const std::string& first, const ExecEnds& ends);
 
+// The failure for a connection that broke after the request was sent. A node starts the command
+// before it answers, so this is the same before and after the answer.
+[[nodiscard]] Failure exec_connection_broke();
+
 // Signals that come while this lives can be read from its descriptor, and do nothing else.
 class HeldSignals {
 public:

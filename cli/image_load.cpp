@@ -55,7 +55,18 @@ public:
 private:
     Outcome<Answer> ask(Request request) {
         request.wanted = wanted_;
-        return context_.client.call(request);
+        auto answer = context_.client.call(request);
+        if (answer) return answer;
+        auto failure = answer.error();
+        if (failure.happened.starts_with("there is no upload ")) {
+            failure.happened =
+                "the upload is lost: the agent has restarted, another node answers now, or "
+                "nothing was sent for a long time";
+            failure.hint = "the same again, unless shoal image ls shows the image";
+        } else if (failure.exit == Exit::Unreachable && request.bytes) {
+            failure.hint = "the same again once the agent runs; nothing has been loaded";
+        }
+        return failed(std::move(failure));
     }
 
     Outcome<void> send(std::istream& in) {

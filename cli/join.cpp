@@ -138,12 +138,15 @@ void warn_of_nat(Context& context, const std::vector<std::string>& seeds, const 
 Outcome<Exit> wait_for_membership(Context& context, const std::vector<std::string>& seeds) {
     const auto wait = context.flags.timeout.value_or(kJoinWait);
     const auto deadline = context.world.now() + wait;
+    Json body{};  // the last status
     for (;;) {
         const auto left = std::max(deadline - context.world.now(), kJoinPoll);
         const auto status = context.client.call(
             {.wanted = "see whether it joined", .path = "/v1/status", .timeout = left});
-        if (!status) return failed(status.error());
-        const auto& body = status->body;
+        // The last question has very little time. If it runs out, the status before says more.
+        const bool too_late = !status && status.error().exit == Exit::TimedOut && !body.is_null();
+        if (!status && !too_late) return failed(status.error());
+        if (status) body = status->body;
         // One that was a member before may still be alone there.
         const auto alive = count_at(member(body, "nodes"), "alive");
         if (text_at(body, "state") == "member" && alive > 1) {
@@ -161,12 +164,12 @@ Outcome<Exit> wait_for_membership(Context& context, const std::vector<std::strin
             return failed({Exit::Failed, kWanted, tried(seeds, body),
                            "shoal reset, then join with what 'shoal token' prints on a member"});
         }
-        if (context.world.now() >= deadline || !context.world.pause(kJoinPoll)) {
+        if (too_late || context.world.now() >= deadline || !context.world.pause(kJoinPoll)) {
             return failed(
                 {Exit::TimedOut,
                  fmt::format("say yet that this node joined: no member answered within {}s",
                              static_cast<double>(wait.count()) / 1000),
-                 tried(seeds, body),
+                 tried(seeds, body) + (too_late ? "\n" + status.error().happened : ""),
                  "nothing, if that passes: the agent keeps trying; shoal status shows it"});
         }
     }

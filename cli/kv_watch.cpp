@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include <chrono>
+#include <set>
 
 namespace shoal::cli {
 namespace {
@@ -53,34 +54,45 @@ void print_line(Context& context, const std::string& key, const Json& value) {
     }
 }
 
+// The keys that were last shown with a value.
+using ShownKeys = std::set<std::string>;
+
 // Those below the prefix; with `only`, the value of exactly that key.
-Outcome<void> show_values(Context& context, const std::string& prefix, bool only = false) {
+Outcome<void> show_values(Context& context, ShownKeys& shown, const std::string& prefix,
+                          bool only = false) {
     const auto all =
         context.client.call({.wanted = kWatch, .path = "/v1/kv", .query = {{"prefix", prefix}}});
     if (!all) return failed(all.error());
-    bool is_there = false;
+    // After a reset the node cannot say what was deleted; those keys are missing from the list.
+    auto deleted = only ? ShownKeys{prefix} : shown;
     for (const auto& key : texts_of(all->body, "key")) {
         if (only && key != prefix) continue;
+        deleted.erase(key);
         const auto value = context.client.call({.wanted = kWatch, .path = key_path(key)});
+        // It was deleted after the list was made, which the next answer of the watch reports.
+        if (!value && value.error().happened.starts_with("there is no value ")) continue;
         if (!value) return failed(value.error());
         print_line(context, key, value->body);
-        is_there = true;
+        shown.insert(key);
     }
-    if (only && !is_there) print_line(context, prefix, nullptr);
+    for (const auto& key : deleted) {
+        print_line(context, key, nullptr);
+        shown.erase(key);
+    }
     return {};
 }
 
 // One answer's worth; `since` becomes what to ask for next.
-Outcome<void> go_on(Context& context, const std::string& prefix, std::string& since) {
+Outcome<void> go_on(Context& context, ShownKeys& shown, const std::string& prefix,
+                    std::string& since) {
     const auto answer = ask(context, prefix, since);
     if (!answer) return failed(answer.error());
     if (is_set(answer->body, "reset")) {
-        if (auto shown = show_values(context, prefix); !shown) return shown;
+        if (auto done = show_values(context, shown, prefix); !done) return done;
     }
     for (const auto& key : texts_at(answer->body, "changed")) {
-        if (auto shown = show_values(context, key.substr(kOfValues.size()), true); !shown) {
-            return shown;
-        }
+        auto done = show_values(context, shown, key.substr(kOfValues.size()), true);
+        if (!done) return done;
     }
     since = text_at(answer->body, "next");
     context.world.out.flush();
@@ -100,9 +112,10 @@ std::string key_path(const std::string& key) {
 
 Outcome<Exit> watch_values(Context& context, const std::string& prefix) {
     std::string since;
+    ShownKeys shown;
     for (;;) {
         milliseconds pause{0};  // The node does the waiting; this is only a chance to stop.
-        if (const auto gone = go_on(context, prefix, since); !gone) {
+        if (const auto gone = go_on(context, shown, prefix, since); !gone) {
             const auto& why = gone.error();
             const bool may_pass = why.exit == Exit::Unreachable || why.exit == Exit::TimedOut;
             if (since.empty() || !may_pass) return failed(why);

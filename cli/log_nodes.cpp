@@ -191,6 +191,17 @@ std::optional<LogLine> LogNodes::take() {
     return line;
 }
 
+bool LogNodes::is_away(const std::string& name) const {
+    return std::any_of(nodes_.begin(), nodes_.end(),
+                       [&](const Node& node) { return node.away && node.name == name; });
+}
+
+void LogNodes::retry_at_once() {
+    for (auto& node : nodes_) {
+        node.ask_after = {};
+    }
+}
+
 bool LogNodes::anything() const {
     return std::any_of(nodes_.begin(), nodes_.end(),
                        [](const Node& node) { return node.had_containers; });

@@ -47,6 +47,12 @@ public:
     // are fetched as needed, so all of them never have to be held.
     std::optional<LogLine> take();
 
+    // True if the node of this name is a member whose last lines could not be read.
+    [[nodiscard]] bool is_away(const std::string& name) const;
+
+    // Makes the next ask_all() ask also those nodes that failed a moment ago.
+    void retry_at_once();
+
     // Has any node ever had a container of it?
     [[nodiscard]] bool anything() const;
 

@@ -41,7 +41,7 @@ public:
         const auto deadline = context_.world.now() + context_.flags.timeout.value_or(kPullPatience);
         for (;;) {
             auto answer = ask({.path = path});
-            if (!answer) return failed(answer.error());
+            if (!answer) return failed(explained(answer.error()));
             const auto state = text_at(answer->body, "state");
             if (state == "done" || (until == Until::Known && state != "asking")) {
                 return std::move(answer->body);
@@ -63,6 +63,14 @@ private:
     Outcome<Answer> ask(Request request) {
         request.wanted = wanted_;
         return context_.client.call(request);
+    }
+
+    // Only the agent that began a pull knows its id, and only in memory.
+    static Failure explained(Failure failure) {
+        if (!failure.happened.starts_with("there is no pull ")) return failure;
+        failure.happened = "the pull is lost: the agent has restarted, or another node answers now";
+        failure.hint = "the same again";
+        return failure;
     }
 
     [[nodiscard]] Json body(const std::string& name) {

@@ -72,11 +72,16 @@ private:
             silent_since_.reset();
             return {};
         }
-        if (!silent_since_) silent_since_ = now();
         const bool known = !job_.is_null();
         const bool gone = known && answer.error().exit == Exit::Failed;
-        if (!gone && now() - *silent_since_ < kRunSilenceMax) return {};
+        if (!gone && tolerates_silence()) return {};
         return failed(answer.error());
+    }
+
+    // Notes that a node did not answer. False: that has lasted longer than a restart of its agent.
+    bool tolerates_silence() {
+        if (!silent_since_) silent_since_ = now();
+        return now() - *silent_since_ < kRunSilenceMax;
     }
 
     // Failed without a status: it never started here, and may elsewhere in a moment.
@@ -143,7 +148,8 @@ private:
 
     // False: there was nothing.
     bool show_written() {
-        if (const auto found = nodes_.discover(); !found) return false;
+        knows_nodes_ = nodes_.discover().has_value();
+        if (!knows_nodes_) return false;
         nodes_.ask_all();
         bool any = false;
         while (const auto line = nodes_.take()) {
@@ -154,15 +160,44 @@ private:
         return any;
     }
 
-    // The last words may come to their file a moment after the end.
+    // True if the last show_written() did not reach a node on which a replica has ended.
+    [[nodiscard]] bool misses_output() const {
+        const auto& slots = items_at(job_, "slots");
+        return std::any_of(slots.begin(), slots.end(), [this](const Json& slot) {
+            const bool ended = slot.contains("exit_code") || text_at(slot, "state") == "complete";
+            return ended && (!knows_nodes_ || nodes_.is_away(text_at(slot, "node")));
+        });
+    }
+
+    // The last words may come to their file a moment after the end, and the agent that has them may
+    // be restarting just then.
     void show_rest() {
         if (job_.is_null()) return;
-        while (context_.world.pause(kRunPoll) && show_written()) {
+        while (context_.world.pause(kRunPoll)) {
+            if (misses_output()) nodes_.retry_at_once();
+            if (show_written()) continue;
+            if (!misses_output()) {
+                if (knows_nodes_) silent_since_.reset();
+                return;
+            }
+            if (tolerates_silence()) continue;
+            warn(context_,
+                 fmt::format("the output may be incomplete; later: shoal logs {}", name_));
+            return;
         }
     }
 
     void remove() {
-        if (const auto gone = write(context_, removal_request(name_)); !gone) {
+        // Every attempt carries the same submission id, so that it is one removal.
+        const auto request = write_request(context_, removal_request(name_));
+        auto gone = context_.client.call(request);
+        while (!gone && gone.error().exit == Exit::Unreachable && tolerates_silence() &&
+               context_.world.pause(kRunPoll)) {
+            gone = context_.client.call(request);
+        }
+        if (gone) {
+            warn_of(context_, std::vector<Json>(1, gone->body));
+        } else {
             warn(context_, fmt::format("job '{0}' is not removed: {1}; later: shoal rm {0}",
                                        printable(name_), gone.error().happened));
         }
@@ -174,6 +209,7 @@ private:
     LogPrinter printer_;
     Reasons reasons_;
     Json job_{};
+    bool knows_nodes_ = true;  // the last question for the list of nodes was answered
     std::optional<milliseconds> silent_since_{};
     std::optional<milliseconds> failed_since_{};
 };

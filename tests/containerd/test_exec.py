@@ -51,7 +51,7 @@ class Exec(OneNode):
         self.begin("web", "a", environment={"FROM_JOB": "yes"})
 
     def begin(self, name, node, **more):
-        self.apply(self.agent, name=name, image="test/busybox:1", command=["sleep", "1000"],
+        self.apply(self.agent, name=name, image="test/busybox:1", command=["sleep", "1000"], stop_grace_ms=1000,
                    constraints=[f"node.name == {node}"], **more)
         for one in (self.agent, self.other):
             until(lambda: self.healthy_on(one, name) == [node], f"{name} runs on {node}", one)
@@ -68,6 +68,15 @@ class Exec(OneNode):
         process = self.start(node, *words, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
         out, err = process.communicate(stdin, timeout=120)
         return process.returncode, out, err
+
+    def sleeping(self, node, **popen):
+        """A command that sleeps. Its first line shows that the node has answered its caller, too."""
+        process = self.start(node, "web", "sh", "-c", f"echo begun; exec sleep {MARK}", stdin=subprocess.DEVNULL,
+                             stdout=subprocess.PIPE, **popen)
+        self.addCleanup(process.stdout.close)
+        self.assertEqual(process.stdout.readline(), b"begun\n")
+        until(lambda: len(marked()) == 1, "it sleeps", self.agent)
+        return process
 
     def nothing_is_left(self):
         until(lambda: marked() == [], "no process is left", self.agent)
@@ -179,13 +188,14 @@ class Exec(OneNode):
 
     def test_a_caller_that_goes_leaves_nothing_behind(self):
         script = f"trap '' HUP; sleep {MARK} & sleep {MARK}; sleep {MARK}"
-        for node in (self.agent, self.other):
-            process = self.start(node, "-i", "web", "sh", "-c", script, stdin=subprocess.PIPE)
-            until(lambda: len(marked()) == 2, "it sleeps", self.agent)
+        callers = [self.start(node, "-i", "web", "sh", "-c", script, stdin=subprocess.PIPE)
+                   for node in (self.agent, self.other)]
+        until(lambda: len(marked()) == 4, "both sleep", self.agent)
+        for process in callers:
             process.kill()
             process.wait()
             process.stdin.close()
-            self.nothing_is_left()
+        self.nothing_is_left()
         self.assertEqual(self.healthy_on(self.agent, "web"), ["a"], "the container is left alone")
 
     def test_a_signal_reaches_the_command(self):
@@ -196,8 +206,7 @@ class Exec(OneNode):
         self.nothing_is_left()
 
     def test_it_ends_with_its_container(self):
-        process = self.start(self.other, "web", "sleep", MARK, stdin=subprocess.DEVNULL)
-        until(lambda: len(marked()) == 1, "it sleeps", self.agent)
+        process = self.sleeping(self.other)
         self.assertEqual(self.agent.cli("rm", "web", "-y").code, 0)
         self.assertEqual(process.wait(60), 137)
         self.nothing_is_left()
@@ -216,8 +225,7 @@ class Exec(OneNode):
         self.nothing_is_left()
 
     def test_the_next_agent_ends_what_its_callers_have_lost(self):
-        process = self.start(self.agent, "web", "sleep", MARK, stdin=subprocess.DEVNULL, stderr=subprocess.PIPE)
-        until(lambda: len(marked()) == 1, "it sleeps", self.agent)
+        process = self.sleeping(self.agent, stderr=subprocess.PIPE)
         self.agent.kill()
         self.assertEqual(process.wait(60), 7)
         self.assertIn(b"the connection to the node broke", process.stderr.read())
@@ -225,6 +233,18 @@ class Exec(OneNode):
         self.assertEqual(len(marked()), 1)
         self.agent.start()
         self.nothing_is_left()
+
+    def test_an_agent_that_is_killed_before_it_answers_is_a_broken_connection_too(self):
+        self.containerd.process.send_signal(signal.SIGSTOP)  # The agent cannot answer without it.
+        self.addCleanup(self.containerd.process.send_signal, signal.SIGCONT)
+        callers = [self.start(node, "web", "true", stdin=subprocess.DEVNULL, stderr=subprocess.PIPE)
+                   for node in (self.agent, self.other)]
+        until(lambda: self.agent.read_log().count("/v1/slots/web.0/exec by") == 2, "it has both requests", self.agent)
+        self.agent.kill()
+        for process in callers:
+            said = process.communicate(timeout=60)[1]
+            self.assertEqual(process.returncode, 7, said)
+            self.assertIn(b"the connection to the node broke", said)
 
 
 if __name__ == "__main__":
