@@ -12,7 +12,7 @@ class Agent(OneNode):
               f"{name} has {count} healthy replicas", self.agent)
 
     def test_a_job_runs_is_adopted_by_the_next_agent_and_ends(self):
-        self.apply(self.agent, name="web", image="test/busybox:1", replicas=2)
+        self.apply(self.agent, name="web", image="test/busybox:1", replicas=2, stop_grace_ms=300)
         self.healthy("web", 2)
         before = self.containerd.pids()
         self.assertEqual(len(before), 2)

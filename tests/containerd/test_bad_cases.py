@@ -146,7 +146,7 @@ class BadCases(ProcessTest):
         # By mistake in the same one: neither touches what is the other's, and it is said.
         third = self.agent("c").start()
         self.assertEqual(third.cli("init").code, 0)
-        self.apply(third, name="one", image="test/busybox:1", command=SLEEP)
+        self.apply(third, name="one", image="test/busybox:1", command=SLEEP, stop_grace_ms=300)
         self.healthy(third, "one", 1)
         until(lambda: "two nodes must not share one" in third.read_log(), "it is said", third)
         self.assertEqual({**self.containerd.pids(), **before}, self.containerd.pids())

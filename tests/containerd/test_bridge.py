@@ -47,7 +47,8 @@ class Bridge(ProcessTest):
 
     def test_replicas_listen_on_one_port_side_by_side_and_outlive_the_agent(self):
         self.begin()
-        self.apply(self.agent, name="web", image="test/busybox:1", command=SERVER, replicas=3, ports=["8000"])
+        self.apply(self.agent, name="web", image="test/busybox:1", command=SERVER, replicas=3, ports=["8000"],
+                   stop_grace_ms=300)
         ports = self.ports("web", 3)
         self.assertEqual(len(set(ports)), 3)
         for index, port in enumerate(ports):

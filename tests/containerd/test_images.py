@@ -82,7 +82,7 @@ class Images(ProcessTest):
         a = self.with_containerd("a").start()
         self.assertEqual(a.cli("init").code, 0)
         self.load(a, IMAGE)
-        self.runs(a, "web", "test/busybox:1")
+        self.runs(a, "web", "test/busybox:1", "--stop-timeout", "1s")
         refused = a.cli("image", "rm", "test/busybox:1")
         self.assertEqual(refused.code, 6, refused)
         self.assertIn("used by job web", refused.err)
@@ -111,7 +111,7 @@ class Images(ProcessTest):
             return sum(one["bytes"] for one in ran.json())
 
         until(lambda: on_disk() == whole, "layers that all of them have count once", a)
-        self.runs(a, "web", "test/busybox:1")
+        self.runs(a, "web", "test/busybox:1", "--stop-timeout", "1s")
         for name in names - {"test/busybox:1"}:
             self.assertEqual(a.cli("image", "rm", name).code, 0)
         freed = prune()

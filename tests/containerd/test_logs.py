@@ -10,7 +10,8 @@ from one_node import OneNode
 
 class Logs(OneNode):
     def run_script(self, name, replicas, script):
-        self.apply(self.agent, name=name, image="test/busybox:1", replicas=replicas, command=["sh", "-c", script])
+        self.apply(self.agent, name=name, image="test/busybox:1", replicas=replicas, command=["sh", "-c", script],
+                   stop_grace_ms=300)
         until(lambda: len(self.healthy_on(self.agent, name)) == replicas, f"{name} runs", self.agent)
 
     def logs(self, *arguments):
@@ -45,11 +46,11 @@ class Logs(OneNode):
         until(lambda: read().count("\n") == 6, "what there is comes first", self.agent)
         pids = self.containerd.pids()
         for number, pid in enumerate(pids.values()):
-            self.say(pid, number, f"new line {number}\n")
+            self.say(pid, "first", f"new line {number}\n")
         until(lambda: all(f"new line {n}" in read() for n in range(3)), "new lines are followed", self.agent)
         self.agent.kill()
         for number, pid in enumerate(pids.values()):
-            self.say(pid, number, f"while no agent ran {number}\n")
+            self.say(pid, "second", f"while no agent ran {number}\n")
         self.agent.start()
         until(lambda: all(f"while no agent ran {n}" in read() for n in range(3)), "nothing is missed", self.agent)
         self.assertEqual(self.containerd.pids(), pids, "and nothing was touched")
@@ -59,11 +60,12 @@ class Logs(OneNode):
         until(lambda: self.containerd.ctr("containers", "list", "-q").split() == [], "all are gone", self.agent)
         self.assertEqual(len(self.logs("web").splitlines()), 12)
 
-    def say(self, pid, number, text):
+    def say(self, pid, name, text):
+        """`name` must be new: the container may not have moved away the file whose text it has just printed."""
         folder = f"/proc/{pid}/root/tmp"
         with open(f"{folder}/new", "w", encoding="utf-8") as file:
             file.write(text)
-        os.rename(f"{folder}/new", f"{folder}/say-{number}")
+        os.rename(f"{folder}/new", f"{folder}/say-{name}")
 
     def test_a_container_that_writes_a_lot_is_kept_small_and_goes_on(self):
         # 40 MB at once, then a word now and then.

@@ -1,4 +1,5 @@
 """Images out of a registry: for one node, for all of them, by login, and after the registry is gone."""
+import math
 import os
 import random
 import socket
@@ -19,10 +20,13 @@ NAME = "test/busybox"
 
 
 class SlowWay:
-    """To a server, 20 kB at a time, with a pause after each."""
+    """To a server, 20 kB at a time, with a pause after each. A connection that has carried `hold_after` bytes
+    waits until `released` is set."""
 
-    def __init__(self, host, pause=0.02):
+    def __init__(self, host, pause=0.02, hold_after=math.inf):
         self.passed = 0
+        self.hold_after = hold_after
+        self.released = threading.Event()
         self.pause = pause
         self.target = host.split(":")
         self.door = socket.create_server(("127.0.0.1", 0))
@@ -30,6 +34,7 @@ class SlowWay:
         threading.Thread(target=self.serve, daemon=True).start()
 
     def close(self):
+        self.released.set()
         self.door.close()
 
     def serve(self):
@@ -39,16 +44,20 @@ class SlowWay:
             except OSError:
                 return
             outer = socket.create_connection((self.target[0], int(self.target[1])))
-            threading.Thread(target=self.copy, args=(inner, outer, 0), daemon=True).start()
-            threading.Thread(target=self.copy, args=(outer, inner, self.pause), daemon=True).start()
+            threading.Thread(target=self.copy, args=(inner, outer, False), daemon=True).start()
+            threading.Thread(target=self.copy, args=(outer, inner, True), daemon=True).start()
 
-    def copy(self, source, sink, pause):
+    def copy(self, source, sink, is_slow):
+        carried = 0
         try:
             while data := source.recv(20_000):
                 sink.sendall(data)
-                if pause:
+                if is_slow:
                     self.passed += len(data)
-                    time.sleep(pause)
+                    carried += len(data)
+                    if carried >= self.hold_after:
+                        self.released.wait()
+                    time.sleep(self.pause)
         except OSError:
             pass
         for end in (source, sink):
@@ -149,7 +158,7 @@ class Pulls(ProcessTest):
             self.addCleanup(slow.close)
             first, *others = nodes[round_:] + nodes[:round_]
             job = f"web{round_}"
-            ran = first.cli("run", "-d", "--name", job, "--global", f"{slow.host}/{name}", timeout=60)
+            ran = first.cli("run", "-d", "--name", job, "--global", "--stop-timeout", "1s", f"{slow.host}/{name}")
             self.assertEqual(ran.code, 0, ran)
             until(lambda slow=slow, bytes_=bytes_: slow.passed >= bytes_, "it pulls", *nodes)
             first.kill()
@@ -176,13 +185,14 @@ class Pulls(ProcessTest):
         registry = self.registry()
         name = self.made_image(registry, "test/large",
                                lambda tar: make_image.add(tar, "large", random.Random(1).randbytes(4 << 20)))
-        slow = SlowWay(registry.host)
+        slow = SlowWay(registry.host, pause=0, hold_after=3 << 20)  # That is within the large layer.
         self.addCleanup(slow.close)
         a, = self.cluster("a")
         self.assertEqual(a.cli("run", "-d", "--name", "web", f"{slow.host}/{name}").code, 0)
         store = self.stores["a"]
         until(lambda: "Committed" in store.ctr("snapshots", "list"), "the first layer is unpacked", a)
         self.assertEqual(store.ctr("images", "list", "-q"), "", "all had come")
+        slow.released.set()
         until(lambda: self.healthy_on(a, "web") == ["a"], "it runs", a)
 
     def test_a_layer_that_unpacks_to_far_more_than_there_is_room_for(self):
@@ -211,6 +221,7 @@ class Pulls(ProcessTest):
         self.assertEqual(a.cli("run", "-d", "--name", "web", f"{slow.host}/{NAME}:1").code, 0)
         self.shows(a, ["ps", "web"], "pulling", "MiB, from 127.0.0.1:")
         self.shows(a, ["explain", "web"], "web.0 pulling on a for ", "MiB, from 127.0.0.1:")
+        slow.pause = 0
         until(lambda: self.healthy_on(a, "web") == ["a"], "it runs", a)
 
     def test_a_job_needs_two_nodes_to_have_its_image(self):

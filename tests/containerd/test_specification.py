@@ -170,6 +170,8 @@ class Specification(unittest.TestCase):
     def test_services_of_one_network_reach_one_another_by_name(self):
         self.up("together", TOGETHER, "-d")
         self.says("together/entry", ask("target"), page_of("together-target-0"))
+        # A replica without a check is healthy before its server listens.
+        self.says("together/entry", ask("127.0.0.1"), page_of("together-entry-0"))
         with urllib.request.urlopen(f"http://{self.address_of('together/entry')}:8080/cgi-bin/who", timeout=5) as page:
             self.assertEqual(page.read().decode().strip(), page_of("together-entry-0"))
 

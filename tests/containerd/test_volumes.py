@@ -16,6 +16,7 @@ services:
   db:
     image: test/busybox:1
     restart: always
+    stop_grace_period: 1s
     command: COMMAND
     environment: {VERSION: "1"}
     volumes: ["data:/data"]
@@ -27,6 +28,7 @@ services:
   web:
     image: test/fish
     restart: always
+    stop_grace_period: 1s
     command: sh -c 'cat /etc/app.conf /run/secrets/key /extra; ls -ln /etc/app.conf; \
 grep -E "key|memory|etc" /proc/mounts; /start; touch /etc/app.conf && echo WRITTEN; exec sleep 1000'
     configs: [{source: app, target: /etc/app.conf, uid: "1234", mode: 0440}]
@@ -77,7 +79,7 @@ class Volumes(ProcessTest):
         self.up(SHOP.replace("COMMAND", COUNTS))
         (first,) = self.containerd.pids().values()
         os.kill(first, 9)
-        until(lambda: set(self.containerd.pids().values()) - {first}, "another one runs", self.agent)
+        self.says("shop/db", "start\nstart\n")  # Another one runs, and has added its line.
         self.up(SHOP.replace("COMMAND", COUNTS).replace('"1"', '"2"'))
         self.assertEqual(self.agent.cli("down", "-y", "-p", "shop").code, 0)
         until(lambda: self.containerd.ctr("containers", "list", "-q").split() == [], "nothing runs", self.agent)

@@ -115,8 +115,10 @@ class Commands(ProcessTest):
         self.assertEqual(ran.code, 0, ran)
         self.assertTrue(all(new > old for new, old in zip(self.epochs(a), before)), (before, self.epochs(a)))
         self.assertEqual(b.cli("stop", "shop").code, 0)
-        self.assertEqual(a.api("GET", "/v1/slots"), (200, []))
-        self.assertEqual(a.api("GET", "/v1/slots?ending=1"), (200, []))
+        # The node that was asked knows that all has stopped; the other one may hear of the last replica later.
+        for path in ("/v1/slots", "/v1/slots?ending=1"):
+            self.assertEqual(b.api("GET", path), (200, []))
+            until(lambda: a.api("GET", path) == (200, []), f"{path} is empty on the other node", a)
         ran = b.cli("start", "web", "-o", "json", timeout=120)
         self.assertEqual(ran.code, 0, ran)
         self.assertEqual((ran.json()[0]["healthy"], ran.json()[0]["labels"]), (3, {}))

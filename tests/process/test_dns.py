@@ -23,13 +23,14 @@ class Dns(FacesTest):
         a, = self.with_faces("a")
         for project, port, labels in (("shop", 8081, ""), ("blog", 8082, ""), ("wiki", 8083, "shoal.name: pages")):
             file = "services: {web: {image: web, ports: ['%d:80'], labels: {%s}}}" % (port, labels)
-            ran = a.cli("up", "-", "-p", project, "-y", stdin=file.encode())
+            ran = a.cli("up", "-", "-p", project, "-y", "-d", stdin=file.encode())
             self.assertEqual(ran.code, 0, ran)
 
         def ports(name):
             return [place.split()[2] for place in self.dig(a, "SRV", name + ".service.consul")]
-        until(lambda: ports("pages") == ["8083"], "a label gives another name", a)
-        self.assertEqual([ports("shop-web"), ports("blog-web"), ports("web")], [["8081"], ["8082"], []])
+        for name, port in (("shop-web", "8081"), ("blog-web", "8082"), ("pages", "8083")):  # The last is a label's.
+            until(lambda: ports(name) == [port], f"{name} leads to port {port}", a)
+        self.assertEqual(ports("web"), [])
 
     def test_a_service_that_names_its_host_is_found(self):
         a, = self.with_faces("a")

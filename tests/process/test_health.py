@@ -44,18 +44,21 @@ class Health(ProcessTest):
 
     def test_a_replica_is_healthy_when_its_check_passes_and_restarted_when_it_fails(self):
         a, b = self.cluster("a", "b")
-        self.apply(a, name="web", image="example/web", health=check(self.ready))
+        # Without a start period it would be restarted if this test took half a second to make the file.
+        self.apply(a, name="web", image="example/web", health=check(self.ready, start_period_ms=3_600_000))
         self.comes_to(b, "web", state="starting", health="starting")
         self.assertEqual(b.api("GET", "/v1/jobs")[1][0]["healthy"], 0)
         self.get_ready()
         self.comes_to(b, "web", state="healthy", health="healthy", restarts=0)
         os.remove(self.ready)
         until(lambda: self.slot(b, "web")["restarts"] > 0, "it is started again", b)
-        # Said between two starts; it fails again and again.
-        until(lambda: "its check failed 2 times: there is no" in self.slot(b, "web")["detail"],
+        # The reason is said between two starts, so it takes a replica that fails again and again.
+        self.apply(a, name="ill", image="example/web", health=check(self.ready))
+        until(lambda: "its check failed 2 times: there is no" in self.slot(b, "ill").get("detail", ""),
               "its reason is said", b)
         self.get_ready()
-        self.comes_to(b, "web", state="healthy")
+        for name in ("web", "ill"):
+            self.comes_to(b, name, state="healthy")
 
     def test_a_check_that_hangs_is_a_check_that_fails(self):
         (a,) = self.cluster("a")
@@ -112,6 +115,10 @@ class Health(ProcessTest):
     def test_up_waits_for_the_database_and_says_so(self):
         (a,) = self.cluster("a")
         shop = SHOP.format(ready=self.ready).encode()
+        # The verdict is about the state at the end of the time, so that state is reached first.
+        self.assertEqual(a.cli("up", "-y", "-d", "-", stdin=shop).code, 0)
+        self.comes_to(a, "shop%2Fdb", state="unhealthy")
+        self.comes_to(a, "shop%2Fmigrate", state="complete")
         ran = a.cli("up", "-y", "--timeout", "3s", "-", stdin=shop)
         # Placed, and not well: that is worth more than that its time is over.
         self.assertEqual(ran.code, 4, ran)

@@ -18,8 +18,8 @@ volumes:
 
 
 class Volumes(ProcessTest):
-    def up(self, node, text):
-        ran = node.cli("up", "-y", "-", stdin=text)
+    def up(self, node, text, *more):
+        ran = node.cli("up", "-y", "-", *more, stdin=text)
         self.assertEqual(ran.code, 0, ran)
 
     def where(self, node):
@@ -38,7 +38,8 @@ class Volumes(ProcessTest):
     def with_db(self, *names):
         """A cluster that runs shop/db: the node that holds its volume, and the others."""
         nodes = self.cluster(*names)
-        self.up(nodes[0], DB)
+        self.up(nodes[0], DB, "-d")
+        until(lambda: all(self.where(node) and self.volumes(node) for node in nodes), "all know where it runs", *nodes)
         name = self.where(nodes[0])
         holder = next(n for n in nodes if n.name == name)
         return holder, [n for n in nodes if n is not holder]
@@ -92,7 +93,7 @@ class Volumes(ProcessTest):
     def test_volumes_are_listed_and_removed_but_not_while_in_use(self):
         holder, (other,) = self.with_db("a", "b")
         name = holder.name
-        until(lambda: self.volumes(other), "the other one knows", other)
+        until(lambda: "size" in holder.api("GET", "/v1/volumes")[1][0], "its node has measured it", holder)
         listed = other.cli("volume", "ls")
         self.assertEqual(listed.code, 0, listed)
         for word in ("shop_pg-data.0", name, "KiB", "shop/db.0"):
@@ -110,7 +111,6 @@ class Volumes(ProcessTest):
     def test_who_leaves_with_a_volume_is_told_what_waits_and_how_it_goes_on(self):
         holder, (other,) = self.with_db("a", "b")
         name = holder.name
-        until(lambda: self.volumes(other), "the other one knows", other)
         asked = holder.cli("leave")
         self.assertEqual(asked.code, 2, asked)
         self.assertIn("shop/db.0 (volume shop_pg-data.0) will wait for this node for ever", asked.err)
@@ -125,7 +125,6 @@ class Volumes(ProcessTest):
     def test_a_lost_journal_loses_no_volume(self):
         holder, (other,) = self.with_db("a", "b")
         name = holder.name
-        until(lambda: self.volumes(other), "the other one knows", other)
         holder.kill()
         for file in glob.glob(os.path.join(holder.data, "state", "db", "*")):
             os.remove(file)
