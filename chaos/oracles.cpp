@@ -18,8 +18,7 @@ void Oracles::fail(const std::string& invariant, std::string what) {
 Oracles::PerProcess& Oracles::process(const Machine& m) {
     PerProcess& out = processes_[m.host];
     if (out.instance != m.instance) {
-        out = PerProcess{};
-        out.instance = m.instance;
+        out = PerProcess{.instance = m.instance, .questions = std::move(out.questions)};
     }
     return out;
 }
@@ -66,7 +65,7 @@ void Oracles::stepped(Instant /*now*/, const Machine& m, const agent::Input& inp
     }
     hear_of_disk(m, input);
     check_takers(m, effects);
-    note_awards(m, effects);
+    process(m).awards.note(cluster_.now(), m.agent->placement().view(), effects);
     if (ledger_moved) {
         check_ledger(m);
         check_own_head(m);
@@ -117,7 +116,7 @@ void Oracles::effect(const Machine& m, const agent::Transmit& e) {
     }
     if (const auto* gossip = std::get_if<membership::Message>(&e.message)) {
         const auto* request = std::get_if<membership::VoteRequest>(gossip);
-        if (request != nullptr) questions_[{m.id, request->question}] = m.instance;
+        if (request != nullptr) process(m).questions[request->question] = m.instance;
     }
     // What is said of our own log and of acknowledgements is checked where it is received.
     const auto* message = std::get_if<store::Message>(&e.message);

@@ -5,6 +5,7 @@
 // the disk.
 #pragma once
 
+#include "chaos/awards.h"
 #include "chaos/cluster.h"
 
 #include <cstdint>
@@ -110,19 +111,11 @@ private:
     [[nodiscard]] bool could_reach(const NodeId& witness, const Machine& target) const;
     void check_brake(const Machine& m, const agent::SlotDecided& e);
     void check_takers(const Machine& m, const agent::Effects& effects);
-    void note_awards(const Machine& m, const agent::Effects& effects);
-    [[nodiscard]] bool has_its_share(const Machine& m, const job::Spec& spec, const NodeId& node);
     void note_asked(const Machine& m, NodeId to, const placement::BidRequest& request);
     void check_wellness(const Machine& m);
     [[nodiscard]] bool has_been(const placement::View& view, const job::After& after) const;
 
     using Position = std::tuple<std::uint64_t, std::uint64_t, std::uint64_t>;  // epoch, seq, floor
-
-    struct Award {
-        Instant at{};
-        NodeId to{};
-        placement::Epoch above = 0;  // the highest epoch of the slot that was known then
-    };
 
     struct PerProcess {  // of one process of one host; forgotten when the next starts
         std::uint64_t instance = 0;
@@ -135,7 +128,10 @@ private:
         bool low = false;                 // was told that its disk is nearly full
         Token own_words = 0;              // the last batch of its own log
         std::map<placement::ContainerId, std::int32_t> ended{};  // was told so, and the status
-        std::map<placement::SlotId, Award> awards{};  // the last one that it made of each slot
+        RecentAwards awards{};
+        // For each question to witnesses: the process that asked it. The next process inherits
+        // this.
+        std::map<std::uint64_t, std::uint64_t> questions{};
         // For each job: the last request for bids, and the nodes that got it.
         std::map<std::string, std::pair<placement::Request, std::set<NodeId>>> asked{};
     };
@@ -172,8 +168,6 @@ private:
         placed_;  // -> newest template anybody ever promised to run
     std::vector<Slowed> slowed_;
     std::map<NodeId, std::uint64_t> said_;  // the highest incarnation each ever spoke under
-    // For each accuser and each of its questions to witnesses: the process that asked it.
-    std::map<std::pair<NodeId, std::uint64_t>, std::uint64_t> questions_;
     std::uint64_t network_changes_ = 0;
     Instant network_changed_{};
     std::uint32_t disks_lost_ = 0;

@@ -1,6 +1,5 @@
 // Invariants of restraint: S22, S23 and S24.
 #include "chaos/oracles.h"
-#include "placement/spread.h"
 
 #include <algorithm>
 
@@ -12,14 +11,6 @@ using std::chrono::seconds;
 constexpr std::uint32_t kUnwell = 3;
 constexpr seconds kTurn{60};
 constexpr seconds kSkew{5};  // between nodes that saw the same losses
-// The longest that a coordinator waits for the answer to an award, and then for the claim.
-constexpr Duration kClaimTime =
-    placement::CoordinatorConfig{}.award_life + placement::CoordinatorConfig{}.claim_wait;
-
-bool is_award(const agent::SlotDecided& e) {
-    using What = agent::SlotDecided::What;
-    return e.what == What::Awarded || e.what == What::Replacing;
-}
 
 bool is_doubted(const placement::Placement& placement, Instant now, const NodeId& node) {
     const auto& peers = placement.view().peers;
@@ -84,6 +75,7 @@ void Oracles::check_brake(const Machine& m, const agent::SlotDecided& e) {
 void Oracles::check_takers(const Machine& m, const agent::Effects& effects) {
     const auto& placement = m.agent->placement();
     auto& asked = process(m).asked;
+    const auto& awards = process(m).awards;
     std::map<std::string, std::set<NodeId>> takers;
     for (const auto& effect : effects) {
         const auto* e = std::get_if<agent::SlotDecided>(&effect);
@@ -110,36 +102,12 @@ void Oracles::check_takers(const Machine& m, const agent::Effects& effects) {
             if (takers[e->slot.job].contains(other)) continue;
             if (!placement.view().is_present(other)) continue;
             if (is_doubted(placement, cluster_.now(), other)) continue;
-            if (has_its_share(m, *spec, other)) continue;
+            if (awards.is_at_limit(cluster_.now(), placement.view(), *spec, other)) continue;
             fail("S23", m.facts.name + " awards " + to_string(e->slot) + " to " +
                             placement.view().name_of(e->node) + ", which is in doubt, and " +
                             placement.view().name_of(other) + " would take it");
         }
     }
-}
-
-void Oracles::note_awards(const Machine& m, const agent::Effects& effects) {
-    for (const auto& effect : effects) {
-        const auto* e = std::get_if<agent::SlotDecided>(&effect);
-        if (e == nullptr || !is_award(*e)) continue;
-        const auto above = m.agent->placement().view().highest_epoch(e->slot);
-        process(m).awards[e->slot] = {cluster_.now(), e->node, above};
-    }
-}
-
-// Whether the node has as many replicas as the job allows, as far as the coordinator `m` can know.
-// A recent award counts although its claim has not arrived.
-bool Oracles::has_its_share(const Machine& m, const job::Spec& spec, const NodeId& node) {
-    if (spec.per_node_max == 0) return false;
-    const auto& view = m.agent->placement().view();
-    const auto& awards = process(m).awards;
-    const auto awaited = std::count_if(awards.begin(), awards.end(), [&](const auto& item) {
-        const auto& [slot, award] = item;
-        return slot.job == spec.name && award.to == node &&
-               cluster_.now() - award.at <= kClaimTime && view.highest_epoch(slot) <= award.above;
-    });
-    const auto has = placement::Spread{view, spec}.has(node);
-    return has + static_cast<std::uint64_t>(awaited) >= spec.per_node_max;
 }
 
 void Oracles::note_asked(const Machine& m, NodeId to, const placement::BidRequest& request) {

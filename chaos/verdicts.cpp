@@ -55,8 +55,9 @@ void Oracles::check_verdict(const Machine& m, const agent::MemberChanged& e) {
     const auto& [accuser, question, votes] = *claim.accusation;
     // Only a verdict that this node has just made can be held against the truth. For one that it
     // hears of later, or made before its last start, the truth of that time is gone.
-    const auto asked = questions_.find({accuser, question});
-    const bool is_earlier = asked != questions_.end() && asked->second != m.instance;
+    const auto& questions = process(m).questions;
+    const auto asked = questions.find(question);
+    const bool is_earlier = asked != questions.end() && asked->second != m.instance;
     const bool fresh =
         accuser == m.id && !is_earlier && m.steady_since + kVoteTime < cluster_.now();
     std::set<NodeId> against;
