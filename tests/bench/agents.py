@@ -118,7 +118,8 @@ class Agents:
 
     def _until(self, condition, what):
         if not self._listen_until(condition, 120):
-            raise Failed(f"{self.kind.name}, {len(self.addresses)} agents: never came true: {what}; load of the machine: "
+            raise Failed(f"{self.kind.name}, {len(self.addresses)} agents: never came true: {what}; "
+                         "load of the machine: "
                          f"{os.getloadavg()[0]:.1f}, cores: {os.cpu_count()}")
 
     def _listen_until(self, condition, seconds):

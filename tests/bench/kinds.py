@@ -11,7 +11,8 @@ import subprocess
 class Shoal:
     """Only certified standings are verdicts: `unreachable` is one node's own opinion."""
     name = "shoal"
-    line = re.compile(r" (n\d+)(?:~\w+)? (?:(has joined|is a member|is alive again|was restarted)|is (?:agent-down|dead))\b")
+    line = re.compile(r" (n\d+)(?:~\w+)? "
+                      r"(?:(has joined|is a member|is alive again|was restarted)|is (?:agent-down|dead))\b")
     ready = "answers at unix://"
 
     def __init__(self, folder, program):

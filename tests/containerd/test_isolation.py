@@ -16,7 +16,8 @@ SUBSET = " && ".join([
     f"{os.environ['SHOAL_CONTAINERD_TESTS']} "
     "--gtest_filter=*LimitsAreThoseOfTheJob:*AKilledShimEndsItsContainer:*WhatIsNobodysIsRemoved*",
     f"{sys.executable} {HERE}/test_agent.py Agent.test_a_job_runs_is_adopted_by_the_next_agent_and_ends",
-    f"{sys.executable} {HERE}/test_bridge.py Bridge.test_replicas_listen_on_one_port_side_by_side_and_outlive_the_agent",
+    f"{sys.executable} {HERE}/test_bridge.py "
+    "Bridge.test_replicas_listen_on_one_port_side_by_side_and_outlive_the_agent",
 ])
 
 
