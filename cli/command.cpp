@@ -4,6 +4,24 @@
 #include <utility>
 
 namespace shoal::cli {
+namespace {
+
+// CLI11 has no function that renames a positional argument.
+struct OptionFields : CLI::Option {
+    static constexpr auto kPositionalName = &OptionFields::pname_;
+};
+
+// CLI11 2.4 refuses a positional name such as NAME=N, although it only shows it in help and errors.
+template <class Value>
+CLI::Option& add_to(CLI::App& app, const std::string& names, Value& value,
+                    const std::string& help) {
+    if (names.starts_with('-')) return *app.add_option(names, value, help);
+    auto& option = *app.add_option("positional", value, help);
+    option.*OptionFields::kPositionalName = names;
+    return option;
+}
+
+}  // namespace
 
 Argument& Argument::required() {
     option_->required();
@@ -57,12 +75,12 @@ Argument& Argument::group(const std::string& title) {
 
 Argument Command::add_option(const std::string& names, std::string& value,
                              const std::string& help) {
-    return Argument{*app_->add_option(names, value, help)};
+    return Argument{add_to(*app_, names, value, help)};
 }
 
 Argument Command::add_option(const std::string& names, std::vector<std::string>& values,
                              const std::string& help) {
-    return Argument{*app_->add_option(names, values, help)};
+    return Argument{add_to(*app_, names, values, help)};
 }
 
 Argument Command::add_flag(const std::string& names, bool& given, const std::string& help) {
