@@ -3,6 +3,7 @@
 #include "node/base/mutant.h"
 #include "store/codec.h"
 
+#include <algorithm>
 #include <numeric>
 #include <string_view>
 #include <tuple>
@@ -44,24 +45,25 @@ bool verify(const Head& head, const Signer& signer) {
 Digest content_of(const std::map<std::string, OriginLog::Stored>& records,
                   const std::map<std::string, OriginLog::Stored>& changed, std::uint64_t floor,
                   const Signer& signer) {
-    Bytes all;
-    all.reserve((records.size() + changed.size()) * 32);
+    Bytes all((records.size() + changed.size()) * sizeof(Digest::bytes));
+    auto end = all.begin();
     const auto add = [&](const OriginLog::Stored& stored) {
         if (below_floor(stored.record, floor)) return;
-        all.insert(all.end(), stored.digest.bytes.begin(), stored.digest.bytes.end());
+        end = std::copy(stored.digest.bytes.begin(), stored.digest.bytes.end(), end);
     };
     auto old = records.begin();
-    auto fresh = changed.begin();
-    while (old != records.end() || fresh != changed.end()) {
-        const bool take_fresh =
-            old == records.end() || (fresh != changed.end() && fresh->first <= old->first);
-        if (take_fresh) {
-            if (old != records.end() && old->first == fresh->first) ++old;
-            add((fresh++)->second);
-        } else {
-            add((old++)->second);
+    const auto add_up_to = [&](auto last) {
+        for (; old != last; ++old) {
+            add(old->second);
         }
+    };
+    for (const auto& [key, stored] : changed) {
+        add_up_to(records.lower_bound(key));
+        if (old != records.end() && old->first == key) ++old;
+        add(stored);
     }
+    add_up_to(records.end());
+    all.erase(end, all.end());
     return signer.digest(all);
 }
 
@@ -114,18 +116,46 @@ void OriginLog::take(const Delta& delta, Records changed, std::vector<Change>& c
         for (const auto& [key, stored] : records_) {
             if (!changed.contains(key)) changes.push_back({key, true});
         }
-        records_.clear();
+        *this = {};
     }
     for (auto& [key, stored] : changed) {
         changes.push_back({key, false});
-        records_.insert_or_assign(key, std::move(stored));
+        put(key, std::move(stored));
     }
-    std::erase_if(records_, [&](const auto& item) {
-        if (!below_floor(item.second.record, delta.head.floor)) return false;
-        changes.push_back({item.first, true});
-        return true;
-    });
+    for (const auto& key : tombstones_below(delta.head.floor)) {
+        changes.push_back({key, true});
+        erase(key);
+    }
     head_ = delta.head;
+}
+
+void OriginLog::put(const std::string& key, Stored stored) {
+    erase(key);
+    const Record& record = records_.emplace(key, std::move(stored)).first->second.record;
+    weight_ += weight(key, record.value);
+    if (!record.tombstone) return;
+    tombstone_weight_ += weight(key, record.value);
+    tombstones_.emplace(record.seq, key);
+}
+
+void OriginLog::erase(const std::string& key) {
+    const auto gone = records_.extract(key);
+    if (!gone) return;
+    const Record& record = gone.mapped().record;
+    weight_ -= weight(key, record.value);
+    if (!record.tombstone) return;
+    tombstone_weight_ -= weight(key, record.value);
+    tombstones_.erase({record.seq, key});
+}
+
+std::vector<std::string> OriginLog::tombstones_below(std::uint64_t floor) const {
+    std::vector<std::string> out;
+    for (const auto& [seq, key] : tombstones_) {
+        if (seq > floor) break;
+        out.push_back(key);
+    }
+    std::sort(out.begin(), out.end());
+    return out;
 }
 
 Delta OriginLog::delta_from(std::uint64_t log_epoch, std::uint64_t after) const {
@@ -147,13 +177,15 @@ std::size_t OriginLog::weight_with(const Delta& delta) const {
     const auto add = [](std::size_t sum, const auto& one) { return sum + one.second; };
     const auto changed = std::accumulate(fresh.begin(), fresh.end(), delta.head.zone.size(), add);
     if (delta.reset) return changed;
-    return std::accumulate(
-        records_.begin(), records_.end(), changed, [&](std::size_t sum, const auto& item) {
-            const Record& record = item.second.record;
-            const bool stays =
-                !below_floor(record, delta.head.floor) && !fresh.contains(item.first);
-            return sum + (stays ? weight(item.first, record.value) : 0);
-        });
+    std::size_t stays = weight_;
+    for (const auto& key : tombstones_below(delta.head.floor)) {
+        if (!fresh.contains(key)) stays -= weight(key, records_.at(key).record.value);
+    }
+    for (const auto& [key, bytes] : fresh) {
+        const auto old = records_.find(std::string{key});
+        if (old != records_.end()) stays -= weight(old->first, old->second.record.value);
+    }
+    return changed + stays;
 }
 
 bool OriginLog::restore(const Head& head, std::map<std::string, Stored>& records,
@@ -163,8 +195,11 @@ bool OriginLog::restore(const Head& head, std::map<std::string, Stored>& records
         stored.digest = signer.digest(hashed_part(stored.record));
     }
     if (content_of(records, {}, head.floor, signer) != head.content) return false;
+    *this = {};
     head_ = head;
-    records_ = std::move(records);
+    for (auto& [key, stored] : std::exchange(records, {})) {
+        put(key, std::move(stored));
+    }
     return true;
 }
 

@@ -11,7 +11,9 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace shoal::store {
@@ -53,6 +55,16 @@ public:
 
     [[nodiscard]] const std::map<std::string, Stored>& records() const { return records_; }
 
+    // The seq and the key of each tombstone among the records.
+    using Tombstones = std::set<std::pair<std::uint64_t, std::string>>;
+
+    [[nodiscard]] const Tombstones& tombstones() const { return tombstones_; }
+
+    [[nodiscard]] std::size_t weight_of_tombstones() const { return tombstone_weight_; }
+
+    // Returns the keys of the tombstones at or below that floor, sorted.
+    [[nodiscard]] std::vector<std::string> tombstones_below(std::uint64_t floor) const;
+
     // The weight of all records together, if that delta were applied.
     [[nodiscard]] std::size_t weight_with(const Delta& delta) const;
 
@@ -67,9 +79,14 @@ private:
     using Records = std::map<std::string, Stored>;
 
     void take(const Delta& delta, Records changed, std::vector<Change>& changes);
+    void put(const std::string& key, Stored stored);
+    void erase(const std::string& key);
 
     Head head_{};
     std::map<std::string, Stored> records_;
+    Tombstones tombstones_;
+    std::size_t weight_ = 0;  // of all records
+    std::size_t tombstone_weight_ = 0;
 };
 
 [[nodiscard]] bool verify(const Head& head, const Signer& signer);

@@ -38,7 +38,7 @@ void OwnLog::boot(Instant now, std::uint64_t incarnation, std::uint64_t boot_non
     }
     touched_ = true;
     for (const auto& [key, stored] : log_.records()) {
-        if (stored.record.tombstone) buried_.insert_or_assign(key, now);
+        if (stored.record.tombstone) buried_.set(key, now);
     }
 }
 
@@ -125,20 +125,19 @@ std::vector<std::string> OwnLog::publish(const std::vector<Fact>& facts) {
 // Forgets the oldest tombstones beyond the budget, before a batch is made. Tombstones of the new
 // batch count too, but are kept: nobody has heard of them yet.
 void OwnLog::forget_surplus_tombstones() {
-    std::map<std::uint64_t, std::size_t> old;
-    std::size_t bytes = 0;
-    for (const auto& [key, stored] : log_.records()) {
-        if (!stored.record.tombstone || queue_.contains(key)) continue;
-        old.emplace(stored.record.seq, weight(key, stored.record.value));
-        bytes += weight(key, stored.record.value);
-    }
+    const auto& records = log_.records();
+    std::size_t bytes = log_.weight_of_tombstones();
     for (const auto& [key, value] : queue_) {
         if (!value) bytes += weight(key, {});
+        const auto old = records.find(key);
+        if (old == records.end() || !old->second.record.tombstone) continue;
+        bytes -= weight(key, old->second.record.value);
     }
-    for (auto oldest = old.begin(); oldest != old.end() && bytes > limits_.tombstone_bytes;
-         ++oldest) {
-        floor_ = std::max(floor_, oldest->first);
-        bytes -= oldest->second;
+    for (const auto& [seq, key] : log_.tombstones()) {
+        if (bytes <= limits_.tombstone_bytes) break;
+        if (queue_.contains(key)) continue;
+        floor_ = std::max(floor_, seq);
+        bytes -= weight(key, records.at(key).record.value);
     }
 }
 
@@ -173,7 +172,7 @@ Batch OwnLog::stage(Instant now) {
         if (value) {
             buried_.erase(key);
         } else {
-            buried_.insert_or_assign(key, now);
+            buried_.set(key, now);
         }
     }
     if (next.delta.records.empty()) ++seq;  // A head without records still needs a seq of its own.
@@ -193,10 +192,8 @@ Batch OwnLog::stage(Instant now) {
     for (const Record& record : next.delta.records) {
         next.rows.push_back(record_row(self_, record));
     }
-    for (const auto& [key, stored] : log_.records()) {
-        if (stored.record.tombstone && stored.record.seq <= floor_ && !changed.contains(key)) {
-            next.rows.push_back(erased_record_row(self_, key));
-        }
+    for (const auto& key : log_.tombstones_below(floor_)) {
+        if (!changed.contains(key)) next.rows.push_back(erased_record_row(self_, key));
     }
     next.rows.push_back(head_row(head));
     next.rows.push_back({Table::Meta, "store/boots", Blob{encode_boots(boots_)}});
@@ -253,25 +250,19 @@ void OwnLog::rise_from(std::uint64_t buried_epoch) {
 }
 
 Instant OwnLog::next_sweep() const {
-    Instant first = kNever;
-    for (const auto& [key, since] : buried_) {
-        first = std::min(first, since + limits_.tombstones_for);
-    }
-    return first;
+    const auto* oldest = buried_.oldest();
+    return oldest == nullptr ? kNever : oldest->first + limits_.tombstones_for;
 }
 
 void OwnLog::sweep(Instant now) {
-    for (auto at = buried_.begin(); at != buried_.end();) {
-        if (at->second + limits_.tombstones_for > now) {
-            ++at;
-            continue;
-        }
-        const auto record = log_.records().find(at->first);
+    while (buried_.oldest() != nullptr && next_sweep() <= now) {
+        const std::string key = buried_.oldest()->second;
+        const auto record = log_.records().find(key);
         if (record != log_.records().end() && record->second.record.tombstone) {
             floor_ = std::max(floor_, record->second.record.seq);
             touched_ = true;
         }
-        at = buried_.erase(at);
+        buried_.erase(key);
     }
 }
 

@@ -14,6 +14,7 @@
 #include "node/base/id.h"
 #include "node/base/signer.h"
 #include "node/base/time.h"
+#include "store/burials.h"
 #include "store/origin_log.h"
 #include "store/types.h"
 
@@ -103,7 +104,7 @@ private:
     std::map<std::string, std::optional<Blob>> queue_;  // for the next batch
     std::map<std::string, Blob> waiting_;               // for room, the newest of each key
     std::optional<Staged> staged_;
-    std::map<std::string, Instant> buried_;     // tombstones, and since when on our clock
+    Burials buried_;                            // tombstones, and since when on our clock
     std::map<std::string, std::size_t> sizes_;  // of what is live once the queue is written
     std::size_t live_bytes_ = 0;                // their sum
 };
