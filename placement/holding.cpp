@@ -51,22 +51,13 @@ void Executor::own_volume_seen(const VolumeSeen& seen, Effects& out) const {
 }
 
 void Executor::volume_moved(Instant now, const VolumeId& id, Effects& out) {
-    std::vector<ContainerId> ours;
-    for (const auto& [container, promise] : ledger_.all()) {
-        const auto wanted = volumes_of(promise);
-        if (std::find(wanted.begin(), wanted.end(), id) != wanted.end()) ours.push_back(container);
-    }
-    for (const ContainerId& container : ours) {
-        reconsider(now, container, out);
+    for (const Promise* promise : ledger_.with_volume(id)) {
+        reconsider(now, {promise->slot, promise->epoch}, out);
     }
 }
 
 void Executor::remove_volume(const VolumeId& id, Effects& out) {
-    for (const auto& [container, promise] : ledger_.all()) {
-        const auto wanted = volumes_of(promise);
-        if (std::find(wanted.begin(), wanted.end(), id) != wanted.end()) return;
-    }
-    if (volumes_.find(id) == nullptr) return;
+    if (!ledger_.with_volume(id).empty() || volumes_.find(id) == nullptr) return;
     out.push_back(Persist{++last_token_, {volumes_.erase(id)}});
     out.push_back(PublishVolume{id, std::nullopt});
     out.push_back(DeleteVolume{id});
@@ -166,12 +157,7 @@ void Executor::drop_unused_volumes(const Promise& promise, Batch& rows, Effects&
     for (const VolumeId& id : volumes_of(promise)) {
         const VolumeRecord* record = volumes_.find(id);
         if (record == nullptr || record->used) continue;
-        const bool wanted =
-            std::any_of(ledger_.all().begin(), ledger_.all().end(), [&](const auto& item) {
-                const auto others = volumes_of(item.second);
-                return std::find(others.begin(), others.end(), id) != others.end();
-            });
-        if (wanted) continue;
+        if (!ledger_.with_volume(id).empty()) continue;
         const bool goes = !record->job.empty();  // A failed start may have left a directory.
         rows.push_back(volumes_.erase(id));
         out.push_back(PublishVolume{id, std::nullopt});

@@ -41,38 +41,26 @@ bool holds_port(const Promise& promise, std::uint16_t port, Protocol protocol) {
     return shares_port(promise, port, protocol);
 }
 
-using Promises = std::map<ContainerId, Promise>;
-
-bool any_shares(const Promises& promises, std::uint16_t port, Protocol protocol) {
-    return std::any_of(promises.begin(), promises.end(),
-                       [&](const auto& item) { return shares_port(item.second, port, protocol); });
-}
-
-// Whether a wish may have its port although that is in use: the replica that it replaces has it, or
-// it is shared. Nobody else may have it in the other way.
-bool may_have_too(const PortWish& wish, const Promise* instead, const Promises& promises,
-                  const Promises& ending) {
-    const auto port = wish.host_port;
-    const auto in_the_way = [&](const auto& item) {
-        const Promise& other = item.second;
-        return &other != instead && holds_port(other, port, wish.protocol) &&
-               shares_port(other, port, wish.protocol) != wish.shared;
-    };
-    const bool offered = (instead != nullptr && holds_port(*instead, port, wish.protocol)) ||
-                         (wish.shared && any_shares(promises, port, wish.protocol));
-    return offered && std::none_of(promises.begin(), promises.end(), in_the_way) &&
-           std::none_of(ending.begin(), ending.end(), in_the_way);
+bool any_shares(const std::vector<const Promise*>& promises, PlainPort port) {
+    return std::any_of(promises.begin(), promises.end(), [&](const Promise* promise) {
+        return shares_port(*promise, port.number, port.protocol);
+    });
 }
 
 // The ports of the host that a promise has been given so far, and those that it shares.
-std::set<std::pair<std::uint16_t, Protocol>> ports_of(const Promise& promise) {
-    std::set<std::pair<std::uint16_t, Protocol>> out;
+std::set<PlainPort> ports_of(const Promise& promise) {
+    std::set<PlainPort> out;
     const auto& wishes = promise.spec.container.ports;
     for (std::size_t i = 0; i < wishes.size(); ++i) {
-        if (promise.host_ports[i] != 0) out.emplace(promise.host_ports[i], wishes[i].protocol);
-        if (wishes[i].shared) out.emplace(wishes[i].host_port, wishes[i].protocol);
+        if (promise.host_ports[i] != 0) out.insert({promise.host_ports[i], wishes[i].protocol});
+        if (wishes[i].shared) out.insert({wishes[i].host_port, wishes[i].protocol});
     }
     return out;
+}
+
+std::set<VolumeId> mounted_by(const Promise& promise) {
+    const auto all = volumes_of(promise.spec.container.mounts, promise.slot.index);
+    return {all.begin(), all.end()};
 }
 
 // What a replica takes on top of what its partner (see Ledger::partner) holds already.
@@ -176,8 +164,7 @@ std::vector<Reason> Ledger::lacking(Resources need, const std::vector<PortWish>&
                                std::to_string(wish.host_port_last) + " are taken"});
             continue;
         }
-        const bool free = port_free(wish.host_port, wish.protocol) ||
-                          may_have_too(wish, instead, promises_, ending_);
+        const bool free = port_free(wish.host_port, wish.protocol) || may_have_too(wish, instead);
         if (!free || (count > 1 && !wish.shared)) {
             out.push_back({Filter::Port, wish.host_port, 0,
                            "host port " + std::to_string(wish.host_port) + " is taken" +
@@ -193,6 +180,19 @@ std::vector<Reason> Ledger::lacking(Resources need, const std::vector<PortWish>&
                            std::to_string(free) + " free of " + std::to_string(width())});
     }
     return out;
+}
+
+// Whether a wish may have its port although that is in use: the replica that it replaces has it, or
+// it is shared. Nobody else may have it in the other way.
+bool Ledger::may_have_too(const PortWish& wish, const Promise* instead) const {
+    const PlainPort port{wish.host_port, wish.protocol};
+    const auto in_the_way = [&](const Promise* other) {
+        return other != instead && shares_port(*other, port.number, port.protocol) != wish.shared;
+    };
+    const bool offered = (instead != nullptr && holds_port(*instead, port.number, port.protocol)) ||
+                         (wish.shared && any_shares(at_port(port), port));
+    const auto all = holders(port);
+    return offered && std::none_of(all.begin(), all.end(), in_the_way);
 }
 
 // How many ports of a range are free, with those of the replica that is replaced.
@@ -211,25 +211,28 @@ std::uint64_t Ledger::free_within(const PortWish& wish, const Promise* instead) 
 
 // " by web.0"; empty if it is free, and only one can have it.
 std::string Ledger::by_whom(std::uint16_t port, Protocol protocol) const {
-    for (const auto& [id, promise] : promises_) {
-        if (holds_port(promise, port, protocol)) return " by " + to_string(id.slot);
-    }
-    return {};
+    const auto all = at_port({port, protocol});
+    return all.empty() ? "" : " by " + to_string(all.front()->slot);
 }
 
 std::uint64_t Ledger::ports_to_choose_from(const std::vector<PortWish>& ports,
                                            Protocol protocol) const {
-    std::set<std::uint16_t> taken;
-    const auto take = [&](std::uint16_t port) {
-        if (port >= range_.first && port <= range_.last) taken.insert(port);
-    };
-    for (const auto& [port, of] : ports_) {
-        if (of == protocol) take(port);
-    }
+    std::set<std::uint16_t> named;
     for (const PortWish& wish : ports) {
-        if (wish.protocol == protocol) take(wish.host_port);
+        const auto port = wish.host_port;
+        if (wish.protocol == protocol && is_in_range(port) && port_free(port, protocol)) {
+            named.insert(port);
+        }
     }
-    return width() - taken.size();
+    const auto taken = taken_in_range_.find(protocol);
+    return width() - named.size() - (taken == taken_in_range_.end() ? 0 : taken->second);
+}
+
+void Ledger::set_taken(PlainPort port, bool taken) {
+    const bool changes = taken ? ports_.insert(port).second : ports_.erase(port) > 0;
+    if (!changes || !is_in_range(port.number)) return;
+    auto& count = taken_in_range_[port.protocol];
+    count = taken ? count + 1 : count - 1;
 }
 
 Resources Ledger::used() const {
@@ -253,7 +256,9 @@ Promise& Ledger::add(Promise promise) {
             port = wishes[i].host_port;
         }
     }
-    ports_.merge(ports_of(promise));
+    for (const PlainPort& port : ports_of(promise)) {
+        set_taken(port, true);
+    }
     for (std::size_t i = 0; i < wishes.size(); ++i) {
         auto& port = promise.host_ports[i];
         for (std::uint32_t next = wishes[i].host_port;
@@ -261,7 +266,7 @@ Promise& Ledger::add(Promise promise) {
             const auto candidate = static_cast<std::uint16_t>(next);
             if (port_free(candidate, wishes[i].protocol)) port = candidate;
         }
-        if (port != 0) ports_.insert({port, wishes[i].protocol});
+        if (port != 0) set_taken({port, wishes[i].protocol}, true);
     }
     for (std::size_t i = 0; i < wishes.size(); ++i) {
         auto& port = promise.host_ports[i];
@@ -270,9 +275,13 @@ Promise& Ledger::add(Promise promise) {
                 static_cast<std::uint16_t>(range_.first + (next_port_++ % width()));
             if (port_free(candidate, wishes[i].protocol)) port = candidate;
         }
-        if (port != 0) ports_.insert({port, wishes[i].protocol});
+        if (port != 0) set_taken({port, wishes[i].protocol}, true);
     }
     const ContainerId id{promise.slot, promise.epoch};
+    if (const Promise* before = find(id)) unlist(*before);
+    by_port_.move(id, {}, ports_of(promise));
+    by_volume_.move(id, {}, mounted_by(promise));
+    changed_jobs_.note(id.slot.job);
     return promises_.insert_or_assign(id, std::move(promise)).first->second;
 }
 
@@ -287,6 +296,7 @@ Batch Ledger::end(const ContainerId& id) {
         }
         rows.push_back({Table::Ledger, ended_key(id.slot), Blob{std::move(value)}});
     }
+    changed_jobs_.note(id.slot.job);
     if (auto promise = promises_.extract(id)) ending_.insert(std::move(promise));
     return rows;
 }
@@ -318,6 +328,7 @@ std::set<std::string> Ledger::ended_jobs() const {
 }
 
 void Ledger::forget(const ContainerId& id) {
+    changed_jobs_.note(id.slot.job);
     if (const auto promise = promises_.extract(id)) give_back(promise.mapped());
 }
 
@@ -357,13 +368,54 @@ void Ledger::give_back(const Promise& promise) {
     // A damaged disk may hold whole chains of partners: sums must not wrap.
     cpu_used_ -= std::min<std::uint64_t>(cpu_used_, need.cpu_milli);
     memory_used_ -= std::min(memory_used_, need.memory_bytes);
-    for (const auto& [port, protocol] : ports_of(promise)) {
+    unlist(promise);
+    for (const PlainPort& port : ports_of(promise)) {
+        const auto& [number, protocol] = port;
         const bool shared_on =
-            shares_port(promise, port, protocol) &&
-            (any_shares(promises_, port, protocol) || any_shares(ending_, port, protocol));
-        const bool kept = shared_on || (other != nullptr && holds_port(*other, port, protocol));
-        if (!kept) ports_.erase({port, protocol});
+            shares_port(promise, number, protocol) && any_shares(holders(port), port);
+        const bool kept = shared_on || (other != nullptr && holds_port(*other, number, protocol));
+        if (!kept) set_taken(port, false);
     }
+}
+
+void Ledger::unlist(const Promise& promise) {
+    const ContainerId id{promise.slot, promise.epoch};
+    by_port_.move(id, ports_of(promise), {});
+    by_volume_.move(id, mounted_by(promise), {});
+}
+
+std::vector<const Promise*> Ledger::among(const std::set<ContainerId>& ids) const {
+    std::vector<const Promise*> out;
+    for (const ContainerId& id : ids) {
+        if (const Promise* promise = find(id)) out.push_back(promise);
+    }
+    return out;
+}
+
+std::vector<const Promise*> Ledger::holders(PlainPort port) const {
+    std::vector<const Promise*> out;
+    for (const ContainerId& id : by_port_.at(port)) {
+        const Promise* promise = find(id);
+        out.push_back(promise != nullptr ? promise : &ending_.at(id));
+    }
+    return out;
+}
+
+std::vector<const Promise*> Ledger::of_job(const std::string& job) const {
+    std::vector<const Promise*> out;
+    for (auto at = promises_.lower_bound({{job, 0}, 0});
+         at != promises_.end() && at->first.slot.job == job; ++at) {
+        out.push_back(&at->second);
+    }
+    return out;
+}
+
+std::vector<const Promise*> Ledger::at_port(PlainPort port) const {
+    return among(by_port_.at(port));
+}
+
+std::vector<const Promise*> Ledger::with_volume(const VolumeId& volume) const {
+    return among(by_volume_.at(volume));
 }
 
 Row Ledger::row(const Promise& promise) const {

@@ -6,8 +6,10 @@
 #pragma once
 
 #include "node/base/fields.h"
+#include "node/base/index.h"
 #include "node/base/journal.h"
 #include "node/base/result.h"
+#include "placement/changed_jobs.h"
 #include "placement/types.h"
 
 #include <cstdint>
@@ -98,6 +100,14 @@ public:
 
     [[nodiscard]] const std::map<ContainerId, Promise>& all() const { return promises_; }
 
+    // These return the promises of all() that are of a job, hold a port or mount a volume, by id.
+    [[nodiscard]] std::vector<const Promise*> of_job(const std::string& job) const;
+    [[nodiscard]] std::vector<const Promise*> at_port(PlainPort port) const;
+    [[nodiscard]] std::vector<const Promise*> with_volume(const VolumeId& volume) const;
+
+    // Names the jobs that got or lost a promise of all().
+    [[nodiscard]] const ChangedJobs& changed_jobs() const { return changed_jobs_; }
+
     [[nodiscard]] Epoch highest_epoch(const SlotId& slot) const;
 
     [[nodiscard]] Resources capacity() const { return capacity_; }
@@ -110,6 +120,12 @@ public:
 
 private:
     void give_back(const Promise& promise);
+    void unlist(const Promise& promise);
+    void set_taken(PlainPort port, bool taken);
+    [[nodiscard]] std::vector<const Promise*> among(const std::set<ContainerId>& ids) const;
+    // Returns the promises that hold the port, with those that are ending.
+    [[nodiscard]] std::vector<const Promise*> holders(PlainPort port) const;
+    [[nodiscard]] bool may_have_too(const PortWish& wish, const Promise* instead) const;
     // The promise before or after this one (see Promise::after), if there is one: what both hold
     // counts once.
     [[nodiscard]] const Promise* partner(const Promise& promise) const;
@@ -120,6 +136,10 @@ private:
 
     [[nodiscard]] std::uint32_t width() const {
         return std::uint32_t{range_.last} - range_.first + 1U;
+    }
+
+    [[nodiscard]] bool is_in_range(std::uint16_t port) const {
+        return port >= range_.first && port <= range_.last;
     }
 
     [[nodiscard]] std::string by_whom(std::uint16_t port, Protocol protocol) const;
@@ -137,7 +157,12 @@ private:
     std::map<ContainerId, Promise> promises_;
     std::map<ContainerId, Promise> ending_;
     std::map<SlotId, Epoch> ended_;
-    std::set<std::pair<std::uint16_t, Protocol>> ports_;
+    std::set<PlainPort> ports_;
+    std::map<Protocol, std::uint32_t> taken_in_range_;  // how many of them are in range_
+    // These two list promises_ and ending_.
+    Index<PlainPort, ContainerId> by_port_;
+    Index<VolumeId, ContainerId> by_volume_;
+    ChangedJobs changed_jobs_;
     std::uint16_t next_port_ = 0;
 };
 

@@ -233,17 +233,20 @@ std::set<std::string> Placement::gone_jobs() const {
 std::vector<JobSummary> Placement::jobs() const {
     std::vector<JobSummary> out;
     for (const auto& [name, job] : view_.jobs) {
-        if (!job.spec) continue;
-        JobSummary summary{.name = name, .spec = *job.spec, .sentence = sentence(name)};
-        for (const WantedSlot& slot : wanted_slots(view_, *job.spec)) {
-            ++summary.wanted;
-            const auto claims = view_.claims_of({name, slot.index});
-            const bool healthy = std::any_of(claims.begin(), claims.end(), [&](const Held& held) {
-                return held.claim.state == ClaimState::Healthy && view_.is_present(held.node);
-            });
-            if (healthy) ++summary.healthy;
-        }
-        out.push_back(std::move(summary));
+        if (job.spec) out.push_back(summary_of(*job.spec));
+    }
+    return out;
+}
+
+JobSummary Placement::summary_of(const job::Spec& spec) const {
+    JobSummary out{.name = spec.name, .spec = spec, .sentence = sentence(spec.name)};
+    for (const WantedSlot& slot : wanted_slots(view_, spec)) {
+        ++out.wanted;
+        const auto claims = view_.claims_of({spec.name, slot.index});
+        const bool healthy = std::any_of(claims.begin(), claims.end(), [&](const Held& held) {
+            return held.claim.state == ClaimState::Healthy && view_.is_present(held.node);
+        });
+        if (healthy) ++out.healthy;
     }
     return out;
 }

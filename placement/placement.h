@@ -64,6 +64,7 @@ public:
     [[nodiscard]] bool settled() const { return coordinator_.is_settled(); }
 
     [[nodiscard]] std::vector<JobSummary> jobs() const;
+    [[nodiscard]] JobSummary summary_of(const job::Spec& spec) const;
 
     // Names of jobs that are gone, though something about them is still remembered here.
     [[nodiscard]] std::set<std::string> gone_jobs() const;

@@ -64,13 +64,13 @@ std::vector<Reason> shared_by_others(const Ledger& ledger, const std::string& jo
     if (SHOAL_MUTANT(ShareWithAnyJob)) return out;
     for (const PortWish& wish : ports) {
         if (!wish.shared) continue;
-        for (const auto& [id, promise] : ledger.all()) {
-            if (id.slot.job == job || !shares_port(promise, wish.host_port, wish.protocol)) {
+        for (const Promise* other : ledger.at_port({wish.host_port, wish.protocol})) {
+            if (other->slot.job == job || !shares_port(*other, wish.host_port, wish.protocol)) {
                 continue;
             }
             out.push_back({Filter::Port, wish.host_port, 0,
                            "host port " + std::to_string(wish.host_port) + " is taken by " +
-                               to_string(id.slot)});
+                               to_string(other->slot)});
             break;
         }
     }

@@ -5,6 +5,8 @@
 #include "node/base/id.h"
 #include "node/base/standing.h"
 #include "node/base/time.h"
+#include "node/job/plain_name.h"
+#include "placement/changed_jobs.h"
 #include "placement/types.h"
 
 #include <algorithm>
@@ -50,19 +52,24 @@ struct View {
     std::map<VolumeId, std::map<NodeId, VolumeRecord>> volumes{};
     // The newest template of each job that was ever placed.
     std::map<std::string, std::uint64_t> begun{};
-    std::map<std::string, std::set<std::string>> dependents{};  // -> the jobs that come after it
-    std::map<std::string, std::set<std::string>> users{};       // volume -> the jobs that mount it
-    std::map<std::string, std::set<std::string>> networks{};    // -> the jobs that name them
-    std::map<NodeId, PeerView> peers{};                         // not ourselves
-    std::size_t staying = 0;                                    // how many of them have not left
+    std::map<std::string, std::set<std::string>> dependents{};   // -> the jobs that come after it
+    std::map<std::string, std::set<std::string>> users{};        // volume -> the jobs that mount it
+    std::map<std::string, std::set<std::string>> networks{};     // -> the jobs that name them
+    std::map<std::string, std::set<std::string>> plain_names{};  // -> the jobs called so
+    std::map<NodeId, PeerView> peers{};                          // not ourselves
+    std::size_t staying = 0;                                     // how many of them have not left
     std::map<NodeId, NodeFacts> facts{};
     Permits permits{};
     std::optional<HostDevices> devices{};  // of this node, once its host has told
     std::uint64_t roster_version = 0;      // changes whenever somebody becomes present or absent
+    ChangedJobs changed_jobs{};            // in `jobs` or in `claims`
 
     void see(const JobChanged& job) {
+        changed_jobs.note(job.job);
         JobView& known = jobs[job.job];
         if (known.spec) {
+            take_out(plain_names, job::plain_name_of(job.job, known.spec->container.labels),
+                     job.job);
             for (const After& after : known.spec->after) {
                 take_out(dependents, after.job, job.job);
             }
@@ -75,6 +82,7 @@ struct View {
         }
         known = {job.gen, job.spec};
         if (!known.spec) return;
+        plain_names[job::plain_name_of(job.job, known.spec->container.labels)].insert(job.job);
         for (const After& after : known.spec->after) {
             dependents[after.job].insert(job.job);
         }
@@ -93,6 +101,7 @@ struct View {
         if (spec(job) != nullptr || (claimed != claims.end() && claimed->first.job == job)) {
             return false;
         }
+        changed_jobs.note(job);
         jobs.erase(job);
         begun.erase(job);
         highest.erase(highest.lower_bound({job, 0}),
@@ -110,6 +119,7 @@ struct View {
     void see(const ClaimSeen& seen) {
         // No job has such a slot, or not for this node.
         if (seen.slot.index >= job::kReplicasMax && seen.slot.index != slot_of(seen.node)) return;
+        changed_jobs.note(seen.slot.job);
         auto& of_slot = claims[seen.slot];
         if (seen.claim) {
             of_slot.insert_or_assign({seen.node, seen.epoch}, *seen.claim);

@@ -174,13 +174,6 @@ bool is_unplaced(const json& slot) {
     return slot["state"] == "pending" || slot["state"] == "waiting";
 }
 
-std::uint32_t healthy_slots(const agent::Agent& agent, const std::string& name) {
-    for (const auto& job : agent.placement().jobs()) {
-        if (job.name == name) return job.healthy;
-    }
-    return 0;
-}
-
 bool in_conflict(const agent::Agent& agent, const std::string& key) {
     return agent.store().map().conflict(key);
 }
@@ -297,7 +290,7 @@ std::optional<json> view_job(const agent::Agent& agent, const std::string& name)
     out["generation"] = agent.placement().view().jobs.at(name).gen;
     out["conflict"] = in_conflict(agent, job::key_of(name));
     out["losing"] = losing(agent, job::key_of(name));
-    out["healthy"] = healthy_slots(agent, name);
+    out["healthy"] = agent.placement().summary_of(*spec).healthy;
     out["slots"] = slots_of(agent, name, *spec);
     out["replicas"] = out["slots"].size();
     return out;
@@ -347,7 +340,7 @@ std::optional<json> view_explain(const agent::Agent& agent, Instant now, const s
     return json{{"name", name},
                 {"coordinator", display_name(agent, coordinator_of(view, name))},
                 {"wanted", slots.size()},
-                {"healthy", healthy_slots(agent, name)},
+                {"healthy", agent.placement().summary_of(*spec).healthy},
                 {"pending", std::move(pending)},
                 {"nodes", std::move(nodes)}};
 }

@@ -3,6 +3,7 @@
 #include "node/agent/all_logs.h"
 #include "node/agent/facts.h"
 #include "node/catalog/revocations.h"
+#include "node/job/plain_name.h"
 
 #include <algorithm>
 #include <map>
@@ -12,15 +13,6 @@
 namespace shoal::host {
 
 namespace {
-
-std::string plain_name_of(const std::string& job,
-                          const std::map<std::string, std::string>& labels) {
-    const auto said = labels.find("shoal.name");
-    if (said != labels.end() && !said->second.empty()) return said->second;
-    auto out = job;
-    std::replace(out.begin(), out.end(), '/', '-');
-    return out;
-}
 
 Services services_at(const agent::Agent& agent) {
     catalog::Sources sources{.view = agent.placement().view()};
@@ -51,12 +43,8 @@ std::vector<catalog::Lease> leases_in(const agent::Agent& agent, const std::stri
 }
 
 bool is_name_of_job(const agent::Agent& agent, const std::string& name) {
-    const auto& jobs = agent.placement().view().jobs;
-    return std::any_of(jobs.begin(), jobs.end(), [&](const auto& job) {
-        return job.second.spec &&
-               (job.first == name ||
-                plain_name_of(job.first, job.second.spec->container.labels) == name);
-    });
+    const auto& view = agent.placement().view();
+    return view.spec(name) != nullptr || view.plain_names.contains(name);
 }
 
 std::shared_ptr<const Services> Directory::services() {
@@ -92,7 +80,7 @@ std::vector<std::string> service_prefixes() {
 }
 
 std::string plain_name(const catalog::Service& service) {
-    return plain_name_of(service.name, service.labels);
+    return job::plain_name_of(service.name, service.labels);
 }
 
 const catalog::Door* main_door(const catalog::Instance& instance) {

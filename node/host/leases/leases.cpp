@@ -41,12 +41,13 @@ catalog::ServiceFacts service_facts(const agent::Agent& agent, const std::string
 // Replicas need their room in this node's log, however many services it has ended.
 bool has_room_to_revoke(const agent::Agent& agent) {
     constexpr std::size_t kRevokedBytesMost = std::size_t{128} * 1024;
-    const std::string_view prefix = agent::kServicePrefix;
+    const std::string prefix{agent::kServicePrefix};
+    const auto& records = agent.store().own_log().records();
     std::size_t bytes = 0;
-    for (const auto& [key, stored] : agent.store().own_log().records()) {
-        const bool revokes =
-            key.starts_with(prefix) && key.find('/', prefix.size()) != std::string::npos;
-        if (revokes) bytes += store::weight(key, stored.record.value);
+    for (auto at = records.lower_bound(prefix);
+         at != records.end() && at->first.starts_with(prefix); ++at) {
+        const bool revokes = at->first.find('/', prefix.size()) != std::string::npos;
+        if (revokes) bytes += store::weight(at->first, at->second.record.value);
     }
     return bytes < kRevokedBytesMost;
 }

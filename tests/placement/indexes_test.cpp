@@ -1,0 +1,96 @@
+// What the ledger and the view find by their indexes equals what a walk over everything finds.
+#include "node/base/random.h"
+#include "placement/ledger.h"
+#include "placement/publishing.h"
+#include "placement/view.h"
+#include "tests/support/seeds.h"
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+
+namespace shoal::placement {
+namespace {
+
+constexpr Ledger::PortRange kIndexedPorts{20'000, 20'039};
+
+std::uint16_t any_port_near_the_range(Random& random) {
+    return static_cast<std::uint16_t>(kIndexedPorts.first - 2 + random.below(6));
+}
+
+void change_ledger(Ledger& ledger, Random& random) {
+    const ContainerId id{{"job" + std::to_string(random.below(4)), 0}, 1 + random.below(3)};
+    if (ledger.find(id) != nullptr) {
+        if (random.below(2) == 0) return ledger.forget(id);
+        (void)ledger.end(id);
+        return ledger.ended(id);
+    }
+    Promise promise{id.slot, id.epoch};
+    auto& container = promise.spec.container;
+    container.mounts = {{.kind = MountKind::Volume, .source = std::to_string(random.below(3))}};
+    container.ports = {
+        {.container_port = 80},
+        {.host_port = any_port_near_the_range(random), .shared = random.below(2) == 0}};
+    if (ledger.lacking({}, container.ports, 1).empty()) ledger.add(promise);
+}
+
+template <class Predicate>
+std::vector<const Promise*> promises_that(const Ledger& ledger, const Predicate& predicate) {
+    std::vector<const Promise*> out;
+    for (const auto& [id, promise] : ledger.all()) {
+        if (predicate(promise)) out.push_back(&promise);
+    }
+    return out;
+}
+
+std::vector<const Promise*> walk_to_port(const Ledger& ledger, std::uint16_t port) {
+    return promises_that(ledger, [&](const Promise& one) {
+        return std::ranges::count(one.host_ports, port) > 0 ||
+               shares_port(one, port, Protocol::Tcp);
+    });
+}
+
+TEST(Indexes, OfTheLedgerKnowWhoHasAPortOrAVolume) {
+    for (const auto seed : tests::seeds(10)) {
+        SCOPED_TRACE(tests::replay(seed));
+        Random random{seed};
+        Ledger ledger{{}, kIndexedPorts};
+        for (int change = 0; change < 200; ++change) {
+            change_ledger(ledger, random);
+            const auto port = any_port_near_the_range(random);
+            ASSERT_EQ(ledger.at_port({port}), walk_to_port(ledger, port));
+            ASSERT_EQ(ledger.with_volume({"1", 0}), promises_that(ledger, [](const Promise& one) {
+                          return one.spec.container.mounts[0].source == "1";
+                      }));
+            std::uint64_t free = 0;
+            for (auto one = kIndexedPorts.first; one <= kIndexedPorts.last; ++one) {
+                if (walk_to_port(ledger, one).empty()) ++free;
+            }
+            ASSERT_EQ(ledger.lacking({}, {{.container_port = 80}}, 1000).at(0).have, free);
+        }
+    }
+}
+
+TEST(Indexes, OfTheViewKnowThePlainNamesOfJobs) {
+    const std::vector<std::string> names{"a/b", "a-b", "c"};
+    for (const auto seed : tests::seeds(10)) {
+        SCOPED_TRACE(tests::replay(seed));
+        Random random{seed};
+        View view;
+        for (int change = 0; change < 100; ++change) {
+            JobChanged changed{.job = names[random.below(3)], .spec = job::Spec{}};
+            if (random.below(3) == 0) changed.spec->container.labels["shoal.name"] = "c";
+            if (random.below(3) == 0) changed.spec.reset();
+            view.see(changed);
+            decltype(view.plain_names) walked;
+            for (const auto& [name, known] : view.jobs) {
+                if (!known.spec) continue;
+                walked[job::plain_name_of(name, known.spec->container.labels)].insert(name);
+            }
+            ASSERT_EQ(view.plain_names, walked);
+        }
+    }
+}
+
+}  // namespace
+}  // namespace shoal::placement
