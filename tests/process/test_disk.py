@@ -61,7 +61,8 @@ class Damage(ProcessTest):
 
     def runs(self, node):
         with open(os.path.join(node.data, "state", "fake-containers.json"), encoding="utf-8") as file:
-            return json.load(file)
+            last = {(one["job"], one["slot"], one["epoch"]): one for line in file for one in json.loads(line)}
+        return {key: one for key, one in last.items() if "gone" not in one}
 
     def test_a_journal_without_its_index_is_set_aside(self):
         a, db = self.filled()

@@ -6,6 +6,7 @@
 #include <asio/post.hpp>
 #include <asio/steady_timer.hpp>
 
+#include <algorithm>
 #include <chrono>
 #include <fstream>
 #include <iterator>
@@ -122,7 +123,7 @@ void FakeRuntime::start(const placement::StartContainer& request) {
         return;
     }
     running_[request.id] = request.container.image;
-    save();
+    save(request.id);
     say(runs(request.id, image));
 }
 
@@ -173,7 +174,7 @@ void FakeRuntime::stop(const placement::StopContainer& request) {
         if (at == running_.end()) return;
         if (at->second == kTalks) print(places_.logs, id, "stdout", "says goodbye\n");
         running_.erase(at);
-        save();
+        save(id);
         report_({.id = id, .state = ContainerState::Gone});
     });
 }
@@ -182,27 +183,50 @@ void FakeRuntime::say(ContainerReport report) {
     asio::post(loop_, [this, report = std::move(report)] { report_(report); });
 }
 
+// Each line of the file is a list of containers. The first one has all that ran when the file was
+// written, and each further one a container that has started or is gone since.
 void FakeRuntime::load() {
     std::ifstream in{places_.file};
-    const auto root = nlohmann::json::parse(in, nullptr, false);
-    if (!root.is_array()) return;  // Nothing ran yet, or the file is not ours to trust.
-    for (const auto& item : root) {
-        if (!item.is_object()) continue;
-        running_[{{item.value("job", ""), item.value("slot", 0U)}, item.value("epoch", 0ULL)}] =
-            item.value("image", "");
+    for (std::string line; std::getline(in, line);) {
+        const auto list = nlohmann::json::parse(line, nullptr, false);
+        if (!list.is_array()) continue;  // The line was cut short, or is not ours to trust.
+        for (const auto& item : list) {
+            if (!item.is_object()) continue;
+            const placement::ContainerId id{{item.value("job", ""), item.value("slot", 0U)},
+                                            item.value("epoch", 0ULL)};
+            running_[id] = item.value("image", "");
+            if (item.contains("gone")) running_.erase(id);
+        }
     }
 }
 
-void FakeRuntime::save() const {
+// The first change writes the file anew, so that no line follows one that was cut short. That is
+// repeated after as many changes as it had containers, which keeps the average cost constant.
+void FakeRuntime::save(const placement::ContainerId& changed) {
+    constexpr std::size_t kLinesLeast = 64;
+    const auto item_of = [this](const placement::ContainerId& id) {
+        nlohmann::json item{{"job", id.slot.job}, {"slot", id.slot.index}, {"epoch", id.epoch}};
+        if (const auto found = running_.find(id); found != running_.end()) {
+            item["image"] = found->second;
+        } else {
+            item["gone"] = true;
+        }
+        return item;
+    };
+    if (lines_left_ > 0) {
+        --lines_left_;
+        std::ofstream file{places_.file, std::ios::app};
+        if (file << '[' << item_of(changed).dump() << ']' << std::endl) return;
+    }
     auto root = nlohmann::json::array();
     for (const auto& [id, image] : running_) {
-        root.push_back(
-            {{"job", id.slot.job}, {"slot", id.slot.index}, {"epoch", id.epoch}, {"image", image}});
+        root.push_back(item_of(id));
     }
     const auto fresh = places_.file.string() + ".new";
     std::ofstream{fresh} << root.dump() << '\n';
-    std::error_code ignored;
-    std::filesystem::rename(fresh, places_.file, ignored);
+    std::error_code error;
+    std::filesystem::rename(fresh, places_.file, error);
+    lines_left_ = error ? 0 : std::max(running_.size(), kLinesLeast);
 }
 
 }  // namespace shoal::host

@@ -12,6 +12,7 @@
 
 #include <asio/io_context.hpp>
 
+#include <cstddef>
 #include <filesystem>
 #include <map>
 #include <string>
@@ -21,7 +22,7 @@ namespace shoal::host {
 class FakeRuntime final : public Runtime {
 public:
     struct Places {
-        std::filesystem::path file{};  // read now, and rewritten on every change
+        std::filesystem::path file{};  // read now; every change adds a line
         std::string logs{};            // output goes below it, as that of real containers does
         std::string volumes{};         // and so do volumes; each start leaves a line in them
     };
@@ -36,7 +37,7 @@ public:
 
 private:
     void load();
-    void save() const;
+    void save(const placement::ContainerId& changed);
     [[nodiscard]] Result<void> write_to_volumes(const placement::StartContainer& request) const;
     void say(placement::ContainerReport report);
 
@@ -44,6 +45,7 @@ private:
     Places places_;
     Report report_;
     std::map<placement::ContainerId, std::string> running_;  // -> image
+    std::size_t lines_left_ = 0;                             // until the file is written anew
 };
 
 }  // namespace shoal::host
