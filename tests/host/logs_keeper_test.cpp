@@ -16,14 +16,14 @@ using namespace std::chrono_literals;
 class KeeperTest : public ::testing::Test {
 protected:
     void start() {
-        keeper_ =
-            std::make_unique<Keeper>(loop_, Keeper::Birth{.root = folder_.root(),
-                                                          .live = [this] { return live_; },
-                                                          .wall_ms = [this] { return now_ms_; },
-                                                          .note_every = 5ms,
-                                                          .sweep_every = 5ms,
-                                                          .generation_max = 10,
-                                                          .keeping = {.age_max_ms = 60'000}});
+        keeper_ = std::make_unique<Keeper>(
+            loop_, Keeper::Birth{.root = folder_.root(),
+                                 .live = [this] { return LiveNews{.containers = live_}; },
+                                 .wall_ms = [this] { return now_ms_; },
+                                 .note_every = 5ms,
+                                 .sweep_every = 5ms,
+                                 .generation_max = 10,
+                                 .keeping = {.age_max_ms = 60'000}});
     }
 
     // The deadline only bounds a failure.

@@ -329,8 +329,13 @@ void Node::go_on_leaving() {
 }
 
 void Node::keep_logs() {
+    // The keeper is made anew after a member has run, so it never reads a second ledger.
+    const auto live = [this, position = std::uint64_t{0}]() mutable {
+        if (!member_) return logs::LiveNews{};
+        return logs::news_of(member_->agent().placement().ledger(), position);
+    };
     logs_.emplace(loop_, logs::Keeper::Birth{.root = data_.log_path(),
-                                             .live = [this] { return promised(); },
+                                             .live = live,
                                              .wall_ms = [this] { return clock_.wall().ms; },
                                              .keeping = {.disk_is_low = logs::disk_is_low}});
 }

@@ -20,10 +20,11 @@ public:
 
     std::atomic<bool> busy = false;
     std::atomic<bool> ending = false;
+    Containers live{};
 
     // Also looks at the containers that have just ended: their last output came after the last
     // look.
-    void note(const Containers& live) {
+    void note() {
         Containers all = live;
         all.insert(noted_.begin(), noted_.end());
         for (const auto& id : all) {
@@ -42,11 +43,11 @@ public:
         }
     }
 
-    void sweep(const Containers& live, std::int64_t now_ms) {
+    void sweep(std::int64_t now_ms) {
         logs::sweep(birth_.root, live, birth_.keeping, now_ms, [this] { return !ending; });
     }
 
-    Page read(const Question& question, const Containers& live, std::int64_t now_ms) const {
+    Page read(const Question& question, std::int64_t now_ms) const {
         return read_page(birth_.root, question, live, now_ms);
     }
 
@@ -99,26 +100,34 @@ void Keeper::arm() {
     });
 }
 
+void Keeper::pass_news() {
+    asio::post(thread_, [work = work_, news = birth_.live()] {
+        contain("a list of containers", [&] { take_news(work->live, news); });
+    });
+}
+
 void Keeper::look_after() {
     if (work_->busy) return;  // The disk is slow: the next look will do.
     work_->busy = true;
     const auto now = std::chrono::steady_clock::now();
     const bool sweeps = now >= next_sweep_;
     if (sweeps) next_sweep_ = now + birth_.sweep_every;
-    asio::post(thread_, [work = work_, live = birth_.live(), wall = birth_.wall_ms(), sweeps] {
+    pass_news();
+    asio::post(thread_, [work = work_, wall = birth_.wall_ms(), sweeps] {
         contain("a look at the logs", [&] {
-            work->note(live);
-            if (sweeps) work->sweep(live, wall);
+            work->note();
+            if (sweeps) work->sweep(wall);
         });
         work->busy = false;
     });
 }
 
 void Keeper::read(Question question, std::function<void(Page)> done) {
+    pass_news();
     asio::post(thread_, [work = work_, &loop = loop_, question = std::move(question),
-                         live = birth_.live(), wall = birth_.wall_ms(), done = std::move(done)] {
+                         wall = birth_.wall_ms(), done = std::move(done)] {
         Page page{.next = question.cursor.value_or(Cursor{})};
-        contain("reading logs", [&] { page = work->read(question, live, wall); });
+        contain("reading logs", [&] { page = work->read(question, wall); });
         asio::post(loop, [work, done, page = std::move(page)]() mutable {
             if (!work->ending) done(std::move(page));
         });

@@ -5,6 +5,7 @@
 #pragma once
 
 #include "node/host/alarm.h"
+#include "node/host/logs/live.h"
 #include "node/host/logs/page.h"
 #include "node/host/logs/sweep.h"
 
@@ -23,8 +24,8 @@ class Keeper {
 public:
     struct Birth {
         std::string root{};
-        // Asked on the loop: the containers that may still write, and ms since 1970.
-        std::function<Containers()> live{};
+        // Asked on the loop: what is new of the containers that may still write, and ms since 1970.
+        std::function<LiveNews()> live{};
         std::function<std::int64_t()> wall_ms{};
         std::chrono::milliseconds note_every{1'000};
         std::chrono::milliseconds sweep_every{60'000};
@@ -45,6 +46,7 @@ private:
     class Work;
 
     void arm();
+    void pass_news();
     void look_after();
 
     asio::io_context& loop_;
