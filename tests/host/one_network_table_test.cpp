@@ -1,5 +1,5 @@
 // What the table of services says of subnets, slots, networks and shared ports.
-#include "node/host/runtime/service_table.h"
+#include "node/host/runtime/service_index.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -27,7 +27,6 @@ protected:
         from_.address_of = [](const NodeId&, const placement::ContainerId& id) {
             return kFarBase + static_cast<std::uint32_t>(id.epoch);
         };
-        from_.ledger = &ledger_;
     }
 
     void submit(const job::Spec& spec) { view_.see({.job = spec.name, .gen = 1, .spec = spec}); }
@@ -39,7 +38,7 @@ protected:
     }
 
     void promise(const std::string& name) {
-        from_.promised.push_back({{name, 0}, 1});
+        promised_.push_back({{name, 0}, 1});
         const auto& spec = *view_.spec(name);
         const bool shares = !spec.container.ports.empty() && spec.container.ports[0].shared;
         ledger_.add({{name, 0}, 1, spec, 0, {shares ? std::uint16_t{20'009} : std::uint16_t{0}}});
@@ -57,11 +56,16 @@ protected:
         view_.see(placement::ClaimSeen{kFarNode, claim.slot, epoch, claim});
     }
 
-    [[nodiscard]] ServiceTable table() const { return make_service_table(from_); }
+    [[nodiscard]] ServiceTable table() {
+        index_.update(from_);
+        return index_.table();
+    }
 
     placement::View view_;
     placement::Ledger ledger_{{}, {}};
-    ServiceSources from_{.view = view_};
+    ServiceSources from_{.view = view_, .ledger = ledger_};
+    ServiceIndex index_;
+    std::vector<placement::ContainerId> promised_;
 };
 
 TEST_F(OneNetworkTable, BelievesAnAddressOnlyInASubnetThatItsNodeOwns) {
@@ -106,8 +110,8 @@ TEST_F(OneNetworkTable, AnIsolatedJobIsInItsNetworksAloneUntilItsContainerHasEnd
     EXPECT_THAT(table().projects.at(1).addresses, IsEmpty());
     EXPECT_EQ(table().guarded.at(0).ports.at(0).host_port, 20'001);
     view_.see(placement::JobChanged{.job = "shop/db", .gen = 2});
-    EXPECT_THAT(table().projects.at(1).containers, ElementsAre(from_.promised[0]));
-    EXPECT_THAT(table().internal, ElementsAre(from_.promised[1]));
+    EXPECT_THAT(table().projects.at(1).containers, ElementsAre(promised_[0]));
+    EXPECT_THAT(table().internal, ElementsAre(promised_[1]));
 }
 
 TEST_F(OneNetworkTable, APortGoesToWhoIsHereThenToWhoHadItThenToTheOlder) {
@@ -119,8 +123,8 @@ TEST_F(OneNetworkTable, APortGoesToWhoIsHereThenToWhoHadItThenToTheOlder) {
     EXPECT_EQ(table().shared.at(0).service.name, "b");
     EXPECT_FALSE(table().shared.at(0).everywhere);
     EXPECT_THAT(table().shared.at(1).why_not, HasSubstr("job b has"));
-    from_.holders[{80}] = "a";
-    EXPECT_EQ(table().shared.at(0).service.name, "a");
+    runs_there("a", 4, ClaimState::Healthy);
+    EXPECT_EQ(table().shared.at(0).service.name, "b") << "it had the port, though a is older";
     promise("c");
     EXPECT_EQ(table().shared.at(0).service.name, "c");
     EXPECT_TRUE(table().shared.at(0).everywhere);

@@ -1,5 +1,5 @@
 // Who answers to which name: a pure function of what a node knows.
-#include "node/host/runtime/service_table.h"
+#include "node/host/runtime/service_index.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -45,10 +45,18 @@ protected:
         view_.see(placement::ClaimSeen{node, claim.slot, 1, claim});
     }
 
-    [[nodiscard]] ServiceTable table(std::vector<placement::ContainerId> promised) const {
-        return make_service_table({.view = view_,
-                                   .addresses = {{kAnn, "192.0.2.1"}, {kServer, "192.0.2.2"}},
-                                   .promised = std::move(promised)});
+    [[nodiscard]] ServiceIndex index(const std::vector<placement::ContainerId>& promised) const {
+        placement::Ledger ledger{{}, {}};
+        for (const auto& id : promised) {
+            ledger.add({id.slot, id.epoch});
+        }
+        ServiceIndex out;
+        out.update({view_, ledger, {{kAnn, "192.0.2.1"}, {kServer, "192.0.2.2"}}});
+        return out;
+    }
+
+    [[nodiscard]] ServiceTable table(const std::vector<placement::ContainerId>& promised) const {
+        return index(promised).table();
     }
 
     // Shop/api, as a node that runs shop/web sees it.
@@ -196,7 +204,7 @@ TEST_F(Table, NothingStaysWithAReplicaWhoseSlotWasTakenOver) {
 
 TEST_F(Table, KnowsWhoseEndOthersMakeGood) {
     const placement::ContainerId here{{"shop/api", 2}, 1};
-    const auto has_successors_now = [&] { return has_successors(table({here}), here); };
+    const auto has_successors_now = [&] { return index({here}).has_successors(here); };
     claims(kSelf, "shop/api", ClaimState::Healthy, 2, {});
     EXPECT_FALSE(has_successors_now());
     claims(kAnn, "shop/api", ClaimState::Starting);

@@ -136,8 +136,8 @@ void Containers::check(const agent::CheckContainer& what) {
     });
 }
 
-void Containers::services_changed() {
-    if (services_) services_->changed();
+void Containers::services_changed(const std::string& key) {
+    if (services_) services_->changed(key);
 }
 
 }  // namespace shoal::host

@@ -48,7 +48,8 @@ public:
     void check(const agent::CheckContainer& what);
 
     // A claim, a job or a member changed, and services with it perhaps.
-    void services_changed();
+    // `key` is that of the fact that has changed, if one has.
+    void services_changed(const std::string& key = {});
 
     // Null: there is none, or not yet.
     [[nodiscard]] Runtime* runtime() const { return runtime_.get(); }

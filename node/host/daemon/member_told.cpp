@@ -102,7 +102,7 @@ void Member::flows(const NodeId& node) {
 void Member::carry(const agent::FactChanged& effect) {
     if (effect.key.starts_with(agent::kClaimPrefix) ||
         effect.key.starts_with(agent::kNetworkPrefix)) {
-        containers_->services_changed();
+        containers_->services_changed(effect.key);
     }
     events_.changed(effect.key);
     if (effect.key != agent::kSelfFact) return;

@@ -1,5 +1,7 @@
 #include "node/host/daemon/service_watch.h"
 
+#include "node/agent/facts.h"
+
 #include <chrono>
 #include <utility>
 
@@ -11,26 +13,18 @@ constexpr std::chrono::milliseconds kCrowd{20};
 // and changed their rules, in a fifth of that; busy nodes need longer.
 constexpr std::chrono::milliseconds kParting{1000};
 
-ServiceSources sources_of(const agent::Agent& agent, const std::optional<ServiceTable>& before) {
-    ServiceSources out{.view = agent.placement().view()};
+ServiceSources sources_of(const agent::Agent& agent) {
+    ServiceSources out{.view = agent.placement().view(), .ledger = agent.placement().ledger()};
     for (const auto& member : agent.membership().members()) {
         const auto& node = member.claim.about;
         if (node == agent.self()) out.self = member.claim.endpoint.ip;
         if (node == agent.self() || member.standing == Standing::Left) continue;
         out.addresses[node] = member.claim.endpoint.ip;
     }
-    for (const auto& [id, promise] : agent.placement().ledger().all()) {
-        out.promised.push_back(id);
-    }
-    out.ledger = &agent.placement().ledger();
     out.subnets = agent::subnet_claims(agent.store(), agent.self());
     out.address_of = [&agent](const NodeId& node, const placement::ContainerId& id) {
         return agent::container_address(agent.store(), agent.self(), node, id);
     };
-    if (!before) return out;
-    for (const auto& one : before->shared) {
-        if (one.why_not.empty()) out.holders[one.port] = one.service.name;
-    }
     return out;
 }
 
@@ -40,7 +34,7 @@ void ServiceWatch::part(const agent::StopContainer& what, std::function<void()> 
     // If the whole job ends, no other replica takes over, and a container that is to be killed at
     // once does not wait.
     const bool whole = what.reason == placement::StopReason::JobDeleted;
-    const bool missed = !whole && what.grace_ms > 0 && told_ && has_successors(*told_, what.id);
+    const bool missed = !whole && what.grace_ms > 0 && index_.has_successors(what.id);
     if (!missed) return stop();
     parting_.emplace_back(std::chrono::steady_clock::now() + kParting, std::move(stop));
     if (parting_.size() == 1) await_partings();
@@ -61,7 +55,11 @@ void ServiceWatch::begin() {
     look();
 }
 
-void ServiceWatch::changed() {
+void ServiceWatch::changed(const std::string& key) {
+    if (begun_ && key.starts_with(agent::kNetworkPrefix)) {
+        const auto of = placement::parse_claim_key(key.substr(agent::kNetworkPrefix.size()));
+        if (of) readdressed_.insert(of->slot.job);
+    }
     if (!begun_ || std::exchange(waiting_, true)) return;
     alarm_.set_in(kCrowd, [this] {
         waiting_ = false;
@@ -71,10 +69,10 @@ void ServiceWatch::changed() {
 
 void ServiceWatch::look() {
     if (!begun_) return;
-    auto now = make_service_table(sources_of(agent_, told_));
-    if (told_ == now) return;
-    tell_(now);
-    told_ = std::move(now);
+    if (index_.update(sources_of(agent_), std::exchange(readdressed_, {}))) told_ = false;
+    if (told_) return;
+    tell_(index_.table());
+    told_ = true;
 }
 
 }  // namespace shoal::host

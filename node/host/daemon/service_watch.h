@@ -4,14 +4,15 @@
 
 #include "node/agent/agent.h"
 #include "node/host/alarm.h"
-#include "node/host/runtime/service_table.h"
+#include "node/host/runtime/service_index.h"
 
 #include <asio/io_context.hpp>
 
 #include <chrono>
 #include <deque>
 #include <functional>
-#include <optional>
+#include <set>
+#include <string>
 #include <utility>
 
 namespace shoal::host {
@@ -28,7 +29,8 @@ public:
     // it.
     void begin();
     // Looks once, a moment later: changes of claims, jobs and members often come together.
-    void changed();
+    // `key` is that of the fact that has changed, if one has.
+    void changed(const std::string& key);
     // Before a container starts, which will ask for names at once.
     void look();
 
@@ -46,7 +48,9 @@ private:
     Alarm alarm_;
     bool begun_ = false;
     bool waiting_ = false;
-    std::optional<ServiceTable> told_;
+    bool told_ = false;  // The runtime has the table as it is in the index.
+    ServiceIndex index_;
+    std::set<std::string> readdressed_;  // jobs whose containers got or lost addresses since then
     std::deque<std::pair<Time, std::function<void()>>> parting_;  // the next first
     Alarm partings_;
 };

@@ -67,6 +67,9 @@ struct NetworkPeer {
     friend bool operator==(const NetworkPeer&, const NetworkPeer&) = default;
 };
 
+// Replicas are those that are healthy on nodes nobody suspects; only where a service has none,
+// those on suspects, and only where it has none of these either, those last heard healthy on nodes
+// that do not answer. A certified death ends them all. ServiceIndex makes the table.
 struct ServiceTable {
     std::vector<NamedProject> projects{};            // those with containers here
     std::vector<std::string> members{};              // addresses of the other nodes, sorted
@@ -84,23 +87,12 @@ struct ServiceTable {
 
 struct ServiceSources {
     const placement::View& view;
-    std::map<NodeId, std::string> addresses{};       // of the other nodes that have not left
-    std::vector<placement::ContainerId> promised{};  // by this node
-    std::string self{};                              // the address of this node
+    const placement::Ledger& ledger;            // what is promised may be older than its job
+    std::map<NodeId, std::string> addresses{};  // of the other nodes that have not left
+    std::string self{};                         // the address of this node
     agent::SubnetClaims subnets{};
     // What a node says of the address of its container; 0: nothing.
     std::function<std::uint32_t(const NodeId&, const placement::ContainerId&)> address_of{};
-    const placement::Ledger* ledger = nullptr;        // what is promised may be older than its job
-    std::map<job::PlainPort, std::string> holders{};  // the job that had each shared port so far
 };
-
-// A pure function of what this node knows. Replicas are those that are healthy on nodes nobody
-// suspects; only where a service has none, those on suspects, and only where it has none of these
-// either, those last heard healthy on nodes that do not answer. A certified death ends them all.
-// Costs what the projects here and the shared ports cost, and one look at every other job.
-[[nodiscard]] ServiceTable make_service_table(const ServiceSources& sources);
-
-// True if that container of this node gets new connections, and others could take them over.
-[[nodiscard]] bool has_successors(const ServiceTable& table, const placement::ContainerId& id);
 
 }  // namespace shoal::host

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <limits>
 #include <map>
+#include <optional>
 #include <set>
 #include <tuple>
 #include <utility>
@@ -37,43 +38,49 @@ struct PortUse {
 
 class PortUses {
 public:
-    PortUses(const ServiceSources& from, const ServedReplicas& replicas)
-        : from_(from), replicas_(replicas) {}
+    PortUses(const ServiceSources& from, const ServedReplicas& replicas, job::PlainPort port)
+        : from_(from), replicas_(replicas), port_(port) {}
 
     void add(const placement::Promise& promise) {
         const auto& wishes = promise.spec.container.ports;
         for (std::size_t i = 0; i < std::min(wishes.size(), promise.host_ports.size()); ++i) {
-            taken_[{promise.host_ports[i], wishes[i].protocol}] = promise.slot.job;
-            if (!wishes[i].shared) continue;
+            if (job::PlainPort{promise.host_ports[i], wishes[i].protocol} == port_) {
+                taken_by_ = promise.slot.job;
+            }
+            if (!is_shared_by(wishes[i])) continue;
             use_of(promise.spec, wishes[i]).promised.push_back({promise.slot, promise.epoch});
         }
     }
 
     void add(const job::Spec& spec) {
         for (const auto& wish : spec.container.ports) {
-            if (wish.shared && (spec.replicas > 0 || spec.global)) (void)use_of(spec, wish);
+            if (is_shared_by(wish) && (spec.replicas > 0 || spec.global)) (void)use_of(spec, wish);
         }
     }
 
-    [[nodiscard]] std::vector<SharedPort> decide() {
+    [[nodiscard]] std::vector<SharedPort> decide(const std::string& holder) {
         std::vector<PortUse> all;
         for (auto& entry : uses_) {
             add_replicas(entry.second);
             all.push_back(std::move(entry.second));
         }
+        const auto order = [&](const PortUse& use) {
+            const bool holds = use.shared.service.name == holder;
+            return std::tuple{use.promised.empty(), !holds, !use.healthy, use.since};
+        };
         std::stable_sort(all.begin(), all.end(),
-                         [this](const auto& a, const auto& b) { return order(a) < order(b); });
+                         [&](const auto& a, const auto& b) { return order(a) < order(b); });
         std::vector<SharedPort> out;
-        std::set<std::pair<job::PlainPort, std::string>> named;
+        std::set<std::string> named;
         for (PortUse& use : all) {
             SharedPort& one = use.shared;
-            if (!named.emplace(one.port, one.service.name).second) continue;
-            const auto [holder, is_free] = taken_.emplace(one.port, one.service.name);
-            if (!is_free) {
-                one.why_not = "job " + holder->second + " has that port on this node";
+            if (!named.insert(one.service.name).second) continue;
+            if (taken_by_) {
+                one.why_not = "job " + *taken_by_ + " has that port on this node";
             } else if (one.port == kSsh && use.promised.empty()) {
                 one.why_not = "a node without a replica leaves port 22 to its ssh";
             }
+            if (!taken_by_) taken_by_ = one.service.name;
             one.everywhere = one.ipv6 || !use.promised.empty();
             out.push_back(std::move(one));
         }
@@ -81,22 +88,17 @@ public:
     }
 
 private:
+    [[nodiscard]] bool is_shared_by(const job::PortWish& wish) const {
+        return wish.shared && job::PlainPort{wish.host_port, wish.protocol} == port_;
+    }
+
     PortUse& use_of(const job::Spec& spec, const job::PortWish& wish) {
-        const job::PlainPort port{wish.host_port, wish.protocol};
-        PortUse& use = uses_[{port, spec.name, wish.container_port}];
-        use.shared = {.port = port,
+        PortUse& use = uses_[{spec.name, wish.container_port}];
+        use.shared = {.port = port_,
                       .container_port = wish.container_port,
                       .ipv6 = spec.container.publish == job::Publish::All,
                       .service = {.name = spec.name}};
         return use;
-    }
-
-    [[nodiscard]] std::tuple<job::PlainPort, bool, bool, bool, std::int64_t> order(
-        const PortUse& use) const {
-        const auto holder = from_.holders.find(use.shared.port);
-        const bool holds =
-            holder != from_.holders.end() && holder->second == use.shared.service.name;
-        return {use.shared.port, use.promised.empty(), !holds, !use.healthy, use.since};
     }
 
     void add_replicas(PortUse& use) const {
@@ -133,23 +135,24 @@ private:
 
     const ServiceSources& from_;
     const ServedReplicas& replicas_;
-    std::map<std::tuple<job::PlainPort, std::string, std::uint16_t>, PortUse> uses_;
-    std::map<job::PlainPort, std::string> taken_;  // -> by which job
+    job::PlainPort port_;
+    std::map<std::pair<std::string, std::uint16_t>, PortUse> uses_;  // by job and container port
+    std::optional<std::string> taken_by_;
 };
 
 }  // namespace
 
-std::vector<SharedPort> shared_ports(const ServiceSources& from, const ServedReplicas& replicas) {
-    PortUses uses{from, replicas};
-    if (from.ledger != nullptr) {
-        for (const auto& entry : from.ledger->all()) {
-            uses.add(entry.second);
+std::vector<SharedPort> shared_port(const ServiceSources& from, const ServedReplicas& replicas,
+                                    job::PlainPort port, const std::set<std::string>& jobs,
+                                    const std::string& holder) {
+    PortUses uses{from, replicas, port};
+    for (const auto& job : jobs) {
+        for (const auto* promise : from.ledger.of_job(job)) {
+            uses.add(*promise);
         }
+        if (const auto* spec = from.view.spec(job)) uses.add(*spec);
     }
-    for (const auto& entry : from.view.jobs) {
-        if (entry.second.spec) uses.add(*entry.second.spec);
-    }
-    return uses.decide();
+    return uses.decide(holder);
 }
 
 }  // namespace shoal::host

@@ -6,12 +6,18 @@
 
 #include "node/host/runtime/served_replicas.h"
 
+#include <set>
+#include <string>
 #include <vector>
 
 namespace shoal::host {
 
-// One for each job and port. At most one of a port has no `why_not`.
-[[nodiscard]] std::vector<SharedPort> shared_ports(const ServiceSources& from,
-                                                   const ServedReplicas& replicas);
+// Returns one item for each of the `jobs` that shares the port. Only the first one can be without a
+// `why_not`. `jobs` names all that share or hold the port, and `holder` the one that had it so far.
+[[nodiscard]] std::vector<SharedPort> shared_port(const ServiceSources& from,
+                                                  const ServedReplicas& replicas,
+                                                  job::PlainPort port,
+                                                  const std::set<std::string>& jobs,
+                                                  const std::string& holder);
 
 }  // namespace shoal::host

@@ -1,0 +1,131 @@
+#include "node/host/runtime/job_services.h"
+
+#include <algorithm>
+#include <string_view>
+#include <utility>
+
+namespace shoal::host {
+namespace {
+
+// What the default network of a project is called behind the project's name.
+constexpr std::string_view kWhole = "_default";
+
+void add_shared_ports(const job::Spec& spec, std::set<job::PlainPort>& ports) {
+    for (const auto& wish : spec.container.ports) {
+        if (wish.shared) ports.insert({wish.host_port, wish.protocol});
+    }
+}
+
+void add_held_ports(const placement::Promise& promise, std::set<job::PlainPort>& ports) {
+    add_shared_ports(promise.spec, ports);
+    const auto& wishes = promise.spec.container.ports;
+    for (std::size_t i = 0; i < std::min(wishes.size(), promise.host_ports.size()); ++i) {
+        ports.insert({promise.host_ports[i], wishes[i].protocol});
+    }
+}
+
+}  // namespace
+
+JobServices::JobServices(const ServiceSources& from, const ServedReplicas& replicas,
+                         const std::string& job)
+    : from_(from),
+      replicas_(replicas),
+      job_(job),
+      project_(job::project_of(job)),
+      spec_(from.view.spec(job)),
+      promises_(from.ledger.of_job(job)) {}
+
+// A container stays where it was while it ends after its job.
+const job::Naming& JobServices::naming_of(const placement::Promise& promise) const {
+    return spec_ != nullptr ? spec_->naming : promise.spec.naming;
+}
+
+std::set<std::string> JobServices::projects_of(const placement::Promise& promise) const {
+    std::set<std::string> out;
+    if (project_.empty()) return out;
+    const auto& naming = naming_of(promise);
+    for (const auto& network : naming.networks) {
+        out.insert("~" + network);
+    }
+    if (naming.isolated) {
+        // A container of no project at all would reach those of all jobs without one.
+        if (naming.networks.empty()) out.insert("~" + job_);
+        return out;
+    }
+    out.insert(project_);
+    // Others may have named the whole project.
+    const auto whole = project_ + std::string{kWhole};
+    if (from_.view.networks.contains(whole)) out.insert("~" + whole);
+    return out;
+}
+
+JobRoles JobServices::roles() const {
+    JobRoles out;
+    for (const auto* promise : promises_) {
+        out.hosted.merge(projects_of(*promise));
+        for (const auto& [name, other] : naming_of(*promise).links) {
+            out.links.insert(other);
+        }
+        add_held_ports(*promise, out.ports);
+    }
+    if (spec_ == nullptr) return out;
+    add_shared_ports(*spec_, out.ports);
+    const auto& naming = spec_->naming;
+    if (!project_.empty() && !naming.isolated) {
+        out.serves = {project_, "~" + project_ + std::string{kWhole}};
+    }
+    for (const auto& network : naming.networks) {
+        out.serves.insert("~" + network);
+        if (!network.ends_with(kWhole)) continue;
+        out.wholes.insert(network.substr(0, network.size() - kWhole.size()));
+    }
+    if (naming.isolated || naming.internal) out.divides.insert(project_);
+    return out;
+}
+
+// In a network, services of several projects meet: there each is named as its job is.
+NamedProject JobServices::part_of(const std::string& project,
+                                  const std::set<std::string>& members) const {
+    const bool is_network = project.starts_with('~');
+    const auto name_of = [&](const std::string& job) {
+        return is_network ? job : std::string{job::service_of(job)};
+    };
+    NamedProject out;
+    for (const auto* promise : promises_) {
+        if (!projects_of(*promise).contains(project)) continue;
+        out.containers.push_back({promise->slot, promise->epoch});
+        for (const auto& [name, other] : naming_of(*promise).links) {
+            if (members.contains(other)) out.links[job_][name] = name_of(other);
+        }
+    }
+    if (!members.contains(job_)) return out;
+    NamedService service{.name = name_of(job_), .aliases = spec_->naming.aliases};
+    if (is_network) service.aliases.emplace(service.aliases.begin(), job::service_of(job_));
+    replicas_.add(replicas_.candidates(job_), service);
+    out.services.push_back(std::move(service));
+    replicas_.add_slots(*spec_, out.slots);
+    replicas_.add_addresses(job_, out.addresses);
+    return out;
+}
+
+std::vector<placement::ContainerId> JobServices::internal() const {
+    std::vector<placement::ContainerId> out;
+    for (const auto* promise : promises_) {
+        if (naming_of(*promise).internal) out.push_back({promise->slot, promise->epoch});
+    }
+    return out;
+}
+
+std::vector<ServedReplica> JobServices::guarded() const {
+    std::vector<ServedReplica> out;
+    if (!from_.view.jobs.contains(job_)) return out;
+    for (const auto& one : replicas_.candidates(job_)) {
+        const auto& published = one.claim->host_ports;
+        std::erase_if(out.emplace_back(replicas_.replica_of(one)).ports, [&](const auto& port) {
+            return std::count(published.begin(), published.end(), port.host_port) > 0;
+        });
+    }
+    return out;
+}
+
+}  // namespace shoal::host
