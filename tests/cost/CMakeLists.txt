@@ -1,0 +1,11 @@
+# Counts instructions with callgrind, which cannot run a program that has sanitizers.
+find_package(Python3 REQUIRED COMPONENTS Interpreter)
+if(NOT TARGET shoal OR CMAKE_CXX_FLAGS MATCHES "-fsanitize")
+    return()
+endif()
+add_executable(idle_minute idle_minute.cpp)
+target_link_libraries(idle_minute PRIVATE shoal::chaos)
+add_dependencies(test_programs idle_minute)
+add_test(NAME cost.counts COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_counts.py)
+set_tests_properties(cost.counts PROPERTIES LABELS cost TIMEOUT 900
+    ENVIRONMENT "SHOAL=$<TARGET_FILE:shoal>;SHOAL_IDLE_MINUTE=$<TARGET_FILE:idle_minute>;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/process;PYTHONDONTWRITEBYTECODE=1")

@@ -1,0 +1,59 @@
+// `idle_minute JOBS` runs that many jobs on three simulated nodes, and then has callgrind count a
+// minute in which nothing happens.
+#include "chaos/cluster.h"
+#include "node/base/check.h"
+
+#include <chrono>
+#include <string>
+#include <valgrind/callgrind.h>
+
+namespace shoal::chaos {
+namespace {
+
+constexpr std::uint32_t kNodes = 3;
+
+void submit(Cluster& cluster, std::uint32_t number) {
+    job::Spec spec{.name = "p" + std::to_string(number / 4) + "/job" + std::to_string(number)};
+    spec.container.image = "example/app";
+    spec.container.need = {1, 1U << 20U};
+    const Host host = number % kNodes;
+    cluster.feed(host, agent::ClientJob{.request = number + 1,
+                                        .spec = spec,
+                                        .submission = {1, number + 1},
+                                        .wall = cluster.wall(cluster.machine(host))});
+}
+
+std::size_t running(const Cluster& cluster) {
+    std::size_t out = 0;
+    for (const auto& machine : cluster.machines()) {
+        out += machine->containers.size();
+    }
+    return out;
+}
+
+void idle_minute(std::uint32_t jobs) {
+    constexpr std::chrono::minutes kMinute{1};
+    Cluster cluster{{.nodes = kNodes, .hash = false}, 1};
+    for (Host host = 0; host < kNodes; ++host) {
+        cluster.boot(host);
+    }
+    cluster.run_for(kMinute);
+    for (std::uint32_t number = 0; number < jobs; ++number) {
+        submit(cluster, number);
+        cluster.run_for(std::chrono::milliseconds{10});
+    }
+    cluster.run_for(2 * kMinute);
+    SHOAL_CHECK(running(cluster) == jobs);
+    CALLGRIND_START_INSTRUMENTATION;
+    cluster.run_for(kMinute);
+    CALLGRIND_DUMP_STATS;
+    CALLGRIND_STOP_INSTRUMENTATION;
+}
+
+}  // namespace
+}  // namespace shoal::chaos
+
+int main(int count, char** words) {
+    if (count != 2) return 2;
+    shoal::chaos::idle_minute(static_cast<std::uint32_t>(std::stoul(words[1])));
+}

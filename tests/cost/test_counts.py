@@ -1,0 +1,139 @@
+"""With ten times the jobs, no operation may take more than twice the instructions.
+
+Callgrind counts the instructions of the agent's loop. The other threads are left out, because the clock decides when
+they merge the journal's files. Timers of the loop can only add to a count, so the least of a few rounds is taken.
+After a failure, SHOAL_COST_KEEP=FOLDER keeps the profiles for callgrind_annotate.
+"""
+import os
+import re
+import shutil
+import subprocess
+import time
+
+from harness import DEADLINE, ProcessTest, main
+
+FEW, MANY = 80, 800
+GROWTH_MAX = 2
+ROUNDS = 3
+KINDS = 4
+
+
+def job_of(number):
+    """Jobs take turns: in no project, in one of their own, in a large one, and with a volume."""
+    # The names are scattered, so that new jobs come to stand anywhere among the others.
+    name = f"j{number * 7919 % 10007}"
+    job = {"image": "example/app", "restart": "always", "cpus": 0.001, "memory": "1MiB"}
+    volume = {"type": "volume", "source": name, "target": "/data"}
+    return {**job, **({"name": name},
+                      {"name": f"{name}/web", "ports": ["80"]},
+                      {"name": f"large/{name}", "ports": ["80"]},
+                      {"name": f"{name}/db", "mounts": [volume]})[number % KINDS]}
+
+
+def callgrind(profile):
+    return ["valgrind", "--quiet", "--tool=callgrind", "--instr-atstart=no", "--separate-threads=yes",
+            f"--callgrind-out-file={profile}"]
+
+
+def instructions(profile, dump, label):
+    """Returns what the first thread did before the dump with that number."""
+    path = f"{profile}.{dump}-01"
+    if os.environ.get("SHOAL_COST_KEEP"):
+        shutil.copy(path, os.path.join(os.environ["SHOAL_COST_KEEP"], label.replace(" ", "-")))
+    with open(path, encoding="utf-8") as file:
+        return int(re.search(r"^totals: (\d+)", file.read(), re.MULTILINE).group(1))
+
+
+class Agent:
+    """An agent that is a cluster of its own, under callgrind. Each operation waits until its effects are on disk."""
+
+    def __init__(self, test):
+        self.test = test
+        self.profile = os.path.join(test.root, "agent")
+        self.pipes = "--vgdb-prefix=" + os.path.join(test.root, "vgdb")
+        self.node = test.node("a", inside=[*callgrind(self.profile), self.pipes, "--vgdb-poll=100"])
+        test.joined(self.node)
+        self.jobs = self.port = self.dumps = 0
+
+    def ask(self, method, path, body=None):
+        status, answer = self.node.api(method, path, body, timeout=30 + DEADLINE)
+        self.test.assertEqual(status, 200, answer)
+        return answer
+
+    def tell_callgrind(self, *words):
+        # The agent takes the command when it next wakes up, so vgdb needs no right to trace it.
+        subprocess.run(["vgdb", self.pipes, "--max-invoke-ms=0", f"--pid={self.node.process.pid}", *words],
+                       check=True, capture_output=True, timeout=DEADLINE)
+
+    def change_job(self, job, verb=""):
+        """Asks again only after a change, because polling would add to the count for as long as it went on."""
+        path = "/v1/jobs/" + job["name"].replace("/", "%2F")
+        token = self.ask("GET", "/v1/watch?wait_ms=0")["next"]
+        self.ask(*(("POST", f"{path}/{verb}", {}) if verb else ("PUT", path, job)))
+        end = time.monotonic() + DEADLINE
+        while time.monotonic() < end:
+            token = self.ask("GET", f"/v1/watch?prefix=alloc/&wait_ms=30000&since={token}")["next"]
+            if [slot["state"] for slot in self.ask("GET", path)["slots"]] == ([] if verb == "stop" else ["healthy"]):
+                return
+        self.test.fail(f"the replica did not follow: {self.ask('GET', path)}")
+
+    def submit(self, _):
+        """The job is written, its replica is starting, and then it is healthy."""
+        self.change_job(job_of(self.jobs))
+        self.jobs += 1
+
+    def stop_or_start(self, turn):
+        """The replica is draining and then gone, or starting and then healthy."""
+        self.change_job(job_of(turn // 2), "start" if turn % 2 else "stop")
+
+    def register(self, _):
+        """The service is always the same one, so that a timer which looks at all services has little to do."""
+        self.port += 1
+        self.ask("PUT", "/v1/services/outside", {"name": "outside", "port": self.port})
+
+    def count(self, operation, label):
+        """Returns the instructions of one operation, which is done twice for each kind of job in each round."""
+        counts = []
+        self.tell_callgrind("zero")
+        for _ in range(ROUNDS):
+            for turn in range(2 * KINDS):
+                operation(turn)
+            self.tell_callgrind("dump")
+            self.dumps += 1
+            counts.append(instructions(self.profile, self.dumps, label) // (2 * KINDS))
+        return min(counts)
+
+    def counts_at(self, jobs):
+        while self.jobs < jobs:
+            self.submit(None)
+        self.tell_callgrind("instrumentation", "on")
+        operations = {"a state change": self.stop_or_start, "a registration": self.register,
+                      "a submission": self.submit}
+        counts = {name: self.count(operation, f"{name} {jobs}") for name, operation in operations.items()}
+        self.tell_callgrind("instrumentation", "off")
+        return counts
+
+
+class Counts(ProcessTest):
+    def assert_flat(self, few, many):
+        for name in few:
+            line = f"{name}: {few[name]:,} instructions at {FEW} jobs, {many[name]:,} at {MANY}"
+            print(f"\n{line}, {many[name] / few[name]:.2f} times", end="", flush=True)
+            with self.subTest(name):
+                self.assertLessEqual(many[name], GROWTH_MAX * few[name], line)
+
+    def test_operations_of_an_agent(self):
+        agent = Agent(self)
+        self.assert_flat(agent.counts_at(FEW), agent.counts_at(MANY))
+
+    def idle_minute(self, jobs):
+        profile = os.path.join(self.root, f"idle-{jobs}")
+        subprocess.run([*callgrind(profile), os.environ["SHOAL_IDLE_MINUTE"], str(jobs)], check=True)
+        return {"an idle minute": instructions(profile, 1, f"an idle minute {jobs}")}
+
+    def test_an_idle_minute_of_three_simulated_nodes(self):
+        self.assert_flat(self.idle_minute(FEW), self.idle_minute(MANY))
+
+
+if __name__ == "__main__":
+    main()
