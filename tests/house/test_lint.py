@@ -91,6 +91,11 @@ class Lint(Checkout):
     def test_a_commit_that_is_none_is_refused(self):
         self.assertIn("not 'nowhere'", self.lint(2, DEV_BASE="nowhere"))
 
+    def test_many_files_that_cannot_be_read_as_one_are_no_finding(self):
+        for number in range(8):
+            self.write(f"node/target{number}.cpp", "int entry(int one) { return one; }\nint leave() { return 0; }\n")
+        self.assertIn("8 looked at", self.lint(0))
+
     def test_a_large_change_is_read(self):
         for number in range(121):
             self.write(f"node/many{number}.h", f"#pragma once\nint {'Wrong' if number == 77 else 'right'}{number}();\n")

@@ -71,6 +71,14 @@ TEST(Indexes, OfTheLedgerKnowWhoHasAPortOrAVolume) {
     }
 }
 
+decltype(View::plain_names) plain_names_by_walk(const View& view) {
+    decltype(View::plain_names) walked;
+    for (const auto& [name, known] : view.jobs) {
+        if (known.spec) walked[job::plain_name_of(name, known.spec->container.labels)].insert(name);
+    }
+    return walked;
+}
+
 TEST(Indexes, OfTheViewKnowThePlainNamesOfJobs) {
     const std::vector<std::string> names{"a/b", "a-b", "c"};
     for (const auto seed : tests::seeds(10)) {
@@ -82,12 +90,7 @@ TEST(Indexes, OfTheViewKnowThePlainNamesOfJobs) {
             if (random.below(3) == 0) changed.spec->container.labels["shoal.name"] = "c";
             if (random.below(3) == 0) changed.spec.reset();
             view.see(changed);
-            decltype(view.plain_names) walked;
-            for (const auto& [name, known] : view.jobs) {
-                if (!known.spec) continue;
-                walked[job::plain_name_of(name, known.spec->container.labels)].insert(name);
-            }
-            ASSERT_EQ(view.plain_names, walked);
+            ASSERT_EQ(view.plain_names, plain_names_by_walk(view));
         }
     }
 }

@@ -38,6 +38,12 @@ Instant first_to_expire(const OriginLog& log, const std::map<std::string, Instan
     return out;
 }
 
+Fact some_fact(Random& random) {
+    Fact fact{.key = std::to_string(random.below(12))};
+    if (random.below(2) == 0) fact.value = Blob{Bytes(random.below(9))};
+    return fact;
+}
+
 TEST(Tombstones, AreCountedAsAWalkWouldAfterAnyChanges) {
     const tests::TestSigner signer{1};
     const OwnLog::Limits limits{.tombstone_bytes = 300, .tombstones_for = Duration{40}};
@@ -47,9 +53,7 @@ TEST(Tombstones, AreCountedAsAWalkWouldAfterAnyChanges) {
         OwnLog own{signer.id_of(signer.public_key()), signer, limits};
         std::map<std::string, Instant> expiries;
         for (Instant now{}; now < Instant{Duration{2000}}; now += Duration{5}) {
-            Fact fact{.key = std::to_string(random.below(12))};
-            if (random.below(2) == 0) fact.value = Blob{Bytes(random.below(9))};
-            (void)own.publish({fact});
+            (void)own.publish({some_fact(random)});
             own.sweep(now);
             if (random.below(100) == 0) own.rise_from(own.log().head().log_epoch);
             if (!own.ready() || random.below(2) == 0) continue;

@@ -78,7 +78,11 @@ class Tidy:
             if len(fit) == 1:
                 return self._alone(fit[0], SHALLOW), apart
             self._unite(source, fit)
-            return self._tidy(source, (*self.compiled.flags, *SHALLOW)), apart
+            found = self._tidy(source, (*self.compiled.flags, *SHALLOW))
+        # The compiler does not name every file that collides.
+        if any(BROKEN in text for said in found.values() for text in said):
+            return self.look(fit[::2]), apart + fit[1::2]
+        return found, apart
 
     def _unite(self, source: str, paths: Iterable[str]) -> None:
         with open(source, "w", encoding="utf-8") as file:
