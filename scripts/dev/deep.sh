@@ -23,8 +23,9 @@ deep() {
     done
 }
 
-# The tests of real processes, with the daemon's own code under the sanitizers.
-deep_daemon() { with_sanitized_agent shoal-sanitized-daemon -R '^process\.'; }
+# The tests of real processes, with the daemon's own code under the sanitizers. `mishaps` makes allocations fail,
+# which the sanitizer's allocator does not survive.
+deep_daemon() { with_sanitized_agent shoal-sanitized-daemon -R '^process\.' -E '^process\.mishaps$'; }
 
 # Tests with real containers, with the clients of containerd, of registries and of the kernel under the sanitizers.
 deep_containers() {
