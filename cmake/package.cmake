@@ -82,9 +82,10 @@ set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION admin)
 set(CPACK_DEBIAN_PACKAGE_PRIORITY optional)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
+# Without netbase, nft lists protocols by number instead of by name.
 # containerd.io is Docker's package: it conflicts with Debian's two, and provides them without a version,
 # which satisfies no dependency that names one.
-set(CPACK_DEBIAN_PACKAGE_DEPENDS "adduser, nftables, iproute2, wireguard-tools, ca-certificates, \
+set(CPACK_DEBIAN_PACKAGE_DEPENDS "adduser, nftables, netbase, iproute2, wireguard-tools, ca-certificates, \
 containerd (>= 1.6) | containerd.io (>= 1.6), runc | containerd.io")
 # For kernels without WireGuard. Debian's have it.
 set(CPACK_DEBIAN_PACKAGE_SUGGESTS wireguard-go)
