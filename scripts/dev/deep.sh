@@ -23,9 +23,9 @@ deep() {
     done
 }
 
-# The tests of real processes, with the daemon's own code under the sanitizers. `mishaps` makes allocations fail,
-# which the sanitizer's allocator does not survive.
-deep_daemon() { with_sanitized_agent shoal-sanitized-daemon -R '^process\.' -E '^process\.mishaps$'; }
+# The tests of real processes, with the daemon's own code under the sanitizers. Two of them are about the allocator,
+# which a sanitizer replaces: `mishaps` makes it fail, and `contents` bounds the memory that it keeps.
+deep_daemon() { with_sanitized_agent shoal-sanitized-daemon -R '^process\.' -E '^process\.(contents|mishaps)$'; }
 
 # Tests with real containers, with the clients of containerd, of registries and of the kernel under the sanitizers.
 deep_containers() {
