@@ -59,7 +59,8 @@ class Logs(ProcessTest):
 
     def test_following_sees_new_lines_once_over_a_kill_and_a_truncation(self):
         a, b = self.cluster("a", "b")
-        self.talks(a, "web", 2)
+        # The replica of a global job is not replaced, however long its agent takes to come back.
+        self.apply(a, name="web", image="fake/talk", mode="global")
         until(lambda: set(self.healthy_on(a, "web")) == {"a", "b"}, "one on each", a)
         read = self.follow(a, "web", "-n", "1")
         until(lambda: read().count("\n") == 1, "it begins with the last line", a)
@@ -79,7 +80,7 @@ class Logs(ProcessTest):
         followed = read()
         for line in ("before the kill", "while it was down", "behind the truncation"):
             self.assertEqual(followed.count(line), 1, followed)
-        self.assertEqual(len([x for x in followed.splitlines() if x.startswith("web.")]), 4, followed)
+        self.assertEqual(len([x for x in followed.splitlines() if x.startswith("web")]), 4, followed)
         self.assertEqual(followed.count("b cannot be asked"), 1, followed)
 
     def test_a_replica_that_moves_is_followed_to_its_new_node(self):
