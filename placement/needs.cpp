@@ -121,11 +121,17 @@ void Coordinator::miss(const WantedSlot& slot, const Holding& holding, Survey& s
 }
 
 // Whether a replica has to move because its job does not want it where it is. A replica whose
-// volume is there stays.
+// volume is there stays, and so does one that runs once.
 bool Coordinator::is_to_move(const Holding& holding, Survey& survey) const {
     const NodeId& node = *holding.node;
     const std::uint32_t index = holding.claim->slot.index;
     const auto wrong = out_of_place_at(view_, survey.spec, node, survey.beside[node]++);
+    const auto facts = view_.facts.find(node);
+    if (wrong.empty() && holding.is_current && !survey.spec.global && view_.is_present(node) &&
+        facts != view_.facts.end() && !is_meant(survey.spec, facts->second)) {
+        survey.job.staying[index] = " stays on " + view_.name_of(node) +
+                                    ", which its constraints exclude: it would run twice";
+    }
     if (wrong.empty() || !holding.is_current) return !wrong.empty();
     const auto pin = pins_.of(survey.now, survey.spec, index);
     if (pin.only != node) return true;

@@ -33,6 +33,14 @@ bool says_it_serves(const job::Spec& spec) {
                        [](const PortWish& port) { return port.reach != PortReach::Implied; });
 }
 
+// A service of a project moves even if it looks as if it ran once: the consumer of a queue has
+// neither port nor check, and a change of its image would replace it, too.
+bool ends_where_it_began(const View& view, const job::Spec& spec) {
+    if (!runs_once(view, spec)) return false;
+    return job::project_of(spec.name).empty() ||
+           is_awaited(view, spec.name, After::Condition::Complete);
+}
+
 }  // namespace
 
 bool is_meant(const job::Spec& spec, const NodeFacts& facts) {
@@ -79,8 +87,8 @@ std::string out_of_place_at(const View& view, const job::Spec& spec, const NodeI
     const auto facts = view.facts.find(node);
     // Replicas of global jobs are stopped by their executors. Of a node that is away nothing is
     // known.
-    const bool is_asked = !spec.global && !runs_once(view, spec) && facts != view.facts.end() &&
-                          view.is_present(node);
+    const bool is_asked = !spec.global && !ends_where_it_began(view, spec) &&
+                          facts != view.facts.end() && view.is_present(node);
     if (!is_asked || SHOAL_MUTANT(StayAnywhere)) return {};
     for (const Constraint& constraint : spec.constraints) {
         if (!holds(constraint, facts->second)) return "lacks " + to_string(constraint);

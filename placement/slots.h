@@ -36,7 +36,7 @@ struct WantedSlot {
 
 // Why the job no longer wants its replica on that node, as in "lacks node.zone == west"; empty if
 // it does. `beside`: how many other replicas of the job the node has. A job that runs once may
-// always end where it began.
+// end where it began, unless it is a service of a project and nobody waits for it to complete.
 [[nodiscard]] std::string out_of_place_at(const View& view, const job::Spec& spec,
                                           const NodeId& node, std::uint32_t beside);
 

@@ -39,6 +39,8 @@ void describe_node(const Sources& sources, const NodeId& node, Instance& out) {
     if (facts != sources.view.facts.end()) out.zone = facts->second.zone;
 }
 
+}  // namespace
+
 std::vector<Service> registered(const Sources& sources) {
     std::map<std::string, std::vector<const Lease*>> by_name;
     for (const Lease* lease : current(sources.view, sources.leases)) {
@@ -77,8 +79,6 @@ std::vector<Service> registered(const Sources& sources) {
     return out;
 }
 
-}  // namespace
-
 std::string_view to_string(Health health) {
     return health == Health::Passing   ? "passing"
            : health == Health::Warning ? "warning"
@@ -108,14 +108,16 @@ Service service_of(const Sources& sources, const job::Spec& spec) {
     return out;
 }
 
+bool is_listed(const job::Spec& spec, const Service& service) {
+    return spec.restart == job::RestartPolicy::Always || !service.instances.empty();
+}
+
 std::vector<Service> services(const Sources& sources) {
     std::vector<Service> out;
     for (const auto& [name, job] : sources.view.jobs) {
         if (!job.spec) continue;
         auto service = service_of(sources, *job.spec);
-        // What runs to its end is none once it has.
-        const bool stays = job.spec->restart == job::RestartPolicy::Always;
-        if (stays || !service.instances.empty()) out.push_back(std::move(service));
+        if (is_listed(*job.spec, service)) out.push_back(std::move(service));
     }
     auto more = registered(sources);
     std::move(more.begin(), more.end(), std::back_inserter(out));

@@ -59,6 +59,12 @@ struct Sources {
 // Instances on nodes whose address nobody knows are left out.
 [[nodiscard]] Service service_of(const Sources& sources, const job::Spec& spec);
 
+// Whether the list has a job: one that runs to its end is no service once it has ended.
+[[nodiscard]] bool is_listed(const job::Spec& spec, const Service& service);
+
+// What was registered, by name.
+[[nodiscard]] std::vector<Service> registered(const Sources& sources);
+
 // Of all jobs, by name: those that run until they are stopped also without an instance. Then what
 // was registered, by name; never under the name of a job.
 [[nodiscard]] std::vector<Service> services(const Sources& sources);

@@ -5,6 +5,8 @@
 //     _80._tcp.web.shop.shoal.internal   port 80 of each: node, port and weight; also as _http._tcp
 //     n1.node.shoal.internal             a node
 //     shop-web.service.consul            as Consul would have it
+//     v1.shop-web.service.consul         the instances with the tag v1
+//     n1.node.consul                     a node
 #pragma once
 
 #include "node/catalog/services.h"
@@ -12,16 +14,20 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 namespace shoal::catalog {
 
+inline constexpr std::string_view kConsulDomain = "consul";
+
 struct PlaceRecord {  // SRV
     std::uint16_t port = 0;
     std::uint16_t weight = 1;
-    std::string host{};  // a name of the same zone, or the one that was registered
+    std::string host{};                // a name of the same zone, or the one that was registered
+    std::uint16_t container_port = 0;  // for callers that reach the replica itself, not its node
     friend bool operator==(const PlaceRecord&, const PlaceRecord&) = default;
 };
 
@@ -36,15 +42,23 @@ struct Records {
 // By names in lower case, without the last dot. A name that only has others below it is there, too.
 using Zone = std::map<std::string, Records>;
 
-struct ZoneWish {
-    std::vector<Service> services{};
-    std::map<std::string, std::string> nodes{};  // name -> address
+struct ZoneOptions {
+    std::map<std::string, std::string> nodes{};  // name in lower case -> address
     std::string domain = "shoal.internal";
     // What clients that know no projects call a service.
     std::function<std::string(const Service&)> plain_name{};
 };
 
-[[nodiscard]] Zone make_zone(const ZoneWish& wish);
+// Each of these returns a part of the zone. ZoneIndex joins the parts.
+[[nodiscard]] Zone zone_of_nodes(const ZoneOptions& options);
+[[nodiscard]] Zone zone_of_services(const ZoneOptions& options, std::span<const Service> services);
+
+// Returns the spelling that the zone has for a name below "consul": without the datacenter, and
+// "TAG.SERVICE.service.consul" for "_SERVICE._TAG.service.consul". Other names stay as they are.
+[[nodiscard]] std::string canonical_consul_name(std::string_view name);
+
+// DNS ignores the case of ASCII letters.
+[[nodiscard]] std::string lower_case(std::string text);
 
 // "1.2.0.192.in-addr.arpa" for "192.0.2.1", and its like for IPv6; empty: it is no address.
 [[nodiscard]] std::string reverse_name(const std::string& address);

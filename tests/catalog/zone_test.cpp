@@ -1,5 +1,5 @@
 // What names mean in DNS.
-#include "node/catalog/zone.h"
+#include "node/catalog/zone_index.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -20,11 +20,14 @@ Instance replica(const std::string& slot, const std::string& address, std::uint1
             .answers = true};
 }
 
-Zone zone_of(std::vector<Service> services) {
-    return make_zone(
-        {.services = std::move(services),
-         .nodes = {{"N1", "192.0.2.1"}, {"n2", "2001:db8::1"}},
-         .plain_name = [](const Service& service) { return "plain-" + service.name; }});
+// Where both parts have a name, the nodes keep it.
+Zone zone_of(const std::vector<Service>& services) {
+    const ZoneOptions options{
+        .nodes = {{"n1", "192.0.2.1"}, {"n2", "2001:db8::1"}},
+        .plain_name = [](const Service& service) { return "plain-" + service.name; }};
+    auto out = zone_of_nodes(options);
+    out.merge(zone_of_services(options, services));
+    return out;
 }
 
 TEST(Zone, HasServicesReplicasAndPorts) {
@@ -35,13 +38,14 @@ TEST(Zone, HasServicesReplicasAndPorts) {
     EXPECT_THAT(zone.at("web.shop.shoal.internal").addresses,
                 ElementsAre("192.0.2.1", "192.0.2.2"));
     EXPECT_THAT(zone.at("1.web.shop.shoal.internal").addresses, ElementsAre("192.0.2.2"));
-    const PlaceRecord first{8080, 1, "0.web.shop.shoal.internal"};
-    const PlaceRecord second{8081, 1, "1.web.shop.shoal.internal"};
+    const PlaceRecord first{8080, 1, "0.web.shop.shoal.internal", 80};
+    const PlaceRecord second{8081, 1, "1.web.shop.shoal.internal", 80};
     for (const auto* name : {"_80._tcp", "_http._tcp"}) {
         EXPECT_THAT(zone.at(std::string{name} + ".web.shop.shoal.internal").places,
                     ElementsAre(first, second));
     }
     EXPECT_THAT(zone.at("web.shop.shoal.internal").places, ElementsAre(first, second));
+    EXPECT_THAT(zone.at("1.web.shop.shoal.internal").places, ElementsAre(second));
 }
 
 // Musl takes "no such name" for a name that has others below it as final.
@@ -83,6 +87,7 @@ TEST(Zone, HasNodesAndTheWayBack) {
 TEST(Zone, LeadsBackToAServiceFromAnAddressOfItsOwn) {
     const auto zone =
         zone_of({{.name = "web",
+                  .registered = true,
                   .instances = {replica("a", "192.0.2.1", 80), replica("b", "192.0.2.9", 80)}}});
     EXPECT_EQ(zone.at("9.2.0.192.in-addr.arpa").name, "web.shoal.internal");
     EXPECT_EQ(zone.at("1.2.0.192.in-addr.arpa").name, "n1.node.shoal.internal");
@@ -96,9 +101,9 @@ TEST(Zone, HasInstancesThatNameAHost) {
     EXPECT_THAT(web.hosts, ElementsAre("app.example", "short"));
     EXPECT_THAT(web.addresses, ElementsAre("192.0.2.1")) << "n1 is a node";
     EXPECT_THAT(zone.at("a.web.shoal.internal").hosts, ElementsAre("app.example"));
-    EXPECT_THAT(web.places, ElementsAre(PlaceRecord{80, 1, "app.example"},
-                                        PlaceRecord{81, 1, "b.web.shoal.internal"},
-                                        PlaceRecord{82, 1, "c.web.shoal.internal"}));
+    EXPECT_THAT(web.places, ElementsAre(PlaceRecord{80, 1, "app.example", 80},
+                                        PlaceRecord{81, 1, "b.web.shoal.internal", 80},
+                                        PlaceRecord{82, 1, "c.web.shoal.internal", 80}));
 }
 
 TEST(Zone, TellsInstancesWithOneIdApart) {
@@ -112,6 +117,60 @@ TEST(Zone, TellsInstancesWithOneIdApart) {
 TEST(Zone, HasTheNamesOfConsul) {
     const auto zone = zone_of({{.name = "web", .instances = {replica("0", "192.0.2.1", 80)}}});
     EXPECT_THAT(zone.at("plain-web.service.consul").addresses, ElementsAre("192.0.2.1"));
+}
+
+TEST(Zone, HasTheTagsAndNodesOfConsul) {
+    auto tagged = replica("a", "192.0.2.7", 80);
+    tagged.tags = {"Primary", "b", "no name"};
+    const auto zone = zone_of(
+        {{.name = "pg", .registered = true, .instances = {tagged, replica("b", "192.0.2.8", 81)}},
+         {.name = "web",
+          .labels = {{"consul.tags", "v1,blue"}},
+          .instances = {replica("0", "192.0.2.1", 80)}}});
+    EXPECT_THAT(zone.at("primary.plain-pg.service.consul").addresses, ElementsAre("192.0.2.7"));
+    EXPECT_EQ(zone.at("primary.plain-pg.service.consul").places.at(0).port, 80);
+    EXPECT_THAT(zone.at("b.plain-pg.service.consul").addresses, ElementsAre("192.0.2.7"))
+        << "a tag comes before an id";
+    EXPECT_THAT(zone.at("i2.plain-pg.service.consul").addresses, ElementsAre("192.0.2.8"));
+    EXPECT_THAT(zone.at("blue.plain-web.service.consul").addresses, ElementsAre("192.0.2.1"));
+    EXPECT_THAT(zone.at("n1.node.consul").addresses, ElementsAre("192.0.2.1"));
+    EXPECT_THAT(zone, Not(Contains(Key("no name.plain-pg.service.consul"))));
+}
+
+TEST(Zone, LeavesOutWhatIsNoDnsName) {
+    const auto zone = zone_of({{.name = "my service", .instances = {replica("0", "192.0.2.1", 80)}},
+                               {.name = "api", .instances = {replica("a@b#1", "192.0.2.1", 80)}}});
+    EXPECT_THAT(zone, Not(Contains(Key("my service.shoal.internal"))));
+    EXPECT_EQ(zone.at("api.shoal.internal").places.at(0).host, "i1.api.shoal.internal");
+}
+
+TEST(ConsulNames, HaveOneCanonicalSpelling) {
+    const std::map<std::string, std::string> spellings{
+        {"pg.service.dc1.consul", "pg.service.consul"},
+        {"v1.pg.service.dc1.dc.consul", "v1.pg.service.consul"},
+        {"n1.node.dc1.consul", "n1.node.consul"},
+        {"_pg._tcp.service.consul", "pg.service.consul"},
+        {"_pg._tcp.consul", "pg.service.consul"},
+        {"_pg._v1.service.dc1.consul", "v1.pg.service.consul"},
+        {"pg.service.dc2.consul", "pg.service.dc2.consul"},
+        {"_pg._tcp.example.org", "_pg._tcp.example.org"}};
+    for (const auto& [asked, canonical] : spellings) {
+        EXPECT_EQ(canonical_consul_name(asked), canonical);
+    }
+}
+
+TEST(ZoneIndex, HasANameAsLongAsAnyPartHasIt) {
+    ZoneIndex index;
+    index.replace("b", {{"shop", {}}, {"web", {.addresses = {"192.0.2.2"}, .name = "b"}}});
+    index.replace("a", {{"shop", {}}, {"web", {.addresses = {"192.0.2.1"}, .name = "a"}}});
+    EXPECT_EQ(*index.find("web"), (Records{.addresses = {"192.0.2.1", "192.0.2.2"}, .name = "a"}));
+    index.replace("a", {{"db", {.addresses = {"192.0.2.3"}}}});
+    EXPECT_THAT(index.find("web")->addresses, ElementsAre("192.0.2.2"));
+    EXPECT_EQ(*index.find("shop"), Records{});
+    index.replace("b", {});
+    EXPECT_EQ(index.find("web"), nullptr);
+    EXPECT_EQ(index.find("shop"), nullptr);
+    EXPECT_THAT(index.find("db")->addresses, ElementsAre("192.0.2.3"));
 }
 
 TEST(ReverseName, IsOfAddressesAlone) {

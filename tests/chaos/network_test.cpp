@@ -99,9 +99,8 @@ Addresses where_they_run(const Cluster& cluster) {
 }
 
 Addresses where_names_lead(const Machine& m, const Addresses& jobs) {
-    auto zone =
-        catalog::make_zone({.services = services_at(m),
-                            .plain_name = [](const auto& service) { return service.name; }});
+    auto zone = catalog::zone_of_services(
+        {.plain_name = [](const auto& service) { return service.name; }}, services_at(m));
     Addresses out;
     for (const auto& [job, unused] : jobs) {
         const auto& found = zone[job + ".shoal.internal"].addresses;

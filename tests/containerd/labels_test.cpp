@@ -52,6 +52,14 @@ TEST(Labels, IdsAreWhatContainerdTakesAndDifferWhereTheyMust) {
     EXPECT_EQ(hostname_of({"app/web", 2}), "app-web-2");
 }
 
+TEST(HostNames, StayDistinctWhenTheyAreShortened) {
+    const std::string stem = "shop/" + std::string(45, 'x');
+    EXPECT_EQ(hostname_of({stem, 0}), "shop-" + std::string(45, 'x') + "-0");
+    EXPECT_NE(hostname_of({stem + "-primary", 0}), hostname_of({stem + "-standby", 0}));
+    EXPECT_NE(hostname_of({stem + "-a", 0}), hostname_of({stem, 0}));
+    EXPECT_LE(hostname_of({stem + "-primary", 4'294'967'295}).size(), 63U);
+}
+
 TEST(LogFiles, StayBelowTheirFolder) {
     const auto files = log_files("/logs", {{"../../etc", 1}, 2});
     EXPECT_EQ(files.out.find(".."), std::string::npos);

@@ -1,14 +1,18 @@
 // The cluster's services in the words of the network, and the names containers find them by.
 #include "node/host/containerd/service_names.h"
 
+#include "node/host/containerd/host_names.h"
+
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 namespace shoal::host::ctrd {
 namespace {
 
+using testing::Contains;
 using testing::ElementsAre;
 using testing::IsEmpty;
+using testing::IsSupersetOf;
 using testing::SizeIs;
 
 const placement::ContainerId kNamed{{"shop/web", 0}, 1};
@@ -18,7 +22,7 @@ ServiceTable table() {
     const placement::ServedPort dns{{53, job::Protocol::Udp}, 20'001};
     NamedProject shop{.name = "shop", .containers = {kNamed, kApi}};
     shop.services = {{.name = "api", .aliases = {"backend", "WEB", "Main"}},
-                     {.name = "web", .aliases = {"main"}}};
+                     {.name = "web", .aliases = {"front"}}};
     shop.services[0].replicas = {{.here = true, .container = kApi},
                                  {.address = "192.0.2.7", .ports = {dns}},
                                  {.address = "2001:db8::7", .ports = {dns}}};
@@ -31,12 +35,19 @@ std::string name_of(const placement::ContainerId& id) {
     return "c-" + std::string{job::service_of(id.slot.job)};
 }
 
-std::vector<std::string> names(const std::string& job) {
-    const auto address = [](const std::string& project, const std::string& service) {
-        return std::optional{network::Ipv4{project == "shop" && service == "api" ? 1U : 2U}};
+// The service api has the address 1, a shared alias 3, and all others 2. Every container has 7.
+HostNames names_in(const ServiceTable& all, const std::string& job) {
+    const auto of_service = [](const std::string& project, const std::string& service) {
+        if (project == "~web") return network::Ipv4{9};
+        return network::Ipv4{service == "api" ? 1U : service.starts_with('@') ? 3U : 2U};
     };
+    const auto of_container = [](const placement::ContainerId&) { return network::Ipv4{7}; };
+    return host_names(all, {{job, 0}, 1}, {of_service, of_container});
+}
+
+std::vector<std::string> names(const std::string& job, const ServiceTable& all = table()) {
     std::vector<std::string> out;
-    for (const auto& name : host_names(table(), job, address))
+    for (const auto& name : names_in(all, job).services)
         out.push_back(name.name + "=" + std::to_string(name.address.value));
     return out;
 }
@@ -57,9 +68,10 @@ TEST(ServiceNames, BecomeProjectsOfTheNetwork) {
 }
 
 TEST(ServiceNames, StandOnceForTheFirstThatHasThem) {
-    EXPECT_THAT(names("shop/web"),
-                ElementsAre("database=1", "api=1", "web=2", "backend=1", "Main=1"));
-    EXPECT_THAT(names("shop/api"), ElementsAre("api=1", "web=2", "backend=1", "Main=1"));
+    EXPECT_THAT(names("shop/web"), ElementsAre("database=1", "api=1", "web=2", "backend=1",
+                                               "Main=1", "front=2", "shop_api=1", "shop_web=2"));
+    EXPECT_THAT(names("shop/api"), ElementsAre("api=1", "web=2", "backend=1", "Main=1", "front=2",
+                                               "shop_api=1", "shop_web=2"));
     EXPECT_THAT(names("other/api"), IsEmpty());
     EXPECT_THAT(names("api"), IsEmpty());
 }
@@ -69,20 +81,44 @@ TEST(ServiceNames, OfNetworksComeAfterThoseOfSiblings) {
     NamedProject web{.name = "~web", .containers = {kNamed}};
     web.services = {{.name = "wiki/app", .aliases = {"app", "API"}}};
     all.projects.insert(all.projects.begin(), web);
-    const auto address = [](const std::string& project, const std::string&) {
-        return std::optional{network::Ipv4{project == "~web" ? 9U : 1U}};
-    };
-    const auto has_app = [&](const std::string& job) {
-        const auto names = host_names(all, job, address);
-        return std::any_of(names.begin(), names.end(), [](const network::HostName& one) {
-            return one.name == "app" && one.address.value == 9;
-        });
-    };
-    EXPECT_TRUE(has_app("shop/web"));
-    EXPECT_FALSE(has_app("shop/api")) << "it is not in that network";
-    for (const auto& name : host_names(all, "shop/web", address)) {
-        EXPECT_TRUE(name.name != "api" || name.address.value == 1U);
+    EXPECT_THAT(names("shop/web", all), IsSupersetOf({"app=9", "wiki_app=9", "api=1"}));
+    EXPECT_THAT(names("shop/web", all), testing::Not(Contains("API=9")));
+    EXPECT_THAT(names("shop/api", all), testing::Not(Contains("app=9"))) << "not in that network";
+}
+
+TEST(ServiceNames, OfTheOnlyReplicaAndOfItsSlotAreItsOwnAddress) {
+    auto all = table();
+    all.projects[0].slots = {{.name = "0.api.shop", .aliases = {"shop-api-0", "shop_api_1"}},
+                             {.name = "0.web.shop", .aliases = {"shop-web-0"}}};
+    EXPECT_THAT(names("shop/api", all),
+                IsSupersetOf({"api=1", "0.api.shop=7", "shop_api_1=7", "0.web.shop=2"}));
+    all.projects[0].services[0].is_single = true;
+    EXPECT_THAT(names("shop/api", all),
+                IsSupersetOf({"api=7", "backend=7", "shop_api=7", "web=2"}));
+    EXPECT_THAT(names("shop/web", all), Contains("api=1"));
+}
+
+TEST(ServiceNames, BelowTasksHaveEachReplicaThatRuns) {
+    auto all = table();
+    all.projects[0].services[0].replicas[1].own_address = 8;
+    all.projects[0].services[0].staying[0].own_address = 9;
+    const auto tasks = names_in(all, "shop/web").tasks;
+    for (const auto* name : {"tasks.api", "tasks.shop_api", "tasks.main", "tasks.database"}) {
+        EXPECT_THAT(tasks.at(name).addresses, ElementsAre("0.0.0.7", "0.0.0.8", "0.0.0.9")) << name;
     }
+}
+
+TEST(ServiceNames, ThatTwoServicesShareLeadToBoth) {
+    auto all = table();
+    auto& web = all.projects[0].services[1];
+    web.aliases = {"main"};
+    web.replicas = {{.here = true, .container = kNamed}};
+    EXPECT_THAT(names("shop/web", all), Contains("Main=3"));
+    const auto shared = [&] { return projects_of(all, name_of).at(0).services.back(); };
+    EXPECT_EQ(shared().name, "@main");
+    EXPECT_THAT(shared().replicas, SizeIs(3));
+    web.is_unhealthy = true;
+    EXPECT_THAT(shared().replicas, SizeIs(2));
 }
 
 TEST(CallerNames, AreOfTheNodeItselfAndTheOthersThatHaveIpv4) {

@@ -182,7 +182,7 @@ class Bridge(ProcessTest):
         until(told, "its files are told", self.agent)
         gateway = next(line.split()[0] for line in lines if line.endswith("\there"))
         self.assertRegex(gateway, r"^10\..*\.1$")
-        for line in ("10.9.9.9\tdb", "nameserver 10.9.9.53", "search sea.example", "options ndots:3", "321"):
+        for line in ("10.9.9.9\tdb", "nameserver 127.0.0.11", "search sea.example", "options ndots:3", "321"):
             self.assertIn(line, lines)
         self.assertTrue(any(line.endswith("\tpond.sea.example pond") for line in lines), lines)
         self.assertEqual(sum(line.startswith("nameserver") for line in lines), 1)

@@ -4,6 +4,8 @@ import os
 import subprocess
 import tempfile
 
+import host_resolver
+from callers import address_of
 from clients import FOLDER
 from harness import main, until
 from two_nodes import TwoNodes, service
@@ -30,6 +32,11 @@ backend back
 
 
 class NameServer(TwoNodes):
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        host_resolver.serve("nas", "nas.lan", "vault.service.consul")
+
     def setUp(self):
         self.folder = tempfile.mkdtemp(prefix="n-")
         self.up("eight", service("web", "==n1", command="sleep 1000"),
@@ -69,10 +76,32 @@ class NameServer(TwoNodes):
         self.assertEqual(self.says("dig", "@127.0.0.11", "+short", "api"), self.address)
         self.assertEqual(self.says("dig", "@127.0.0.11", "+short", "+tcp", "-x", self.address), "api.")
         self.first.agent.kill()
-        self.assertIn("refused", self.says("dig", "@127.0.0.11", "+tries=1", "api"), "the next one is asked at once")
+        self.assertIn("refused", self.says("dig", "@127.0.0.11", "+tries=1", "api"), "nobody waits for it")
         self.first.agent.start()
         until(lambda: self.says("dig", "@127.0.0.11", "+short", "+tries=1", "api") == self.address, "it is back",
               self.first.agent)
+
+    def test_a_container_has_one_server_that_knows_what_its_host_knows(self):
+        def servers():
+            return self.inside(self.web, "/bin/cat", "/etc/resolv.conf").stdout.split()[1::2]
+
+        def found(name):
+            return self.says("getent", "ahostsv4", name).split()[:1]
+
+        self.assertEqual(servers(), ["127.0.0.11"])
+        for name in ("nas", "nas.lan", "vault.service.consul"):
+            self.assertEqual(found(name), [host_resolver.ADDRESS], name)
+        self.assertEqual(found("host.shoal.internal"), [address_of(self.web, "host.shoal.internal")])
+        self.assertEqual(found("0.api.eight.shoal.internal"), [address_of(self.web, "0.api.eight")])
+        replicas = self.first.agent.api("GET", "/v1/jobs/eight%2Fapi")[1]["slots"]
+        until(lambda: sorted(self.says("dig", "+short", "tasks.api").split()) ==
+              sorted(one["address"] for one in replicas), "tasks.api has both replicas")
+        # As during an upgrade.
+        self.first.agent.terminate()
+        self.assertEqual(found("nas.lan"), [host_resolver.ADDRESS])
+        self.first.agent.start()
+        until(lambda: servers() == ["127.0.0.11"], "the host's server is taken out again", self.first.agent)
+        self.assertEqual(found("nas.lan"), [host_resolver.ADDRESS])
 
     def test_haproxy_and_prometheus_find_all_replicas(self):
         balancer = os.path.join(self.folder, "haproxy.cfg")

@@ -8,6 +8,7 @@ import os
 import subprocess
 import urllib.request
 
+import host_resolver
 from cluster import Failed
 from harness import main, until
 from real_nodes import RealNodes
@@ -70,6 +71,29 @@ MARIADB = """mariadb -h mariadb -u root --password="$PASSWORD" -N shop -e '
     insert ignore into visits values ({0}); select count(*) from visits'"""
 POSTGRES = """PGPASSWORD="$PASSWORD" psql -h postgres -U postgres -qAt -c '
     insert into visits values ({0}) on conflict do nothing; select count(*) from visits'"""
+# As Nginx Proxy Manager and the official image do it: every listed name server goes into `resolver`.
+PROXY = """
+name: proxy
+services:
+  front:
+    image: nginx:1
+    ports: ["8081:80"]
+    stop_signal: SIGKILL
+    command:
+      - sh
+      - -c
+      - |
+        servers=$$(sed -n 's/^nameserver //p' /etc/resolv.conf | xargs)
+        echo "server { listen 80; resolver $$servers valid=1s;" \\
+            'location / { set $$to $$arg_to; proxy_pass http://$$to/index.html; } }' >/etc/nginx/conf.d/default.conf
+        exec nginx -g 'daemon off;'
+  back:
+    image: nginx:1
+    stop_signal: SIGKILL
+    configs: [{source: page, target: /usr/share/nginx/html/index.html}]
+    networks: {default: {aliases: [%s]}}
+configs: {page: {content: behind}}
+""" % ", ".join(f"name{number}" for number in range(50))
 # What is wrong with a service, and what its server says of that.
 BAD = {
     "image: mariadb:10, environment: {MYSQL_ROOT_PASSWORD: x}, tmpfs: [/run], healthcheck: {test: mariadb-admin ping}":
@@ -160,6 +184,24 @@ class Servers(RealNodes):
             for name in ("web", *KEEPERS):
                 self.cluster.wait(f"{name} is back", lambda: self.cluster.healthy(self.first, job=f"shop/{name}"))
         self.visit(5, edition=2)
+
+    def test_nginx_with_the_resolvers_of_resolv_conf_finds_its_upstream_every_time(self):
+        host_resolver.serve()
+        self.addCleanup(self.second.shoal, "down", "-y", "-p", "proxy")
+        with self.telling("proxy", "front", "back"):
+            ran = self.up(PROXY)
+            self.assertEqual(ran.code, 0, ran)
+
+            def page(number):
+                try:
+                    with urllib.request.urlopen(f"http://{self.first.host.address}:8081/?to=name{number % 50}",
+                                                timeout=30) as answer:
+                        return answer.read().decode()
+                except OSError as error:
+                    return str(error)
+
+            until(lambda: page(0) == "behind", "both listen")
+            self.assertEqual([text for text in map(page, range(1000)) if text != "behind"], [])
 
     def test_what_a_server_lacks_is_told_in_its_own_words(self):
         self.addCleanup(self.second.shoal, "down", "-y", "-p", "bad")

@@ -10,7 +10,7 @@ import shutil
 import subprocess
 import time
 
-from harness import DEADLINE, ProcessTest, main
+from harness import DEADLINE, ProcessTest, free_port, main
 
 FEW, MANY = 80, 800
 GROWTH_MAX = 2
@@ -51,7 +51,9 @@ class Agent:
         self.test = test
         self.profile = os.path.join(test.root, "agent")
         self.pipes = "--vgdb-prefix=" + os.path.join(test.root, "vgdb")
-        self.node = test.node("a", inside=[*callgrind(self.profile), self.pipes, "--vgdb-poll=100"])
+        # With a name server, as every node has one that runs containers.
+        self.node = test.node("a", flags=["--face", f"dns=127.0.0.1:{free_port()}"],
+                              inside=[*callgrind(self.profile), self.pipes, "--vgdb-poll=100"])
         test.joined(self.node)
         self.jobs = self.port = self.dumps = 0
 

@@ -17,7 +17,11 @@ using testing::IsEmpty;
 using testing::SizeIs;
 
 constexpr std::uint16_t kA = 1;
+constexpr std::uint16_t kNs = 2;
+constexpr std::uint16_t kSoa = 6;
+constexpr std::uint16_t kPtr = 12;
 constexpr std::uint16_t kAaaa = 28;
+constexpr std::uint16_t kSrv = 33;
 constexpr std::size_t kHead = 12;
 
 // By hand, without what answers them.
@@ -50,11 +54,31 @@ Counts counts(const Bytes& bytes) {
             (bytes[2] & 2U) != 0};
 }
 
+bool ends_with(const Bytes& answer, const Bytes& tail) {
+    return answer.size() > tail.size() && std::equal(tail.rbegin(), tail.rend(), answer.rbegin());
+}
+
+bool contains(const Bytes& answer, const Bytes& part) {
+    return !std::ranges::search(answer, part).empty();
+}
+
+// Sends one question by UDP and waits for its answer.
+Bytes exchange(const Endpoint& at, const Bytes& bytes) {
+    asio::io_context loop;
+    asio::ip::udp::socket socket{loop};
+    socket.connect({asio::ip::make_address(at.ip), at.port});
+    socket.send(asio::buffer(bytes));
+    Bytes got(512);
+    got.resize(socket.receive(asio::buffer(got)));
+    return got;
+}
+
 class Answers : public testing::Test {
 protected:
-    Answers() {
-        known_.domain = "shoal.internal";
-        known_.zone["web.shop.shoal.internal"].addresses = {"192.0.2.1", "2001:db8::1"};
+    Answers() { set("web.shop.shoal.internal", {.addresses = {"192.0.2.1", "2001:db8::1"}}); }
+
+    void set(const std::string& name, const catalog::Records& records) {
+        known_.zone.replace(name, {{name, records}});
     }
 
     Bytes ask(std::string_view name, std::uint16_t type, bool by_tcp = false) {
@@ -62,7 +86,7 @@ protected:
         return answer(known_, {bytes, by_tcp, 7, near_}).value_or(Bytes{0});
     }
 
-    Known known_;
+    Known known_{.domain = "shoal.internal", .node = "n1"};
     const Near* near_ = nullptr;
 };
 
@@ -72,12 +96,7 @@ TEST_F(Answers, AreOfTheTypeThatIsAskedFor) {
 }
 
 TEST_F(Answers, AreThoseOfTheAskersProjectFirst) {
-    const auto ends_with = [](const Bytes& answer, const Bytes& tail) {
-        return answer.size() > tail.size() &&
-               std::equal(tail.rbegin(), tail.rend(), answer.rbegin());
-    };
-    Near near{.project = "shop"};
-    near.zone["web"].addresses = {"10.9.0.7"};
+    const Near near{.hosts = "10.9.0.7\tweb\n", .project = "shop"};
     EXPECT_EQ(counts(ask("web", kA)), (Counts{3, 0, 1, false}));
     near_ = &near;
     EXPECT_TRUE(ends_with(ask("Web", kA), {10, 9, 0, 7}));
@@ -86,17 +105,81 @@ TEST_F(Answers, AreThoseOfTheAskersProjectFirst) {
     EXPECT_EQ(counts(ask("web", kAaaa)), (Counts{0, 0, 1, false}));
 }
 
+TEST_F(Answers, KnowAllThatTheHostsFileOfTheAskerHas) {
+    const Near near{.hosts =
+                        "127.0.0.1 localhost\n::1 localhost ip6-localhost\n"
+                        "10.9.0.2\tpond.sea Pond # me\n10.9.0.1 host.shoal.internal\n10.9.0.8 pond",
+                    .zone = {{"tasks.web", {.addresses = {"10.9.0.3", "10.9.0.4"}}}}};
+    near_ = &near;
+    EXPECT_TRUE(ends_with(ask("host.shoal.internal", kA), {10, 9, 0, 1}));
+    EXPECT_TRUE(ends_with(ask("pond", kA), {10, 9, 0, 2}));
+    EXPECT_EQ(counts(ask("pond", kA)).answers, 1U);
+    EXPECT_EQ(counts(ask("localhost", kAaaa)).answers, 1U);
+    EXPECT_TRUE(ends_with(ask("2.0.9.10.in-addr.arpa", kPtr), {3, 's', 'e', 'a', 0}));
+    EXPECT_EQ(counts(ask("tasks.web", kA)).answers, 2U);
+    EXPECT_THAT(ask("me", kA), IsEmpty());
+}
+
+TEST_F(Answers, LeadAContainerToAReplicaItselfAndOthersToItsNode) {
+    const std::string slot = "0.web.shop.shoal.internal";
+    set(slot, {.addresses = {"192.0.2.1"}, .places = {{0x4e21, 1, slot, 0x1f90}}});
+    EXPECT_TRUE(ends_with(ask(slot, kA), {192, 0, 2, 1}));
+    EXPECT_TRUE(contains(ask(slot, kSrv), {0, 1, 0x4e, 0x21}));
+    const Near near{.hosts = "10.9.0.7 0.web.shop\n", .project = "shop"};
+    near_ = &near;
+    EXPECT_TRUE(ends_with(ask(slot, kA), {10, 9, 0, 7}));
+    EXPECT_TRUE(contains(ask(slot, kSrv), {0, 1, 0x1f, 0x90}));
+    EXPECT_TRUE(ends_with(ask(slot, kSrv), {10, 9, 0, 7}));
+}
+
+TEST_F(Answers, OfAContainerComeFromTheHostForShortNamesAndConsul) {
+    const Near near;
+    for (const auto* name : {"nas", "vault.service.consul"}) {
+        near_ = nullptr;
+        EXPECT_EQ(counts(ask(name, kA)).status, 3U);
+        near_ = &near;
+        EXPECT_THAT(ask(name, kA), IsEmpty());
+        const auto bytes = question(name, kA);
+        const Asked asked{.bytes = bytes, .near = &near};
+        const auto forward = forward_of(known_, asked);
+        EXPECT_TRUE(forward.is_unlikely);
+        for (const auto& upstream : {Bytes{}, failure(bytes, Failure::Server)}) {
+            EXPECT_EQ(counts(answer_with(known_, asked, forward, upstream)).status, 3U);
+        }
+    }
+}
+
+TEST_F(Answers, HaveTheRecordsOfBothZones) {
+    set("shoal.internal", {});
+    set("consul", {});
+    set("pg.service.consul", {.addresses = {"192.0.2.5"}});
+    for (const auto* apex : {"shoal.internal", "consul"}) {
+        EXPECT_EQ(counts(ask(apex, kSoa)), (Counts{0, 1, 0, false}));
+        EXPECT_TRUE(contains(ask(apex, kNs), {2, 'n', '1', 4, 'n', 'o', 'd', 'e'}));
+    }
+    EXPECT_TRUE(ends_with(ask("pg.service.dc1.consul", kA), {192, 0, 2, 5}));
+    EXPECT_FALSE(contains(ask("none.service.consul", kA), to_bytes("shoal")));
+}
+
+TEST_F(Answers, RefuseALaterVersionOfEdns) {
+    auto bytes = question("web.shop.shoal.internal", kA);
+    bytes[11] = 1;
+    bytes.insert(bytes.end(), {0, 0, 41, 4, 0, 0, 1, 0, 0, 0, 0});
+    const auto got = answer(known_, {bytes}).value_or(Bytes{});
+    EXPECT_EQ(counts(got), (Counts{0, 0, 0, false}));
+    EXPECT_TRUE(ends_with(got, {1, 0, 0, 0, 0, 0})) << "BADVERS, and version 0";
+}
+
 // Musl asks for both kinds at once, and takes an error for one as an error for both.
 TEST_F(Answers, SayThatThereIsNoneWithoutAnError) {
-    known_.zone["web.shop.shoal.internal"].addresses = {"192.0.2.1"};
+    set("web.shop.shoal.internal", {.addresses = {"192.0.2.1"}});
     EXPECT_EQ(counts(ask("web.shop.shoal.internal", kAaaa)), (Counts{0, 0, 1, false}));
     EXPECT_EQ(counts(ask("nobody.shoal.internal", kA)), (Counts{3, 0, 1, false}));
 }
 
 TEST_F(Answers, SurviveWhatIsNoName) {
-    known_.zone["web.shop.shoal.internal"].places = {{80, 1, std::string(64, 'x') + ".shop"},
-                                                     {80, 1, "a..b"}};
-    constexpr std::uint16_t kSrv = 33;
+    set("web.shop.shoal.internal",
+        {.places = {{80, 1, std::string(64, 'x') + ".shop"}, {80, 1, "a..b"}}});
     EXPECT_EQ(counts(ask("web.shop.shoal.internal", kSrv)), (Counts{0, 2, 0, false}));
 }
 
@@ -107,47 +190,46 @@ TEST_F(Answers, LeaveToOthersWhatIsTheirs) {
 
 TEST_F(Answers, BringTheAddressesOfARegisteredHostAlong) {
     Known outside{.domain = "example"};
-    outside.zone["app.example"].addresses = {"192.0.2.9"};
-    known_.zone["users.shoal.internal"].hosts = {"app.example"};
+    outside.zone.replace("", {{"app.example", {.addresses = {"192.0.2.9"}}}});
+    set("users.shoal.internal", {.hosts = {"app.example"}});
+    Server without_upstream;
     Server theirs;
     Server ours;
-    theirs.show(std::make_shared<Known>(outside));
-    ours.show(std::make_shared<Known>(known_));
+    theirs.show(std::move(outside));
+    ours.show(std::move(known_));
     const Endpoint any{"127.0.0.1", 0};
-    const auto at = ours.listen(any, {theirs.listen(any, {}).value()}).value();
-    asio::io_context loop;
-    asio::ip::udp::socket socket{loop};
-    socket.connect({asio::ip::make_address(at.ip), at.port});
-    socket.send(asio::buffer(question("users.shoal.internal", kA)));
-    Bytes got(512);
-    got.resize(socket.receive(asio::buffer(got)));
+    const auto refuses = without_upstream.listen(any, {}).value();
+    EXPECT_EQ(counts(exchange(refuses, question("app.example", kA))).status, 5U);
+    const auto at = ours.listen(any, {refuses, theirs.listen(any, {}).value()}).value();
+    const auto got = exchange(at, question("users.shoal.internal", kA));
     ASSERT_EQ(counts(got), (Counts{0, 2, 0, false}));
     EXPECT_THAT(Bytes(got.end() - 4, got.end()), ElementsAre(192, 0, 2, 9));
 }
 
 TEST_F(Answers, AreTheAliasAloneWhereNobodyKnowsItsHost) {
-    known_.zone["users.shoal.internal"].hosts = {"app.example"};
+    set("users.shoal.internal", {.hosts = {"app.example"}});
     const auto bytes = question("users.shoal.internal", kA);
-    EXPECT_EQ(counts(answer_with(known_, {bytes}, {})), (Counts{0, 1, 0, false}));
+    const auto forward = forward_of(known_, {bytes});
+    EXPECT_EQ(counts(answer_with(known_, {bytes}, forward, {})), (Counts{0, 1, 0, false}));
     const auto foreign = question("app.example", kA);
-    EXPECT_EQ(question_for_others(known_, {foreign}), foreign);
-    EXPECT_EQ(counts(answer_with(known_, {foreign}, {})).status, 2U);
+    EXPECT_EQ(forward_of(known_, {foreign}).question, foreign);
+    EXPECT_EQ(counts(answer_with(known_, {foreign}, {}, {})).status, 2U);
 }
 
 // The name server of the host may pass such a name back here, and so on for ever.
 TEST_F(Answers, AskNobodyElseForAHostOfTheirOwnZone) {
-    known_.zone["users.shoal.internal"].hosts = {"web.shop.shoal.internal"};
+    set("users.shoal.internal", {.hosts = {"web.shop.shoal.internal"}});
     EXPECT_EQ(counts(ask("users.shoal.internal", kA)), (Counts{0, 2, 0, false}));
-    known_.zone["users.shoal.internal"].hosts = {"users.shoal.internal"};
+    set("users.shoal.internal", {.hosts = {"users.shoal.internal"}});
     EXPECT_EQ(counts(ask("users.shoal.internal", kA)), (Counts{0, 1, 0, false}));
 }
 
 TEST_F(Answers, AreCutWhereTheyDoNotFit) {
-    auto& addresses = known_.zone["web.shop.shoal.internal"].addresses;
-    addresses.clear();
+    std::vector<std::string> addresses;
     for (int i = 1; i <= 200; ++i) {
         addresses.push_back("192.0.2." + std::to_string(i));
     }
+    set("web.shop.shoal.internal", {.addresses = addresses});
     const auto cut = ask("web.shop.shoal.internal", kA);
     EXPECT_LE(cut.size(), 512U);
     EXPECT_TRUE(counts(cut).cut);
@@ -164,11 +246,17 @@ TEST_F(Answers, AreNotGivenToWhatIsNoQuestion) {
     }
 }
 
-TEST(Failures, HaveTheNumberOfTheQuestion) {
-    const auto bytes = failure(question("example.org", kA));
-    ASSERT_THAT(bytes, SizeIs(kHead));
+TEST(Failures, RepeatTheQuestion) {
+    const auto asked = question("example.org", kA);
+    const auto bytes = failure(asked, Failure::Server);
+    EXPECT_TRUE(ends_with(bytes, Bytes(asked.begin() + 4, asked.end())));
     EXPECT_EQ(bytes[0], 0x12);
     EXPECT_EQ(counts(bytes).status, 2U);
+}
+
+TEST(Upstream, IsNeverTheStubOfSystemdResolved) {
+    EXPECT_EQ(without_stub("nameserver 127.0.0.53\n", "behind"), "behind");
+    EXPECT_EQ(without_stub("nameserver 127.0.0.1\n", "behind"), "nameserver 127.0.0.1\n");
 }
 
 TEST(Upstream, IsTheHostsButNeverThisServer) {

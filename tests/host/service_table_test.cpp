@@ -131,6 +131,21 @@ TEST_F(Table, SendsToReplicasThatAreHealthy) {
     EXPECT_THAT(replicas(), ElementsAre(at("192.0.2.2")));
 }
 
+TEST_F(Table, SendsToThoseThatRunWhereNoneIsHealthy) {
+    claims(kAnn, "shop/api", ClaimState::Draining);
+    EXPECT_THAT(replicas(), ElementsAre(at("192.0.2.1")));
+    claims(kServer, "shop/api", ClaimState::Starting, 1);
+    EXPECT_THAT(replicas(), ElementsAre(at("192.0.2.2")));
+    claims(kAnn, "shop/api", ClaimState::Unhealthy);
+    EXPECT_THAT(replicas(), ElementsAre(at("192.0.2.1"), at("192.0.2.2")));
+    EXPECT_TRUE(api().is_unhealthy);
+}
+
+TEST_F(Table, HasTheNamesThatComposeGivesToContainers) {
+    const auto slots = table({{{"shop/web", 0}, 1}}).projects.at(0).slots;
+    EXPECT_THAT(slots.at(0).aliases, ElementsAre("shop-api-0", "shop_api_1", "shop-api-1"));
+}
+
 TEST_F(Table, NamesTheContainerOfAReplicaHere) {
     claims(kSelf, "shop/api", ClaimState::Healthy, 2, {});
     ASSERT_THAT(replicas(), SizeIs(1));

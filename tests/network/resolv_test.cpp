@@ -1,5 +1,7 @@
 #include "node/host/network/resolv.h"
 
+#include "node/host/network/hosts_file.h"
+
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -10,62 +12,52 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
-TEST(ResolvConf, KeepsServersThatAreNotLoopback) {
-    const auto out =
-        resolv_conf({"# ours\nnameserver 192.0.2.1\nnameserver 192.0.2.2\n"
-                     "search example.org\noptions edns0\n",
-                     "nameserver 192.0.2.9\n"});
-    EXPECT_EQ(out.text,
-              "nameserver 192.0.2.1\nnameserver 192.0.2.2\nsearch example.org\n"
-              "options edns0\n");
-    EXPECT_THAT(out.remark, IsEmpty());
+TEST(DirectServers, AreThoseOfTheHostThatAContainerReaches) {
+    const std::string behind = "nameserver 192.0.2.7\n";
+    EXPECT_THAT(
+        direct_servers({"# ours\nnameserver 192.0.2.1\nnameserver 192.0.2.2\n", behind}, {}),
+        ElementsAre("192.0.2.1", "192.0.2.2"));
+    EXPECT_THAT(direct_servers({"nameserver 127.0.0.53\n", behind}, {}), ElementsAre("192.0.2.7"));
+    EXPECT_THAT(
+        direct_servers({"nameserver 127.0.0.1\nnameserver 192.0.2.1\nnameserver ::1\n", ""}, {}),
+        ElementsAre("192.0.2.1"));
+    EXPECT_THAT(direct_servers({behind, ""}, {"10.0.0.53"}), ElementsAre("10.0.0.53"));
 }
 
-TEST(ResolvConf, ReplacesAStubByItsUpstream) {
-    const auto out = resolv_conf({"nameserver 127.0.0.53\noptions edns0 trust-ad\nsearch lan\n",
-                                  "nameserver 192.0.2.7\nsearch other\n"});
-    EXPECT_THAT(out.servers, ElementsAre("192.0.2.7"));
-    EXPECT_EQ(out.text, "nameserver 192.0.2.7\noptions edns0 trust-ad\nsearch lan\n");
-    EXPECT_THAT(out.remark, HasSubstr("192.0.2.7"));
-}
-
-TEST(ResolvConf, DropsOnlyTheLoopbackOfAMixture) {
-    const auto out =
-        resolv_conf({"nameserver 127.0.0.1\nnameserver 192.0.2.1\nnameserver ::1\n", ""});
-    EXPECT_THAT(out.servers, ElementsAre("192.0.2.1"));
-}
-
-TEST(ResolvConf, LeavesOutServersOfIPv6) {
-    const auto out = resolv_conf({"nameserver fe80::1%eth0\nnameserver 2001:db8::1\n", ""});
-    EXPECT_THAT(out.servers, ElementsAre("9.9.9.9", "1.1.1.1"));
-}
-
-TEST(ResolvConf, FallsBackOpenly) {
+TEST(DirectServers, AreNeverPublicOnesThatTheHostDoesNotUse) {
     for (const char* etc : {"", "search lan\n", "nameserver 127.0.0.53\n", "nameserver\n",
-                            "nameserver nonsense\n", "\xff\xfe"}) {
-        const auto out = resolv_conf({etc, "nameserver 127.0.0.1\n", {"192.0.2.53"}});
-        EXPECT_THAT(out.servers, ElementsAre("192.0.2.53")) << etc;
-        EXPECT_THAT(out.remark, HasSubstr("they use 192.0.2.53")) << etc;
+                            "nameserver nonsense\n", "nameserver 2001:db8::1\n", "\xff\xfe"}) {
+        EXPECT_THAT(direct_servers({etc, "nameserver 127.0.0.1\n"}, {}), IsEmpty()) << etc;
     }
 }
 
-TEST(ResolvConf, KeepsThreeServersAsTheCLibraryDoes) {
-    const auto out =
-        resolv_conf({"nameserver 192.0.2.1\nnameserver 192.0.2.2\n"
-                     "nameserver 192.0.2.3\nnameserver 192.0.2.4\n",
-                     ""});
-    EXPECT_THAT(out.servers, ElementsAre("192.0.2.1", "192.0.2.2", "192.0.2.3"));
+TEST(ResolvConf, HasWhatTheJobWishesInThePlaceOfTheNodes) {
+    const ResolvSources node{"nameserver 192.0.2.1\nsearch lan\noptions edns0\n"};
+    EXPECT_EQ(resolv_conf(node, {.servers = {"127.0.0.11"}}),
+              "nameserver 127.0.0.11\nsearch lan\noptions edns0\n");
+    EXPECT_EQ(resolv_conf(node, {.search = {"a.example", "b.example"}}),
+              "options edns0\nsearch a.example b.example\n");
+    EXPECT_EQ(resolv_conf(node, {.search = {"."}, .options = {"ndots:2"}}), "options ndots:2\n");
 }
 
-TEST(ResolvConf, HasWhatTheJobWishesInThePlaceOfTheNodes) {
-    const std::string node = "nameserver 192.0.2.1\nsearch lan\noptions edns0\n";
-    EXPECT_EQ(with_wishes(node, {}), node);
-    EXPECT_EQ(with_wishes(node, {.servers = {"10.0.0.53", "::1"}}),
-              "nameserver 10.0.0.53\nnameserver ::1\nsearch lan\noptions edns0\n");
-    EXPECT_EQ(with_wishes(node, {.search = {"a.example", "b.example"}}),
-              "nameserver 192.0.2.1\noptions edns0\nsearch a.example b.example\n");
-    EXPECT_EQ(with_wishes(node, {.search = {"."}, .options = {"ndots:2"}}),
-              "nameserver 192.0.2.1\noptions ndots:2\n");
+TEST(ResolvConf, GetsAndLosesServersBehindTheFirst) {
+    const std::string alone = "nameserver 127.0.0.11\nsearch lan\n";
+    const auto three =
+        with_servers_behind(alone, "127.0.0.11", {"192.0.2.1", "192.0.2.2", "192.0.2.3"});
+    EXPECT_EQ(three,
+              "nameserver 127.0.0.11\nnameserver 192.0.2.1\nnameserver 192.0.2.2\nsearch lan\n");
+    EXPECT_EQ(with_servers_behind(three, "127.0.0.11", {}), alone);
+    EXPECT_EQ(with_servers_behind("nameserver 127.0.0.11\nnameserver 9.9.9.9", "127.0.0.11", {}),
+              "nameserver 127.0.0.11\n");
+    const std::string of_a_vpn = "nameserver 10.8.0.1\n" + alone;
+    EXPECT_EQ(with_servers_behind(of_a_vpn, "127.0.0.11", {"192.0.2.1"}), of_a_vpn);
+}
+
+TEST(HostsFile, HasTheContainersOwnNameOnce) {
+    const auto own = *parse_ipv4("10.210.4.3");
+    const auto text = with_services(hosts_file("web-0", own, {}), {{"web-0", own}, {"web", own}});
+    EXPECT_EQ(text.find("web-0"), text.rfind("web-0"));
+    EXPECT_THAT(text, HasSubstr("10.210.4.3\tweb\n"));
 }
 
 TEST(HostsFile, HasTheHostsOfTheJob) {

@@ -77,7 +77,12 @@ TEST(ServiceRules, ChooseAmongSeveralByChance) {
     const auto text = text_of({"api", {{"api", {}, {}}, {"", kFar, {kHttp}}}});
     EXPECT_THAT(text, HasSubstr("tcp dport 80 dnat ip to numgen random mod 2 map { 0 : 192.0.2.7 . "
                                 "20001, 1 : 10.210.4.3 . 80 }\n"));
-    EXPECT_THAT(text, HasSubstr("meta l4proto { tcp, udp } dnat ip to 10.210.4.3\n"));
+    EXPECT_THAT(text, HasSubstr("meta l4proto { tcp, udp, icmp } dnat ip to 10.210.4.3\n"));
+}
+
+TEST(ServiceRules, LetTheNodeAnswerPingsWithoutTheTunnel) {
+    EXPECT_THAT(text_of({"api", {{"", kFar, {kHttp}}}}),
+                HasSubstr("meta l4proto icmp dnat ip to 192.0.2.7\n"));
 }
 
 TEST(ServiceRules, RefuseWhatNobodyAnswers) {

@@ -92,7 +92,29 @@ TEST_F(Moving, IsNothingForWhatRunsOnce) {
     auto spec = plain();
     spec.restart = RestartPolicy::Never;
     stands_on(spec, {kAnn});
-    EXPECT_TRUE(asked_of(lone.learns(only_on(spec, "bob"), 2)).empty()) << "it would run twice";
+    const auto effects = lone.learns(only_on(spec, "bob"), 2);
+    EXPECT_TRUE(asked_of(effects).empty());
+    EXPECT_THAT(pending(effects), HasSubstr("stays on ann, which its constraints exclude"));
+}
+
+TEST_F(Moving, IsNothingForAServiceWhoseEndIsAwaited) {
+    auto spec = plain();
+    spec.name = "shop/migrate";
+    spec.restart = RestartPolicy::Never;
+    auto next = plain(0);
+    next.name = "shop/web";
+    next.after = {{.job = spec.name, .condition = After::Condition::Complete}};
+    (void)lone.learns(next);
+    stands_on(spec, {kAnn});
+    EXPECT_TRUE(asked_of(lone.learns(only_on(spec, "bob"), 2)).empty());
+}
+
+TEST_F(Moving, IsForAWorkerWithoutRestartPortAndCheck) {
+    auto spec = plain();
+    spec.name = "shop/worker";
+    spec.restart = RestartPolicy::Never;
+    stands_on(spec, {kAnn});
+    EXPECT_EQ(asked_of(lone.learns(only_on(spec, "bob"), 2)), (std::vector{kBob}));
 }
 
 TEST_F(Moving, IsNotPossibleWithoutItsVolume) {

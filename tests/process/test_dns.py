@@ -42,6 +42,28 @@ class Dns(FacesTest):
         self.assertEqual(self.dig(a, "SRV", "users.shoal.internal"), ["0 1 9000 app.example."])
         self.assertEqual(self.dig(a, "-x", "192.0.2.9"), ["billing.shoal.internal."])
 
+    def test_the_spellings_of_consul_are_known(self):
+        a, = self.with_faces("a")
+        self.register(a, "billing", address="192.0.2.9", tags=["v1"])
+        second = {"name": "billing", "address": "192.0.2.10", "port": 9002}
+        self.assertEqual(a.api("PUT", "/v1/services/billing-2", second)[0], 200)
+        until(lambda: len(self.dig(a, "billing.service.dc1.consul")) == 2, "both have a name", a)
+        self.assertEqual(self.dig(a, "v1.billing.service.consul"), ["192.0.2.9"])
+        self.assertEqual(self.dig(a, "a.node.consul"), ["127.0.0.1"])
+        self.assertEqual(self.dig(a, "NS", "shoal.internal"), ["a.node.shoal.internal."])
+        for name, ports in (("_billing._tcp", ["9000", "9002"]), ("_billing._v1", ["9000"])):
+            self.assertEqual([place.split()[2] for place in self.dig(a, "SRV", name + ".service.consul")], ports)
+
+    def test_names_go_with_their_job(self):
+        a, = self.with_faces("a")
+        for name in ("shop/web", "shop/db"):
+            self.apply(a, name=name, image="example/web")
+        until(lambda: self.dig(a, "web.shop.shoal.internal", "db.shop.shoal.internal") == ["127.0.0.1"] * 2,
+              "both have a name", a)
+        self.assertEqual(a.api("DELETE", "/v1/jobs/shop%2Fweb")[0], 200)
+        until(lambda: not self.dig(a, "web.shop.shoal.internal"), "one is gone", a)
+        self.assertEqual(self.dig(a, "db.shop.shoal.internal"), ["127.0.0.1"])
+
     def test_a_resolver_goes_on_at_the_next_node_when_the_first_is_killed(self):
         a, b = self.with_faces("a", "b")
         self.register(b, "users", port=9001)

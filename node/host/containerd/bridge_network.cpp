@@ -130,6 +130,7 @@ public:
         pool_.stop();
         pool_.join();
         contain("the network of containers", [this] { take_services(); });
+        contain("the names of containers", [this] { files_.hand_over_to_host(); });
     }
 
     void attach(placement::StartContainer request, ContainerNetwork::Attached answer) {
@@ -175,7 +176,8 @@ public:
             if (!removed) {
                 tell_("networks of ended containers remain: " + removed.error().detail);
             }
-            files_.adopt(names, *network_);
+            files_.adopt(names);
+            refresh_names();
         });
     }
 
@@ -211,8 +213,17 @@ private:
                                             surroundings_of(*services_, name));
         // The network tries again at every watch.
         if (!served) tell_("services are not all reached by name: " + served.error().detail);
+        refresh_names();
+    }
+
+    [[nodiscard]] NameFiles::Known known(const ServiceTable& services) const {
+        return {services, *network_, [this](const auto& id) { return name_of(id); }};
+    }
+
+    void refresh_names() {
+        if (!services_) return;
         for (const auto& id : here_) {
-            files_.refresh(id, name_of(id), {*services_, *network_});
+            files_.refresh(id, known(*services_));
         }
     }
 
@@ -263,7 +274,7 @@ private:
         }
         here_.insert(request.id);
         const ServiceTable none;
-        return files_.make(request, *attachment, {services_ ? *services_ : none, *network_});
+        return files_.make(request, *attachment, known(services_ ? *services_ : none));
     }
 
     void watch() {

@@ -5,10 +5,9 @@
 #include "node/base/result.h"
 #include "node/host/dns/server.h"
 #include "node/host/network/name_sockets.h"
-#include "node/host/network/resolv.h"
 
+#include <map>
 #include <memory>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -19,27 +18,22 @@ class ContainerNames {
 public:
     explicit ContainerNames(std::shared_ptr<dns::Server> server) : server_(std::move(server)) {}
 
-    // For a container that is about to start. Other names are looked up at `servers`; empty: at
-    // those of the host.
-    [[nodiscard]] Result<void> open(const std::string& container, const std::string& namespace_path,
-                                    const std::vector<std::string>& servers);
-    // For one that runs.
-    [[nodiscard]] Result<void> reopen(const std::string& container,
-                                      const std::string& namespace_path,
-                                      const std::vector<std::string>& servers);
+    [[nodiscard]] bool is_open(const std::string& container) const {
+        return open_.contains(container);
+    }
+
+    // Answers at the sockets. Other names are looked up at `servers`; empty: at those of the host.
+    void open(const std::string& container, network::NameSockets sockets,
+              const std::vector<std::string>& servers);
     void close(const std::string& container);
 
-    // What /etc/hosts says there. `walled_in`: its networks are internal.
-    void tell(const std::string& container, std::string_view project,
-              const std::vector<network::HostName>& names, bool walled_in);
+    void tell(const std::string& container, dns::Near near);
+
+    [[nodiscard]] std::vector<std::string> containers() const;
 
 private:
-    [[nodiscard]] Result<void> serve(const std::string& container,
-                                     Result<network::NameSockets> sockets,
-                                     const std::vector<std::string>& servers);
-
     std::shared_ptr<dns::Server> server_;
-    std::set<std::string> open_{};
+    std::map<std::string, std::shared_ptr<const dns::Near>> open_{};  // what each was told last
 };
 
 }  // namespace shoal::host::ctrd

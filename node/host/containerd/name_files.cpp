@@ -1,7 +1,7 @@
 #include "node/host/containerd/name_files.h"
 
+#include "node/host/containerd/host_names.h"
 #include "node/host/containerd/own_files.h"
-#include "node/host/containerd/service_names.h"
 #include "node/host/network/hosts_file.h"
 #include "node/host/network/name_sockets.h"
 #include "node/host/runtime/host_name.h"
@@ -22,19 +22,22 @@ Result<void> write_text(const std::string& path, const std::string& text) {
     return {};
 }
 
-std::vector<network::HostName> names_for(const placement::SlotId& slot,
-                                         const NameFiles::Known& known) {
-    auto out = host_names(known.services, slot.job, [&](const auto& project, const auto& service) {
+HostNames names_for(const placement::ContainerId& id, const NameFiles::Known& known) {
+    const auto of_service = [&](const std::string& project, const std::string& service) {
         return known.network.service_address(project, service);
-    });
-    // To itself that name is its own address, which programs listen at.
-    const auto own = hostname_of(slot);
-    std::erase_if(out, [&](const network::HostName& one) { return one.name == own; });
-    return out;
+    };
+    const auto of_container = [&](const placement::ContainerId& other) {
+        const auto attached = known.network.find(known.name_of(other));
+        return attached ? std::optional{attached->address} : std::nullopt;
+    };
+    return host_names(known.services, id, {of_service, of_container});
 }
 
-bool is_walled_in(const placement::ContainerId& id, const NameFiles::Known& known) {
-    return std::ranges::count(known.services.internal, id) > 0;
+// A server on loopback is the container itself, which the agent cannot ask from the host.
+bool has_loopback(const std::vector<std::string>& servers) {
+    return std::ranges::any_of(servers, [](const std::string& server) {
+        return server.starts_with("127.") || server == "::1";
+    });
 }
 
 // The name servers of a job, for an agent that restarts. Not out of the container's resolv.conf,
@@ -69,49 +72,79 @@ Result<NetworkPlace> NameFiles::make(const placement::StartContainer& request,
     const auto gateway = known.network.bridge().subnet.gateway();
     const auto text = network::hosts_file(own_name, attachment.address, {}) +
                       network::extra_hosts(wished.extra_hosts, gateway);
-    const auto names = names_for(slot, known);
-    const auto whole =
-        network::with_services(text, names, caller_names(known.services, slot.job, gateway));
-    if (const auto written = write_text(out.hosts_file, whole); !written)
+    if (const auto written = write_text(out.hosts_file, text); !written)
         return fail(written.error());
-    auto resolv = network::resolv_conf(network::read_resolv_sources());
-    const auto open = names_.open(name, attachment.namespace_path, wished.dns);
-    names_.tell(name, job::project_of(slot.job), names, is_walled_in(request.id, known));
     if (const auto kept = keep_servers(folder, wished.dns); !kept) return fail(kept.error());
-    if (open) {
-        resolv.text = network::with_server(resolv.text, network::kNameServer);
-    } else {
-        tell_(name + " finds services by its /etc/hosts alone: " + open.error().detail);
+    if (!names_.is_open(name)) {
+        if (auto sockets = network::open_name_sockets(attachment.namespace_path)) {
+            names_.open(name, std::move(*sockets), wished.dns);
+        } else {
+            tell_(name + " finds services by its /etc/hosts alone: " + sockets.error().detail);
+        }
     }
-    if (!resolv.remark.empty() && !std::exchange(resolver_told_, true)) tell_(resolv.remark);
-    const auto resolver =
-        network::with_wishes(resolv.text, {wished.dns, wished.dns_search, wished.dns_opt});
-    return write_text(out.resolver_file, resolver).map([&] { return out; });
+    refresh(request.id, known);
+    const auto sources = network::read_resolv_sources();
+    network::ResolverWish resolver{{network::kNameServer}, wished.dns_search, wished.dns_opt};
+    if (!names_.is_open(name) || has_loopback(wished.dns)) {
+        resolver.servers = network::direct_servers(sources, wished.dns);
+    }
+    return write_text(out.resolver_file, network::resolv_conf(sources, resolver)).map([&] {
+        return out;
+    });
 }
 
-void NameFiles::refresh(const placement::ContainerId& id, const std::string& container,
-                        const Known& known) {
-    const auto names = names_for(id.slot, known);
+void NameFiles::refresh(const placement::ContainerId& id, const Known& known) {
+    const auto container = known.name_of(id);
+    auto names = names_for(id, known);
     const auto callers =
         caller_names(known.services, id.slot.job, known.network.bridge().subnet.gateway());
-    const auto written =
-        network::refresh_hosts(folder_ + "/" + container + "/hosts", names, callers);
+    const auto hosts =
+        network::refresh_hosts(folder_ + "/" + container + "/hosts", names.services, callers);
     // There is no file where the container shares the host's network.
-    if (!written && written.error().code != Errc::NotFound) tell_(written.error().detail);
-    names_.tell(container, job::project_of(id.slot.job), names, is_walled_in(id, known));
+    if (!hosts && hosts.error().code != Errc::NotFound) tell_(hosts.error().detail);
+    if (adopted_.erase(container) > 0) serve_again(container, known.network);
+    names_.tell(container,
+                {.hosts = hosts ? *hosts : network::with_services({}, names.services, callers),
+                 .zone = std::move(names.tasks),
+                 .project = catalog::lower_case(std::string{job::project_of(id.slot.job)}),
+                 .walled_in = std::ranges::count(known.services.internal, id) > 0});
+}
+
+void NameFiles::serve_again(const std::string& container, const network::Network& network) {
+    const auto attachment = network.find(container);
+    if (!attachment || names_.is_open(container)) return;
+    auto sockets = network::reopen_name_sockets(attachment->namespace_path);
+    if (!sockets) return tell_(container + ": " + sockets.error().detail);
+    names_.open(container, std::move(*sockets), kept_servers(folder_ + "/" + container));
+    list_behind_own(container, {});
+}
+
+void NameFiles::hand_over_to_host() {
+    const auto sources = network::read_resolv_sources();
+    for (const auto& container : names_.containers()) {
+        list_behind_own(container,
+                        network::direct_servers(sources, kept_servers(folder_ + "/" + container)));
+    }
+}
+
+void NameFiles::list_behind_own(const std::string& container,
+                                const std::vector<std::string>& servers) {
+    const auto path = folder_ + "/" + container + "/resolv.conf";
+    const auto done = network::read_file(path).and_then([&](const std::string& old) {
+        const auto fresh = network::with_servers_behind(old, network::kNameServer, servers);
+        return fresh == old ? Result<void>{} : network::write_over(path, fresh);
+    });
+    if (!done) tell_(done.error().detail);
 }
 
 void NameFiles::remove(const std::string& container) {
+    adopted_.erase(container);
     names_.close(container);
     remove_own_files(folder_ + "/" + container);
 }
 
-void NameFiles::adopt(const std::set<std::string>& running, const network::Network& network) {
-    for (const auto& attachment : network.attachments()) {
-        const auto open = names_.reopen(attachment.container, attachment.namespace_path,
-                                        kept_servers(folder_ + "/" + attachment.container));
-        if (!open) tell_(attachment.container + ": " + open.error().detail);
-    }
+void NameFiles::adopt(const std::set<std::string>& running) {
+    adopted_ = running;
     for (const auto& name : network::list_directory(folder_).value_or(std::vector<std::string>{})) {
         if (!running.contains(name)) remove(name);
     }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "node/host/containerd/container_names.h"
+#include "node/host/containerd/service_names.h"
 #include "node/host/network/network.h"
 #include "node/host/runtime/container_network.h"
 #include "node/host/runtime/service_table.h"
@@ -23,6 +24,7 @@ public:
     struct Known {
         const ServiceTable& services;
         const network::Network& network;
+        NameContainer name_of;
     };
 
     NameFiles(std::string folder, std::shared_ptr<dns::Server> server, Tell tell)
@@ -31,18 +33,24 @@ public:
     [[nodiscard]] Result<NetworkPlace> make(const placement::StartContainer& request,
                                             const network::Attachment& attachment,
                                             const Known& known);
-    void refresh(const placement::ContainerId& id, const std::string& container,
-                 const Known& known);
+    void refresh(const placement::ContainerId& id, const Known& known);
     void remove(const std::string& container);
 
-    // After a restart: goes on for the containers that run, and removes what all others had.
-    void adopt(const std::set<std::string>& running, const network::Network& network);
+    // After a restart: removes what containers had that no longer run. The name server of the
+    // others answers again from their next refresh() on, when it knows their names.
+    void adopt(const std::set<std::string>& running);
+
+    // Before the agent ends: lists the host's servers, which containers ask until it is back.
+    void hand_over_to_host();
 
 private:
+    void serve_again(const std::string& container, const network::Network& network);
+    void list_behind_own(const std::string& container, const std::vector<std::string>& servers);
+
     std::string folder_;
     ContainerNames names_;
     Tell tell_;
-    bool resolver_told_ = false;
+    std::set<std::string> adopted_;  // and not served yet
 };
 
 }  // namespace shoal::host::ctrd

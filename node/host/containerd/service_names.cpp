@@ -1,17 +1,14 @@
 #include "node/host/containerd/service_names.h"
 
-#include "node/job/words.h"
+#include "node/catalog/zone.h"
 
 #include <algorithm>
-#include <cctype>
+#include <map>
 #include <set>
 #include <utility>
 
 namespace shoal::host::ctrd {
 namespace {
-
-constexpr std::size_t kNamedCallersMax =
-    1024;  // of one project: every look-up reads the whole file
 
 network::FarPort far_port(const placement::ServedPort& port) {
     return {port_of(port.port).first, port.port.number, port.host_port};
@@ -49,57 +46,34 @@ network::Service in_network_words(const NamedService& service, const NameContain
             replicas_of(service.staying, name_of)};
 }
 
-// The project of the job, if it is not kept apart from that, and then its networks.
-std::vector<const NamedProject*> projects_with(const ServiceTable& table, const std::string& job) {
-    std::vector<const NamedProject*> out;
-    for (const auto& project : table.projects) {
-        const bool is_in =
-            std::any_of(project.containers.begin(), project.containers.end(),
-                        [&](const placement::ContainerId& id) { return id.slot.job == job; });
-        if (is_in) out.insert(project.name.starts_with('~') ? out.end() : out.begin(), &project);
-    }
-    return out;
-}
-
-std::string lower(std::string text) {
-    std::transform(text.begin(), text.end(), text.begin(),
-                   [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-    return text;
-}
-
-class Names {
-public:
-    explicit Names(const ServiceAddress& address_of) : address_of_(address_of) {}
-
-    // Their own names, then the aliases of those whose own begin with `prefix`.
-    void add(const std::string& project, const std::vector<NamedService>& services,
-             const std::string& prefix) {
-        for (const auto& service : services) {
-            add(service.name, address_of_(project, service.name));
-        }
-        for (const auto& service : services) {
-            if (!service.name.starts_with(prefix)) continue;
-            for (const auto& alias : service.aliases) {
-                add(alias, address_of_(project, service.name));
-            }
+// Adds a service for each alias that several have. It leads to healthy replicas if any has one.
+void add_shared_aliases(const NamedProject& project, const NameContainer& name_of,
+                        std::vector<network::Service>& out) {
+    std::map<std::string, std::set<const NamedService*>> by_alias;
+    for (const auto& service : project.services) {
+        for (const auto& alias : service.aliases) {
+            by_alias[shared_alias_name(service.name, alias)].insert(&service);
         }
     }
-
-    void add(const std::string& name, std::optional<network::Ipv4> address) {
-        // Look-ups of host names ignore upper and lower case.
-        if (!address || !job::is_host_name(name) || !taken_.insert(lower(name)).second) return;
-        out_.push_back({name, *address});
+    for (const auto& [name, services] : by_alias) {
+        if (services.size() == 1) continue;
+        const bool has_healthy = std::ranges::any_of(
+            services, [](const auto* one) { return !one->is_unhealthy && !one->replicas.empty(); });
+        NamedService all{.name = name};
+        for (const auto* one : services) {
+            auto& list = has_healthy && one->is_unhealthy ? all.staying : all.replicas;
+            list.insert(list.end(), one->replicas.begin(), one->replicas.end());
+            all.staying.insert(all.staying.end(), one->staying.begin(), one->staying.end());
+        }
+        out.push_back(in_network_words(all, name_of));
     }
-
-    [[nodiscard]] std::vector<network::HostName> take() { return std::move(out_); }
-
-private:
-    const ServiceAddress& address_of_;
-    std::set<std::string> taken_{"localhost"};
-    std::vector<network::HostName> out_;
-};
+}
 
 }  // namespace
+
+std::string shared_alias_name(const std::string& service, const std::string& alias) {
+    return std::string{job::project_of(service)} + "@" + catalog::lower_case(alias);
+}
 
 std::vector<network::Project> projects_of(const ServiceTable& table, const NameContainer& name_of) {
     std::vector<network::Project> out;
@@ -112,6 +86,7 @@ std::vector<network::Project> projects_of(const ServiceTable& table, const NameC
                 one.services.push_back(in_network_words(service, name_of));
             }
         }
+        add_shared_aliases(project, name_of, one.services);
         for (const auto address : project.addresses) {
             one.addresses.push_back({address});
         }
@@ -156,58 +131,6 @@ network::Port port_of(const job::PlainPort& port) {
 
 network::Subnet subnet_of(const agent::SubnetClaim& claim) {
     return {{claim.base}, claim.prefix};
-}
-
-std::vector<network::HostName> host_names(const ServiceTable& table, const std::string& job,
-                                          const ServiceAddress& address_of) {
-    const auto projects = projects_with(table, job);
-    Names names{address_of};
-    for (const auto* project : projects) {
-        const auto links = project->links.find(job);
-        if (links == project->links.end()) continue;
-        for (const auto& [alias, service] : links->second) {
-            names.add(alias, address_of(project->name, service));
-        }
-    }
-    // Siblings come first: a name of theirs is never somebody else's.
-    const auto siblings = std::string{job::project_of(job)} + "/";
-    for (const auto* project : projects) {
-        names.add(project->name, project->services, project->name.starts_with('~') ? siblings : "");
-    }
-    for (const auto* project : projects) {
-        names.add(project->name, project->services, "");
-    }
-    for (const auto* project : projects) {
-        names.add(project->name, project->slots, "");
-    }
-    return names.take();
-}
-
-// Names for the addresses that callers come from. They are made from the addresses, since the name
-// of a node may be that of a service or of another node. MariaDB does not accept a name that begins
-// like an address.
-std::vector<network::HostName> caller_names(const ServiceTable& table, const std::string& job,
-                                            network::Ipv4 gateway) {
-    std::vector<network::HostName> out{{"host.shoal.internal", gateway}};
-    std::set<network::Ipv4> known{gateway};
-    const auto add = [&](const char* kind, network::Ipv4 address) {
-        std::string name = kind + to_string(address);
-        std::replace(name.begin(), name.end(), '.', '-');
-        if (known.insert(address).second) out.push_back({name + ".shoal.internal", address});
-    };
-    if (const auto self = network::parse_ipv4(table.self)) add("node-", *self);
-    for (const network::Ipv4 node : members_of(table)) {
-        add("node-", node);
-    }
-    for (const auto& peer : table.peers) {
-        add("node-", subnet_of(peer.claim).gateway());
-    }
-    for (const auto* project : projects_with(table, job)) {
-        for (std::size_t i = 0; i < std::min(project->addresses.size(), kNamedCallersMax); ++i) {
-            add("container-", {project->addresses[i]});
-        }
-    }
-    return out;
 }
 
 }  // namespace shoal::host::ctrd

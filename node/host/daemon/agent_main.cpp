@@ -144,12 +144,17 @@ private:
     }
 
     Result<void> open_faces() {
-        const auto resolv = read_small_file("/etc/resolv.conf", 64U << 10U);
+        const auto text_of = [](const std::string& path) {
+            const auto file = read_small_file(path, 64U << 10U);
+            return file ? file->text : std::string{};
+        };
+        const auto resolv = dns::without_stub(text_of("/etc/resolv.conf"),
+                                              text_of("/run/systemd/resolve/resolv.conf"));
         return faces_.open(loop_, {.node = *node_,
                                    .directory = *directory_,
                                    .leases = *leases_,
                                    .names = *names_,
-                                   .resolv = resolv ? resolv->text : std::string{}});
+                                   .resolv = resolv});
     }
 
     Result<void> listen_tcp() {

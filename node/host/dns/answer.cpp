@@ -14,7 +14,25 @@ constexpr std::size_t kUdpPlain = 512;
 constexpr std::uint16_t kUdpMost = 1232;  // fits into one packet everywhere
 constexpr std::size_t kTcpMost = 65'535;
 constexpr std::size_t kRecordLeast = 16;  // bytes
-constexpr std::string_view kConsul = "consul";
+
+bool is_below(const std::string& name, std::string_view domain) {
+    return name == domain || name.ends_with("." + std::string{domain});
+}
+
+Packet begin_answer(const ldns_pkt* question, ldns_pkt_rcode rcode) {
+    Packet out{ldns_pkt_new()};
+    ldns_pkt_set_id(out.get(), ldns_pkt_id(question));
+    ldns_pkt_set_qr(out.get(), true);
+    ldns_pkt_set_aa(out.get(), true);
+    ldns_pkt_set_rd(out.get(), ldns_pkt_rd(question));
+    ldns_pkt_set_ra(out.get(), true);
+    ldns_pkt_set_rcode(out.get(), static_cast<std::uint8_t>(rcode));
+    if (ldns_pkt_edns(question)) ldns_pkt_set_edns_udp_size(out.get(), kUdpMost);
+    // With the letters as they came: some check that.
+    ldns_pkt_push_rr(out.get(), LDNS_SECTION_QUESTION,
+                     ldns_rr_clone(ldns_rr_list_rr(ldns_pkt_question(question), 0)));
+    return out;
+}
 
 class Reply {
 public:
@@ -23,28 +41,43 @@ public:
         const auto* one = ldns_rr_list_rr(ldns_pkt_question(question), 0);
         name_ = text_of(ldns_rr_owner(one));
         type_ = ldns_rr_get_type(one);
-        known_here_ = find(known_.zone, name_);
-        if (asked_.near != nullptr) near_ = find_near(*asked_.near);
+        known_here_ = known_.zone.find(name_);
+        if (known_here_ == nullptr) {
+            known_here_ = known_.zone.find(catalog::canonical_consul_name(name_));
+        }
+        near_ = find_near(name_);
         choose_host();
     }
 
-    // Names without a dot are nobody's outside, and asking there would make some programs wait.
+    [[nodiscard]] bool is_unlikely() const {
+        return is_below(name_, catalog::kConsulDomain) || name_.find('.') == std::string::npos;
+    }
+
+    // A container must find all that its host finds. Other callers may be the host's resolver
+    // itself, which would ask again.
     [[nodiscard]] bool is_ours() const {
-        return known_here_ != nullptr || near_ != nullptr || is_in_zone(name_) ||
-               name_.find('.') == std::string::npos;
+        return is_there() || is_below(name_, known_.domain) || has_newer_edns() ||
+               (is_unlikely() && asked_.near == nullptr);
     }
 
     // C libraries do not follow an alias themselves: its addresses have to come with it.
     [[nodiscard]] bool lacks_addresses() const {
-        return host_ != nullptr && type_ != LDNS_RR_TYPE_CNAME && !is_in_zone(*host_);
+        return !host_.empty() && type_ != LDNS_RR_TYPE_CNAME && !is_below(host_, known_.domain) &&
+               !is_below(host_, catalog::kConsulDomain);
     }
 
-    [[nodiscard]] Bytes question_for_host() const {
-        const Packet out{ldns_pkt_query_new(name_data(*host_), type_, LDNS_RR_CLASS_IN, LDNS_RD)};
+    [[nodiscard]] Forward forward() const {
+        if (!lacks_addresses()) {
+            return {{asked_.bytes.begin(), asked_.bytes.end()}, {}, is_unlikely()};
+        }
+        const Packet out{ldns_pkt_query_new(name_data(host_), type_, LDNS_RR_CLASS_IN, LDNS_RD)};
         ldns_pkt_set_id(out.get(), ldns_pkt_id(question_));
         ldns_pkt_set_edns_udp_size(out.get(), kUdpMost);
-        return bytes_of(out);
+        return {bytes_of(out), host_};
     }
+
+    // The zone may have changed since the upstream servers were asked for that host.
+    void keep_host(const std::string& host) { host_ = host; }
 
     void add_addresses(const std::vector<std::string>& addresses) {
         for (const auto& address : addresses) {
@@ -54,9 +87,9 @@ public:
     }
 
     [[nodiscard]] Bytes bytes() {
-        const bool is_there = known_here_ != nullptr || near_ != nullptr;
-        if (is_there) collect();
-        const auto rcode = is_there ? LDNS_RCODE_NOERROR : LDNS_RCODE_NXDOMAIN;
+        if (has_newer_edns()) return bad_version();
+        if (is_there()) collect();
+        const auto rcode = is_there() ? LDNS_RCODE_NOERROR : LDNS_RCODE_NXDOMAIN;
         const std::size_t most = room();
         for (auto count = std::min(records_.size(), most / kRecordLeast);; count = count * 3 / 4) {
             auto out = encode(rcode, count);
@@ -71,31 +104,21 @@ private:
         std::string name{};
     };
 
-    static const catalog::Records* find(const catalog::Zone& zone, const std::string& name) {
-        const auto found = zone.find(name);
-        return found == zone.end() ? nullptr : &found->second;
-    }
+    [[nodiscard]] bool is_there() const { return known_here_ != nullptr || near_; }
 
-    [[nodiscard]] const catalog::Records* find_near(const Near& near) const {
-        const auto whole = "." + near.project + "." + known_.domain;
-        if (!name_.ends_with(whole)) return find(near.zone, name_);
-        return find(near.zone, name_.substr(0, name_.size() - whole.size()));
-    }
+    [[nodiscard]] bool has_newer_edns() const { return ldns_pkt_edns_version(question_) != 0; }
 
-    [[nodiscard]] bool is_in_zone(const std::string& name) const {
-        const auto below = [&](std::string_view domain) {
-            return name == domain || name.ends_with("." + std::string{domain});
-        };
-        return below(known_.domain) || below(kConsul);
+    [[nodiscard]] std::optional<catalog::Records> find_near(const std::string& name) const {
+        return asked_.near == nullptr ? std::nullopt : asked_.near->find(name, known_.domain);
     }
 
     // A name can be the alias of one host only, and only where it has no address.
     void choose_host() {
-        if (near_ != nullptr || known_here_ == nullptr || !known_here_->addresses.empty()) return;
+        if (near_ || known_here_ == nullptr || !known_here_->addresses.empty()) return;
         const bool is_wanted =
             type_ == LDNS_RR_TYPE_A || type_ == LDNS_RR_TYPE_AAAA || type_ == LDNS_RR_TYPE_CNAME;
         const auto& hosts = known_here_->hosts;
-        if (is_wanted && !hosts.empty()) host_ = &hosts[mix(asked_.draw) % hosts.size()];
+        if (is_wanted && !hosts.empty()) host_ = hosts[mix(asked_.draw) % hosts.size()];
     }
 
     [[nodiscard]] bool wants(ldns_rr_type type) const {
@@ -104,9 +127,9 @@ private:
 
     // In another order each time, so that callers who take the first spread.
     void collect() {
-        const auto& own = near_ != nullptr ? *near_ : *known_here_;
-        const auto* of_host = host_ == nullptr ? nullptr : find(known_.zone, *host_);
-        add_addresses(of_host == nullptr ? own.addresses : of_host->addresses);
+        const auto& own = near_ ? *near_ : *known_here_;
+        const auto* addressed = host_.empty() ? &own : known_.zone.find(host_);
+        if (addressed != nullptr) add_addresses(addressed->addresses);
         if (wants(LDNS_RR_TYPE_SRV) && known_here_ != nullptr) {
             for (const auto& place : known_here_->places) {
                 records_.push_back({.place = &place});
@@ -126,28 +149,32 @@ private:
         return std::clamp<std::size_t>(ldns_pkt_edns_udp_size(question_), kUdpPlain, kUdpMost);
     }
 
+    // BADVERS is 16, of which the header holds the lower four bits (RFC 6891).
+    [[nodiscard]] Bytes bad_version() const {
+        const auto out = begin_answer(question_, LDNS_RCODE_NOERROR);
+        ldns_pkt_set_edns_extended_rcode(out.get(), 1);
+        return bytes_of(out);
+    }
+
     [[nodiscard]] Bytes encode(ldns_pkt_rcode rcode, std::size_t count) const {
-        const Packet out{ldns_pkt_new()};
-        ldns_pkt_set_id(out.get(), ldns_pkt_id(question_));
-        ldns_pkt_set_qr(out.get(), true);
-        ldns_pkt_set_aa(out.get(), true);
-        ldns_pkt_set_rd(out.get(), ldns_pkt_rd(question_));
-        ldns_pkt_set_ra(out.get(), true);
-        ldns_pkt_set_rcode(out.get(), static_cast<std::uint8_t>(rcode));
+        const auto out = begin_answer(question_, rcode);
         ldns_pkt_set_tc(out.get(), count < records_.size());
-        if (ldns_pkt_edns(question_)) ldns_pkt_set_edns_udp_size(out.get(), kUdpMost);
-        // With the letters as they came: some check that.
-        ldns_pkt_push_rr(out.get(), LDNS_SECTION_QUESTION,
-                         ldns_rr_clone(ldns_rr_list_rr(ldns_pkt_question(question_), 0)));
-        if (host_ != nullptr) {
-            ldns_pkt_push_rr(out.get(), LDNS_SECTION_ANSWER,
-                             name_record(name_, *host_, LDNS_RR_TYPE_CNAME));
+        const auto apex = is_below(name_, catalog::kConsulDomain)
+                              ? std::string{catalog::kConsulDomain}
+                              : known_.domain;
+        const auto add = [&](ldns_rr* one) {
+            ldns_pkt_push_rr(out.get(), LDNS_SECTION_ANSWER, one);
+        };
+        if (!host_.empty()) add(name_record(name_, host_, LDNS_RR_TYPE_CNAME));
+        if (name_ == apex && wants(LDNS_RR_TYPE_SOA)) add(authority(apex));
+        if (name_ == apex && wants(LDNS_RR_TYPE_NS) && !known_.node.empty()) {
+            add(name_record(apex, known_.node + ".node." + apex, LDNS_RR_TYPE_NS));
         }
         for (std::size_t i = 0; i < count; ++i) {
             push(out.get(), records_[i], count == records_.size());
         }
-        if (records_.empty() && host_ == nullptr) {
-            ldns_pkt_push_rr(out.get(), LDNS_SECTION_AUTHORITY, authority(known_.domain));
+        if (records_.empty() && ldns_pkt_ancount(out.get()) == 0) {
+            ldns_pkt_push_rr(out.get(), LDNS_SECTION_AUTHORITY, authority(apex));
         }
         return bytes_of(out);
     }
@@ -157,15 +184,22 @@ private:
             ldns_pkt_push_rr(out, LDNS_SECTION_ANSWER,
                              name_record(name_, one.name, LDNS_RR_TYPE_PTR));
         } else if (one.place != nullptr) {
-            ldns_pkt_push_rr(out, LDNS_SECTION_ANSWER, place_record(name_, *one.place));
-            // Where that host is: it saves the next question.
-            const auto host = known_.zone.find(one.place->host);
-            if (!whole || host == known_.zone.end()) return;
-            for (const auto& address : host->second.addresses) {
-                push_address(out, LDNS_SECTION_ADDITIONAL, host->first, address);
-            }
+            push_place(out, *one.place, whole);
         } else {
-            push_address(out, LDNS_SECTION_ANSWER, host_ == nullptr ? name_ : *host_, one.address);
+            push_address(out, LDNS_SECTION_ANSWER, host_.empty() ? name_ : host_, one.address);
+        }
+    }
+
+    // Where the name of a replica leads the asker to the replica itself, the port is the replica's.
+    void push_place(ldns_pkt* out, catalog::PlaceRecord place, bool with_addresses) const {
+        const auto near = find_near(place.host);
+        if (near) place.port = place.container_port;
+        ldns_pkt_push_rr(out, LDNS_SECTION_ANSWER, place_record(name_, place));
+        // Where that host is: it saves the next question.
+        const auto* host = near ? &*near : known_.zone.find(place.host);
+        if (!with_addresses || host == nullptr) return;
+        for (const auto& address : host->addresses) {
+            push_address(out, LDNS_SECTION_ADDITIONAL, place.host, address);
         }
     }
 
@@ -181,8 +215,8 @@ private:
     ldns_pkt* question_;
     std::string name_{};
     const catalog::Records* known_here_ = nullptr;  // what all are told of that name,
-    const catalog::Records* near_ = nullptr;        // and this asker
-    const std::string* host_ = nullptr;             // whose alias the name is in this answer
+    std::optional<catalog::Records> near_{};        // and this asker
+    std::string host_{};                            // whose alias the name is in this answer
     ldns_rr_type type_ = LDNS_RR_TYPE_A;
     std::vector<One> records_{};
 };
@@ -206,37 +240,35 @@ std::optional<Bytes> answer(const Known& known, const Asked& asked) {
     return reply.is_ours() && !reply.lacks_addresses() ? reply.bytes() : Bytes{};
 }
 
-Bytes question_for_others(const Known& known, const Asked& asked) {
+Forward forward_of(const Known& known, const Asked& asked) {
     const auto question = question_in(asked);
-    if (!question) return {};
-    const Reply reply{known, asked, question.get()};
-    return reply.lacks_addresses() ? reply.question_for_host()
-                                   : Bytes{asked.bytes.begin(), asked.bytes.end()};
+    return question ? Reply{known, asked, question.get()}.forward() : Forward{};
 }
 
-Bytes answer_with(const Known& known, const Asked& asked, Bytes of_others) {
+Bytes answer_with(const Known& known, const Asked& asked, const Forward& forward, Bytes upstream) {
     const auto question = question_in(asked);
     if (!question) return {};
     Reply reply{known, asked, question.get()};
-    if (!reply.lacks_addresses()) {
-        return of_others.empty() ? failure(asked.bytes) : std::move(of_others);
+    const auto said = read_packet(upstream);
+    if (!forward.host.empty()) {
+        reply.keep_host(forward.host);
+        if (said) reply.add_addresses(addresses_in(said));
+        return reply.bytes();
     }
-    if (const auto said = read_packet(of_others)) reply.add_addresses(addresses_in(said));
-    return reply.bytes();
+    // Resolvers refuse such names in many ways, and would have "no such name" cached for long.
+    if (forward.is_unlikely && (!said || ldns_pkt_get_rcode(said.get()) != LDNS_RCODE_NOERROR)) {
+        return reply.bytes();
+    }
+    return upstream.empty() ? failure(asked.bytes, Failure::Server) : std::move(upstream);
 }
 
-// By hand: a question whose answer nobody knows may be one that ldns does not know either.
-Bytes failure(ByteView question) {
-    constexpr std::size_t kHead = 12;
-    constexpr std::uint8_t kAnswer = 0x80;
-    constexpr std::uint8_t kRecursion = 0x80;
-    constexpr std::uint8_t kServerFailure = 2;
-    if (question.size() < kHead) return {};
-    Bytes out{question.begin(), question.begin() + kHead};
-    out[2] |= kAnswer;
-    out[3] = kRecursion | kServerFailure;
-    std::fill(out.begin() + 4, out.end(), std::uint8_t{0});
-    return out;
+// Go's resolver and c-ares ignore an answer that does not repeat the question.
+Bytes failure(ByteView question, Failure code) {
+    const auto asked = question_in({question});
+    if (!asked) return {};
+    const auto out = begin_answer(asked.get(), static_cast<ldns_pkt_rcode>(code));
+    ldns_pkt_set_aa(out.get(), false);
+    return bytes_of(out);
 }
 
 }  // namespace shoal::host::dns

@@ -2,7 +2,8 @@
 #pragma once
 
 #include "node/base/bytes.h"
-#include "node/catalog/zone.h"
+#include "node/catalog/zone_index.h"
+#include "node/host/dns/near.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -12,35 +13,38 @@
 namespace shoal::host::dns {
 
 struct Known {
-    catalog::Zone zone{};
+    catalog::ZoneIndex zone{};
     std::string domain{};  // all below it is ours, whether it is there or not
-};
-
-// What one asker finds under short names: "web", for one in the project shop.
-struct Near {
-    catalog::Zone zone{};
-    std::string project{};   // web.shop.DOMAIN is the same to it
-    bool walled_in = false;  // nothing is asked elsewhere for it: a name can carry secrets out
+    std::string node{};    // the name of this one, which is the zone's name server
 };
 
 struct Asked {
     ByteView bytes{};
     bool by_tcp = false;
     std::uint64_t draw = 0;      // decides which of many come first
-    const Near* near = nullptr;  // null: the asker is in no project
+    const Near* near = nullptr;  // null: the asker is no container
 };
 
 // Nothing: it is no question, and gets no answer. An answer without bytes: others know more of
 // that name.
 [[nodiscard]] std::optional<Bytes> answer(const Known& known, const Asked& asked);
 
-// What others are asked then: the same, or where the host is that a service has registered.
-[[nodiscard]] Bytes question_for_others(const Known& known, const Asked& asked);
+// What the upstream servers are asked then.
+struct Forward {
+    Bytes question{};
+    std::string host{};  // if set, they are asked for this host, which a service has registered
+    // The name is probably a service that does not exist: it has no dot, or is below "consul".
+    bool is_unlikely = false;
+};
 
-// The answer, once others have given theirs; that is empty if none of them did.
-[[nodiscard]] Bytes answer_with(const Known& known, const Asked& asked, Bytes of_others);
+[[nodiscard]] Forward forward_of(const Known& known, const Asked& asked);
 
-// That the servers which know more do not answer.
-[[nodiscard]] Bytes failure(ByteView question);
+// The answer, once the upstream servers have given theirs; that is empty if none of them did.
+[[nodiscard]] Bytes answer_with(const Known& known, const Asked& asked, const Forward& forward,
+                                Bytes upstream);
+
+enum class Failure : std::uint8_t { Server = 2, Refused = 5 };
+
+[[nodiscard]] Bytes failure(ByteView question, Failure code);
 
 }  // namespace shoal::host::dns

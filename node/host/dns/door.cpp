@@ -17,6 +17,9 @@ constexpr std::chrono::seconds kIdle{10};
 constexpr std::size_t kQuestionMax = 4096;
 constexpr int kInOneTurn = 32;  // questions by UDP; then the other doors have theirs
 constexpr long kCallersMax = 128;
+// With each upstream server. Programs look for services that are not there yet, and must not wait.
+constexpr std::chrono::milliseconds kUsualPatience{2000};
+constexpr std::chrono::milliseconds kShortPatience{400};
 
 // A caller by TCP: asks one question after another.
 class Caller : public std::enable_shared_from_this<Caller> {
@@ -100,16 +103,21 @@ void Door::close() {
 
 void Door::answer(ByteView question, bool by_tcp, const Done& done) {
     const Asked asked{question, by_tcp, ++desk_.draw, near_.get()};
-    auto out = dns::answer(*desk_.known, asked);
+    auto out = dns::answer(desk_.known, asked);
     if (!out) return done({});
     if (!out->empty()) return done(std::move(*out));
-    if (near_ && near_->walled_in) return done(answer_with(*desk_.known, asked, {}));
-    // The same zone and the same draw lead to the same alias afterwards.
-    relay_.ask(question_for_others(*desk_.known, asked), by_tcp,
-               [known = desk_.known, near = near_, bytes = Bytes{question.begin(), question.end()},
-                by_tcp, draw = asked.draw, done](Bytes got) {
-                   done(answer_with(*known, {bytes, by_tcp, draw, near.get()}, std::move(got)));
-               });
+    const auto forward = forward_of(desk_.known, asked);
+    if (near_ && near_->walled_in) return done(answer_with(desk_.known, asked, forward, {}));
+    // A resolver that has several servers takes a refusal as a reason to ask the next one.
+    if (!relay_.has_servers() && forward.host.empty()) {
+        return done(failure(question, Failure::Refused));
+    }
+    relay_.ask(
+        {forward.question, by_tcp, forward.is_unlikely ? kShortPatience : kUsualPatience},
+        [&known = desk_.known, near = near_, bytes = Bytes{question.begin(), question.end()},
+         by_tcp, draw = asked.draw, forward, done](Bytes got) {
+            done(answer_with(known, {bytes, by_tcp, draw, near.get()}, forward, std::move(got)));
+        });
 }
 
 void Door::receive() {

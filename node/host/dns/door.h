@@ -20,7 +20,7 @@ namespace shoal::host::dns {
 
 // What all doors of one server share, which it outlives.
 struct Desk {
-    std::shared_ptr<const Known> known = std::make_shared<Known>();
+    Known known{};
     std::uint64_t draw = 0;
 };
 

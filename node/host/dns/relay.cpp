@@ -16,43 +16,39 @@ namespace {
 using asio::ip::tcp;
 using asio::ip::udp;
 
-constexpr std::chrono::milliseconds kPatience{2000};  // with each server
-constexpr std::size_t kServersMax = 2;
+constexpr std::size_t kServersMax = 3;  // as in the C libraries
 constexpr std::size_t kUdpMax = 4096;
 constexpr std::size_t kHead = 12;
 
 // One question, until somebody answers or all were asked.
 class Errand : public std::enable_shared_from_this<Errand> {
 public:
-    Errand(asio::io_context& loop, std::vector<udp::endpoint> servers, Bytes question,
+    Errand(asio::io_context& loop, std::vector<udp::endpoint> servers, Relay::Request request,
            Relay::Done done)
         : servers_(std::move(servers)),
-          question_(std::move(question)),
+          question_(std::move(request.question)),
+          by_tcp_(request.by_tcp),
+          patience_(request.patience),
           done_(std::move(done)),
           udp_(loop),
           tcp_(loop),
           timer_(loop) {}
 
-    void begin(bool by_tcp) {
-        by_tcp_ = by_tcp;
-        next();
-    }
-
-private:
     void next() {
         asio::error_code ignored;
         udp_.close(ignored);
         tcp_.close(ignored);
-        if (at_ == std::min(servers_.size(), kServersMax)) return finish({});
+        if (at_ == std::min(servers_.size(), kServersMax)) return finish(std::move(declined_));
         const auto server = servers_[at_++];
         const auto turn = at_;
-        timer_.expires_after(kPatience);
+        timer_.expires_after(patience_);
         timer_.async_wait([self = shared_from_this(), turn](const asio::error_code& error) {
             if (!error && turn == self->at_ && self->done_) self->next();
         });
         by_tcp_ ? by_tcp(server) : by_udp(server);
     }
 
+private:
     // A socket of its own for each question: whoever wants to answer in the server's place has to
     // guess its port, too.
     void by_udp(const udp::endpoint& server) {
@@ -60,7 +56,7 @@ private:
         udp_.open(server.protocol(), error);
         if (!error) udp_.connect(server, error);
         if (!error) udp_.send(asio::buffer(question_), 0, error);
-        if (!error) receive();
+        error ? next() : receive();
     }
 
     void receive() {
@@ -71,7 +67,7 @@ private:
                                if (turn != self->at_ || !self->done_) return;
                                if (error) return self->next();
                                self->answer_.resize(size);
-                               if (self->is_answer()) return self->finish(std::move(self->answer_));
+                               if (self->is_answer()) return self->take_answer();
                                self->receive();
                            });
     }
@@ -111,12 +107,23 @@ private:
                          [self = shared_from_this(), turn = at_](const asio::error_code& error,
                                                                  std::size_t /*size*/) {
                              if (turn != self->at_ || !self->done_ || error) return;
-                             if (self->is_answer()) self->finish(std::move(self->answer_));
+                             if (self->is_answer()) self->take_answer();
                          });
     }
 
     [[nodiscard]] bool is_answer() const {
         return answer_.size() >= kHead && answer_[0] == question_[0] && answer_[1] == question_[1];
+    }
+
+    // A container has no other server, so this one has to do what the C library would.
+    void take_answer() {
+        constexpr std::uint8_t kCodeBits = 15;
+        constexpr std::uint8_t kServerFailure = 2;
+        constexpr std::uint8_t kRefused = 5;
+        const auto code = answer_[3] & kCodeBits;
+        if (code != kServerFailure && code != kRefused) return finish(std::move(answer_));
+        declined_ = answer_;
+        next();
     }
 
     void finish(Bytes answer) {
@@ -129,13 +136,15 @@ private:
 
     std::vector<udp::endpoint> servers_;
     Bytes question_;
+    bool by_tcp_;
+    std::chrono::milliseconds patience_;
     Relay::Done done_;
     udp::socket udp_;
     tcp::socket tcp_;
     asio::steady_timer timer_;
-    bool by_tcp_ = false;
     std::size_t at_ = 0;  // how many were asked
     Bytes answer_{};
+    Bytes declined_{};  // the last answer of a server that failed or refused
     std::array<std::uint8_t, 2> size_{};
 };
 
@@ -144,15 +153,15 @@ private:
 Relay::Relay(asio::io_context& loop, std::vector<udp::endpoint> servers)
     : loop_(loop), servers_(std::move(servers)) {}
 
-void Relay::ask(Bytes question, bool by_tcp, Done done) {
-    if (question.size() < kHead || *under_way_ == kUnderWayMax) return done({});
+void Relay::ask(Request request, Done done) {
+    if (request.question.size() < kHead || *under_way_ == kUnderWayMax) return done({});
     ++*under_way_;
-    std::make_shared<Errand>(loop_, servers_, std::move(question),
+    std::make_shared<Errand>(loop_, servers_, std::move(request),
                              [count = under_way_, done = std::move(done)](Bytes answer) {
                                  --*count;
                                  done(std::move(answer));
                              })
-        ->begin(by_tcp);
+        ->next();
 }
 
 }  // namespace shoal::host::dns

@@ -6,6 +6,7 @@
 #include <asio/io_context.hpp>
 #include <asio/ip/udp.hpp>
 
+#include <chrono>
 #include <cstddef>
 #include <functional>
 #include <memory>
@@ -17,10 +18,18 @@ class Relay {
 public:
     using Done = std::function<void(Bytes answer)>;  // empty: nobody answered
 
-    // `servers` are asked in their order, each with a part of the whole time.
+    struct Request {
+        Bytes question{};
+        bool by_tcp = false;
+        std::chrono::milliseconds patience{};  // with each server
+    };
+
+    // `servers` are asked in their order, until one neither fails nor refuses.
     Relay(asio::io_context& loop, std::vector<asio::ip::udp::endpoint> servers);
 
-    void ask(Bytes question, bool by_tcp, Done done);
+    [[nodiscard]] bool has_servers() const { return !servers_.empty(); }
+
+    void ask(Request request, Done done);
 
 private:
     static constexpr std::size_t kUnderWayMax = 256;

@@ -8,6 +8,7 @@
 #include <asio/executor_work_guard.hpp>
 #include <asio/post.hpp>
 
+#include <algorithm>
 #include <map>
 #include <sstream>
 #include <thread>
@@ -97,9 +98,17 @@ public:
         });
     }
 
-    void show(std::shared_ptr<const Known> known) {
+    void show(Known known) {
         asio::post(loop_,
                    [this, known = std::move(known)]() mutable { desk_.known = std::move(known); });
+    }
+
+    void change(Parts parts) {
+        asio::post(loop_, [this, parts = std::move(parts)]() mutable {
+            for (auto& [key, part] : parts) {
+                desk_.known.zone.replace(key, std::move(part));
+            }
+        });
     }
 
 private:
@@ -142,8 +151,19 @@ void Server::tell(const std::string& name, std::shared_ptr<const Near> near) {
     impl_->tell(name, std::move(near));
 }
 
-void Server::show(std::shared_ptr<const Known> known) {
+void Server::show(Known known) {
     impl_->show(std::move(known));
+}
+
+void Server::change(Parts parts) {
+    impl_->change(std::move(parts));
+}
+
+std::string without_stub(const std::string& etc, const std::string& resolved) {
+    const auto is_stub = [](const Endpoint& server) {
+        return server.ip == "127.0.0.53" || server.ip == "127.0.0.54";
+    };
+    return std::ranges::any_of(servers_in(etc, {}), is_stub) ? resolved : etc;
 }
 
 std::vector<Endpoint> servers_in(const std::string& resolv, const Endpoint& own) {

@@ -6,6 +6,7 @@
 #include "node/base/result.h"
 #include "node/host/dns/answer.h"
 
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -39,12 +40,20 @@ public:
     void tell(const std::string& name, std::shared_ptr<const Near> near);
 
     // From now on this is answered.
-    void show(std::shared_ptr<const Known> known);
+    void show(Known known);
+    // Replaces these parts of the zone, all at once.
+    using Parts = std::map<std::string, catalog::Zone>;
+    void change(Parts parts);
 
 private:
     class Impl;
     std::unique_ptr<Impl> impl_;
 };
+
+// Returns the text that names the servers to which the DNS API passes questions. That is
+// /etc/resolv.conf, unless it names the stub of systemd-resolved, which may ask this server in
+// turn: then it is `resolved`, the list of the stub's own servers.
+[[nodiscard]] std::string without_stub(const std::string& etc, const std::string& resolved);
 
 // The name servers in the text of an /etc/resolv.conf, but for `own`.
 [[nodiscard]] std::vector<Endpoint> servers_in(const std::string& resolv, const Endpoint& own);

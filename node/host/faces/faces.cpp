@@ -119,7 +119,7 @@ Result<void> Faces::open(asio::io_context& loop, const World& world) {
                      wish->writes ? ", and lets him write" : "");
         servers_.push_back(std::move(server));
     }
-    if (has_names) names_ = std::make_unique<Names>(loop, node, world.directory, world.names);
+    if (has_names) names_ = std::make_unique<Names>(loop, node, world.names);
     return {};
 }
 

@@ -1,30 +1,47 @@
-// Keeps this node's name server told of what there is.
+// Keeps the zone of this node's name server up to date. It sends only the parts that have changed.
 #pragma once
 
 #include "node/host/alarm.h"
 #include "node/host/daemon/node.h"
 #include "node/host/dns/server.h"
-#include "node/host/faces/known_services.h"
 
+#include <cstdint>
+#include <map>
 #include <memory>
+#include <set>
+#include <string>
 
 namespace shoal::host {
 
 class Names {
 public:
     // All but the loop must outlive it.
-    Names(asio::io_context& loop, Node& node, Directory& directory, dns::Server& server)
-        : node_(node), directory_(directory), server_(server), pause_(loop) {
-        tell();
-    }
+    Names(asio::io_context& loop, Node& node, dns::Server& server);
 
 private:
-    void tell();
+    // What the zone depends on besides jobs, claims and registrations.
+    struct Nodes {
+        NodeId self{};
+        std::map<NodeId, std::string> addresses{};
+        std::map<NodeId, std::string> names{};
+        std::map<NodeId, Standing> standings{};
+        friend bool operator==(const Nodes&, const Nodes&) = default;
+    };
+
+    [[nodiscard]] static Nodes nodes_of(const agent::Agent& agent);
+
+    void update_and_wait();
+    void update(const agent::Agent& agent);
+    // Starts a zone that has the nodes alone.
+    [[nodiscard]] dns::Known begin_zone();
 
     Node& node_;
-    Directory& directory_;
     dns::Server& server_;
     Alarm pause_;
+    catalog::ZoneOptions options_;
+    Nodes nodes_;
+    std::uint64_t jobs_read_ = 0;         // the position in the view's changed jobs
+    std::uint64_t registered_as_of_ = 0;  // the last change that the registered part follows
     std::shared_ptr<Names*> alive_ = std::make_shared<Names*>(this);
 };
 

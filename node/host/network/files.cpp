@@ -88,6 +88,17 @@ Result<void> overwrite(const std::string& path, std::string_view content) {
     return write_all(file.get(), content, path);
 }
 
+Result<void> write_over(const std::string& path, const std::string& text) {
+    const Descriptor file{::open(path.c_str(), O_WRONLY | O_CLOEXEC | O_NOFOLLOW)};
+    if (!file.open()) return fail(system_error("writing " + path, errno));
+    const auto put = ::pwrite(file.get(), text.data(), text.size(), 0);
+    if (put != static_cast<ssize_t>(text.size())) {
+        return fail(system_error("writing " + path, put < 0 ? errno : ENOSPC));
+    }
+    if (::ftruncate(file.get(), put) != 0) return fail(system_error("cutting " + path, errno));
+    return {};
+}
+
 Result<void> replace_file(const std::string& path, std::string_view content) {
     const std::string fresh = path + ".new";
     {

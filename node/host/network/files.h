@@ -41,6 +41,9 @@ private:
 [[nodiscard]] Result<std::string> read_file(const std::string& path);
 // Into an existing file, in one write: sysctls.
 [[nodiscard]] Result<void> overwrite(const std::string& path, std::string_view content);
+// For a file that is mounted into a container. It is written over and then cut to length, so
+// whoever reads meanwhile finds at least what both texts have.
+[[nodiscard]] Result<void> write_over(const std::string& path, const std::string& text);
 // A crash leaves the old file or the new one. Mode 0600.
 [[nodiscard]] Result<void> replace_file(const std::string& path, std::string_view content);
 // Missing is fine.

@@ -3,10 +3,10 @@
 #include "node/host/network/files.h"
 
 #include <algorithm>
-#include <cerrno>
-#include <fcntl.h>
+#include <iterator>
+#include <set>
+#include <sstream>
 #include <string_view>
-#include <unistd.h>
 
 namespace shoal::network {
 namespace {
@@ -18,23 +18,15 @@ constexpr std::string_view kServices =
 constexpr std::string_view kCallers = "# where connections come from, kept up to date likewise\n";
 constexpr std::string_view kEnd = "# up to here\n";
 
-std::string lines_of(const std::vector<HostName>& names) {
+// Leaves out the names that stand in `before`: `hostname -i` would print two addresses.
+std::string lines_of(const std::vector<HostName>& names, const std::string& before = {}) {
+    std::istringstream words{before};
+    const std::set<std::string> taken{std::istream_iterator<std::string>{words}, {}};
     std::string out;
-    for (const HostName& entry : names)
-        out += to_string(entry.address) + "\t" + entry.name + "\n";
-    return out;
-}
-
-// Over what is there and then cut to length: whoever reads meanwhile finds at least what both have.
-Result<void> write_over(const std::string& path, const std::string& text) {
-    const Descriptor file{::open(path.c_str(), O_WRONLY | O_CLOEXEC | O_NOFOLLOW)};
-    if (!file.open()) return fail(system_error("writing " + path, errno));
-    const auto put = ::pwrite(file.get(), text.data(), text.size(), 0);
-    if (put != static_cast<ssize_t>(text.size())) {
-        return fail(system_error("writing " + path, put < 0 ? errno : ENOSPC));
+    for (const HostName& entry : names) {
+        if (!taken.contains(entry.name)) out += to_string(entry.address) + "\t" + entry.name + "\n";
     }
-    if (::ftruncate(file.get(), put) != 0) return fail(system_error("cutting " + path, errno));
-    return {};
+    return out;
 }
 
 }  // namespace
@@ -48,18 +40,18 @@ std::string with_services(const std::string& text, const std::vector<HostName>& 
         end == std::string::npos ? std::string{} : text.substr(end + kEnd.size());
     if (services.empty() && callers.empty()) return out + behind;
     if (!out.empty() && out.back() != '\n') out += '\n';
-    if (!services.empty()) out.append(kServices).append(lines_of(services));
+    if (!services.empty()) out += std::string{kServices} + lines_of(services, out);
     if (!callers.empty()) out.append(kCallers).append(lines_of(callers));
     return out.append(kEnd).append(behind);
 }
 
-Result<void> refresh_hosts(const std::string& path, const std::vector<HostName>& services,
-                           const std::vector<HostName>& callers) {
-    const auto old = read_file(path);
+Result<std::string> refresh_hosts(const std::string& path, const std::vector<HostName>& services,
+                                  const std::vector<HostName>& callers) {
+    auto old = read_file(path);
     if (!old) return fail(old.error());
     const std::string fresh = with_services(*old, services, callers);
-    if (fresh == *old) return {};
-    return write_over(path, fresh);
+    if (fresh == *old) return old;
+    return write_over(path, fresh).map([&] { return fresh; });
 }
 
 }  // namespace shoal::network

@@ -18,9 +18,9 @@ namespace shoal::network {
                                         const std::vector<HostName>& services,
                                         const std::vector<HostName>& callers = {});
 
-// Brings a container's file up to date; touches it only if anything changes.
-[[nodiscard]] Result<void> refresh_hosts(const std::string& path,
-                                         const std::vector<HostName>& services,
-                                         const std::vector<HostName>& callers = {});
+// Brings a container's file up to date; touches it only if anything changes. Returns its text.
+[[nodiscard]] Result<std::string> refresh_hosts(const std::string& path,
+                                                const std::vector<HostName>& services,
+                                                const std::vector<HostName>& callers = {});
 
 }  // namespace shoal::network

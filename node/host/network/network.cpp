@@ -319,8 +319,17 @@ std::vector<Mapping> Network::mappings() const {
 }
 
 Wire Network::wire_of(const Record& record) const {
-    return {record.container, link_name(names_, bridge_.subnet, record.address),
-            run_.namespace_path(record.container), record.address};
+    Wire out{record.container, link_name(names_, bridge_.subnet, record.address),
+             run_.namespace_path(record.container), record.address};
+    if (!tunnel_.is_enabled()) return out;
+    // The pool covers the nodes that join later.
+    const Subnet pool = pool_around(bridge_.subnet);
+    out.tunnelled = {bridge_.services, pool};
+    for (const Peer& peer : tunnel_.routed()) {
+        if (!pool.contains(peer.subnet.base)) out.tunnelled.push_back(peer.subnet);
+    }
+    out.tunnel_mtu = tunnel_.mtu(bridge_.mtu);
+    return out;
 }
 
 Attachment Network::attachment_of(const Record& record) const {

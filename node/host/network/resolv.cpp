@@ -2,7 +2,9 @@
 
 #include "node/host/network/files.h"
 
+#include <algorithm>
 #include <sstream>
+#include <string_view>
 
 namespace shoal::network {
 namespace {
@@ -12,7 +14,6 @@ constexpr std::size_t kServersMax = 3;
 
 struct Parsed {
     std::vector<std::string> usable{};  // servers a container can reach
-    std::size_t unusable = 0;
     std::vector<std::string> others{};  // search, domain, options: lines kept as they are
 };
 
@@ -28,8 +29,6 @@ Parsed parse(const std::string& text) {
             const auto address = parse_ipv4(value);
             if (address && !address->is_loopback() && !address->is_any()) {
                 out.usable.push_back(value);
-            } else {
-                ++out.unusable;
             }
         } else if (word == "search" || word == "domain" || word == "options") {
             out.others.push_back(line);
@@ -38,11 +37,13 @@ Parsed parse(const std::string& text) {
     return out;
 }
 
-std::string joined(const std::vector<std::string>& words) {
-    std::string out;
-    for (const std::string& word : words)
-        out += (out.empty() ? "" : ", ") + word;
-    return out;
+std::string line_of(const std::string& word, const std::vector<std::string>& values) {
+    if (values.empty()) return {};
+    std::string out = word;
+    for (const std::string& value : values) {
+        out += " " + value;
+    }
+    return out + "\n";
 }
 
 std::string read_or_empty(const std::string& path) {
@@ -51,67 +52,41 @@ std::string read_or_empty(const std::string& path) {
 
 }  // namespace
 
-ResolvConf resolv_conf(const ResolvSources& sources) {
-    const Parsed etc = parse(sources.etc);
-    ResolvConf out;
-    out.servers = etc.usable;
-    std::vector<std::string> others = etc.others;
-    if (out.servers.empty()) {
-        const Parsed upstream = parse(sources.upstream);
-        out.servers = upstream.usable;
-        if (others.empty()) others = upstream.others;
-        out.remark =
-            "the host's name servers cannot be reached from containers; they use its "
-            "resolver's own: " +
-            joined(out.servers);
-    }
-    if (out.servers.empty()) {
-        out.servers = sources.fallback;
-        out.remark = "the host names no name server that containers can reach; they use " +
-                     joined(out.servers);
-    }
-    if (out.servers.size() > kServersMax) out.servers.resize(kServersMax);
-    for (const std::string& server : out.servers)
-        out.text += "nameserver " + server + "\n";
-    for (const std::string& line : others)
-        out.text += line + "\n";
+std::vector<std::string> direct_servers(const ResolvSources& sources,
+                                        const std::vector<std::string>& wished) {
+    if (!wished.empty()) return wished;
+    auto out = parse(sources.etc).usable;
+    if (out.empty()) out = parse(sources.upstream).usable;
+    if (out.size() > kServersMax) out.resize(kServersMax);
     return out;
 }
 
-std::string with_server(const std::string& text, const std::string& server) {
-    std::string out = "nameserver " + server + "\n";
-    std::size_t servers = 1;
-    std::istringstream lines{text};
-    for (std::string line; std::getline(lines, line);) {
-        if (line.starts_with("nameserver") && ++servers > kServersMax) continue;
-        out += line + "\n";
-    }
-    return out;
-}
-
-std::string with_wishes(const std::string& text, const ResolverWish& wish) {
-    const bool no_search = wish.search == std::vector<std::string>{"."};
+std::string resolv_conf(const ResolvSources& sources, const ResolverWish& wish) {
     std::string out;
-    const auto line = [&](const std::string& word, const std::vector<std::string>& values) {
-        if (values.empty()) return;
-        out += word;
-        for (const std::string& value : values)
-            out += " " + value;
-        out += "\n";
-    };
-    for (const std::string& server : wish.servers)
-        line("nameserver", {server});
-    std::istringstream lines{text};
-    for (std::string kept; std::getline(lines, kept);) {
-        const auto word = kept.substr(0, kept.find_first_of(" \t"));
-        const bool replaced = word == "nameserver" ? !wish.servers.empty()
-                              : word == "options"  ? !wish.options.empty()
-                                                   : !wish.search.empty();
-        if (!replaced) out += kept + "\n";
+    for (const std::string& server : wish.servers) {
+        out += line_of("nameserver", {server});
     }
-    if (!no_search) line("search", wish.search);
-    line("options", wish.options);
-    return out;
+    for (const std::string& line : parse(sources.etc).others) {
+        const auto& instead =
+            line.find("options") == line.find_first_not_of(" \t") ? wish.options : wish.search;
+        if (instead.empty()) out += line + "\n";
+    }
+    if (wish.search != std::vector<std::string>{"."}) out += line_of("search", wish.search);
+    return out + line_of("options", wish.options);
+}
+
+std::string with_servers_behind(const std::string& text, const std::string& first,
+                                const std::vector<std::string>& servers) {
+    std::string out = line_of("nameserver", {first});
+    if (!text.starts_with(out)) return text;
+    auto rest = std::string_view{text}.substr(out.size());
+    while (rest.starts_with("nameserver")) {
+        rest.remove_prefix(std::min(rest.find('\n'), rest.size() - 1) + 1);
+    }
+    for (std::size_t i = 0; i < std::min(servers.size(), kServersMax - 1); ++i) {
+        out += line_of("nameserver", {servers[i]});
+    }
+    return out.append(rest);
 }
 
 ResolvSources read_resolv_sources(const std::string& etc, const std::string& upstream) {

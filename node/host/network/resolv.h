@@ -1,8 +1,8 @@
 // What a container finds in /etc/resolv.conf and /etc/hosts.
 //
-// A loopback name server of the host (a stub such as 127.0.0.53) is a loopback of the container
-// when read inside it, where nobody listens. The stub's own upstream servers take its place, or,
-// if there are none, servers that are named openly.
+// A container lists one name server, the agent's. Programs such as nginx ask all that are listed in
+// turn and believe each "no such name", so the host's servers are listed only while the agent's
+// does not answer.
 #pragma once
 
 #include "node/base/result.h"
@@ -17,22 +17,7 @@ namespace shoal::network {
 struct ResolvSources {
     std::string etc{};       // /etc/resolv.conf
     std::string upstream{};  // /run/systemd/resolve/resolv.conf; empty where there is none
-    std::vector<std::string> fallback{"9.9.9.9", "1.1.1.1"};
 };
-
-struct ResolvConf {
-    std::string text{};
-    std::vector<std::string> servers{};
-    // How `servers` differ from the host's, for the log; empty: they do not.
-    std::string remark{};
-};
-
-// IPv6 servers are left out too: a container has no IPv6. Searches and options stay.
-[[nodiscard]] ResolvConf resolv_conf(const ResolvSources& sources);
-
-// The text of a resolv.conf with a server that is asked before the others. These stay for when it
-// does not answer.
-[[nodiscard]] std::string with_server(const std::string& text, const std::string& server);
 
 // What a job wants instead of the node's; empty: the node's.
 struct ResolverWish {
@@ -41,8 +26,19 @@ struct ResolverWish {
     std::vector<std::string> options{};
 };
 
-// The text of a resolv.conf with what is wished in the place of what stands there.
-[[nodiscard]] std::string with_wishes(const std::string& text, const ResolverWish& wish);
+// Returns the servers that a container can ask itself: those of the job, or else the host's without
+// loopback and IPv6. The servers behind the stub of systemd-resolved take its place.
+[[nodiscard]] std::vector<std::string> direct_servers(const ResolvSources& sources,
+                                                      const std::vector<std::string>& wished);
+
+// Returns the text of a resolv.conf: the servers of `wish`, with its search domains and options or
+// else the host's.
+[[nodiscard]] std::string resolv_conf(const ResolvSources& sources, const ResolverWish& wish);
+
+// Returns the text with these servers, and no others, right behind `first`. A text that does not
+// begin with that server is somebody else's, and stays as it is.
+[[nodiscard]] std::string with_servers_behind(const std::string& text, const std::string& first,
+                                              const std::vector<std::string>& servers);
 
 // Reads the host's files. A file that is missing counts as empty.
 [[nodiscard]] ResolvSources read_resolv_sources(

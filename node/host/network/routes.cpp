@@ -76,6 +76,17 @@ Result<void> add_default_route(Netlink& kernel, Ipv4 gateway) {
     return kernel.tell(message, "adding the default route");
 }
 
+Result<void> add_route_with_mtu(Netlink& kernel, const Subnet& destination, Ipv4 gateway,
+                                unsigned mtu) {
+    rtmsg info = main_table(RT_SCOPE_UNIVERSE, RTN_UNICAST);
+    info.rtm_protocol = RTPROT_STATIC;
+    auto message = with_route({RTM_NEWROUTE, NLM_F_CREATE | NLM_F_REPLACE}, info, {destination});
+    message.u32_network(RTA_GATEWAY, gateway.value).nested(RTA_METRICS, [&](Message& metrics) {
+        metrics.u32(RTAX_MTU, mtu);
+    });
+    return kernel.tell(message, "adding the route to " + to_string(destination));
+}
+
 Result<void> set_neighbour(Netlink& kernel, int link, Ipv4 address, const std::string& hardware) {
     ndmsg info{};
     info.ndm_family = AF_INET;

@@ -27,6 +27,9 @@ struct Route {
 [[nodiscard]] Result<bool> add_route(Netlink& kernel, const Route& route);
 [[nodiscard]] Result<void> remove_route(Netlink& kernel, const Route& route);
 [[nodiscard]] Result<void> add_default_route(Netlink& kernel, Ipv4 gateway);
+// Packets to `destination` are at most `mtu` bytes long, whatever the link allows.
+[[nodiscard]] Result<void> add_route_with_mtu(Netlink& kernel, const Subnet& destination,
+                                              Ipv4 gateway, unsigned mtu);
 
 // For ever, so that nobody is asked by ARP.
 [[nodiscard]] Result<void> set_neighbour(Netlink& kernel, int link, Ipv4 address,

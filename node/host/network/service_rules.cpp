@@ -91,8 +91,13 @@ Lines service_chain(const Translation& one) {
     for (const auto& [port, targets] : one.ports) {
         out.push_back(at_port(port) + " dnat ip to " + destination(targets));
     }
-    if (!one.any.empty())
-        out.push_back("meta l4proto { tcp, udp } dnat ip to " + destination(one.any));
+    if (!one.any.empty()) {
+        out.push_back("meta l4proto { tcp, udp, icmp } dnat ip to " + destination(one.any));
+    } else if (!one.ports.empty()) {
+        // Without the tunnel, the node of a replica answers pings for it.
+        const Ipv4 node = one.ports.begin()->second.front().address;
+        out.push_back("meta l4proto icmp dnat ip to " + to_string(node));
+    }
     return out;
 }
 

@@ -21,6 +21,12 @@ constexpr Subnet kForServices{{0x0ad00000}, 20};  // 10.208.0.0/20
 
 }  // namespace
 
+Subnet pool_around(const Subnet& subnet) {
+    const auto* pool =
+        std::ranges::find_if(kPools, [&](const Subnet& one) { return one.contains(subnet.base); });
+    return pool == kPools.end() ? subnet : *pool;
+}
+
 const Taken* overlapping(const Subnet& wanted, const std::vector<Taken>& taken) {
     const auto found = std::ranges::find_if(taken, [&](const Taken& other) {
         return other.subnet.prefix > kDefaultLikePrefix && other.subnet.overlaps(wanted);

@@ -32,6 +32,9 @@ inline constexpr unsigned kServicesPrefix = 22;
 [[nodiscard]] std::optional<Subnet> choose_service_subnet(std::uint64_t seed,
                                                           const std::vector<Taken>& taken);
 
+// Returns the pool that nodes choose such subnets from, or the subnet itself if it is in none.
+[[nodiscard]] Subnet pool_around(const Subnet& subnet);
+
 // Null: `wanted` is free.
 [[nodiscard]] const Taken* overlapping(const Subnet& wanted, const std::vector<Taken>& taken);
 

@@ -181,8 +181,8 @@ bool Tunnel::note_reached() {
     return true;
 }
 
-unsigned Tunnel::mtu() const {
-    unsigned smallest = uplink_mtu_;
+unsigned Tunnel::mtu(unsigned assumed_uplink) const {
+    unsigned smallest = uplink_mtu_ == 0 ? assumed_uplink : uplink_mtu_;
     for (const Peer& peer : routed_) {
         if (!peer.dead) smallest = std::min(smallest, peer.mtu);
     }

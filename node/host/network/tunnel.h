@@ -48,13 +48,17 @@ public:
 
     [[nodiscard]] TunnelState state() const;
 
+    [[nodiscard]] bool is_enabled() const { return plan_.end.port != 0; }
+
+    // `assumed_uplink` counts until ensure() has found the link to the other nodes.
+    [[nodiscard]] unsigned mtu(unsigned assumed_uplink = 0) const;
+
 private:
     [[nodiscard]] Result<std::string> build(Netlink& kernel);
     [[nodiscard]] Result<int> ensure_link(Netlink& kernel);
     [[nodiscard]] Result<void> open_echoes();
     void choose_peers(const std::vector<Route>& of_others);
     bool note_reached();
-    [[nodiscard]] unsigned mtu() const;
 
     TunnelPlan plan_;
     std::optional<std::vector<Peer>> wanted_;

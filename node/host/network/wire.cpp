@@ -30,19 +30,29 @@ Result<void> set_own_address(Netlink& kernel, const Subnet& subnet, int link, Ip
     return {};
 }
 
-Result<void> configure_inside(const Subnet& subnet, Ipv4 address) {
+Result<void> add_tunnel_routes(Netlink& kernel, const Wire& wire, Ipv4 gateway) {
+    for (const Subnet& far : wire.tunnelled) {
+        if (auto added = add_route_with_mtu(kernel, far, gateway, wire.tunnel_mtu); !added) {
+            return added;
+        }
+    }
+    return {};
+}
+
+Result<void> configure_inside(const Subnet& subnet, const Wire& wire) {
     auto kernel = Netlink::routing();
     if (!kernel) return fail(kernel.error());
     const auto link = index_of(*kernel, kInside);
     if (!link) return fail(link.error());
     const Ipv4 gateway = subnet.gateway();
     return set_up(*kernel, *link)
-        .and_then([&] { return set_own_address(*kernel, subnet, *link, address); })
+        .and_then([&] { return set_own_address(*kernel, subnet, *link, wire.address); })
         .and_then([&] { return set_neighbour(*kernel, *link, gateway, hardware_address(gateway)); })
         .and_then([&] {
             return add_route(*kernel, {{gateway, 32}, *link});
         })
-        .and_then([&](bool /*is_new*/) { return add_default_route(*kernel, gateway); });
+        .and_then([&](bool /*is_new*/) { return add_default_route(*kernel, gateway); })
+        .and_then([&] { return add_tunnel_routes(*kernel, wire, gateway); });
 }
 
 Route route_of(const BridgePlan& plan, const Wire& wire, int link) {
@@ -101,7 +111,7 @@ Result<void> configure(Netlink& kernel, const BridgePlan& plan, const Wire& wire
     const auto link = index_of(kernel, wire.link);
     if (!link) return fail(link.error());
     if (const auto set = ensure_switches(wire.link); !set) return fail(set.error());
-    const auto inside = [&] { return configure_inside(plan.subnet, wire.address); };
+    const auto inside = [&] { return configure_inside(plan.subnet, wire); };
     const auto peer = hardware_address(wire.address);
     return set_up_as(kernel, *link, hardware_address(plan.subnet.gateway()),
                      "shoal container " + wire.container)

@@ -13,6 +13,10 @@ struct Wire {
     std::string link{};  // name of the host's end
     std::string namespace_path{};
     Ipv4 address{};
+    // Packets to these may pass the tunnel. Without its MTU on their routes, the first large
+    // datagram in each direction would be lost.
+    std::vector<Subnet> tunnelled{};
+    unsigned tunnel_mtu = 0;
 };
 
 // The container's end is called so inside.

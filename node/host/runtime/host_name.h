@@ -1,6 +1,7 @@
 // The name of a replica where only letters, digits and dashes will do.
 #pragma once
 
+#include "node/base/hash.h"
 #include "placement/claim.h"
 
 #include <string>
@@ -26,9 +27,20 @@ namespace shoal::host {
     return out.empty() ? "job" : out;
 }
 
-// What a program inside sees as the name of its host: "project-web-2".
+// What a program inside sees as the name of its host: "project-web-2". A job's name that has to be
+// shortened ends in a hash of the whole, so that it stays distinct.
 [[nodiscard]] inline std::string hostname_of(const placement::SlotId& slot) {
-    return dashed(slot.job, 50) + "-" + std::to_string(slot.index);
+    constexpr std::size_t kLongest = 50;
+    constexpr std::size_t kHashDigits = 8;
+    auto name = dashed(slot.job, std::string::npos);
+    if (name.size() > kLongest) {
+        name = dashed(slot.job, kLongest - kHashDigits - 1) + "-";
+        auto hash = siphash({}, to_bytes(slot.job));
+        for (std::size_t i = 0; i < kHashDigits; ++i, hash >>= 4U) {
+            name += std::string_view{"0123456789abcdef"}[hash & 15U];
+        }
+    }
+    return name + "-" + std::to_string(slot.index);
 }
 
 }  // namespace shoal::host

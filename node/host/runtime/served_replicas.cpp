@@ -20,6 +20,23 @@ void let_stay(ServedReplica replica, NamedService& service) {
     }
 }
 
+// New connections go to the replicas of the least rank. A health check may call its own service, so
+// health must not decide whether a service can be reached at all.
+auto rank_of(const catalog::Candidate& one) {
+    return std::tuple{!one.is_healthy(), one.claim->state == placement::ClaimState::Draining,
+                      one.trust};
+}
+
+// Compose counts containers from 1: "shop_web_1" before version 2, "shop-web-1" since. That is the
+// host name of slot 1 here, so slot 0 takes the number after the last slot.
+std::vector<std::string> aliases_of_slot(const job::Spec& spec, std::uint32_t index) {
+    auto underscored = spec.name + "_" + std::to_string(index + 1);
+    std::ranges::replace(underscored, '/', '_');
+    std::vector out{hostname_of({spec.name, index}), std::move(underscored)};
+    if (index == 0) out.push_back(hostname_of({spec.name, spec.replicas}));
+    return out;
+}
+
 // Of two replicas of one slot the lesser has its name.
 auto order_in_slot(const catalog::Candidate& one) {
     return std::tuple{one.claim->state == placement::ClaimState::Draining,
@@ -68,9 +85,11 @@ ServedReplica ServedReplicas::replica_of(const catalog::Candidate& from) const {
 }
 
 void ServedReplicas::add(const std::vector<catalog::Candidate>& all, NamedService& service) const {
-    const auto needed = catalog::trust_needed(all);
+    if (all.empty()) return;
+    const auto best = rank_of(*std::ranges::min_element(all, {}, rank_of));
+    service.is_unhealthy = std::ranges::none_of(all, &catalog::Candidate::is_healthy);
     for (const auto& one : all) {
-        if (one.is_healthy() && one.trust == needed) {
+        if (rank_of(one) == best) {
             service.replicas.push_back(replica_of(one));
         } else if (one.is_healthy() && one.trust == catalog::Trust::Less) {
             service.staying.push_back(replica_of(one));
@@ -90,7 +109,7 @@ void ServedReplicas::add_slots(const job::Spec& spec, std::vector<NamedService>&
             .append(job::service_of(spec.name))
             .append(".")
             .append(job::project_of(spec.name));
-        slots.push_back({.name = std::move(name), .aliases = {hostname_of({spec.name, index})}});
+        slots.push_back({.name = std::move(name), .aliases = aliases_of_slot(spec, index)});
     }
     auto all = candidates(spec.name);
     std::sort(all.begin(), all.end(),

@@ -31,6 +31,8 @@ struct NamedService {
     // Replicas that get no new connections and keep those they have: nothing proves that they have
     // ended.
     std::vector<ServedReplica> staying{};
+    bool is_single = false;     // the job wants no replica but one, or none on another node
+    bool is_unhealthy = false;  // no replica is healthy, and `replicas` are those that run
     friend bool operator==(const NamedService&, const NamedService&) = default;
 };
 
@@ -69,7 +71,8 @@ struct NetworkPeer {
 
 // Replicas are those that are healthy on nodes nobody suspects; only where a service has none,
 // those on suspects, and only where it has none of these either, those last heard healthy on nodes
-// that do not answer. A certified death ends them all. ServiceIndex makes the table.
+// that do not answer. Without any healthy replica they are those that run. A certified death ends
+// them all. ServiceIndex makes the table.
 struct ServiceTable {
     std::vector<NamedProject> projects{};            // those with containers here
     std::vector<std::string> members{};              // addresses of the other nodes, sorted
