@@ -101,7 +101,6 @@ private:
 
 struct BuildArguments {
     ComposeWords words{};
-    std::vector<std::string> services{};
     bool no_cache = false;
     bool pull = false;
 };
@@ -127,16 +126,23 @@ Outcome<void> check_keys(const ComposeFile& file, const Service& service) {
     for (const auto& finding : file.refused) {
         if (!compose::lies_within(finding.path, {"services", service.name, "build"})) continue;
         return failed({Exit::Failed, "build " + service.name,
-                       compose::to_string(finding.path) + ": " + std::string{finding.why},
+                       compose::to_string(finding.path) + ": " + finding.why,
                        "without it: --allow-ignored " + compose::to_string(finding.path)});
     }
     return {};
 }
 
 Outcome<Exit> build(Context& context, const BuildArguments& arguments) {
+    const auto& names = arguments.words.services;
+    for (const auto& name : names) {
+        if (name != "." && name != ".." && name.find('/') == std::string::npos) continue;
+        return failed({Exit::Usage, "build " + name,
+                       "'build' takes a service of a Compose file, not a folder",
+                       shell_line({"docker", "build", "-t", "NAME", name}) +
+                           " && docker save NAME | shoal image load -"});
+    }
     auto file = load_compose_file(context, arguments.words);
     if (!file) return failed(file.error());
-    const auto& names = arguments.services;
     if (auto known = check_names(*file, names); !known) return failed(known.error());
     Building building{context, *file};
     auto images = Json::array();
@@ -224,7 +230,7 @@ void add_build_command(Program& program) {
     auto command = program.command(
         program.root(), "build", "build a Compose file's images, and hand them to the cluster",
         [arguments](Context& context) { return build(context, *arguments); });
-    command.add_option("SERVICE", arguments->services, "default: all that have a 'build'");
+    command.add_option("SERVICE", arguments->words.services, "default: all that have a 'build'");
     auto& words = arguments->words;
     add_file_options(command, words, "-f,--file");  // what stands alone is a service
     add_key_options(command, words);

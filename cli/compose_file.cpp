@@ -4,12 +4,15 @@
 #include "cli/files.h"
 #include "cli/refused_keys.h"
 #include "cli/text.h"
+#include "node/compose/paths.h"
+#include "node/compose/render.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <filesystem>
 #include <iterator>
+#include <sys/stat.h>
 #include <system_error>
 #include <utility>
 
@@ -42,6 +45,13 @@ Result<std::vector<std::string>> files_below(const fs::path& folder) {
     return out;
 }
 
+std::optional<compose::FileStatus> file_status_of(const fs::path& path) {
+    struct stat facts {};
+
+    if (::stat(path.c_str(), &facts) != 0) return std::nullopt;
+    return compose::FileStatus{facts.st_uid, facts.st_gid, facts.st_mode & 07777U};
+}
+
 Outcome<compose::Source> source_of(Context& context, const ComposeWords& words,
                                    const ComposePlace& place) {
     const auto folder = full_path(place.folder);
@@ -58,6 +68,13 @@ Outcome<compose::Source> source_of(Context& context, const ComposeWords& words,
     for (auto& file : env_files) {
         file = full_path(file).string();
     }
+    const auto locate = [folder, home = context.world.variable("HOME")](const std::string& path) {
+        return folder / compose::expand_home(path, home);
+    };
+    std::vector<compose::Path> ignored;
+    for (const auto& text : words.allowed) {  // judge_keys() reports a malformed one.
+        if (auto path = compose::parse_path(text)) ignored.push_back(std::move(*path));
+    }
     return compose::Source{
         .text = std::move(texts.front().text),
         .folder = folder.filename().string(),
@@ -65,19 +82,16 @@ Outcome<compose::Source> source_of(Context& context, const ComposeWords& words,
         .environment = context.world.environment,
         .env_files = std::move(env_files),
         .profiles = {words.profiles.begin(), words.profiles.end()},
-        .read = [folder](const std::string& path) { return read_file((folder / path).string()); },
-        .is_program =
-            [folder](const std::string& path) {
-                std::error_code ignored;
-                const auto mode = fs::status(folder / path, ignored).permissions();
-                return (mode & fs::perms::owner_exec) != fs::perms::none;
-            },
-        .list = [folder](const std::string& path) { return files_below(folder / path); },
+        .read = [locate](const std::string& path) { return read_file(locate(path).string()); },
+        .status = [locate](const std::string& path) { return file_status_of(locate(path)); },
+        .list = [locate](const std::string& path) { return files_below(locate(path)); },
         .directory = folder.string(),
         .name = texts.front().name,
         .beside = place.folder == "." ? std::string{} : place.folder,
         .overrides = {std::make_move_iterator(texts.begin() + 1),
-                      std::make_move_iterator(texts.end())}};
+                      std::make_move_iterator(texts.end())},
+        .services = words.services,
+        .ignored = std::move(ignored)};
 }
 
 Failure wrong(const ComposePlace& place, const std::vector<compose::Problem>& problems) {
@@ -114,7 +128,7 @@ void add_key_options(Command& command, ComposeWords& words) {
     add("--allow-ignored", words.allowed,
         "go without a key that is refused: services.web.volumes, services.*.expose; repeatable",
         "PATH");
-    command.add_flag("--strict", words.strict, "refuse what can be ignored without harm, too");
+    command.add_flag("--strict", words.strict, "refuse the keys that would be ignored, too");
 }
 
 std::string typed_again(const ComposeWords& words) {
@@ -142,6 +156,24 @@ Outcome<ComposeFile> load_compose_file(Context& context, const ComposeWords& wor
                     .project = std::move(*project)};
     if (auto done = judge_keys(out, words); !done) return failed(done.error());
     return out;
+}
+
+Outcome<void> validate_jobs(const ComposeFile& file) {
+    std::vector<std::string> lines;
+    for (const auto& service : file.project.services) {
+        auto spec = compose::spec_of(file.project, service, {});
+        for (auto& mount : spec.container.mounts) {
+            // Most folders of the host become volumes before a node sees the job.
+            if (mount.kind == job::MountKind::Bind) mount.source = "/";
+        }
+        const auto valid = job::validate(spec);
+        if (valid) continue;
+        const auto& name = file.project.files.at(static_cast<std::size_t>(service.mark.file));
+        lines.push_back(fmt::format("{}: services.{}: {}", compose::place(name, service.mark),
+                                    service.name, valid.error().detail));
+    }
+    if (lines.empty()) return {};
+    return failed({Exit::Failed, "read " + file.file, join(lines, "\n"), {}});
 }
 
 Outcome<ProjectName> project_name(Context& context, const ComposeWords& words) {

@@ -17,8 +17,9 @@ struct ComposeWords {
     std::string project{};
     std::vector<std::string> profiles{};
     std::vector<std::string> env_files{};
-    std::vector<std::string> allowed{};  // paths of refused keys to go without
-    bool strict = false;                 // refuse what is harmless too
+    std::vector<std::string> allowed{};   // paths of refused keys to go without
+    bool strict = false;                  // refuse what is harmless too
+    std::vector<std::string> services{};  // those that the command is about; none: all
 };
 
 struct ComposeFile {
@@ -39,6 +40,9 @@ void add_key_options(Command& command, ComposeWords& words);  // what to do with
 
 // Reads it and judges its keys. What is wrong with it is one failure with a line each.
 Outcome<ComposeFile> load_compose_file(Context& context, const ComposeWords& words);
+
+// Fails for a service that a node would refuse as a job, so that nothing is written before that.
+Outcome<void> validate_jobs(const ComposeFile& file);
 
 struct ProjectName {
     std::string name{};

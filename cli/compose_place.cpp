@@ -87,6 +87,16 @@ std::string ComposePlace::shown() const {
     return out;
 }
 
+bool is_service_argument(const std::string& word) {
+    const bool is_path = word.empty() || word == "-" || word.starts_with('.') ||
+                         word.find('/') != std::string::npos || word.ends_with(".yaml") ||
+                         word.ends_with(".yml") || word.ends_with(".json");
+    if (is_path) return false;
+    std::error_code ignored;
+    if (fs::is_directory(word, ignored)) return those_in(word, kUsualNames).empty();
+    return !fs::exists(word, ignored);
+}
+
 Outcome<ComposePlace> find_compose_files(const Context& context, const ComposeWords& words) {
     const bool is_empty = std::count(words.files.begin(), words.files.end(), "") > 0;
     if (words.has_file && (words.files.empty() || is_empty)) {

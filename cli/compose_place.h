@@ -21,6 +21,10 @@ struct ComposePlace {
 // "standard input" for "-".
 [[nodiscard]] std::string shown_file(const std::string& file);
 
+// Whether an argument is to be taken for the name of a service. It is a file if it looks like a
+// path, if there is such a file, or if it is a folder with a Compose file.
+[[nodiscard]] bool is_service_argument(const std::string& word);
+
 Outcome<ComposePlace> find_compose_files(const Context& context, const ComposeWords& words);
 
 }  // namespace shoal::cli

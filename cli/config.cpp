@@ -6,6 +6,7 @@
 #include "cli/build.h"
 #include "cli/commands.h"
 #include "cli/compose_file.h"
+#include "cli/project_selection.h"
 #include "cli/refused_keys.h"
 #include "cli/table.h"
 #include "cli/text.h"
@@ -45,10 +46,12 @@ void tell_origins(const compose::Project& project, View& view) {
 }
 
 Outcome<Exit> config(Context& context, const ConfigArguments& arguments) {
-    const auto file = load_compose_file(context, arguments.words);
+    const auto file = load_selected_services(context, with_service_arguments(arguments.words));
     if (!file) return failed(file.error());
+    if (auto valid = validate_jobs(*file); !valid) return failed(valid.error());
     const auto refused = lines_of_refused(*file);
     tell_what_is_ignored(context, *file);
+    warn_of_ignored_keys(context, *file);
     if (context.talkative()) tell_what_is_built(context, *file);
     for (const auto line : split(refused, '\n')) {
         if (!line.empty()) context.world.err << printable(line) << '\n';
@@ -74,6 +77,7 @@ void add_config_command(Program& program) {
         program.root(), "config", "what a Compose file comes to, and what of it is not honoured",
         [arguments](Context& context) { return config(context, *arguments); }, {.local = true});
     add_file_options(command, arguments->words);
+    add_service_arguments(command, arguments->words);
     add_key_options(command, arguments->words);
     command.add_flag("--services", arguments->services, "the names of the services alone");
     command.add_flag("--origin", arguments->origin, "which file and line each value came from");

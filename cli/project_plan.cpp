@@ -8,6 +8,7 @@
 #include "node/compose/render.h"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 namespace shoal::cli {
@@ -52,18 +53,49 @@ bool is_same(const Json& a, const Json& b) {
     return nlohmann::json(a) == nlohmann::json(b);
 }
 
-// Every member we say stands there already; what else a node knows of the job is its own.
-bool is_as_wanted(const Json& wanted, const Json& existing, const Digests& digests) {
+// The entries of a member by name, where it has names: variables, labels, files by their targets.
+nlohmann::json entries_by_name(const std::string& key, const Json& value) {
+    if (key != "files") return value.is_object() ? nlohmann::json(value) : nlohmann::json::object();
+    auto out = nlohmann::json::object();
+    for (const auto& file : value) {
+        out[text_at(file, "target")] = nlohmann::json(file);
+    }
+    return out;
+}
+
+// Names what differs in a member. Values are never shown, since they may be passwords.
+void add_differences(const std::string& key, const Json& wanted, const Json& there,
+                     std::vector<std::string>& out) {
+    const auto a = entries_by_name(key, wanted);
+    const auto b = entries_by_name(key, there);
+    auto all = a;
+    all.update(b);
+    const auto before = out.size();
+    for (const auto& entry : all.items()) {
+        const auto& name = entry.key();
+        if (a.contains(name) && b.contains(name) && a[name] == b[name]) continue;
+        out.push_back(key);
+        out.back() += "." + name;
+    }
+    if (out.size() == before) out.push_back(key);
+}
+
+// Only the members we say are compared; what else a node knows of the job is its own.
+std::vector<std::string> differences_of(const Json& wanted, const Json& existing,
+                                        const Digests& digests) {
+    std::vector<std::string> out;
+    if (!is_same_image(text_at(wanted, "image"), text_at(existing, "image"), digests)) {
+        out.emplace_back("image");
+    }
     for (const auto& item : wanted.items()) {
         if (item.key() == "image") continue;
         const auto& told = member(existing, item.key().c_str());
         // An older node does not tell what it does not know.
         const auto& there = told.is_null() ? usual(item.key().c_str()) : told;
         const auto said = item.key() == "files" ? as_told(item.value(), there) : item.value();
-        if (!is_same(said, there)) return false;
+        if (!is_same(said, there)) add_differences(item.key(), said, there, out);
     }
-    if (!is_same_image(text_at(wanted, "image"), text_at(existing, "image"), digests)) return false;
-    return !is_set(existing, "conflict");
+    return out;
 }
 
 // Keeps the folder that a project was first brought up from. Another folder in its label would be
@@ -164,9 +196,10 @@ Outcome<std::vector<Step>> plan_project(const std::vector<Json>& wanted,
                  "shoal inspect " + name + "; shoal rm " + name + ", or another -p NAME"});
         }
         auto next = with_folder_of(job, *there);
-        const auto kind =
-            is_as_wanted(next, *there, digests) ? Step::Kind::Keep : Step::Kind::Change;
-        out.push_back({kind, name, std::move(next), count_at(*there, "generation"), *there});
+        auto differences = differences_of(next, *there, digests);
+        const bool same = differences.empty() && !is_set(*there, "conflict");
+        out.push_back({same ? Step::Kind::Keep : Step::Kind::Change, name, std::move(next),
+                       count_at(*there, "generation"), *there, std::move(differences)});
     }
     for (const auto& job : existing) {
         const auto name = text_at(job, "name");
@@ -174,6 +207,17 @@ Outcome<std::vector<Step>> plan_project(const std::vector<Json>& wanted,
         out.push_back({Step::Kind::Remove, name, job, count_at(job, "generation"), job});
     }
     return out;
+}
+
+bool replaces_containers(const Step& step) {
+    // The members of job::Template, as the API calls them.
+    constexpr auto kOfContainer = std::to_array<std::string_view>(
+        {"image", "entrypoint", "command", "environment", "labels", "cpus", "memory", "ports",
+         "expose", "stop_grace_ms", "init", "process", "mounts", "files", "health"});
+    return std::any_of(step.differences.begin(), step.differences.end(), [&](const auto& name) {
+        const auto key = name.substr(0, name.find('.'));
+        return std::find(kOfContainer.begin(), kOfContainer.end(), key) != kOfContainer.end();
+    });
 }
 
 std::size_t count_kept(const std::vector<Step>& steps) {

@@ -19,6 +19,8 @@ struct Step {
     Json job{};                    // as it shall be; as it is for one that goes
     std::uint64_t generation = 0;  // of the job that is there
     Json there{};                  // that job; nothing for a new one
+    // For a change, the members that differ: "restart", "environment.MODE", "files./etc/a.conf".
+    std::vector<std::string> differences{};
 };
 
 // "create", "change", "keep", "remove"
@@ -52,6 +54,9 @@ Outcome<void> check_folder(const std::vector<Json>& existing, const std::string&
 Outcome<std::vector<Step>> plan_project(const std::vector<Json>& wanted,
                                         const std::vector<Json>& existing, const Digests& digests,
                                         const std::string& project);
+
+// Whether one of the step's differences is part of what shapes a container.
+[[nodiscard]] bool replaces_containers(const Step& step);
 
 // How many unchanged services are shown. More would hide the changed ones.
 inline constexpr std::size_t kKeptShownMax = 10;

@@ -71,6 +71,17 @@ void branch(std::string& out, std::string_view what, const std::vector<std::stri
     out += fmt::format("    {:<8} {}\n", what, printable(join(items, ", ")));
 }
 
+// "restart, environment.MODE; its containers are replaced"
+std::vector<std::string> changes_of(const Step& step) {
+    auto out = step.differences;
+    if (out.size() > kPlacesMax) {
+        out.resize(kPlacesMax);
+        out.push_back(fmt::format("and {} more", step.differences.size() - kPlacesMax));
+    }
+    if (replaces_containers(step)) out.back() += "; its containers are replaced";
+    return out;
+}
+
 // "10.0.0.1:7373" -> "10.0.0.1"
 std::string host_of(const std::string& address) {
     return address.substr(0, address.rfind(':'));
@@ -122,6 +133,7 @@ std::string project_tree(const ComposeFile& file, const std::vector<Step>& steps
             branch(out, "ports", texts_at(job, "ports"));
             branch(out, "volumes", mounts_of(job, folders));
         }
+        branch(out, "changes", changes_of(step));
         branch(out, "now on", nodes_of(step.there));
     }
     if (too_many) out += fmt::format("  keep {} others as they are\n", kept);

@@ -11,8 +11,8 @@
 
 namespace shoal::cli {
 
-// A service a branch: image, replicas, ports, volumes, and the nodes it runs on now. `folders`: of
-// the host, and where they are.
+// A service a branch: image, replicas, ports, volumes, what changes, and the nodes it runs on now.
+// `folders`: of the host, and where they are.
 [[nodiscard]] std::string project_tree(const ComposeFile& file, const std::vector<Step>& steps,
                                        const std::vector<HostFolder>& folders = {});
 

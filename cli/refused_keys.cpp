@@ -101,10 +101,18 @@ void tell_what_is_ignored(Context& context, const ComposeFile& file) {
         lines.push_back(compose::to_string(file.file, remark));
     }
     for (const auto& finding : file.ignored) {
+        if (finding.treatment == compose::Treatment::Warned) continue;
         lines.push_back(line_of(file, finding, "ignored"));
     }
     for (const auto& line : lines) {
         context.world.err << printable(line) << '\n';
+    }
+}
+
+void warn_of_ignored_keys(Context& context, const ComposeFile& file) {
+    for (const auto& finding : file.ignored) {
+        if (finding.treatment != compose::Treatment::Warned) continue;
+        warn(context, line_of(file, finding, "ignored"));
     }
 }
 

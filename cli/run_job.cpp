@@ -41,6 +41,14 @@ Outcome<void> set_variable(Json& environment, const std::string& text, const std
     return {};
 }
 
+// Whether the value of a KEY=VALUE line has quotes or a comment, which `up` would remove.
+bool differs_under_compose(const std::string& line) {
+    const auto equals = line.find('=');
+    return equals != std::string::npos &&
+           (line.find_first_of("\"'", equals) == equals + 1 ||
+            line.find(" #") != std::string::npos || line.find("\t#") != std::string::npos);
+}
+
 // KEY=VALUE lines, taken as they are; blank ones and those with '#' first are skipped.
 Outcome<void> read_variables(Json& environment, const std::string& path, const World& world) {
     const auto text = path == "-" ? read_all(world.in) : read_file(path);
@@ -60,6 +68,11 @@ Outcome<void> read_variables(Json& environment, const std::string& path, const W
             return failed(usage(where + ": '" + name + "' is no name of a variable", "KEY=VALUE"));
         }
         if (auto done = set_variable(environment, variable, where, world); !done) return done;
+        if (differs_under_compose(variable)) {
+            world.err << "warning: " << printable(where)
+                      << ": quotes and comments are part of the value of " << printable(name)
+                      << ", as with 'docker run'; 'shoal up' would remove them\n";
+        }
     }
     return {};
 }

@@ -1,17 +1,20 @@
-// `shoal up [FILE]`: a Compose file's services become jobs, those that left the file go, and all of
-// them are waited for. `shoal down [FILE]`: all jobs of the project go, and are waited for too.
+// `shoal up [FILE] [SERVICE...]`: a Compose file's services become jobs, those that left the file
+// go, and all of them are waited for. `shoal down [FILE]`: all jobs of the project go, and are
+// waited for too.
 //
 // Each job carries its project as a label, so nothing but the cluster has to remember what a
 // project is made of, and any machine may continue what another began.
 #include "cli/build.h"
 #include "cli/commands.h"
 #include "cli/compose_file.h"
+#include "cli/compose_place.h"
 #include "cli/ending.h"
 #include "cli/host_folders.h"
 #include "cli/human.h"
 #include "cli/job.h"
 #include "cli/neighbours.h"
 #include "cli/project_plan.h"
+#include "cli/project_selection.h"
 #include "cli/project_tree.h"
 #include "cli/refused_keys.h"
 #include "cli/settling.h"
@@ -34,8 +37,9 @@ namespace {
 struct UpArguments {
     ComposeWords words{};
     bool detach = false;
-    bool pull = false;   // ask the registries of images that are known, too
-    bool build = false;  // also what some node has
+    bool pull = false;                 // ask the registries of images that are known, too
+    bool build = false;                // also what some node has
+    std::vector<std::string> scale{};  // SERVICE=N
 };
 
 struct Plan {
@@ -43,7 +47,8 @@ struct Plan {
     std::vector<HostFolder> folders{};
 };
 
-Outcome<Plan> plan(Context& context, const ComposeFile& file) {
+// `is_partial`: the command names services, so jobs that have left the file stay.
+Outcome<Plan> plan(Context& context, const ComposeFile& file, bool is_partial) {
     const auto& project = file.project;
     const bool by_folder = project.named_by == compose::NamedBy::Folder;
     const auto folder = by_folder ? file.folder : std::string{};
@@ -75,6 +80,9 @@ Outcome<Plan> plan(Context& context, const ComposeFile& file) {
     if (!digests) return failed(digests.error());
     auto steps = plan_project(wanted, *existing, *digests, project.name);
     if (!steps) return failed(steps.error());
+    if (is_partial) {
+        std::erase_if(*steps, [](const Step& step) { return step.kind == Step::Kind::Remove; });
+    }
     return Plan{std::move(*steps), std::move(*folders)};
 }
 
@@ -147,7 +155,7 @@ bool is_done(Context& context, const std::vector<Step>& steps) {
 }
 
 Exit tell_nothing_to_do(Context& context, const ComposeFile& file, const std::vector<Step>& steps,
-                        bool with_jobs) {
+                        const ComposeWords& words, bool with_jobs) {
     View view{Json::array(), {}, {}, {}};
     std::uint64_t well = 0;
     std::uint64_t all = 0;
@@ -157,10 +165,12 @@ Exit tell_nothing_to_do(Context& context, const ComposeFile& file, const std::ve
         well += count_well(looking_ahead(step.there));
         all += count_at(step.there, "replicas");
     }
-    view.text =
-        printable(fmt::format("project {} is as {} says: {} of {} healthy", file.project.name,
-                              file.file, well, counted(all, "replica"))) +
-        "\n";
+    const auto subject = words.services.empty() ? "project " + file.project.name + " is"
+                         : steps.size() == 1    ? view.names.front() + " is"
+                                                : join(view.names, ", ") + " are";
+    view.text = printable(fmt::format("{} as {} says: {} of {} healthy", subject, file.file, well,
+                                      counted(all, "replica"))) +
+                "\n";
     print(view, context.flags.shape, context.world.out);
     return Exit::Ok;
 }
@@ -242,14 +252,31 @@ Outcome<Done> carry_out(Context& context, const std::vector<Step>& steps) {
     return done;
 }
 
-Outcome<Exit> up(Context& context, const UpArguments& arguments) {
-    const auto file = load_compose_file(context, arguments.words);
-    if (!file) return failed(file.error());
-    const auto wanted = "bring up project '" + file->project.name + "'";
+std::string bringing_up(const ComposeFile& file) {
+    return "bring up project '" + file.project.name + "'";
+}
+
+// The project as this command wants it, unless something in it is refused.
+Outcome<ComposeFile> load_for_up(Context& context, const UpArguments& arguments) {
+    auto file = load_selected_services(context, arguments.words);
+    if (!file) return file;
     if (!file->refused.empty()) {
-        return failed(
-            {Exit::Failed, wanted, lines_of_refused(*file), flags_without_refused(*file)});
+        return failed({Exit::Failed, bringing_up(*file), lines_of_refused(*file),
+                       flags_without_refused(*file)});
     }
+    auto done = scale_services(*file, arguments.scale);
+    if (done) done = validate_jobs(*file);
+    if (done) done = resolve_node_ids(context, file->project);
+    if (!done) return failed(done.error());
+    warn_of_ignored_keys(context, *file);
+    return file;
+}
+
+Outcome<Exit> up(Context& context, UpArguments arguments) {
+    arguments.words = with_service_arguments(std::move(arguments.words));
+    const auto file = load_for_up(context, arguments);
+    if (!file) return failed(file.error());
+    const auto wanted = bringing_up(*file);
     const auto reaching = check_privileges(context, *file, wanted);
     if (!reaching) return failed(reaching.error());
     const auto known =
@@ -257,11 +284,11 @@ Outcome<Exit> up(Context& context, const UpArguments& arguments) {
     if (!known) return failed(known.error());
     const auto built = build_images(context, *file, arguments.build);
     if (!built) return failed(built.error());
-    const auto planned = plan(context, *file);
+    const auto planned = plan(context, *file, !arguments.words.services.empty());
     if (!planned) return failed(planned.error());
     const auto& steps = planned->steps;
     if (!changes_anything(steps) && (arguments.detach || is_done(context, steps))) {
-        return tell_nothing_to_do(context, *file, steps, !arguments.detach);
+        return tell_nothing_to_do(context, *file, steps, arguments.words, !arguments.detach);
     }
     if (context.talkative()) {
         tell_what_is_ignored(context, *file);
@@ -318,6 +345,12 @@ Outcome<Exit> tell_nothing_runs(Context& context, const std::string& project, bo
 }
 
 Outcome<Exit> down(Context& context, const UpArguments& arguments, bool with_volumes) {
+    const auto& files = arguments.words.files;
+    if (!files.empty() && is_service_argument(files.front())) {
+        return failed({Exit::Failed, "take down '" + files.front() + "'",
+                       "no Compose file has that name, and 'down' removes a whole project",
+                       "for one service: shoal rm PROJECT/" + files.front()});
+    }
     const auto project = project_name(context, arguments.words);
     if (!project) return failed(project.error());
     const auto existing = jobs_of_project(context, project->name);
@@ -357,7 +390,11 @@ void add_up_commands(Program& program) {
         program.root(), "up", "run a Compose file's services, and wait until they are healthy",
         [arguments](Context& context) { return up(context, *arguments); }, {.acks = true});
     add_file_options(raising, arguments->words);
+    add_service_arguments(raising, arguments->words);
     add_key_options(raising, arguments->words);
+    raising.add_option("--scale", arguments->scale, "run N replicas of a service; repeatable")
+        .type_name("SERVICE=N")
+        .one_value();
     raising.add_flag("-d,--detach", arguments->detach, "do not wait until they are healthy");
     raising.add_flag("--build", arguments->build, "build images again that a node has already");
     raising.add_flag("--pull", arguments->pull, "ask registries what the images' tags mean now");

@@ -1,6 +1,7 @@
 #include "node/compose/build.h"
 
 #include "node/api/quantities.h"
+#include "node/compose/paths.h"
 
 #include <algorithm>
 #include <array>
@@ -157,7 +158,14 @@ private:
 
 Build read_build(const Value& build, const Value& root, const Variables& variables,
                  Problems& problems) {
-    return BuildReader{build, root, variables, problems}.read();
+    auto out = BuildReader{build, root, variables, problems}.read();
+    const auto home = variables.find("HOME");
+    if (home == variables.end()) return out;
+    out.context = expand_home(out.context, home->second);
+    for (auto& secret : out.secrets) {
+        secret.file = expand_home(secret.file, home->second);
+    }
+    return out;
 }
 
 std::string image_of_build(const std::string& project, const std::string& service) {

@@ -29,27 +29,35 @@ Documents::Documents(const FileReader& read, std::string beside, Problems& probl
                      std::vector<Problem>& remarks)
     : read_(read), beside_(std::move(beside)), problems_(problems), remarks_(remarks) {}
 
-std::optional<Value> Documents::parse(const std::string& name, const std::string& text) {
+std::vector<Value> Documents::parse(const std::string& name, const std::string& text) {
     const auto known = std::find(names_.begin(), names_.end(), name);
     const auto file = static_cast<int>(known - names_.begin());
     if (known == names_.end()) names_.push_back(name);
-    auto root = parse_yaml(text);
-    if (!root) {
-        auto problem = root.error();
+    auto roots = parse_yaml_documents(text);
+    if (!roots) {
+        auto problem = roots.error();
         problem.mark.file = file;
         problems_.add(std::move(problem));
-        return std::nullopt;
+        return {};
     }
-    set_file(*root, file);
-    charged_ += kFileCost;
-    if (!charge(*root, root->mark)) return std::nullopt;
-    return std::move(*root);
+    for (auto& root : *roots) {
+        set_file(root, file);
+        if (is_said(at(root, "apiVersion")) && is_said(at(root, "kind"))) {
+            problems_.add(root.mark,
+                          "this is a manifest of Kubernetes; shoal reads Compose files, which "
+                          "have 'services'");
+            return {};
+        }
+        charged_ += kFileCost;
+        if (!charge(root, root.mark)) return {};
+    }
+    return std::move(*roots);
 }
 
-std::optional<Value> Documents::open(const std::string& path, Mark asked, std::string_view key) {
+std::vector<Value> Documents::open(const std::string& path, Mark asked, std::string_view key) {
     const auto complain = [&](const std::string& why) {
         problems_.add(asked, std::string{key} + ": " + shown(path) + ": " + why);
-        return std::nullopt;
+        return std::vector<Value>{};
     };
     if (path.find("://") != std::string::npos || path.starts_with("git@")) {
         return complain("other machines are not asked for files; fetch it, and name the copy");

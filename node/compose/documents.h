@@ -7,7 +7,6 @@
 #include "node/compose/variables.h"
 
 #include <cstddef>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -20,11 +19,11 @@ public:
     Documents(const FileReader& read, std::string beside, Problems& problems,
               std::vector<Problem>& remarks);
 
-    // Nothing where something is wrong with it, and that was said.
-    std::optional<Value> parse(const std::string& name, const std::string& text);
+    // The YAML documents of a file. None where something is wrong with it, and that was said.
+    std::vector<Value> parse(const std::string& name, const std::string& text);
 
     // A file that another one names at `asked`.
-    std::optional<Value> open(const std::string& path, Mark asked, std::string_view key);
+    std::vector<Value> open(const std::string& path, Mark asked, std::string_view key);
 
     Variables with_variables(const Variables& outer, const VariableFiles& files);
 

@@ -36,8 +36,10 @@ bool is_name(std::string_view name) {
 class EnvFileReader {
 public:
     EnvFileReader(std::string_view text, EnvFormat format, const Variables& variables,
-                  std::vector<Problem>& remarks)
-        : text_(text), format_(format), known_(variables), remarks_(remarks) {}
+                  const Variables& earlier, std::vector<Problem>& remarks)
+        : text_(text), format_(format), outer_(variables), known_(variables), remarks_(remarks) {
+        known_.insert(earlier.begin(), earlier.end());
+    }
 
     Checked<Variables> read() {
         while (!text_.empty()) {
@@ -79,7 +81,8 @@ private:
         auto value = format_ == EnvFormat::Raw ? Checked<std::string>{line.substr(equals + 1)}
                                                : value_of(line.substr(equals + 1));
         if (!value) return tl::unexpected<Problem>{value.error()};
-        known_.emplace(name, *value);  // what is set where the command runs comes first
+        // What is set where the command runs comes first.
+        if (!outer_.contains(std::string{name})) known_[std::string{name}] = *value;
         out_[std::string{name}] = std::move(*value);
         return {};
     }
@@ -175,6 +178,7 @@ private:
 
     std::string_view text_;
     EnvFormat format_;
+    const Variables& outer_;
     Variables known_;
     std::vector<Problem>& remarks_;
     Variables out_{};
@@ -185,11 +189,12 @@ private:
 }  // namespace
 
 Checked<Variables> parse_env_file(std::string_view file, EnvFormat format,
-                                  const Variables& variables, std::vector<Problem>& remarks) {
+                                  const Variables& variables, std::vector<Problem>& remarks,
+                                  const Variables& earlier) {
     const auto text = api::plain_text(file);
     if (!is_utf8(text)) return refuse({}, "not UTF-8 text");
     if (text.find('\0') != std::string::npos) return refuse({}, "holds a NUL byte");
-    return EnvFileReader{text, format, variables, remarks}.read();
+    return EnvFileReader{text, format, variables, earlier, remarks}.read();
 }
 
 }  // namespace shoal::compose

@@ -20,10 +20,13 @@ enum class EnvFormat : std::uint8_t {
     Raw,     // NAME=VALUE, and the value is all that follows: env_file's `format: raw`
 };
 
-// `variables`: what may be referred to. A problem's mark is a line of that file. `remarks`: of
-// values that lack something, for a password with a dollar in it is not what its writer set.
+// `variables`: what may be referred to; `earlier`: what the files before this one set, which counts
+// where neither `variables` nor a line above sets a name. A problem's mark is a line of that file.
+// `remarks`: of values that lack something, for a password with a dollar in it is not what its
+// writer set.
 [[nodiscard]] Checked<Variables> parse_env_file(std::string_view text, EnvFormat format,
                                                 const Variables& variables,
-                                                std::vector<Problem>& remarks);
+                                                std::vector<Problem>& remarks,
+                                                const Variables& earlier = {});
 
 }  // namespace shoal::compose

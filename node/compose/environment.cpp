@@ -17,27 +17,36 @@ struct NamedFile {
     EnvFormat format = EnvFormat::Quoted;
 };
 
-// Nothing, also where something is wrong with it.
-Variables read_named(const NamedFile& file, const std::string& key, const Variables& variables,
-                     const FileReader& read, Problems& problems, std::vector<Problem>& remarks) {
-    const auto text = read(file.path);
-    if (!text) {
-        if (file.required) {
-            problems.add(file.mark, key + " " + shown(file.path) + ": " + text.error().detail);
+// Reads files of variables in order. A later file can refer to what an earlier one sets.
+struct NamedFileReader {
+    std::string key;
+    const Variables& variables;
+    const FileReader& read;
+    Problems& problems;
+    std::vector<Problem>& remarks;
+    Variables values{};
+
+    void add(const NamedFile& file) {
+        const auto text = read(file.path);
+        if (!text) {
+            if (file.required) {
+                problems.add(file.mark, key + " " + shown(file.path) + ": " + text.error().detail);
+            }
+            return;
         }
-        return {};
+        std::vector<Problem> found;
+        auto parsed = parse_env_file(*text, file.format, variables, found, values);
+        for (const auto& remark : found) {
+            remarks.push_back({file.mark, key + ": " + to_string(file.path, remark)});
+        }
+        if (!parsed) {
+            problems.add(file.mark, key + ": " + to_string(file.path, parsed.error()));
+            return;
+        }
+        parsed->merge(values);
+        values = std::move(*parsed);
     }
-    std::vector<Problem> found;
-    auto out = parse_env_file(*text, file.format, variables, found);
-    for (const auto& remark : found) {
-        remarks.push_back({file.mark, key + ": " + to_string(file.path, remark)});
-    }
-    if (!out) {
-        problems.add(file.mark, key + ": " + to_string(file.path, out.error()));
-        return {};
-    }
-    return std::move(*out);
-}
+};
 
 std::optional<NamedFile> environment_file(const Value& item, Problems& problems) {
     const auto& named = item.kind == Value::Kind::Map ? at(item, "path") : item;
@@ -60,6 +69,7 @@ void add_label(Texts& labels, const std::string& name, std::string value, Mark m
     if (name.starts_with("shoal.") && !for_people) {
         problems.add(mark,
                      "label " + shown(name) + ": names that begin with 'shoal.' are shoal's own");
+        return;
     }
     labels[name] = std::move(value);
 }
@@ -68,14 +78,14 @@ void add_label(Texts& labels, const std::string& name, std::string value, Mark m
 
 Texts read_environment(const Value& service, const Variables& variables, const FileReader& read,
                        Problems& problems, std::vector<Problem>& remarks) {
-    Texts out;
+    auto settings = read_settings(at(service, "environment"), "environment", problems);
+    auto visible = variables;  // As in Docker Compose, the files can refer to `environment`.
+    for (const auto& [name, setting] : settings) {
+        if (setting.value) visible.emplace(name, *setting.value);
+    }
+    NamedFileReader reader{"env_file", visible, read, problems, remarks};
     const auto add = [&](const Value& item) {
-        const auto file = environment_file(item, problems);
-        if (!file) return;
-        for (auto& [name, content] :
-             read_named(*file, "env_file", variables, read, problems, remarks)) {
-            out[name] = content;
-        }
+        if (const auto file = environment_file(item, problems)) reader.add(*file);
     };
     const auto& files = at(service, "env_file");
     if (files.kind == Value::Kind::List) {
@@ -85,8 +95,8 @@ Texts read_environment(const Value& service, const Variables& variables, const F
     } else if (is_said(files)) {
         add(files);
     }
-    for (auto& [name, setting] :
-         read_settings(at(service, "environment"), "environment", problems)) {
+    auto out = std::move(reader.values);
+    for (auto& [name, setting] : settings) {
         if (setting.value) {
             out[name] = std::move(*setting.value);
             continue;
@@ -95,6 +105,7 @@ Texts read_environment(const Value& service, const Variables& variables, const F
             remarks.push_back({setting.mark, "environment: " + shown(name) +
                                                  " sets nothing; expected NAME=VALUE"});
         }
+        out.erase(name);  // A name alone overrides the files, even if it is not set.
         const auto found = variables.find(name);
         if (found != variables.end()) out[name] = found->second;
     }
@@ -105,15 +116,27 @@ Texts read_labels(const Value& service, const Variables& variables, const FileRe
                   Problems& problems, std::vector<Problem>& remarks) {
     Texts out;
     const auto& files = at(service, "label_file");
+    NamedFileReader reader{"label_file", variables, read, problems, remarks};
     for (const auto& path : read_texts(files, "label_file", problems)) {
-        const NamedFile file{.path = path, .mark = files.mark};
-        for (const auto& [name, value] :
-             read_named(file, "label_file", variables, read, problems, remarks)) {
-            add_label(out, name, value, files.mark, problems);
-        }
+        reader.add({.path = path, .mark = files.mark});
+    }
+    for (const auto& [name, value] : reader.values) {
+        add_label(out, name, value, files.mark, problems);
     }
     for (auto& [name, setting] : read_settings(at(service, "labels"), "labels", problems)) {
         add_label(out, name, setting.value.value_or(""), setting.mark, problems);
+    }
+    return out;
+}
+
+Texts read_deploy_labels(const Value& labels, std::vector<Problem>& remarks) {
+    Texts out;
+    Problems skipped;  // Releases ignored this key, so a bad label must not refuse the file.
+    for (auto& [name, setting] : read_settings(labels, "deploy.labels", skipped)) {
+        add_label(out, name, setting.value.value_or(""), setting.mark, skipped);
+    }
+    for (const auto& problem : skipped.take()) {
+        remarks.push_back({problem.mark, problem.what + "; this label is left out"});
     }
     return out;
 }

@@ -27,4 +27,8 @@ namespace shoal::compose {
                                                              Problems& problems,
                                                              std::vector<Problem>& remarks);
 
+// The value of `deploy.labels`.
+[[nodiscard]] std::map<std::string, std::string> read_deploy_labels(const Value& labels,
+                                                                    std::vector<Problem>& remarks);
+
 }  // namespace shoal::compose

@@ -114,9 +114,11 @@ std::optional<Extending::Base> Extending::base_of(const Place& place, const Valu
 const Value* Extending::services_of(const std::string& path, Mark asked) {
     auto found = services_.find(path);
     if (found == services_.end()) {
-        auto root = documents_.open(path, asked, "extends");
         std::optional<Value> services;
-        if (root) services = at(*root, "services");
+        for (const auto& root : documents_.open(path, asked, "extends")) {
+            if (!services) services.emplace();
+            merge(*services, at(root, "services"), {"services"}, problems_);
+        }
         found = services_.emplace(path, std::move(services)).first;
     }
     return found->second ? &*found->second : nullptr;

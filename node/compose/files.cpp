@@ -83,10 +83,11 @@ private:
         auto content = content_of(*source, name);
         if (!content) return std::nullopt;
         if (content->size() > kFileBytesMax) {
-            problems_.add(named.mark, std::string{word()} + ": " + shown(name) + " is " +
-                                          std::to_string(content->size()) +
-                                          " bytes; at most 64 KiB can be handed to a service, "
-                                          "larger files belong in its image or a volume");
+            problems_.add(named.mark,
+                          std::string{word()} + ": " + shown(name) + " is " +
+                              std::to_string(content->size()) +
+                              " bytes; at most 64 KiB can be handed to a service, "
+                              "so mount a larger file under 'volumes', as ./FILE:/TARGET:ro");
             return std::nullopt;
         }
         file.content = to_blob(*content);
@@ -150,7 +151,14 @@ private:
 
 }  // namespace
 
+bool is_decimal_mode(const Value& value) {
+    if (value.kind != Value::Kind::Integer || value.text.starts_with('0')) return false;
+    const auto number = api::parse_number<std::uint32_t>(value.text);
+    return number && (*number <= 0777 || *number == 01777);
+}
+
 std::optional<std::uint32_t> read_mode(const Value& value, Problems& problems) {
+    if (is_decimal_mode(value)) return api::parse_number<std::uint32_t>(value.text);
     std::string_view digits = value.text;
     if (digits.starts_with("0o")) digits.remove_prefix(2);
     std::uint32_t out = 0;

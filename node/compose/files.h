@@ -16,7 +16,11 @@ namespace shoal::compose {
 // The most that all files of one job may have together, because they travel within the job.
 inline constexpr std::size_t kFileBytesMax = 64U << 10U;
 
-// "0444", "444" and "0o444": modes are octal however they are written.
+// Whether a mode is a decimal number, as JSON writes it: 288 is 0440. A number that would set
+// unusual special bits, such as 644 or 1777, was meant to be octal.
+[[nodiscard]] bool is_decimal_mode(const Value& value);
+
+// 0444, 0o444, "444" or 292.
 [[nodiscard]] std::optional<std::uint32_t> read_mode(const Value& value, Problems& problems);
 
 // The files of a service: its `configs`, then its `secrets`. `root`: the whole Compose file.

@@ -41,7 +41,7 @@ public:
         const auto treatment = treatment_of(*rule, value);
         if (treatment > worst) {
             worst = treatment;
-            found_.push_back({path_, mark, treatment, rule->why});
+            found_.push_back({path_, mark, treatment, std::string{rule->why}});
         }
         if (rule->pattern.ends_with("**") || rule->pattern == "x-*") return;
         for (const auto& member : value.members) {
@@ -80,7 +80,8 @@ private:
             return Treatment::Honoured;
         }
         if (value.is_scalar() && is_among(value.text, rule.as_is)) return Treatment::Honoured;
-        return rule.treatment;
+        const bool harmless = value.is_scalar() && is_among(value.text, rule.harmless_as);
+        return harmless ? Treatment::Harmless : rule.treatment;
     }
 
     [[nodiscard]] std::string complaint(const std::string& key, const Path& parent) const {
@@ -157,6 +158,13 @@ bool lies_within(const Path& path, const Path& area) {
     return std::equal(
         area.begin(), area.end(), path.begin(),
         [](const std::string& a, const std::string& b) { return a == "*" || a == b; });
+}
+
+std::optional<Finding> left_out_on_request(const Path& path, Mark mark,
+                                           const std::vector<Path>& areas) {
+    const auto covers = [&](const Path& area) { return lies_within(path, area); };
+    if (std::none_of(areas.begin(), areas.end(), covers)) return std::nullopt;
+    return Finding{path, mark, Treatment::Harmless, "--allow-ignored leaves it out"};
 }
 
 }  // namespace shoal::compose

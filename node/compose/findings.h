@@ -17,7 +17,7 @@ struct Finding {
     Path path{};
     Mark mark{};
     Treatment treatment = Treatment::Harmless;
-    std::string_view why{};
+    std::string why{};
     std::string file{};  // as in Problem
 };
 
@@ -41,5 +41,10 @@ void check_keys(const Value& part, const Path& path, Problems& problems);
 
 // Is the path there, or below it? "*" in `area` is any key.
 [[nodiscard]] bool lies_within(const Path& path, const Path& area);
+
+// A release did not honour the key at `path`, so scripts may name it with --allow-ignored. If one
+// of these `areas` does, the key is still left out, and this is the finding that reports it.
+[[nodiscard]] std::optional<Finding> left_out_on_request(const Path& path, Mark mark,
+                                                         const std::vector<Path>& areas);
 
 }  // namespace shoal::compose

@@ -9,9 +9,12 @@ namespace shoal::compose {
 std::optional<job::File> HandingOver::file_at(const std::string& path, std::string target) {
     const auto content = from_.read(path);
     if (!content) return std::nullopt;
-    const bool runs = from_.is_program && from_.is_program(path);
-    return job::File{
-        .target = std::move(target), .content = to_blob(*content), .mode = runs ? 0555U : 0444U};
+    const auto status = (from_.status ? from_.status(path) : std::nullopt).value_or(FileStatus{});
+    return job::File{.target = std::move(target),
+                     .content = to_blob(*content),
+                     .uid = status.uid,
+                     .gid = status.gid,
+                     .mode = status.mode & 0777U};
 }
 
 bool HandingOver::has_room(const std::vector<job::File>& files) const {

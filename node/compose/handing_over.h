@@ -1,5 +1,6 @@
 // Files and folders beside the Compose file that containers only read. They travel within the job,
-// as they are now, so that a service finds them on whichever node it runs.
+// as they are now and with their owners and modes, so that a service finds them on whichever node
+// it runs.
 #pragma once
 
 #include "node/compose/reading.h"
@@ -16,7 +17,7 @@ namespace shoal::compose {
 // The files beside the Compose file.
 struct Beside {
     const FileReader& read;
-    const FileTest& is_program;
+    const StatusReader& status;
     const FolderReader& list;
 };
 

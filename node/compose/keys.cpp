@@ -35,6 +35,8 @@ std::string_view to_string(Treatment treatment) {
             return "honoured";
         case Treatment::Harmless:
             return "harmless";
+        case Treatment::Warned:
+            return "warning";
         case Treatment::Refused:
             return "refused";
         case Treatment::NotYet:

@@ -17,19 +17,22 @@ namespace shoal::compose {
 enum class Treatment : std::uint8_t {
     Honoured,  // it does what the specification says
     Harmless,  // left out, and the containers are the same in all that matters
+    Warned,    // left out with a warning: it can matter, but releases have accepted such files
     Refused,   // leaving it out loses data, drops isolation or changes what runs
     NotYet,    // the same as Refused: meant to be honoured, this version cannot
 };
 
-// "honoured", "harmless", "refused", "not yet"
+// "honoured", "harmless", "warning", "refused", "not yet"
 [[nodiscard]] std::string_view to_string(Treatment treatment);
 
 struct KeyRule {
     std::string_view pattern{};
     Treatment treatment = Treatment::Honoured;
     std::string_view why{};  // after "ignored: " or "refused: "
-    // Values, divided by '|', that ask for what happens anyway: harmless then.
+    // Values, divided by '|', that ask for what happens anyway: nothing is reported then.
     std::string_view as_is{};
+    // Values, divided by '|', with which a key that gets a warning is harmless.
+    std::string_view harmless_as{};
 };
 
 using Path = std::vector<std::string>;

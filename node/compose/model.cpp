@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <array>
+#include <iterator>
 #include <string_view>
 #include <utility>
 
@@ -29,6 +30,12 @@ struct Inclusion {
     Mark mark{};
 };
 
+// The documents of a file are merged like so many files. A file that was not read leaves a gap.
+void append_documents(std::vector<std::optional<Value>>& roots, std::vector<Value> documents) {
+    if (documents.empty()) roots.emplace_back();
+    std::move(documents.begin(), documents.end(), std::back_inserter(roots));
+}
+
 class ModelReader {
 public:
     ModelReader(Documents& documents, Problems& problems, std::vector<Problem>& remarks)
@@ -37,7 +44,7 @@ public:
     std::optional<Model> first(const std::vector<NamedText>& files, const Variables& variables) {
         std::vector<std::optional<Value>> roots;
         for (const auto& file : files) {
-            roots.push_back(documents_.parse(file.name, file.text));
+            append_documents(roots, documents_.parse(file.name, file.text));
         }
         return sum(std::move(roots), "", std::make_shared<const Variables>(variables));
     }
@@ -141,7 +148,7 @@ private:
         }
         std::vector<std::optional<Value>> roots;
         for (const auto& one : wanted.paths) {
-            roots.push_back(documents_.open(one, wanted.mark, "include"));
+            append_documents(roots, documents_.open(one, wanted.mark, "include"));
         }
         way_.push_back(path);
         auto out = sum(std::move(roots), wanted.folder, variables);

@@ -2,6 +2,8 @@
 
 #include "node/api/quantities.h"
 #include "node/compose/handing_over.h"
+#include "node/compose/paths.h"
+#include "node/compose/templates.h"
 
 #include <algorithm>
 #include <array>
@@ -19,9 +21,11 @@ constexpr std::string_view kSocket =
     "services in the program's own settings";
 constexpr std::string_view kDriver =
     "a volume is a folder of a node; mount other file systems on the node, and name the folder";
-constexpr std::string_view kMissing = "there is no such file or folder beside this file";
+constexpr std::string_view kVolumeTemplate =
+    "templates are not filled in; leave the template out, since each replica has a volume of its "
+    "own anyway";
 
-// Options of a mount that change nothing here. Mounts that the host makes later do not appear.
+// Options of a mount that are accepted and ignored. add_remarks() reports those of propagation.
 constexpr auto kNoMatter =
     std::to_array<std::string_view>({"z", "Z", "cached", "delegated", "consistent", "private",
                                      "rprivate", "slave", "rslave", "shared", "rshared"});
@@ -95,7 +99,7 @@ public:
     MountReader(const MountPlace& place, Problems& problems)
         : place_(place),
           problems_(problems),
-          handing_over_({place.read, place.is_program, place.list}) {}
+          handing_over_({place.read, place.status, place.list}) {}
 
     void volumes(const Value& list) {
         if (list.kind == Value::Kind::Null) return;
@@ -244,6 +248,13 @@ private:
         mount.external = external.is_truth(true) || external.kind == Value::Kind::Map;
         const auto* name = found->find("name");
         if (name == nullptr) name = external.find("name");
+        if (name != nullptr && has_template(name->text)) {
+            out_.refused.push_back({{"volumes", mount.source, "name"},
+                                    name->mark,
+                                    Treatment::NotYet,
+                                    std::string{kVolumeTemplate}});
+            name = nullptr;
+        }
         const auto own = mount.external ? mount.source : place_.project + "_" + mount.source;
         mount.source = name == nullptr ? own : read_text(*name, "name", problems_).value_or(own);
         keep(mark, std::move(mount));
@@ -251,19 +262,19 @@ private:
 
     // "./data", "../conf", "~/photos" as a path of this machine.
     std::string whole(const std::string& source) const {
-        const bool at_home = source == "~" || source.starts_with("~/");
-        const auto path = at_home ? std::filesystem::path{place_.home + source.substr(1)}
-                                  : std::filesystem::path{place_.directory} / source;
+        const auto path = is_in_home(source) ? std::filesystem::path{place_.home + source.substr(1)}
+                                             : std::filesystem::path{place_.directory} / source;
         auto out = path.lexically_normal().string();
         if (out.size() > 1 && out.ends_with('/')) out.pop_back();
         return out;
     }
 
     // What is only read travels to whatever node the service runs on. What a container may write,
-    // and what is too large, stays where it is, and the service goes there.
+    // what is too large and what is in the home folder stays where it is, and the service goes
+    // there.
     void beside_the_file(Mark mark, Mount mount) {
         const auto content = place_.read(mount.source);
-        const bool is_file = content.has_value();
+        const bool is_file = content.has_value() && !is_in_home(mount.source);
         // Nobody reads an empty file: it is there to be written to. And who reads what another
         // service writes wants to see that.
         const auto path = plain_path(mount.source);
@@ -271,35 +282,57 @@ private:
             std::any_of(place_.written.begin(), place_.written.end(),
                         [&](const std::string& one) { return overlap(one, path); });
         const bool is_read = !is_written && (mount.read_only || (is_file && !says_writable_));
-        const bool is_missing = !is_file && content.error().code == Errc::NotFound;
         // "./nginx.conf" would become a folder.
         const auto ending = std::filesystem::path{mount.source}.extension();
         const bool looks_like_file = !ending.empty() && ending != ".d" &&
                                      ending == std::filesystem::path{mount.target}.extension();
-        if (is_missing && (is_read || looks_like_file)) return refuse(mark, kMissing);
-        if (auto handed = is_read ? handing_over_.take(mount) : std::nullopt) {
-            if (!mount.read_only) {
-                out_.travelling.push_back(mount);
-                out_.travelling.back().source = whole(mount.source);
-                out_.remarks.push_back({mark, "volumes: " + shown(mount.source) +
-                                                  " is handed over as it is now, to be read; with "
-                                                  "':rw' the container may write to it"});
-            }
-            if (handed->is_folder) {  // Nothing of what the image has there is seen.
-                keep(mark, {.kind = MountKind::Tmpfs,
-                            .target = mount.target,
-                            .read_only = true,
-                            .mode = 0755});
-            }
-            std::move(handed->files.begin(), handed->files.end(), std::back_inserter(out_.files));
+        const bool is_unread = !content && content.error().code == Errc::NotFound;
+        if (is_unread || is_in_home(mount.source)) {
+            if ((is_read || looks_like_file) && !check_source(mark, mount, looks_like_file)) return;
+        } else if (is_read && copy(mark, mount)) {
             return;
         }
         mount.source = whole(mount.source);
         keep(mark, std::move(mount));
     }
 
+    // Whether a source that has to exist is mounted. The node can mount what the user cannot read.
+    bool check_source(Mark mark, const Mount& mount, bool is_file) {
+        if (!place_.status || !place_.status(mount.source)) {
+            refuse(mark, "there is no such file or folder; " +
+                             (is_file ? "create " : std::string{"create it first: mkdir -p "}) +
+                             shown(whole(mount.source)));
+            return false;
+        }
+        auto left_out = left_out_on_request(path_, mark, place_.ignored);
+        if (left_out) out_.refused.push_back(*left_out);
+        return !left_out;
+    }
+
+    // Puts a copy of the source into the job. False if it does not fit.
+    bool copy(Mark mark, const Mount& mount) {
+        auto handed = handing_over_.take(mount);
+        if (!handed) return false;
+        auto remark = "volumes: " + shown(mount.source) +
+                      " is a read-only copy, so an edit takes effect with the next 'shoal up'";
+        if (!mount.read_only) {
+            out_.travelling.push_back(mount);
+            out_.travelling.back().source = whole(mount.source);
+            remark += "; with ':rw' the container may write to it";
+        }
+        out_.remarks.push_back({mark, std::move(remark)});
+        if (handed->is_folder) {  // Nothing of what the image has there is seen.
+            keep(mark, {.kind = MountKind::Tmpfs,
+                        .target = mount.target,
+                        .read_only = true,
+                        .mode = 0755});
+        }
+        std::move(handed->files.begin(), handed->files.end(), std::back_inserter(out_.files));
+        return true;
+    }
+
     void refuse(Mark mark, std::string_view why) {
-        out_.refused.push_back({path_, mark, Treatment::Refused, why});
+        out_.refused.push_back({path_, mark, Treatment::Refused, std::string{why}});
     }
 
     void keep(Mark mark, Mount mount) {
@@ -359,8 +392,10 @@ std::vector<Finding> judge_volumes(const Value& root) {
     for (const auto& volume : at(root, "volumes").members) {
         const auto& options = at(volume.value, "driver_opts");
         if (options.members.empty() || !bound_folder(volume.value).empty()) continue;
-        out.push_back(
-            {{"volumes", volume.key, "driver_opts"}, options.mark, Treatment::Refused, kDriver});
+        out.push_back({{"volumes", volume.key, "driver_opts"},
+                       options.mark,
+                       Treatment::Refused,
+                       std::string{kDriver}});
     }
     return out;
 }

@@ -19,11 +19,12 @@ struct MountPlace {
     std::string service{};
     const Value& root;  // the whole file
     const FileReader& read;
-    const FileTest& is_program;
+    const StatusReader& status;
     const FolderReader& list;
     std::string directory{};               // that the file is in, absolute; empty: unknown
     std::string home{};                    // what '~' is
     const std::set<std::string>& written;  // see written_places()
+    const std::vector<Path>& ignored;      // see left_out_on_request()
 };
 
 // Files and folders of the host that some service of the file may write to, as paths from the

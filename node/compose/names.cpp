@@ -1,17 +1,15 @@
 #include "node/compose/names.h"
 
 #include "node/compose/project.h"
+#include "node/compose/templates.h"
 #include "node/job/words.h"
 
 #include <algorithm>
-#include <map>
 #include <string_view>
 #include <utility>
 
 namespace shoal::compose {
 namespace {
-
-constexpr std::string_view kShared = "a name stands for one service; another of this file has it";
 
 class NameReader {
 public:
@@ -37,7 +35,7 @@ private:
     void read_alias(const Value& value, std::string_view key) {
         if (!is_said(value) || is_empty_text(value)) return;
         const auto name = read_text(value, key, problems_);
-        if (!name) return;
+        if (!name || (key == "hostname" && has_template(*name))) return;
         if (!job::is_host_name(*name)) {
             problems_.unfit(value, key, job::kHostNameRule);
         } else if (*name != service_.key && std::find(out_.aliases.begin(), out_.aliases.end(),
@@ -74,25 +72,6 @@ private:
 job::Naming read_names(const Member& service, const std::string& project, Problems& problems) {
     if (service.value.kind != Value::Kind::Map) return {};
     return NameReader{service, project, problems}.read();
-}
-
-std::vector<Finding> judge_aliases(const Value& root, const std::vector<std::string>& services) {
-    std::vector<Finding> out;
-    std::map<std::string, std::string> owners;  // of names
-    for (const auto& name : services) {
-        owners[name] = name;
-    }
-    for (const auto& name : services) {
-        const auto& networks = at(at(at(root, "services"), name), "networks");
-        for (const auto& network : networks.members) {
-            for (const auto& alias : at(network.value, "aliases").items) {
-                if (owners.emplace(alias.text, name).first->second == name) continue;
-                out.push_back(
-                    {{"services", name, "networks"}, networks.mark, Treatment::NotYet, kShared});
-            }
-        }
-    }
-    return out;
 }
 
 }  // namespace shoal::compose

@@ -156,7 +156,7 @@ std::vector<Dependency> read_dependencies(const Value& value, const Value& links
     for (const auto& link : links.items) {
         auto name = link.text.substr(0, link.text.find(':'));
         if (name.empty() || is_named(name)) continue;
-        out.push_back({.service = std::move(name), .mark = link.mark, .required = false});
+        out.push_back({.service = std::move(name), .mark = link.mark, .from_links = true});
     }
     return out;
 }
@@ -166,7 +166,7 @@ void settle_order(std::vector<Service>& services, const std::set<std::string>& i
     for (auto& service : services) {
         std::erase_if(service.after, [&](const Dependency& dependency) {
             if (!inactive.contains(dependency.service)) return false;
-            if (dependency.required) {
+            if (dependency.required && !dependency.from_links) {
                 problems.add(dependency.mark,
                              "depends_on: " + shown(dependency.service) +
                                  " does not run, for none of its profiles is asked for; say "

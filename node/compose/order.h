@@ -18,6 +18,7 @@ struct Dependency {
     Mark mark{};
     std::string condition = "service_started";
     bool required = true;
+    bool from_links = false;  // it is dropped without an error if its profile is not enabled
     friend bool operator==(const Dependency&, const Dependency&) = default;
 };
 

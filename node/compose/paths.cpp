@@ -87,6 +87,14 @@ std::string path_from(const std::string& folder, const std::string& path) {
     return out;
 }
 
+bool is_in_home(const std::string& path) {
+    return path == "~" || path.starts_with("~/");
+}
+
+std::string expand_home(const std::string& path, const std::string& home) {
+    return is_in_home(path) && !home.empty() ? home + path.substr(1) : path;
+}
+
 void lead_from(Value& part, Path path, const std::string& folder) {
     if (!folder.empty() && folder != ".") lead_all_from(part, path, folder);
 }

@@ -15,6 +15,12 @@ namespace shoal::compose {
 // addresses of other machines stay.
 [[nodiscard]] std::string path_from(const std::string& folder, const std::string& path);
 
+// "~" or "~/photos".
+[[nodiscard]] bool is_in_home(const std::string& path);
+
+// The path with `home` in the place of its "~". Other paths stay, and all do if `home` is empty.
+[[nodiscard]] std::string expand_home(const std::string& path, const std::string& home);
+
 // All relative paths in a part of a Compose file, which lead from `folder`, as seen from where that
 // is. `path`: where in the file the part stands.
 void lead_from(Value& part, Path path, const std::string& folder);

@@ -2,6 +2,7 @@
 
 #include "node/job/text.h"
 
+#include <algorithm>
 #include <optional>
 #include <string_view>
 #include <utility>
@@ -11,44 +12,86 @@ namespace {
 
 constexpr std::uint64_t kPerNodeMax = 10'000;
 
-// An attribute of nodes as the API writes it; nothing if nodes have no such attribute.
-std::optional<std::string> attribute_of(std::string text) {
-    const std::string_view hostname = "node.hostname";
-    const std::string_view labels = "node.labels.";
-    if (text == hostname) text = "node.name";
-    const bool known = text == "node.name" || text == "node.zone" ||
-                       (text.starts_with(labels) && text.size() > labels.size());
-    return known ? std::optional{text} : std::nullopt;
+std::string in_lower_case(std::string text) {
+    std::transform(text.begin(), text.end(), text.begin(),
+                   [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; });
+    return text;
 }
 
-// Of Swarm's constraints those that any node here meets.
-constexpr std::string_view kAllAlike = "all nodes are alike in this; each may have it";
-
-bool means_nothing_here(std::string_view constraint) {
-    std::string text{constraint};
-    std::erase(text, ' ');
-    return text.starts_with("node.role=") || text.starts_with("node.role!=") ||
-           text == "node.platform.os==linux";
+// An attribute of nodes as the API writes it; nothing if nodes have no such attribute. As in Swarm,
+// case matters only in the key of a label.
+std::optional<std::string> attribute_of(const std::string& text) {
+    const auto name = in_lower_case(text);
+    if (name == "node.hostname" || name == "node.name" || name == "node.id") return "node.name";
+    if (name == "node.zone") return "node.zone";
+    for (const std::string_view prefix : {"node.labels.", "engine.labels."}) {
+        if (name.starts_with(prefix) && name.size() > prefix.size()) {
+            return "node.labels." + text.substr(prefix.size());
+        }
+    }
+    return std::nullopt;
 }
 
-void read_constraint(const Value& item, job::Spec& out, Problems& problems) {
+struct Verdict {
+    Treatment treatment = Treatment::Harmless;
+    const char* why = "";
+};
+
+// For a comparison with an attribute that Swarm has and jobs do not.
+std::optional<Verdict> judge_constraint(const job::Constraint& constraint) {
+    if (constraint.op == job::Constraint::Op::Exists) return std::nullopt;
+    const auto name = in_lower_case(constraint.attribute);
+    const auto value = in_lower_case(constraint.value);
+    if (name == "node.role") {
+        return Verdict{Treatment::Warned,
+                       "nodes have no roles, so any node may run it; use node.labels.KEY"};
+    }
+    if (name == "node.ip") {
+        return Verdict{Treatment::NotYet, "nodes are not chosen by address; use node.hostname"};
+    }
+    if (name != "node.platform.os" && name != "node.platform.arch") return std::nullopt;
+    const bool is_ours =
+        name == "node.platform.os" ? value == "linux" : value == "x86_64" || value == "amd64";
+    if (is_ours == (constraint.op == job::Constraint::Op::Equals)) {
+        return Verdict{Treatment::Harmless, "every node meets it: all are Linux on x86_64"};
+    }
+    return Verdict{Treatment::Refused, "no node meets it: all are Linux on x86_64"};
+}
+
+void read_constraint(const Value& item, std::size_t index, Service& out, Problems& problems,
+                     std::vector<Problem>& remarks) {
     const auto text = read_text(item, "constraints", problems);
     if (!text) return;
-    const auto word = text->substr(0, text->find_first_of(" =!"));
-    const auto attribute = attribute_of(word);
-    const auto sign = text->find_first_not_of(' ', word.size());
-    const bool well_formed = sign == std::string::npos || text->compare(sign, 2, "==") == 0 ||
-                             text->compare(sign, 2, "!=") == 0;
-    if (!attribute || !well_formed) {
-        problems.unfit(item, "constraints",
-                       "node.hostname, node.name, node.zone or node.labels.KEY, alone or with "
-                       "'== VALUE' or '!= VALUE'");
+    auto constraint = job::parse_constraint(*text);
+    if (const auto verdict = constraint ? judge_constraint(*constraint) : std::nullopt) {
+        const Path path{"services",  out.name,      "deploy",
+                        "placement", "constraints", "[" + std::to_string(index) + "]"};
+        out.findings.push_back({path, item.mark, verdict->treatment, verdict->why});
         return;
     }
-    auto constraint = job::parse_constraint(*text);
-    if (!constraint) return;
+    const bool is_word =
+        constraint && constraint->attribute.find_first_of(" =!") == std::string::npos;
+    const auto attribute = is_word ? attribute_of(constraint->attribute) : std::nullopt;
+    if (!attribute) {
+        problems.unfit(item, "constraints",
+                       "node.hostname, node.name, node.id, node.zone or node.labels.KEY, alone or "
+                       "with '== VALUE' or '!= VALUE'");
+        return;
+    }
+    const auto name = in_lower_case(constraint->attribute);
+    if (name == "node.id") {
+        out.constraints_by_id.push_back(out.job.constraints.size());
+        remarks.push_back({item.mark,
+                           "constraints: node.id is the ID or the name of a node of "
+                           "this cluster ('shoal node ls'), not an ID of Swarm"});
+    } else if (name.starts_with("engine.")) {
+        remarks.push_back({item.mark,
+                           "constraints: there are no engine labels; this one is read "
+                           "as " +
+                               shown(*attribute)});
+    }
     constraint->attribute = *attribute;
-    out.constraints.push_back(std::move(*constraint));
+    out.job.constraints.push_back(std::move(*constraint));
 }
 
 void read_preference(const Value& item, job::Spec& out, Problems& problems) {
@@ -58,19 +101,20 @@ void read_preference(const Value& item, job::Spec& out, Problems& problems) {
     if (attribute) {
         out.spread.push_back(*attribute);
     } else {
-        problems.unfit(place, "preferences",
-                       "{spread: node.labels.KEY}, or node.zone, node.name, node.hostname");
+        problems.unfit(
+            place, "preferences",
+            "{spread: node.labels.KEY}, or node.zone, node.name, node.hostname, node.id");
     }
 }
 
 }  // namespace
 
-void read_placement(const Value& placement, const Path& path, job::Spec& out,
-                    std::vector<Finding>& findings, Problems& problems) {
+void read_placement(const Value& placement, Service& out, Problems& problems,
+                    std::vector<Problem>& remarks) {
     const auto& most = at(placement, "max_replicas_per_node");
     if (is_said(most)) {
         const auto number = read_number(most, "max_replicas_per_node", kPerNodeMax, problems);
-        out.per_node_max = static_cast<std::uint32_t>(number.value_or(0));
+        out.job.per_node_max = static_cast<std::uint32_t>(number.value_or(0));
     }
     const auto& constraints = at(placement, "constraints");
     const auto& preferences = at(placement, "preferences");
@@ -79,17 +123,10 @@ void read_placement(const Value& placement, const Path& path, job::Spec& out,
         problems.unfit(*list, list == &constraints ? "constraints" : "preferences", "a list");
     }
     for (std::size_t i = 0; i < constraints.items.size(); ++i) {
-        const auto& item = constraints.items[i];
-        if (item.is_scalar() && means_nothing_here(item.text)) {
-            auto place = path;
-            place.insert(place.end(), {"constraints", "[" + std::to_string(i) + "]"});
-            findings.push_back({std::move(place), item.mark, Treatment::Harmless, kAllAlike});
-        } else {
-            read_constraint(item, out, problems);
-        }
+        read_constraint(constraints.items[i], i, out, problems, remarks);
     }
     for (const auto& item : preferences.items) {
-        read_preference(item, out, problems);
+        read_preference(item, out.job, problems);
     }
 }
 

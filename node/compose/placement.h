@@ -1,16 +1,15 @@
 // Where the replicas of a service may run and would best: "deploy.placement".
 #pragma once
 
-#include "node/compose/findings.h"
 #include "node/compose/reading.h"
-#include "node/job/spec.h"
+#include "node/compose/service.h"
 
 #include <vector>
 
 namespace shoal::compose {
 
-// `path` leads there. `findings` gets the constraints that mean nothing here.
-void read_placement(const Value& placement, const Path& path, job::Spec& out,
-                    std::vector<Finding>& findings, Problems& problems);
+// The findings of `out` get the constraints that cannot be applied.
+void read_placement(const Value& placement, Service& out, Problems& problems,
+                    std::vector<Problem>& remarks);
 
 }  // namespace shoal::compose

@@ -48,8 +48,12 @@ bool is_address(std::string_view text) {
            text.find_first_not_of("0123456789abcdefABCDEF.:") == std::string_view::npos;
 }
 
-// "127.0.0.1:8000" or "[::1]:8000" or "::1:8000" or "8000"; the part after the last colon may be
-// empty.
+// A host port that the node chooses.
+bool is_any_port(std::string_view text) {
+    return text.empty() || text == "0";
+}
+
+// "127.0.0.1:8000" or "[::1]:8000" or "::1:8000" or "8000"; the address and the port may be empty.
 bool parse_host(std::string_view text, Wish& wish) {
     const auto colon = text.rfind(':');
     auto port = text;
@@ -57,10 +61,10 @@ bool parse_host(std::string_view text, Wish& wish) {
         auto ip = text.substr(0, colon);
         port = text.substr(colon + 1);
         if (ip.starts_with('[') && ip.ends_with(']')) ip = ip.substr(1, ip.size() - 2);
-        if (!is_address(ip)) return false;
+        if (!ip.empty() && !is_address(ip)) return false;
         wish.host_ip = ip;
-        if (port.empty()) return true;
     }
+    if (is_any_port(port)) return true;
     wish.host = parse_range(port);
     return wish.host.has_value();
 }
@@ -100,11 +104,11 @@ std::optional<Wish> read_long(const Value& value, Problems& problems) {
     if (!container) return std::nullopt;
     wish.container = *container;
     if (const auto* published = value.find("published");
-        published != nullptr && !(published->is_scalar() && published->text.empty())) {
+        published != nullptr && !(published->is_scalar() && is_any_port(published->text))) {
         wish.host = range(*published, "published");
         if (!wish.host) return std::nullopt;
     }
-    if (const auto* ip = value.find("host_ip")) {
+    if (const auto* ip = value.find("host_ip"); ip != nullptr && !is_empty_text(*ip)) {
         if (!ip->is_scalar() || !is_address(ip->text)) {
             problems.unfit(*ip, "host_ip", "an address of the node, as 127.0.0.1");
             return std::nullopt;
@@ -143,7 +147,9 @@ void add(std::vector<job::PortWish>& out, const Wish& wish, Mark mark, Problems&
         return;
     }
     if (out.size() + wish.container.size() > job::kPortsMax) {
-        problems.add(mark, "ports: more than 256 of one service");
+        problems.add(mark,
+                     "ports: more than 256 of one service; for a larger range, replace it with "
+                     "'network_mode: host'");
         return;
     }
     for (std::size_t i = 0; i < wish.container.size(); ++i) {
@@ -190,7 +196,7 @@ Ports read_ports(const Value& value, Path path, Problems& problems) {
         if (!wish) continue;
         if (wish->host_ip.find(':') != std::string::npos) {
             path.push_back("[" + std::to_string(at) + "]");
-            out.refused.push_back({path, item.mark, Treatment::Refused, kIpv4Alone});
+            out.refused.push_back({path, item.mark, Treatment::Refused, std::string{kIpv4Alone}});
             path.pop_back();
             continue;
         }
@@ -210,7 +216,7 @@ void read_exposed(const Value& value, std::vector<job::PortWish>& out, Problems&
     }
     for (const auto& item : value.items) {
         const auto wish = item.is_scalar() ? parse_short(item.text) : std::nullopt;
-        if (!wish || wish->host || !wish->host_ip.empty()) {
+        if (!wish || item.text.find(':') != std::string::npos) {
             problems.unfit(item, "expose", "PORT[-PORT][/tcp|/udp] with ports from 1 to 65535");
         } else {
             add(ports, *wish, item.mark, problems);

@@ -2,8 +2,9 @@
 
 #include "node/compose/model.h"
 #include "node/compose/mounts.h"
-#include "node/compose/names.h"
 #include "node/compose/networks.h"
+#include "node/compose/remarks.h"
+#include "node/compose/restart.h"
 #include "node/compose/schema.h"
 #include "node/compose/size.h"
 
@@ -34,13 +35,13 @@ bool is_project_name(const std::string& name) {
                        [](char c) { return is_alphanumeric(c) || c == '_' || c == '-'; });
 }
 
-// What the specification makes of a folder's name.
-std::string name_of_folder(const std::string& folder) {
+// What Docker Compose makes of a folder's name, or of the file's `name`.
+std::string normalized_name(const std::string& name) {
     std::string out;
-    for (const char c : folder) {
+    for (const char c : name) {
         const char low = lower(c);
         const bool fits = is_alphanumeric(low) || (!out.empty() && (low == '_' || low == '-'));
-        if (fits && out.size() < kNameMax) out += low;
+        if (fits) out += low;
     }
     return out;
 }
@@ -58,6 +59,8 @@ public:
             if (auto problem = hold_against_schema(out_.root)) problems_.add(std::move(*problem));
         }
         if (!problems_.empty()) return failed();
+        imply_restart(out_);
+        add_remarks(out_);
         sort_by_place(out_.remarks);
         // What several services extend is read for each of them.
         const auto twice = std::unique(out_.remarks.begin(), out_.remarks.end());
@@ -70,14 +73,16 @@ public:
         if (!read_variables()) return failed();
         out_.root = Value{Value::Kind::Map, {}};
         for (const auto& file : files()) {
-            const auto root = documents_.parse(file.name, file.text);
-            if (!root) return failed();
+            const auto roots = documents_.parse(file.name, file.text);
+            if (roots.empty()) return failed();
             // Only `name` is read: the rest of the file may need variables that nobody has set for
             // this command.
-            auto name = at(*root, "name");
-            if (!is_said(name)) continue;
-            if (!documents_.interpolate(name, variables_)) return failed();
-            out_.root.members = {{"name", name.mark, name}};
+            for (const auto& root : roots) {
+                auto name = at(root, "name");
+                if (!is_said(name)) continue;
+                if (!documents_.interpolate(name, variables_)) return failed();
+                out_.root.members = {{"name", name.mark, name}};
+            }
         }
         if (!resolve_name()) return failed();
         return Named{out_.name, out_.named_by};
@@ -142,13 +147,15 @@ private:
         if (variable != variables_.end() && !variable->second.empty()) {
             return take_name(variable->second, {}, "COMPOSE_PROJECT_NAME");
         }
-        if (member != nullptr && member->kind != Value::Kind::Null) {
+        if (member != nullptr && is_said(*member) && !is_empty_text(*member)) {
             out_.named_by = NamedBy::File;
             const auto name = read_text(*member, "name", problems_);
-            return name && take_name(*name, member->mark, "name");
+            if (!name) return false;
+            const auto normalized = normalized_name(*name);
+            return take_name(normalized.empty() ? *name : normalized, member->mark, "name");
         }
         out_.named_by = NamedBy::Folder;
-        const auto name = name_of_folder(source_.folder);
+        const auto name = normalized_name(source_.folder).substr(0, kNameMax);
         if (!name.empty()) return take_name(name, {}, "the folder");
         problems_.add({}, "the project has no name, and its folder's " + shown(source_.folder) +
                               " makes none; say 'name:' or -p NAME");
@@ -179,16 +186,17 @@ private:
             const auto own = own_variables_.find(member.key);
             const Surroundings around{own == own_variables_.end() ? variables_ : *own->second,
                                       source_.read,
-                                      source_.is_program,
+                                      source_.status,
                                       source_.list,
                                       source_.directory,
                                       out_.name,
                                       out_.root,
-                                      places};
+                                      places,
+                                      source_.ignored};
             auto service = read_service(member, around, problems_, remarks);
             for (const auto& mount : service.job.container.mounts) {
                 if (mount.kind == job::MountKind::Volume) {
-                    users_[mount.source].insert(service.name);
+                    users_[mount.source][service.name] = service.job.global;
                 }
             }
             check_references(member);
@@ -204,7 +212,8 @@ private:
             }
             remarks.clear();
         }
-        judge_names();
+        const auto volumes = judge_volumes(out_.root);
+        out_.findings.insert(out_.findings.end(), volumes.begin(), volumes.end());
         join_networks(out_, problems_);
         share_volumes();
         settle_order(out_.services, {out_.inactive.begin(), out_.inactive.end()}, problems_);
@@ -246,29 +255,23 @@ private:
         return out;
     }
 
-    void judge_names() {
-        std::vector<std::string> active;
-        for (const auto& service : out_.services)
-            active.push_back(service.name);
-        for (auto found : {judge_aliases(out_.root, active), judge_volumes(out_.root)}) {
-            std::move(found.begin(), found.end(), std::back_inserter(out_.findings));
-        }
-    }
-
     // A volume that several services name is one for all of them. Otherwise each replica has its
-    // own.
+    // own, and global services share that of their node, since their slots have the same number.
     void share_volumes() {
         for (auto& service : out_.services) {
             const auto& job = service.job;
             for (auto& mount : service.job.container.mounts) {
                 if (mount.kind != job::MountKind::Volume) continue;
-                mount.shared = mount.external || users_[mount.source].size() > 1;
+                const auto& users = users_[mount.source];
+                const bool per_node = std::all_of(users.begin(), users.end(),
+                                                  [](const auto& user) { return user.second; });
+                mount.shared = mount.external || (users.size() > 1 && !per_node);
                 const auto who = "services." + service.name + ": ";
                 const auto what = " has a volume " + shown(mount.source) + " of its own";
                 if (job.global && mount.shared) {
                     problems_.add(service.mark, who + "it is global, so each node" + what +
-                                                    "; one that is external or another service's "
-                                                    "is on one node");
+                                                    "; one that is external or used by a "
+                                                    "replicated service is on one node");
                 } else if (job.global) {
                     out_.remarks.push_back({service.mark, who + "each node" + what});
                 } else if (!mount.shared && job.replicas > 1) {
@@ -282,6 +285,11 @@ private:
 
     std::set<std::string> wanted_profiles() const {
         auto out = source_.profiles;
+        for (const auto& name : source_.services) {
+            for (const auto& profile : at(at(at(out_.root, "services"), name), "profiles").items) {
+                out.insert(profile.text);
+            }
+        }
         const auto found = variables_.find("COMPOSE_PROFILES");
         std::string_view rest =
             found == variables_.end() ? std::string_view{} : std::string_view{found->second};
@@ -349,8 +357,8 @@ private:
     std::map<std::string, std::shared_ptr<const Variables>> own_variables_{};  // of services
     std::map<std::string, std::string> jobs_{};  // name of a job to its service's
     // Volumes to the services that mount them, whether a profile wants these or not: what a volume
-    // is does not change with the profiles.
-    std::map<std::string, std::set<std::string>> users_{};
+    // is does not change with the profiles. True for a global service.
+    std::map<std::string, std::map<std::string, bool>> users_{};
 };
 
 }  // namespace

@@ -21,12 +21,14 @@ struct Source {
     std::vector<std::string> env_files{};  // must be there; none: `.env`, if it is
     std::set<std::string> profiles{};      // with those of COMPOSE_PROFILES
     FileReader read{};
-    FileTest is_program{};               // none: no file is one
-    FolderReader list{};                 // none: there are no folders
-    std::string directory{};             // that the file is in, absolute
-    std::string name{};                  // of the file, as people see it
-    std::string beside{};                // and its folder, for the names of files that it names
-    std::vector<NamedText> overrides{};  // merged into it, one after another
+    StatusReader status{};                // none: every file is root's and has mode 0444
+    FolderReader list{};                  // none: there are no folders
+    std::string directory{};              // that the file is in, absolute
+    std::string name{};                   // of the file, as people see it
+    std::string beside{};                 // and its folder, for the names of files that it names
+    std::vector<NamedText> overrides{};   // merged into it, one after another
+    std::vector<std::string> services{};  // named on the command line: their profiles are enabled
+    std::vector<Path> ignored{};          // the paths of --allow-ignored
 };
 
 // What named the project: a person (-p or COMPOSE_PROJECT_NAME), the file's `name`, or its folder.

@@ -48,9 +48,7 @@ private:
             if (c == '\'' || c == '"') {
                 if (!take_quoted(c, out)) return std::nullopt;
             } else if (c == '\\') {
-                if (rest_.empty()) return std::nullopt;
-                out += rest_.front();
-                rest_.remove_prefix(1);
+                if (!take_escaped(out)) return std::nullopt;
             } else {
                 out += c;
             }
@@ -63,17 +61,22 @@ private:
             const char c = rest_.front();
             rest_.remove_prefix(1);
             if (c == quote) return true;
-            const bool escape =
-                quote == '"' && c == '\\' && !rest_.empty() &&
-                std::string_view{"\"\\$`"}.find(rest_.front()) != std::string_view::npos;
-            if (escape) {
-                out += rest_.front();
-                rest_.remove_prefix(1);
-            } else {
+            if (quote != '"' || c != '\\') {
                 out += c;
+            } else if (!take_escaped(out)) {
+                return false;
             }
         }
         return false;
+    }
+
+    // The character after a backslash. As in Docker Compose, \n and \t are a line feed and a tab.
+    bool take_escaped(std::string& out) {
+        if (rest_.empty()) return false;
+        const char c = rest_.front();
+        rest_.remove_prefix(1);
+        out += c == 'n' ? '\n' : c == 't' ? '\t' : c;
+        return true;
     }
 
     std::string_view rest_;

@@ -28,8 +28,14 @@ struct NamedText {
     std::string text{};
 };
 
-// Whether it may be run as a program where it is.
-using FileTest = std::function<bool(const std::string& path)>;
+struct FileStatus {
+    std::uint32_t uid = 0;
+    std::uint32_t gid = 0;
+    std::uint32_t mode = 0444;
+};
+
+// The owner and permissions of a file or folder; nothing if it does not exist.
+using StatusReader = std::function<std::optional<FileStatus>(const std::string& path)>;
 
 class Problems {
 public:
@@ -78,7 +84,7 @@ std::map<std::string, Setting> read_settings(const Value& value, std::string_vie
 // "1m30s", "500ms"; in milliseconds.
 [[nodiscard]] std::optional<std::uint64_t> parse_span(std::string_view text);
 
-// Splits a line into words as a shell does, but knows no variables, globs and operators.
+// Splits a line into words as Docker Compose does: with quotes and escapes, and without a shell.
 [[nodiscard]] std::optional<std::vector<std::string>> split_words(std::string_view line);
 
 }  // namespace shoal::compose

@@ -127,6 +127,9 @@ Json resolved_service(const Service& service, const Value& value) {
         if (json.is_null()) continue;
         out[of_environment ? "environment" : of_labels ? "labels" : member.key] = std::move(json);
     }
+    if (!service.after.empty() && !out.contains("depends_on")) {
+        out["depends_on"] = order(service, {});  // of `links`
+    }
     return out;
 }
 
@@ -154,6 +157,9 @@ job::Spec spec_of(const Project& project, const Service& service, const std::str
     out.name = job_name(project.name, service.name);
     out.after = after(project, service);
     auto& labels = out.container.labels;
+    for (const auto& [name, value] : service.deploy_labels) {
+        labels[name] = value;
+    }
     labels[kProjectLabel] = project.name;
     labels[kServiceLabel] = service.name;
     if (!folder.empty()) labels[kFolderLabel] = folder;

@@ -168,6 +168,11 @@ Problem problem_of(const Value& root, const valijson::ValidationResults::Error& 
     if (error.description.starts_with("Elements at indexes")) {
         return {place.value->mark, where + ": two items are the same; once is enough"};
     }
+    if (!is_said(*place.value)) {
+        const bool is_item = !place.path.empty() && place.path.back().starts_with('[');
+        return {place.value->mark,
+                where + ": it is empty; leave the " + (is_item ? "item" : "key") + " out"};
+    }
     const auto stands = place.value->is_scalar() && !place.value->text.empty()
                             ? shown(place.value->text)
                             : std::string{name_of(place.value->kind)};

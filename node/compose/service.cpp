@@ -10,6 +10,7 @@
 #include "node/compose/placement.h"
 #include "node/compose/ports.h"
 #include "node/compose/process.h"
+#include "node/compose/templates.h"
 
 #include <algorithm>
 #include <array>
@@ -115,9 +116,9 @@ public:
         read_mode();
         read_replicas();
         read_need();
-        read_placement(at(at(from_, "deploy"), "placement"),
-                       {"services", out_.name, "deploy", "placement"}, out_.job, out_.findings,
-                       problems_);
+        read_placement(at(at(from_, "deploy"), "placement"), out_, problems_, remarks_);
+        read_service_labels();
+        check_hostname();
         read_restart();
         read_grace();
         container_.health = read_health(at(from_, "healthcheck"), problems_);
@@ -155,6 +156,27 @@ private:
         if (!fits) {
             problems_.add(out_.mark, "service " + shown(name) +
                                          ": a name is 1 to 63 letters, digits, '.', '_' and '-'");
+        }
+    }
+
+    void check_hostname() {
+        const auto& hostname = at(from_, "hostname");
+        if (!has_template(hostname.text)) return;
+        out_.findings.push_back({{"services", out_.name, "hostname"},
+                                 hostname.mark,
+                                 Treatment::NotYet,
+                                 "templates are not filled in; without this key each replica has "
+                                 "a host name of its own, PROJECT-SERVICE-INDEX"});
+    }
+
+    void read_service_labels() {
+        const auto& labels = at(at(from_, "deploy"), "labels");
+        if (!is_said(labels)) return;
+        const Path path{"services", out_.name, "deploy", "labels"};
+        if (auto left_out = left_out_on_request(path, labels.mark, around_.ignored)) {
+            out_.findings.push_back(std::move(*left_out));
+        } else {
+            out_.deploy_labels = read_deploy_labels(labels, remarks_);
         }
     }
 
@@ -298,7 +320,12 @@ private:
         } else if (need == 0) {
             need = reserved;
             remarks_.push_back({value.mark, "services." + out_.name + ": " + key +
-                                                " without a limit is taken as the limit too"});
+                                                " without a limit is taken as the limit too, so "
+                                                "a container that needs more is throttled (CPU) or "
+                                                "killed (memory); set a limit"});
+        } else if (need != reserved) {
+            remarks_.push_back({value.mark, "services." + out_.name + ": " + key +
+                                                " is ignored; the whole limit is reserved"});
         }
     }
 
@@ -364,11 +391,12 @@ private:
                          .service = out_.name,
                          .root = around_.root,
                          .read = around_.read,
-                         .is_program = around_.is_program,
+                         .status = around_.status,
                          .list = around_.list,
                          .directory = around_.directory,
                          .home = home == around_.variables.end() ? std::string{} : home->second,
-                         .written = around_.written},
+                         .written = around_.written,
+                         .ignored = around_.ignored},
                         problems_);
         std::move(mounts.remarks.begin(), mounts.remarks.end(), std::back_inserter(remarks_));
         container_.mounts = std::move(mounts.mounts);

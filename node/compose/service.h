@@ -29,6 +29,9 @@ struct Service {
     // What is spoken at a port ("http", "https", ...), by the port as the API writes it.
     std::map<std::string, std::string> app_protocols{};
     std::vector<Dependency> after{};
+    std::map<std::string, std::string> deploy_labels{};  // they override the labels of `job`
+    // Indices of the job's constraints whose value may be the ID of a node instead of its name.
+    std::vector<std::size_t> constraints_by_id{};
     // Places that ask for more than a container may have on a node that allows no privileges.
     std::vector<Problem> privileges{};
     std::vector<Finding> findings{};  // by what a key says
@@ -39,12 +42,13 @@ struct Service {
 struct Surroundings {
     const Variables& variables;  // of `.env` and of where the command runs
     const FileReader& read;
-    const FileTest& is_program;
+    const StatusReader& status;
     const FolderReader& list;
     std::string directory{};  // that the file is in, absolute
     std::string project{};
     const Value& root;                     // the whole file
     const std::set<std::string>& written;  // of the host, by any service
+    const std::vector<Path>& ignored;      // see left_out_on_request()
 };
 
 // `remarks`: what is honoured in a way worth a word.

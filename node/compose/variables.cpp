@@ -16,7 +16,7 @@ Variables add_variables(const Variables& outer, const VariableFiles& files, cons
             continue;
         }
         std::vector<Problem> found;
-        auto variables = parse_env_file(*text, EnvFormat::Quoted, out, found);
+        auto variables = parse_env_file(*text, EnvFormat::Quoted, outer, found, out);
         for (const auto& remark : found) {
             remarks.push_back({files.mark, to_string(path, remark)});
         }

@@ -18,6 +18,7 @@
 namespace shoal::compose {
 namespace {
 
+constexpr std::size_t kDocumentsMax = 256;
 constexpr std::string_view kPlain = "?";
 constexpr std::string_view kNotPlain = "!";
 constexpr std::string_view kCore = "tag:yaml.org,2002:";
@@ -89,9 +90,9 @@ Value::Earlier earlier_of(std::string_view tag) {
 // Hears the parser's events and builds the tree from the inside out.
 class Builder final : public YAML::EventHandler {
 public:
-    [[nodiscard]] Value take() { return std::move(root_); }
+    [[nodiscard]] Value take() { return std::exchange(root_, {}); }
 
-    void OnDocumentStart(const YAML::Mark&) override {}
+    void OnDocumentStart(const YAML::Mark&) override { anchors_.clear(); }
 
     void OnDocumentEnd() override {}
 
@@ -266,16 +267,21 @@ private:
     std::size_t spent_ = 0;
 };
 
-Value parse(const std::string& text) {
+std::vector<Value> parse(const std::string& text) {
     std::istringstream in{text};
     YAML::Parser parser{in};
-    Builder builder;
-    if (!parser.HandleNextDocument(builder)) return {};
-    Builder second;
-    if (parser.HandleNextDocument(second)) {
-        stop(second.take().mark, "a second document; a Compose file is one");
+    Builder builder;  // One for all documents, so that they share its budget.
+    std::vector<Value> out;
+    // Empty documents count too: the parser yields them without end for some malformed files.
+    for (std::size_t count = 1; parser.HandleNextDocument(builder); ++count) {
+        auto document = builder.take();
+        if (count > kDocumentsMax) {
+            stop(document.mark, "more than 256 documents, or a stray ',' outside brackets");
+        }
+        if (is_said(document)) out.push_back(std::move(document));
     }
-    return builder.take();
+    if (out.empty()) out.emplace_back();
+    return out;
 }
 
 }  // namespace
@@ -294,7 +300,7 @@ Value::Kind kind_of_plain(std::string_view text) {
     return Value::Kind::Text;
 }
 
-Checked<Value> parse_yaml(const std::string& file) {
+Checked<std::vector<Value>> parse_yaml_documents(const std::string& file) {
     if (file.size() > kFileMax) return refuse({}, "larger than 1 MiB");
     const auto text = api::plain_text(file);
     if (!is_utf8(text)) return refuse({}, "not UTF-8 text; save it as UTF-8");
@@ -307,6 +313,13 @@ Checked<Value> parse_yaml(const std::string& file) {
         const auto mark = mark_of(error.mark);
         return refuse(mark, cause_of(text, mark, error.msg));
     }
+}
+
+Checked<Value> parse_yaml(const std::string& file) {
+    auto documents = parse_yaml_documents(file);
+    if (!documents) return tl::unexpected<Problem>{documents.error()};
+    if (documents->size() > 1) return refuse(documents->at(1).mark, "a second document");
+    return std::move(documents->front());
 }
 
 }  // namespace shoal::compose

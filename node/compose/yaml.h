@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace shoal::compose {
 
@@ -15,8 +16,12 @@ inline constexpr std::size_t kDepthMax = 64;
 // for each node.
 inline constexpr std::size_t kTreeMax = 16U << 20U;
 
-// Reads one document. Anchors, aliases and `<<` are resolved. A key that stands twice, a tag of an
-// application (but for `!reset` and `!override`) and a second document are refused.
+// Reads the documents of a file that are not empty; if all are, the result is one empty document.
+// Anchors, aliases and `<<` are resolved. A key that stands twice and a tag of an application (but
+// for `!reset` and `!override`) are refused.
+[[nodiscard]] Checked<std::vector<Value>> parse_yaml_documents(const std::string& file);
+
+// The same for a file of one document.
 [[nodiscard]] Checked<Value> parse_yaml(const std::string& file);
 
 // What a plain scalar means in the core schema of YAML 1.2.

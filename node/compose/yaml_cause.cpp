@@ -46,6 +46,25 @@ std::string cause_of_colon(const std::vector<std::string>& lines, std::size_t co
     return {};
 }
 
+// An odd space after the colon of a key or the dash of an item, in the line where the parser gave
+// up or in the one before it.
+std::string cause_of_odd_space(const std::vector<std::string>& lines) {
+    std::size_t seen = 0;
+    for (auto number = lines.size(); number > 0 && seen < 2; --number) {
+        const std::string_view line = lines[number - 1];
+        const auto start = indentation(line);
+        if (start == line.size() || line[start] == '#') continue;
+        ++seen;
+        const auto sign = line[start] == '-' ? start : line.find(':');
+        const auto* space = sign < line.size() ? odd_space_at(line.substr(sign + 1)) : nullptr;
+        if (space == nullptr) continue;
+        return "the character after '" + std::string{line[sign]} + "' in line " +
+               std::to_string(number) + " is the " + std::string{space->name} +
+               "; replace it with a plain space";
+    }
+    return {};
+}
+
 std::string known_cause(const std::vector<std::string>& lines, std::size_t column,
                         std::string_view said) {
     const std::string_view line = lines.back();
@@ -56,6 +75,7 @@ std::string known_cause(const std::vector<std::string>& lines, std::size_t colum
     if (line.substr(start).starts_with("```")) {
         return "'```' is Markdown; only what stands between such lines belongs into the file";
     }
+    if (auto cause = cause_of_odd_space(lines); !cause.empty()) return cause;
     if (said.find("map value") != std::string_view::npos) return cause_of_colon(lines, column);
     if (column < line.size() && std::string_view{"@`%"}.find(line[column]) != line.npos) {
         return std::string{"a value that begins with '"} + line[column] + "' needs quotes";

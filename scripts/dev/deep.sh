@@ -4,7 +4,7 @@
 # A part takes at most ten minutes with all that it compiles beyond the release build. Split one that outgrows that.
 deep_parts=(daemon package host clang1 sim faces threads clang2 stacks containers cli clang3 seeds
     mutants demo clang4 traces soak)
-asked_parts=(tidy consul) # never in the gate
+asked_parts=(tidy consul compose) # never in the gate
 
 # deep [PART..]: without any, all of them.
 deep() {
@@ -173,4 +173,17 @@ deep_consul() {
     fi
     compile release shoal >&2
     SHOAL=$root/build/release/cli/shoal SHOAL_TEST_PROGRAMS=$programs/bin python3 -B tests/process/consul_programs.py
+}
+
+# The jobs that `up` sends against `docker-compose config`. It comes from conda-forge, so only by hand.
+deep_compose() {
+    # shellcheck disable=SC2154  # in scripts/dev/setup.sh
+    local programs=$kept/compose
+    if [ ! -x "$programs/bin/docker-compose" ]; then
+        command -v micromamba >/dev/null || die 'docker-compose comes from conda-forge: install micromamba first'
+        micromamba create -y -q -p "$programs" --override-channels -c conda-forge docker-compose
+    fi
+    compile release shoal >&2
+    SHOAL=$root/build/release/cli/shoal SHOAL_TEST_PROGRAMS=$programs/bin SHOAL_SOURCE_DIR=$root \
+        PYTHONPATH=$root/tests/containerd python3 -B tests/process/compose_differential.py
 }

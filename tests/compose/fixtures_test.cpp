@@ -286,6 +286,8 @@ std::string table_of_keys() {
             }
             why += "; fine as " + shown;
         }
+        if (!rule.harmless_as.empty())
+            why += "; harmless as `" + std::string{rule.harmless_as} + "`";
         std::string key{rule.pattern};
         if (key.ends_with(".**")) key.resize(key.size() - 3);
         out += "| `" + key + "` | " + std::string{to_string(rule.treatment)} + " | " + why + " |\n";

@@ -205,11 +205,11 @@ TEST(FilesBesideTheFile, TravelIfTheyAreRead) {
     const auto unsaid = beside("'./a.conf:/etc/a.conf'", {{"./a.conf", "a = b"}});
     EXPECT_THAT(found_in(unsaid), ElementsAre("a = b in /etc/a.conf"));
     EXPECT_THAT(loaded(unsaid).remarks.at(0).what,
-                HasSubstr("'./a.conf' is handed over as it is now, to be read; with ':rw'"));
+                HasSubstr("next 'shoal up'; with ':rw' the container may write to it"));
     auto script = beside("'./run.sh:/run.sh:ro'", {{"./run.sh", "#!/bin/sh"}});
     EXPECT_EQ(loaded(script).services.at(0).job.container.files.at(0).mode, 0444U);
-    script.is_program = [](const std::string& path) { return path == "./run.sh"; };
-    EXPECT_EQ(loaded(script).services.at(0).job.container.files.at(0).mode, 0555U)
+    script.status = [](const std::string&) { return FileStatus{.mode = 04755}; };
+    EXPECT_EQ(loaded(script).services.at(0).job.container.files.at(0).mode, 0755U)
         << "a program stays one";
 }
 
@@ -242,7 +242,24 @@ TEST(FoldersBesideTheFile, TravelIfTheyAreReadAndSmall) {
 
 TEST(FoldersBesideTheFile, AreRefusedIfTheyAreOnlyReadAndMissing) {
     const auto findings = loaded(beside("'./none:/etc:ro'", {})).findings;
-    EXPECT_THAT(findings.at(0).why, HasSubstr("no such file or folder beside this file"));
+    EXPECT_THAT(findings.at(0).why, HasSubstr("create it first: mkdir -p '/srv/ann/shop/none'"));
+    EXPECT_THAT(loaded(beside("'~/none:/etc:ro'", {})).findings.at(0).why,
+                HasSubstr("mkdir -p '/srv/ann/none'"));
+}
+
+TEST(FoldersBesideTheFile, KeepOwnersAndModesAndAreReportedAsCopies) {
+    auto source = beside("'./tls:/tls:ro'", {{"./tls/server.key", "key"}});
+    source.status = [](const std::string&) { return FileStatus{999, 998, 0600}; };
+    const auto project = loaded(source);
+    const auto& file = project.services.at(0).job.container.files.at(0);
+    EXPECT_EQ(std::tuple(file.uid, file.gid, file.mode), std::tuple(999U, 998U, 0600U));
+    EXPECT_THAT(lines_of(project.remarks), HasSubstr("'./tls' is a read-only copy"));
+}
+
+TEST(FilesBesideTheFile, StayWhereTheyAreIfOnlyTheNodeCanReadThem) {
+    auto source = beside("'./server.key:/server.key:ro'", {});
+    source.status = [](const std::string&) { return FileStatus{999, 999, 0600}; };
+    EXPECT_THAT(found_in(source), ElementsAre("/srv/ann/shop/server.key at /server.key ro"));
 }
 
 TEST(Volumes, MayBringTheirContentAsCoolifyHasIt) {
@@ -282,6 +299,25 @@ TEST(HandedFiles, ComeFromFilesVariablesAndTheFileItself) {
     EXPECT_EQ(files[3].target, "/run/secrets/d");
 }
 
+TEST(HandedFiles, HaveDecimalModesWithoutALeadingZero) {
+    const auto mode = [](const std::string& text) {
+        const auto project = loaded(
+            with("    secrets: [{source: s, mode: " + text + "}]\n", "secrets: {s: {file: s}}\n"),
+            {{"s", "x"}});
+        return std::pair{project.services.at(0).job.container.files.at(0).mode,
+                         lines_of(project.remarks)};
+    };
+    for (const auto* text : {"288", "0440", "0o440", "'440'"}) {
+        EXPECT_THAT(mode(text), ::testing::Pair(0440U, "")) << text;
+    }
+    EXPECT_THAT(mode("256"), ::testing::Pair(0400U, HasSubstr("mode 256 is decimal")));
+    EXPECT_THAT(mode("644"), ::testing::Pair(0644U, HasSubstr("mode 644 is read as octal")));
+    for (const std::string text : {"1023", "1777"}) {
+        const auto keys = "    volumes: [{type: tmpfs, target: /t, tmpfs: {mode: " + text + "}}]\n";
+        EXPECT_EQ(only(with(keys)).job.container.mounts.at(0).mode, 01777U) << text;
+    }
+}
+
 TEST(HandedFiles, MissingForTwoServicesAreSaidOnce) {
     EXPECT_EQ(complaints("services:\n  a: {image: a, configs: [c]}\n  b: {image: b, configs: [c]}\n"
                          "configs: {c: {file: ./c}}\n"),
@@ -297,7 +333,7 @@ TEST(HandedFiles, SayWhatIsWrongWithOne) {
     EXPECT_THAT(complaint("{environment: A}"), HasSubstr("configs.a: variable 'A' is not set"));
     EXPECT_THAT(complaint("{}"), HasSubstr("expected 'file', 'environment' or 'content'"));
     EXPECT_THAT(complaint("{file: ./a}", {{"./a", std::string(65 << 10U, 'x')}}),
-                HasSubstr("at most 64 KiB"));
+                HasSubstr("at most 64 KiB can be handed to a service, so mount a larger file"));
     EXPECT_THAT(
         complaints(with("    configs: [{source: a, mode: 999}]\n", "configs: {a: {content: x}}\n")),
         HasSubstr("octal digits, as 0444"));

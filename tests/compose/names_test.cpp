@@ -147,10 +147,27 @@ TEST(Networks, ThatOtherProjectsNameAreTheJobs) {
     EXPECT_THAT(networks("", "default: {external: true, name: proxy}"), ElementsAre("proxy"));
 }
 
-TEST(Networks, DoNotGiveOneNameToSeveral) {
-    EXPECT_EQ(refused("  a:\n    image: a\n    networks: {n: {aliases: [x]}}\n"
-                      "  b:\n    image: b\n    networks: {n: {aliases: [x]}}\nnetworks: {n: }\n"),
-              "services.b.networks: a name stands for one service; another of this file has it\n");
+TEST(Networks, MayGiveOneAliasToSeveralServices) {
+    const auto project = loaded(
+        "services:\n  a: {image: a, networks: {n: {aliases: [x]}}}\n"
+        "  b: {image: b, networks: {n: {aliases: [x]}}}\nnetworks: {n: }\n");
+    EXPECT_THAT(project.findings, IsEmpty());
+    for (const auto& one : project.services) {
+        EXPECT_THAT(one.job.naming.aliases, ElementsAre("x"));
+    }
+}
+
+TEST(Links, OrderServicesAsDependsOnDoes) {
+    const auto with_key = [](const std::string& key) {
+        return loaded("services: {web: {image: a, " + key + ": [db]}, db: {image: b}}");
+    };
+    const auto linked = with_key("links");
+    const auto ordered = with_key("depends_on");
+    EXPECT_EQ(job_of(linked, linked.services.at(0), ""),
+              job_of(ordered, ordered.services.at(0), ""));
+    EXPECT_TRUE(resolved(linked)["services"]["web"]["depends_on"].contains("db"));
+    EXPECT_EQ(complaints("services: {web: {image: a, links: [db]}, db: {image: b, profiles: [x]}}"),
+              "none");
 }
 
 }  // namespace

@@ -47,11 +47,48 @@ TEST(ProjectName, OfAFolderIsMadeToFit) {
     EXPECT_THAT(name_of(source), HasSubstr("say 'name:' or -p NAME"));
 }
 
+TEST(ProjectName, OfTheFileIsNormalizedAsDockerComposeDoes) {
+    EXPECT_EQ(name_of(source_of("name: My_Shop\n" + kWeb)), "my_shop");
+    EXPECT_EQ(name_of(source_of("name: -my shop.2\n" + kWeb)), "myshop2");
+    EXPECT_EQ(name_of(source_of("name: ${UNSET:-}\n" + kWeb)), "shop");
+}
+
+TEST(Documents, OfOneFileAreMerged) {
+    const auto text = "---\n" + kWeb + "---\nname: two\nservices: {web: {user: a}}\n---\n";
+    const auto project = loaded(text);
+    EXPECT_EQ(project.services.at(0).job.container.process.user, "a");
+    EXPECT_EQ(load_name(source_of(text))->name, "two");
+    for (const auto* other :
+         {"include: [b.yaml]", "services: {x: {extends: {file: b.yaml, service: web}}}"}) {
+        const auto container = loaded(other, {{"b.yaml", text}}).services.at(0).job.container;
+        EXPECT_EQ(container.image + container.process.user, "weba") << other;
+    }
+    EXPECT_THAT(complaints("{a: 1}, b"), HasSubstr("a stray ','"));
+}
+
+TEST(Problems, NameTheirCause) {
+    const std::pair<std::string, const char*> cases[] = {
+        {"apiVersion: v1\nkind: Pod\nspec: {}\n", "f:1:1: this is a manifest of Kubernetes"},
+        {"apiVersion: v1\nkind: Pod\n---\napiVersion: v1\nkind: Service\n",
+         "manifest of Kubernetes"},
+        {"services:\n  web:\n    image:\u00a0web\n    user: a\n",
+         "in line 3 is the no-break space"},
+        {kWeb + "    user:\u00a0a\n", "no-break space"},
+        {kWeb + "    user:\u00a0a\n    tty: true\n", "no-break space"},
+        {"services:\n  web:\n    image:\u3000web\n", "ideographic space"},
+        {"name:\n" + kWeb, "f:1:1: name: it is empty; leave the key out"},
+        {kWeb + "    deploy: {labels: }\n", "deploy.labels: it is empty; leave the key out"}};
+    for (const auto& [text, expected] : cases) {
+        EXPECT_THAT(complaints(text), HasSubstr(expected)) << text;
+    }
+}
+
 TEST(ProjectName, SaidOutrightHasToFit) {
+    for (const auto& bad : {std::string{"___"}, std::string(64, 'a')}) {
+        EXPECT_THAT(complaints("name: " + bad + "\n" + kWeb),
+                    HasSubstr("f:1:7: name: '" + bad + "' is no name of a project"));
+    }
     for (const auto* bad : {"Shop", "-shop", "my shop", "a.b"}) {
-        EXPECT_THAT(complaints("name: '" + std::string{bad} + "'\n" + kWeb),
-                    HasSubstr("f:1:7: name: '" + std::string{bad} + "' is no name of a project"))
-            << bad;
         auto source = source_of(kWeb);
         source.project = bad;
         EXPECT_THAT(complaints(source), HasSubstr("f: -p: '" + std::string{bad} + "'")) << bad;
@@ -132,11 +169,26 @@ TEST(Findings, AreOnePerPlace) {
               "refused services.web.security_opt[1] 4:46\n");
     EXPECT_EQ(
         findings("    deploy: {mode: global-job, update_config: {parallelism: 2}}\n"),
-        "not yet services.web.deploy.mode 4:14\nharmless services.web.deploy.update_config 4:32\n");
+        "not yet services.web.deploy.mode 4:14\nwarning services.web.deploy.update_config 4:32\n");
     EXPECT_EQ(findings("networks: {a: {driver: bridge}, b: {attachable: true}}\n"),
               "harmless networks.b.attachable 4:37\n");
     EXPECT_EQ(findings("    ports: [{target: 80, name: http}]\n"),
               "harmless services.web.ports[0].name 4:26\n");
+}
+
+TEST(Findings, AreWarningsWhereIgnoringAKeyCanMatter) {
+    for (const std::string keys :
+         {"    deploy: {update_config: {order: stop-first}}", "    deploy: {endpoint_mode: dnsrr}",
+          "    deploy: {restart_policy: {max_attempts: 3}}", "    logging: {driver: loki}",
+          "    deploy: {placement: {constraints: [node.role == manager]}}",
+          "    volumes: [{type: bind, source: /a, target: /a, bind: {create_host_path: false}}]",
+          "networks: {n: {driver: macvlan}}",
+          "networks: {n: {driver_opts: {com.docker.network.bridge.enable_icc: 'false'}}}"}) {
+        EXPECT_THAT(findings(keys), HasSubstr("warning ")) << keys;
+    }
+    EXPECT_EQ(
+        findings("    deploy: {endpoint_mode: vip}\n    logging: {driver: json-file}"),
+        "harmless services.web.deploy.endpoint_mode 4:14\nharmless services.web.logging 5:5\n");
 }
 
 TEST(Findings, AreNoneWhereNothingIsAskedFor) {
@@ -150,7 +202,7 @@ TEST(Findings, AreNoneWhereNothingIsAskedFor) {
 
 TEST(Findings, AreOfWhatABuildCannotHave) {
     EXPECT_EQ(findings("    build: {context: ., platforms: [linux/arm64, linux/amd64]}\n"),
-              "harmless services.web.build.platforms[0] 4:37\n");
+              "warning services.web.build.platforms[0] 4:37\n");
     EXPECT_EQ(findings("    build: {privileged: true}\n"),
               "not yet services.web.build.privileged 4:13\n");
 }

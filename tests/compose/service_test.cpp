@@ -45,18 +45,24 @@ TEST(Ports, HaveManyForms) {
                 ElementsAre("8000-8010:80", "83-90:81"))
         << "any free one";
     EXPECT_THAT(ports("'127.0.0.1::80'"), ElementsAre("127.0.0.1::80")) << "any port there";
+    EXPECT_THAT(ports("':80:80', {target: 81, published: 81, host_ip: ''}"),
+                ElementsAre("80:80", "81:81"));
+    EXPECT_THAT(ports("'0:80', ':81', '::82', '127.0.0.1:0:83', {target: 84, published: 0}"),
+                ElementsAre("80", "81", "82", "127.0.0.1::83", "84"));
     EXPECT_THAT(ports("'80-82', '81'"), ElementsAre("80", "81", "82")) << "said twice, meant once";
 }
 
 TEST(Ports, SayWhatIsWrongWithOne) {
-    for (const auto* bad : {"'0:80'", "'80:0'", "'65536'", "'80-79'", "'a:80'", "'80/sctp'",
-                            "':80'", "''", "'x.y:80:80'", "'80:80:80:80x'"}) {
+    for (const auto* bad : {"'0-1:80'", "'80:0'", "'65536'", "'80-79'", "'a:80'", "'80/sctp'",
+                            "'80:'", "''", "'x.y:80:80'", "'80:80:80:80x'"}) {
         EXPECT_THAT(complaint(std::string{"    ports: ["} + bad + "]\n"),
                     HasSubstr("f:4:13: ports: "))
             << bad;
     }
     EXPECT_THAT(complaint("    ports: ['80-82:80-81']\n"), HasSubstr("3 ports of the host for 2"));
     EXPECT_THAT(complaint("    ports: ['1-1000:1-1000']\n"), HasSubstr("more than 256"));
+    EXPECT_THAT(complaint("    ports: ['10000-20000:10000-20000/udp']\n"),
+                HasSubstr("'network_mode: host'"));
     EXPECT_THAT(complaint("    ports: ['80:80', '127.0.0.1:80:81']\n"),
                 HasSubstr("f:4:22: ports: host port 80 is published twice"));
     EXPECT_THAT(ports("'80:80', '80:80/udp', '127.0.0.1:81:80', '127.0.0.2:81:81'"), SizeIs(4));
@@ -88,6 +94,25 @@ TEST(Words, OfALineAreTakenApartAsAShellWould) {
         complaint("    command: echo 'x\n"),
         HasSubstr(
             "f:4:14: command: 'echo 'x' does not fit; allowed is a line with its quotes closed"));
+}
+
+TEST(Words, HaveTheEscapesOfDockerCompose) {
+    EXPECT_THAT(service(R"(    command: 'printf "a\nb" c\nd "\t\." ''\n''')").job.container.command,
+                ElementsAre("printf", "a\nb", "c\nd", "\t.", "\\n"));
+}
+
+TEST(Words, WithOperatorsOfAShellGetARemark) {
+    const auto remarks = [](const std::string& key) {
+        return lines_of(loaded("services:\n  web:\n    image: web\n    " + key).remarks);
+    };
+    for (const auto* key : {"command: migrate && serve", "command: a; b", "entrypoint: a >log",
+                            "command: a $$(b)", "command: [a, '|', b]"}) {
+        EXPECT_THAT(remarks(key), HasSubstr("no shell runs this")) << key;
+    }
+    for (const auto* key :
+         {"command: sh -c 'a && b'", "command: a \"b;\" \\;", "command: [a, 'b && c']"}) {
+        EXPECT_EQ(remarks(key), "") << key;
+    }
 }
 
 TEST(Words, ThatAreEmptyAreNoneAndNotTheImages) {
@@ -135,6 +160,28 @@ TEST(Environment, ComesFromMapListFilesAndWhereTheCommandRuns) {
                 HasSubstr("f:4:22: environment: a list does not fit"));
     EXPECT_THAT(complaint("    environment: ['=1']\n"),
                 HasSubstr("f:4:19: environment: a name is missing"));
+}
+
+TEST(Environment, NameAloneOverridesAFileEvenIfItIsNotSet) {
+    for (const std::string form : {"[B]", "{B: }"}) {
+        EXPECT_THAT(service("    env_file: e\n    environment: " + form, {{"e", "B=one"}})
+                        .job.container.environment,
+                    IsEmpty());
+    }
+}
+
+TEST(Environment, LaterFilesAndLinesSeeTheLatestValue) {
+    const Files files{{"one.env", "B=one\nC=1"}, {"two.env", "X=${B}\nC=2\nY=${C}${OWN:-}"}};
+    auto source = source_of(
+        "services: {web: {image: 'web${Y}', env_file: [one.env, two.env], environment: [OWN=3], "
+        "label_file: [one.env, two.env]}}",
+        files);
+    const auto container = loaded(source).services.at(0).job.container;
+    EXPECT_EQ(container.environment,
+              (Variables{{"B", "one"}, {"C", "2"}, {"X", "one"}, {"Y", "23"}, {"OWN", "3"}}));
+    EXPECT_EQ(container.labels.at("X"), "one");
+    source.env_files = {"one.env", "two.env"};
+    EXPECT_EQ(loaded(source).services.at(0).job.container.image, "web2");
 }
 
 TEST(Environment, MaySayTheSameTwice) {
@@ -211,7 +258,8 @@ TEST(Needs, AreLimitsAndReservations) {
     EXPECT_EQ(project.services[0].job.container.need.memory_bytes, 32ULL << 20U);
     EXPECT_EQ(
         lines_of(project.remarks),
-        "f:4:49: services.web: reservations.memory without a limit is taken as the limit too\n");
+        "f:4:49: services.web: reservations.memory without a limit is taken as the limit too, so "
+        "a container that needs more is throttled (CPU) or killed (memory); set a limit\n");
     EXPECT_THAT(complaint("    mem_limit: 32m\n    mem_reservation: 64m\n"),
                 HasSubstr("mem_reservation: more than the limit"));
     EXPECT_THAT(complaint("    cpus: 1\n    deploy: {resources: {limits: {cpus: 2}}}\n"),
@@ -239,7 +287,7 @@ TEST(Placement, ConstraintsAreThoseOfJobs) {
     EXPECT_THAT(constraints,
                 ElementsAre("node.labels.disk == ssd", "node.name != b", "node.labels.gpu"));
     for (const auto* bad : {"node.rolle == manager", "node.labels.", "node.labels.a = b",
-                            "node.labels.a b == c", "engine.labels.x == y"}) {
+                            "node.labels.a b == c", "engine.x == y"}) {
         EXPECT_THAT(
             complaint(std::string{"    deploy: {placement: {constraints: ['"} + bad + "']}}\n"),
             HasSubstr("constraints: '" + std::string{bad} +

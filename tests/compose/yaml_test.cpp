@@ -89,7 +89,7 @@ TEST(Yaml, SaysWhereAndWhatIsWrong) {
         {"a: [1, 2\n", "f:2:1: "},
         {"? [a]\n: b\n", "f:1:3: a key that is a list; a key is a text"},
         {": b\n", "f:1:1: a key is missing before ':'"},
-        {"a: 1\n---\nb: 2\n", "f:3:1: a second document; a Compose file is one"},
+        {"a: 1\n---\nb: 2\n", "f:3:1: a second document"},
         {"a: !resets null\n", "f:1:4: tag '!resets' does not fit"},
         {"a: !!int x\n", "f:1:4: tag 'tag:yaml.org,2002:int' does not fit 'x'"},
         {"a: !mine {}\n", "f:1:4: tag '!mine'; such tags mean nothing here"},

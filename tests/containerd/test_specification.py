@@ -58,6 +58,16 @@ services:
   backup: {image: "test/server:1", volumes: ["data:/saved:ro"]}
 volumes: {data: }
 """
+GLOBAL = """
+services:
+  writer: {image: "test/server:1", volumes: ["data:/data"], deploy: {mode: global}}
+  reader: {image: "test/server:1", volumes: ["data:/data:ro"], deploy: {mode: global}}
+volumes: {data: }
+"""
+PRIVATE = """
+services:
+  owner: {image: "test/server:1", volumes: ["./tls:/tls:ro"]}
+"""
 SECRET = """
 services:
   entry: {image: "test/server:1", secrets: [key, {source: key, target: renamed}]}
@@ -223,6 +233,21 @@ class Specification(unittest.TestCase):
         self.assertEqual(self.volumes("keeps"), ["keeps_data.0"])
         self.first.shoal("down", "-y", "-v", self.write("keeps", VOLUME))
         self.until(lambda: self.volumes("keeps") == [], "its volume is gone")
+
+    def test_global_services_share_the_volume_of_their_node(self):
+        self.up("global", GLOBAL, "-d")
+        for member in self.members:
+            write = f"sh -c 'echo {member.name} > /data/note && cat /data/note'"
+            self.says(f"global/writer@{member.name}", write, member.name)
+        for member in self.members:
+            self.says(f"global/reader@{member.name}", "cat /data/note", member.name)
+
+    def test_files_of_a_copied_folder_keep_their_owner_and_mode(self):
+        key = os.path.join(self.write("private/tls", "", key="secret"), "key.txt")
+        os.chown(key, 999, 998)
+        os.chmod(key, 0o600)
+        self.assertIn("'./tls' is a read-only copy", self.up("private", PRIVATE, "-d").err)
+        self.says("private/owner", "sh -c 'set -- $(ls -ln /tls/key.txt); echo $1 $3 $4'", "-rw------- 999 998")
 
     def volumes(self, project):
         return [volume["name"] for volume in self.first.ask("volume", "ls") if volume["name"].startswith(project + "_")]

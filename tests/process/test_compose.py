@@ -2,6 +2,7 @@
 import os
 import subprocess
 
+import releases
 from harness import SHOAL, ProcessTest, main, until
 
 SHOP = b"""
@@ -99,6 +100,32 @@ class Compose(ProcessTest):
         self.assertEqual(gone.code, 0, gone)
         until(lambda: self.job(b, "shop%2Fweb") is None, "the project is gone", b)
         self.assertEqual(b.cli("down", "-p", "shop").out, "nothing of project 'shop' runs\n")
+
+    def test_after_an_upgrade_only_corrected_values_replace_containers_and_the_plan_names_them(self):
+        released = releases.unpack("0.2.0", self.root)
+        a = self.node("a", program=released).start()
+        self.assertEqual(a.cli("init").code, 0)
+        text = b"""
+name: old
+services:
+  same: {image: example/web, restart: always, labels: [a=1], command: sh -c "a && b"}
+  restarts: {image: example/web, links: [same], deploy: {replicas: 1}}
+  labelled: {image: example/web, restart: always, deploy: {labels: [traefik.enable=true]}}
+"""
+        subprocess.run([released, "up", "-y", "-"], input=text, env={"SHOAL_ADDR": "unix://" + a.socket}, check=True,
+                       capture_output=True)
+
+        def containers():
+            slots = {name: self.job(a, "old%2F" + name)["slots"][0] for name in ("same", "restarts", "labelled")}
+            return {name: (slot["epoch"], slot["restarts"]) for name, slot in slots.items()}
+
+        before = containers()
+        plan = self.up(a, text).err
+        self.assertIn("  keep same: ", plan)
+        self.assertIn("    changes  restart, after\n", plan)
+        self.assertIn("    changes  labels.traefik.enable; its containers are replaced\n", plan)
+        self.assertEqual([name for name, now in containers().items() if now != before[name]], ["labelled"])
+        self.assertIn("project old is as ", self.up(a, text).out)
 
     def test_down_ends_when_all_has_stopped(self):
         a, b = self.cluster("a", "b")

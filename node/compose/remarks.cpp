@@ -1,0 +1,146 @@
+#include "node/compose/remarks.h"
+
+#include "node/compose/files.h"
+#include "node/compose/templates.h"
+
+#include <algorithm>
+#include <string>
+#include <string_view>
+
+namespace shoal::compose {
+namespace {
+
+// Whether a command line has an operator or a substitution of the shell outside quotes.
+bool has_shell_syntax(std::string_view line) {
+    char quote = 0;
+    for (std::size_t i = 0; i < line.size(); ++i) {
+        const char c = line[i];
+        if (c == '\\' && quote != '\'') {
+            ++i;
+        } else if (quote != 0) {
+            if (c == quote) quote = 0;
+        } else if (c == '"' || c == '\'') {
+            quote = c;
+        } else if (std::string_view{";&|<>`("}.find(c) != std::string_view::npos) {
+            return true;
+        }
+    }
+    return false;
+}
+
+struct ServiceRemarks {
+    const Service& service;
+    const Value& keys;
+    std::vector<Problem>& out;
+
+    void add(Mark mark, const std::string& text) const {
+        out.push_back({mark, "services." + service.name + "." + text});
+    }
+
+    void on_command(const std::string& key) const {
+        const auto& value = at(keys, key);
+        const auto is_operator = [](const Value& word) {
+            return word.text == "&&" || word.text == "||" || word.text == "|";
+        };
+        if (has_shell_syntax(value.text) ||
+            std::any_of(value.items.begin(), value.items.end(), is_operator)) {
+            add(value.mark, key +
+                                ": no shell runs this, so its operators are passed as arguments; "
+                                "write sh -c '...'");
+        }
+    }
+
+    void on_templates() const {
+        const auto& environment = at(keys, "environment");
+        for (const auto& [name, value] : service.job.container.environment) {
+            if (!has_template(value)) continue;
+            add(is_said(environment) ? environment.mark : service.mark,
+                "environment: the template in " + shown(name) +
+                    " is not filled in yet; every replica gets the braces as written");
+        }
+        for (const auto& mount : service.job.container.mounts) {
+            if (!has_template(mount.source)) continue;
+            add(at(keys, "volumes").mark,
+                "volumes: the template in " + shown(mount.source) +
+                    " is not filled in yet; all replicas share that path");
+        }
+    }
+
+    // Only a number that makes sense both as octal and as decimal needs a remark.
+    void on_mode(const std::string& key, const Value& mode) const {
+        if (mode.kind != Value::Kind::Integer || mode.text.starts_with('0') ||
+            mode.text.find_first_of("89") != std::string::npos) {
+            return;
+        }
+        add(mode.mark, key + ": mode " + mode.text +
+                           (is_decimal_mode(mode)
+                                ? " is decimal, as in Docker Compose; for octal write 0"
+                                : " is read as octal, which Docker Compose does not do; write 0") +
+                           mode.text);
+    }
+
+    void on_mounts() const {
+        for (const auto* key : {"configs", "secrets"}) {
+            for (const auto& item : at(keys, key).items) {
+                on_mode(key, at(item, "mode"));
+            }
+        }
+        for (const auto& item : at(keys, "volumes").items) {
+            on_mode("volumes", at(at(item, "tmpfs"), "mode"));
+            const auto options = item.text.find(':', item.text.find(':') + 1);
+            if (item.text.find("shared", options) != std::string::npos ||
+                item.text.find("slave", options) != std::string::npos) {
+                add(item.mark,
+                    "volumes: propagation is ignored; what the host or the container mounts there "
+                    "later is not visible to the other");
+            }
+        }
+    }
+
+    void on_pull_policy() const {
+        const auto& policy = at(keys, "pull_policy");
+        const auto& word = policy.text;
+        if (word == "daily" || word == "weekly" || word == "refresh" ||
+            word.starts_with("every_")) {
+            add(policy.mark,
+                "pull_policy: an image is not refreshed by its age; 'up --pull' asks the "
+                "registries again");
+        }
+    }
+};
+
+// One remark for the whole project, at the first service with a label that has this prefix.
+void remark_on_labels(Project& project, std::string_view prefix, const char* text) {
+    const auto has_prefix = [&](const auto& labels) {
+        return std::any_of(labels.begin(), labels.end(),
+                           [&](const auto& label) { return label.first.starts_with(prefix); });
+    };
+    for (const auto& service : project.services) {
+        if (!has_prefix(service.job.container.labels) && !has_prefix(service.deploy_labels))
+            continue;
+        project.remarks.push_back({service.mark, text});
+        return;
+    }
+}
+
+}  // namespace
+
+void add_remarks(Project& project) {
+    for (const auto& service : project.services) {
+        const ServiceRemarks remarks{service, at(at(project.root, "services"), service.name),
+                                     project.remarks};
+        remarks.on_command("entrypoint");
+        remarks.on_command("command");
+        remarks.on_templates();
+        remarks.on_mounts();
+        remarks.on_pull_policy();
+    }
+    remark_on_labels(project, "traefik.",
+                     "labels: there is no Docker socket; Traefik finds these through the Consul "
+                     "face: docs/consul.md");
+    remark_on_labels(project, "com.centurylinklabs.watchtower",
+                     "labels: there is no Docker socket, so Watchtower updates nothing; 'shoal up "
+                     "--pull' updates the images");
+}
+
+}  // namespace shoal::compose

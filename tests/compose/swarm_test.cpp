@@ -1,0 +1,136 @@
+// Stack files of Swarm: what they mean here, and what is reported where that differs.
+#include "node/compose/render.h"
+#include "node/job/text.h"
+#include "tests/compose/files.h"
+
+#include <gmock/gmock.h>
+
+namespace shoal::compose {
+namespace {
+
+using job::RestartPolicy;
+using ::testing::AllOf;
+using ::testing::HasSubstr;
+using ::testing::IsEmpty;
+using ::testing::Not;
+
+// A project whose first service has these keys, in flow style.
+Project stack(const std::string& keys, const std::string& more = {}) {
+    return loaded("services:\n  web: {image: web, " + keys + "}\n" + more);
+}
+
+std::string verdicts(const Project& project) {
+    std::string out;
+    for (const auto& finding : project.findings) {
+        out += std::string{to_string(finding.treatment)} + " " + to_string(finding.path) + "\n";
+    }
+    return out;
+}
+
+TEST(Swarm, ReplicatedAndGlobalServicesRestartOnFailure) {
+    for (const auto* keys : {"deploy: {replicas: 1}", "deploy: {mode: global}",
+                             "deploy: {mode: replicated}", "restart: '', deploy: {replicas: 2}"}) {
+        const auto project = stack(keys);
+        EXPECT_EQ(project.services.at(0).job.restart, RestartPolicy::OnFailure) << keys;
+        EXPECT_THAT(lines_of(project.remarks), HasSubstr("restart is on-failure")) << keys;
+    }
+}
+
+TEST(Swarm, OtherServicesDoNotRestart) {
+    for (const auto* keys : {"deploy: {placement: {constraints: [node.zone == a]}}", "scale: 2",
+                             "restart: no, deploy: {replicas: 1}",
+                             "deploy: {replicas: 1, restart_policy: {condition: none}}"}) {
+        EXPECT_EQ(stack(keys).services.at(0).job.restart, RestartPolicy::Never) << keys;
+    }
+    const auto awaited = [](const std::string& condition) {
+        return stack("deploy: {replicas: 1}",
+                     "  app: {image: a, depends_on: {web: {condition: " + condition + "}}}")
+            .services.at(0)
+            .job.restart;
+    };
+    EXPECT_EQ(awaited("service_completed_successfully"), RestartPolicy::Never);
+    EXPECT_EQ(awaited("service_started"), RestartPolicy::OnFailure);
+}
+
+TEST(Swarm, DeployLabelsAreLabelsOfTheJob) {
+    const auto project = stack(
+        "labels: {a: own, b: own}, deploy: {labels: [traefik.enable=true, b=deploy, "
+        "shoal.project=x, '']}",
+        "  more: {image: a, labels: [traefik.x=1, com.centurylinklabs.watchtower.enable=1]}");
+    EXPECT_EQ(spec_of(project, project.services.at(0), "").container.labels,
+              (Variables{{"a", "own"},
+                         {"b", "deploy"},
+                         {"traefik.enable", "true"},
+                         {"shoal.project", "shop"},
+                         {"shoal.service", "web"}}));
+    EXPECT_THAT(project.findings, IsEmpty());
+    const auto remarks = lines_of(project.remarks);
+    EXPECT_THAT(remarks, AllOf(HasSubstr("docs/consul.md"), HasSubstr("Watchtower"),
+                               HasSubstr("are shoal's own; this label is left out")));
+    EXPECT_EQ(remarks.find("Traefik"), remarks.rfind("Traefik")) << "once for the project";
+}
+
+TEST(Swarm, TemplatesAreReported) {
+    const auto remarks = lines_of(
+        stack("environment: {ID: '{{.Task.Slot}}', N: '{{ .Node.Hostname }}', J: '{{ .Value }}'}, "
+              "volumes: ['/srv/{{.Task.Slot}}:/data']")
+            .remarks);
+    EXPECT_THAT(remarks, AllOf(HasSubstr("the template in 'ID' is not filled in"), HasSubstr("'N'"),
+                               HasSubstr("'/srv/{{.Task.Slot}}'"), Not(HasSubstr("'J'"))));
+    const auto project = stack("hostname: 'db-{{.Task.Slot}}', volumes: ['d:/d']",
+                               "volumes: {d: {name: 'd-{{.Task.Slot}}'}}");
+    EXPECT_EQ(verdicts(project), "not yet services.web.hostname\nnot yet volumes.d.name\n");
+    EXPECT_TRUE(job::validate(spec_of(project, project.services.at(0), "")))
+        << "it runs without these keys";
+}
+
+TEST(Swarm, AReservationBelowTheLimitIsReported) {
+    EXPECT_THAT(lines_of(stack("mem_limit: 64m, mem_reservation: 32m").remarks),
+                HasSubstr("mem_reservation is ignored; the whole limit is reserved"));
+}
+
+TEST(Swarm, ConstraintsAreTakenInAnyCase) {
+    const auto project = stack(
+        "deploy: {placement: {preferences: [{spread: node.id}], constraints: [node.id == x, "
+        "node.Labels.A==b, Node.Hostname != c, engine.labels.d == e]}}");
+    std::string constraints;
+    for (const auto& constraint : project.services.at(0).job.constraints) {
+        constraints += to_string(constraint) + "; ";
+    }
+    EXPECT_EQ(constraints,
+              "node.name == x; node.labels.A == b; node.name != c; node.labels.d == e; ");
+    EXPECT_EQ(project.services.at(0).job.spread, std::vector<std::string>{"node.name"});
+}
+
+TEST(Swarm, PlatformConstraintsAreMetByAllNodesOrByNone) {
+    const auto verdict = [](const std::string& constraint) {
+        return verdicts(stack("deploy: {placement: {constraints: ['" + constraint + "']}}"));
+    };
+    for (const auto* met : {"node.platform.arch == x86_64", "node.platform.os!=windows"}) {
+        EXPECT_THAT(verdict(met), HasSubstr("harmless ")) << met;
+    }
+    for (const auto* unmet : {"node.platform.arch == aarch64", "node.platform.OS != Linux"}) {
+        EXPECT_THAT(verdict(unmet), HasSubstr("refused ")) << unmet;
+    }
+    EXPECT_THAT(verdict("node.ip == 10.0.0.0/8"), HasSubstr("not yet "));
+}
+
+TEST(Swarm, GlobalServicesShareTheVolumeOfTheirNode) {
+    const std::string keys = "deploy: {mode: global}, volumes: ['d:/d']";
+    for (const auto& one : stack(keys, "  b: {image: b, " + keys + "}\nvolumes: {d: }").services) {
+        EXPECT_EQ(one.job.container.mounts.at(0).source, "shop_d");
+        EXPECT_FALSE(one.job.container.mounts.at(0).shared);
+    }
+    EXPECT_THAT(complaints("services: {a: {image: a, " + keys +
+                           "}, b: {image: b, volumes: ['d:/d']}}\nvolumes: {d: }"),
+                HasSubstr("used by a replicated service is on one node"));
+}
+
+TEST(Swarm, IgnoredPropagationAndPullPoliciesAreReported) {
+    EXPECT_THAT(lines_of(stack("pull_policy: daily, volumes: ['/:/host:ro,rslave']").remarks),
+                AllOf(HasSubstr("not refreshed by its age"), HasSubstr("propagation is ignored")));
+    EXPECT_THAT(stack("volumes: ['/srv/shared:/shared']").remarks, IsEmpty());
+}
+
+}  // namespace
+}  // namespace shoal::compose
