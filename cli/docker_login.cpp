@@ -8,8 +8,11 @@
 
 #include <filesystem>
 #include <optional>
+#include <pwd.h>
 #include <string_view>
+#include <unistd.h>
 #include <utility>
+#include <vector>
 
 namespace shoal::cli {
 namespace {
@@ -19,11 +22,14 @@ constexpr std::string_view kTokenUser = "<token>";
 // What helpers say, and fail, where they keep nothing for a registry.
 constexpr std::string_view kKeepsNone = "credentials not found in native keychain";
 
-std::string configuration(const World& world, std::string& warned) {
-    // Continuous integration hands logins to its jobs in this variable.
-    if (auto text = world.variable("DOCKER_AUTH_CONFIG"); !text.empty()) return text;
-    auto folder = world.variable("DOCKER_CONFIG");
-    if (folder.empty()) folder = world.variable("HOME") + "/.docker";
+// Whose login is looked up, and where.
+struct LoginOwner {
+    std::string configuration{};  // the text of config.json
+    std::string home{};
+    std::vector<std::string> run_as{};  // the words in front of a helper's command
+};
+
+std::string configuration_in(const std::string& folder, std::string& warned) {
     const auto file = folder + "/config.json";
     std::error_code ignored;
     if (!std::filesystem::exists(file, ignored)) return {};
@@ -31,6 +37,29 @@ std::string configuration(const World& world, std::string& warned) {
     if (text) return std::move(*text);
     warned = text.error().detail;
     return {};
+}
+
+// People log in to Docker as themselves and run shoal with sudo, which changes HOME. Their helpers
+// must run as them, too: that is where their keyring is.
+std::optional<LoginOwner> sudo_user(const World& world, std::string& warned) {
+    const auto name = world.variable("SUDO_USER");
+    const auto* user = name.empty() ? nullptr : ::getpwnam(name.c_str());
+    if (user == nullptr) return std::nullopt;
+    auto home = world.variable("SUDO_HOME");
+    if (home.empty()) home = user->pw_dir;
+    LoginOwner out{configuration_in(home + "/.docker", warned), home};
+    const auto id = std::to_string(user->pw_uid);
+    if (user->pw_uid != ::geteuid()) {
+        out.run_as = {"setpriv", "--reuid=" + id, "--regid=" + std::to_string(user->pw_gid),
+                      "--init-groups"};
+    }
+    out.run_as.insert(
+        out.run_as.end(),
+        {"env", "HOME=" + home, "USER=" + name, "LOGNAME=" + name,
+         "PATH=" + world.variable("PATH") + ":" + home + "/.local/bin:" + home + "/bin",
+         "XDG_RUNTIME_DIR=/run/user/" + id,
+         "DBUS_SESSION_BUS_ADDRESS=unix:path=/run/user/" + id + "/bus"});
+    return out;
 }
 
 // "https://hub.example/v1/" -> "hub.example"
@@ -65,22 +94,23 @@ Json login_of(std::string user, std::string password) {
 }
 
 // What docker-credential-NAME has for this registry, if anything.
-Json login_from(const std::string& name, const std::string& registry,
-                std::chrono::milliseconds patience, std::string& warned) {
+Json login_from(std::vector<std::string> command, const std::string& name,
+                const std::string& registry, std::chrono::milliseconds patience,
+                std::string& warned) {
     const auto program = "docker-credential-" + name;
-    const auto said = ask_helper({program, "get"}, key_of(registry), patience);
+    command.insert(command.end(), {program, "get"});
+    const auto said = ask_helper(command, key_of(registry), patience);
     const auto json = said ? parse_json(*said) : std::nullopt;
     if (json) return login_of(text_at(*json, "Username"), text_at(*json, "Secret"));
-    const auto why = said ? program + " answers what is no JSON" : said.error().detail;
+    auto why = said ? program + " answers what is no JSON" : said.error().detail;
+    if (why.starts_with(command.front())) why.replace(0, command.front().size(), program);
     if (!why.ends_with(kKeepsNone)) warned = why + "; asking without its login";
     return {};
 }
 
-}  // namespace
-
-Json docker_login(const World& world, const std::string& registry,
-                  std::chrono::milliseconds patience, std::string& warned) {
-    const auto text = configuration(world, warned);
+Json login_in(const LoginOwner& owner, const std::string& registry,
+              std::chrono::milliseconds patience, std::string& warned) {
+    const auto& text = owner.configuration;
     if (text.empty()) return {};
     const auto json = parse_json(text);
     if (!json) {
@@ -90,7 +120,7 @@ Json docker_login(const World& world, const std::string& registry,
     const auto& own = entry_for(member(*json, "credHelpers"), registry);
     const auto helper = own.is_string() ? own.get<std::string>() : text_at(*json, "credsStore");
     if (!helper.empty()) {
-        auto login = login_from(helper, registry, patience, warned);
+        auto login = login_from(owner.run_as, helper, registry, patience, warned);
         if (!login.is_null()) return login;
     }
     const auto& entry = entry_for(member(*json, "auths"), registry);
@@ -101,6 +131,28 @@ Json docker_login(const World& world, const std::string& registry,
     const auto colon = plain.find(':');
     if (colon == std::string::npos) return {};
     return login_of(plain.substr(0, colon), plain.substr(colon + 1));
+}
+
+}  // namespace
+
+Json docker_login(const World& world, const std::string& registry,
+                  std::chrono::milliseconds patience, std::string& warned) {
+    // Continuous integration hands logins to its jobs in this variable.
+    if (auto text = world.variable("DOCKER_AUTH_CONFIG"); !text.empty()) {
+        return login_in({std::move(text)}, registry, patience, warned);
+    }
+    if (const auto folder = world.variable("DOCKER_CONFIG"); !folder.empty()) {
+        return login_in({configuration_in(folder, warned)}, registry, patience, warned);
+    }
+    const auto home = world.variable("HOME");
+    const auto invoker = sudo_user(world, warned);
+    // `sudo -E` leaves HOME as it is.
+    if (!invoker || invoker->home != home) {
+        auto own =
+            login_in({configuration_in(home + "/.docker", warned)}, registry, patience, warned);
+        if (!own.is_null() || !invoker) return own;
+    }
+    return login_in(*invoker, registry, patience, warned);
 }
 
 }  // namespace shoal::cli

@@ -1,5 +1,5 @@
 // The logins whoever types the command has for registries: as Docker's command line keeps them, in
-// its configuration or with a helper.
+// its configuration or with a helper. Under sudo, root's come first, then the invoking user's.
 #pragma once
 
 #include "cli/json.h"

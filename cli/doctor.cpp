@@ -1,6 +1,7 @@
 // `shoal doctor`: is this machine fit for shoal, and what would make it so? Needs no agent.
 #include "cli/checks.h"
 #include "cli/commands.h"
+#include "cli/docker_settings.h"
 #include "cli/human.h"
 #include "cli/network_words.h"
 #include "cli/text.h"
@@ -119,6 +120,8 @@ Outcome<Exit> doctor(Context& context, const DoctorArguments& arguments) {
     auto checks = checks_of(patient);
     const auto ports = published_checks(patient.status);
     checks.insert(checks.end(), ports.begin(), ports.end());
+    const auto docker = docker_settings_checks(patient.facts);
+    checks.insert(checks.end(), docker.begin(), docker.end());
     print(view_of(context, checks), context.flags.shape, context.world.out);
     const bool sick = std::any_of(checks.begin(), checks.end(), [](const Check& check) {
         return check.state == Check::State::Failed;

@@ -116,7 +116,7 @@ void add_login_commands(Program& program) {
     login.add_flag("--password-stdin", words->password_stdin,
                    "read the password from standard input");
     login.add_flag("--insecure", words->insecure,
-                   "the registry speaks plain HTTP, or nobody vouches for its certificate");
+                   "accept plain HTTP or any certificate from it, until logout");
 
     auto logout = program.command(program.root(), "logout", "have all nodes forget such a login",
                                   [words](Context& context) { return log_out(context, *words); });

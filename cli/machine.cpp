@@ -181,6 +181,12 @@ MachineFacts examine(const MachineQuestion& question) {
     if (const auto text = trimmed(contents("/proc/sys/net/ipv4/ip_forward")); !text.empty()) {
         out.ip_forward = text != "0";
     }
+    out.docker_settings = contents("/etc/docker/daemon.json");
+    std::error_code error;
+    for (std::filesystem::directory_iterator at{"/etc/containerd/certs.d", error}, end;
+         !error && at != end; at.increment(error)) {
+        out.registry_hosts += contents(at->path() / "hosts.toml");
+    }
     return out;
 }
 

@@ -46,6 +46,8 @@ struct MachineFacts {
     std::string filesystems{};         // /proc/filesystems
     std::string nft{};                 // where that program is; empty: nowhere
     std::optional<bool> ip_forward{};
+    std::string docker_settings{};  // /etc/docker/daemon.json
+    std::string registry_hosts{};   // all /etc/containerd/certs.d/*/hosts.toml, joined
 };
 
 struct MachineQuestion {

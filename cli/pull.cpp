@@ -24,7 +24,8 @@ constexpr milliseconds kPollMax{200};
 constexpr milliseconds kPullPatience{60 * 60'000};  // with something very large on a slow link
 constexpr milliseconds kHelperPatience{60'000};     // somebody may have to unlock it
 
-enum class Until : std::uint8_t { Known, Here };
+// LoginSent is like Known, but asks nothing if the user has no login of Docker for the image.
+enum class Until : std::uint8_t { LoginSent, Known, Here };
 
 class Pulling {
 public:
@@ -34,7 +35,9 @@ public:
     Outcome<Json> run(Until until) {
         const auto name = api::parse_image_name(words_.image);
         if (!name) return failed({Exit::Usage, wanted_, name.error().detail, {}});
-        auto begun = ask({.method = "POST", .path = "/v1/pulls", .body = body(name->name)});
+        auto request = body(name->name);
+        if (until == Until::LoginSent && !request.contains("login")) return Json{};
+        auto begun = ask({.method = "POST", .path = "/v1/pulls", .body = std::move(request)});
         if (!begun) return failed(begun.error());
         const auto path = "/v1/pulls/" + url_escaped(text_at(begun->body, "id"));
         auto pause = kPollFirst;
@@ -43,7 +46,7 @@ public:
             auto answer = ask({.path = path});
             if (!answer) return failed(explained(answer.error()));
             const auto state = text_at(answer->body, "state");
-            if (state == "done" || (until == Until::Known && state != "asking")) {
+            if (state == "done" || (until != Until::Here && state != "asking")) {
                 return std::move(answer->body);
             }
             tell(answer->body);
@@ -89,7 +92,8 @@ private:
     void tell(const Json& pull) {
         if (!context_.talkative()) return;
         const bool known = text_at(pull, "state") != "asking";
-        auto text = known ? text_at(pull, "progress") : std::string{"asking its registry"};
+        auto text = text_at(pull, "progress");
+        if (text.empty() && !known) text = "asking its registry";
         if (text.empty()) {
             text = fmt::format("{} of {}", human_size(count_at(pull, "bytes")),
                                human_size(count_at(pull, "size")));
@@ -106,6 +110,14 @@ private:
 
 bool may_have_changed(const WantedImage& image, const std::string& name, const KnownImage& known) {
     return image.anew || (known.from_registry && name.ends_with(":latest"));
+}
+
+// A digest needs no look-up, but the node needs the user's login to fetch the image. The job may be
+// accepted even if this fails.
+void send_login(Context& context, const std::string& image) {
+    const PullWords words{.image = image, .if_unknown = true};
+    const auto asked = Pulling{context, words}.run(Until::LoginSent);
+    if (!asked) warn(context, asked.error().happened);
 }
 
 }  // namespace
@@ -140,7 +152,11 @@ Outcome<void> know_images(Context& context, const std::vector<WantedImage>& imag
     if (!known) return {};  // What is wrong with the node, it says of the job as well.
     for (const auto& image : images) {
         const auto name = api::parse_image_name(image.name);
-        if (!name || !name->digest.empty()) continue;  // The node says what is wrong with it.
+        if (!name) continue;  // The node says what is wrong with it.
+        if (!name->digest.empty()) {
+            send_login(context, image.name);
+            continue;
+        }
         const auto found = known->find(name->name);
         const bool there = found != known->end();
         if (there && !may_have_changed(image, name->name, found->second)) continue;

@@ -92,6 +92,25 @@ TEST_F(Doctor, AFitMachineIsAllOk) {
     EXPECT_THAT(run({"doctor", "-o", "name"}).out, HasSubstr("agent\ndata\nclock\n"));
 }
 
+TEST_F(Doctor, NamesRegistrySettingsThatOnlyDockerHas) {
+    node_.answers("GET /v1/status", good_status().dump());
+    facts_.docker_settings = R"({"registry-mirrors": ["https://mirror.example/"],
+                                 "insecure-registries": ["a.example:5000", "b.example", "127.0.0.0/8"]})";
+    auto checks = json::parse(run({"doctor", "-o", "json"}).out);
+    ASSERT_EQ(checks.size(), 12U);
+    EXPECT_EQ(checks[10]["finding"],
+              "shoal does not use registry-mirrors of /etc/docker/daemon.json: "
+              "https://mirror.example/");
+    facts_.registry_hosts = "[host.'https://mirror.example']\nserver = 'http://b.example'";
+    checks = json::parse(run({"doctor", "-o", "json"}).out);
+    ASSERT_EQ(checks.size(), 11U);
+    EXPECT_EQ(checks[10]["state"], "warning");
+    EXPECT_EQ(checks[10]["finding"],
+              "shoal does not use insecure-registries of /etc/docker/daemon.json: a.example:5000");
+    facts_.docker_settings = "[";
+    EXPECT_EQ(json::parse(run({"doctor", "-o", "json"}).out).size(), 10U);
+}
+
 TEST_F(Doctor, WorksWithoutAnAgentAndFailsForIt) {
     environment_["SHOAL_ADDR"] = "unix://" + node_.folder() + "/none";
     environment_["SHOAL_DATA_DIR"] = "/elsewhere";

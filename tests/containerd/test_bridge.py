@@ -212,6 +212,34 @@ class Bridge(ProcessTest):
         self.agent.start("--allow-forwarding")
         self.assertEqual(policy(), "-P FORWARD ACCEPT")
 
+    def test_rules_that_iptables_has_restored_are_still_known_as_ours(self):
+        def shell(script, *words):
+            return subprocess.run(["sh", "-ec", script, "sh", *words], check=True, stdout=subprocess.PIPE,
+                                  text=True).stdout
+
+        def rules():
+            return shell("iptables -S FORWARD").splitlines()[1:]
+
+        shell("iptables -P FORWARD DROP")
+        self.begin()
+        ours = rules()
+        self.assertEqual(len(ours), 3, ours)
+        links, tag = ours[0].split()[3], ours[0].split()[-3]
+        theirs = f"-A FORWARD -i {links} -m comment --comment own -j ACCEPT"
+        shell("iptables " + theirs)
+        # The second time they are there twice, as an older agent left them.
+        for duplicates in ([], ours):
+            self.agent.kill()
+            shell("iptables-save -t filter | iptables-restore")
+            for rule in duplicates:
+                shell("iptables " + rule)
+            self.agent.start()
+            self.assertEqual(rules(), [*ours, theirs])
+        self.agent.kill()
+        shell("iptables-save -t filter | iptables-restore")
+        shell('. "$SHOAL_SOURCE_DIR/cmake/package/prerm"; end_rules FORWARD "$2"', "upgrade", tag)
+        self.assertEqual(rules(), [theirs])
+
     def test_a_port_that_a_stranger_has_is_named_and_taken_once_it_is_free(self):
         self.begin()
         with socket.create_server(("127.0.0.1", 0)) as stranger:

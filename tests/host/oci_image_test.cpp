@@ -5,6 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <csignal>
 #include <string>
 #include <utility>
@@ -78,18 +79,69 @@ TEST(Image, IndexOffersWhatRunsHere) {
     EXPECT_FALSE(is_index(R"({"layers": []})"));
 }
 
+// An index of `entries`: a document, and further members of its descriptor.
+std::string index_of(const std::vector<std::pair<std::string, std::string>>& entries) {
+    std::string list;
+    for (const auto& [document, more] : entries) {
+        list += (list.empty() ? "" : ",") + std::string{R"({"digest": ")"} + sha256(document) +
+                R"(", "size": 1)" + more + "}";
+    }
+    return R"({"manifests": [)" + list + "]}";
+}
+
+std::string on_platform(const std::string& architecture, const std::string& variant = "") {
+    return R"(, "platform": {"os": "linux", "architecture": ")" + architecture +
+           R"(", "variant": ")" + variant + R"("})";
+}
+
+const std::string kEmptyManifest =
+    R"({"config": {"digest": ")" + kDigest + R"(", "size": 1}, "layers": []})";
+
+// The manifest below the first of `documents`, or the error.
+std::string search_in(const std::vector<std::string>& documents) {
+    ManifestSearch search{{.digest = sha256(documents.front())}};
+    for (;;) {
+        const auto next = std::find_if(documents.begin(), documents.end(), [&](const auto& one) {
+            return sha256(one) == search.current().digest;
+        });
+        if (next == documents.end()) return "a wrong entry was chosen";
+        const auto found = search.take(*next);
+        if (!found) return found.error().detail;
+        if (*found) return *next;
+    }
+}
+
 TEST(Image, WhatRunsOnMostProcessorsIsTakenOutOfAnIndex) {
-    const auto one = [](const std::string& digest, const std::string& variant) {
-        return R"({"digest": ")" + digest +
-               R"(", "size": 1, "platform": {"os": "linux", "architecture": "amd64")" + variant +
-               "}}";
-    };
-    const auto plain = sha256("plain");
-    const auto index = R"({"manifests": [)" + one(kDigest, R"(, "variant": "v3")") + "," +
-                       one(plain, "") + "," + one(kDigest, R"(, "variant": "v2")") + "]}";
-    const auto chosen = manifest_in(index, {});
-    ASSERT_TRUE(chosen) << chosen.error().detail;
-    EXPECT_EQ(chosen->digest, plain);
+    const auto index = index_of({{"of no platform", ""},
+                                 {"v3", on_platform("amd64", "v3")},
+                                 {kEmptyManifest, on_platform("amd64")},
+                                 {"v2", on_platform("amd64", "v2")}});
+    EXPECT_EQ(search_in({index, kEmptyManifest}), kEmptyManifest);
+}
+
+TEST(Image, MayHaveTheTypeOfItsConfigurationAsArtifactType) {
+    for (const std::string type : {"application/vnd.oci.image.config.v1+json",
+                                   "application/vnd.docker.container.image.v1+json"}) {
+        const auto artifact = R"(, "artifactType": ")" + type + "\"";
+        const auto index = index_of({{"arm", on_platform("arm64") + artifact},
+                                     {kEmptyManifest, on_platform("amd64") + artifact}});
+        EXPECT_EQ(search_in({index, kEmptyManifest}), kEmptyManifest) << type;
+    }
+}
+
+TEST(Image, IsFoundInNestedIndexes) {
+    const auto arm = index_of({{"arm", on_platform("arm64")}});
+    const auto amd = index_of({{kEmptyManifest, on_platform("amd64")}});
+    EXPECT_EQ(search_in({index_of({{arm, ""}, {amd, ""}}), arm, amd, kEmptyManifest}),
+              kEmptyManifest);
+    EXPECT_EQ(search_in({index_of({{arm, ""}}), arm}),
+              "the image has no variant for linux on amd64");
+    std::vector<std::string> chain{kEmptyManifest};
+    while (chain.size() < 18) {
+        EXPECT_EQ(search_in(chain), kEmptyManifest);
+        chain.insert(chain.begin(), index_of({{chain.front(), ""}}));
+    }
+    EXPECT_EQ(search_in(chain), "the image has more than 16 nested indexes");
 }
 
 // As archives of images that were pulled with their signatures have them.
@@ -100,6 +152,7 @@ TEST(Image, IndexOffersNothingThatIsAboutAnImage) {
     const auto offers = parse_index(
         R"({"manifests": [)" + entry("") + "," +
         entry(R"(, "annotations": {"io.containerd.manifest.subject": "sha256:x"})") + "," +
+        entry(R"(, "annotations": {"vnd.docker.reference.type": "attestation-manifest"})") + "," +
         entry(R"(, "artifactType": "application/vnd.dev.cosign.artifact.sig.v1+json")") + "]}");
     ASSERT_TRUE(offers) << offers.error().detail;
     EXPECT_EQ(offers->size(), 1U);

@@ -34,7 +34,7 @@ std::vector<Json> at(const SpecWish& from, const std::vector<std::string>& place
     return out;
 }
 
-TEST(SpecMounts, AreBindsWithoutDevices) {
+TEST(SpecMounts, HaveNoDevicesUnlessTheyAreOfTheHost) {
     const auto found = at(
         mounts_wish(
             {{.source = "/volumes/a/0", .target = "/data"},
@@ -44,7 +44,13 @@ TEST(SpecMounts, AreBindsWithoutDevices) {
     EXPECT_EQ(found[0]["type"], "bind");
     EXPECT_EQ(found[0]["source"], "/volumes/a/0");
     EXPECT_EQ(found[0]["options"], Json({"rbind", "rprivate", "nodev", "rw"}));
-    EXPECT_EQ(found[1]["options"], Json({"rbind", "rprivate", "nodev", "ro"}));
+    EXPECT_EQ(found[1]["options"], Json({"rbind", "rprivate", "ro", "rro"}));
+}
+
+TEST(SpecMounts, AreReadOnlyAtTheirTopWhereTheKernelCanDoNoMore) {
+    auto from = mounts_wish({{.source = "/v", .target = "/data", .read_only = true}});
+    from.host.recursive_read_only = false;
+    EXPECT_EQ(at(from, {"/data"}).at(0)["options"], Json({"rbind", "rprivate", "nodev", "ro"}));
 }
 
 TEST(SpecMounts, OfMemoryHaveSizeAndMode) {

@@ -198,6 +198,29 @@ class Api(ProcessTest):
         a.start()
         self.assertEqual(self.over_tcp(port, Authorization=bearer)[0], 200)
 
+    def test_leave_and_reset_delete_the_api_token_and_the_logins(self):
+        port = free_port()
+        _, b = self.joined(self.node("a"), self.node("b", flags=["--http", f"127.0.0.1:{port}"]))
+        token, logins = (os.path.join(b.data, name) for name in ("api-token", "registry-logins"))
+
+        def bearer():
+            with open(token, encoding="ascii") as file:
+                return "Bearer " + file.read().strip()
+
+        os.close(os.open(logins, os.O_CREAT, 0o600))
+        self.assertEqual(b.api("POST", "/v1/leave", {})[0], 202)
+        self.assertEqual(b.process.wait(60), 0)
+        self.assertEqual([os.path.exists(path) for path in (token, logins)], [False, False])
+        b.kill()
+        b.start()
+        self.assertEqual(b.cli("init").code, 0)
+        os.close(os.open(logins, os.O_CREAT, 0o600))
+        old = bearer()
+        self.assertLessEqual({token, logins}, set(b.api("POST", "/v1/reset", {})[1]["deleted"]))
+        self.assertFalse(os.path.exists(logins))
+        self.assertEqual(self.over_tcp(port, Authorization=old)[0], 401)
+        self.assertEqual(self.over_tcp(port, Authorization=bearer())[0], 200)
+
     @unittest.skipIf(os.geteuid() != 0, "needs root, to be somebody else")
     def test_the_token_is_told_to_who_owns_the_agent(self):
         a, b = self.node("a").start(), self.node("b").start("--token-to-group")

@@ -90,6 +90,7 @@ int main(int count, char** words) {
     (void)std::signal(SIGPIPE, SIG_IGN);
     registry::Settings settings;
     settings.hosts = words[1];
+    settings.docker_certificates = settings.hosts + "-of-docker";
     settings.stalled_after = std::chrono::seconds{std::atoi(words[2])};
     settings.connect_in = std::chrono::milliseconds{std::atoi(words[3])};
     settings.pause = std::chrono::milliseconds{20};

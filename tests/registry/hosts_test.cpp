@@ -98,7 +98,8 @@ protected:
 
     [[nodiscard]] Result<std::vector<Endpoint>> of(const std::string& host,
                                                    bool insecure = false) const {
-        return endpoints_of(host, folder_.path().string(), insecure);
+        return endpoints_of(host, folder_.path().string(), insecure,
+                            (folder_.path() / "docker").string());
     }
 
     tests::Folder folder_;
@@ -108,6 +109,19 @@ TEST_F(Folders, AreNotNeeded) {
     EXPECT_THAT(urls(of("registry.example:5000")), ElementsAre("https://registry.example:5000/v2"));
     EXPECT_THAT(urls(of(std::string{api::kDefaultRegistry})),
                 ElementsAre("https://" + std::string{api::kDefaultRegistryServer} + "/v2"));
+}
+
+TEST_F(Folders, OfDockerGiveCertificatesWhereContainerdHasNone) {
+    const auto authorities = [&](const std::string& host) {
+        return of(host).value().back().identity.authorities;
+    };
+    write("docker/a.example:5000/ca.crt", kCertificate);
+    EXPECT_THAT(authorities("a.example:5000"), ElementsAre(HasSubstr("docker/a.example:5000/")));
+    EXPECT_THAT(authorities("b.example:5000"), ElementsAre());
+    write("_default/hosts.toml", "[host.'https://all.example']");
+    EXPECT_THAT(authorities("a.example:5000"), ElementsAre(HasSubstr("docker/a.example:5000/")));
+    write("a.example:5000/own.crt", kCertificate);
+    EXPECT_THAT(authorities("a.example:5000"), ElementsAre(HasSubstr("own.crt")));
 }
 
 TEST_F(Folders, AreNamedAfterTheHostOrForAllOthers) {

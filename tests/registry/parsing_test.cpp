@@ -149,6 +149,8 @@ TEST(Documents, AreKnownByWhatTheyHoldWhereTheyDoNotSay) {
 
 TEST(Refusals, QuoteTheRegistry) {
     EXPECT_EQ(errors_in(R"({"errors":[{"code":"DENIED","message":"no\nway"}]})"), "DENIED: no?way");
+    EXPECT_EQ(errors_in(R"({"details":"incorrect password"})"), "incorrect password");
+    EXPECT_EQ(errors_in(R"({"error":"invalid_grant","error_description":"expired"})"), "expired");
     for (const auto* bad :
          {"", "{}", R"({"errors":{}})", R"({"errors":[]})", R"({"errors":[5]})"}) {
         EXPECT_EQ(errors_in(bad), "") << bad;

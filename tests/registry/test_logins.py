@@ -70,10 +70,12 @@ class Logins(RegistryTest):
         asked = urllib.parse.parse_qs(urllib.parse.urlsplit(server.asked[0].path).query)
         self.assertEqual({"service": ["registry"], "scope": ["repository:library/web:pull"]}, asked)
 
-    def test_tokens_by_post_and_where_that_is_not_known_by_get(self):
+    def test_passwords_go_by_get_and_where_that_is_not_known_by_post(self):
         def answer(handler, make):
             form = urllib.parse.parse_qs(handler.asked.form)
-            if handler.command == "POST" and form.get("password") == [ANN["password"]] and knows_post:
+            if handler.command == "GET" and not knows_get:
+                handler.answer(405)
+            elif handler.command == "POST" and form.get("password") == [ANN["password"]]:
                 self.give(handler, make(), "access_token")
             elif handler.command == "POST" and form.get("refresh_token") == ["of ann"]:
                 self.give(handler, make())
@@ -83,8 +85,9 @@ class Logins(RegistryTest):
                 handler.answer(401)
 
         host, server = self.with_tokens(answer)
-        for knows_post, login, methods in (
-                (True, ANN, ["POST"]), (False, ANN, ["POST", "GET"]), (False, {"identity_token": "of ann"}, ["POST"])):
+        for knows_get, login, methods in (
+                (False, ANN, ["GET", "POST"]), (True, ANN, ["GET"]), (True, {"identity_token": "of ann"}, ["POST"]),
+                (True, {**ANN, "identity_token": "expired"}, ["POST", "GET"])):
             server.asked.clear()
             self.assertIn("digest", self.resolve(self.client(), host, login=login))
             self.assertEqual(methods, [asked.command for asked in server.asked])

@@ -1,6 +1,7 @@
 #include "node/host/containerd/image_documents.h"
 
 #include <nlohmann/json.hpp>
+#include <optional>
 #include <utility>
 
 namespace shoal::host::ctrd {
@@ -11,17 +12,15 @@ using Json = nlohmann::json;
 }  // namespace
 
 Awaitable<Result<ImageDocuments>> read_documents(const Client& client, std::string digest) {
-    auto text = co_await client.read_blob(digest);
-    if (!text) co_return fail(text.error());
-    const auto manifest_blob = oci::manifest_in(*text, {.digest = digest});
-    if (!manifest_blob) co_return fail(manifest_blob.error());
-    if (manifest_blob->digest != digest) {
-        digest = manifest_blob->digest;
-        text = co_await client.read_blob(digest);
+    oci::ManifestSearch search{{.digest = std::move(digest)}};
+    std::optional<oci::Manifest> manifest;
+    while (!manifest) {
+        const auto text = co_await client.read_blob(search.current().digest);
         if (!text) co_return fail(text.error());
+        auto found = search.take(*text);
+        if (!found) co_return fail(found.error());
+        manifest = std::move(*found);
     }
-    auto manifest = oci::parse_manifest(*text);
-    if (!manifest) co_return fail(manifest.error());
     const auto config_text = co_await client.read_blob(manifest->config.digest);
     if (!config_text) co_return fail(config_text.error());
     auto config = oci::parse_config(*config_text);
@@ -30,7 +29,7 @@ Awaitable<Result<ImageDocuments>> read_documents(const Client& client, std::stri
         co_return fail(Errc::Malformed,
                        "the image's configuration and manifest differ in their layers");
     }
-    co_return ImageDocuments{std::move(digest), std::move(*manifest), std::move(*config)};
+    co_return ImageDocuments{search.visited(), std::move(*manifest), std::move(*config)};
 }
 
 Labels collector_labels(const std::string& text) {

@@ -5,11 +5,12 @@
 #include "node/host/containerd/client.h"
 
 #include <string>
+#include <vector>
 
 namespace shoal::host::ctrd {
 
 struct ImageDocuments {
-    std::string manifest_digest{};
+    std::vector<oci::Descriptor> visited{};  // the indexes that were read, and the manifest last
     oci::Manifest manifest{};
     oci::ImageConfig config{};
 };

@@ -97,25 +97,19 @@ private:
     }
 
     Awaitable<Result<void>> take(const Client& client) {
-        const oci::Descriptor self{.digest = digest_};
-        const auto top = co_await document(client, self);
-        if (!top) co_return fail(top.error());
-        const auto chosen = oci::manifest_in(*top, self);
-        if (!chosen) co_return fail(chosen.error());
-        auto text = *top;
-        if (chosen->digest != digest_) {
-            const auto below = co_await document(client, *chosen);
-            if (!below) co_return fail(below.error());
-            text = *below;
+        oci::ManifestSearch search{{.digest = digest_}};
+        std::optional<oci::Manifest> manifest;
+        while (!manifest) {
+            const auto text = co_await document(client, search.current());
+            if (!text) co_return fail(text.error());
+            auto found = search.take(*text);
+            if (!found) co_return fail(found.error());
+            manifest = std::move(*found);
         }
-        const auto manifest = oci::parse_manifest(text);
-        if (!manifest) co_return fail(manifest.error());
         const auto came = co_await blobs(client, *manifest);
         if (!came) co_return fail(came.error());
         if (!wanted_()) co_return fail(Errc::Unavailable, "not wanted any more");
-        oci::Descriptor target{oci::media_type_of(*top), digest_,
-                               static_cast<std::int64_t>(top->size())};
-        const auto named = co_await client.put_image(name_, std::move(target));
+        const auto named = co_await client.put_image(name_, search.visited().front());
         co_return named;
     }
 
@@ -264,12 +258,11 @@ private:
 }  // namespace
 
 Awaitable<Result<WholeImage>> whole_image(const Client& client, std::string digest) {
-    const auto image = co_await read_documents(client, digest);
+    const auto image = co_await read_documents(client, std::move(digest));
     if (!image) co_return fail(image.error());
     auto blobs = image->manifest.layers;
     blobs.push_back(image->manifest.config);
-    blobs.push_back({.digest = image->manifest_digest});
-    if (image->manifest_digest != digest) blobs.push_back({.digest = digest});
+    blobs.insert(blobs.end(), image->visited.begin(), image->visited.end());
     WholeImage out{.exposed = image->config.exposed, .volumes = image->config.volumes};
     for (const auto& blob : blobs) {
         const auto size = co_await client.blob_size(blob.digest);

@@ -68,7 +68,7 @@ Awaitable<Result<Image>> find_image(Client client, std::string name) {
     if (!found) co_return fail(found.error().code, "image " + name + ": " + found.error().detail);
     const auto chain = oci::chain_ids(found->config.diff_ids);
     co_return Image{.name = std::move(name),
-                    .manifest = std::move(found->manifest_digest),
+                    .manifest = std::move(found->visited.back().digest),
                     .config = std::move(found->config),
                     .top = chain.empty() ? std::string{} : chain.back()};
 }

@@ -136,7 +136,6 @@ Result<oci::SpecWish> with_mounts(const Site& site, const placement::StartContai
     auto devices = oci::devices_named(wished.devices);
     if (!devices) return fail(devices.error());
     wish.devices = wished.privileged ? oci::host_devices() : std::move(*devices);
-    wish.container.mounts = on_this_host(site, request);
     auto files = write_files(site, wish.id, request.container.files);
     if (!files) return fail(files.error());
     wish.files = std::move(*files);
@@ -250,6 +249,26 @@ Result<TaskStreams> streams_of(const Site& site, const job::ProcessWish& wished,
     return TaskStreams{.out = output.out, .err = output.err, .terminal = wished.tty};
 }
 
+// When this returns, the runtime has mounted everything or has failed.
+Awaitable<Result<void>> create_with_task(Site& site, const placement::StartContainer& request,
+                                         const Image& image, oci::SpecWish wish,
+                                         const LogFiles& logs) {
+    const auto id = wish.id;
+    const auto mounts = co_await resolve_mounts(site, request, id);
+    if (!mounts) co_return fail(mounts.error());
+    wish.container.mounts = *mounts;
+    auto root = co_await create(site, request, image, std::move(wish));
+    if (!root) co_return fail(root.error());
+    const auto prepared = co_await prepare_mounts(site, request, *mounts, *root);
+    if (!prepared) co_return fail(prepared.error());
+    auto streams = streams_of(site, request.container.process, logs);
+    if (!streams) co_return fail(streams.error());
+    const auto created =
+        co_await site.client.create_task(id, std::move(root->layers), std::move(*streams));
+    if (!created) co_return fail(unless_late(created.error()));
+    co_return Result<void>{};
+}
+
 bool is_gone(const Result<void>& done) {
     return done || done.error().code == Errc::NotFound;
 }
@@ -280,15 +299,9 @@ Awaitable<Result<void>> launch(Site& site, placement::StartContainer request) {
     if (!wish) co_return fail(wish.error());
     wish = co_await with_vendors(site, std::move(*wish));
     if (!wish) co_return fail(wish.error());
-    auto root = co_await create(site, request, *image, std::move(*wish));
-    if (!root) co_return fail(root.error());
-    const auto prepared = co_await prepare_mounts(site, request, *root);
-    if (!prepared) co_return fail(prepared.error());
-    auto streams = streams_of(site, request.container.process, logs);
-    if (!streams) co_return fail(streams.error());
-    const auto created =
-        co_await site.client.create_task(id, std::move(root->layers), std::move(*streams));
-    if (!created) co_return fail(unless_late(created.error()));
+    const auto created = co_await create_with_task(site, request, *image, std::move(*wish), logs);
+    co_await release_mounts(site, id);
+    if (!created) co_return fail(created.error());
     const auto started = co_await site.client.start_task(id);
     co_return started;
 }
@@ -303,6 +316,7 @@ Awaitable<Result<void>> remove(Site& site, std::string id) {
     const auto snapshot = co_await client.remove_snapshot(id);
     if (!is_gone(snapshot)) co_return fail(snapshot.error());
     remove_files(site, id);
+    co_await release_mounts(site, id);  // An agent that was killed may have left them.
     co_return Result<void>{};
 }
 

@@ -29,6 +29,8 @@ Settings settings_of(const RuntimeBirth& birth) {
             .fetch_blob = birth.fetch_blob,
             .volumes = birth.volume_path,
             .files = birth.volatile_path + "/files",
+            .allow_bind = birth.allow_bind,
+            .pins = birth.volatile_path + "/pins",
             .disks = birth.disks};
 }
 

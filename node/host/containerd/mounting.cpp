@@ -4,6 +4,7 @@
 #include "node/host/containerd/root_folder.h"
 #include "node/host/identity/files.h"
 #include "node/host/volumes/directories.h"
+#include "node/host/volumes/host_paths.h"
 
 #include <chrono>
 #include <filesystem>
@@ -29,33 +30,63 @@ VolumeId volume_of(const job::Mount& mount, const placement::ContainerId& id) {
 // Longer than a disk of the net needs to wake up, and less than a start has.
 constexpr std::chrono::seconds kFolderAnswers{10};
 
-Result<void> make_volume(const std::string& where, const VolumeId& id, FirstContent content,
-                         const Mounts& root) {
+// `folder` is the volume's resolved path.
+Result<void> make_volume(const std::string& where, const VolumeId& id, const std::string& folder,
+                         FirstContent content, const Mounts& root) {
     if (!volumes::is_there(where, id)) {
-        return volumes::make(where, id, [&](const std::string& folder) {
-            return fill_from_root(root, content, folder);
+        return volumes::make(where, id, [&](const std::string& half) {
+            return fill_from_root(root, content, half);
         });
-    }
-    const auto folder = volumes::linked_to(where, id);
-    if (std::error_code ignored; !folder.empty() && !fs::exists(folder, ignored)) {
-        return fail(Errc::NotFound, "this node has no " + folder + " any more; is it mounted?");
     }
     // One of before, when all of them were root's, may be of no use to whom it is for.
     if (!volumes::is_untouched(where, id)) return {};
     content.copy = false;
-    return fill_from_root(root, content, folder.empty() ? volumes::path_of(where, id) : folder);
+    return fill_from_root(root, content, folder);
 }
 
-Awaitable<Result<void>> find_folder(Site& site, std::string path, std::string target) {
-    const auto look = [path, target]() -> Result<void> {
-        std::error_code ignored;
-        if (fs::exists(path, ignored)) return {};
-        return fail(Errc::NotFound, "this node has no " + path + " to mount on " + target);
-    };
-    Disks::Errand errand{path, "looking for a folder to mount", kFolderAnswers};
-    const auto found = co_await on_disk(site.disks, std::move(errand), look);
-    co_return found;
-}
+// What resolving one mount needs on the thread of a disk.
+struct MountResolver {
+    std::string volumes_root{};
+    std::vector<std::string> allowed{};
+    std::string pin{};
+
+    [[nodiscard]] Result<job::Mount> of_bind(job::Mount mount) const {
+        // The job may have been placed here before the agent's options changed.
+        if (!job::forbidden_bind({mount}, allowed).empty()) {
+            return fail(Errc::Denied, "this node lets no container mount " + mount.source +
+                                          " (its agent's --allow-bind)");
+        }
+        if (std::error_code ignored; !fs::exists(mount.source, ignored)) {
+            return fail(Errc::NotFound,
+                        "this node has no " + mount.source + " to mount on " + mount.target);
+        }
+        // The files of the time zone may be mounted without being allowed.
+        if (job::forbidden_bind({mount}, {}).empty()) return mount;
+        return confined(std::move(mount));
+    }
+
+    [[nodiscard]] Result<job::Mount> of_volume(job::Mount mount, const VolumeId& id) const {
+        mount.source = volumes::linked_to(volumes_root, id);
+        if (mount.source.empty()) {
+            mount.source = volumes::path_of(volumes_root, id);
+            return mount;
+        }
+        if (std::error_code ignored; !fs::exists(mount.source, ignored)) {
+            return fail(Errc::NotFound,
+                        "this node has no " + mount.source + " any more; is it mounted?");
+        }
+        mount.kind = MountKind::Bind;
+        return confined(std::move(mount));
+    }
+
+    [[nodiscard]] Result<job::Mount> confined(job::Mount mount) const {
+        if (!volumes::needs_confinement(mount.source, allowed)) return mount;
+        const auto pinned = volumes::pin_allowed(mount.source, allowed, pin);
+        if (!pinned) return fail(pinned.error());
+        mount.source = pin;
+        return mount;
+    }
+};
 
 Result<void> make_memory(const std::string& folder) {
     std::error_code error;
@@ -89,27 +120,52 @@ Result<void> write_file(const std::string& path, const job::File& file) {
 
 }  // namespace
 
-std::vector<job::Mount> on_this_host(const Site& site, const placement::StartContainer& request) {
-    auto out = request.container.mounts;
-    for (auto& mount : out) {
-        if (mount.kind != MountKind::Volume) continue;
-        mount.source = volumes::path_of(site.settings.volumes, volume_of(mount, request.id));
+Awaitable<Result<std::vector<job::Mount>>> resolve_mounts(Site& site,
+                                                          placement::StartContainer request,
+                                                          std::string id) {
+    auto out = std::move(request.container.mounts);
+    for (std::size_t i = 0; i < out.size(); ++i) {
+        const auto mount = out[i];
+        if (mount.kind == MountKind::Tmpfs) continue;
+        const MountResolver resolver{site.settings.volumes, site.settings.allow_bind,
+                                     site.settings.pins + "/" + id + "/" + std::to_string(i)};
+        const auto volume = volume_of(mount, request.id);
+        const auto resolve = [resolver, mount, volume] {
+            return mount.kind == MountKind::Bind ? resolver.of_bind(mount)
+                                                 : resolver.of_volume(mount, volume);
+        };
+        Disks::Errand errand{mount.source, "looking for a folder to mount", kFolderAnswers};
+        if (mount.kind == MountKind::Volume) {
+            errand = {volumes::place_of(volume), "looking for a volume"};
+        }
+        auto resolved = co_await on_disk(site.disks, std::move(errand), resolve);
+        if (!resolved) co_return fail(resolved.error());
+        out[i] = std::move(*resolved);
     }
-    return out;
+    co_return out;
 }
 
-Awaitable<Result<void>> prepare_mounts(Site& site, placement::StartContainer request, RootOf root) {
-    for (const auto& mount : request.container.mounts) {
-        if (mount.kind == MountKind::Bind) {
-            const auto found = co_await find_folder(site, mount.source, mount.target);
-            if (!found) co_return fail(found.error());
-        }
+Awaitable<void> release_mounts(Site& site, std::string id) {
+    const auto folder = site.settings.pins + "/" + id;
+    if (site.settings.pins.empty() || !exists(folder)) co_return;  // It is in memory.
+    const auto release = [folder]() -> Result<void> {
+        volumes::remove_pins(folder);
+        return {};
+    };
+    Disks::Errand errand{folder, "releasing mounted folders", kFolderAnswers};
+    (void)co_await on_disk(site.disks, std::move(errand), release);
+}
+
+Awaitable<Result<void>> prepare_mounts(Site& site, placement::StartContainer request,
+                                       std::vector<job::Mount> resolved, RootOf root) {
+    for (std::size_t i = 0; i < resolved.size(); ++i) {
+        const auto& mount = request.container.mounts[i];
         if (mount.kind != MountKind::Volume) continue;
         const auto id = volume_of(mount, request.id);
         FirstContent content{.path = mount.target, .copy = mount.copy, .user = root.user};
-        const auto make = [where = site.settings.volumes, id, content = std::move(content),
-                           layers = root.layers] {
-            return make_volume(where, id, content, layers);
+        const auto make = [where = site.settings.volumes, id, folder = resolved[i].source,
+                           content = std::move(content), layers = root.layers] {
+            return make_volume(where, id, folder, content, layers);
         };
         Disks::Errand errand{volumes::place_of(id), "making a volume"};
         const auto made = co_await on_disk(site.disks, std::move(errand), make);

@@ -9,9 +9,13 @@
 
 namespace shoal::host::ctrd {
 
-// The same mounts with the paths of the host their sources are at.
-[[nodiscard]] std::vector<job::Mount> on_this_host(const Site& site,
-                                                   const placement::StartContainer& request);
+// The mounts of container `id`, each with the path on the host that the runtime is to mount. A
+// volume that is a folder of the host becomes a bind. Fails for a path of the host that is missing
+// or not allowed. Call release_mounts() once the runtime has mounted them, or has failed.
+[[nodiscard]] Awaitable<Result<std::vector<job::Mount>>> resolve_mounts(
+    Site& site, placement::StartContainer request, std::string id);
+
+[[nodiscard]] Awaitable<void> release_mounts(Site& site, std::string id);
 
 // A container's root before it is mounted, and who runs in it.
 struct RootOf {
@@ -20,9 +24,9 @@ struct RootOf {
 };
 
 // Makes the volumes that are not there yet: each begins with what the image has at its target, or
-// empty and the user's own. Fails for a folder of the host that is not there.
+// empty and the user's own. `resolved` is the result of resolve_mounts().
 [[nodiscard]] Awaitable<Result<void>> prepare_mounts(Site& site, placement::StartContainer request,
-                                                     RootOf root);
+                                                     std::vector<job::Mount> resolved, RootOf root);
 
 // Writes what is handed to container `id`, into memory; where each appears inside.
 [[nodiscard]] Result<std::vector<oci::FileMount>> write_files(const Site& site,

@@ -17,6 +17,7 @@
 #include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
 namespace shoal::host::ctrd {
 
@@ -45,10 +46,12 @@ struct Settings {
     std::chrono::seconds start_patience{30};
     oci::HostFacts host{};
     ContainerNetwork network{};
-    std::string spool{};             // blobs on their way
-    FetchBlob fetch_blob{};          // empty: what is not here is nowhere
-    std::string volumes{};           // the directories of volumes are below it
-    std::string files{};             // in memory: what is handed to containers is written below it
+    std::string spool{};     // blobs on their way
+    FetchBlob fetch_blob{};  // empty: what is not here is nowhere
+    std::string volumes{};   // the directories of volumes are below it
+    std::string files{};     // in memory: what is handed to containers is written below it
+    std::vector<std::string> allow_bind{};  // folders of the host that all jobs may mount
+    std::string pins{};              // paths below those are mounted here while a container starts
     std::shared_ptr<Disks> disks{};  // empty: some of its own
 };
 

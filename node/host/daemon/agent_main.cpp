@@ -65,6 +65,7 @@ public:
                 const auto which = request.method + " " + request.path;
                 const Turn turn{"a request", which};
                 routes_->handle(request, respond);
+                if (which == "POST /v1/reset") renew_api_token();
             });
         if (const auto entered = enter(); !entered) return entered;
         if (const auto open = server_->listen_unix(options_.socket); !open) return open;
@@ -164,22 +165,40 @@ private:
             return fail(at.error().code, "--http: " + at.error().detail +
                                              "; expected ADDRESS:PORT, for example 127.0.0.1:7380");
         }
-        const std::string path = options_.data_dir + "/api-token";
-        if (!exists(path)) {
-            const auto fresh = to_hex(ClusterId{random_u64(), random_u64()}) +
-                               to_hex(ClusterId{random_u64(), random_u64()}) + "\n";
-            if (const auto kept = write_private_file(path, to_bytes(fresh)); !kept) return kept;
-        }
-        auto token = read_private_file(path, 4096);
+        auto token = api_token();
         if (!token) return fail(token.error());
-        while (token->ends_with('\n'))
-            token->pop_back();
         const auto open = server_->listen_tcp(*at, *token);
         wipe(*token);
         if (!open) return fail(open.error().code, "--http: " + open.error().detail);
         spdlog::info("the API answers at http://{} too, with the token in {}", to_string(*open),
-                     path);
+                     api_token_path());
         return {};
+    }
+
+    [[nodiscard]] std::string api_token_path() const { return options_.data_dir + "/api-token"; }
+
+    // Creates the file if it is missing.
+    [[nodiscard]] Result<std::string> api_token() const {
+        const auto path = api_token_path();
+        if (!exists(path)) {
+            const auto fresh = to_hex(ClusterId{random_u64(), random_u64()}) +
+                               to_hex(ClusterId{random_u64(), random_u64()}) + "\n";
+            const auto kept = write_private_file(path, to_bytes(fresh));
+            if (!kept) return fail(kept.error());
+        }
+        auto token = read_private_file(path, 4096);
+        while (token && token->ends_with('\n'))
+            token->pop_back();
+        return token;
+    }
+
+    // A reset deletes the token and leaves this process running. An empty token admits nobody.
+    void renew_api_token() {
+        if (options_.http.empty() || exists(api_token_path())) return;
+        auto token = api_token();
+        if (!token) spdlog::warn("the API on TCP has no token: {}", token.error().detail);
+        server_->replace_token(token ? std::string_view{*token} : std::string_view{});
+        if (token) wipe(*token);
     }
 
     void await_signal() {

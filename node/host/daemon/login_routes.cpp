@@ -56,7 +56,7 @@ void tell(Member& member, const std::string& host, bool kept) {
     member.publish(std::move(news));
 }
 
-Result<void> keep_here(Member& member, const std::string& host, const registry::Login& login) {
+Result<void> keep_here(Member& member, const std::string& host, const images::KeptLogin& login) {
     auto kept = member.image_supply().puller().logins().keep(host, login);
     if (kept) tell(member, host, true);
     return kept;
@@ -79,13 +79,15 @@ std::optional<NodeId> second_node(const agent::Agent& agent, const std::string& 
 }
 
 // To one node more. That it cannot is no failure: this one has it.
-void hand_on(Member& member, const std::string& host, const registry::Login& login,
+void hand_on(Member& member, const std::string& host, const images::KeptLogin& login,
              const Respond& respond) {
     const auto& agent = member.agent();
     const auto other = second_node(agent, host);
     if (!other)
         return respond(answer({{"host", host}, {"nodes", names_of(agent, {agent.self()})}}));
-    Request request{.method = "PUT", .path = path_of(host), .body = to_json(login).dump()};
+    auto body = to_json(login.login);
+    body["insecure"] = login.insecure;
+    Request request{.method = "PUT", .path = path_of(host), .body = body.dump()};
     request.headers["content-type"] = "application/json";
     request.query[kOnlyHere] = "1";
     member.ask(*other, request, [&member, host, other, respond](const Result<Response>& kept) {
@@ -142,20 +144,21 @@ private:
 void log_in(const Call& call) {
     const auto host = registry_in(call.name);
     if (!host) return call.respond(error(host.error()));
-    const auto login = parse_login(call.body);
-    if (!login) return call.respond(error(login.error()));
-    Member& member = call.member();
-    if (call.request.query.contains(kOnlyHere)) {
-        const auto kept = keep_here(member, *host, *login);
-        return call.respond(kept ? answer({{"host", *host}}) : error(kept.error()));
-    }
+    const auto given = parse_login(call.body);
+    if (!given) return call.respond(error(given.error()));
     const auto insecure = call.body.value("insecure", json(false));
     if (!insecure.is_boolean()) {
         return call.respond(error(Errc::Malformed, "insecure: true or false"));
     }
+    const images::KeptLogin login{*given, insecure.get<bool>()};
+    Member& member = call.member();
+    if (call.request.query.contains(kOnlyHere)) {
+        const auto kept = keep_here(member, *host, login);
+        return call.respond(kept ? answer({{"host", *host}}) : error(kept.error()));
+    }
     member.image_supply().puller().log_in(
-        *host, *login, insecure.get<bool>(),
-        [&member, host = *host, login = *login, respond = call.respond](const Result<void>& taken) {
+        *host, login,
+        [&member, host = *host, login, respond = call.respond](const Result<void>& taken) {
             if (!taken) return respond(error(taken.error()));
             tell(member, host, true);
             hand_on(member, host, login, respond);

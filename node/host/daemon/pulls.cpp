@@ -35,6 +35,7 @@ Result<std::optional<registry::Login>> login_in(const json& body) {
     if (found == body.end()) return std::optional<registry::Login>{};
     auto login = parse_login(*found);
     if (!login) return fail(login.error());
+    login->from_request = true;
     return std::optional{std::move(*login)};
 }
 
@@ -51,9 +52,15 @@ Result<images::PullWish> wish_in(const json& body) {
 
 Error unknown_here(const api::ImageName& image, const Error& why) {
     const auto name = kept_name(image);
-    return {Errc::NotFound, "no node of this cluster has an image '" + name + "', and " +
-                                why.detail + "; out of an archive: shoal image load FILE --name " +
-                                image.name};
+    return {Errc::NotFound,
+            "no node of this cluster has an image '" + name + "', and " + why.detail};
+}
+
+images::PullWish for_unknown_image(images::PullWish wish) {
+    if (const auto image = api::parse_image_name(wish.image)) {
+        wish.last_resort = "out of an archive: shoal image load FILE --name " + image->name;
+    }
+    return wish;
 }
 
 // What the image means by all that is known without its registry; empty: nothing is. A node that
@@ -116,7 +123,7 @@ void find_image(Member& member, const images::PullWish& wish, WallTime wall,
                             });
                         });
         };
-        member.image_supply().puller().look_up(wish, name_it);
+        member.image_supply().puller().look_up(for_unknown_image(wish), {}, name_it);
     });
 }
 
@@ -143,10 +150,11 @@ void Pulls::begin(Member& member, const json& body, const Respond& respond) {
              pull.known = known && !known->empty();
              if (pull.known && (known_will_do || member.pretends())) return end(id, {});
              pull.before = images::named(member.agent(), pull.name);
-             auto asked = wish;
+             auto asked = pull.known ? wish : for_unknown_image(wish);
              asked.known = pull.before;
              member.image_supply().puller().look_up(
-                 asked, [this, &member, id](Result<images::ImageRecord> found) {
+                 asked, [this, id](const std::string& line) { all_[id].note = line; },
+                 [this, &member, id](Result<images::ImageRecord> found) {
                      looked_up(member, id, std::move(found));
                  });
          });
@@ -189,12 +197,14 @@ void Pulls::tell(const Call& call) const {
     const auto& downloads = call.member().image_supply().downloads();
     const auto& digest = pull.record.digest;
     const auto total = static_cast<std::uint64_t>(pull.record.total);
+    const auto progress =
+        digest.empty() ? pull.note : downloads.describe(digest, total, steady_clock::now());
     call.respond(answer({{"state", state},
                          {"name", pull.name},
                          {"digest", digest},
                          {"size", pull.record.total},
                          {"bytes", downloads.bytes(digest)},
-                         {"progress", downloads.describe(digest, total, steady_clock::now())}}));
+                         {"progress", progress}}));
 }
 
 }  // namespace shoal::host

@@ -38,6 +38,7 @@ private:
         bool known = false;                           // somebody has it already, or has named it
         std::optional<images::ImageRecord> before{};  // what the name meant
         images::ImageRecord record{};  // without a digest: its registry has not answered yet
+        std::string note{};            // the last thing that the registry said while it was asked
         bool named = false;            // a job of that name will find it
         bool ended = false;
         Error error{};  // why, if it ended without the image; else no detail

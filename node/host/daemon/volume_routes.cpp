@@ -141,12 +141,16 @@ void link_volume(const Call& call) {
         return call.respond(error(
             Errc::Conflict, "volume " + call.name + " is on " + display_name(agent, *holder)));
     }
-    call.member().hold_folder(
-        *id, folder,
-        [name = call.name, folder, node = display_name(agent, agent.self()),
-         respond = call.respond](const Result<void>& held) {
-            respond(held ? answer({{"name", name}, {"node", node}, {"path", folder}})
-                         : error(held.error()));
+    const auto reply = [name = call.name, folder, node = display_name(agent, agent.self()),
+                        respond = call.respond](const Result<void>& held) {
+        respond(held ? answer({{"name", name}, {"node", node}, {"path", folder}})
+                     : error(held.error()));
+    };
+    call.member().volumes().check_allowed(
+        folder, call.node.options().allow_bind,
+        [&member = call.member(), id = *id, folder, reply](const Result<void>& allowed) {
+            if (!allowed) return reply(allowed);
+            member.hold_folder(id, folder, reply);
         });
 }
 

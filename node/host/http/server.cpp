@@ -63,6 +63,7 @@ public:
     void open(std::shared_ptr<Pipe> pipe, Door door);
 
     std::shared_ptr<ServerContext> context;
+    std::shared_ptr<Secret> bearer = std::make_shared<Secret>();
 
     struct Open {
         std::shared_ptr<Connection> connection{};
@@ -201,10 +202,14 @@ Result<Endpoint> HttpServer::listen_tcp(const Endpoint& at, std::string_view bea
     if (bearer_token.empty()) {
         return fail(Errc::Refused, "the API is not served on TCP without a token");
     }
+    replace_token(bearer_token);
+    return impl_->listen_tcp(at, impl_->bearer);
+}
+
+void HttpServer::replace_token(std::string_view bearer_token) {
     auto bytes = to_bytes(bearer_token);
-    auto secret = std::make_shared<const Secret>(ByteView{bytes});
+    *impl_->bearer = Secret{ByteView{bytes}};
     wipe(bytes);
-    return impl_->listen_tcp(at, std::move(secret));
 }
 
 Result<Endpoint> HttpServer::listen_open(const Endpoint& at) {

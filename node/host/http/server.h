@@ -37,6 +37,9 @@ public:
     // that is not a literal one; Conflict: the port is in use.
     [[nodiscard]] Result<Endpoint> listen_tcp(const Endpoint& at, std::string_view bearer_token);
 
+    // From now on listen_tcp() accepts only this token, also on connections that are open.
+    void replace_token(std::string_view bearer_token);
+
     // To everybody who can connect. Where it listens; Conflict: the port is in use.
     [[nodiscard]] Result<Endpoint> listen_open(const Endpoint& at);
 

@@ -63,9 +63,15 @@ void Downloads::comes_from(const std::string& digest, const std::string& who) {
     if (const auto found = all_.find(digest); found != all_.end()) found->second.from = who;
 }
 
+void Downloads::note(const std::string& digest, const oci::Descriptor& blob,
+                     const std::string& line) {
+    if (is_coming(digest, blob.digest)) all_[digest].notes[blob.digest] = line;
+}
+
 void Downloads::ended(const std::string& digest, const oci::Descriptor& blob, bool whole) {
     auto& one = all_[digest];
     one.files.erase(blob.digest);
+    one.notes.erase(blob.digest);
     if (whole) one.whole += static_cast<std::uint64_t>(blob.size);
 }
 
@@ -93,6 +99,7 @@ std::string Downloads::describe(const std::string& digest, std::uint64_t total, 
     auto out = total > here ? fmt::format("{} of {} MiB", here / kMebi, total / kMebi + 1)
                             : fmt::format("{} MiB", here / kMebi);
     if (!one.from.empty()) out += ", from " + one.from;
+    if (!one.notes.empty()) return out + "; " + one.notes.begin()->second;
     const auto took = std::chrono::duration_cast<std::chrono::seconds>(now - one.since).count();
     // A guess after the first moments is none.
     if (total > here && here > 0 && took >= 3) {

@@ -26,6 +26,9 @@ public:
                 Moment now);
     // The node or registry that sends the image now.
     void comes_from(const std::string& digest, const std::string& who);
+    // What the registry has said about a blob, such as a request to wait. Shown until the blob
+    // ends.
+    void note(const std::string& digest, const oci::Descriptor& blob, const std::string& line);
     void ended(const std::string& digest, const oci::Descriptor& blob, bool whole);
 
     // The blob is on the wire.
@@ -48,6 +51,7 @@ private:
         std::string from{};
         std::uint64_t whole = 0;                     // of blobs that are here
         std::map<std::string, std::string> files{};  // of those on their way, by the blob's digest
+        std::map<std::string, std::string> notes{};  // likewise
     };
 
     void look_again();

@@ -30,12 +30,13 @@ Result<Logins::ByHost> Logins::all() const {
     ByHost out;
     for (const auto& [host, login] : parsed.items()) {
         if (!login.is_object()) continue;
-        out[host] = {text(login, "user"), text(login, "password"), text(login, "identity_token")};
+        out[host] = {{text(login, "user"), text(login, "password"), text(login, "identity_token")},
+                     login.value("insecure", json{}) == json(true)};
     }
     return out;
 }
 
-Result<void> Logins::keep(const std::string& host, const registry::Login& login) {
+Result<void> Logins::keep(const std::string& host, const KeptLogin& login) {
     auto logins = all();
     if (!logins) return fail(logins.error());
     (*logins)[host] = login;
@@ -50,10 +51,11 @@ Result<void> Logins::forget(const std::string& host) {
 
 Result<void> Logins::write(const ByHost& logins) const {
     json out = json::object();
-    for (const auto& [host, login] : logins) {
-        out[host] = {{"user", login.user},
-                     {"password", login.password},
-                     {"identity_token", login.identity_token}};
+    for (const auto& [host, kept] : logins) {
+        out[host] = {{"user", kept.login.user},
+                     {"password", kept.login.password},
+                     {"identity_token", kept.login.identity_token},
+                     {"insecure", kept.insecure}};
     }
     // Passwords may be in any encoding.
     const auto content = out.dump(2, ' ', false, json::error_handler_t::replace) + "\n";

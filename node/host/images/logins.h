@@ -10,16 +10,21 @@
 
 namespace shoal::host::images {
 
+struct KeptLogin {
+    registry::Login login{};
+    bool insecure = false;  // as `shoal login --insecure` asked
+};
+
 class Logins {
 public:
-    using ByHost = std::map<std::string, registry::Login>;
+    using ByHost = std::map<std::string, KeptLogin>;
 
     // A file that is not there yet holds none.
     explicit Logins(std::string path) : path_(std::move(path)) {}
 
     // Denied, Malformed, Io: the file cannot be used, and what puts it right.
     [[nodiscard]] Result<ByHost> all() const;
-    [[nodiscard]] Result<void> keep(const std::string& host, const registry::Login& login);
+    [[nodiscard]] Result<void> keep(const std::string& host, const KeptLogin& login);
     [[nodiscard]] Result<void> forget(const std::string& host);
 
 private:

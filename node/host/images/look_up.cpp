@@ -46,29 +46,23 @@ public:
             same.pulled = true;
             return same;
         }
-        const auto top = document(target);
-        if (!top) return fail(top.error());
-        target.size = static_cast<std::int64_t>(top->size());
-        target.media_type = oci::media_type_of(*top);
-        const auto chosen = oci::manifest_in(*top, target);
-        if (!chosen) return fail(chosen.error());
-        const bool direct = chosen->digest == target.digest;
-        const auto below = direct ? top : document(*chosen);
-        if (!below) return fail(below.error());
-        const auto manifest = oci::parse_manifest(*below);
+        oci::ManifestSearch search{std::move(target)};
+        const auto manifest = find_manifest(search);
         if (!manifest) return fail(manifest.error());
         const auto text = document(manifest->config);
         if (!text) return fail(text.error());
         auto config = oci::parse_config(*text);
         if (!config) return fail(config.error());
         keep();
-        const auto documents = target.size + (direct ? 0 : chosen->size) + manifest->config.size;
         const auto add = [](std::int64_t sum, const oci::Descriptor& one) {
             return sum + one.size;
         };
-        return ImageRecord{.digest = target.digest,
-                           .media_type = target.media_type,
-                           .size = target.size,
+        const auto& read = search.visited();
+        const auto documents =
+            std::accumulate(read.begin(), read.end(), manifest->config.size, add);
+        return ImageRecord{.digest = read.front().digest,
+                           .media_type = read.front().media_type,
+                           .size = read.front().size,
                            .total = std::accumulate(manifest->layers.begin(),
                                                     manifest->layers.end(), documents, add),
                            .exposed = std::move(config->exposed),
@@ -77,6 +71,16 @@ public:
     }
 
 private:
+    Result<oci::Manifest> find_manifest(oci::ManifestSearch& search) {
+        for (;;) {
+            const auto text = document(search.current());
+            if (!text) return fail(text.error());
+            auto manifest = search.take(*text);
+            if (!manifest) return fail(manifest.error());
+            if (*manifest) return std::move(**manifest);
+        }
+    }
+
     // Whole files take the place of what may be growing there.
     void keep() const {
         std::error_code ignored;

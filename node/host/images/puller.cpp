@@ -18,6 +18,12 @@ constexpr std::size_t kAtOnce = 4;
 constexpr std::chrono::milliseconds kHeedEvery{500};
 constexpr std::chrono::hours kLoginLife{1};
 
+// The same for all tags under which an image is pinned.
+std::string content_key(const std::string& pinned) {
+    const auto place = api::place_of(pinned);
+    return place.host + "/" + place.repository + "@" + std::string{api::digest_in(pinned)};
+}
+
 }  // namespace
 
 // The one who asked lives on the loop, and the work does not: whether it is still wanted passes
@@ -44,15 +50,24 @@ Puller::~Puller() {
     workers_.join();
 }
 
-registry::Asking Puller::asking(const std::string& host) {
+registry::Asking Puller::asking(Notify notify) {
     registry::Asking out;
-    const auto known = known_.find(host);
-    if (known != known_.end() && known->second.until > steady_clock::now()) {
-        out.login = known->second.login;
-        out.insecure = known->second.insecure;
-    }
-    out.say = [](const std::string& line) { spdlog::info("{}", line); };
+    out.wanted = [open = open_] { return open->load(); };
+    out.say = [this, notify = std::move(notify)](const std::string& line) {
+        spdlog::info("{}", line);
+        asio::post(loop_, [open = std::weak_ptr{open_}, notify, line] {
+            if (notify && !open.expired()) notify(line);
+        });
+    };
     return out;
+}
+
+void Puller::remember(const std::string& image, const PullWish& wish) {
+    const auto now = steady_clock::now();
+    std::erase_if(known_, [&](const auto& one) { return one.second.until <= now; });
+    if (wish.login || wish.insecure) {
+        known_[content_key(image)] = {wish.login, wish.insecure, now + kLoginLife};
+    }
 }
 
 // On a worker: they are in a file. What came with a request for an image counts before them.
@@ -63,9 +78,12 @@ void Puller::add_logins(registry::Asking& asking, const std::string& host) const
         std::make_shared<Logins::ByHost>(kept ? std::move(*kept) : Logins::ByHost{});
     asking.mirror_login = [logins](const std::string& mirror) {
         const auto found = logins->find(mirror);
-        return found == logins->end() ? std::nullopt : std::optional{found->second};
+        return found == logins->end() ? std::nullopt : std::optional{found->second.login};
     };
-    if (!asking.login) asking.login = asking.mirror_login(host);
+    const auto own = logins->find(host);
+    if (own == logins->end()) return;
+    if (!asking.login) asking.login = own->second.login;
+    asking.insecure = asking.insecure || own->second.insecure;
 }
 
 std::shared_ptr<Puller::Task> Puller::begin(std::function<bool()> wanted) {
@@ -83,42 +101,39 @@ void Puller::heed(const std::shared_ptr<Task>& task) {
     });
 }
 
-void Puller::look_up(const PullWish& wish, Images::Done<ImageRecord> done) {
+void Puller::look_up(const PullWish& wish, Notify notify, Images::Done<ImageRecord> done) {
     auto image = api::parse_image_name(wish.image);
     if (!image) return done(fail(image.error()));
-    const auto host = api::place_of(image->name).host;
-    if (wish.login || wish.insecure) {
-        known_[host] = {wish.login, wish.insecure, steady_clock::now() + kLoginLife};
-    }
-    auto asking = this->asking(host);
-    asking.wanted = [open = open_] { return open->load(); };
-    asio::post(workers_, [this, image = std::move(*image), host, known = wish.known,
-                          asking = std::move(asking), open = std::weak_ptr{open_},
-                          done = std::move(done)]() mutable {
+    auto asking = this->asking(std::move(notify));
+    asking.login = wish.login;
+    asking.insecure = wish.insecure;
+    asking.image_name = wish.image;
+    asking.last_resort = wish.last_resort;
+    asio::post(workers_, [this, image = std::move(*image), wish, asking = std::move(asking),
+                          open = std::weak_ptr{open_}, done = std::move(done)]() mutable {
         auto found = contained("asking a registry", [&] {
-            add_logins(asking, host);
+            add_logins(asking, api::place_of(image.name).host);
             std::error_code ignored;
             std::filesystem::create_directories(folder_, ignored);
-            return images::look_up(registry_, image, known, asking, folder_);
+            return images::look_up(registry_, image, wish.known, asking, folder_);
         });
-        asio::post(loop_, [open, found = std::move(found), done = std::move(done)]() mutable {
-            if (!open.expired()) done(std::move(found));
+        asio::post(loop_, [this, name = image.name, wish, open, found = std::move(found),
+                           done = std::move(done)]() mutable {
+            if (open.expired()) return;
+            if (found) remember(api::pinned(name, found->digest), wish);
+            done(std::move(found));
         });
     });
 }
 
-void Puller::log_in(const std::string& host, const registry::Login& login, bool insecure,
-                    Images::Done<void> done) {
-    auto asking = this->asking(host);
-    asking.login = login;
-    asking.insecure = insecure;
-    asking.wanted = [open = open_] { return open->load(); };
+void Puller::log_in(const std::string& host, const KeptLogin& login, Images::Done<void> done) {
+    auto asking = this->asking({});
+    asking.login = login.login;
+    asking.insecure = login.insecure;
     asio::post(workers_, [this, host, login, asking = std::move(asking),
                           open = std::weak_ptr{open_}, done = std::move(done)]() mutable {
-        auto taken = contained("asking a registry", [&] {
-            add_logins(asking, host);
-            return registry_.try_login(host, asking);
-        });
+        auto taken =
+            contained("asking a registry", [&] { return registry_.try_login(host, asking); });
         asio::post(loop_, [this, host, login, open, taken = std::move(taken),
                            done = std::move(done)]() mutable {
             if (open.expired()) return;
@@ -128,10 +143,16 @@ void Puller::log_in(const std::string& host, const registry::Login& login, bool 
 }
 
 void Puller::fetch(const std::string& name, const oci::Descriptor& blob, const std::string& file,
-                   std::function<bool()> wanted, std::function<void(Result<void>)> done) {
+                   Caller caller, Images::Done<void> done) {
     const auto place = api::place_of(name);
-    const auto task = begin(std::move(wanted));
-    auto asking = this->asking(place.host);
+    const auto task = begin(std::move(caller.wanted));
+    auto asking = this->asking(std::move(caller.notify));
+    asking.image_name = name;
+    const auto known = known_.find(content_key(name));
+    if (known != known_.end() && known->second.until > steady_clock::now()) {
+        asking.login = known->second.login;
+        asking.insecure = known->second.insecure;
+    }
     asking.wanted = [task = task.get(), open = open_] { return open->load() && task->goes_on; };
     asio::post(workers_, [this, place, blob, file, task, asking = std::move(asking),
                           open = std::weak_ptr{open_}, done = std::move(done)]() mutable {

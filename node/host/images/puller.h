@@ -27,10 +27,14 @@ struct PullWish {
     std::optional<registry::Login> login{};
     bool insecure = false;
     std::optional<ImageRecord> known{};  // what the name means until now
+    std::string last_resort{};           // see registry::Asking
 };
 
 class Puller {
 public:
+    // Gets what a user who waits should see, such as a registry's request to wait. May be empty.
+    using Notify = std::function<void(const std::string&)>;
+
     // `folder` is for documents on their way.
     Puller(asio::io_context& loop, std::string folder, Logins logins, registry::Settings settings);
     // What is under way is given up and not answered any more. Takes a second at most.
@@ -38,30 +42,35 @@ public:
     Puller(const Puller&) = delete;
     Puller& operator=(const Puller&) = delete;
 
-    // What the name means now. What the wish says of the registry holds for the image's blobs as
-    // well, for an hour, in memory alone.
-    void look_up(const PullWish& wish, Images::Done<ImageRecord> done);
+    // What the name means now. The wish's login and `insecure` also serve to fetch the blobs of the
+    // image that is found, for an hour and in memory. They serve no other look-up or image.
+    void look_up(const PullWish& wish, Notify notify, Images::Done<ImageRecord> done);
 
     // Asks the host's registry whether it takes the login, and keeps it here if so.
-    void log_in(const std::string& host, const registry::Login& login, bool insecure,
-                Images::Done<void> done);
+    void log_in(const std::string& host, const KeptLogin& login, Images::Done<void> done);
 
     [[nodiscard]] Logins& logins() { return logins_; }
 
+    struct Caller {
+        std::function<bool()> wanted{};
+        Notify notify{};
+    };
+
     // A blob of the image `name`, as FetchBlob has it.
     void fetch(const std::string& name, const oci::Descriptor& blob, const std::string& file,
-               std::function<bool()> wanted, std::function<void(Result<void>)> done);
+               Caller caller, Images::Done<void> done);
 
 private:
     struct Task;
 
-    struct Known {  // of a registry
+    struct Known {  // what came with the request for an image
         std::optional<registry::Login> login{};
         bool insecure = false;
         std::chrono::steady_clock::time_point until{};
     };
 
-    [[nodiscard]] registry::Asking asking(const std::string& host);
+    [[nodiscard]] registry::Asking asking(Notify notify);
+    void remember(const std::string& image, const PullWish& wish);
     void add_logins(registry::Asking& asking, const std::string& host) const;
     std::shared_ptr<Task> begin(std::function<bool()> wanted);
     void heed(const std::shared_ptr<Task>& task);
@@ -70,7 +79,7 @@ private:
     std::string folder_;
     Logins logins_;
     registry::Registry registry_;
-    std::map<std::string, Known> known_;  // by host
+    std::map<std::string, Known> known_;  // by HOST/REPOSITORY@DIGEST
     // Held weakly by answers on their way, and by tasks: gone with this object.
     std::shared_ptr<std::atomic<bool>> open_ = std::make_shared<std::atomic<bool>>(true);
     asio::thread_pool workers_;

@@ -61,7 +61,11 @@ void Supply::fetch(const std::string& image, const oci::Descriptor& blob, const 
             const bool pulls = nobody && is_from_registry(world_.agent(), image);
             if (!pulls) return end(got);
             downloads_.comes_from(std::string{api::digest_in(image)}, api::place_of(image).host);
-            puller_.fetch(image, blob, file, wanted, end);
+            const auto notify = [this, digest = std::string{api::digest_in(image)},
+                                 blob](const std::string& line) {
+                downloads_.note(digest, blob, line);
+            };
+            puller_.fetch(image, blob, file, {wanted, notify}, end);
         });
 }
 

@@ -74,6 +74,26 @@ bool accepts(const json& rule) {
                *expressions, [](const json& expression) { return expression.contains("accept"); });
 }
 
+// nft does not show the text of a comment that iptables has written as a match.
+bool accepts_with_hidden_comment(const json& rule) {
+    const auto is_comment = [](const json& expression) {
+        const auto match = expression.find("xt");
+        return match != expression.end() &&
+               (!match->is_object() || text_of(*match, "name") == "comment");
+    };
+    return accepts(rule) && std::ranges::any_of(rule.at("expr"), is_comment);
+}
+
+// `iptables-save | iptables-restore` hides our comments. Our rules are then recognised by their
+// sequence: from our links, to our links, and the mark.
+bool is_restored_group(const std::vector<json>& rules, const Names& names) {
+    return rules.size() == kAcceptRules &&
+           std::ranges::all_of(rules, accepts_with_hidden_comment) &&
+           matches_link(rules[0], "iifname", names.links) &&
+           matches_link(rules[1], "oifname", names.links) &&
+           rules[2].at("expr").dump().find("\"mark\"") != std::string::npos;
+}
+
 std::string describe(const Mapping& mapping) {
     return to_string(mapping.port) + " -> " + to_string(mapping.container) + ":" +
            std::to_string(mapping.port.container_port);
@@ -149,12 +169,22 @@ Result<TableListing> read_table(std::string_view text) {
 
 Result<TaggedRules> read_tagged(std::string_view text, const Names& names) {
     TaggedRules out;
-    const auto walked = walk(text, [&](const std::string& kind, const json& rule) {
-        if (kind != "rule" || text_of(rule, "comment") != names.tag) return;
+    const auto add = [&](const json& rule) {
         out.handles.push_back(rule.at("handle").get<std::uint64_t>());
         if (!accepts(rule)) return;
         out.accepts_from = out.accepts_from || matches_link(rule, "iifname", names.links);
         out.accepts_to = out.accepts_to || matches_link(rule, "oifname", names.links);
+    };
+    std::vector<json> last;  // the latest rules, as many as we write
+    const auto walked = walk(text, [&](const std::string& kind, const json& rule) {
+        if (kind != "rule") return;
+        if (last.size() == kAcceptRules) last.erase(last.begin());
+        last.push_back(rule);
+        if (text_of(rule, "comment") == names.tag) {
+            add(rule);
+        } else if (is_restored_group(last, names)) {
+            std::ranges::for_each(last, add);
+        }
     });
     if (!walked) return fail(walked.error());
     return out;

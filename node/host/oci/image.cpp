@@ -11,6 +11,7 @@
 #include <array>
 #include <charconv>
 #include <nlohmann/json.hpp>
+#include <tuple>
 #include <utility>
 
 namespace shoal::host::oci {
@@ -71,10 +72,15 @@ bool runs_here(const Json& manifest) {
     return text(platform, "os") == "linux" && text(platform, "architecture") == "amd64";
 }
 
-// Signatures and the like stand beside the images they are about.
+// Signatures and attestations are listed beside the images that they describe. The artifactType of
+// an image is absent, or the media type of its configuration.
 bool is_about_another(const Json& manifest) {
-    return at(at(manifest, "annotations"), "io.containerd.manifest.subject").is_string() ||
-           !text(manifest, "artifactType").empty();
+    const auto type = text(manifest, "artifactType");
+    const bool is_image = type.empty() || type == "application/vnd.oci.image.config.v1+json" ||
+                          type == "application/vnd.docker.container.image.v1+json";
+    const Json& annotations = at(manifest, "annotations");
+    return !is_image || at(annotations, "io.containerd.manifest.subject").is_string() ||
+           text(annotations, "vnd.docker.reference.type") == "attestation-manifest";
 }
 
 // The ports of EXPOSE. Entries that are no ports are passed over, for other engines take such
@@ -189,23 +195,38 @@ Result<std::vector<Offer>> parse_index(std::string_view document) {
         const Json& annotations = at(manifest, "annotations");
         auto name = text(annotations, "io.containerd.image.name");
         if (name.empty()) name = text(annotations, "org.opencontainers.image.ref.name");
-        auto variant = text(at(manifest, "platform"), "variant");
-        out.push_back({std::move(*one), std::move(name), std::move(variant)});
+        const Json& platform = at(manifest, "platform");
+        out.push_back(
+            {std::move(*one), std::move(name), text(platform, "variant"), !platform.empty()});
     }
     return out;
 }
 
-Result<Descriptor> manifest_in(std::string_view document, Descriptor self) {
-    if (!is_index(document)) return self;
+Result<std::optional<Manifest>> ManifestSearch::take(std::string_view document) {
+    constexpr std::size_t kIndexesMax = 16;
+    visited_.push_back(
+        {media_type_of(document), current().digest, static_cast<std::int64_t>(document.size())});
+    if (!is_index(document)) {
+        auto manifest = parse_manifest(document);
+        if (!manifest) return fail(manifest.error());
+        return std::optional{std::move(*manifest)};
+    }
+    if (visited_.size() > kIndexesMax) {
+        return fail(Errc::TooLarge, "the image has more than 16 nested indexes");
+    }
     auto offers = parse_index(document);
     if (!offers) return fail(offers.error());
-    if (offers->empty()) {
+    if (offers->empty() && pending_.size() == 1) {
         return fail(Errc::NotFound, "the image has no variant for linux on amd64");
     }
-    const auto best =
-        std::min_element(offers->begin(), offers->end(),
-                         [](const Offer& a, const Offer& b) { return a.variant < b.variant; });
-    return std::move(best->manifest);
+    std::stable_sort(offers->begin(), offers->end(), [](const Offer& a, const Offer& b) {
+        return std::tie(b.names_platform, a.variant) < std::tie(a.names_platform, b.variant);
+    });
+    pending_.pop_back();
+    for (auto offer = offers->rbegin(); offer != offers->rend(); ++offer) {
+        pending_.push_back(std::move(offer->manifest));
+    }
+    return std::optional<Manifest>{};
 }
 
 std::vector<std::string> chain_ids(const std::vector<std::string>& diff_ids) {

@@ -12,6 +12,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace shoal::host::oci {
@@ -34,6 +35,7 @@ struct Offer {
     Descriptor manifest{};
     std::string name{};     // what its annotations call it; may be empty
     std::string variant{};  // "v3": needs a newer processor; mostly empty
+    bool names_platform = false;
 };
 
 // How the image wants to be run.
@@ -69,9 +71,27 @@ using api::is_digest;
 // What an index offers for linux on amd64, in its order.
 [[nodiscard]] Result<std::vector<Offer>> parse_index(std::string_view document);
 
-// The manifest to take out of an index: the one that runs on most processors, for all nodes take
-// the same. Of a manifest, itself.
-[[nodiscard]] Result<Descriptor> manifest_in(std::string_view document, Descriptor self);
+// Finds the manifest for this machine below a document, which may be that manifest, an index, or an
+// index of indexes. The caller reads each document. All nodes choose the same manifest: entries
+// that name the platform come first, and of those the one that runs on most processors.
+class ManifestSearch {
+public:
+    explicit ManifestSearch(Descriptor top) : pending_{std::move(top)} {}
+
+    // The document to read next, and at last the manifest.
+    [[nodiscard]] const Descriptor& current() const { return pending_.back(); }
+
+    // Takes the content of current(). Returns the manifest, or nothing if there is more to read.
+    // NotFound: the image has no manifest for linux on amd64.
+    [[nodiscard]] Result<std::optional<Manifest>> take(std::string_view document);
+
+    // The documents that were read, with their real types and sizes. The top is first.
+    [[nodiscard]] const std::vector<Descriptor>& visited() const { return visited_; }
+
+private:
+    std::vector<Descriptor> pending_;  // the best candidate is last
+    std::vector<Descriptor> visited_{};
+};
 
 // The name of each layer with all below it: chain[n] = sha256(chain[n-1] + " " + diff[n]).
 [[nodiscard]] std::vector<std::string> chain_ids(const std::vector<std::string>& diff_ids);

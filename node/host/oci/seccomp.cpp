@@ -21,6 +21,12 @@ constexpr std::array<std::uint64_t, 5> kPersonalities{0x0, 0x8, 0x20000, 0x20008
 constexpr std::uint64_t kNewNamespaces = CLONE_NEWNS | CLONE_NEWUTS | CLONE_NEWIPC | CLONE_NEWUSER |
                                          CLONE_NEWPID | CLONE_NEWNET | CLONE_NEWCGROUP;
 
+// Two socket families are refused: AF_ALG (38), the kernel's cryptography, through which root of
+// the host has been gained, and AF_VSOCK (40), to which no network rule applies. The families above
+// them are listed one by one, because the filter compares 64 bits and the kernel reads only 32.
+constexpr std::array<std::uint64_t, 6> kHigherFamilies{AF_NFC, AF_KCM, AF_QIPCRTR,
+                                                       AF_SMC, AF_XDP, AF_MCTP};
+
 constexpr std::uint32_t kNoSuchCall = 38;  // ENOSYS: the C library then uses clone instead
 
 nlohmann::json allow_if(std::string_view name, std::uint64_t value, std::string_view operation) {
@@ -41,8 +47,10 @@ nlohmann::json seccomp_for(const std::vector<std::string>& capabilities) {
     for (const auto value : kPersonalities) {
         rules.push_back(allow_if("personality", value, "SCMP_CMP_EQ"));
     }
-    // Sockets to the hypervisor are refused: no network rule applies to them.
-    rules.push_back(allow_if("socket", AF_VSOCK, "SCMP_CMP_NE"));
+    rules.push_back(allow_if("socket", AF_ALG, "SCMP_CMP_LT"));
+    for (const auto family : kHigherFamilies) {
+        rules.push_back(allow_if("socket", family, "SCMP_CMP_EQ"));
+    }
     for (const auto& [capability, calls] : opened()) {
         if (has(capability)) rules.push_back({{"names", calls}, {"action", "SCMP_ACT_ALLOW"}});
     }

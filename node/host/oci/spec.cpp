@@ -9,11 +9,14 @@
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
 #include <filesystem>
 #include <nlohmann/json.hpp>
 #include <string_view>
 #include <sys/prctl.h>
 #include <sys/resource.h>
+#include <sys/syscall.h>
+#include <unistd.h>
 #include <utility>
 
 namespace shoal::host::oci {
@@ -274,6 +277,8 @@ HostFacts detect_host(const std::string& cgroups, const std::string& processors)
         auto sensor = folder + "/thermal_throttle";
         if (fs::exists(sensor, ignored)) out.sensors.push_back(std::move(sensor));
     }
+    out.recursive_read_only =
+        ::syscall(SYS_mount_setattr, -1, "", 0, nullptr, 0) == 0 || errno != ENOSYS;
     rlimit files{};
     if (getrlimit(RLIMIT_NOFILE, &files) == 0) out.open_files_max = files.rlim_max;
     for (std::size_t i = 0; i < job::all_capabilities().size(); ++i) {

@@ -25,6 +25,7 @@ struct HostFacts {
     bool unified = false;
     // Without it a limit on memory and swap together is refused by the kernel.
     bool swap_accounting = true;
+    bool recursive_read_only = true;  // the kernel has mount_setattr(2), as since Linux 5.12
     std::uint64_t open_files_max = 524'288;
     std::uint64_t capabilities = ~std::uint64_t{0};  // those it can give, a bit each
     std::vector<std::string> sensors{};              // folders that tell what others compute

@@ -23,12 +23,17 @@ Json of_memory(const Mount& mount) {
             {"options", std::move(options)}};
 }
 
-// A device file in a volume is nobody's door to the device.
-Json of_folder(const Mount& mount) {
+// Device files in a volume do not work. For a path of the host, the device cgroup decides.
+Json of_folder(const Mount& mount, const HostFacts& host) {
+    auto options = Json::array({"rbind", "rprivate"});
+    if (mount.kind == MountKind::Volume) options.push_back("nodev");
+    options.push_back(mount.read_only ? "ro" : "rw");
+    // "ro" alone leaves the mounts below the folder writable.
+    if (mount.read_only && host.recursive_read_only) options.push_back("rro");
     return {{"destination", mount.target},
             {"type", "bind"},
             {"source", mount.source},
-            {"options", {"rbind", "rprivate", "nodev", mount.read_only ? "ro" : "rw"}}};
+            {"options", std::move(options)}};
 }
 
 void put(Json& mounts, Json one) {
@@ -43,7 +48,8 @@ void put(Json& mounts, Json one) {
 
 void add_mounts(Json& mounts, const SpecWish& wish) {
     for (const Mount& mount : wish.container.mounts) {
-        put(mounts, mount.kind == MountKind::Tmpfs ? of_memory(mount) : of_folder(mount));
+        put(mounts,
+            mount.kind == MountKind::Tmpfs ? of_memory(mount) : of_folder(mount, wish.host));
     }
     for (const FileMount& file : wish.files) {
         put(mounts, {{"destination", file.target},

@@ -2,6 +2,7 @@
 
 #include "node/host/http/text.h"
 #include "node/host/registry/challenge.h"
+#include "node/host/registry/refusal.h"
 
 #include <algorithm>
 #include <optional>
@@ -72,6 +73,7 @@ Outcome<Answer> Conversation::ask(const std::string& path, Question question) {
     auto authorization = tokens_.known(visit_);
     bool is_new = false;  // the authorization, made for this question
     for (int tokens = 0;; ++tokens) {
+        visit_.login_sent |= visit_.login && !authorization.empty();
         question.secrets = secrets_of(visit_, authorization);
         auto answer = transfer_.ask(question, visit_.wanted);
         warn(visit_, answer);
@@ -79,10 +81,13 @@ Outcome<Answer> Conversation::ask(const std::string& path, Question question) {
         const auto challenge = choose(*answer, has_password);
         if (!challenge) return answer;
         if (is_new && challenge->scheme == "basic") {
-            return trouble(Why::Login,
-                           answer->server + ": does not accept the login of " + visit_.login->user);
+            return trouble({.why = Why::Login,
+                            .detail = answer->server + ": does not accept the login of " +
+                                      visit_.login->user + quoted_reason(*answer),
+                            .remedy = Remedy::Login});
         }
         if (is_new && !is_worth_another(*challenge, tokens)) return answer;
+        visit_.login_sent = visit_.login.has_value();
         auto next = tokens_.get(transfer_, visit_, *challenge, authorization);
         if (!next) return trouble(std::move(next.error()));
         authorization = std::move(*next);

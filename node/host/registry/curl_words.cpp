@@ -69,8 +69,8 @@ std::string system_words(CURL* handle, const std::string& otherwise) {
 }  // namespace
 
 Trouble in_words(CURL* handle, CURLcode code, const Failure& failure) {
-    const auto make = [&](Why why, const std::string& words) {
-        return Trouble{why, failure.server + ": " + words, {}, Errc::Malformed};
+    const auto make = [&](Why why, const std::string& words, Remedy remedy = Remedy::None) {
+        return Trouble{why, failure.server + ": " + words, {}, Errc::Malformed, remedy};
     };
     double sent = 0;
     curl_easy_getinfo(handle, CURLINFO_PRETRANSFER_TIME, &sent);
@@ -102,7 +102,7 @@ Trouble in_words(CURL* handle, CURLcode code, const Failure& failure) {
         case CURLE_SSL_CACERT_BADFILE:
             return make(Why::Here, text);
         case CURLE_SSL_CONNECT_ERROR:
-            return make(Why::Unreached, "no TLS there: " + text);
+            return make(Why::Unreached, "no TLS there: " + text, Remedy::Insecure);
         case CURLE_OUT_OF_MEMORY:  // for lines of headers beyond 100 KB as well
             return make(Why::Wrong, "sends headers without end");
         case CURLE_GOT_NOTHING:

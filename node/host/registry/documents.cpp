@@ -90,7 +90,8 @@ Outcome<oci::Descriptor> ask_for_tag(Conversation& server) {
     question.headers = accepted_documents();
     const auto answer = server.ask(path, std::move(question));
     if (!answer) return trouble(answer.error());
-    if (answer->status == 405) return read_tag(server, path);
+    // The reason for a 403, such as an expired token, is in the body, which HEAD does not get.
+    if (answer->status == 405 || answer->status == 403) return read_tag(server, path);
     if (answer->status != 200) return trouble(refusal(*answer, name_of(image)));
 
     const auto type = media_type(answer->headers.get("content-type"));

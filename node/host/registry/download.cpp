@@ -25,7 +25,8 @@ Outcome<void> Download::ask(Conversation& server) {
     if (!is_document_) return ask_at(server, "blobs/" + blob_.digest);
     auto asked = ask_at(server, "manifests/" + blob_.digest);
     if (asked || asked.error().why != Why::Absent) return asked;
-    return ask_at(server, "blobs/" + blob_.digest);
+    auto again = ask_at(server, "blobs/" + blob_.digest);
+    return again || again.error().why != Why::Absent ? again : asked;
 }
 
 Outcome<void> Download::ask_at(Conversation& server, const std::string& path) {

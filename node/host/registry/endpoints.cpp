@@ -143,6 +143,22 @@ Result<std::vector<Endpoint>> read_all(const std::string& host, const fs::path& 
     return out;
 }
 
+Result<void> add_docker_certificates(Endpoint& server, const fs::path& folders) {
+    auto& identity = server.identity;
+    const bool is_default = server.host == api::kDefaultRegistryServer;
+    const auto folder = folders / (is_default ? std::string{api::kDefaultRegistry} : server.host);
+    std::error_code ignored;
+    if (!identity.authorities.empty() || !identity.certificate.empty() ||
+        !fs::is_directory(folder, ignored)) {
+        return {};
+    }
+    auto found = from_certificates(folder);
+    if (!found) return fail(found.error());
+    found->identity.anybody = identity.anybody;
+    identity = std::move(found->identity);
+    return {};
+}
+
 // The path at which a missing certificate would be found, for the error message.
 std::string place_for_authority(const std::string& host, const fs::path& folders,
                                 const fs::path& folder) {
@@ -155,11 +171,14 @@ std::string place_for_authority(const std::string& host, const fs::path& folders
 }  // namespace
 
 Result<std::vector<Endpoint>> endpoints_of(const std::string& host, const std::string& folders,
-                                           bool insecure) {
+                                           bool insecure, const std::string& docker_folders) {
     const auto folder = folder_of(host, folders);
     if (!folder) return fail(folder.error());
     auto read = read_all(host, *folder, insecure);
     if (!read) return read;
+    if (auto added = add_docker_certificates(read->back(), docker_folders); !added) {
+        return fail(added.error());
+    }
     const auto place = place_for_authority(host, folders, *folder);
     const auto itself = read->back().host;
     std::vector<Endpoint> out;

@@ -18,7 +18,14 @@ std::string errors_in(std::string_view body) {
     const auto document = Json::parse(body, nullptr, false);
     if (!document.is_object()) return {};
     const auto errors = document.find("errors");
-    if (errors == document.end() || !errors->is_array() || errors->empty()) return {};
+    if (errors == document.end()) {
+        // Token servers have formats of their own.
+        for (const auto* name : {"details", "error_description", "message", "error"}) {
+            if (const auto text = text_of(document, name); !text.empty()) return presentable(text);
+        }
+        return {};
+    }
+    if (!errors->is_array() || errors->empty()) return {};
     const auto& first = errors->front();
     if (!first.is_object()) return {};
     const auto code = text_of(first, "code");
@@ -26,19 +33,25 @@ std::string errors_in(std::string_view body) {
     return presentable(code.empty() || message.empty() ? code + message : code + ": " + message);
 }
 
-Trouble refusal(const Answer& answer, const std::string& what) {
-    constexpr std::chrono::seconds kUnsaid{30};  // They know that it was too much, not until when.
-    const auto words = errors_in(answer.body);
-    const auto own = words.empty() ? std::string{} : " (" + words + ")";
-    const auto number = std::to_string(answer.status);
-    const auto make = [&](Why why, const std::string& text) {
-        return Trouble{why, answer.server + ": " + text + own, {}, {}};
-    };
-    if (answer.status == 429 || (answer.status == 503 && answer.wait.count() > 0)) {
-        auto out = make(Why::Busy, answer.status == 429 ? "too many requests" : "is busy");
-        out.wait = answer.wait.count() > 0 ? answer.wait : kUnsaid;
-        return out;
+std::string quoted_reason(const Answer& answer) {
+    auto words = errors_in(answer.body);
+    if (words.empty() && media_type(answer.headers.get("content-type")) == "text/plain") {
+        words = presentable(answer.body.substr(0, answer.body.find_first_of("\r\n")));
     }
+    return words.empty() ? words : " (" + words + ")";
+}
+
+Trouble refusal(const Answer& answer, const std::string& what) {
+    const auto number = std::to_string(answer.status);
+    const auto make = [&](Why why, const std::string& text, Remedy remedy = Remedy::None) {
+        const auto detail = answer.server + ": " + text + quoted_reason(answer);
+        return Trouble{why, detail, answer.wait, {}, answer.elsewhere ? Remedy::None : remedy};
+    };
+    const bool names_wait = answer.wait.count() > 0;
+    if (answer.status == 429) {
+        return make(names_wait ? Why::Busy : Why::Limited, "too many requests", Remedy::Login);
+    }
+    if (answer.status == 503 && names_wait) return make(Why::Busy, "is busy");
     if (answer.status >= 500 || answer.status == 408) {
         return make(Why::Broken, "failed with status " + number);
     }
@@ -48,7 +61,8 @@ Trouble refusal(const Answer& answer, const std::string& what) {
     }
     // Leave to read there comes with the redirect, and ends soon.
     if (answer.elsewhere) return make(Why::Broken, "does not give what the registry keeps there");
-    return make(Why::Absent, what + " does not exist, or needs a login that may read it");
+    return make(Why::Absent, what + " does not exist, or needs a login that may read it",
+                Remedy::Login);
 }
 
 }  // namespace shoal::host::registry

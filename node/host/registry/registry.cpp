@@ -65,7 +65,8 @@ Result<void> hash_all(images::BlobFile& file, const std::function<bool()>& wante
 struct Registry::State : Memory {
     Result<void> run(const Errand& errand, bool Endpoint::*able) {
         const auto& host = errand.image.host;
-        auto endpoints = endpoints_of(host, settings.hosts, errand.asking.insecure);
+        auto endpoints = endpoints_of(host, settings.hosts, errand.asking.insecure,
+                                      settings.docker_certificates);
         if (!endpoints) return fail(endpoints.error());
         std::erase_if(*endpoints, [&](const Endpoint& endpoint) { return !(endpoint.*able); });
         if (endpoints->empty()) {

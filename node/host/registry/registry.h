@@ -25,6 +25,7 @@ struct Login {
     std::string user{};
     std::string password{};
     std::string identity_token{};
+    bool from_request = false;  // it came with one request, and is not kept by this node
 };
 
 struct Asking {
@@ -32,7 +33,10 @@ struct Asking {
     // The login for a mirror, by the mirror's host. The registry's own login never goes there.
     std::function<std::optional<Login>(const std::string& host)> mirror_login =
         [](const std::string& /*host*/) { return std::nullopt; };
-    bool insecure = false;  // plain HTTP and certificates of anybody will do
+    bool insecure = false;             // plain HTTP and certificates of anybody will do
+    std::string image_name = "IMAGE";  // as the user wrote it, for advice
+    // Ends an error if the image is missing or out of reach, and nothing better can be advised.
+    std::string last_resort{};
     // Asked every second at least; once it says no, the call ends with Unavailable.
     std::function<bool()> wanted = [] { return true; };
     // What a person who waits would want to know: "registry.example asks to wait until 10:04".
@@ -46,6 +50,8 @@ struct Asking {
 struct Settings {
     std::string hosts =
         "/etc/containerd/certs.d";  // mirrors and certificates, a folder for each host
+    // Certificates for the registries that have none in `hosts`.
+    std::string docker_certificates = "/etc/docker/certs.d";
     std::chrono::milliseconds connect_in{30'000};
     std::chrono::seconds stalled_after{30};  // with less than 1 KiB/s
     std::chrono::milliseconds pause{1'000};  // before a failed server is asked again; doubles

@@ -1,5 +1,7 @@
 #include "node/host/registry/rounds.h"
 
+#include "node/host/registry/advice.h"
+
 #include <algorithm>
 #include <array>
 #include <ctime>
@@ -45,12 +47,13 @@ Result<void> Rounds::run() {
             auto done = ask(endpoints_[i]);
             if (done) return {};
             if (is_final(endpoints_[i], done.error().why)) {
-                return fail(code_of(done.error()), done.error().detail);
+                troubles_ = {std::move(done.error())};
+                return fail(final_error());
             }
             collect(i, std::move(done.error()));
         }
         const auto time = pause();
-        if (!time) return fail(sum());
+        if (!time) return fail(final_error());
         if (!wait(*time)) return fail(Errc::Unavailable, "no longer wanted");
     }
 }
@@ -58,8 +61,9 @@ Result<void> Rounds::run() {
 void Rounds::collect(std::size_t endpoint, Trouble trouble) {
     const auto& host = endpoints_[endpoint].host;
     // Once the server has answered without TLS, its failed attempt with TLS is not reported.
-    if (endpoint > 0 && endpoints_[endpoint - 1].host == host && trouble.why != Why::Unreached &&
-        troubles_.back().why == Why::Unreached) {
+    if (endpoint > 0 && endpoints_[endpoint - 1].host == host &&
+        (trouble.why == Why::Unreached) != (troubles_.back().why == Why::Unreached)) {
+        if (trouble.why == Why::Unreached) trouble = std::move(troubles_.back());
         troubles_.pop_back();
     }
     const bool has_next = endpoint + 1 < endpoints_.size() && endpoints_[endpoint + 1].host != host;
@@ -89,34 +93,41 @@ void Rounds::sort() {
 }
 
 Outcome<void> Rounds::ask(const Endpoint& endpoint) {
-    if (const auto left = memory_.lately.left(busy_key(endpoint)); left.count() > 0) {
-        return trouble({Why::Busy, endpoint.host + ": had too many requests", left, {}});
-    }
     const auto& asking = errand_.asking;
     auto login = endpoint.registry ? asking.login : asking.mirror_login(endpoint.host);
     Conversation server{
         memory_.transfer,
         memory_.tokens,
         {endpoint, errand_.image, std::move(login), asking.wanted, asking.say, memory_.settings}};
+    const auto& visit = server.visit();
+    const auto advised = [&](Trouble failure) {
+        failure.advice = advice_for(failure, visit, asking);
+        return trouble(std::move(failure));
+    };
+    if (const auto left = memory_.lately.left(busy_key(visit)); left.count() > 0) {
+        return advised(
+            {Why::Busy, endpoint.host + ": had too many requests", left, {}, Remedy::Login});
+    }
     auto done = errand_.ask(server);
     if (done) {
         memory_.lately.forget(endpoint.url());
-    } else {
-        remember(endpoint, done.error());
+        return done;
     }
-    return done;
+    remember(visit, done.error());
+    return advised(std::move(done.error()));
 }
 
-void Rounds::remember(const Endpoint& endpoint, const Trouble& trouble) {
+void Rounds::remember(const Visit& visit, const Trouble& trouble) {
     switch (trouble.why) {
         case Why::Busy:
-            memory_.lately.note(busy_key(endpoint), trouble.wait);
+            memory_.lately.note(busy_key(visit), trouble.wait);
             break;
+        case Why::Limited:
         case Why::Unreached:
         case Why::Broken:
         case Why::Untrusted:
         case Why::Wrong:
-            memory_.lately.note(endpoint.url(), kFailedFor);
+            memory_.lately.note(visit.endpoint.url(), kFailedFor);
             break;
         case Why::Ended:
         case Why::Here:
@@ -126,8 +137,10 @@ void Rounds::remember(const Endpoint& endpoint, const Trouble& trouble) {
     }
 }
 
-std::string Rounds::busy_key(const Endpoint& endpoint) const {
-    return endpoint.url() + " " + errand_.kind;
+// Registries count for each user, so a login may be tried at once.
+std::string Rounds::busy_key(const Visit& visit) const {
+    return visit.endpoint.url() + " " + errand_.kind +
+           (visit.login ? " as " + visit.login->user : "");
 }
 
 std::optional<milliseconds> Rounds::pause() {
@@ -184,6 +197,19 @@ Error Rounds::sum() const {
     for (const auto& text : texts) {
         out.detail += (out.detail.empty() ? "" : "; ") + text;
     }
+    return out;
+}
+
+Error Rounds::final_error() const {
+    auto out = sum();
+    std::string advice;
+    bool out_of_reach = false;
+    for (const auto& trouble : troubles_) {
+        if (!trouble.advice.empty()) advice = trouble.advice;
+        out_of_reach = out_of_reach || trouble.why == Why::Absent || may_pass(trouble.why);
+    }
+    if (advice.empty() && out_of_reach) advice = errand_.asking.last_resort;
+    if (!advice.empty()) out.detail += "; " + advice;
     return out;
 }
 

@@ -41,12 +41,14 @@ private:
     void sort();
     Outcome<void> ask(const Endpoint& endpoint);
     void collect(std::size_t endpoint, Trouble trouble);
-    void remember(const Endpoint& endpoint, const Trouble& trouble);
-    [[nodiscard]] std::string busy_key(const Endpoint& endpoint) const;
+    void remember(const Visit& visit, const Trouble& trouble);
+    [[nodiscard]] std::string busy_key(const Visit& visit) const;
     // The pause before the next round; nothing if there is no further round.
     std::optional<std::chrono::milliseconds> pause();
     bool wait(std::chrono::milliseconds time) const;
     [[nodiscard]] Error sum() const;
+    // The sum, and the command that helps.
+    [[nodiscard]] Error final_error() const;
 
     Memory& memory_;
     const Errand& errand_;

@@ -7,7 +7,6 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
-#include <optional>
 #include <utility>
 
 namespace shoal::host::registry {
@@ -32,73 +31,69 @@ std::string in_query(const std::string& scope) {
     return scope.empty() ? std::string{} : "&scope=" + escaped(scope);
 }
 
-// OAuth2, which not every registry's server knows.
-std::string form(const Login& login, const std::string& service, const std::string& scope) {
-    const auto grant =
-        login.identity_token.empty()
-            ? "grant_type=password&username=" + escaped(login.user) +
-                  "&password=" + escaped(login.password)
-            : "grant_type=refresh_token&refresh_token=" + escaped(login.identity_token);
-    return grant + "&client_id=shoal&service=" + escaped(service) + in_query(scope);
-}
-
-bool knows_no_post(long status) {
-    return status == 400 || status == 401 || status == 404 || status == 405 ||
-           (status >= 300 && status < 400);
-}
-
-std::string wrong_login(const Visit& visit, const Answer& answer) {
-    const auto& user = visit.login->user;
-    return answer.server + ": does not accept the login" + (user.empty() ? "" : " of " + user) +
-           " for " + visit.image.host;
-}
-
-// Nothing: the server does not know how, or says so.
-Outcome<std::optional<Token>> ask_by_post(Transfer& transfer, const Visit& visit, Question question,
-                                          const Challenge& challenge) {
-    const auto realm = challenge.word("realm");
-    if (!may_follow(visit.endpoint.url(), realm, visit.endpoint.identity.anybody)) {
-        return trouble(Why::Wrong, visit.endpoint.host + ": wants the login sent to '" +
-                                       without_query(realm) + "', which is not https");
-    }
-    question.method = Question::Method::Post;
-    question.url = realm;
-    question.form = form(*visit.login, challenge.word("service"), scope_of(visit, challenge));
-    const auto answer = transfer.ask(question, visit.wanted);
+Outcome<Token> token_in(const Outcome<Answer>& answer, const Visit& visit) {
     if (!answer) return trouble(answer.error());
-    if (answer->status == 200) {
-        auto token = read(*answer);
-        if (!token) return trouble(std::move(token.error()));
-        return std::optional<Token>{std::move(*token)};
-    }
-    if (!knows_no_post(answer->status)) return trouble(refusal(*answer, "a token"));
-    if (visit.login->user.empty()) return trouble(Why::Login, wrong_login(visit, *answer));
-    return std::optional<Token>{};
+    if (answer->status == 200) return read(*answer);
+    // OAuth2 refuses a grant with 400.
+    const bool denied = answer->status == 400 || answer->status == 401 || answer->status == 403;
+    if (!denied || !visit.login) return trouble(refusal(*answer, visit.image.repository));
+    const auto& user = visit.login->user;
+    return trouble({.why = Why::Login,
+                    .detail = answer->server + ": does not accept the login" +
+                              (user.empty() ? "" : " of " + user) + " for " + visit.image.host +
+                              quoted_reason(*answer),
+                    .remedy = Remedy::Login});
+}
+
+// The token specification's own way, anonymous or with a password.
+Question by_get(const Visit& visit, const Challenge& challenge) {
+    const auto realm = challenge.word("realm");
+    auto out = visit.question();
+    out.body_max = kAnswerMax;
+    out.url = realm + (realm.find('?') == std::string::npos ? "?" : "&") +
+              "service=" + escaped(challenge.word("service")) +
+              in_query(scope_of(visit, challenge));
+    if (!visit.login) return out;
+    out.url += "&account=" + escaped(visit.login->user);
+    out.secrets = {"Authorization: Basic " + basic(*visit.login)};
+    return out;
+}
+
+// OAuth2, which not every token server knows.
+Question by_post(const Visit& visit, const Challenge& challenge, const std::string& grant) {
+    auto out = visit.question();
+    out.body_max = kAnswerMax;
+    out.method = Question::Method::Post;
+    out.url = challenge.word("realm");
+    out.form = grant + "&client_id=shoal&service=" + escaped(challenge.word("service")) +
+               in_query(scope_of(visit, challenge));
+    return out;
 }
 
 }  // namespace
 
 Outcome<Token> ask_for_token(Transfer& transfer, const Visit& visit, const Challenge& challenge) {
+    const auto ask = [&](const Question& question) { return transfer.ask(question, visit.wanted); };
+    if (!visit.login) return token_in(ask(by_get(visit, challenge)), visit);
     const auto realm = challenge.word("realm");
-    const auto service = challenge.word("service");
-    const auto scope = scope_of(visit, challenge);
-    auto question = visit.question();
-    question.body_max = kAnswerMax;
-    if (visit.login) {
-        auto token = ask_by_post(transfer, visit, question, challenge);
-        if (!token) return trouble(std::move(token.error()));
-        if (*token) return std::move(**token);
-        question.secrets = {"Authorization: Basic " + basic(*visit.login)};
+    if (!may_follow(visit.endpoint.url(), realm, visit.endpoint.identity.anybody)) {
+        return trouble(Why::Wrong, visit.endpoint.host + ": wants the login sent to '" +
+                                       without_query(realm) + "', which is not https");
     }
-    question.url = realm + (realm.find('?') == std::string::npos ? "?" : "&") +
-                   "service=" + escaped(service) + in_query(scope);
-    if (visit.login) question.url += "&account=" + escaped(visit.login->user);
-    const auto answer = transfer.ask(question, visit.wanted);
-    if (!answer) return trouble(answer.error());
-    if (answer->status == 200) return read(*answer);
-    const bool denied = answer->status == 401 || answer->status == 403;
-    if (denied && visit.login) return trouble(Why::Login, wrong_login(visit, *answer));
-    return trouble(refusal(*answer, visit.image.repository));
+    const auto& login = *visit.login;
+    if (!login.identity_token.empty()) {
+        const auto grant =
+            "grant_type=refresh_token&refresh_token=" + escaped(login.identity_token);
+        auto token = token_in(ask(by_post(visit, challenge, grant)), visit);
+        if (token || login.user.empty()) return token;
+    }
+    auto answer = ask(by_get(visit, challenge));
+    if (answer && (answer->status == 404 || answer->status == 405)) {
+        answer = ask(by_post(visit, challenge,
+                             "grant_type=password&username=" + escaped(login.user) +
+                                 "&password=" + escaped(login.password)));
+    }
+    return token_in(answer, visit);
 }
 
 Token parse_token(std::string_view body) {

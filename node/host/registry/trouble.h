@@ -17,17 +17,23 @@ enum class Why : std::uint8_t {
     Unreached,  // no connection
     Broken,     // a connection that broke or stalled, an error of the server's own
     Busy,       // asks to be left alone until `wait` is over
+    Limited,    // had too many requests, and does not say for how long
     Absent,     // has no such thing, or does not say so to strangers
     Login,      // does not accept the login
     Untrusted,  // not proven to be who was meant
     Wrong,      // says what cannot be true, or too much of it
 };
 
+// What the user can change so that the server gives what it was asked for.
+enum class Remedy : std::uint8_t { None, Login, Insecure };
+
 struct Trouble {
     Why why = Why::Broken;
     std::string detail{};  // "registry.example: connection refused"
     std::chrono::seconds wait{0};
     Errc here = Errc::Io;
+    Remedy remedy = Remedy::None;
+    std::string advice{};  // the remedy as a command; see advice.h
 };
 
 template <class T>
@@ -48,7 +54,7 @@ using Outcome = tl::expected<T, Trouble>;
 
 // May asking again help, without anybody changing anything?
 [[nodiscard]] constexpr bool may_pass(Why why) {
-    return why == Why::Unreached || why == Why::Broken || why == Why::Busy;
+    return why == Why::Unreached || why == Why::Broken || why == Why::Busy || why == Why::Limited;
 }
 
 [[nodiscard]] constexpr Errc code_of(const Trouble& trouble) {
@@ -66,6 +72,7 @@ using Outcome = tl::expected<T, Trouble>;
         case Why::Unreached:
         case Why::Broken:
         case Why::Busy:
+        case Why::Limited:
             break;
     }
     return Errc::Unavailable;

@@ -18,6 +18,7 @@ struct Visit {
     const std::function<bool()>& wanted;
     const std::function<void(const std::string&)>& say;
     const Settings& settings;
+    bool login_sent = false;  // a login is sent only after the server has asked for one
 
     // With the identity and the limits that are meant for this server.
     [[nodiscard]] Question question() const {

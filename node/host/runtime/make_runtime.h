@@ -14,6 +14,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 namespace shoal::host {
 
@@ -26,10 +27,11 @@ struct RuntimeBirth {
     bool bridged = true;          // each container a network of its own; else the host's
     std::string bridge_subnet{};  // empty: remembered, or chosen
     std::string service_subnet{};
-    std::string subnet_file{};     // remembers both
-    std::string spool_path{};      // where an image's blobs wait until they are whole
-    FetchBlob fetch_blob{};        // from other nodes
-    std::string volume_path{};     // volumes are directories below it
+    std::string subnet_file{};  // remembers both
+    std::string spool_path{};   // where an image's blobs wait until they are whole
+    FetchBlob fetch_blob{};     // from other nodes
+    std::string volume_path{};  // volumes are directories below it
+    std::vector<std::string> allow_bind{};
     std::uint16_t agent_port = 0;  // of the agents, closed to containers on the bridge
     bool forward_for_all = false;  // the host may forward for others than containers
     std::shared_ptr<Disks> disks{};

@@ -1,5 +1,7 @@
 #include "node/host/volumes/keeper.h"
 
+#include "node/host/volumes/host_paths.h"
+
 #include <algorithm>
 #include <utility>
 
@@ -36,6 +38,18 @@ void Keeper::link(const VolumeId& id, const std::string& path,
     disks_->run({place_of(id), "looking for " + path}, work,
                 [weak = std::weak_ptr{alive_}, done = std::move(done)](Result<void> linked) {
                     if (!weak.expired()) done(std::move(linked));
+                });
+}
+
+void Keeper::check_allowed(const std::string& path, const std::vector<std::string>& allowed,
+                           std::function<void(Result<void>)> done) {
+    if (!needs_confinement(path, allowed)) return done({});
+    const auto work = [path, allowed] {
+        return resolve_allowed(path, allowed).map([](const std::string&) {});
+    };
+    disks_->run({path, "resolving a path"}, work,
+                [weak = std::weak_ptr{alive_}, done = std::move(done)](Result<void> checked) {
+                    if (!weak.expired()) done(std::move(checked));
                 });
 }
 

@@ -29,6 +29,10 @@ public:
     void link(const job::VolumeId& id, const std::string& path,
               std::function<void(Result<void>)> done);
 
+    // Denied: a symbolic link leads `path` out of the `allowed` folders.
+    void check_allowed(const std::string& path, const std::vector<std::string>& allowed,
+                       std::function<void(Result<void>)> done);
+
     // After what was asked of it before.
     void is_there(const job::VolumeId& id, std::function<void(bool)> done);
 
