@@ -53,6 +53,16 @@ bool speaks_for_itself(const Registration& what) {
                        [](const Check& one) { return one.kind == Check::Kind::Ttl; });
 }
 
+// The checks as a node of release 0.2.0 writes them again.
+std::vector<Check> reduced_checks(const Registration& what) {
+    auto out = what.checks();
+    for (Check& one : out) {
+        one = {one.kind,          one.target,  one.every_ms, one.timeout_ms,
+               one.drop_after_ms, one.headers, one.insecure};
+    }
+    return out;
+}
+
 }  // namespace
 
 std::vector<Lease> leases_in(const std::vector<std::pair<NodeId, Blob>>& facts) {
@@ -95,6 +105,23 @@ std::vector<Registration> orphans(Instant now, const placement::View& view,
         ++out.back().moves;
     }
     return out;
+}
+
+bool is_same_instance(const Registration& one, const Registration& other) {
+    return key_of(one) == key_of(other);
+}
+
+bool has_details(const Registration& what) {
+    return what.checks() != reduced_checks(what) || !what.sent_id.empty() ||
+           !what.sent_name.empty() || !what.reason.empty() || !what.job.empty() ||
+           !what.consul.empty();
+}
+
+bool is_reduced_copy(const Registration& copy, const Registration& own) {
+    return !copy.is_complete && !speaks_for_itself(own) && is_same_instance(copy, own) &&
+           std::tie(copy.tags, copy.labels, copy.weight) ==
+               std::tie(own.tags, own.labels, own.weight) &&
+           copy.checks() == reduced_checks(own);
 }
 
 std::uint32_t moves_of(const NodeId& self, const std::vector<Lease>& all,

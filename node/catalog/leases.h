@@ -36,6 +36,15 @@ inline constexpr Duration kTakenOverAfter = std::chrono::seconds{10};
 [[nodiscard]] std::vector<Registration> orphans(Instant now, const placement::View& view,
                                                 const std::vector<Lease>& all);
 
+// Whether two records describe the same instance of the same service.
+[[nodiscard]] bool is_same_instance(const Registration& one, const Registration& other);
+
+// Whether a node of release 0.2.0 would lose a part of the registration by taking it over.
+[[nodiscard]] bool has_details(const Registration& what);
+
+// Whether `copy` is what such a node has made of `own` when it took it over.
+[[nodiscard]] bool is_reduced_copy(const Registration& copy, const Registration& own);
+
 // `moves` of a service that somebody registers with this node, so that his word counts from now on
 // and whoever else has it gives it up: its client has come here from another node.
 [[nodiscard]] std::uint32_t moves_of(const NodeId& self, const std::vector<Lease>& all,

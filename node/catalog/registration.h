@@ -1,5 +1,9 @@
 // A service that shoal did not start: somebody registered it with a node, which checks it and says
 // so to all others in its log, under "service/ID".
+//
+// Nodes of release 0.2.0 read the same record. They skip the fields that were added since, and
+// reject a record whose `id` or `name` has other characters than they allow. So those two stay
+// portable, and what the client sent is kept beside them.
 #pragma once
 
 #include "node/base/bytes.h"
@@ -43,6 +47,18 @@ struct Check {
     std::uint32_t drop_after_ms = 0;  // it is forgotten when it was critical for so long; 0: 3 days
     std::vector<std::string> headers{};  // of Http: "Name: value"
     bool insecure = false;               // of Http: any certificate will do
+    // Added after release 0.2.0:
+    std::string id{};  // empty: see Registration::check_id()
+    std::string name{};
+    std::string notes{};
+    std::string protocol{};        // of Tcp: "tls" for a handshake; "grpc", "h2ping" as a label
+    bool head = false;             // of Http: HEAD instead of GET
+    bool no_redirects = false;     // of Http
+    bool no_loopback = false;      // it was not registered from this host
+    std::uint32_t pass_after = 0;  // consecutive successes until it is passing
+    std::uint32_t warn_after = 0;  // consecutive failures until it is warning
+    std::uint32_t fail_after = 0;  // consecutive failures until it is critical
+    std::uint32_t output_max = 0;  // 0: kOutputMax
     friend bool operator==(const Check&, const Check&) = default;
 
     [[nodiscard]] friend constexpr bool valid(Kind one) { return one <= Kind::Tcp; }
@@ -52,7 +68,18 @@ struct Check {
 
 auto fields(Is<Check> auto& v) {
     return std::tie(v.kind, v.target, v.every_ms, v.timeout_ms, v.drop_after_ms, v.headers,
-                    v.insecure);
+                    v.insecure, v.id, v.name, v.notes, v.protocol, v.head, v.no_redirects,
+                    v.no_loopback, v.pass_after, v.warn_after, v.fail_after, v.output_max);
+}
+
+struct CheckResult {
+    Health health = Health::Critical;
+    std::string output{};
+    friend bool operator==(const CheckResult&, const CheckResult&) = default;
+};
+
+auto fields(Is<CheckResult> auto& v) {
+    return std::tie(v.health, v.output);
 }
 
 struct Registration {
@@ -70,25 +97,59 @@ struct Registration {
     bool maintenance = false;  // somebody wants it to get nothing new
     std::uint32_t moves = 0;   // how often another node has taken it over
     std::vector<Check> more_checks{};
+    // Added after release 0.2.0:
+    bool is_complete = false;            // false: such a node wrote the record, without these
+    std::string sent_id{};               // the client's, if `id` differs from it
+    std::string sent_name{};             // the client's, if `name` differs from it
+    std::vector<CheckResult> results{};  // of each check, if there are several
+    std::string reason{};                // for the maintenance; Eureka's overridden status
+    std::string job{};                   // the job whose replica registered itself
+    std::string consul{};                // a JSON object: fields that only Consul's API returns
+    std::string eureka{};                // the same for Eureka's API
     friend bool operator==(const Registration&, const Registration&) = default;
 
     [[nodiscard]] bool is_well() const { return health != Health::Critical && !maintenance; }
 
+    [[nodiscard]] const std::string& client_id() const { return sent_id.empty() ? id : sent_id; }
+
+    [[nodiscard]] const std::string& client_name() const {
+        return sent_name.empty() ? name : sent_name;
+    }
+
+    // Takes any text as the ID and the name, and derives `id` and `name` from it.
+    void identify(const std::string& any_id, const std::string& any_name);
+
     // `check`, which may be of no kind, and then the others.
     [[nodiscard]] std::vector<Check> checks() const;
-    // In the place of one of that kind and target, if there is one.
-    void add(Check one);
+    // One for each of checks().
+    [[nodiscard]] std::vector<CheckResult> check_results() const;
+    // The check's own ID, or Consul's default: "service:ID", or "service:ID:2" among several.
+    [[nodiscard]] std::string check_id(std::size_t index) const;
+    // Replaces the checks. The health becomes the worst result, and passing without a check.
+    void set_checks(std::vector<Check> all, std::vector<CheckResult> found);
 };
 
 auto fields(Is<Registration> auto& v) {
     return std::tie(v.id, v.name, v.address, v.port, v.tags, v.labels, v.weight, v.check, v.health,
-                    v.output, v.since, v.maintenance, v.moves, v.more_checks);
+                    v.output, v.since, v.maintenance, v.moves, v.more_checks, v.is_complete,
+                    v.sent_id, v.sent_name, v.results, v.reason, v.job, v.consul, v.eureka);
 }
+
+// Letters, digits, '-', '_', '.' and ':', up to 255 of them.
+[[nodiscard]] bool is_portable_name(const std::string& text);
+
+// Returns the text if it is portable, and else a portable name that is derived from it. With a
+// scope the name is always derived, and differs from that in any other scope.
+[[nodiscard]] std::string portable_name(const std::string& text, const std::string& scope = "");
+
+// What all portable names of the text begin with.
+[[nodiscard]] std::string portable_prefix(const std::string& text);
 
 [[nodiscard]] Bytes encode_registration(const Registration& registration);
 [[nodiscard]] Result<Registration> decode_registration(ByteView bytes);
 
 inline constexpr std::size_t kServiceNameMax = 255;
+inline constexpr std::size_t kTextMax = 512;
 inline constexpr std::size_t kOutputMax = 1024;
 inline constexpr std::size_t kChecksMax = 8;
 inline constexpr std::uint32_t kCheckEveryLeast = 1'000;

@@ -62,10 +62,9 @@ std::vector<Revocation> revocations_for(const placement::View& view, const Servi
                                         const Registration& ended) {
     std::vector<Revocation> out;
     for (const Lease& lease : leases_in_force(view, facts)) {
-        const auto& what = lease.what;
-        const bool is_same = what.name == ended.name && what.id == ended.id &&
-                             what.address == ended.address && what.port == ended.port;
-        if (is_same && is_silent(view, lease)) out.push_back(revocation_of(lease));
+        if (is_same_instance(lease.what, ended) && is_silent(view, lease)) {
+            out.push_back(revocation_of(lease));
+        }
     }
     return out;
 }

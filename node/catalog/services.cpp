@@ -39,42 +39,62 @@ void describe_node(const Sources& sources, const NodeId& node, Instance& out) {
     if (facts != sources.view.facts.end()) out.zone = facts->second.zone;
 }
 
+std::vector<Instance> instances_of(const Sources& sources,
+                                   const std::vector<const Lease*>& leases) {
+    auto needed = Trust::None;
+    for (const Lease* lease : leases) {
+        if (!lease->what.is_well()) continue;
+        needed = std::min(needed, trust_in(sources.view, lease->node));
+    }
+    std::vector<Instance> out;
+    for (const Lease* lease : leases) {
+        const auto& what = lease->what;
+        Instance instance{
+            .slot = what.client_id(),
+            .address = what.address,
+            .answers = what.is_well() && trust_in(sources.view, lease->node) == needed,
+            .state = what.maintenance ? kInMaintenance : std::string{to_string(what.health)},
+            .since = what.since,
+            .detail = what.output,
+            .tags = what.tags,
+            .labels = what.labels,
+            .weight = what.weight,
+            .registration = what};
+        describe_node(sources, lease->node, instance);
+        if (what.port != 0) {
+            instance.doors = {{{what.port, job::Protocol::Tcp}, what.port, true}};
+        }
+        out.push_back(std::move(instance));
+    }
+    return out;
+}
+
+// Gives each job what its replicas have registered under its name.
+void add_self_registered(const Sources& sources, std::vector<Service>& jobs) {
+    const auto has_job = [](const Lease& lease) { return !lease.what.job.empty(); };
+    if (std::none_of(sources.leases.begin(), sources.leases.end(), has_job)) return;
+    std::map<std::string, std::vector<const Lease*>> by_job;
+    for (const Lease* lease : current(sources.view, sources.leases)) {
+        by_job[lease->what.job].push_back(lease);
+    }
+    for (Service& service : jobs) {
+        service.self_registered = instances_of(sources, by_job[service.name]);
+    }
+}
+
 }  // namespace
 
 std::vector<Service> registered(const Sources& sources) {
     std::map<std::string, std::vector<const Lease*>> by_name;
     for (const Lease* lease : current(sources.view, sources.leases)) {
         if (sources.view.spec(lease->what.name) == nullptr) {
-            by_name[lease->what.name].push_back(lease);
+            by_name[lease->what.client_name()].push_back(lease);
         }
     }
     std::vector<Service> out;
     for (const auto& [name, leases] : by_name) {
-        Service service{.name = name, .registered = true};
-        auto needed = Trust::None;
-        for (const Lease* lease : leases) {
-            if (!lease->what.is_well()) continue;
-            needed = std::min(needed, trust_in(sources.view, lease->node));
-        }
-        for (const Lease* lease : leases) {
-            const auto& what = lease->what;
-            Instance instance{
-                .slot = what.id,
-                .address = what.address,
-                .answers = what.is_well() && trust_in(sources.view, lease->node) == needed,
-                .state = what.maintenance ? kInMaintenance : std::string{to_string(what.health)},
-                .since = what.since,
-                .detail = what.output,
-                .tags = what.tags,
-                .labels = what.labels,
-                .weight = what.weight};
-            describe_node(sources, lease->node, instance);
-            if (what.port != 0) {
-                instance.doors = {{{what.port, job::Protocol::Tcp}, what.port, true}};
-            }
-            service.instances.push_back(std::move(instance));
-        }
-        out.push_back(std::move(service));
+        out.push_back(
+            {.name = name, .registered = true, .instances = instances_of(sources, leases)});
     }
     return out;
 }
@@ -119,6 +139,7 @@ std::vector<Service> services(const Sources& sources) {
         auto service = service_of(sources, *job.spec);
         if (is_listed(*job.spec, service)) out.push_back(std::move(service));
     }
+    add_self_registered(sources, out);
     auto more = registered(sources);
     std::move(more.begin(), more.end(), std::back_inserter(out));
     return out;

@@ -2,6 +2,7 @@
 // and the like are told.
 #pragma once
 
+#include "node/base/shared.h"
 #include "node/catalog/answers.h"
 #include "node/catalog/leases.h"
 
@@ -39,6 +40,7 @@ struct Instance {
     std::vector<std::string> tags{};
     std::map<std::string, std::string> labels{};
     std::uint32_t weight = 1;
+    Shared<Registration> registration{};
     friend bool operator==(const Instance&, const Instance&) = default;
 };
 
@@ -47,6 +49,7 @@ struct Service {
     bool registered = false;  // shoal did not start it
     std::map<std::string, std::string> labels{};
     std::vector<Instance> instances{};
+    std::vector<Instance> self_registered{};  // of a job: what its replicas have registered
     friend bool operator==(const Service&, const Service&) = default;
 };
 

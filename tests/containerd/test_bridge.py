@@ -142,6 +142,20 @@ class Bridge(ProcessTest):
         until(lambda: '"consul"' in said(), "it reads the catalog", self.agent)
         until(lambda: "Name:" in said() and "0.asks.shoal.internal" in said(), "it asks for names", self.agent)
 
+    def test_a_replica_registers_under_the_name_of_its_job_but_no_check_of_loopback(self):
+        self.agent.flags += ["--face", "consul=0.0.0.0:8500,write", "--face", "eureka=0.0.0.0:8761,write"]
+        self.begin()
+        script = """
+            put() { printf 'PUT /v1/agent/service/register HTTP/1.0\\r\\nContent-Length: %d\\r\\n\\r\\n%s' ${#1} "$1" |
+                nc host.shoal.internal 8500; }
+            put '{"Name": "other", "Check": {"TCP": "localhost:8500"}}'
+            until put '{"Name": "billing", "ID": "b1", "Port": 8080}' | grep 200; do sleep 1; done
+            wget -qO- http://$CONSUL_HTTP_ADDR/v1/catalog/service/billing; echo; sleep 1000"""
+        self.apply(self.agent, name="billing", image="test/busybox:1", command=["sh", "-c", script])
+        self.shows(self.agent, ("logs", "billing"), "own host connects to loopback", '"ServiceID":"b1"')
+        self.apply(self.agent, name="env", image="test/busybox:1", command=["busybox", "env"])
+        self.shows(self.agent, ("logs", "env"), "eureka.client.serviceUrl.defaultZone=http://host.shoal.internal:8761/")
+
     def test_a_device_that_no_node_has_is_named(self):
         self.agent.flags += ["--allow-privileged"]
         self.begin()

@@ -1,5 +1,6 @@
 """Nodes with all faces, and the ways in which tests speak to them."""
 import http.client
+import json
 import subprocess
 
 from clients import NodeProgram, Scraper
@@ -44,6 +45,13 @@ class FacesTest(ProcessTest):
             return answer.status, answer.read().decode(), answer.headers
         finally:
             connection.close()
+
+    def send(self, port, method, path, body=None, status=200):
+        """What a request that must have this status answers: as JSON, if it is that."""
+        text = body if body is None or isinstance(body, str) else json.dumps(body)
+        got, answer, headers = self.ask(port, method, path, text, {"Accept": "application/json"})
+        self.assertEqual(got, status, (method, path, body, answer))
+        return json.loads(answer) if answer and headers["Content-Type"] == "application/json" else answer
 
     def scraper(self, program, jobs):
         out = Scraper(program, self.root, jobs)

@@ -25,7 +25,9 @@ class Conversations(FacesTest):
         """(index, what it says). The libraries for Go and Java fail without these headers."""
         got, text, headers = self.ask(node.consul, "GET", path)
         self.assertEqual(got, status, (path, text))
-        self.assertEqual((headers["X-Consul-KnownLeader"], headers["X-Consul-LastContact"]), ("true", "0"))
+        self.assertEqual(headers["X-Consul-KnownLeader"], "true")
+        has_lost_a_node = any(one.process is None for one in self.nodes)
+        self.assertRegex(headers["X-Consul-LastContact"], r"^\d+$" if has_lost_a_node else "^0$")
         self.assertGreater(int(headers["X-Consul-Index"]), 0)
         return int(headers["X-Consul-Index"]), json.loads(text) if text else None
 

@@ -31,6 +31,14 @@ class Faces(FacesTest):
         self.assertEqual(node.cli("init").code, 0)
         self.assertEqual(self.ask(port, "PUT", "/v1/kv/x", "1")[0], 403)
         self.assertEqual(self.ask(port, "GET", "/v1/kv/x")[0], 404)
+        self.assertRegex(node.read_log(), r"consul: refused PUT /v1/kv/x from 127.* with 403: .*,write")
+
+    def test_on_loopback_the_name_of_a_web_site_is_refused(self):
+        a, = self.with_faces("a")
+        for port, path in ((a.consul, "/v1/catalog/services"), (a.eureka, "/apps"), (a.prometheus, "/metrics")):
+            for host, status in (("site.example", 403), (f"site.example:{port}", 403), ("localhost", 200),
+                                 (f"consul:{port}", 200), (f"[::1]:{port}", 200)):
+                self.assertEqual(self.ask(port, "GET", path, headers={"Host": host})[0], status, (path, host))
 
     def test_a_face_that_is_none_is_named(self):
         for wrong in ("consul", "zookeeper=127.0.0.1:2181", "consul=here:8500", "prometheus=127.0.0.1,write"):

@@ -37,21 +37,23 @@ class Registered(FacesTest):
 
     def test_another_node_goes_on_with_what_a_lost_one_had(self):
         a, b = self.begin()
-        check = ("--check-tcp", f"127.0.0.1:{a.consul}", "--every", "1s")
-        self.assertEqual(b.cli("service", "register", "api", "--port", "80", *check).code, 0)
-        until(lambda: self.services(a) == {("api", "api"): "passing"}, "it is well", a)
+        self.assertEqual(b.cli("service", "register", "local", "--check-tcp", f"localhost:{a.consul}").code, 0)
+        self.assertEqual(b.cli("service", "register", "api", "--port", "80").code, 0)
+        until(lambda: self.services(a) == {("api", "api"): "passing", ("local", "local"): "passing"}, "all is well", a)
 
-        def holder(node):
+        def holder(node, name="api"):
             _, known = node.api("GET", "/v1/services")
             return [one["node"] for service in known["services"] for one in service["instances"]
-                    if service["registered"]]
+                    if service["name"] == name]
         self.assertEqual(holder(a), ["b"])
         b.kill()
         until(lambda: holder(a) == ["a"], "the other one has it", a)
+        self.assertEqual(a.api("DELETE", "/v1/services/local")[0], 404, "its check means the loopback of the lost node")
         b.start()
         until(lambda: b.api("POST", "/v1/services/api/health", {"health": "passing"})[0] == 404,
               "who comes back leaves it there", a, b)
         self.assertEqual((holder(a), holder(b)), (["a"], ["a"]))
+        until(lambda: holder(a, "local") == ["b"], "that one has stayed", a)
         self.assertEqual(b.cli("service", "deregister", "api").code, 0)
         until(lambda: holder(b) == [] and holder(a) == [], "nobody has it any more", a, b)
 
@@ -123,6 +125,7 @@ class Registered(FacesTest):
             def do_GET(self):
                 self.send_response(200 if self.headers["X-Token"] == "sesame" else 401)
                 self.end_headers()
+            do_HEAD = do_GET
         url = f"https://127.0.0.1:{self.serve(Page, Certificates(self.root).sign('own'))}/"
         a, = self.with_faces("a")
         token = ("--check-header", "X-Token: sesame")
@@ -142,6 +145,31 @@ class Registered(FacesTest):
               ["both", "consul-way"], "those with both are well", a)
         self.assertNotIn("sesame", json.dumps(a.api("GET", "/v1/services")[1]))
         self.assertEqual(a.cli("service", "register", "tcp", *token).code, 2)
+
+    def test_slow_checks_delay_no_other(self):
+        a, = self.with_faces("a")
+        silent = self.enterContext(socket.create_server(("127.0.0.1", 0), backlog=100))
+        slow = {"kind": "http", "target": f"http://127.0.0.1:{silent.getsockname()[1]}/", "timeout_ms": 60_000}
+        silent.settimeout(30)
+        for number in range(70):
+            self.register(a, f"slow-{number}", check=slow)
+        for _ in range(70):
+            self.enterContext(silent.accept()[0])
+        self.register(a, "fast", check={"kind": "http", "target": f"http://127.0.0.1:{a.prometheus}/metrics"})
+        until(lambda: self.services(a)["fast", "fast"] == "passing", "it is checked", a)
+        details = {one["detail"] for service in a.api("GET", "/v1/services")[1]["services"]
+                   for one in service["instances"] if service["name"] != "fast"}
+        self.assertEqual(details, {""}, "all others are still under way")
+
+    def test_the_api_refuses_what_it_would_misread(self):
+        a, = self.cluster("a")
+        for body, field in (({"port": 70_000}, "port"), ({"port": -1}, "port"), ({"port": 1.5}, "port"),
+                            ({"weight": 2 ** 32 + 1}, "weight"), ({"adress": "db.example"}, "adress"),
+                            ({"check": {"kind": "ttl", "every_ms": -1}}, "every_ms"),
+                            ({"check": {"kind": "tcp", "target": "localhost"}}, "HOST:PORT")):
+            status, answer = a.api("PUT", "/v1/services/db", {"name": "db", **body})
+            self.assertEqual(status, 400, body)
+            self.assertIn(field, answer["error"]["message"])
 
     def test_a_page_of_any_length_is_well(self):
         class Page(Quiet):

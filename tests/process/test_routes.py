@@ -178,6 +178,7 @@ class Routes(RouteTest):
         check = {"kind": "ttl", "every_ms": 60_000}
         self.ask(a, "PUT /v1/services/{id}", "billing-1", body={"name": "billing", "port": 9000, "check": check})
         self.ask(a, "POST /v1/services/{id}/health", "billing-1", body={"health": "passing"})
+        self.ask(a, "POST /v1/services/{id}/eureka", "billing-1", body={"change": "metadata", "parameters": {"a": "b"}})
         self.settles(a, "GET /v1/services", lambda known: any(one["registered"] for one in known["services"]))
         self.ask(a, "DELETE /v1/services/{id}", "billing-1")
         self.ask(a, "GET /v1/watch")

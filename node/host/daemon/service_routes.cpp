@@ -6,6 +6,8 @@
 #include "node/host/daemon/changes.h"
 #include "node/host/daemon/requests.h"
 #include "node/host/daemon/views.h"
+#include "node/host/faces/eureka_changes.h"
+#include "node/host/faces/field_reader.h"
 #include "node/host/faces/known_services.h"
 #include "node/host/leases/kept.h"
 #include "node/host/leases/leases.h"
@@ -43,44 +45,43 @@ json view_instance(const catalog::Instance& instance) {
             {"weight", instance.weight}, {"detail", instance.detail}};
 }
 
-// Nothing: a member is of the wrong kind, or one is missing.
-std::optional<catalog::Check> check_in(const json& from) {
+catalog::Check check_in(FieldReader from) {
     using Kind = catalog::Check::Kind;
     const std::map<std::string, Kind> kinds{
         {"none", Kind::None}, {"ttl", Kind::Ttl}, {"http", Kind::Http}, {"tcp", Kind::Tcp}};
-    try {
-        catalog::Check out;
-        const auto kind = kinds.find(from.at("kind").get<std::string>());
-        if (kind == kinds.end()) return std::nullopt;
+    catalog::Check out;
+    if (const auto kind = kinds.find(from.text("kind")); kind != kinds.end()) {
         out.kind = kind->second;
-        out.target = from.value("target", out.target);
-        out.every_ms = from.value("every_ms", out.every_ms);
-        out.timeout_ms = from.value("timeout_ms", out.timeout_ms);
-        out.drop_after_ms = from.value("drop_after_ms", out.drop_after_ms);
-        out.headers = from.value("headers", out.headers);
-        out.insecure = from.value("insecure", out.insecure);
-        return out;
-    } catch (const json::exception&) {
-        return std::nullopt;
+    } else {
+        from.refuse("kind", "expected none, ttl, http or tcp");
     }
+    out.target = from.text("target");
+    out.every_ms = from.number("every_ms", UINT32_MAX, out.every_ms);
+    out.timeout_ms = from.number("timeout_ms", UINT32_MAX, out.timeout_ms);
+    out.drop_after_ms = from.number("drop_after_ms", UINT32_MAX);
+    out.headers = from.texts("headers");
+    out.insecure = from.flag("insecure");
+    from.refuse_unread();
+    return out;
 }
 
-std::optional<catalog::Registration> registration_in(const json& from, const std::string& id) {
-    try {
-        catalog::Registration out{.id = id, .name = from.at("name").get<std::string>()};
-        out.address = from.value("address", out.address);
-        out.port = from.value("port", out.port);
-        out.tags = from.value("tags", out.tags);
-        out.labels = from.value("labels", out.labels);
-        out.weight = from.value("weight", out.weight);
-        if (!from.contains("check")) return out;
-        const auto check = check_in(from.at("check"));
-        if (!check) return std::nullopt;
-        out.check = *check;
-        return out;
-    } catch (const json::exception&) {
-        return std::nullopt;
+Result<catalog::Registration> registration_in(const json& body, const std::string& id) {
+    std::string wrong;
+    FieldReader from{body, wrong};
+    catalog::Registration out{.id = id,
+                              .name = from.text("name"),
+                              .address = from.text("address"),
+                              .port = static_cast<std::uint16_t>(from.number("port", UINT16_MAX)),
+                              .tags = from.texts("tags"),
+                              .labels = from.text_map("labels"),
+                              .weight = from.number("weight", UINT16_MAX, 1)};
+    if (!from.value("check").is_null()) out.check = check_in(from.nested("check"));
+    if (const auto own = from.text("id"); !own.empty() && own != id) {
+        from.refuse("id", "expected the one in the path");
     }
+    from.refuse_unread();
+    if (!wrong.empty()) return fail(Errc::Malformed, wrong);
+    return out;
 }
 
 http::Response not_registered(const Call& call) {
@@ -88,8 +89,27 @@ http::Response not_registered(const Call& call) {
                      "shoal service ls says with which; ask that one: --node NAME");
 }
 
-void confirm_service(const Call& call) {
-    answer_when_kept(call.node, call.name, answer({{"id", call.name}}), call.respond);
+// The catalog's ID for the one in the path, which may be as a client of a face sent it.
+std::string service_id(const Call& call) {
+    if (call.leases.find(call.name) != nullptr) return call.name;
+    const auto found = call.leases.with_client_id(call.name);
+    return found.empty() ? call.name : found.front()->id;
+}
+
+void confirm_service(const Call& call, const std::string& id) {
+    answer_when_kept(call.node, id, answer({{"id", call.name}}), call.respond);
+}
+
+json view_service(const catalog::Service& service) {
+    json instances = json::array();
+    for (const auto& instance : service.instances) {
+        instances.push_back(view_instance(instance));
+    }
+    return {{"name", service.name},
+            {"plain_name", plain_name(service)},
+            {"registered", service.registered},
+            {"labels", service.labels},
+            {"instances", std::move(instances)}};
 }
 
 // What has changed since the number that the token has; without one, that all has to be read anew.
@@ -114,27 +134,18 @@ void list_services(const Call& call) {
     json services = json::array();
     const auto known = call.directory.services();
     for (const auto& service : *known) {
-        json instances = json::array();
-        for (const auto& instance : service.instances) {
-            instances.push_back(view_instance(instance));
-        }
-        services.push_back({{"name", service.name},
-                            {"plain_name", plain_name(service)},
-                            {"registered", service.registered},
-                            {"labels", service.labels},
-                            {"instances", std::move(instances)}});
+        services.push_back(view_service(service));
+        if (service.self_registered.empty()) continue;
+        services.push_back(view_service({.name = plain_name(service),
+                                         .registered = true,
+                                         .instances = service.self_registered}));
     }
     call.respond(answer(dated(call.node, {{"services", std::move(services)}})));
 }
 
 void register_service(const Call& call) {
     auto wish = registration_in(call.body, call.name);
-    if (!wish) {
-        return call.respond(
-            error(Errc::Malformed,
-                  "expected {\"name\": TEXT, \"port\": NUMBER, \"check\": {\"kind\": "
-                  "none, ttl, http or tcp, \"target\": TEXT}}; docs/api.md has all"));
-    }
+    if (!wish) return call.respond(error(wish.error()));
     const auto& agent = call.member().agent();
     if (wish->address.empty()) {
         const auto self = agent.membership().find(agent.self());
@@ -142,7 +153,7 @@ void register_service(const Call& call) {
     }
     const auto taken = call.leases.take(std::move(*wish));
     if (!taken) return call.respond(error(taken.error()));
-    confirm_service(call);
+    confirm_service(call, *taken);
 }
 
 void tell_health(const Call& call) {
@@ -151,15 +162,28 @@ void tell_health(const Call& call) {
     for (const auto one :
          {catalog::Health::Passing, catalog::Health::Warning, catalog::Health::Critical}) {
         if (health != std::string{to_string(one)} || !output.is_string()) continue;
-        const bool known = call.leases.hear(call.name, one, output.get<std::string>());
-        return known ? confirm_service(call) : call.respond(not_registered(call));
+        const auto id = service_id(call);
+        const bool known = call.leases.hear(id, one, output.get<std::string>());
+        return known ? confirm_service(call, id) : call.respond(not_registered(call));
     }
     call.respond(error(Errc::Malformed, "health: passing, warning or critical"));
 }
 
 void deregister_service(const Call& call) {
-    if (!call.leases.drop(call.name)) return call.respond(not_registered(call));
-    confirm_service(call);
+    const auto id = service_id(call);
+    if (!call.leases.drop(id)) return call.respond(not_registered(call));
+    confirm_service(call, id);
+}
+
+void change_eureka_instance(const Call& call) {
+    std::string wrong;
+    FieldReader from{call.body, wrong};
+    const eureka::InstanceChange change{from.text("change"), from.text_map("parameters")};
+    if (!wrong.empty()) return call.respond(error(Errc::Malformed, wrong));
+    const auto id = service_id(call);
+    const auto changed = eureka::apply_change(call.leases, id, change);
+    if (!changed) return call.respond(error(changed.error()));
+    confirm_service(call, id);
 }
 
 void watch_registry(const Call& call) {

@@ -9,6 +9,7 @@ void list_services(const Call& call);
 void register_service(const Call& call);
 void tell_health(const Call& call);
 void deregister_service(const Call& call);
+void change_eureka_instance(const Call& call);
 void watch_registry(const Call& call);
 
 }  // namespace shoal::host

@@ -2,38 +2,68 @@
 
 #include "node/api/quantities.h"
 #include "node/host/daemon/requests.h"
+#include "node/host/faces/callers.h"
+#include "node/host/faces/consul_parameters.h"
 #include "node/host/faces/consul_registration.h"
 #include "node/host/faces/consul_words.h"
+#include "node/host/faces/field_reader.h"
+#include "node/host/leases/check_targets.h"
 #include "node/host/leases/kept.h"
 #include "node/host/leases/leases.h"
 
 #include <algorithm>
-#include <optional>
+#include <array>
+#include <functional>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace shoal::host::consul {
 namespace {
 
 using catalog::Check;
 using catalog::Health;
-using nlohmann::json;
+using catalog::Registration;
 
-std::string own_address(const FaceCall& call) {
-    const auto self = call.agent().membership().find(call.agent().self());
-    return self ? self->claim.endpoint.ip : std::string{};
-}
+// Checks with their results, each under an ID that does not depend on its place in the list.
+struct CheckList {
+    std::vector<Check> checks{};
+    std::vector<catalog::CheckResult> results{};
 
-// What a check is called: as its client named it, "service:ID", or "service:ID:2" for the second.
-Leases::CheckOf check_called(const Leases& leases, const std::string& name) {
+    void add(Check check, catalog::CheckResult result) {
+        checks.push_back(std::move(check));
+        results.push_back(std::move(result));
+    }
+
+    void add_from(const Registration& what, const std::function<bool(const std::string&)>& wanted) {
+        auto all = what.checks();
+        const auto found = what.check_results();
+        for (std::size_t i = 0; i < all.size(); ++i) {
+            all[i].id = what.check_id(i);
+            if (all[i].kind != Check::Kind::None && wanted(all[i].id)) add(all[i], found[i]);
+        }
+    }
+
+    [[nodiscard]] bool has(const std::string& id) const {
+        return std::any_of(checks.begin(), checks.end(),
+                           [&](const Check& one) { return one.id == id; });
+    }
+};
+
+// By a check's ID. The first check is also found as "service:ID", "service:ID:1" and "ID".
+std::vector<Leases::CheckOf> checks_called(Leases& leases, const std::string& name) {
     constexpr std::string_view kPrefix = "service:";
-    if (const auto named = leases.with_check(name)) return *named;
     const auto id = name.substr(name.starts_with(kPrefix) ? kPrefix.size() : 0);
+    const auto* own = leases.find(catalog::portable_name(id));
+    if (own != nullptr && own->check_id(0) == name) return {{own->id}};  // without a search
+    if (auto named = leases.with_check(name); !named.empty()) return named;
+    if (own != nullptr) return {{own->id}};
     const auto colon = id.rfind(':');
-    if (leases.find(id) != nullptr || colon == std::string::npos) return {id};
+    if (colon == std::string::npos) return {};
     const auto place = api::parse_number<std::size_t>(id.substr(colon + 1)).value_or(0);
-    if (place == 0) return {id};
-    return {id.substr(0, colon), place - 1};
+    own = leases.find(catalog::portable_name(id.substr(0, colon)));
+    if (own == nullptr || place == 0 || place > own->checks().size()) return {};
+    return {{own->id, place - 1}};
 }
 
 http::Response no_service(const std::string& id) {
@@ -47,97 +77,164 @@ http::Response refusal_of(const Error& why) {
                  why.detail);
 }
 
-// Answers a change of a service; `known`: somebody has registered it here.
-void conclude(const FaceCall& call, const std::string& id, bool known) {
-    if (!known) return call.respond(no_service(id));
+void confirm(const FaceCall& call, const std::string& id) {
     answer_when_kept(call.node, id, plain(200, ""), call.respond);
 }
 
-void take(const FaceCall& call, catalog::Registration wish) {
+void take(const FaceCall& call, Registration wish) {
     const auto id = call.leases.take(std::move(wish));
     if (!id) return call.respond(refusal_of(id.error()));
-    conclude(call, *id, true);
+    confirm(call, *id);
 }
 
-void take_service(const FaceCall& call) {
+// As with Consul, the checks that have IDs of their own outlast a new registration.
+void keep_named_checks(Registration& wish, const Registration& known) {
+    CheckList all;
+    all.add_from(wish, [](const std::string& /*id*/) { return true; });
+    const auto count = all.checks.size();
+    all.add_from(known, [&](const std::string& id) {
+        return !all.has(id) && !id.starts_with("service:" + known.client_id());
+    });
+    if (all.checks.size() > count) wish.set_checks(all.checks, all.results);
+}
+
+void register_service(const FaceCall& call, const std::string& /*name*/) {
     const auto body = body_of(call.request);
     if (!body) return call.respond(plain(400, "Request decode failed: " + body.error().detail));
     auto wish = registration_in(*body);
     if (!wish) return call.respond(refusal_of(wish.error()));
-    if (wish->address.empty()) wish->address = own_address(call);
+    if (wish->address.empty()) wish->address = call.node.advertised().ip;
+    if (!is_local_caller(call)) forbid_loopback(*wish);
+    attribute_to_job(call, *wish);
+    const auto* known = call.leases.find(wish->id);
+    if (known != nullptr && !is_on(call, "replace-existing-checks")) {
+        keep_named_checks(*wish, *known);
+    }
     take(call, std::move(*wish));
 }
 
-// A check by itself belongs to a service that is there.
-void take_check(const FaceCall& call) {
-    const auto body = body_of(call.request).value_or(json{});
-    const auto* known = call.leases.find(text_in(body, "serviceid"));
-    if (known == nullptr) return call.respond(no_service(text_in(body, "serviceid")));
-    auto check = check_in(body);
-    if (!check) return call.respond(refusal_of(check.error()));
-    if (check->kind == Check::Kind::None) {
-        return call.respond(plain(400, "check: expected one of http, tcp, grpc and ttl"));
+void deregister_service(const FaceCall& call, const std::string& id) {
+    const auto own = catalog::portable_name(id);
+    if (!call.leases.drop(own)) return call.respond(no_service(id));
+    confirm(call, own);
+}
+
+void switch_maintenance(const FaceCall& call, const std::string& id) {
+    if (!call.has("enable")) return call.respond(plain(400, "enable: expected true or false"));
+    const bool on = is_on(call, "enable");
+    const auto reason = on ? call.word("reason") : std::string{};
+    if (reason.size() > catalog::kTextMax) {
+        return call.respond(plain(400, "reason: expected up to 512 bytes"));
     }
-    const auto name = text_in(body, "id").empty() ? text_in(body, "name") : text_in(body, "id");
-    if (check->kind == Check::Kind::Ttl) check->target = name;
+    const auto own = catalog::portable_name(id);
+    if (!call.leases.set_maintenance(own, on, reason)) return call.respond(no_service(id));
+    confirm(call, own);
+}
+
+void register_check(const FaceCall& call, const std::string& /*name*/) {
+    auto one = body_of(call.request).and_then(check_in);
+    if (!one) return call.respond(refusal_of(one.error()));
+    if (one->service.empty()) {
+        return call.respond(
+            plain(501, "Checks of nodes are not kept; name a service in ServiceID"));
+    }
+    const auto* known = call.leases.find(catalog::portable_name(one->service));
+    if (known == nullptr) return call.respond(no_service(one->service));
+    if (one->check.id.empty()) return call.respond(plain(400, "check: name: the check needs one"));
+    if (!is_local_caller(call)) forbid_loopback(one->check);
+    CheckList all;
+    all.add_from(*known, [&](const std::string& id) { return id != one->check.id; });
+    all.add(one->check, one->initial);
     auto changed = *known;
-    changed.add(std::move(*check));
-    changed.health = text_in(body, "status") == "passing" ? changed.health : Health::Critical;
+    changed.set_checks(all.checks, all.results);
     take(call, std::move(changed));
 }
 
-void hear(const FaceCall& call, const std::string& name, Health health, const std::string& output) {
-    const auto [id, check] = check_called(call.leases, name);
-    conclude(call, id, call.leases.hear(id, health, output, check));
+// Consul documents that an unknown check is no error.
+void deregister_check(const FaceCall& call, const std::string& check_id) {
+    std::string last;
+    for (const auto& found : call.leases.with_check(check_id)) {
+        auto changed = *call.leases.find(found.id);
+        CheckList rest;
+        rest.add_from(changed, [&](const std::string& id) { return id != check_id; });
+        changed.set_checks(rest.checks, rest.results);
+        const auto taken = call.leases.take(std::move(changed));
+        if (!taken) return call.respond(refusal_of(taken.error()));
+        last = *taken;
+    }
+    confirm(call, last);
 }
 
-std::optional<Health> health_of(std::string_view word) {
-    if (word == "pass" || word == "passing") return Health::Passing;
-    if (word == "warn" || word == "warning") return Health::Warning;
-    if (word == "fail" || word == "critical") return Health::Critical;
-    return std::nullopt;
+void hear(const FaceCall& call, const std::string& name, Health health, const std::string& output) {
+    auto checks = checks_called(call.leases, name);
+    if (checks.empty()) return call.respond(plain(404, "Unknown check ID \"" + name + "\""));
+    std::erase_if(checks, [&](const Leases::CheckOf& one) {
+        const auto kind = call.leases.find(one.id)->checks()[one.check].kind;
+        return kind == Check::Kind::Http || kind == Check::Kind::Tcp;
+    });
+    if (checks.empty()) {
+        return call.respond(plain(400, "Check \"" + name + "\" has no TTL: the node runs it"));
+    }
+    for (const auto& one : checks) {
+        call.leases.hear(one.id, health, output, one.check);
+    }
+    confirm(call, checks.back().id);
 }
+
+template <Health State>
+void hear_state(const FaceCall& call, const std::string& name) {
+    hear(call, name, State, call.word("note"));
+}
+
+void update_check(const FaceCall& call, const std::string& name) {
+    const auto body = body_of(call.request);
+    if (!body) return call.respond(refusal_of(body.error()));
+    std::string error;
+    FieldReader from{*body, error};
+    const auto status = from.text("status");
+    const auto health = parse_health(status == "pass"   ? "passing"
+                                     : status == "warn" ? "warning"
+                                     : status == "fail" ? "critical"
+                                                        : status);
+    if (!health) from.refuse("Status", "passing, warning or critical");
+    const auto output = from.text("output");
+    from.refuse_unread();
+    if (!error.empty()) return call.respond(plain(400, error));
+    hear(call, name, *health, output);
+}
+
+struct AgentWrite {
+    std::string_view path;  // an ID follows where it ends in '/'
+    std::string_view parameters;
+    void (*answer)(const FaceCall& call, const std::string& id);
+};
+
+constexpr std::array kWrites{
+    AgentWrite{"/v1/agent/service/register", "replace-existing-checks", register_service},
+    AgentWrite{"/v1/agent/service/deregister/", "", deregister_service},
+    AgentWrite{"/v1/agent/service/maintenance/", "enable reason", switch_maintenance},
+    AgentWrite{"/v1/agent/check/register", "", register_check},
+    AgentWrite{"/v1/agent/check/deregister/", "", deregister_check},
+    AgentWrite{"/v1/agent/check/update/", "", update_check},
+    AgentWrite{"/v1/agent/check/pass/", "note", hear_state<Health::Passing>},
+    AgentWrite{"/v1/agent/check/warn/", "note", hear_state<Health::Warning>},
+    AgentWrite{"/v1/agent/check/fail/", "note", hear_state<Health::Critical>}};
 
 }  // namespace
 
-bool answer_agent(const FaceCall& call, const std::string& what) {
-    const auto behind = [&](std::string_view prefix) -> std::optional<std::string> {
-        if (!what.starts_with(prefix)) return std::nullopt;
-        return what.substr(prefix.size());
-    };
-    const auto of_service = behind("service/");
-    const auto of_check = behind("check/");
-    if (!of_service && !of_check) return false;
-    // The other calls that python-consul makes with GET have a second part.
-    const bool reads =
-        call.request.method == "GET" && of_service && of_service->find('/') == std::string::npos;
-    if (reads) return false;
-    if (!call.writes) {
+bool answer_agent(const FaceCall& call, const std::string& path) {
+    const auto* found = std::find_if(kWrites.begin(), kWrites.end(), [&](const AgentWrite& one) {
+        return one.path.ends_with('/') ? path.starts_with(one.path) : path == one.path;
+    });
+    if (found == kWrites.end()) return false;
+    // Old clients, such as python-consul, make these calls with GET.
+    if (call.request.method == "HEAD" || call.request.method == "OPTIONS") {
+        call.respond(plain(405, path + " takes PUT"));
+    } else if (!call.writes) {
         call.respond(
             plain(403, "Permission denied: this face only reads; --face consul=ADDRESS,write"));
-    } else if (what == "service/register") {
-        take_service(call);
-    } else if (what == "check/register") {
-        take_check(call);
-    } else if (const auto id = behind("service/deregister/")) {
-        conclude(call, *id, call.leases.drop(*id));
-    } else if (const auto kept = behind("service/maintenance/")) {
-        conclude(call, *kept, call.leases.set_maintenance(*kept, call.word("enable") != "false"));
-    } else if (behind("check/deregister/")) {
-        call.respond(plain(200, ""));  // It goes with its service.
-    } else if (const auto updated = behind("check/update/")) {
-        const auto body = body_of(call.request).value_or(json{});
-        const auto health = health_of(text_in(body, "status"));
-        if (health) {
-            hear(call, *updated, *health, text_in(body, "output"));
-        } else {
-            call.respond(plain(400, "Status: passing, warning or critical"));
-        }
-    } else if (of_check && health_of(of_check->substr(0, 4))) {
-        hear(call, of_check->substr(std::min<std::size_t>(5, of_check->size())),
-             *health_of(of_check->substr(0, 4)), call.word("note"));
     } else {
-        return false;
+        found->answer(with_parameters(call, found->parameters), path.substr(found->path.size()));
     }
     return true;
 }

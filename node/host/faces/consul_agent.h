@@ -7,7 +7,7 @@
 
 namespace shoal::host::consul {
 
-// `what`: the path behind /v1/agent/. False: it is none of these calls.
-bool answer_agent(const FaceCall& call, const std::string& what);
+// False: the path is none of these calls.
+bool answer_agent(const FaceCall& call, const std::string& path);
 
 }  // namespace shoal::host::consul

@@ -1,4 +1,4 @@
-// Services, nodes and checks of the cluster in the shapes that clients of Consul read.
+// Services and checks of the cluster in the shapes that clients of Consul read.
 #pragma once
 
 #include "node/agent/agent.h"
@@ -6,6 +6,7 @@
 
 #include <nlohmann/json.hpp>
 #include <string>
+#include <vector>
 
 namespace shoal::host::consul {
 
@@ -17,16 +18,27 @@ struct Entry {
     std::string status{};      // the worst of them: "passing", "warning" or "critical"
 };
 
-[[nodiscard]] nlohmann::json self_of(const agent::Agent& agent);
-[[nodiscard]] nlohmann::json nodes_of(const agent::Agent& agent);
-// Those that are lost or have left, too.
-[[nodiscard]] nlohmann::json members_of(const agent::Agent& agent);
+// What a request narrows its answer to. An empty member allows everything. Names and tags match
+// in any case.
+struct Selection {
+    std::string service{};
+    std::string node{};                    // its name or ID
+    std::vector<std::string> tags{};       // all of them
+    std::vector<std::string> node_meta{};  // all of them, each as "KEY:VALUE"
+    bool passing = false;
+    std::string near{};  // the node that comes first
+};
 
-// Of all services, by name and then always in the same order; or of those with that name alone.
-[[nodiscard]] std::vector<Entry> entries_of(const Services& services, const std::string& name = "");
+[[nodiscard]] bool is_named(const nlohmann::json& node, const std::string& name);
+[[nodiscard]] bool is_selected(const nlohmann::json& node, const Selection& selection);
 
-// The names of all with the tags that any instance has.
-[[nodiscard]] nlohmann::json names_of(const Services& services);
+// By the name of the service, and then always in the same order.
+[[nodiscard]] std::vector<Entry> entries_of(const agent::Agent& agent, const Services& services,
+                                            const Selection& selection);
+
+// The names of all services on the selected nodes, with the tags that any instance has.
+[[nodiscard]] nlohmann::json names_of(const agent::Agent& agent, const Services& services,
+                                      const Selection& selection);
 
 // As /v1/catalog/service has it: all in one object.
 [[nodiscard]] nlohmann::json flat(const Entry& entry);

@@ -5,19 +5,25 @@
 #include "node/catalog/registration.h"
 
 #include <nlohmann/json.hpp>
+#include <optional>
 #include <string>
 #include <string_view>
 
 namespace shoal::host::consul {
 
-// Clients write members in upper or lower case; `name` is in lower case. Empty: there is none.
-[[nodiscard]] std::string text_in(const nlohmann::json& object, std::string_view name);
+struct CheckDefinition {
+    catalog::Check check{};
+    catalog::CheckResult initial{};
+    std::string service{};  // its ServiceID
+};
 
-// Malformed: a time cannot be read, or it is of a kind that no node runs. Without its check a dead
-// service would be taken for well.
-[[nodiscard]] Result<catalog::Check> check_in(const nlohmann::json& from);
+// The body of check/register. Malformed: names the field that is wrong or not supported.
+[[nodiscard]] Result<CheckDefinition> check_in(const nlohmann::json& body);
 
-// Without an address, if the client names none.
+// The body of service/register, likewise. Without an address, if the client names none.
 [[nodiscard]] Result<catalog::Registration> registration_in(const nlohmann::json& body);
+
+// "passing", "warning" or "critical".
+[[nodiscard]] std::optional<catalog::Health> parse_health(std::string_view word);
 
 }  // namespace shoal::host::consul

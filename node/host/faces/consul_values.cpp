@@ -3,6 +3,7 @@
 #include "node/agent/facts.h"
 #include "node/api/content.h"
 #include "node/host/daemon/value_routes.h"
+#include "node/host/faces/consul_parameters.h"
 #include "node/host/faces/consul_words.h"
 #include "node/host/identity/secret.h"
 
@@ -18,12 +19,20 @@ using nlohmann::json;
 
 struct Value {
     std::string key{};
-    std::uint64_t gen = 0;
+    std::uint64_t index = 0;
     Blob body{};
 };
 
-// That one, or all that begin like it.
-std::vector<Value> values_of(const agent::Agent& agent, const std::string& key, bool all) {
+// The same on all nodes, and higher for a later write to any key, as far as clocks agree. It is
+// never 1, with which clients begin to watch.
+std::uint64_t modify_index_of(const store::Version& version) {
+    constexpr std::uint64_t kPerMs = 16;
+    return static_cast<std::uint64_t>(version.wall.ms) * kPerMs + version.gen % kPerMs;
+}
+
+// That one, or all that begin like it. `newest` gets the highest index, also of deleted ones.
+std::vector<Value> values_of(const agent::Agent& agent, const std::string& key, bool all,
+                             std::uint64_t* newest = nullptr) {
     std::vector<Value> out;
     const std::string from = std::string{agent::kKvPrefix} + key;
     const auto& map = agent.store().map();
@@ -31,8 +40,11 @@ std::vector<Value> values_of(const agent::Agent& agent, const std::string& key, 
          at != map.all().end() && at->first.starts_with(from); ++at) {
         if (!all && at->first != from) break;
         const auto* version = map.find(at->first);
-        if (version == nullptr || version->tombstone) continue;
-        out.push_back({at->first.substr(agent::kKvPrefix.size()), version->gen, version->body});
+        if (version == nullptr) continue;
+        const auto index = modify_index_of(*version);
+        if (newest != nullptr) *newest = std::max(*newest, index);
+        if (version->tombstone) continue;
+        out.push_back({at->first.substr(agent::kKvPrefix.size()), index, version->body});
     }
     return out;
 }
@@ -42,7 +54,7 @@ json shown(const Value& value) {
     return {
         {"Key", value.key}, {"Value", body.empty() ? json(nullptr) : json(api::to_base64(body))},
         {"Flags", 0},       {"LockIndex", 0},
-        {"CreateIndex", 1}, {"ModifyIndex", value.gen}};
+        {"CreateIndex", 1}, {"ModifyIndex", value.index}};
 }
 
 // Names as a list of a folder has them: up to the separator behind the prefix.
@@ -59,10 +71,24 @@ json keys_of(const std::vector<Value>& values, const std::string& prefix,
     return out;
 }
 
-void read(const FaceCall& call, const std::string& key) {
-    const bool names = call.has("keys");
-    const bool all = names || call.has("recurse");
-    const auto make = [&node = call.node, key, all, names, raw = call.has("raw"),
+// Go's clients put "/app/cfg" behind "/v1/kv/", and Consul drops that slash. A stored key that
+// begins with one is still found.
+std::string key_meant(const FaceCall& call, const std::string& key, bool all) {
+    if (!key.starts_with('/') || !values_of(call.agent(), key, all).empty()) return key;
+    return key.substr(std::min(key.find_first_not_of('/'), key.size()));
+}
+
+void read(const FaceCall& call, const std::string& sent) {
+    const bool names = is_on(call, "keys");
+    const bool all = names || is_on(call, "recurse");
+    auto key = key_meant(call, sent, all);
+    // Consul also takes "a//b" for "a/b". Writes do not: they would change another key.
+    if (key.find("//") != std::string::npos && values_of(call.agent(), key, all).empty() &&
+        !values_of(call.agent(), single_slashes(key), all).empty()) {
+        key = single_slashes(key);
+    }
+    if (key.empty() && !all) return call.respond(plain(400, "Missing key name"));
+    const auto make = [&node = call.node, key, all, names, raw = !all && is_on(call, "raw"),
                        separator = call.word("separator")]() -> http::Response {
         const auto values = values_of(node.member()->agent(), key, all);
         if (values.empty()) return plain(404, "");
@@ -77,7 +103,9 @@ void read(const FaceCall& call, const std::string& key) {
         }
         return to_response(out);
     };
-    answer_when_new(call, {std::string{agent::kKvPrefix} + key}, make);
+    std::uint64_t newest = 0;
+    if (call.has("index")) values_of(call.agent(), key, all, &newest);
+    answer_when_new(call, {std::string{agent::kKvPrefix} + key}, make, newest);
 }
 
 // Each write, then what became of the last.
@@ -99,11 +127,43 @@ void write(const FaceCall& call, std::vector<std::string> keys, std::optional<Bl
     }
 }
 
+void put(const FaceCall& call, const std::string& sent) {
+    if (call.has("flags") && call.word("flags") != "0") {
+        return call.respond(plain(400, "flags: values have none here; put it into the value"));
+    }
+    const auto key = key_meant(call, sent, false);
+    if (key.empty() || key.size() > kKeyMax) {
+        return call.respond(plain(400, "a key of 1 to " + std::to_string(kKeyMax) + " bytes"));
+    }
+    const auto& body = call.request.body;
+    if (body.size() > kValueMax) {
+        return call.respond(
+            plain(413, "Value exceeds " + std::to_string(kValueMax) + " byte limit"));
+    }
+    write(call, {key}, Blob{to_bytes(body)});
+}
+
+void erase_values(const FaceCall& call, const std::string& sent) {
+    const bool all = is_on(call, "recurse");
+    const auto key = key_meant(call, sent, all);
+    // "//" comes of a variable that is empty, and must not delete everything.
+    if (key.empty() && (!all || !sent.empty())) return call.respond(plain(400, "Missing key name"));
+    std::vector<std::string> keys;
+    for (auto& value : values_of(call.agent(), key, all)) {
+        keys.push_back(std::move(value.key));
+    }
+    write(call, std::move(keys), std::nullopt);
+}
+
 }  // namespace
 
 void answer_values(const FaceCall& call, const std::string& key) {
     const auto& method = call.request.method;
-    if (method == "GET" || method == "HEAD") return read(call, key);
+    if (method == "GET" || method == "HEAD") {
+        return read(
+            with_parameters(call, std::string{kReadParameters} + "recurse raw keys separator"),
+            key);
+    }
     if (method != "PUT" && method != "DELETE") return call.respond(plain(405, "GET, PUT, DELETE"));
     for (const auto* word : {"cas", "acquire", "release"}) {
         if (!call.has(word)) continue;
@@ -116,25 +176,8 @@ void answer_values(const FaceCall& call, const std::string& key) {
         return call.respond(
             plain(403, "Permission denied: this face only reads; --face consul=ADDRESS,write"));
     }
-    if (method == "PUT") {
-        if (call.has("flags") && call.word("flags") != "0") {
-            return call.respond(plain(400, "flags: values have none here; put it into the value"));
-        }
-        if (key.empty() || key.size() > kKeyMax) {
-            return call.respond(plain(400, "a key of 1 to " + std::to_string(kKeyMax) + " bytes"));
-        }
-        const auto& body = call.request.body;
-        if (body.size() > kValueMax) {
-            return call.respond(
-                plain(413, "Value exceeds " + std::to_string(kValueMax) + " byte limit"));
-        }
-        return write(call, {key}, Blob{to_bytes(body)});
-    }
-    std::vector<std::string> keys;
-    for (auto& value : values_of(call.agent(), key, call.has("recurse"))) {
-        keys.push_back(std::move(value.key));
-    }
-    write(call, std::move(keys), std::nullopt);
+    if (method == "PUT") return put(with_parameters(call, "flags"), key);
+    erase_values(with_parameters(call, "recurse"), key);
 }
 
 }  // namespace shoal::host::consul

@@ -4,6 +4,7 @@
 #include "node/host/daemon/changes.h"
 #include "node/host/faces/faces.h"
 
+#include <cstdint>
 #include <functional>
 #include <nlohmann/json.hpp>
 #include <optional>
@@ -11,10 +12,28 @@
 
 namespace shoal::host::consul {
 
+inline constexpr const char* kDatacenter = "dc1";
+
+// The parameters that answer_when_new() obeys.
+inline constexpr const char* kReadParameters = "index wait stale consistent cached ";
+
 // Answers what `make` gives: at once, or, if the client names the number of what it has seen
-// (`index`), as soon as something below the prefixes has changed since.
+// (`index`), as soon as something below the prefixes has changed since. `modify_index` is a second
+// number that stands for the present state; 0: there is none.
 void answer_when_new(const FaceCall& call, Changes::Prefixes prefixes,
-                     std::function<http::Response()> make);
+                     std::function<http::Response()> make, std::uint64_t modify_index = 0);
+
+// The value of a boolean parameter, as Go reads it; an empty one is true. Nothing: it is none.
+[[nodiscard]] std::optional<bool> parse_switch(const std::string& text);
+
+// Whether the query has the parameter, and not as false.
+[[nodiscard]] bool is_on(const FaceCall& call, const std::string& name);
+
+// Whether a namespace or partition is the only one that exists.
+[[nodiscard]] bool is_default_scope(const std::string& name);
+
+// "a//b" -> "a/b"
+[[nodiscard]] std::string single_slashes(std::string path);
 
 [[nodiscard]] std::string text_of(const nlohmann::json& body);
 [[nodiscard]] http::Response to_response(const nlohmann::json& body);

@@ -1,5 +1,6 @@
 #include "node/host/faces/eureka_shapes.h"
 
+#include "node/host/faces/field_reader.h"
 #include "node/host/faces/known_services.h"
 
 #include <algorithm>
@@ -10,11 +11,7 @@
 namespace shoal::host::eureka {
 namespace {
 
-using catalog::Check;
-using catalog::Health;
 using nlohmann::json;
-
-constexpr std::uint32_t kLifeSeconds = 90;  // unless the client says otherwise
 
 std::string upper(std::string text) {
     std::transform(text.begin(), text.end(), text.begin(),
@@ -65,9 +62,10 @@ void write(const std::string& name, const json& value, std::string& out) {
     std::string inside;
     if (value.is_object()) {
         for (const auto& [key, item] : value.items()) {
-            if (key.starts_with('@')) {
+            // The keys of metadata are the clients' own.
+            if (key == "@class" || key == "@enabled") {
                 out += " " + key.substr(1) + "=\"" + plain(item) + "\"";
-            } else if (key == "$") {
+            } else if (key == "$" && name != "metadata") {
                 inside += plain(item);
             } else {
                 write(key, item, inside);
@@ -79,102 +77,109 @@ void write(const std::string& name, const json& value, std::string& out) {
     out += ">" + inside + "</" + name + ">";
 }
 
-std::string text_in(const json& object, const char* name) {
-    const auto found = object.find(name);
-    if (found == object.end()) return {};
-    return found->is_string() ? found->get<std::string>() : found->is_number() ? found->dump() : "";
-}
-
-// {"$": 8080, "@enabled": "true"}, or the number alone.
-std::uint16_t port_in(const json& instance) {
-    const auto found = instance.find("port");
-    if (found == instance.end()) return 0;
-    const auto& number = found->is_object() ? found->value("$", json(0)) : *found;
-    const auto port = number.is_number_unsigned() ? number.get<std::uint64_t>()
-                      : number.is_string()
-                          ? std::strtoull(number.get<std::string>().c_str(), nullptr, 10)
-                          : 0;
-    return static_cast<std::uint16_t>(std::min<std::uint64_t>(port, 65'535));
-}
-
-std::uint32_t life_in(const json& instance) {
-    const auto lease = instance.find("leaseInfo");
-    if (lease == instance.end() || !lease->is_object()) return kLifeSeconds;
-    const auto seconds = lease->value("durationInSecs", json(kLifeSeconds));
-    if (!seconds.is_number_unsigned()) return kLifeSeconds;
-    return static_cast<std::uint32_t>(
-        std::clamp<std::uint64_t>(seconds.get<std::uint64_t>(), 1, 86'400));
+std::string overridden_status(const catalog::Registration& what) {
+    if (!what.maintenance) return what.reason == "UP" ? "UP" : "UNKNOWN";
+    const auto status = parse_status(what.reason).value_or("UP");
+    return status == "UP" ? "OUT_OF_SERVICE" : status;
 }
 
 }  // namespace
 
-std::string app_name(const catalog::Service& service) {
-    return upper(plain_name(service));
-}
-
 json instance_json(const catalog::Service& service, const catalog::Instance& instance) {
+    const auto& what = *instance.registration;
     const auto* door = main_door(instance);
+    const std::uint16_t port = door == nullptr ? 0 : door->at;
     const auto name = plain_name(service);
-    const auto id = service.registered ? instance.slot : name + "-" + instance.slot;
-    const int port = door == nullptr ? 0 : door->at;
-    const auto page =
-        "http://" + to_string(Endpoint{instance.address, static_cast<std::uint16_t>(port)}) + "/";
-    json metadata = instance.labels;
-    if (!service.registered) metadata = service.labels;
-    metadata["@class"] = "java.util.Collections$EmptyMap";
-    return {
-        {"instanceId", id},
-        {"hostName", instance.address},
-        {"app", upper(name)},
-        {"ipAddr", instance.address},
-        {"status", instance.answers ? "UP" : "DOWN"},
-        {"overriddenStatus", "UNKNOWN"},
-        {"port", {{"$", port}, {"@enabled", "true"}}},
-        {"securePort", {{"$", 443}, {"@enabled", "false"}}},
-        {"countryId", 1},
-        {"dataCenterInfo",
-         {{"@class", "com.netflix.appinfo.InstanceInfo$DefaultDataCenterInfo"}, {"name", "MyOwn"}}},
-        {"leaseInfo",
-         {{"renewalIntervalInSecs", 30},
-          {"durationInSecs", kLifeSeconds},
-          {"registrationTimestamp", instance.since.ms},
-          {"lastRenewalTimestamp", instance.since.ms},
-          {"evictionTimestamp", 0},
-          {"serviceUpTimestamp", instance.since.ms}}},
-        {"metadata", std::move(metadata)},
-        {"homePageUrl", page},
-        {"statusPageUrl", page},
-        {"healthCheckUrl", page},
-        {"vipAddress", name},
-        {"secureVipAddress", name},
-        {"isCoordinatingDiscoveryServer", "false"},
-        {"lastUpdatedTimestamp", std::to_string(instance.since.ms)},
-        {"lastDirtyTimestamp", std::to_string(instance.since.ms)},
-        {"actionType", "ADDED"}};
-}
-
-json application_json(const catalog::Service& service) {
-    json instances = json::array();
-    for (const auto& instance : service.instances) {
-        instances.push_back(instance_json(service, instance));
+    const auto since = instance.since.ms;
+    auto out = default_fields(name, instance.address, port);
+    out["lastDirtyTimestamp"] = std::to_string(since);
+    if (what.eureka.empty()) {
+        out["homePageUrl"] = out["statusPageUrl"] = out["healthCheckUrl"] =
+            "http://" + to_string(Endpoint{instance.address, port}) + "/";
     }
-    return {{"name", app_name(service)}, {"instance", std::move(instances)}};
+    out.update(stored_fields(what.eureka));
+    const auto reported = text_field(out, "status", "UP");
+    out["overriddenStatus"] = overridden_status(what);
+    out["status"] = what.maintenance   ? overridden_status(what)
+                    : instance.answers ? "UP"
+                    : reported == "UP" ? "DOWN"
+                                       : reported;
+    out["leaseInfo"] = {
+        {"renewalIntervalInSecs", out.value("renewalIntervalInSecs", json(kRenewalSeconds))},
+        {"durationInSecs", what.eureka.empty() ? kLeaseSeconds : what.check.every_ms / 1000},
+        {"registrationTimestamp", since},
+        {"lastRenewalTimestamp", since},
+        {"evictionTimestamp", 0},
+        {"serviceUpTimestamp", since}};
+    out.erase("renewalIntervalInSecs");
+    out["metadata"] = is_registered(instance) ? instance.labels : service.labels;
+    out["metadata"].erase("@class");
+    if (out["metadata"].empty()) out["metadata"]["@class"] = "java.util.Collections$EmptyMap";
+    out["instanceId"] = listed_id(service, instance);
+    out["app"] = upper(name);
+    out["ipAddr"] = instance.address;
+    out["lastUpdatedTimestamp"] = std::to_string(since);
+    out["actionType"] = "ADDED";
+    return out;
 }
 
-json applications_json(const std::vector<catalog::Service>& services) {
-    json applications = json::array();
-    std::size_t up = 0;
+json default_fields(const std::string& name, const std::string& address, std::uint16_t port) {
+    return {{"hostName", address},
+            {"status", "UP"},
+            {"port", {{"$", port}, {"@enabled", port == 0 ? "false" : "true"}}},
+            {"securePort", {{"$", 443}, {"@enabled", "false"}}},
+            {"countryId", 1},
+            {"dataCenterInfo", {{"@class", kOwnDataCenter}, {"name", "MyOwn"}}},
+            {"vipAddress", name},
+            {"secureVipAddress", name},
+            {"isCoordinatingDiscoveryServer", "false"}};
+}
+
+Result<std::string> parse_status(const std::string& text) {
+    for (const auto* status : {"UP", "DOWN", "STARTING", "OUT_OF_SERVICE", "UNKNOWN"}) {
+        if (upper(text) == status) return status;
+    }
+    return fail(Errc::Malformed, "expected UP, DOWN, STARTING, OUT_OF_SERVICE or UNKNOWN");
+}
+
+std::string text_field(const json& object, const char* name, const char* otherwise) {
+    const auto found = object.find(name);
+    return found != object.end() && found->is_string() ? found->get<std::string>() : otherwise;
+}
+
+Applications applications_of(const std::vector<catalog::Service>& services,
+                             const std::string& only) {
+    const auto wanted = upper(only);
+    Applications out;
     for (const auto& service : services) {
-        if (service.instances.empty()) continue;
-        applications.push_back(application_json(service));
-        for (const auto& instance : service.instances) {
-            up += instance.answers ? 1 : 0;
+        const auto app = upper(plain_name(service));
+        if (!wanted.empty() && app != wanted) continue;
+        auto& instances = out[app];
+        for (const auto* instance : listed_instances(service)) {
+            instances.push_back(instance_json(service, *instance));
         }
     }
-    return {{"applications",
-             {{"versions__delta", "1"},
-              {"apps__hashcode", "UP_" + std::to_string(up) + "_"},
-              {"application", std::move(applications)}}}};
+    return out;
+}
+
+json applications_json(Applications applications) {
+    json list = json::array();
+    std::map<std::string, std::size_t> by_status;
+    for (auto& [name, instances] : applications) {
+        if (instances.empty()) continue;
+        for (const auto& instance : instances) {
+            ++by_status[text_field(instance, "status", "")];
+        }
+        list.push_back({{"name", name}});
+        list.back()["instance"] = std::move(instances);
+    }
+    std::string hash;
+    for (const auto& [status, count] : by_status) {
+        hash.append(status).append("_").append(std::to_string(count)).append("_");
+    }
+    json out{{"applications", {{"versions__delta", "1"}, {"apps__hashcode", hash}}}};
+    out["applications"]["application"] = std::move(list);
+    return out;
 }
 
 std::string to_xml(const json& document) {
@@ -182,36 +187,6 @@ std::string to_xml(const json& document) {
     for (const auto& [name, value] : document.items()) {
         write(name, value, out);
     }
-    return out;
-}
-
-std::optional<catalog::Registration> registration_in(const json& body, const std::string& app) {
-    const auto found = body.find("instance");
-    if (found == body.end() || !found->is_object()) return std::nullopt;
-    const auto& instance = *found;
-    catalog::Registration out{.id = text_in(instance, "instanceId"),
-                              .name = text_in(instance, "vipAddress"),
-                              .address = text_in(instance, "ipAddr"),
-                              .port = port_in(instance)};
-    const auto host = text_in(instance, "hostName");
-    if (out.id.empty()) out.id = host;
-    if (out.address.empty()) out.address = host;
-    // Eureka writes names in capitals; others look for them as they were.
-    out.name.resize(std::min(out.name.find(','), out.name.size()));  // it may have several
-    if (out.name.empty()) out.name = app;
-    std::transform(out.name.begin(), out.name.end(), out.name.begin(),
-                   [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-    const auto metadata = instance.find("metadata");
-    if (metadata != instance.end() && metadata->is_object()) {
-        for (const auto& [name, value] : metadata->items()) {
-            if (value.is_string() && !name.starts_with('@')) out.labels[name] = value;
-        }
-    }
-    out.check = {.kind = Check::Kind::Ttl,
-                 .every_ms = life_in(instance) * 1000,
-                 .drop_after_ms = life_in(instance) * 1000};
-    const auto status = text_in(instance, "status");
-    out.health = status.empty() || status == "UP" ? Health::Passing : Health::Critical;
     return out;
 }
 

@@ -1,5 +1,7 @@
 #include "node/host/faces/faces.h"
 
+#include "node/host/contain.h"
+#include "node/host/daemon/limited_log.h"
 #include "node/host/faces/consul.h"
 #include "node/host/faces/eureka.h"
 #include "node/host/faces/prometheus.h"
@@ -36,6 +38,27 @@ http::HttpLimits limits() {
     http::HttpLimits out;
     out.message.lenient = true;
     return out;
+}
+
+// Some clients swallow every error, so that the log is the only place that tells of a refusal.
+http::Respond logging_refusals(const Node& node, const std::shared_ptr<LimitedLog>& log,
+                               std::string_view face, const http::Request& request,
+                               http::Respond respond) {
+    return [&clock = node.clock(), log, face, peer = request.peer,
+            what = request.method + " " + request.path,
+            respond = std::move(respond)](http::Response response) {
+        // 404, 429 and 503 to a read say how a service is.
+        const int status = response.status;
+        if (status >= 400 && status != 404 &&
+            !(what.starts_with("GET ") && (status == 429 || status == 503))) {
+            const auto kind = std::to_string(status);
+            log->say(clock.now(), kind,
+                     std::string{face} + ": refused " + in_one_line(what) + " from " +
+                         http::to_string(peer) + " with " + kind + ": " +
+                         in_one_line(response.body));
+        }
+        respond(std::move(response));
+    };
 }
 
 }  // namespace
@@ -75,6 +98,8 @@ std::map<std::string, std::string> face_environment(const std::vector<std::strin
         if (face->name == "consul") out["CONSUL_HTTP_ADDR"] = at;
         if (face->name == "eureka") {
             out["EUREKA_CLIENT_SERVICEURL_DEFAULTZONE"] = "http://" + at + "/eureka/";
+            // Spring lowers the name above, and then looks for the key "defaultZone" in vain.
+            out["eureka.client.serviceUrl.defaultZone"] = "http://" + at + "/eureka/";
         }
     }
     return out;
@@ -101,9 +126,11 @@ Result<void> Faces::open(asio::io_context& loop, const World& world) {
             has_names = true;
             continue;
         }
+        const auto log =
+            std::make_shared<LimitedLog>([](const std::string& line) { spdlog::warn("{}", line); });
         auto server = std::make_unique<http::HttpServer>(
             loop, limits(),
-            [&node, &directory = world.directory, &leases = world.leases, kind,
+            [&node, &directory = world.directory, &leases = world.leases, kind, log,
              writes = wish->writes](const http::Request& request, const http::Respond& respond) {
                 const auto which = request.method + " " + request.path;
                 const Turn turn{"a request", which};
@@ -111,7 +138,8 @@ Result<void> Faces::open(asio::io_context& loop, const World& world) {
                     return respond(http::json_error(503, "not-member", "this node is in no cluster",
                                                     "shoal init, or shoal join ADDR"));
                 }
-                kind->answer({request, node, directory, leases, writes, respond});
+                kind->answer({request, node, directory, leases, writes,
+                              logging_refusals(node, log, kind->name, request, respond)});
             });
         const auto at = server->listen_open(wish->at);
         if (!at) return fail(at.error().code, "--face " + text + ": " + at.error().detail);

@@ -3,6 +3,7 @@
 #include "node/agent/all_logs.h"
 #include "node/agent/facts.h"
 #include "node/catalog/revocations.h"
+#include "node/host/http/text.h"
 #include "node/job/plain_name.h"
 
 #include <algorithm>
@@ -27,10 +28,10 @@ Services services_at(const agent::Agent& agent) {
     // A job that came later may be called so elsewhere.
     std::set<std::string> taken;
     for (const auto& service : out) {
-        if (!service.registered) taken.insert(plain_name(service));
+        if (!service.registered) taken.insert(http::lower(plain_name(service)));
     }
     std::erase_if(out, [&](const catalog::Service& service) {
-        return service.registered && taken.contains(service.name);
+        return service.registered && taken.contains(http::lower(service.name));
     });
     return out;
 }
@@ -42,9 +43,15 @@ std::vector<catalog::Lease> leases_in(const agent::Agent& agent, const std::stri
         agent::facts_below(agent.store(), agent.self(), std::string{agent::kServicePrefix} + id));
 }
 
-bool is_name_of_job(const agent::Agent& agent, const std::string& name) {
+std::set<std::string> jobs_named(const agent::Agent& agent, const std::string& name) {
     const auto& view = agent.placement().view();
-    return view.spec(name) != nullptr || view.plain_names.contains(name);
+    std::set<std::string> out;
+    for (const auto& spelling : {name, http::lower(name)}) {
+        if (view.spec(spelling) != nullptr) out.insert(spelling);
+        const auto found = view.plain_names.find(spelling);
+        if (found != view.plain_names.end()) out.insert(found->second.begin(), found->second.end());
+    }
+    return out;
 }
 
 std::shared_ptr<const Services> Directory::services() {
@@ -80,7 +87,7 @@ std::vector<std::string> service_prefixes() {
 }
 
 std::string plain_name(const catalog::Service& service) {
-    return job::plain_name_of(service.name, service.labels);
+    return service.registered ? service.name : job::plain_name_of(service.name, service.labels);
 }
 
 const catalog::Door* main_door(const catalog::Instance& instance) {
@@ -91,6 +98,24 @@ const catalog::Door* main_door(const catalog::Instance& instance) {
         instance.doors.begin(), instance.doors.end(),
         [&](const catalog::Door& a, const catalog::Door& b) { return rank(a) < rank(b); });
     return best == instance.doors.end() ? nullptr : &*best;
+}
+
+std::vector<const catalog::Instance*> listed_instances(const catalog::Service& service) {
+    const bool of_job = !service.registered && service.self_registered.empty();
+    std::vector<const catalog::Instance*> out;
+    for (const auto& instance :
+         service.self_registered.empty() ? service.instances : service.self_registered) {
+        if (!of_job || !instance.doors.empty()) out.push_back(&instance);
+    }
+    return out;
+}
+
+bool is_registered(const catalog::Instance& instance) {
+    return !instance.registration->id.empty();
+}
+
+std::string listed_id(const catalog::Service& service, const catalog::Instance& instance) {
+    return is_registered(instance) ? instance.slot : plain_name(service) + "-" + instance.slot;
 }
 
 std::string label_of(const catalog::Service& service, const std::string& name) {

@@ -9,6 +9,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -48,8 +49,8 @@ private:
 [[nodiscard]] std::vector<catalog::Lease> leases_in(const agent::Agent& agent,
                                                     const std::string& id = "");
 
-// Whether a job is called so, here or by clients that know no projects.
-[[nodiscard]] bool is_name_of_job(const agent::Agent& agent, const std::string& name);
+// The jobs that are called so, here or by clients that know no projects.
+[[nodiscard]] std::set<std::string> jobs_named(const agent::Agent& agent, const std::string& name);
 
 // What clients that know no projects call a service: "shop-web" for "shop/web", or what its label
 // `shoal.name` says.
@@ -58,6 +59,18 @@ private:
 // The door that clients use which know one port of an instance: the first published TCP port, else
 // the first TCP port, else any. Null: it has none.
 [[nodiscard]] const catalog::Door* main_door(const catalog::Instance& instance);
+
+// The instances that Consul's and Eureka's clients see. Those of a job are what its replicas have
+// registered, or else the replicas that have a port.
+[[nodiscard]] std::vector<const catalog::Instance*> listed_instances(
+    const catalog::Service& service);
+
+// Whether a client has registered the instance.
+[[nodiscard]] bool is_registered(const catalog::Instance& instance);
+
+// The ID that those clients see: "shop-web-0" for a replica.
+[[nodiscard]] std::string listed_id(const catalog::Service& service,
+                                    const catalog::Instance& instance);
 
 // A label of the service's containers; empty: there is none.
 [[nodiscard]] std::string label_of(const catalog::Service& service, const std::string& name);

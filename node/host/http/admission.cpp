@@ -44,12 +44,15 @@ bool token_is_right(std::string_view authorization, const Secret& token) {
 }  // namespace
 
 std::optional<Refusal> admit(const Request& head, const TcpDoor& door) {
-    if (!host_is_ours(value_of(head.headers, "host"), door.served)) {
+    const auto host = value_of(head.headers, "host");
+    // Clients of a face also use names such as "consul", which no web site can have.
+    const bool is_local_name = !door.token && host.find('.') == std::string_view::npos;
+    if (!is_local_name && !host_is_ours(host, door.served)) {
         return Refusal{403, "forbidden", "the Host header names another host than this one",
                        "use localhost, a loopback address or the address served"};
     }
     if (auto refusal = check_face(head)) return refusal;
-    if (!token_is_right(value_of(head.headers, "authorization"), *door.token)) {
+    if (door.token && !token_is_right(value_of(head.headers, "authorization"), *door.token)) {
         return Refusal{401, "unauthorized", "the bearer token is missing or wrong",
                        "it is in the file api-token of the data directory"};
     }

@@ -16,8 +16,8 @@
 namespace shoal::host::http {
 
 struct TcpDoor {
-    std::shared_ptr<const Secret> token{};
-    asio::ip::address served{};  // the address the caller has connected to
+    std::shared_ptr<const Secret> token{};  // null: a face, which asks for none
+    asio::ip::address served{};             // the address the caller has connected to
 };
 
 // Host, Origin, token, in this order.

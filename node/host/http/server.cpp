@@ -143,7 +143,9 @@ void HttpServer::Impl::on_tcp(tcp::socket socket, std::shared_ptr<const Secret> 
     asio::error_code ignored;
     socket.set_option(tcp::no_delay(true), ignored);
     Door door{TcpPeer{to_endpoint(from)}, {}};
-    if (token) door.tcp = TcpDoor{std::move(token), served};
+    // A web page can reach a face on loopback through its visitor's browser.
+    const auto local = to_address(to_endpoint(served, 0).ip);
+    if (token || (local && local->is_loopback())) door.tcp = TcpDoor{std::move(token), served};
     open(std::make_shared<SocketPipe>(context->loop, std::move(socket)), std::move(door));
 }
 

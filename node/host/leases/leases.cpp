@@ -5,6 +5,7 @@
 #include "node/catalog/revocations.h"
 #include "node/host/faces/known_services.h"
 #include "node/host/identity/secret.h"
+#include "node/host/leases/check_targets.h"
 
 #include <algorithm>
 #include <optional>
@@ -16,11 +17,8 @@ namespace shoal::host {
 namespace {
 
 using catalog::Check;
-using catalog::Health;
 using std::chrono::milliseconds;
 
-constexpr std::chrono::seconds kTendEvery{1};
-constexpr std::chrono::seconds kShareEvery{3};  // looks at all that anybody has registered
 constexpr std::string_view kNodes = "node/";
 // So long after the last change nothing is left to take over: longer than another node waits.
 constexpr std::chrono::seconds kQuiet{60};
@@ -52,6 +50,17 @@ bool has_room_to_revoke(const agent::Agent& agent) {
     return bytes < kRevokedBytesMost;
 }
 
+// The newest record of a Eureka instance whose client comes from another node. Null: there is none.
+const catalog::Registration* last_word_on(const catalog::Registration& what,
+                                          const std::vector<catalog::Lease>& all) {
+    const catalog::Registration* out = nullptr;
+    for (const auto& lease : all) {
+        if (lease.what.eureka.empty() || !catalog::is_same_instance(lease.what, what)) continue;
+        if (out == nullptr || out->moves < lease.what.moves) out = &lease.what;
+    }
+    return out;
+}
+
 }  // namespace
 
 Leases::Leases(asio::io_context& loop, Node& node) : node_(node), checker_(loop), alarm_(loop) {
@@ -63,8 +72,10 @@ Result<std::string> Leases::take(catalog::Registration wish) {
     if (node_.member() == nullptr) return fail(Errc::Unavailable, "this node is in no cluster");
     if (wish.id.empty()) wish.id = wish.name;
     if (const auto good = validate(wish); !good) return fail(good.error());
+    if (const auto good = validate_targets(wish); !good) return fail(good.error());
     const auto& agent = node_.member()->agent();
-    if (is_name_of_job(agent, wish.name)) {
+    const auto jobs = jobs_named(agent, wish.name);
+    if (!jobs.empty() && !jobs.contains(wish.job)) {
         return fail(Errc::Conflict, "a job has the name '" + wish.name + "'; choose another");
     }
     const auto known = all_.find(wish.id);
@@ -74,19 +85,21 @@ Result<std::string> Leases::take(catalog::Registration wish) {
                                         std::to_string(kBytesMost / 1024) +
                                         " KiB of them; register with another node");
     }
+    const auto others = leases_in(agent, wish.id);
+    const auto* before = known == all_.end() ? nullptr : &known->second.what;
+    if (wish.check.kind == Check::Kind::None) wish.set_checks({}, {});
     // Clients register again whenever they are unsure: what is known of its health stays.
-    if (known != all_.end()) wish.maintenance = known->second.what.maintenance;
-    const bool same = known != all_.end() && known->second.what.checks() == wish.checks();
-    if (same) {
-        wish.health = known->second.what.health;
-        wish.output = known->second.what.output;
-        wish.since = known->second.what.since;
-    } else {
-        if (wish.check.kind == Check::Kind::None) wish.health = Health::Passing;
-        wish.since = node_.clock().wall();
+    if (before != nullptr) keep_results(wish, *before);
+    const bool same = before != nullptr && before->health == wish.health;
+    wish.since = same ? before->since : node_.clock().wall();
+    const auto* last = before != nullptr ? before : last_word_on(wish, others);
+    if (last != nullptr && wish.reason.empty()) {
+        wish.maintenance = last->maintenance;
+        wish.reason = last->reason;
     }
-    wish.moves = catalog::moves_of(agent.self(), leases_in(agent, wish.id), wish);
-    if (known == all_.end() || known->second.what != wish) keep(wish);
+    wish.moves = catalog::moves_of(agent.self(), others, wish);
+    wish.is_complete = true;
+    if (before == nullptr || *before != wish) keep(wish);
     return wish.id;
 }
 
@@ -109,28 +122,18 @@ void Leases::keep(catalog::Registration what) {
     for (Probe& probe : lease.probes) {
         probe.next = probe.is_looked_at() ? now : now + probe.every();
     }
-    lease.bytes = catalog::encode_registration(lease.what).size();
     publish(lease);
     all_.insert_or_assign(id, std::move(lease));
 }
 
-bool Leases::hear(const std::string& id, Health health, const std::string& output,
-                  std::size_t check) {
-    resume();
-    const auto found = all_.find(id);
-    if (found == all_.end() || check >= found->second.probes.size()) return false;
-    Probe& probe = found->second.probes[check];
-    probe.next = std::chrono::steady_clock::now() + probe.every();
-    judge(found->second, check, {health, output});
-    return true;
-}
-
-bool Leases::set_maintenance(const std::string& id, bool on) {
+bool Leases::set_maintenance(const std::string& id, bool on, const std::string& reason) {
     resume();
     const auto found = all_.find(id);
     if (found == all_.end()) return false;
     auto& what = found->second.what;
-    if (std::exchange(what.maintenance, on) == on) return true;
+    if (what.maintenance == on && what.reason == reason) return true;
+    what.maintenance = on;
+    what.reason = reason;
     publish(found->second);
     return true;
 }
@@ -139,34 +142,61 @@ bool Leases::drop(const std::string& id) {
     resume();
     const auto gone = all_.extract(id);
     if (!gone) return false;
-    auto* member = node_.member();
-    if (member == nullptr) return true;
-    const auto& agent = member->agent();
-    agent::HostFacts told{{{key_of(id), std::nullopt}}};
-    for (const auto& one : catalog::revocations_for(agent.placement().view(),
-                                                    service_facts(agent, id), gone.mapped().what)) {
-        if (!has_room_to_revoke(agent)) break;
-        told.facts.push_back(
-            {key_of(catalog::name_of(one)), Blob{catalog::encode_revocation(one)}});
-    }
-    member->publish(std::move(told));
+    if (node_.member() == nullptr) return true;
+    revoke(gone.mapped().what);
+    node_.member()->publish({{{key_of(id), std::nullopt}}});
     return true;
 }
 
-const catalog::Registration* Leases::find(const std::string& id) const {
+bool Leases::revoke(const catalog::Registration& ended) {
+    auto& member = *node_.member();
+    const auto& agent = member.agent();
+    for (const auto& one : catalog::revocations_for(agent.placement().view(),
+                                                    service_facts(agent, ended.id), ended)) {
+        if (!has_room_to_revoke(agent)) return false;
+        member.publish({{{key_of(catalog::name_of(one)), Blob{catalog::encode_revocation(one)}}}});
+    }
+    return true;
+}
+
+const catalog::Registration* Leases::find(const std::string& id) {
+    resume();
     const auto found = all_.find(id);
     return found == all_.end() ? nullptr : &found->second.what;
 }
 
-std::optional<Leases::CheckOf> Leases::with_check(const std::string& name) const {
-    if (name.empty()) return std::nullopt;
+std::vector<const catalog::Registration*> Leases::with_client_id(const std::string& id) {
+    resume();
+    const auto prefix = catalog::portable_prefix(id);
+    std::vector<const catalog::Registration*> out;
+    for (auto at = all_.lower_bound(prefix); at != all_.end() && at->first.starts_with(prefix);
+         ++at) {
+        if (at->second.what.client_id() == id) out.push_back(&at->second.what);
+    }
+    return out;
+}
+
+std::vector<catalog::Lease> Leases::elsewhere(const std::string& client_id) const {
+    const auto& agent = node_.member()->agent();
+    const auto& view = agent.placement().view();
+    const auto all =
+        catalog::leases_in_force(view, service_facts(agent, catalog::portable_prefix(client_id)));
+    std::vector<catalog::Lease> out;
+    for (const auto* lease : catalog::current(view, all)) {
+        if (lease->node != view.self && lease->what.client_id() == client_id) out.push_back(*lease);
+    }
+    return out;
+}
+
+std::vector<Leases::CheckOf> Leases::with_check(const std::string& check_id) {
+    resume();
+    std::vector<CheckOf> out;
     for (const auto& [id, lease] : all_) {
         for (std::size_t i = 0; i < lease.probes.size(); ++i) {
-            const auto& check = lease.probes[i].check;
-            if (check.kind == Check::Kind::Ttl && check.target == name) return CheckOf{id, i};
+            if (lease.what.check_id(i) == check_id) out.push_back({id, i});
         }
     }
-    return std::nullopt;
+    return out;
 }
 
 // What stands in this node's log since an earlier start is its own still.
@@ -213,80 +243,43 @@ void Leases::share() {
     const auto facts = service_facts(member->agent());
     const auto all = catalog::leases_in_force(view, facts);
     for (const auto& id : catalog::taken_over(view, all)) {
-        drop(id);
+        give_up(id, all);
     }
     if (!settled) return;
     for (const auto& one : catalog::spent_revocations(node_.clock().now(), view, facts)) {
         node_.member()->publish({{{key_of(catalog::name_of(one)), std::nullopt}}});
     }
     for (auto& what : catalog::orphans(node_.clock().now(), view, all)) {
-        if (!all_.contains(what.id) && has_room(what)) keep(std::move(what));
+        if (all_.contains(what.id) || !has_room(what) || checks_loopback(what)) continue;
+        forbid_loopback(what);
+        keep(std::move(what));
     }
 }
 
-void Leases::tend() {
-    resume();
-    const auto now = std::chrono::steady_clock::now();
-    if (now >= next_share_) {
-        share();
-        next_share_ = now + kShareEvery;
+// Takes the service back instead, if an older node has gone on with only a part of it.
+void Leases::give_up(const std::string& id, const std::vector<catalog::Lease>& all) {
+    const auto* own = find(id);
+    if (own == nullptr) return;
+    const auto self = node_.member()->agent().self();
+    const auto moves = catalog::moves_of(self, all, *own);
+    const auto is_reduced = [&](const catalog::Lease& other) {
+        return other.node != self && other.what.moves + 1 == moves &&
+               catalog::is_reduced_copy(other.what, *own);
+    };
+    if ((catalog::has_details(*own) || checks_loopback(*own)) &&
+        std::any_of(all.begin(), all.end(), is_reduced)) {
+        auto again = *own;
+        again.moves = moves;
+        return keep(std::move(again));
     }
-    std::vector<std::string> gone;
-    for (auto& [id, lease] : all_) {
-        for (std::size_t check = 0; check < lease.probes.size(); ++check) {
-            tend(lease, check, now);
-        }
-        const bool is_ill = lease.what.health == Health::Critical;
-        if (is_ill && now - lease.ill_since > patience_of(lease.probes)) gone.push_back(id);
-    }
-    for (const auto& id : gone) {
-        drop(id);
-    }
-    alarm_.set_in(kTendEvery, [this] { tend(); });
+    drop(id);
 }
 
-void Leases::tend(Lease& lease, std::size_t check, Time now) {
-    Probe& probe = lease.probes[check];
-    if (probe.check.kind == Check::Kind::None || probe.next > now || probe.asking) return;
-    if (!probe.is_looked_at()) {
-        if (probe.found.health != Health::Critical) {
-            judge(lease, check, {Health::Critical, "it has not said for too long that it is well"});
-        }
-        return;
-    }
-    probe.asking = checker_.look(
-        probe.check, [this, id = lease.what.id, check, asked = probe.check](Finding finding) {
-            const auto found = all_.find(id);
-            if (found == all_.end()) return;
-            // It may have been registered anew meanwhile.
-            auto& probes = found->second.probes;
-            if (check >= probes.size() || probes[check].check != asked) return;
-            probes[check].asking = false;
-            judge(found->second, check, std::move(finding));
-        });
-    if (probe.asking) probe.next = now + probe.every();
-}
-
-// Others hear of changes alone, and once why it is ill from the beginning.
-void Leases::judge(Lease& lease, std::size_t check, Finding finding) {
-    lease.probes[check].found = std::move(finding);
-    const auto& [health, output] = worst_of(lease.probes);
-    auto& what = lease.what;
-    const bool is_first_word = what.output.empty() && !output.empty();
-    if (what.health == health && !is_first_word) return;
-    if (what.health != health && health == Health::Critical) {
-        lease.ill_since = std::chrono::steady_clock::now();
-    }
-    what.health = health;
-    what.output = output.substr(0, catalog::kOutputMax);
-    what.since = node_.clock().wall();
-    publish(lease);
-}
-
-void Leases::publish(const Lease& lease) {
+void Leases::publish(Lease& lease) {
+    auto bytes = catalog::encode_registration(lease.what);
+    lease.bytes = bytes.size();
     auto* member = node_.member();
-    if (member == nullptr) return;
-    member->publish({{{key_of(lease.what.id), Blob{catalog::encode_registration(lease.what)}}}});
+    if (member != nullptr) member->publish({{{key_of(lease.what.id), Blob{std::move(bytes)}}}});
 }
 
 }  // namespace shoal::host

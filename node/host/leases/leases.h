@@ -2,7 +2,7 @@
 // in its log how they are, and forgets those that were ill for too long.
 #pragma once
 
-#include "node/catalog/registration.h"
+#include "node/catalog/leases.h"
 #include "node/host/alarm.h"
 #include "node/host/daemon/node.h"
 #include "node/host/leases/checker.h"
@@ -13,7 +13,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -28,7 +27,8 @@ public:
     // `node` must outlive it.
     Leases(asio::io_context& loop, Node& node);
 
-    // Registers a service, or changes one, and returns its id. Malformed: says what is wrong;
+    // Registers a service, or changes one, and returns its id. Checks that stay the same keep their
+    // results, and so does maintenance unless `wish` has a reason. Malformed: says what is wrong;
     // Conflict: a job has the name; TooLarge: there are too many; Unavailable: this node is in no
     // cluster.
     [[nodiscard]] Result<std::string> take(catalog::Registration wish);
@@ -39,20 +39,30 @@ public:
               std::size_t check = 0);
 
     // Takes it out of service without forgetting it, or back in. False: nobody registered it here.
-    bool set_maintenance(const std::string& id, bool on);
+    bool set_maintenance(const std::string& id, bool on, const std::string& reason = "");
 
     // False: nobody had registered it here.
     bool drop(const std::string& id);
 
-    [[nodiscard]] const catalog::Registration* find(const std::string& id) const;
+    // Ends a service that a silent node holds, for as long as that node is silent. False: there is
+    // no room for that in this node's log.
+    bool revoke(const catalog::Registration& ended);
+
+    [[nodiscard]] const catalog::Registration* find(const std::string& id);
+
+    // What was registered with this node under an ID as its client sent it, in any service.
+    [[nodiscard]] std::vector<const catalog::Registration*> with_client_id(const std::string& id);
+
+    // The same for the other nodes.
+    [[nodiscard]] std::vector<catalog::Lease> elsewhere(const std::string& client_id) const;
 
     struct CheckOf {
         std::string id{};
         std::size_t check = 0;
     };
 
-    // The word of health that its client calls so.
-    [[nodiscard]] std::optional<CheckOf> with_check(const std::string& name) const;
+    // The checks with this ID. Clients may give the same one to checks of several services.
+    [[nodiscard]] std::vector<CheckOf> with_check(const std::string& check_id);
 
 private:
     using Time = std::chrono::steady_clock::time_point;
@@ -62,6 +72,7 @@ private:
         std::vector<Probe> probes{};
         Time ill_since{};  // critical without a break
         std::size_t bytes = 0;
+        Time outputs_paid{};  // limits how often new output alone is published
     };
 
     void tend();
@@ -69,9 +80,10 @@ private:
     void keep(catalog::Registration what);
     [[nodiscard]] bool has_room(const catalog::Registration& what) const;
     void share();
+    void give_up(const std::string& id, const std::vector<catalog::Lease>& all);
     void resume();
     void judge(Lease& lease, std::size_t check, Finding finding);
-    void publish(const Lease& lease);
+    void publish(Lease& lease);
 
     Node& node_;
     Checker checker_;

@@ -4,21 +4,21 @@
 #include "node/catalog/registration.h"
 
 #include <chrono>
+#include <cstdint>
 #include <string>
 #include <vector>
 
 namespace shoal::host {
 
-struct Finding {
-    catalog::Health health = catalog::Health::Critical;
-    std::string output{};
-};
+using Finding = catalog::CheckResult;
 
 struct Probe {
     catalog::Check check{};
     Finding found{};
     std::chrono::steady_clock::time_point next{};  // the next look; or when its own word is missed
     bool asking = false;                           // a look is under way
+    std::uint32_t successes = 0;                   // in a row
+    std::uint32_t failures = 0;                    // in a row
 
     [[nodiscard]] bool is_looked_at() const {
         return check.kind == catalog::Check::Kind::Http || check.kind == catalog::Check::Kind::Tcp;
@@ -29,11 +29,14 @@ struct Probe {
     }
 };
 
-// One for each check, at least one. Until they know better, all say what the registration does.
+// One for each check, at least one. Until they know better, they say what the registration does.
 [[nodiscard]] std::vector<Probe> probes_of(const catalog::Registration& what);
 
-// A service is as well as the worst of its checks finds it.
-[[nodiscard]] const Finding& worst_of(const std::vector<Probe>& probes);
+// Takes a new result. The health changes once the check's number of results in a row is reached.
+void record(Probe& probe, Finding finding);
+
+// Gives each check of `wish` that `known` has as well the result that it has there.
+void keep_results(catalog::Registration& wish, const catalog::Registration& known);
 
 // For how long the service may be critical until it is forgotten.
 [[nodiscard]] std::chrono::milliseconds patience_of(const std::vector<Probe>& probes);
