@@ -1,21 +1,18 @@
 // `shoal cp FROM TO`: files into a container and out of one.
 //
 // tar packs on one side and unpacks on the other; what connects them is a command in the container,
-// as with `shoal exec`. So it needs a tar in the image, and none of the node's files.
+// as with `shoal exec`. So it needs tar and sh in the image, and none of the node's files.
 #include "cli/copy.h"
 
-#include "cli/build_tool.h"
 #include "cli/commands.h"
+#include "cli/copy_files.h"
+#include "cli/copy_remote.h"
 #include "cli/exec_call.h"
-#include "cli/exec_talk.h"
 #include "cli/text.h"
 
 #include <fmt/format.h>
 
-#include <array>
 #include <csignal>
-#include <cstdio>
-#include <cstdlib>
 #include <filesystem>
 #include <memory>
 #include <string_view>
@@ -27,53 +24,9 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr int kNoProgram = 127;
-
-// tar on this machine, with one end of its pipe.
-class OwnTar {
-public:
-    OwnTar(const std::vector<std::string>& words, const char* mode)
-        : pipe_(::popen(("exec " + shell_line(words)).c_str(), mode)) {}
-
-    ~OwnTar() { (void)finish(); }
-
-    OwnTar(const OwnTar&) = delete;
-    OwnTar& operator=(const OwnTar&) = delete;
-
-    [[nodiscard]] int descriptor() const { return pipe_ == nullptr ? -1 : ::fileno(pipe_); }
-
-    // False: it failed, and has said why.
-    bool finish() {
-        if (pipe_ != nullptr) worked_ = ::pclose(std::exchange(pipe_, nullptr)) == 0;
-        return worked_;
-    }
-
-private:
-    std::FILE* pipe_;
-    bool worked_ = false;
-};
-
-// A folder beside the place that something gets, so that it can be moved there in one step.
-class Waypoint {
-public:
-    explicit Waypoint(const fs::path& target) {
-        auto name = (target.parent_path() / ".shoal-cp-XXXXXX").string();
-        if (::mkdtemp(name.data()) != nullptr) path_ = name;
-    }
-
-    ~Waypoint() {
-        std::error_code ignored;
-        if (!path_.empty()) fs::remove_all(path_, ignored);
-    }
-
-    Waypoint(const Waypoint&) = delete;
-    Waypoint& operator=(const Waypoint&) = delete;
-
-    [[nodiscard]] const fs::path& path() const { return path_; }
-
-private:
-    fs::path path_{};
-};
+std::string shown_end(const CopyEnd& end) {
+    return end.replica.empty() ? end.path : end.replica + ":" + end.path;
+}
 
 class Copy {
 public:
@@ -81,115 +34,215 @@ public:
         : context_(context),
           from_(std::move(from)),
           to_(std::move(to)),
-          wanted_(fmt::format("copy {} to {}", shown(from_), shown(to_))) {}
+          shell_{.context = context,
+                 .wanted = fmt::format("copy {} to {}", shown_end(from_), shown_end(to_)),
+                 .user = "0"} {}
 
     Outcome<Exit> run() {
         const bool leaves = !from_.replica.empty();
-        if (leaves != to_.replica.empty() || from_.path.empty() || to_.path.empty()) {
-            return failed({Exit::Usage, wanted_, "one of the two is in a container, and one here",
-                           "shoal cp web:/etc/hosts . or shoal cp ./site web:/srv"});
-        }
-        auto replica = replica_to_ask(context_, leaves ? from_.replica : to_.replica, wanted_);
+        if (auto usable = check_ends(leaves); !usable) return failed(usable.error());
+        auto replica = replica_to_ask(context_, (leaves ? from_ : to_).replica, shell_.wanted);
         if (!replica) return failed(replica.error());
-        replica_ = std::move(*replica);
+        shell_.replica = std::move(*replica);
         // Whoever is at the other end may end first, and says why.
         (void)std::signal(SIGPIPE, SIG_IGN);
-        return leaves ? fetch() : bring();
+        const auto as_root = leaves ? copy_out() : copy_in();
+        if (as_root) return Exit::Ok;
+        // Without capabilities, root may do less than the user that the container runs as.
+        const bool denied = as_root.error().happened.find("Permission denied") != std::string::npos;
+        if (!denied && !may_be_hidden_) return failed(as_root.error());
+        shell_.user.clear();
+        const auto as_user = leaves ? copy_out() : copy_in();
+        if (as_user) return Exit::Ok;
+        return failed(denied ? as_root.error() : as_user.error());
     }
 
 private:
-    static std::string shown(const CopyEnd& end) {
-        return end.replica.empty() ? end.path : end.replica + ":" + end.path;
+    [[nodiscard]] tl::unexpected<Failure> refuse(std::string why, std::string hint = {},
+                                                 Exit exit = Exit::Failed) const {
+        return failed({exit, shell_.wanted, std::move(why), std::move(hint)});
     }
 
-    // The user of `cp` has not asked for a command, so a broken connection is about the files.
-    [[nodiscard]] Failure for_copying(Failure failure) const {
-        if (failure != exec_connection_broke()) return failure;
-        failure.wanted = wanted_;
-        failure.hint = "the same again; the copy may be incomplete";
-        return failure;
-    }
-
-    // The status of a command there.
-    Outcome<int> ask(const std::vector<std::string>& command, int in, int out, int err) {
-        const HeldSignals signals;
-        Json body{{"command", command}, {"user", "0"}};
-        if (in >= 0) body["input"] = true;
-        const auto line = call_in(context_, replica_, wanted_, std::move(body));
-        if (!line) return failed(for_copying(line.error()));
-        const auto ended =
-            talk(line->socket, line->first,
-                 {.in = in, .out = out, .err = err, .signals = signals.descriptor()});
-        if (!ended) return failed(for_copying(ended.error()));
-        return static_cast<int>(*ended);
-    }
-
-    Outcome<Exit> judge(const Outcome<int>& status, bool own_worked) {
-        if (!status) return failed(status.error());
-        if (*status == kNoProgram) {
-            return failed({Exit::Failed, wanted_, "its image has no 'tar'",
-                           "shoal exec web cat FILE, or a volume"});
+    [[nodiscard]] Outcome<void> check_ends(bool leaves) const {
+        if (leaves != to_.replica.empty() || from_.path.empty() || to_.path.empty()) {
+            return refuse("one of the two is in a container, and one here",
+                          "shoal cp web:/etc/hosts . or shoal cp ./site web:/srv", Exit::Usage);
         }
-        if (*status == 0 && own_worked) return Exit::Ok;
-        return failed({Exit::Failed, wanted_, "tar failed, as it says above", {}});
+        if (!leaves && from_.path == "-") {
+            return refuse("cp does not read an archive from standard input",
+                          "shoal exec -i " + to_.replica + " tar -xf - -C FOLDER", Exit::Usage);
+        }
+        if (leaves && (to_.path.starts_with("/dev/std") || to_.path.starts_with("/dev/fd/"))) {
+            return refuse("cp does not write a file to a stream",
+                          "shoal exec " + from_.replica + " cat " + from_.path, Exit::Usage);
+        }
+        if (leaves && to_.path == "-" && context_.world.out_is_terminal) {
+            return refuse("'-' writes a tar archive, and standard output is a terminal",
+                          "the same with | tar -tv, or > FILE.tar", Exit::Usage);
+        }
+        return {};
     }
 
-    Outcome<Exit> fetch() {
-        const auto packed = packed_path(from_.path);
-        const fs::path target{to_.path};
-        if (fs::is_directory(target)) return judge_fetched(packed, target);
-        const Waypoint waypoint{fs::absolute(target)};
-        if (waypoint.path().empty()) {
-            return failed({Exit::Failed, wanted_, "cannot write beside " + to_.path, {}});
+    [[nodiscard]] Outcome<void> both_tars(Outcome<void> remote, LocalTar& local) const {
+        const bool worked = local.finish();
+        if (!remote) return remote;
+        const auto said = trimmed(local.errors());
+        if (!worked) return refuse("tar failed on this machine\n" + said);
+        if (!said.empty()) warn(context_, said);
+        return {};
+    }
+
+    // ---- out of the container
+
+    Outcome<void> copy_out() {
+        const auto named = packed_path(from_.path);
+        // With a '/' at its end, a link means the folder that it leads to.
+        const auto packed = from_.path.ends_with('/') ? PackedPath{from_.path, "."} : named;
+        const std::vector<std::string> pack{"tar",         "-cf", "-",        "-C",
+                                            packed.folder, "--",  packed.name};
+        if (to_.path == "-") {
+            // The archive is kept until it is whole, because the first attempt may fail halfway.
+            const ScratchFile archive;
+            auto packed_all = shell_.run(pack, -1, archive.descriptor());
+            if (packed_all) archive.copy_to(context_.world.out);
+            return packed_all;
         }
-        auto fetched = judge_fetched(packed, waypoint.path());
-        if (!fetched) return fetched;
         std::error_code error;
-        const bool all = packed.name == ".";
-        fs::rename(all ? waypoint.path() : waypoint.path() / packed.name, target, error);
-        if (error) return failed({Exit::Failed, wanted_, error.message(), {}});
-        return Exit::Ok;
-    }
-
-    // Only what was asked for is unpacked, whatever the container sends.
-    Outcome<Exit> judge_fetched(const PackedPath& packed, const fs::path& into) {
-        OwnTar tar{{"tar", "-xf", "-", "--no-same-owner", "-C", into.string(), "--", packed.name},
-                   "w"};
-        const auto status = ask({"tar", "-cf", "-", "-C", packed.folder, "--", packed.name}, -1,
-                                tar.descriptor(), STDERR_FILENO);
-        return judge(status, tar.finish());
-    }
-
-    Outcome<Exit> bring() {
-        std::error_code error;
-        if (!fs::exists(from_.path, error)) {
-            return failed({Exit::Failed, wanted_, "there is no " + from_.path + " here", {}});
+        const bool into_folder = fs::is_directory(to_.path, error);
+        const auto place = into_folder ? PackedPath{to_.path, named.name} : packed_path(to_.path);
+        const StagingFolder staging{place.folder};
+        const auto unpacked = staging.path() / "content";
+        if (staging.path().empty() || !fs::create_directory(unpacked, error)) {
+            return refuse("cannot write to the folder " + place.folder);
         }
-        const auto packed = packed_path(fs::absolute(from_.path).string());
-        auto target = packed_path(to_.path);
-        auto into = to_.path;
-        std::vector<std::string> pack{"tar",       "-cf",       "-",
-                                      "--owner=0", "--group=0", "--numeric-owner"};
-        if (!to_.path.ends_with('/')) {
-            const auto is_folder = ask({"test", "-d", to_.path}, -1, STDOUT_FILENO, STDERR_FILENO);
-            if (!is_folder) return failed(is_folder.error());
-            if (*is_folder != 0) {
-                into = target.folder;
-                pack.push_back(renaming(packed.name, target.name));
+        // Only what was asked for is unpacked, whatever the container sends.
+        LocalTar tar{
+            {"tar", "-xf", "-", "--no-same-owner", "-C", unpacked.string(), "--", packed.name},
+            "w"};
+        if (auto done = both_tars(shell_.run(pack, -1, tar.descriptor()), tar); !done) return done;
+        const auto copy = packed.name == "." ? unpacked : unpacked / packed.name;
+        const bool is_folder = fs::is_directory(fs::symlink_status(copy, error));
+        if (!into_folder && !is_folder && to_.path.ends_with('/')) {
+            return refuse("there is no folder " + to_.path + " here");
+        }
+        const auto moved = move_into_place(copy, fs::path{place.folder} / place.name);
+        if (!moved) return refuse(moved.error().detail);
+        return {};
+    }
+
+    // ---- into the container
+
+    Outcome<void> copy_in() {
+        std::error_code error;
+        const auto status = fs::symlink_status(from_.path, error);
+        if (!fs::exists(status)) return refuse("there is no " + from_.path + " here");
+        const bool is_folder = fs::is_directory(status);
+        const auto name = packed_path(from_.path).name;
+        const auto target = packed_path(to_.path);
+        const auto kinds =
+            shell_.kinds_of({to_.path, target.folder, target.folder + "/" + target.name});
+        if (!kinds) return failed(kinds.error());
+        const auto source = is_folder ? packed_path(fs::canonical(from_.path, error).string())
+                                      : packed_path(from_.path);
+        if (error) return refuse(from_.path + ": " + error.message());
+        if (kinds->at(0) == PathKind::Folder) {
+            if (name == ".") return merge_into(from_.path, to_.path);
+            const auto inside = to_.path + "/" + name;
+            const auto kind = shell_.kinds_of({inside});
+            if (!kind) return failed(kind.error());
+            if (auto fits = check_kind(is_folder, kind->front(), inside); !fits) return fits;
+            if (kind->front() == PathKind::Folder) return merge_into(from_.path, inside);
+            return send(source.folder, {source.name}, to_.path, renaming(source.name, name));
+        }
+        if (auto fits = check_kind(is_folder, kinds->at(2), to_.path); !fits) return fits;
+        const bool wants_folder = !is_folder && (to_.path.ends_with('/') || target.name == ".");
+        if (wants_folder || kinds->at(1) != PathKind::Folder) {
+            may_be_hidden_ = true;
+            return refuse("there is no folder " + (wants_folder ? to_.path : target.folder) +
+                          " in the container");
+        }
+        return send(source.folder, {source.name}, target.folder,
+                    renaming(source.name, target.name));
+    }
+
+    [[nodiscard]] Outcome<void> check_kind(bool is_folder, PathKind there,
+                                           const std::string& path) const {
+        if (there == PathKind::Missing || is_folder == (there == PathKind::Folder)) return {};
+        return refuse(path + (is_folder ? " is not a folder" : " is a folder") +
+                      " in the container");
+    }
+
+    // tar gives a folder the owner and mode of its entry, so folders that exist in the container
+    // get no entry. The tree is compared one level at a time.
+    Outcome<void> merge_into(const fs::path& source, const std::string& target) {
+        std::vector<std::string> entries;
+        for (std::vector<fs::path> existing{"."}; !existing.empty();) {
+            const auto level = entries_of(source, std::exchange(existing, {}));
+            if (!level) return failed(level.error());
+            std::vector<std::string> paths;
+            for (const auto& entry : *level) {
+                paths.push_back(target + entry.string().substr(1));
+            }
+            const auto kinds = shell_.kinds_of(paths);
+            if (!kinds) return failed(kinds.error());
+            for (std::size_t i = 0; i < paths.size(); ++i) {
+                std::error_code error;
+                const auto& entry = level->at(i);
+                const auto status = fs::symlink_status(source / entry, error);
+                const bool is_folder = fs::is_directory(status);
+                // A link to a folder looks like a folder there, and may be that of an earlier copy.
+                const auto kind = fs::is_symlink(status) ? PathKind::Missing : kinds->at(i);
+                if (auto fits = check_kind(is_folder, kind, paths[i]); !fits) return fits;
+                if (kind == PathKind::Folder) {
+                    existing.push_back(entry);
+                } else {
+                    entries.push_back(entry.string());
+                }
             }
         }
-        pack.insert(pack.end(), {"-C", packed.folder, "--", packed.name});
-        OwnTar tar{pack, "r"};
-        const auto status =
-            ask({"tar", "-xf", "-", "-C", into}, tar.descriptor(), STDOUT_FILENO, STDERR_FILENO);
-        return judge(status, tar.finish());
+        if (entries.empty()) return {};
+        return send(source.string(), entries, target, {});
+    }
+
+    // What is in `folders`. All paths are relative to `source`.
+    [[nodiscard]] Outcome<std::vector<fs::path>> entries_of(
+        const fs::path& source, const std::vector<fs::path>& folders) const {
+        std::vector<fs::path> out;
+        for (const auto& folder : folders) {
+            std::error_code error;
+            for (fs::directory_iterator at{source / folder, error}, end; !error && at != end;
+                 at.increment(error)) {
+                out.push_back(folder / at->path().filename());
+            }
+            if (error) return refuse((source / folder).string() + ": " + error.message());
+        }
+        return out;
+    }
+
+    Outcome<void> send(const std::string& folder, const std::vector<std::string>& entries,
+                       const std::string& into, const std::string& transform) {
+        const ScratchFile list;
+        for (const auto& entry : entries) {
+            const auto size = entry.size() + 1;  // with its NUL
+            if (::write(list.descriptor(), entry.c_str(), size) != static_cast<ssize_t>(size)) {
+                return refuse("cannot write a temporary file");
+            }
+        }
+        std::vector<std::string> pack{"tar",       "-cf",       "-",
+                                      "--owner=0", "--group=0", "--numeric-owner"};
+        if (!transform.empty()) pack.push_back(transform);
+        pack.insert(pack.end(), {"--no-unquote", "-C", folder, "--null", "-T",
+                                 fmt::format("/dev/fd/{}", list.descriptor())});
+        LocalTar tar{pack, "r"};
+        return both_tars(
+            shell_.run({"tar", "-xpf", "-", "-C", into}, tar.descriptor(), STDERR_FILENO), tar);
     }
 
     Context& context_;
     CopyEnd from_;
     CopyEnd to_;
-    std::string wanted_;
-    Json replica_{};
+    RemoteShell shell_;
+    bool may_be_hidden_ = false;  // A folder seemed to be missing, which root may be unable to see.
 };
 
 }  // namespace
@@ -224,8 +277,8 @@ std::string renaming(const std::string& from, const std::string& to) {
         const bool special = std::string_view{"\\&/"}.find(c) != std::string_view::npos;
         name += special ? std::string{'\\', c} : std::string{c};
     }
-    // Names alone: what links say stays as it is.
-    return "--transform=flags=r;s/^" + pattern + "/" + name + "/";
+    // Names and the targets of hard links change. What symbolic links say stays as it is.
+    return "--transform=flags=rh;s/^" + pattern + "/" + name + "/";
 }
 
 void add_copy_command(Program& program) {
@@ -242,7 +295,10 @@ void add_copy_command(Program& program) {
                         },
                         {.objects = Objects::Jobs});
     command.add_option("FROM", words->from, "a path here, or NAME[.N]:PATH").required();
-    command.add_option("TO", words->to, "the other of the two").required();
+    command
+        .add_option("TO", words->to,
+                    "the other of the two, or - for a tar archive on standard output")
+        .required();
 }
 
 }  // namespace shoal::cli

@@ -1,9 +1,10 @@
 #include "cli/duration.h"
 
+#include "node/api/values.h"
+
 #include <fmt/format.h>
 
 #include <array>
-#include <charconv>
 #include <cstdint>
 
 namespace shoal::cli {
@@ -21,22 +22,10 @@ constexpr std::array kUnits = {
 }  // namespace
 
 Result<std::chrono::milliseconds> parse_duration(std::string_view text) {
-    const auto bad = [&] {
-        return fail(Errc::Malformed,
-                    fmt::format("'{}' is not a duration; write 500ms, 3s, 2m or 1h", text));
-    };
-    double number = 0;
-    const auto* end = text.data() + text.size();
-    const auto [stop, error] = std::from_chars(text.data(), end, number, std::chars_format::fixed);
-    if (error != std::errc{}) return bad();
-    const std::string_view unit{stop, static_cast<std::size_t>(end - stop)};
-    for (const auto& known : kUnits) {
-        if (unit != known.name) continue;
-        const double ms = number * static_cast<double>(known.ms);
-        if (!(ms >= 1 && ms <= 365.0 * 86'400'000)) return bad();
-        return std::chrono::milliseconds{static_cast<std::int64_t>(ms)};
-    }
-    return bad();
+    const auto duration = api::parse_duration(text);
+    if (duration && duration->count() > 0) return *duration;
+    return fail(Errc::Malformed,
+                fmt::format("'{}' is not a duration; write 500ms, 3s, 2m or 1h30m", text));
 }
 
 std::string short_age(std::chrono::milliseconds age) {

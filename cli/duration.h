@@ -9,7 +9,7 @@
 
 namespace shoal::cli {
 
-// A whole or decimal number and a unit (ms, s, m, h, d); more than nothing, at most 365 days.
+// A duration (node/api/values.h) of at least one millisecond.
 [[nodiscard]] Result<std::chrono::milliseconds> parse_duration(std::string_view text);
 
 // One unit, rounded down, as a column of ages wants it: "350ms", "12s", "3m", "5h", "2d".

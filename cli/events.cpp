@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
-#include <iterator>
+#include <deque>
 #include <memory>
 
 namespace shoal::cli {
@@ -19,6 +19,7 @@ using std::chrono::milliseconds;
 constexpr milliseconds kEventsWait{20'000};
 constexpr milliseconds kGrace{10'000};
 constexpr milliseconds kRetryEvery{2'000};
+constexpr std::size_t kEventsRemembered = 3'000;  // An agent keeps 1000.
 
 Outcome<Answer> ask(Context& context, std::uint64_t since, bool wait) {
     Request request{.wanted = "read the events", .path = "/v1/events"};
@@ -28,14 +29,6 @@ Outcome<Answer> ask(Context& context, std::uint64_t since, bool wait) {
         request.timeout = kEventsWait + kGrace;
     }
     return context.client.call(request);
-}
-
-std::uint64_t last_of(const Json& answer, std::uint64_t since) {
-    for (const auto& event : items_at(answer, "events")) {
-        since = std::max(since, count_at(event, "sequence"));
-    }
-    // A restarted agent counts from the start; ours would never come again.
-    return count_at(answer, "next") < since ? 0 : since;
 }
 
 // One event as one line, so that followers can be read line by line in every format.
@@ -75,47 +68,78 @@ Outcome<View> events_view(Context& context) {
     return View{answer->body, texts_of(events, "subject"), context.printed(table), {}};
 }
 
-// Goes on when the node goes away and comes back, or another address answers.
-Outcome<Exit> follow(Context& context) {
-    std::uint64_t since = 0;
-    Json last_shown{};
-    bool begun = false;
-    for (;;) {
-        const auto answer = ask(context, since, begun);
-        if (!answer) {
-            if (!begun || answer.error().exit == Exit::Failed) return failed(answer.error());
-            print(answer.error(), context.world.err);
-            // An agent that has restarted counts from 1 again, and may be past our number already.
-            since = 0;
-            if (!context.world.pause(kRetryEvery)) return Exit::Ok;
-            continue;
+// Each agent numbers its own events, from 1 after each start, and any request may be answered by
+// another agent than the one before. So a number is trusted only while it names the same event.
+class EventFollower {
+public:
+    explicit EventFollower(Context& context) : context_(context) {}
+
+    Outcome<Exit> run() {
+        if (auto first = show_new(); !first) return failed(first.error());
+        // The node does the waiting; the pause is only a chance to stop.
+        for (bool lost = false; context_.world.pause(lost ? kRetryEvery : milliseconds{0});) {
+            const auto done = lost ? show_new() : wait_and_show();
+            lost = !done;
+            if (done) continue;
+            if (done.error().exit == Exit::Failed) return failed(done.error());
+            print(done.error(), context_.world.err);
         }
-        begun = true;
-        const auto& events = items_at(answer->body, "events");
-        const auto shown = std::find(events.begin(), events.end(), last_shown);
-        for (auto event = shown == events.end() ? events.begin() : std::next(shown);
-             event != events.end(); ++event) {
-            print_line(context, *event);
-            last_shown = *event;
-        }
-        context.world.out.flush();
-        since = last_of(answer->body, since);
-        // No waiting here, the node does that; only a chance to stop.
-        if (!context.world.pause(milliseconds{0})) return Exit::Ok;
+        return Exit::Ok;
     }
-}
+
+private:
+    Outcome<void> wait_and_show() {
+        const auto news = ask(context_, count_at(last_, "sequence"), true);
+        if (!news) return failed(news.error());
+        return show_new();
+    }
+
+    Outcome<void> show_new() {
+        const auto sequence = count_at(last_, "sequence");
+        auto answer = ask(context_, sequence == 0 ? 0 : sequence - 1, false);
+        if (answer && sequence > 0 && !begins_with_last(answer->body)) {
+            if (sequence > 1) answer = ask(context_, 0, false);
+            if (answer) {
+                warn(context_,
+                     "events may be missing: another node answers, the agent has "
+                     "restarted, or it has dropped events before they were read");
+                last_ = {};
+            }
+        }
+        if (!answer) return failed(answer.error());
+        for (const auto& event : items_at(answer->body, "events")) {
+            last_ = event;
+            if (std::find(shown_.begin(), shown_.end(), event) != shown_.end()) continue;
+            print_line(context_, event);
+            shown_.push_back(event);
+            if (shown_.size() > kEventsRemembered) shown_.pop_front();
+        }
+        context_.world.out.flush();
+        return {};
+    }
+
+    [[nodiscard]] bool begins_with_last(const Json& answer) const {
+        const auto& events = items_at(answer, "events");
+        return !events.empty() && events.front() == last_;
+    }
+
+    Context& context_;
+    Json last_{};
+    std::deque<Json> shown_{};  // so that a return to an earlier node repeats nothing
+};
 
 }  // namespace
 
 void add_events_command(Program& program) {
     auto following = std::make_shared<bool>(false);
-    auto command = program.command(program.root(), "events", "what happened lately on this node",
-                                   [following](Context& context) {
-                                       // Watching what happens is following it.
-                                       const bool on = *following || context.flags.watch;
-                                       return on ? follow(context) : show(context, events_view);
-                                   },
-                                   {.watch = true});
+    auto command =
+        program.command(program.root(), "events", "what happened lately on this node",
+                        [following](Context& context) {
+                            // Watching what happens is following it.
+                            const bool on = *following || context.flags.watch;
+                            return on ? EventFollower{context}.run() : show(context, events_view);
+                        },
+                        {.watch = true});
     command.add_flag("-f,--follow", *following, "go on with what happens next");
 }
 

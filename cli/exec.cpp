@@ -28,6 +28,7 @@ struct ExecWords {
     std::string directory{};
     bool input = false;
     bool terminal = false;
+    bool piped = false;
 };
 
 Failure misused(const ExecWords& words, std::string happened, std::string hint) {
@@ -109,13 +110,20 @@ void add_exec_command(Program& program) {
     auto words = std::make_shared<ExecWords>();
     auto command =
         program.command(program.root(), "exec", "run a command in a container that runs already",
-                        [words](Context& context) { return run_in_container(context, *words); },
+                        [words](Context& context) {
+                            // `docker compose exec -T` passes its standard input on.
+                            words->input = words->input || words->piped;
+                            return run_in_container(context, *words);
+                        },
                         {.tail = true, .objects = Objects::Jobs});
     command.add_option("NAME", words->name, "a job, or one replica: web, web.2, logs@b").required();
     // Named for the help alone: these words are cut off before (cli/tail.h).
     command.add_option("CMD", words->command, "the command and its arguments");
     command.add_flag("-i,--interactive", words->input, "it reads what is typed or piped in here");
-    command.add_flag("-t,--tty", words->terminal, "it gets a terminal; -it for a shell");
+    const auto terminal =
+        command.add_flag("-t,--tty", words->terminal, "it gets a terminal; -it for a shell");
+    command.add_flag("-T,--no-tty,--no-TTY", words->piped, "the same as -i, as in docker compose")
+        .not_with(terminal);
     command.add_option("-u,--user", words->user, "who runs it (default: as the container)")
         .type_name("USER[:GROUP]")
         .one_value();

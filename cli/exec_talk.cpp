@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <cstring>
 #include <optional>
 #include <poll.h>
 #include <string_view>
@@ -99,7 +100,7 @@ private:
         }
     }
 
-    static void write_out(int to, std::string_view bytes) {
+    void write_out(int to, std::string_view bytes) {
         while (!bytes.empty()) {
             const auto written = ::write(to, bytes.data(), bytes.size());
             if (written > 0) {
@@ -107,7 +108,10 @@ private:
             } else if (errno == EAGAIN) {
                 wait_until_ready(to, POLLOUT);
             } else if (errno != EINTR) {
-                return;  // As with a full disk; the command goes on.
+                // A reader that has gone says why itself.
+                if (errno == EPIPE) return;
+                end_ = failed({Exit::Failed, "write the output", std::strerror(errno), {}});
+                return;
             }
         }
     }

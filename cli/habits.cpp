@@ -11,6 +11,10 @@ constexpr std::string_view kLoad = "docker save web:1 | shoal image load -";
 constexpr std::string_view kImagesAreMade = "images are made elsewhere, and pulled or loaded";
 constexpr std::string_view kStop = "shoal stop web (the job stays), shoal rm web (it goes)";
 constexpr std::string_view kJobs = "shoal ls (jobs), shoal ps (their replicas)";
+constexpr std::string_view kLeaves = "a node that leaves hands its jobs over";
+constexpr std::string_view kLeave = "shoal leave, on that node";
+constexpr std::string_view kForget =
+    "shoal leave, on that node; if it is gone for good: shoal node forget NAME";
 
 constexpr std::array kHabits = {
     Habit{"apply", {}, "shoal up FILE (of Compose), shoal job apply FILE (of JSON)"},
@@ -25,7 +29,7 @@ constexpr std::array kHabits = {
     Habit{"delete", {}, "shoal rm web"},
     Habit{"deploy", {}, "shoal up FILE"},
     Habit{"describe", {}, "shoal inspect web, shoal explain web, shoal node inspect NAME"},
-    Habit{"drain", "a node that leaves hands its jobs over", "shoal leave, on that node"},
+    Habit{"drain", kLeaves, kLeave},
     Habit{"get", {}, "shoal ls, shoal ps, shoal node ls, shoal inspect web"},
     Habit{"images", {}, "shoal image ls"},
     Habit{"import", {}, "shoal image load FILE"},
@@ -53,6 +57,37 @@ constexpr std::array kHabits = {
     Habit{"unpause", {}, "shoal start web"},
     Habit{"update", {}, "shoal up FILE, shoal scale web=3"},
     Habit{"wait", "run, up and scale wait by themselves", "shoal run --rm IMAGE CMD (to its end)"},
+
+    Habit{"container prune", {}, "shoal rm web"},
+    Habit{"image build", kImagesAreMade, kLoad},
+    Habit{"image list", {}, "shoal image ls"},
+    Habit{"image pull", {}, "shoal pull IMAGE"},
+    Habit{"job list", {}, kJobs},
+    Habit{"job logs", {}, "shoal logs web"},
+    Habit{"job restart", {}, "shoal restart web"},
+    Habit{"job run", {}, "shoal job apply FILE (of JSON), shoal run IMAGE"},
+    Habit{"job status", {}, "shoal ps web, shoal ls"},
+    Habit{"job stop", {}, kStop},
+    Habit{"node drain", kLeaves, kLeave},
+    Habit{"node list", {}, "shoal node ls"},
+    Habit{"node ps", {}, "shoal node inspect NAME"},
+    Habit{"node remove", {}, kForget},
+    Habit{"node rm", {}, kForget},
+    Habit{"node status", {}, "shoal node ls, shoal node inspect NAME"},
+    Habit{"node update", "labels are settings of a node's agent",
+          "shoal agent --label KEY=VALUE; to drain: shoal leave"},
+    Habit{"service create", {}, "shoal run --name web IMAGE"},
+    Habit{"service logs", {}, "shoal logs web"},
+    Habit{"service ps", {}, "shoal ps web"},
+    Habit{"service rm", {}, "shoal rm web (a job), shoal service deregister ID"},
+    Habit{"service scale", {}, "shoal scale web=3"},
+    Habit{"service update", {}, "shoal up FILE, shoal scale web=3"},
+    Habit{"system df", {}, "shoal image ls, shoal volume ls"},
+    Habit{"system prune", {}, "shoal image prune"},
+    Habit{"volume create", "a volume is made when it is first used",
+          "shoal run -v data:/data IMAGE"},
+    Habit{"volume list", {}, "shoal volume ls"},
+    Habit{"volume prune", {}, "shoal volume ls, then shoal volume rm NAME"},
 };
 
 constexpr std::string_view kNobodyThere = "nobody sits at the terminal of a job";

@@ -1,7 +1,7 @@
 #include "cli/human.h"
 
 #include "cli/duration.h"
-#include "cli/text.h"
+#include "node/api/values.h"
 
 #include <fmt/format.h>
 
@@ -9,16 +9,6 @@
 #include <chrono>
 
 namespace shoal::cli {
-namespace {
-
-// The digits of `text` from `at` on, `count` of them.
-std::optional<int> digits(std::string_view text, std::size_t at, std::size_t count) {
-    const auto number = parse_number(text.substr(at, count));
-    if (!number) return std::nullopt;
-    return static_cast<int>(*number);
-}
-
-}  // namespace
 
 std::string human_size(std::uint64_t bytes) {
     if (bytes < 1024) return fmt::format("{} B", bytes);
@@ -41,28 +31,8 @@ std::string counted(std::uint64_t count, std::string_view noun) {
     return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
 }
 
-std::optional<WallTime> parse_time(std::string_view text) {
-    constexpr std::string_view kForm = "dddd-dd-ddTdd:dd:dd.dddZ";
-    if (text.size() != kForm.size()) return std::nullopt;
-    for (std::size_t i = 0; i < kForm.size(); ++i) {
-        const bool digit = text[i] >= '0' && text[i] <= '9';
-        if (kForm[i] == 'd' ? !digit : text[i] != kForm[i]) return std::nullopt;
-    }
-    const auto at = [&](std::size_t from, std::size_t count) {
-        return digits(text, from, count).value_or(0);
-    };
-    const std::chrono::year_month_day date{std::chrono::year{at(0, 4)},
-                                           std::chrono::month{static_cast<unsigned>(at(5, 2))},
-                                           std::chrono::day{static_cast<unsigned>(at(8, 2))}};
-    if (!date.ok()) return std::nullopt;
-    const auto time = std::chrono::sys_days{date} + std::chrono::hours{at(11, 2)} +
-                      std::chrono::minutes{at(14, 2)} + std::chrono::seconds{at(17, 2)} +
-                      std::chrono::milliseconds{at(20, 3)};
-    return WallTime{time.time_since_epoch().count()};
-}
-
 std::string age_of(std::string_view time, WallTime now) {
-    const auto then = parse_time(time);
+    const auto then = api::parse_time(time);
     return then ? short_age(std::chrono::milliseconds{now.ms - then->ms}) : "-";
 }
 

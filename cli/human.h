@@ -4,7 +4,6 @@
 #include "node/base/time.h"
 
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <string_view>
 
@@ -19,10 +18,7 @@ namespace shoal::cli {
 // "1 node", "3 nodes".
 [[nodiscard]] std::string counted(std::uint64_t count, std::string_view noun);
 
-// "2026-01-31T10:00:00.000Z"; nothing if it is not of that form.
-[[nodiscard]] std::optional<WallTime> parse_time(std::string_view text);
-
-// How long ago that was, "-" if it is no time.
+// How long ago a time of the API was, "-" if it is no time.
 [[nodiscard]] std::string age_of(std::string_view time, WallTime now);
 
 // "web:1@sha256:ab12..." is "web:1" to a person; the digest alone is cut to 12 digits.

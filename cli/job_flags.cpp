@@ -1,8 +1,8 @@
 #include "cli/job_flags.h"
 
-#include "cli/duration.h"
 #include "cli/text.h"
 #include "node/api/quantities.h"
+#include "node/api/values.h"
 #include "node/job/members.h"
 #include "node/job/text.h"
 
@@ -148,13 +148,12 @@ Taken taken(form::Size /*bytes*/, const auto& /*field*/) {
     });
 }
 
-// "1m30s" is not needed: "90s" says it. A number alone is of seconds.
+// A number alone counts seconds, as in `docker run --stop-timeout`.
 Taken taken(form::Span /*milliseconds*/, const auto& /*field*/) {
     return one([](const std::string& word) -> Result<Json> {
-        if (word == "0" || word == "0s") return Json(0);
         const bool is_number = word.find_first_not_of("0123456789") == std::string::npos;
-        const auto time = parse_duration(is_number ? word + "s" : word);
-        if (!time) return fail(time.error());
+        const auto time = api::parse_duration(is_number ? word + "s" : word);
+        if (!time) return fail(Errc::Malformed, "'" + word + "' is not a duration, as 3s or 1m30s");
         return Json(time->count());
     });
 }
@@ -199,6 +198,18 @@ Texts words_of(const auto& /*how*/) {
     return {};
 }
 
+// -1, bytes or a size.
+Result<Json> swap_limit(const std::string& word) {
+    if (const auto bytes = api::parse_memory(word)) return Json(*bytes);
+    if (auto number = whole_number(word)) return number;
+    return fail(Errc::Malformed, "'" + word + "' is neither -1 nor a size, as 64MiB or 2g");
+}
+
+// Docker's names of restart policies mean what they mean in a Compose file.
+Result<Json> restart_policy(const std::string& word) {
+    return Json(word == "unless-stopped" ? "always" : word == "no" ? "never" : word);
+}
+
 std::string title_of(const std::string& object) {
     return object == "process"  ? "How the program runs"
            : object == "health" ? "How one knows that it is well"
@@ -227,6 +238,12 @@ struct JobFlags::Collector {
                          .repeats = repeats,
                          .words = words_of(how),
                          .read = std::move(read)});
+        auto& flag = flags.back();
+        if (flag.member == "memswap_limit") flag.read = one(swap_limit).read;
+        if (flag.member == "restart") {
+            flag.read = one(restart_policy).read;
+            flag.words.insert(flag.words.end(), {"unless-stopped", "no"});
+        }
     }
 };
 

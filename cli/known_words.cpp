@@ -109,7 +109,10 @@ Failure misuse(const CLI::App& command, const std::vector<std::string>& left,
         }
     } else if (!commands.empty()) {
         out.happened = fmt::format("{} has no command '{}'", line, word);
-        const auto habit = command.get_parent() == nullptr ? habit_of(word) : std::nullopt;
+        const bool is_root = command.get_parent() == nullptr;
+        auto habit = is_root ? habit_of(word + " " + (left.size() > 1 ? left[1] : ""))
+                             : habit_of(command.get_name() + " " + word);
+        if (!habit && is_root) habit = habit_of(word);
         if (habit) {
             answer_with(*habit, out);
             return out;

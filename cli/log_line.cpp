@@ -1,7 +1,9 @@
 #include "cli/log_line.h"
 
 #include "cli/text.h"
+#include "node/api/content.h"
 #include "node/api/replicas.h"
+#include "node/base/utf8.h"
 
 #include <fmt/format.h>
 
@@ -24,6 +26,7 @@ Json document_of(const LogLine& line) {
     Json out = {{"at", line.at},       {"job", line.job},   {"slot", line.slot},
                 {"epoch", line.epoch}, {"node", line.node}, {"stream", line.stream},
                 {"text", line.text}};
+    if (!is_utf8(line.text)) out["text_base64"] = api::to_base64(line.text);
     if (line.partial) out["partial"] = true;
     return out;
 }
@@ -46,6 +49,9 @@ LogLine read_log_line(const std::string& job, const std::string& node, const Jso
                  .at = text_at(item, "at"),
                  .text = text_at(item, "text"),
                  .partial = is_set(item, "partial")};
+    if (item.contains("text_base64")) {
+        line.text = api::from_base64(text_at(item, "text_base64")).value_or(line.text);
+    }
     return line;
 }
 
@@ -55,6 +61,10 @@ bool is_of_same_stream(const LogLine& line, const LogLine& later) {
 }
 
 std::string tame(std::string_view text) {
+    // A byte that is not UTF-8 may be a control character to a terminal.
+    const auto valid =
+        is_utf8(text) ? std::string{} : parse_json(dump(Json(text)))->get<std::string>();
+    if (!valid.empty()) text = valid;
     std::string out;
     while (!text.empty()) {
         const auto special = std::min(text.find_first_of("\x1b\t"), text.size());
@@ -96,7 +106,7 @@ void LogPrinter::print(const LogLine& line) {
                 << '\n';
             return;
         case Format::YamlText:
-            out << "---\n" << to_yaml(document_of(tamed(line))) << '\n';
+            out << "---\n" << to_yaml(*parse_json(dump(document_of(tamed(line))))) << '\n';
             return;
         case Format::Names:
             out << name_of(line) << '\n';

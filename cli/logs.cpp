@@ -4,18 +4,20 @@
 // Nodes that cannot be asked are named on standard error and do not end it: their lines come when
 // they are back. A job that is no more has logs as long as some node keeps them.
 #include "cli/commands.h"
-#include "cli/duration.h"
-#include "cli/human.h"
+#include "cli/compose_file.h"
 #include "cli/job.h"
 #include "cli/log_jobs.h"
 #include "cli/log_line.h"
 #include "cli/log_nodes.h"
 #include "cli/named_jobs.h"
 #include "cli/text.h"
+#include "node/api/quantities.h"
+#include "node/api/values.h"
 
 #include <fmt/format.h>
 
 #include <chrono>
+#include <ctime>
 #include <deque>
 #include <memory>
 #include <optional>
@@ -36,6 +38,7 @@ struct Words {
     std::string name{};
     std::string tail{};
     std::string since{};
+    std::string until{};
     bool follow = false;
     bool timestamps = false;
 };
@@ -44,15 +47,34 @@ Failure usage(const std::string& happened, const std::string& hint) {
     return {Exit::Usage, "read logs", happened, hint};
 }
 
-// "10m" before now, or a moment of the calendar.
-std::optional<std::int64_t> parse_since(std::string text, WallTime now) {
-    if (const auto ago = parse_duration(text))
+// "2026-01-31" and "2026-01-31T10:00:00" are in this machine's time zone, as with Docker.
+std::optional<WallTime> parse_local_time(const std::string& text) {
+    const bool has_clock = text.find('T') != std::string::npos;
+    const auto as_utc = api::parse_time(text + (has_clock ? "Z" : "T00:00:00Z"));
+    if (!as_utc) return std::nullopt;
+    const std::time_t seconds = as_utc->ms / 1000;
+    std::tm fields{};
+    ::gmtime_r(&seconds, &fields);
+    fields.tm_isdst = -1;
+    return WallTime{as_utc->ms + (std::mktime(&fields) - seconds) * 1000};
+}
+
+// Returns milliseconds since 1970 for a duration before now or a time, and nothing for no text.
+Outcome<std::optional<std::int64_t>> moment_of(const std::string& flag, const std::string& text,
+                                               WallTime now) {
+    if (text.empty()) return std::nullopt;
+    if (const auto ago = api::parse_duration(text)) {
         return std::max<std::int64_t>(0, now.ms - ago->count());
-    constexpr std::size_t kWithoutMs = 20;
-    if (text.size() == kWithoutMs && text.back() == 'Z') text.insert(kWithoutMs - 1, ".000");
-    const auto time = parse_time(text);
-    if (!time || time->ms < 0) return std::nullopt;
-    return time->ms;
+    }
+    // A smaller number is more likely a duration without its unit than a Unix time.
+    constexpr std::uint32_t kUnixTimeMin = 1'000'000'000;
+    const auto seconds = api::parse_number<std::uint32_t>(text).value_or(0);
+    if (seconds >= kUnixTimeMin) return std::int64_t{seconds} * 1000;
+    auto time = api::parse_time(text);
+    if (!time) time = parse_local_time(text);
+    if (time && time->ms >= 0) return time->ms;
+    return failed(usage(flag + " " + text + ": neither a duration nor a time",
+                        flag + " 1h30m, or " + flag + " 2026-01-31T10:00:00Z"));
 }
 
 Outcome<LogWish> wish_of(const Words& words, Context& context) {
@@ -70,13 +92,9 @@ Outcome<LogWish> wish_of(const Words& words, Context& context) {
                                 "--tail 100; at most 10000, or all"));
         }
     }
-    if (!words.since.empty()) {
-        wish.since_ms = parse_since(words.since, context.world.wall());
-        if (!wish.since_ms) {
-            return failed(usage("--since " + words.since + ": neither a duration nor a time",
-                                "--since 10m, or --since 2026-01-31T10:00:00Z"));
-        }
-    }
+    const auto since = moment_of("--since", words.since, context.world.wall());
+    if (!since) return failed(since.error());
+    wish.since_ms = *since;
     return wish;
 }
 
@@ -89,14 +107,23 @@ std::vector<std::string> jobs_named(Context& context, const LogWish& wish) {
     return out.empty() ? std::vector{wish.job} : out;
 }
 
+// A node's last lines may all be after `until_ms`, so then the last ones are picked here alone.
+LogWish asked_of_nodes(LogWish wish, std::optional<std::int64_t> until_ms) {
+    if (until_ms) wish.tail.reset();
+    return wish;
+}
+
 class Logs {
 public:
-    Logs(Context& context, const LogWish& wish, Until until, LogPrinter::Times times)
+    Logs(Context& context, const LogWish& wish, const Words& words,
+         std::optional<std::int64_t> until_ms)
         : context_(context),
           wish_(wish),
           jobs_(jobs_named(context, wish)),
-          nodes_(context, wish, jobs_, until),
-          printer_(context, times) {}
+          until_ms_(until_ms),
+          nodes_(context, asked_of_nodes(wish, until_ms), jobs_,
+                 words.follow ? Until::Stopped : Until::Now),
+          printer_(context, words.timestamps ? LogPrinter::Times::On : LogPrinter::Times::Off) {}
 
     Outcome<Exit> show() {
         if (auto found = nodes_.discover(); !found) return failed(found.error());
@@ -108,7 +135,8 @@ public:
         return Exit::Ok;
     }
 
-    // Until somebody stops it. Whatever goes away meanwhile may come back.
+    // Until somebody stops it, or the time of --until has passed. Whatever goes away meanwhile may
+    // come back.
     Exit follow() {
         auto look_around_at = context_.world.now() + kLookAroundEvery;
         bool quiet = false;
@@ -120,8 +148,10 @@ public:
                 look_around_at = now + kLookAroundEvery;
             }
             if (!reachable_) continue;
-            nodes_.ask_all(kLookAroundEvery);
+            const bool is_last = until_ms_ && context_.world.wall().ms >= *until_ms_;
+            nodes_.ask_all(is_last ? milliseconds{0} : kLookAroundEvery);
             quiet = !print_all();
+            if (is_last || !context_.world.out) break;
         }
         return Exit::Ok;
     }
@@ -158,10 +188,19 @@ private:
         reachable_ = found.has_value();
     }
 
+    // Lines come in the order of time, so none follows one that is too late.
+    std::optional<LogLine> take() {
+        auto line = nodes_.take();
+        if (!line || !until_ms_) return line;
+        const auto at = api::parse_time(line->at);
+        if (at && at->ms > *until_ms_) return std::nullopt;
+        return line;
+    }
+
     // False: there was nothing.
     bool print_all() {
         bool any = false;
-        while (const auto line = nodes_.take()) {
+        while (const auto line = take()) {
             printer_.print(*line);
             any = true;
         }
@@ -176,7 +215,7 @@ private:
             return;
         }
         std::deque<LogLine> last;
-        while (auto line = nodes_.take()) {
+        while (auto line = take()) {
             last.push_back(std::move(*line));
             if (last.size() > *wish_.tail) last.pop_front();
         }
@@ -189,16 +228,27 @@ private:
     Context& context_;
     LogWish wish_;
     std::vector<std::string> jobs_;  // the one it names, or those of the project
+    std::optional<std::int64_t> until_ms_;
     LogJobs nodes_;
     LogPrinter printer_;
     bool reachable_ = true;  // somebody answers at all
 };
 
-Outcome<Exit> show_logs(Context& context, const Words& words) {
+Outcome<Exit> show_logs(Context& context, Words words) {
+    if (words.name.empty()) {
+        const auto project = project_name(context, {});
+        if (!project) {
+            return failed(usage("no job is named, and this folder has no usable Compose file\n" +
+                                    project.error().happened,
+                                "shoal logs NAME"));
+        }
+        words.name = project->name;
+    }
     const auto wish = wish_of(words, context);
     if (!wish) return failed(wish.error());
-    const auto times = words.timestamps ? LogPrinter::Times::On : LogPrinter::Times::Off;
-    Logs logs{context, *wish, words.follow ? Until::Stopped : Until::Now, times};
+    const auto until = moment_of("--until", words.until, context.world.wall());
+    if (!until) return failed(until.error());
+    Logs logs{context, *wish, words, *until};
     auto shown = logs.show();
     if (!shown || !words.follow) return shown;
     return logs.follow();
@@ -213,12 +263,15 @@ void add_logs_command(Program& program) {
                         "what replicas have written, on all nodes, also those that are gone",
                         [words](Context& context) { return show_logs(context, *words); },
                         {.objects = Objects::Jobs});
-    command.add_option("NAME[.N]", words->name, "a job, one of its replicas, or a project")
-        .required();
+    command.add_option(
+        "NAME[.N]", words->name,
+        "a job, one of its replicas, or a project (default: the project of this folder)");
     command.add_flag("-f,--follow", words->follow, "go on with what is written next");
     command.add_option("-n,--tail", words->tail, "only the last lines: 100 (default: all)")
         .type_name("N");
-    command.add_option("--since", words->since, "only what is newer: 10m, 2026-01-31T10:00:00Z")
+    command.add_option("--since", words->since, "only what is newer: 1h30m, 2026-01-31T10:00:00Z")
+        .type_name("TIME");
+    command.add_option("--until", words->until, "only what is older; it ends --follow")
         .type_name("TIME");
     command.add_flag("-t,--timestamps", words->timestamps, "say when, right to about a second");
 }

@@ -87,6 +87,14 @@ Command Program::command(CLI::App& parent, const std::string& name, const std::s
     // Inherited from a group otherwise, which needs a word after it.
     app->require_subcommand(0);
     app->footer("Flags of every command: shoal --help");
+    // In the tail of a command, --json is the container's.
+    if (!traits.tail) {
+        const auto as_json = [this] {
+            if (app_->count("--output") > 0) throw CLI::ExcludesError("--json", "--output");
+            words_.format = "json";
+        };
+        app->add_flag_callback("--json", as_json, "the same as -o json");
+    }
     commands_[app] = {std::move(action), traits};
     return Command{*app};
 }
@@ -162,7 +170,7 @@ int Program::run(std::vector<std::string> arguments) {
     // "container ls" is not 'ls' with a word too many.
     if (!arguments.empty() && !is_flag(arguments.front()) &&
         !has_command(*app_, arguments.front())) {
-        print(misuse(*app_, {arguments.front()}, {}), world_.err);
+        print(misuse(*app_, arguments, {}), world_.err);
         return static_cast<int>(Exit::Usage);
     }
     std::reverse(arguments.begin(), arguments.end());  // CLI11 takes them from the back
@@ -191,8 +199,13 @@ int Program::run(std::vector<std::string> arguments) {
     }
     const auto* command = chosen();
     if (command == nullptr) return static_cast<int>(Exit::Usage);  // require_subcommand forbids it
-    const auto done = carry_out(*command);
-    world_.out.flush();
+    auto done = carry_out(*command);
+    if (!world_.out.flush() && done && *done == Exit::Ok) {
+        done = failed({Exit::Failed,
+                       "write to standard output",
+                       "the disk is full, or its reader has gone",
+                       {}});
+    }
     if (done) return static_cast<int>(*done);
     print(done.error(), world_.err);
     return static_cast<int>(done.error().exit);

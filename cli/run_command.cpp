@@ -11,6 +11,7 @@
 #include "cli/text.h"
 #include "cli/wait.h"
 #include "cli/write.h"
+#include "node/api/attached.h"
 
 #include <fmt/format.h>
 
@@ -63,7 +64,7 @@ Outcome<Exit> run_job(Context& context, const RunWords& words) {
         return failed({Exit::Usage, "run this", "--submission: expected 32 hex digits", {}});
     }
     const auto& restart = words.flags.given("restart");
-    const bool ends = restart.empty() || restart.back() == "never" ||
+    const bool ends = restart.empty() || restart.back() == "never" || restart.back() == "no" ||
                       (words.detach && restart.back() == "on-failure");
     if (words.remove && !ends) {
         return failed(
@@ -80,6 +81,11 @@ Outcome<Exit> run_job(Context& context, const RunWords& words) {
     if (!folders) return failed(folders.error());
     const auto given = give_folders(context, *folders);
     if (!given) return failed(given.error());
+    std::string attached;
+    if (words.remove && !words.detach && wants_exact_output(context, jobs.front())) {
+        attached = words.submission.empty() ? context.world.draw_id() : words.submission;
+        jobs.front()["labels"][api::kAttachedLabel] = attached;
+    }
     const auto made = create(context, words, jobs.front());
     if (!made) return failed(made.error());
     if (!words.remove) {  // Nobody expects anything to be left of that.
@@ -97,7 +103,7 @@ Outcome<Exit> run_job(Context& context, const RunWords& words) {
     if (context.talkative() && !words.remove) {
         context.world.err << sentence << ": " << written(made->answer) << std::endl;
     }
-    if (words.remove) return run_to_its_end(context, made->name);
+    if (words.remove) return run_to_its_end(context, made->name, attached);
     return wait_until_settled(context, {{made->name, count_at(made->answer, "generation")}},
                               Ending::One);
 }

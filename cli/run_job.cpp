@@ -41,12 +41,24 @@ Outcome<void> set_variable(Json& environment, const std::string& text, const std
     return {};
 }
 
-// Whether the value of a KEY=VALUE line has quotes or a comment, which `up` would remove.
-bool differs_under_compose(const std::string& line) {
-    const auto equals = line.find('=');
-    return equals != std::string::npos &&
-           (line.find_first_of("\"'", equals) == equals + 1 ||
-            line.find(" #") != std::string::npos || line.find("\t#") != std::string::npos);
+// `run` takes a value as it is, as Docker does. `up` reads the same file as Compose does.
+void warn_if_compose_differs(std::string_view variable, const std::string& where,
+                             const World& world) {
+    const auto equals = variable.find('=');
+    if (equals == std::string_view::npos) return;
+    const auto value = variable.substr(equals + 1);
+    const auto has = [&](std::string_view part) {
+        return value.find(part) != std::string_view::npos;
+    };
+    const char* kept = value.starts_with('"') || value.starts_with('\'') ? "the quotes are"
+                       : has(" #")                                       ? "the comment is"
+                       : has("${")                                       ? "${...} is"
+                                                                         : nullptr;
+    if (kept == nullptr) return;
+    world.err << printable("warning: " + where + ": " + kept + " part of the value of " +
+                           std::string{variable.substr(0, equals)} +
+                           ", as with docker run; shoal up reads this line differently")
+              << '\n';
 }
 
 // KEY=VALUE lines, taken as they are; blank ones and those with '#' first are skipped.
@@ -67,12 +79,8 @@ Outcome<void> read_variables(Json& environment, const std::string& path, const W
             // As "export A=b" and "A = b", which other readers of such files take.
             return failed(usage(where + ": '" + name + "' is no name of a variable", "KEY=VALUE"));
         }
+        warn_if_compose_differs(variable, where, world);
         if (auto done = set_variable(environment, variable, where, world); !done) return done;
-        if (differs_under_compose(variable)) {
-            world.err << "warning: " << printable(where)
-                      << ": quotes and comments are part of the value of " << printable(name)
-                      << ", as with 'docker run'; 'shoal up' would remove them\n";
-        }
     }
     return {};
 }

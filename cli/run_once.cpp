@@ -1,5 +1,6 @@
 #include "cli/run_once.h"
 
+#include "cli/attached_output.h"
 #include "cli/job.h"
 #include "cli/log_line.h"
 #include "cli/log_nodes.h"
@@ -12,6 +13,8 @@
 
 #include <algorithm>
 #include <chrono>
+#include <csignal>
+#include <map>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -25,21 +28,28 @@ constexpr milliseconds kRunPoll{300};
 constexpr milliseconds kExplainAfter{2'000};
 constexpr milliseconds kHopeless{10'000};       // waiting that long while no node bids
 constexpr milliseconds kRunSilenceMax{10'000};  // an agent that restarts is back by then
+constexpr milliseconds kLastOutputMax{30'000};  // for the log writer to end after its container
 
 class RunToEnd {
 public:
-    RunToEnd(Context& context, std::string name)
+    RunToEnd(Context& context, std::string name, const std::string& attached)
         : context_(context),
           name_(std::move(name)),
           nodes_(context, {.job = name_}, Until::Stopped),
           printer_(context, LogPrinter::Times::Off),
-          reasons_(context) {}
+          reasons_(context) {
+        if (!attached.empty()) attached_.emplace(context, name_, attached);
+    }
 
     Outcome<Exit> run() {
         auto end = wait_for_end();
-        show_rest();
+        if (!attached_) {
+            show_rest();
+        } else if (end && is_over()) {
+            copy_rest();
+        }
         remove();
-        return end;
+        return judged_by_output(std::move(end));
     }
 
 private:
@@ -51,7 +61,9 @@ private:
         const auto begun = now();
         for (;;) {
             if (auto polled = poll(); !polled) return failed(polled.error());
-            show_written();
+            const bool busy = attached_ && copy_page() == AttachedOutput::Progress::Copied;
+            if (!attached_) show_written();
+            if (!context_.world.out) return Exit::Ok;  // The caller reports that it cannot write.
             if (is_over()) return verdict();
             if (is_hopeless(begun)) {
                 return failed(
@@ -60,7 +72,7 @@ private:
             if (context_.flags.timeout && now() - begun >= *context_.flags.timeout) {
                 return failed({Exit::TimedOut, wanted(), "it has not ended in time", {}});
             }
-            if (!context_.world.pause(kRunPoll)) return Exit::Interrupted;
+            if (!context_.world.pause(busy ? milliseconds{0} : kRunPoll)) return Exit::Interrupted;
         }
     }
 
@@ -132,6 +144,50 @@ private:
         return static_cast<Exit>(std::min<std::uint64_t>(worst, 255));
     }
 
+    // A command whose output is not exact has not succeeded, whatever its status was.
+    Outcome<Exit> judged_by_output(Outcome<Exit> end) {
+        const auto problem =
+            attached_ && !attached_->problem().empty()
+                ? "the output is not what the command wrote: " + attached_->problem()
+            : incomplete_ ? "the output may be incomplete; later: shoal logs " + name_
+                          : "";
+        if (problem.empty()) return end;
+        if (end && *end == Exit::Ok) return failed({Exit::Failed, wanted(), problem, {}});
+        warn(context_, problem);
+        return end;
+    }
+
+    AttachedOutput::Progress copy_page() {
+        const auto& slots = items_at(job_, "slots");
+        return slots.empty() ? AttachedOutput::Progress::Idle : attached_->copy_page(slots.front());
+    }
+
+    // Copies until the node says that the output is complete. A node that never says so is done
+    // when it has nothing more after a pause.
+    void copy_rest() {
+        using Progress = AttachedOutput::Progress;
+        auto last_output = now();
+        for (auto before = Progress::Copied; context_.world.out;) {
+            const auto progress = copy_page();
+            if (progress != Progress::NoAnswer) silent_since_.reset();
+            if (progress == Progress::Complete) return;
+            if (progress == Progress::Idle && before == Progress::Idle) return;
+            const bool copied = progress == Progress::Copied;
+            if (copied) last_output = now();
+            incomplete_ = (progress == Progress::NoAnswer && !tolerates_silence()) ||
+                          now() - last_output >= kLastOutputMax ||
+                          !context_.world.pause(copied ? milliseconds{0} : kRunPoll);
+            if (incomplete_) return;
+            before = progress;
+        }
+    }
+
+    // An earlier job of this name may have left logs, in containers of lower epochs.
+    [[nodiscard]] bool is_of_this_run(const LogLine& line) const {
+        const auto first = first_epochs_.find(line.slot);
+        return first == first_epochs_.end() || line.epoch >= first->second;
+    }
+
     // One replica's words are passed on as they are, to where they belong.
     void print(const LogLine& line) {
         const bool alone = count_at(job_, "replicas") <= 1;
@@ -148,12 +204,17 @@ private:
 
     // False: there was nothing.
     bool show_written() {
+        for (const auto& slot : items_at(job_, "slots")) {
+            if (text_at(slot, "node").empty()) continue;
+            first_epochs_.try_emplace(count_at(slot, "index"), count_at(slot, "epoch"));
+        }
+        if (first_epochs_.empty()) return false;
         knows_nodes_ = nodes_.discover().has_value();
         if (!knows_nodes_) return false;
         nodes_.ask_all();
         bool any = false;
         while (const auto line = nodes_.take()) {
-            print(*line);
+            if (is_of_this_run(*line)) print(*line);
             any = true;
         }
         context_.world.out.flush();
@@ -181,8 +242,7 @@ private:
                 return;
             }
             if (tolerates_silence()) continue;
-            warn(context_,
-                 fmt::format("the output may be incomplete; later: shoal logs {}", name_));
+            incomplete_ = true;
             return;
         }
     }
@@ -208,7 +268,10 @@ private:
     LogNodes nodes_;
     LogPrinter printer_;
     Reasons reasons_;
+    std::optional<AttachedOutput> attached_{};
     Json job_{};
+    bool incomplete_ = false;
+    std::map<std::uint64_t, std::uint64_t> first_epochs_{};  // by slot
     bool knows_nodes_ = true;  // the last question for the list of nodes was answered
     std::optional<milliseconds> silent_since_{};
     std::optional<milliseconds> failed_since_{};
@@ -216,9 +279,18 @@ private:
 
 }  // namespace
 
-Outcome<Exit> run_to_its_end(Context& context, const std::string& name) {
+bool wants_exact_output(const Context& context, const Json& job) {
+    const auto format = context.flags.shape.format;
+    return count_at(job, "replicas") == 1 && !context.world.out_is_terminal &&
+           (format == Format::Columns || format == Format::WideColumns);
+}
+
+Outcome<Exit> run_to_its_end(Context& context, const std::string& name,
+                             const std::string& attached) {
+    // The job is removed also when the reader of a pipe goes away.
+    (void)std::signal(SIGPIPE, SIG_IGN);
     if (context.world.heed_interrupt) context.world.heed_interrupt();
-    return RunToEnd{context, name}.run();
+    return RunToEnd{context, name, attached}.run();
 }
 
 }  // namespace shoal::cli

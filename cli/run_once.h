@@ -9,7 +9,13 @@
 
 namespace shoal::cli {
 
-// `name` is a job that was just accepted and never restarts.
-Outcome<Exit> run_to_its_end(Context& context, const std::string& name);
+// True if standard output is to get exactly the bytes that the command of `job` writes. A terminal,
+// `-o json` and the output of several replicas get lines.
+[[nodiscard]] bool wants_exact_output(const Context& context, const Json& job);
+
+// `name` is a job that was just accepted and never restarts. `attached` is the value of its label
+// (node/api/attached.h), and empty if the output is shown as lines.
+Outcome<Exit> run_to_its_end(Context& context, const std::string& name,
+                             const std::string& attached);
 
 }  // namespace shoal::cli

@@ -1,7 +1,7 @@
 #include "cli/settling.h"
 
-#include "cli/human.h"
 #include "node/api/replicas.h"
+#include "node/api/values.h"
 
 #include <algorithm>
 
@@ -50,7 +50,7 @@ bool is_settled(const Json& job, WallTime now) {
     return slots.size() >= count_at(job, "replicas") &&
            std::all_of(slots.begin(), slots.end(), [&](const Json& slot) {
                if (!is_well(slot) || is_set(slot, "outdated")) return false;
-               const auto since = parse_time(text_at(slot, "since"));
+               const auto since = api::parse_time(text_at(slot, "since"));
                return text_at(slot, "state") == "complete" ||
                       (since && now.ms - since->ms >= Settling::kSteady.count());
            });

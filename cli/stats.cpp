@@ -149,13 +149,16 @@ Outcome<View> stats_view(Context& context, const std::string& word) {
 
 void add_stats_command(Program& program) {
     auto job = std::make_shared<std::string>();
+    auto once = std::make_shared<bool>(false);
     auto command =
         program.command(program.root(), "stats", "what the replicas of all jobs or of one use now",
-                        [job](Context& context) {
+                        [job, once](Context& context) {
+                            if (*once) context.flags.watch = false;
                             return show(context, [&](Context& c) { return stats_view(c, *job); });
                         },
                         {.watch = true, .objects = Objects::Jobs});
     command.add_option("NAME", *job, "a job; without: all of them");
+    command.add_flag("--no-stream", *once, "measure once, which is the default");
 }
 
 }  // namespace shoal::cli

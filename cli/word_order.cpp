@@ -25,6 +25,8 @@ std::size_t place_of(const CLI::App& command, const std::vector<std::string>& wo
 }  // namespace
 
 std::vector<std::string> in_parsed_order(const CLI::App& root, std::vector<std::string> words) {
+    // Only alone: `run` and `down` have a -v of their own.
+    if (words.size() == 1 && words.front() == "-v") return {"--version"};
     if (!words.empty() && words.front() == "help") {
         words.erase(words.begin());
         words.emplace_back("--help");

@@ -2,6 +2,7 @@
 #include "node/api/job_json.h"
 #include "node/api/nearest.h"
 #include "node/api/quantities.h"
+#include "node/api/values.h"
 #include "node/base/no_words.h"
 #include "node/job/members.h"
 #include "node/job/text.h"
@@ -149,7 +150,13 @@ Result<void> read(form::Size /*bytes*/, const Said& said, std::uint64_t& out) {
 }
 
 Result<void> read(form::Span /*milliseconds*/, const Said& said, std::uint32_t& out) {
-    return read(form::Plain{}, said, out);
+    if (!said.value.is_string()) return read(form::Plain{}, said, out);
+    const auto duration = parse_duration(said.value.get<std::string>());
+    if (!duration || !std::in_range<std::uint32_t>(duration->count())) {
+        return expected(said, "milliseconds, or a duration of at most 49 days, as \"1m30s\"");
+    }
+    out = static_cast<std::uint32_t>(duration->count());
+    return {};
 }
 
 Result<void> read(form::ProgramWords /*words*/, const Said& said, std::vector<std::string>& out) {
@@ -251,6 +258,14 @@ Result<void> read(form::CheckTest /*its first word says how*/, const Said& said,
 
 // ---- objects
 
+// These members are numbers of bytes in answers. In requests they may be sizes, as "64MiB".
+std::optional<json> size_as_number(std::string_view member, const json& value) {
+    if (!value.is_string() || (member != "memswap_limit" && member != "size")) return std::nullopt;
+    const auto bytes = parse_memory(value.get<std::string>());
+    if (!bytes) return std::nullopt;
+    return std::make_optional<json>(*bytes);
+}
+
 // Reads the members of an object one by one, and remembers the first that is wrong.
 class Members {
 public:
@@ -258,7 +273,8 @@ public:
 
     void operator()(const job::Member& member, const auto& how, auto& field) {
         if (const auto* value = find(member.name)) {
-            keep(read(how, {*value, place(member.name)}, field));
+            const auto bytes = size_as_number(member.name, *value);
+            keep(read(how, {bytes ? *bytes : *value, place(member.name)}, field));
         }
     }
 

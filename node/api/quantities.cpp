@@ -18,10 +18,17 @@ std::optional<unsigned> shift_of(std::string_view unit) {
     unsigned shift = 10;
     for (const char letter : {'K', 'M', 'G', 'T'}) {
         const std::string name{letter};
-        if (upper == name || upper == name + "B" || upper == name + "IB") return shift;
+        for (const char* suffix : {"", "B", "I", "IB"}) {
+            if (upper == name + suffix) return shift;
+        }
         shift += 10;
     }
     return std::nullopt;
+}
+
+// The digits before the decimal point. ".5" has none, and means 0.5.
+std::string_view whole_part(std::string_view number) {
+    return number.starts_with('.') ? "0" : number.substr(0, number.find('.'));
 }
 
 }  // namespace
@@ -29,7 +36,7 @@ std::optional<unsigned> shift_of(std::string_view unit) {
 std::optional<std::uint32_t> parse_cpus(std::string_view text) {
     if (text.ends_with('m')) return parse_number<std::uint32_t>(text.substr(0, text.size() - 1));
     const auto dot = text.find('.');
-    const auto whole = parse_number<std::uint32_t>(text.substr(0, dot));
+    const auto whole = parse_number<std::uint32_t>(whole_part(text));
     if (!whole || *whole > 1'000'000) return std::nullopt;
     std::uint32_t milli = *whole * 1000;
     if (dot == std::string_view::npos) return milli;
@@ -48,7 +55,7 @@ std::optional<std::uint64_t> parse_memory(std::string_view text) {
         shift_of(end == std::string_view::npos ? std::string_view{} : text.substr(end));
     if (!shift) return std::nullopt;
     const auto dot = number.find('.');
-    const auto whole = parse_number<std::uint64_t>(number.substr(0, dot));
+    const auto whole = parse_number<std::uint64_t>(whole_part(number));
     if (!whole || *whole > (~std::uint64_t{0} >> *shift)) return std::nullopt;
     const auto bytes = *whole << *shift;
     if (dot == std::string_view::npos) return bytes;

@@ -75,6 +75,7 @@ public:
     }
 
     void add_service(const Service& service) {
+        if (service.registered && !is_dns_name(lower_case(service.name))) return;
         const std::string project{job::project_of(service.name)};
         auto name = std::string{job::service_of(service.name)};
         if (!project.empty()) name += "." + project;

@@ -1,9 +1,9 @@
 #include "node/compose/reading.h"
 
 #include "node/api/quantities.h"
+#include "node/api/values.h"
 
 #include <algorithm>
-#include <array>
 #include <tuple>
 #include <utility>
 
@@ -11,15 +11,6 @@ namespace shoal::compose {
 namespace {
 
 constexpr std::size_t kProblemsMax = 50;
-
-struct Unit {
-    std::string_view name{};
-    std::uint64_t us = 0;
-};
-
-constexpr std::array kUnits = {Unit{"us", 1}, Unit{"ms", 1'000}, Unit{"s", 1'000'000},
-                               Unit{"m", 60'000'000}, Unit{"h", 3'600'000'000}};
-constexpr std::uint64_t kSpanMax = 365ULL * 24 * 3'600'000;  // milliseconds
 
 constexpr std::string_view kWhitespace = " \t\r\n";
 
@@ -81,19 +72,6 @@ private:
 
     std::string_view rest_;
 };
-
-// Takes the fraction of "1.5s" off `text`, in millionths: 500,000 for ".5s". None is 0.
-std::uint64_t take_fraction(std::string_view& text) {
-    const auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
-    if (text.size() < 2 || text.front() != '.' || !is_digit(text[1])) return 0;
-    text.remove_prefix(1);
-    std::uint64_t out = 0;
-    for (std::uint64_t place = 100'000; !text.empty() && is_digit(text.front()); place /= 10) {
-        out += place * static_cast<std::uint64_t>(text.front() - '0');
-        text.remove_prefix(1);
-    }
-    return out;
-}
 
 void add_setting(std::map<std::string, Setting>& out, std::string name, Setting setting,
                  std::string_view key, Problems& problems) {
@@ -193,25 +171,9 @@ std::map<std::string, Setting> read_settings(const Value& value, std::string_vie
 }
 
 std::optional<std::uint64_t> parse_span(std::string_view text) {
-    if (text == "0") return 0;
-    if (text.empty()) return std::nullopt;
-    std::uint64_t us = 0;
-    while (!text.empty()) {
-        const auto end = std::min(text.find_first_not_of("0123456789"), text.size());
-        const auto number = api::parse_number<std::uint64_t>(text.substr(0, end));
-        text.remove_prefix(end);
-        const auto part = take_fraction(text);
-        const auto name = text.substr(0, text.find_first_of("0123456789"));
-        const auto* unit = std::find_if(kUnits.begin(), kUnits.end(),
-                                        [&](const Unit& known) { return known.name == name; });
-        if (!number || unit == kUnits.end() || *number > kSpanMax * 1000 / unit->us) {
-            return std::nullopt;
-        }
-        us += *number * unit->us + part * unit->us / 1'000'000;
-        if (us > kSpanMax * 1000) return std::nullopt;
-        text.remove_prefix(name.size());
-    }
-    return us / 1000;
+    const auto duration = api::parse_duration(text);
+    if (!duration) return std::nullopt;
+    return static_cast<std::uint64_t>(duration->count());
 }
 
 std::optional<std::vector<std::string>> split_words(std::string_view line) {

@@ -29,7 +29,7 @@ TEST(Copies, ArePackedFromTheFolderAbove) {
 }
 
 TEST(Copies, GetNamesAsTheyAreWritten) {
-    EXPECT_EQ(renaming("a.b*", "c&d"), "--transform=flags=r;s/^a\\.b\\*/c\\&d/");
+    EXPECT_EQ(renaming("a.b*", "c&d"), "--transform=flags=rh;s/^a\\.b\\*/c\\&d/");
 }
 
 }  // namespace

@@ -3,6 +3,8 @@
 #include "tests/cli/cli_test.h"
 #include "tests/cli/job_story.h"
 
+#include <fstream>
+
 namespace shoal::cli {
 namespace {
 
@@ -75,6 +77,51 @@ TEST_F(LogsTest, TakesTheLastLinesOfAllTogether) {
     then(page({line(2, 2, "two"), line(4, 2, "four")}, "c2"));
     EXPECT_EQ(run({"logs", "web", "-n", "2", "-q"}).out, "three\nfour\n");
     EXPECT_THAT(questions(), ElementsAre("tail=2&node=id-a", "tail=2&node=id-b"));
+}
+
+TEST_F(LogsTest, UntilComesBeforeTailAndEndsFollowing) {
+    nodes({{"a", "alive"}});
+    const auto all = page({line(1, 0, "one"), line(2, 0, "two"), line(3, 0, "three")}, "c1");
+    then(all);
+    then(all);
+    then(page({}, "c1"));
+    EXPECT_EQ(run({"logs", "web", "-q", "-n", "1", "--until", "59m58s"}).out, "two\n");
+    EXPECT_EQ(run({"logs", "web", "-qf", "--until", "2026-01-31T10:00:01+01:00"}).out, "one\n");
+    EXPECT_EQ(questions().front(), "node=id-a");
+    EXPECT_EQ(run({"logs", "web", "--until", "10"}).exit, Exit::Usage);
+}
+
+TEST_F(LogsTest, SinceTakesEveryKindOfMoment) {
+    nodes({{"a", "alive"}});
+    then(page({}, "c1"));
+    for (const auto* moment : {"1h30m", "1.5h", "2026-01-31T09:30:00+01:00", "1769848200"}) {
+        run({"logs", "web", "--since", moment});
+        EXPECT_EQ(questions().back(), "since=1769848200000&node=id-a") << moment;
+    }
+    EXPECT_EQ(questions().size(), 4U);
+    EXPECT_EQ(run({"logs", "web", "--since", "2026-01-31"}).exit, Exit::Ok);
+}
+
+TEST_F(LogsTest, WithoutANameTheyAreThoseOfTheProjectHere) {
+    const auto file = node_.folder() + "/compose.yaml";
+    std::ofstream{file} << "name: shop\nservices: {web: {image: web}}\n";
+    environment_["COMPOSE_FILE"] = file;
+    nodes({{"a", "alive"}});
+    node_.answers("GET /v1/jobs", R"([{"name": "shop/web"}, {"name": "other"}])");
+    node_.answers("GET /v1/logs/shop%2Fweb", page({line(1, 0, "one")}, "c1").dump());
+    EXPECT_EQ(run({"logs", "--tail", "10"}).out, "shop/web.0@a | one\n");
+    environment_["COMPOSE_FILE"] = node_.folder() + "/none.yaml";
+    EXPECT_THAT(run({"logs"}).err, HasSubstr("try: shoal logs NAME"));
+}
+
+TEST_F(LogsTest, BytesThatAreNoTextReachAPipeAndNoTerminal) {
+    nodes({{"a", "alive"}});
+    auto binary = line(1, 0, "");
+    binary["text_base64"] = "mw==";
+    then(page({binary}, "c1"));
+    EXPECT_EQ(run({"logs", "web", "-q"}).out, "\x9B\n");
+    out_is_terminal_ = true;
+    EXPECT_EQ(run({"logs", "web", "-q"}).out, "\xEF\xBF\xBD\n");
 }
 
 TEST_F(LogsTest, ALongLineIsOneLine) {

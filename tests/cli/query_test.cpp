@@ -298,22 +298,26 @@ TEST_F(Queries, FollowedEventsAreLinesAndNeverRepeated) {
                R"(, "at": "2026-01-31T10:00:00.000Z", "kind": "job", "subject": "web", "text": ")" +
                text + R"("})";
     };
-    node_.answers("GET /v1/events",
-                  R"({"next": 8, "events": [)" + event(6, "one") + "," + event(7, "two") + "]}");
-    node_.answers("GET /v1/events", R"({"next": 8, "events": []})");
-    node_.answers("GET /v1/events", R"({"next": 2, "events": []})");
-    node_.answers("GET /v1/events", R"({"next": 2, "events": [)" + event(1, "anew") + "]}");
-    stops_after(3);
+    const auto page = [&](const std::string& events) {
+        node_.answers("GET /v1/events", R"({"events": [)" + events + "]}");
+    };
+    page(event(6, "one") + "," + event(7, "two"));
+    page("");
+    page(event(7, "two"));
+    page("");
+    page("");
+    page(event(1, "anew"));
+    stops_after(2);
     const auto ran = run({"events", "-f"});
     EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
     EXPECT_EQ(ran.out,
               "2026-01-31T10:00:00.000Z  job     one\n"
               "2026-01-31T10:00:00.000Z  job     two\n"
               "2026-01-31T10:00:00.000Z  job     anew\n");
-    EXPECT_THAT(
-        node_.lines(),
-        ElementsAre("GET /v1/events?since=0", "GET /v1/events?since=7&wait_ms=20000",
-                    "GET /v1/events?since=7&wait_ms=20000", "GET /v1/events?since=0&wait_ms=20000"))
+    EXPECT_THAT(node_.lines(),
+                ElementsAre("GET /v1/events?since=0", "GET /v1/events?since=7&wait_ms=20000",
+                            "GET /v1/events?since=6", "GET /v1/events?since=7&wait_ms=20000",
+                            "GET /v1/events?since=6", "GET /v1/events?since=0"))
         << "an agent that counts anew was restarted";
 }
 

@@ -43,7 +43,8 @@ protected:
             "GET /v1/logs/job",
             ordered_json{{"job", "job"},
                          {"lines", lines},
-                         {"containers", {{{"slot", 0}, {"written", "2026-01-31T09:00:05.000Z"}}}},
+                         {"containers",
+                          {{{"slot", 0}, {"epoch", 1}, {"written", "2026-01-31T09:00:05.000Z"}}}},
                          {"cursor", "c"},
                          {"more", false}}
                 .dump());
@@ -72,6 +73,89 @@ TEST_F(RunsOnce, WhatItWritesIsShownAndItsJobIsRemoved) {
     EXPECT_EQ(ran.err, "a remark\n");
     expect_removed();
     EXPECT_EQ(nlohmann::json::parse(node_.asked()[0].body)["restart"], "never");
+}
+
+class RunsAttached : public RunsOnce {
+protected:
+    // `state` is that of the attached output. A released agent reports none.
+    void page(const std::string& lines, const std::string& state, const std::string& gaps = "",
+              char run = '7') {
+        const auto attached = R"(, "attached": {"run": ")" + std::string(32, run) +
+                              R"(", "state": ")" + state + R"("})";
+        node_.answers("GET /v1/logs/job", R"({"cursor": "c", "lines": [)" + lines +
+                                              R"(], "gaps": [)" + gaps +
+                                              R"(], "containers": [{"epoch": 1)" +
+                                              (state.empty() ? "" : attached) + "}]}");
+    }
+
+    const std::string chunk_ =
+        R"({"epoch": 1, "stream": "stdout", "text_base64": "/w0=", "partial": true})";
+};
+
+TEST_F(RunsAttached, BytesArriveUntilTheNodeSaysThatTheyAreComplete) {
+    becomes("starting");
+    becomes("complete", 0);
+    page(chunk_, "complete", "", '1');  // of an earlier job with this name
+    page(chunk_, "open");
+    for (int silent = 0; silent < 5; ++silent) {
+        page("", "open");
+    }
+    page(chunk_, "complete");
+    page("", "complete");
+    const auto ran = once();
+    EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
+    EXPECT_EQ(ran.out, "\xFF\r\xFF\r");
+}
+
+TEST_F(RunsAttached, DroppedOutputIsAFailure) {
+    becomes("complete", 0);
+    page(chunk_, "open", R"({"epoch": 1, "stream": "stdout", "bytes": 5})");
+    page("", "complete");
+    const auto ran = once();
+    EXPECT_EQ(ran.exit, Exit::Failed);
+    EXPECT_THAT(ran.err, HasSubstr("node a dropped 5 B of stdout"));
+    expect_removed();
+}
+
+TEST_F(RunsAttached, DamagedOutputIsAFailure) {
+    becomes("complete", 0);
+    page("", "damaged");
+    EXPECT_EQ(once().exit, Exit::Failed);
+}
+
+TEST_F(RunsAttached, OutputThatNeverCompletesIsAFailure) {
+    becomes("complete", 0);
+    page("", "open");
+    const auto ran = once();
+    EXPECT_EQ(ran.exit, Exit::Failed);
+    EXPECT_THAT(ran.err, HasSubstr("the output may be incomplete"));
+}
+
+TEST_F(RunsAttached, ASecondStartAfterOutputIsAFailure) {
+    becomes("healthy");
+    job_becomes(node_, "job", {{.state = "complete", .node = "b", .epoch = 2}});
+    page(chunk_, "open");
+    page("", "");
+    const auto ran = once();
+    EXPECT_EQ(ran.exit, Exit::Failed);
+    EXPECT_THAT(ran.err, HasSubstr("started again on b"));
+}
+
+TEST_F(RunsAttached, BytesThatAReleasedAgentReplacedAreAFailure) {
+    becomes("complete", 0);
+    page(R"({"epoch": 1, "stream": "stdout", "text": "\ufffd"})", "");
+    page("", "");
+    const auto ran = once();
+    EXPECT_EQ(ran.exit, Exit::Failed);
+    EXPECT_THAT(ran.err, HasSubstr("node a runs an older shoal"));
+}
+
+TEST_F(RunsOnce, ATerminalGetsNoLinesOfAnEarlierJobWithThisName) {
+    out_is_terminal_ = true;
+    job_becomes(node_, "job", {{.state = "complete", .epoch = 2}});
+    writes("earlier");
+    writes("");
+    EXPECT_EQ(once().out, "");
 }
 
 TEST_F(RunsOnce, ItsStatusIsOurs) {

@@ -93,6 +93,22 @@ TEST_F(Runs, ACommandIsDoneWhenItEndsWellAndWhatServesIsNot) {
     EXPECT_EQ(restart({"--global", "nginx"}), "always");
     EXPECT_EQ(restart({"--restart", "always", "debian:12", "echo", "hi"}), "always");
     EXPECT_EQ(restart({"-p", "80", "--restart", "never", "nginx"}), "never");
+    EXPECT_EQ(restart({"--restart", "unless-stopped", "nginx"}), "always");
+    EXPECT_EQ(restart({"--restart", "no", "--rm", "nginx"}), "never");
+}
+
+TEST_F(Runs, FlagsTakeValuesAsComposeFilesDo) {
+    const auto job = sent({"--stop-timeout", "1m30s", "--memory-swap", "1g", "web", "--json"});
+    EXPECT_EQ(job["stop_grace_ms"], 90'000);
+    EXPECT_EQ(job["process"]["memswap_limit"], 1 << 30);
+    EXPECT_EQ(job["command"], json::array({"--json"}));
+}
+
+TEST_F(Runs, LinesOfAnEnvFileThatUpReadsDifferentlyAreNamed) {
+    const auto ran = run({"run", "-d", "--env-file", "-", "web"}, "A=\"b\"\nB=b # c\nC=a#b\n");
+    EXPECT_THAT(ran.err, HasSubstr("-:1: the quotes are part of the value of A"));
+    EXPECT_THAT(ran.err, HasSubstr("-:2: the comment is part of the value of B"));
+    EXPECT_THAT(ran.err, Not(HasSubstr("of C")));
 }
 
 TEST_F(Runs, WhatNobodyWaitsForRemovesItself) {

@@ -46,7 +46,7 @@ TEST(Ages, ShowOneUnitRoundedDown) {
 
 TEST(Ages, ComeFromTheTimesOfTheApi) {
     const WallTime now{1'769'853'600'000};
-    EXPECT_EQ(parse_time("2026-01-31T10:00:00.000Z"), now);
+    EXPECT_EQ(age_of("2026-01-31T10:00:00.000Z", now), "0ms");
     EXPECT_EQ(age_of("2026-01-31T09:57:30.000Z", now), "2m");
     for (const auto* text :
          {"", "yesterday", "2026-02-30T10:00:00.000Z", "2026-01-31 10:00:00.000Z"}) {

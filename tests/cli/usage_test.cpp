@@ -130,6 +130,31 @@ TEST_F(Usage, CommandsOfOthersAreAnsweredWithOurs) {
     EXPECT_THAT(node_.asked(), IsEmpty());
 }
 
+TEST_F(Usage, CommandsOfTwoWordsAreAnsweredWithOurs) {
+    const std::pair<std::vector<std::string>, std::string> rows[] = {
+        {{"node", "drain", "n2"}, "try: shoal leave, on that node"},
+        {{"node", "rm", "n2"}, "shoal node forget NAME"},
+        {{"job", "status"}, "try: shoal ps web"},
+        {{"volume", "create", "data"}, "a volume is made when it is first used"},
+        {{"system", "prune"}, "try: shoal image prune"},
+        {{"system", "info"}, "try: shoal status"},
+        {{"build", "."}, "docker save web:1 | shoal image load -"}};
+    for (const auto& [words, answer] : rows) {
+        const auto ran = run(words);
+        EXPECT_EQ(ran.exit, Exit::Usage) << answer;
+        EXPECT_THAT(ran.err, HasSubstr(answer));
+    }
+}
+
+TEST_F(Usage, FlagsOfOthersAreTaken) {
+    node_.answers("GET /v1/jobs", "[]");
+    node_.answers("GET /v1/nodes", "[]");
+    EXPECT_EQ(run({"ls", "--json"}).out, "[]\n");
+    EXPECT_EQ(run({"ls", "--json", "-o", "yaml"}).exit, Exit::Usage);
+    EXPECT_EQ(run({"stats", "--no-stream"}).exit, Exit::Ok);
+    EXPECT_EQ(run({"-v"}).out, run({"--version"}).out);
+}
+
 // A command that shoal gets one day is no longer answered with what does the same.
 TEST_F(Usage, NoHabitIsACommand) {
     EXPECT_TRUE(habit_of("push"));

@@ -333,7 +333,8 @@ TEST(Grace, IsADuration) {
     EXPECT_EQ(service("    stop_grace_period: 0s\n").job.container.stop_grace_ms, 0U);
     EXPECT_EQ(service("    stop_grace_period: 1.5s\n").job.container.stop_grace_ms, 1'500U);
     EXPECT_EQ(service("    stop_grace_period: 1m0.25s\n").job.container.stop_grace_ms, 60'250U);
-    for (const auto* bad : {"10", "5x", "25h", "s", "99999999999999999999s", "1.s", ".s"}) {
+    EXPECT_EQ(service("    stop_grace_period: 0.5d1.s\n").job.container.stop_grace_ms, 43'201'000U);
+    for (const auto* bad : {"10", "5x", "25h", "s", "99999999999999999999s", "1..s", ".s"}) {
         EXPECT_THAT(complaint(std::string{"    stop_grace_period: '"} + bad + "'\n"),
                     HasSubstr("allowed is a duration as 1m30s, up to 24h"))
             << bad;

@@ -15,7 +15,7 @@ using namespace std::chrono_literals;
 
 class KeeperTest : public ::testing::Test {
 protected:
-    void start() {
+    void start(std::chrono::milliseconds reader_timeout = 1h) {
         keeper_ = std::make_unique<Keeper>(
             loop_, Keeper::Birth{.root = folder_.root(),
                                  .live = [this] { return LiveNews{.containers = live_}; },
@@ -23,7 +23,8 @@ protected:
                                  .note_every = 5ms,
                                  .sweep_every = 5ms,
                                  .generation_max = 10,
-                                 .keeping = {.age_max_ms = 60'000}});
+                                 .keeping = {.age_max_ms = 60'000},
+                                 .reader_timeout = reader_timeout});
     }
 
     // The deadline only bounds a failure.
@@ -64,6 +65,14 @@ TEST_F(KeeperTest, NotesWhatLiveContainersWriteAndKeepsItSmall) {
     ASSERT_EQ(page.lines.size(), 1U);
     EXPECT_EQ(page.lines[0].text, "0123456789abc");
     EXPECT_TRUE(page.containers.at(0).live);
+}
+
+TEST_F(KeeperTest, StopsKeepingOutputForAReaderThatStaysAway) {
+    live_ = {container(0)};
+    ASSERT_TRUE(attach(folder_of(folder_.root(), container(0)), "run"));
+    folder_.write(container(0), std::string(100, 'x'));
+    start(0ms);
+    EXPECT_TRUE(comes_true([&] { return LogStream{folder_.path(container(0))}.begin() > 0; }));
 }
 
 TEST_F(KeeperTest, NotesWhatWasWrittenWhileNoAgentRan) {

@@ -23,6 +23,11 @@ def job(state, **more):
     return answer({"name": "web", "replicas": 1, "generation": 1, "slots": [slot]})
 
 
+def log(*subjects):
+    events = [{"sequence": number, "subject": subject} for number, subject in enumerate(subjects, 1)]
+    return lambda query: answer({"next": len(events), "events": events[int(query["since"]):]})
+
+
 class LostAgent(ProcessTest):
     def cli(self, script, *words, stdin=b""):
         node = self.node(f"n{len(self.nodes)}")
@@ -60,7 +65,7 @@ class LostAgent(ProcessTest):
                                   "       the connection to the node broke\n"
                                   "       try: the same again; the copy may be incomplete\n", ran.err)
 
-    def run_once(self, **replies):
+    def run_once(self, *flags, **replies):
         """A job that has ended with status 3. `replies` come before the good ones to `nodes`, `logs` and `removal`."""
         def page(query):
             line = {"slot": 0, "epoch": 1, "stream": "stdout", "at": "2026-01-31T09:00:01.000Z", "text": "result"}
@@ -70,7 +75,7 @@ class LostAgent(ProcessTest):
                          "GET /v1/nodes": [*replies.get("nodes", []), nodes],
                          "GET /v1/logs/web": [*replies.get("logs", []), page],
                          "DELETE /v1/jobs/web": [*replies.get("removal", []), WRITTEN]},
-                        "run", "--rm", "--name", "web", "example/web")
+                        "run", "--rm", *flags, "--name", "web", "example/web")
 
     def test_run_shows_the_output_of_a_job_whose_agent_restarts_at_its_end(self):
         down = answer([{"name": "a", "id": "1", "standing": "agent-down"}])
@@ -80,9 +85,11 @@ class LostAgent(ProcessTest):
             with self.subTest(moment):
                 ran = self.run_once(**replies)
                 self.assertEqual((ran.code, ran.out), (3, "result\n"), ran)
+                ran = self.run_once("-o", "json", **replies)  # Lines are collected from all nodes.
+                self.assertEqual((ran.code, ran.json()["text"]), (3, "result"), ran)
 
     def test_run_says_that_output_is_missing_if_the_agent_stays_away(self):
-        ran = self.run_once(nodes=[HANG_UP] * 1000, removal=[HANG_UP] * 1000)
+        ran = self.run_once(logs=[HANG_UP] * 1000, removal=[HANG_UP] * 1000)
         self.assertEqual((ran.code, ran.out), (3, ""), ran)
         self.assertIn("the output may be incomplete; later: shoal logs web\n", ran.err)
         self.assertIn("later: shoal rm web\n", ran.err)
@@ -126,14 +133,20 @@ class LostAgent(ProcessTest):
             self.assertRegex(node.api("GET", path)[1]["error"]["message"], "^" + words)
 
     def test_events_are_followed_over_a_broken_connection_without_gaps_or_repetitions(self):
-        def log(*subjects):
-            events = [{"sequence": number, "subject": subject} for number, subject in enumerate(subjects, 1)]
-            return lambda query: answer({"next": len(events), "events": events[int(query["since"]):]})
         for agent, after, shown in (("the same", log("a", "b", "c"), "abc"), ("a new", log("x", "y", "z"), "abxyz")):
             with self.subTest(f"{agent} agent answers"):
-                ran = self.cli({"GET /v1/events": [log("a", "b"), HANG_UP, after, FORBIDDEN]},
+                ran = self.cli({"GET /v1/events": [log("a", "b"), HANG_UP, after, after, FORBIDDEN]},
                                "events", "-f", "-o", "name")
                 self.assertEqual(ran.out.split(), list(shown), ran)
+
+    def test_events_are_not_skipped_when_another_address_answers(self):
+        first, second = self.node("first"), self.node("second")
+        with (contextlib.closing(ScriptedAgent(first.socket, {"GET /v1/events": [log("a", "b"), HANG_UP]})),
+              contextlib.closing(ScriptedAgent(second.socket, {"GET /v1/events": [*[log(*"xyz")] * 3, FORBIDDEN]}))):
+            ran = first.cli("events", "-f", "-o", "name",
+                            env={"SHOAL_ADDR": f"unix://{first.socket},unix://{second.socket}"})
+        self.assertEqual(ran.out.split(), list("abxyz"), ran)
+        self.assertIn("events may be missing", ran.err)
 
     def watch(self, news, lists, values):
         return self.cli({"GET /v1/watch": [answer({"reset": True, "next": "1"}), answer(news), FORBIDDEN],

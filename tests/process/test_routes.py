@@ -134,8 +134,10 @@ class Routes(RouteTest):
         self.settles(a, "GET /v1/nodes/{name}", lambda node: node["slots"], name=holder)
         self.settles(a, "GET /v1/volumes", lambda volumes: "size" in volumes[0], query=f"?node={holder}")
         for path in glob.glob(f"{self.root}/{holder}/data/logs/**/stdout", recursive=True):
-            with open(path, "a", encoding="utf-8") as file:
-                file.write("half a line")
+            with open(path, "ab") as file:
+                file.write(b"half a line \xff")
+            with open(path + ".open", "w", encoding="utf-8") as file:
+                file.write("a run")
         self.settles(a, "GET /v1/logs/{name}", lambda logs: any("partial" in line for line in logs["lines"]),
                      name="shop/web", query=f"?node={holder}")
         self.ask(a, "POST /v1/jobs/{name}/scale", "shop/web", body={"replicas": 2})

@@ -1,5 +1,8 @@
 """Values are watched, changed as they were read, and given back as they were."""
-from harness import ProcessTest, main, until
+import os
+import subprocess
+
+from harness import SHOAL, ProcessTest, main, until
 
 
 class Values(ProcessTest):
@@ -29,6 +32,32 @@ class Values(ProcessTest):
         _, past = a.api("GET", "/v1/history/x")
         self.assertTrue(past[0]["deleted"])
         self.assertFalse([one for one in past if "value" in one], "nothing of a deleted value is kept")
+
+    def test_a_watch_reports_what_was_deleted_while_its_agent_was_stopped(self):
+        a, b = self.cluster("a", "b")
+        for key in ("z/a", "z/b"):
+            self.assertEqual(a.cli("kv", "put", key, "1").code, 0)
+        with open(self.root + "/watched", "w+", encoding="utf-8") as out:
+            watch = subprocess.Popen([SHOAL, "kv", "watch", "z/"], stdout=out, stderr=subprocess.DEVNULL,
+                                     env=dict(os.environ, SHOAL_ADDR="unix://" + b.socket))
+        self.addCleanup(watch.wait)
+        self.addCleanup(watch.kill)
+
+        def shown():
+            with open(out.name, encoding="utf-8") as file:
+                return set(file.read().splitlines())
+        until(lambda: "z/b = 1" in shown(), "the watch has begun", b)
+        b.terminate()
+        self.assertEqual(a.cli("kv", "rm", "-y", "z/b").code, 0)
+        self.assertEqual(a.cli("kv", "put", "z/a", "11").code, 0)
+        b.start()
+        until(lambda: {"z/a = 11", "z/b was deleted"} <= shown(), "both changes are shown", b)
+
+    def test_if_absent_takes_every_spelling_of_a_boolean(self):
+        a = self.node("a").start("--init", env={"SHOAL_ALLOW_PRIVILEGED": "Yes"})
+        self.assertTrue(a.api("GET", "/v1/nodes")[1][0]["privileged"])
+        for spelling, status in (("1", 200), ("true", 409), ("maybe", 400), ("false", 200)):
+            self.assertEqual(a.api("PUT", f"/v1/kv/x?if_absent={spelling}", {"value": spelling})[0], status, spelling)
 
     def test_values_are_watched(self):
         a, b = self.cluster("a", "b")

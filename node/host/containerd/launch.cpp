@@ -289,7 +289,9 @@ Awaitable<Result<void>> launch(Site& site, placement::StartContainer request) {
     auto image = co_await unpacked_image(site, request.container.image);
     if (!image) co_return fail(unless_removed(site, request.container.image, image.error()));
     const auto logs = log_files(site.settings.log_root, request.id);
-    const auto make_logs = [logs] { return make_log_files(logs); };
+    const auto make_logs = [logs, run = attached_run(request, site.settings.log_writer_path)] {
+        return make_log_files(logs, run);
+    };
     Disks::Errand errand{logs.out, "making log files"};
     const auto made = co_await on_disk(site.disks, std::move(errand), make_logs);
     if (!made) co_return fail(made.error());

@@ -1,5 +1,7 @@
 #include "node/host/containerd/log_files.h"
 
+#include "node/api/attached.h"
+#include "node/host/logs/attachment.h"
 #include "node/host/logs/layout.h"
 
 #include <cctype>
@@ -48,7 +50,17 @@ LogFiles output_of(const LogFiles& files, const std::string& writer) {
     return {uri, uri};
 }
 
-Result<void> make_log_files(const LogFiles& files) {
+std::string attached_run(const placement::StartContainer& request, const std::string& writer) {
+    const auto& labels = request.container.labels;
+    const auto label = labels.find(api::kAttachedLabel);
+    return label == labels.end() || writer.empty() ? std::string{} : label->second;
+}
+
+Result<void> make_log_files(const LogFiles& files, const std::string& run) {
+    if (!run.empty()) {
+        const auto folder = files.out.substr(0, files.out.rfind('/') + 1);
+        if (auto attached = logs::attach(folder, run); !attached) return attached;
+    }
     for (const auto& path : {files.out, files.err}) {
         std::error_code error;
         std::filesystem::create_directories(std::filesystem::path{path}.parent_path(), error);

@@ -21,7 +21,13 @@ struct LogFiles {
 // What containerd is told of them: to hand the output to `writer`, or to append to them itself.
 [[nodiscard]] LogFiles output_of(const LogFiles& files, const std::string& writer);
 
-// Makes what is missing, readable by the agent's user alone; keeps what is there.
-[[nodiscard]] Result<void> make_log_files(const LogFiles& files);
+// The id of the run whose client reads all output (node/api/attached.h). It is empty if there is
+// none, or no log writer, without which no output can be held back.
+[[nodiscard]] std::string attached_run(const placement::StartContainer& request,
+                                       const std::string& writer);
+
+// Makes what is missing, readable by the agent's user alone. What is there is kept, unless a new
+// attached run begins.
+[[nodiscard]] Result<void> make_log_files(const LogFiles& files, const std::string& run = {});
 
 }  // namespace shoal::host::ctrd

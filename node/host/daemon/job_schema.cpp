@@ -118,8 +118,8 @@ json shape_of(form::Octal /*"0644"*/, const auto& /*field*/) {
     return typed("string");
 }
 
-json shape_of(form::Span /*milliseconds*/, const auto& /*field*/) {
-    return typed("integer");
+json shape_of(form::Span /*milliseconds or "1m30s"*/, const auto& /*field*/) {
+    return either(typed("integer"), typed("string"));
 }
 
 json shape_of(form::NewPrivileges /*or not said*/, const auto& /*field*/) {

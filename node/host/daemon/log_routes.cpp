@@ -1,6 +1,9 @@
 #include "node/host/daemon/log_routes.h"
 
+#include "node/api/content.h"
 #include "node/api/quantities.h"
+#include "node/api/values.h"
+#include "node/base/utf8.h"
 #include "node/host/daemon/answers.h"
 #include "node/host/daemon/views.h"
 #include "node/host/logs/layout.h"
@@ -44,6 +47,15 @@ Result<std::optional<std::uint64_t>> number(const http::Request& request, const 
     return fail(Errc::Malformed, name + ": a whole number from 0 to " + std::to_string(max));
 }
 
+// Milliseconds since 1970, or a time in RFC 3339.
+Result<std::optional<std::uint64_t>> since_of(const http::Request& request) {
+    if (auto ms = number(request, "since", kTimeMax)) return ms;
+    const auto time = api::parse_time(request.query.at("since"));
+    if (time && time->ms >= 0) return static_cast<std::uint64_t>(time->ms);
+    return fail(Errc::Malformed,
+                "since: milliseconds since 1970, or a time as 2026-01-31T10:00:00Z");
+}
+
 Result<Asked> read_question(const http::Request& request, const std::string& name) {
     if (!job::is_name(name)) {
         return fail(Errc::Malformed, "'" + name.substr(0, 64) + "' is no name of a job");
@@ -52,12 +64,17 @@ Result<Asked> read_question(const http::Request& request, const std::string& nam
     if (!slot) return fail(slot.error());
     const auto tail = number(request, "tail", kTailMax);
     if (!tail) return fail(tail.error());
-    const auto since = number(request, "since", kTimeMax);
+    const auto epoch = number(request, "epoch", std::numeric_limits<placement::Epoch>::max());
+    if (!epoch) return fail(epoch.error());
+    const auto raw = api::parse_bool(request.query.contains("raw") ? request.query.at("raw") : "0");
+    if (!raw) return fail(Errc::Malformed, "raw: true or false");
+    const auto since = since_of(request);
     if (!since) return fail(since.error());
     const auto wait = number(request, "wait_ms", kWaitMax);
     if (!wait) return fail(wait.error());
 
-    Asked out{.question = {.job = name}, .wait = milliseconds{wait->value_or(0)}};
+    Asked out{.question = {.job = name, .epoch = *epoch, .raw = *raw},
+              .wait = milliseconds{wait->value_or(0)}};
     if (*slot) out.question.slot = static_cast<std::uint32_t>(**slot);
     if (*tail) out.question.tail = static_cast<std::size_t>(**tail);
     if (*since) out.question.since_ms = static_cast<std::int64_t>(**since);
@@ -73,12 +90,13 @@ json view_stream(const placement::ContainerId& id, std::size_t stream) {
     return {{"slot", id.slot.index}, {"epoch", id.epoch}, {"stream", logs::kStreams.at(stream)}};
 }
 
-json view_page(const std::string& node, const std::string& job, const logs::Page& page) {
+json view_page(const std::string& node, const logs::Question& question, const logs::Page& page) {
     json lines = json::array();
     for (const auto& line : page.lines) {
         auto one = view_stream(line.id, line.stream);
         one["at"] = show_time({line.ms});
-        one["text"] = line.text;
+        one["text"] = question.raw ? "" : line.text;
+        if (question.raw || !is_utf8(line.text)) one["text_base64"] = api::to_base64(line.text);
         if (line.partial) one["partial"] = true;
         lines.push_back(std::move(one));
     }
@@ -96,9 +114,13 @@ json view_page(const std::string& node, const std::string& job, const logs::Page
                               {"stdout_bytes", known.bytes[0]},
                               {"stderr_bytes", known.bytes[1]},
                               {"written", show_time({known.written_ms})}});
+        if (known.attachment) {
+            containers.back()["attached"] = {{"run", known.attachment->run},
+                                             {"state", known.attachment->state}};
+        }
     }
     return {{"node", node},
-            {"job", job},
+            {"job", question.job},
             {"lines", std::move(lines)},
             {"gaps", std::move(gaps)},
             {"containers", std::move(containers)},
@@ -129,7 +151,7 @@ private:
             const auto name = member == nullptr
                                   ? std::string{}
                                   : display_name(member->agent(), member->agent().self());
-            respond_(answer(view_page(name, question_.job, page)));
+            respond_(answer(view_page(name, question_, page)));
             return;
         }
         // What was asked of the beginning is answered: it is the next line that is waited for.

@@ -1,6 +1,7 @@
 #include "node/host/daemon/options.h"
 
 #include "node/api/quantities.h"
+#include "node/api/values.h"
 #include "node/base/utf8.h"
 #include "node/host/faces/face.h"
 #include "node/job/words.h"
@@ -160,28 +161,13 @@ Result<void> apply_log_level(AgentOptions& options, const std::string& value) {
     return bad("log-level", value, "debug, info, warn or error");
 }
 
-Result<void> apply_init(AgentOptions& options, const std::string& value) {
-    if (value != "true" && value != "false") return bad("init", value, "true or false");
-    options.init = value == "true";
-    return {};
-}
-
-Result<void> apply_privileged(AgentOptions& options, const std::string& value) {
-    if (value != "true" && value != "false") return bad("allow-privileged", value, "true or false");
-    options.allow_privileged = value == "true";
-    return {};
-}
-
-Result<void> apply_forwarding(AgentOptions& options, const std::string& value) {
-    if (value != "true" && value != "false") return bad("allow-forwarding", value, "true or false");
-    options.allow_forwarding = value == "true";
-    return {};
-}
-
-Result<void> apply_token_to_group(AgentOptions& options, const std::string& value) {
-    if (value != "true" && value != "false") return bad("token-to-group", value, "true or false");
-    options.token_to_group = value == "true";
-    return {};
+Apply boolean(const char* word, bool AgentOptions::*member) {
+    return [word, member](AgentOptions& options, const std::string& value) -> Result<void> {
+        const auto on = api::parse_bool(value);
+        if (!on) return bad(word, value, "true or false");
+        options.*member = *on;
+        return {};
+    };
 }
 
 Apply text(std::string AgentOptions::*member) {
@@ -225,16 +211,16 @@ const std::vector<Entry>& entries() {
         {{"allow-forwarding", "",
           "where the agent makes this host forward packets, let it do so for others than "
           "containers"},
-         apply_forwarding},
+         boolean("allow-forwarding", &AgentOptions::allow_forwarding)},
         {{"allow-privileged", "",
           "take jobs that ask for capabilities or devices beyond their container"},
-         apply_privileged},
+         boolean("allow-privileged", &AgentOptions::allow_privileged)},
         {{"allow-bind", "PATH",
           "containers may mount this folder of the host, and what is below; repeatable", true},
          apply_bind},
         {{"token-to-group", "",
           "tell the join token to all who may use the socket, not to root alone"},
-         apply_token_to_group},
+         boolean("token-to-group", &AgentOptions::token_to_group)},
         {{"http", "ADDRESS:PORT", "also serve the API on TCP, with a bearer token"},
          text(&AgentOptions::http)},
         {{"face", "NAME=ADDRESS[:PORT][,write]",
@@ -244,7 +230,8 @@ const std::vector<Entry>& entries() {
          apply_face},
         {{"domain", "NAME", "what names of services end in, for --face dns"}, apply_domain},
         {{"log-level", "LEVEL", "debug, info, warn or error"}, apply_log_level},
-        {{"init", "", "found a new cluster if this node is in none", false, false}, apply_init},
+        {{"init", "", "found a new cluster if this node is in none", false, false},
+         boolean("init", &AgentOptions::init)},
         {{"join", "HOST[:PORT]", "join through this node if in no cluster; repeatable", true,
           false},
          [](AgentOptions& options, const std::string& value) -> Result<void> {

@@ -1,6 +1,7 @@
 #include "node/host/daemon/requests.h"
 
 #include "node/api/quantities.h"
+#include "node/api/values.h"
 #include "node/host/daemon/answers.h"
 #include "node/host/daemon/views.h"
 
@@ -25,7 +26,11 @@ Result<Wishes> wishes_of(const Request& request) {
     if (!acks || *acks > 1000) return fail(Errc::Malformed, "acks: a whole number up to 1000");
     out.acks = static_cast<std::uint32_t>(*acks);
     const auto absent = request.query.find("if_absent");
-    out.if_absent = absent != request.query.end() && absent->second == "1";
+    if (absent != request.query.end() && !absent->second.empty()) {
+        const auto wanted = api::parse_bool(absent->second);
+        if (!wanted) return fail(Errc::Malformed, "if_absent: true or false");
+        out.if_absent = *wanted;
+    }
     const auto submission = request.query.find("submission");
     if (submission == request.query.end()) {
         out.submission = {random_u64(), random_u64()};

@@ -50,9 +50,10 @@ constexpr auto kShapes = std::to_array<Shape>({
     {"Usage", "job:text index:number epoch:number cpu_ns:number memory_bytes:number memory_limit_bytes:number processes:number received_bytes:number sent_bytes:number read_bytes:number written_bytes:number"},
 
     {"Stream", "slot:number epoch:number stream:text"},
-    {"LogLine", "Stream at:text text:text partial?:flag"},
+    {"LogLine", "Stream at:text text:text text_base64?:text partial?:flag"},
     {"LogGap", "Stream bytes:number"},
-    {"LoggedContainer", "slot:number epoch:number live:flag stdout_bytes:number stderr_bytes:number written:text"},
+    {"LoggedContainer", "slot:number epoch:number live:flag stdout_bytes:number stderr_bytes:number written:text attached?:Attachment"},
+    {"Attachment", "run:text state:text"},
 
     {"Door", "port:number protocol:text at:number published:flag"},
     {"Check", "kind:text target?:text every_ms?:number timeout_ms?:number drop_after_ms?:number"},
@@ -102,7 +103,7 @@ constexpr auto kRoutes = std::to_array<Route>({
     {"GET", "/v1/slots", Who::Member, "ending:number", "", "[JobSlot|EndingSlot]", "the replicas of all jobs, or what is left of removed ones", list_slots},
     {"POST", "/v1/slots/{name}/exec", Who::Holder, "", "command:[text] epoch?:number user?:text directory?:text environment?:[text] input?:flag terminal?:flag rows?:number columns?:number", "shoal-exec", "runs a command in the container of a replica", run_command},
     {"GET", "/v1/stats", Who::Member, "job:text", "", "node:text at_ns:number containers:[Usage]", "what the containers of this node use", show_stats},
-    {"GET", "/v1/logs/{name}", Who::Member, "slot:number tail:number since:number cursor:text wait_ms:number", "", "node:text job:text lines:[LogLine] gaps:[LogGap] containers:[LoggedContainer] cursor:text more:flag", "what the containers of a job said on this node", show_logs},
+    {"GET", "/v1/logs/{name}", Who::Member, "slot:number epoch:number raw:flag tail:number since:text cursor:text wait_ms:number", "", "node:text job:text lines:[LogLine] gaps:[LogGap] containers:[LoggedContainer] cursor:text more:flag", "what the containers of a job said on this node", show_logs},
 
     {"GET", "/v1/services", Who::Member, "", "", "as_of:text silent:[text] services:[Service]", "the services, and who answers for them", list_services},
     {"POST", "/v1/services/{id}/health", Who::Member, "", "health:text output?:text", "id:text", "a registered service says how it is", tell_health},

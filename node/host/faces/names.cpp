@@ -34,7 +34,7 @@ catalog::Zone zone_of_registered(const catalog::ZoneOptions& options, const agen
         sources.view,
         agent::facts_below(agent.store(), agent.self(), std::string{agent::kServicePrefix}));
     auto services = catalog::registered(sources);
-    std::erase_if(services, [&](const auto& one) { return is_name_of_job(agent, one.name); });
+    std::erase_if(services, [&](const auto& one) { return !jobs_named(agent, one.name).empty(); });
     return catalog::zone_of_services(options, services);
 }
 

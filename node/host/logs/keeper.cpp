@@ -1,13 +1,16 @@
 #include "node/host/logs/keeper.h"
 
 #include "node/host/contain.h"
+#include "node/host/logs/attachment.h"
 #include "node/host/logs/layout.h"
 #include "node/host/logs/log_stream.h"
 
 #include <asio/post.hpp>
 
+#include <array>
 #include <atomic>
 #include <map>
+#include <optional>
 #include <sys/stat.h>
 #include <utility>
 
@@ -32,6 +35,7 @@ public:
             note(id);
         }
         std::erase_if(seen_, [&](const auto& one) { return !live.contains(one.first.first); });
+        std::erase_if(readers_, [&](const auto& one) { return !live.contains(one.first); });
         noted_ = live;
     }
 
@@ -47,8 +51,17 @@ public:
         logs::sweep(birth_.root, live, birth_.keeping, now_ms, [this] { return !ending; });
     }
 
-    Page read(const Question& question, std::int64_t now_ms) const {
-        return read_page(birth_.root, question, live, now_ms);
+    Page read(const Question& question, std::int64_t now_ms) {
+        auto page = read_page(birth_.root, question, live, now_ms);
+        if (!question.raw || !question.cursor) return page;
+        // A reader that comes back with a cursor has received everything before it.
+        for (const auto& known : page.containers) {
+            const auto position = question.cursor->find({known.id.slot.index, known.id.epoch});
+            if (known.attachment && position != question.cursor->end()) {
+                readers_[known.id] = {position->second};
+            }
+        }
+        return page;
     }
 
 private:
@@ -58,6 +71,21 @@ private:
         std::int64_t changed_ns = 0;
         friend bool operator==(const Look&, const Look&) = default;
     };
+
+    struct Reader {
+        std::array<std::uint64_t, 2> received{};
+        std::chrono::steady_clock::time_point last_request = std::chrono::steady_clock::now();
+    };
+
+    // The offset from which a stream must be kept, if a reader is attached to it.
+    std::optional<std::uint64_t> unread(const placement::ContainerId& id, std::size_t stream) {
+        const auto attachment = attachment_of(folder_of(birth_.root, id));
+        if (!attachment || attachment->state == "damaged") return std::nullopt;
+        const auto& reader = readers_[id];
+        const auto idle = std::chrono::steady_clock::now() - reader.last_request;
+        if (idle >= birth_.reader_timeout) return std::nullopt;
+        return reader.received.at(stream);
+    }
 
     void note(const placement::ContainerId& id) {
         const auto folder = folder_of(birth_.root, id);
@@ -69,15 +97,18 @@ private:
             if (::lstat(path.c_str(), &facts) != 0 || !S_ISREG(facts.st_mode)) continue;
             const Look now{facts.st_size, facts.st_mtim.tv_sec, facts.st_mtim.tv_nsec};
             auto& before = seen_[{id, stream}];
-            if (now == before) continue;
+            const bool is_full = static_cast<std::uint64_t>(now.size) > birth_.generation_max;
+            if (now == before && !is_full) continue;
             before = now;
-            LogStream{path}.tend(birth_.generation_max);
+            LogStream{path}.tend(birth_.generation_max,
+                                 is_full ? unread(id, stream) : std::nullopt);
         }
     }
 
     Birth birth_;
     Containers noted_{};
     std::map<std::pair<placement::ContainerId, std::size_t>, Look> seen_{};
+    std::map<placement::ContainerId, Reader> readers_{};
 };
 
 Keeper::Keeper(asio::io_context& loop, Birth birth)

@@ -115,8 +115,7 @@ std::int64_t last_written(const std::string& root, const ContainerId& id) {
     return out;
 }
 
-void remove_container(const std::string& root, const ContainerId& id, std::int64_t now_ms) {
-    const auto folder = folder_of(root, id);
+void remove_log_files(const std::string& folder) {
     std::error_code error;
     std::vector<fs::path> doomed;
     for (fs::directory_iterator at{folder, error}, end; !error && at != end; at.increment(error)) {
@@ -125,6 +124,11 @@ void remove_container(const std::string& root, const ContainerId& id, std::int64
     for (const auto& path : doomed) {
         fs::remove(path, error);  // never a folder that has something in it
     }
+}
+
+void remove_container(const std::string& root, const ContainerId& id, std::int64_t now_ms) {
+    const auto folder = folder_of(root, id);
+    remove_log_files(folder);
     if (::rmdir(folder.c_str()) != 0) return;
     // A container that starts right now makes its folder in this one: only old ones go.
     for (auto job = id.slot.job; !job.empty();) {

@@ -36,6 +36,9 @@ inline constexpr std::array<const char*, 2> kStreams = {"stdout", "stderr"};
 // When its last output came, ms since 1970; 0 if there are no files.
 [[nodiscard]] std::int64_t last_written(const std::string& root, const placement::ContainerId& id);
 
+// Removes the log files in a container's folder, and nothing else.
+void remove_log_files(const std::string& folder);
+
 // Its files, its folder, and the folder of a job that has had nothing else for an hour.
 void remove_container(const std::string& root, const placement::ContainerId& id,
                       std::int64_t now_ms);

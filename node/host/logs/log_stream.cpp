@@ -74,6 +74,11 @@ std::int64_t LogStream::time_of(std::uint64_t offset) const {
     return mark ? mark->ms : written_ms_;
 }
 
+std::uint64_t LogStream::end_of_time(std::uint64_t offset) const {
+    const auto mark = times_.covering(offset);
+    return mark ? mark->end : end();
+}
+
 std::uint64_t LogStream::offset_since(std::int64_t ms) const {
     if (const auto before = times_.before(ms)) return std::clamp(*before, begin(), end());
     if (written_ms_ < ms) return end();

@@ -4,8 +4,8 @@
 // offset means the same byte for ever. What was dropped stands in the name of the older generation:
 // "stdout.1000" holds the bytes from 1000 on, and "stdout" those behind it.
 //
-// The shim never opens its file again, so a generation is made by copying and truncating. What a
-// program writes between the two, in some microseconds once in 16 MiB, is lost and not counted.
+// The shim never opens its file again, so a generation is made by copying and truncating. The log
+// writer locks the file for each write, so nothing is written between the copy and the truncation.
 #pragma once
 
 #include "node/host/logs/descriptor.h"
@@ -28,7 +28,8 @@ public:
     void note();
     // The same, and over `generation_max` begins a new generation. A full disk costs output, first
     // the older generation, never more.
-    void tend(std::uint64_t generation_max);
+    // With `unread`, no byte from that offset on is dropped: the rotation waits instead.
+    void tend(std::uint64_t generation_max, std::optional<std::uint64_t> unread = {});
 
     [[nodiscard]] std::uint64_t begin() const { return older_ ? older_->begin : 0; }
 
@@ -39,6 +40,8 @@ public:
 
     // When the byte at `offset` came.
     [[nodiscard]] std::int64_t time_of(std::uint64_t offset) const;
+    // Where the bytes end that have the same time as the one at `offset`.
+    [[nodiscard]] std::uint64_t end_of_time(std::uint64_t offset) const;
     // Where the output since `ms` begins, as far as is known.
     [[nodiscard]] std::uint64_t offset_since(std::int64_t ms) const;
 
@@ -56,6 +59,8 @@ private:
     [[nodiscard]] std::vector<Generation> generations(std::string_view ending) const;
     void finish_rotation();
     void notice_truncation();
+    void import_marks();
+    void rotate_keeping(std::uint64_t unread);
     void rotate(std::uint64_t generation_max);
     [[nodiscard]] bool copy_from(std::uint64_t from, const std::string& path) const;
     // The copy `path` begins at `begin` and takes the place of what it copied.

@@ -1,5 +1,6 @@
 #include "node/host/logs/page.h"
 
+#include "node/base/utf8.h"
 #include "node/host/logs/layout.h"
 #include "node/host/logs/lines.h"
 #include "node/host/logs/log_stream.h"
@@ -18,6 +19,7 @@ using placement::ContainerId;
 constexpr std::int64_t kQuietMs = 1'000;
 // What a line costs besides its text: its names and its time, as JSON.
 constexpr std::size_t kLineCost = 120;
+constexpr std::uint64_t kChunkMax = 60U << 10U;
 
 // One stream while a page is made.
 class Source {
@@ -40,8 +42,8 @@ public:
 
     void begin_at(std::uint64_t offset) { at_ = std::clamp(offset, log_.begin(), log_.end()); }
 
-    void open() {
-        reader_ = std::make_unique<LineReader>(log_, at_, unfinished_);
+    void open(bool raw) {
+        if (!raw) reader_ = std::make_unique<LineReader>(log_, at_, unfinished_);
         advance();
     }
 
@@ -57,8 +59,15 @@ public:
     }
 
 private:
+    [[nodiscard]] std::optional<Piece> next_chunk() const {
+        auto bytes = log_.read(at_, std::min(kChunkMax, log_.end_of_time(at_) - at_));
+        if (bytes.empty()) return std::nullopt;
+        const auto next = at_ + bytes.size();
+        return Piece{std::move(bytes), at_, next, false};
+    }
+
     void advance() {
-        head_ = reader_->next();
+        head_ = reader_ ? reader_->next() : next_chunk();
         if (head_) head_ms_ = log_.time_of(head_->begin);
     }
 
@@ -77,8 +86,10 @@ using Sources = std::vector<std::unique_ptr<Source>>;
 // The containers asked for; of too many, those that wrote last.
 std::vector<ContainerId> chosen(const std::string& root, const Question& question) {
     auto all = containers_of(root, question.job);
-    std::erase_if(all,
-                  [&](const auto& id) { return question.slot && id.slot.index != *question.slot; });
+    std::erase_if(all, [&](const auto& id) {
+        return (question.slot && id.slot.index != *question.slot) ||
+               (question.epoch && id.epoch != *question.epoch);
+    });
     if (all.size() <= kContainersMax) return all;
     std::vector<std::pair<std::int64_t, ContainerId>> by_age;
     for (auto& id : all) {
@@ -131,9 +142,12 @@ void start_at_tail(Sources& sources, std::size_t count) {
     }
 }
 
-// As JSON, at most: a control character takes six bytes, what is not UTF-8 three.
-std::size_t cost_of(std::string_view text) {
-    std::size_t out = kLineCost + text.size();
+// As JSON, at most: a control character takes six bytes, what is not UTF-8 three. Such a line
+// also comes in base64, and a raw chunk only so.
+std::size_t cost_of(std::string_view text, bool raw) {
+    const auto base64 = text.size() / 3 * 4;
+    if (raw) return kLineCost + base64;
+    std::size_t out = kLineCost + text.size() + (is_utf8(text) ? 0 : base64);
     for (const char c : text) {
         const auto byte = static_cast<unsigned char>(c);
         if (byte < 0x20 || byte == 0x7F) out += 5;
@@ -143,9 +157,9 @@ std::size_t cost_of(std::string_view text) {
     return out;
 }
 
-void merge(Sources& sources, std::size_t page_max, Page& page) {
+void merge(Sources& sources, const Question& question, Page& page) {
     for (auto& source : sources) {
-        source->open();
+        source->open(question.raw);
     }
     for (std::size_t cost = 0;;) {
         Source* first = nullptr;
@@ -155,8 +169,8 @@ void merge(Sources& sources, std::size_t page_max, Page& page) {
             }
         }
         if (first == nullptr) return;
-        cost += cost_of(first->head()->text);
-        page.more = cost > page_max && !page.lines.empty();
+        cost += cost_of(first->head()->text, question.raw);
+        page.more = cost > question.page_max && !page.lines.empty();
         if (page.more) return;
         page.lines.push_back(first->take());
     }
@@ -170,7 +184,8 @@ Page read_page(const std::string& root, const Question& question, const Containe
     Sources sources;
     for (const auto& id : chosen(root, question)) {
         const bool lives = live.contains(id);
-        Known known{.id = id, .live = lives};
+        // The state is read first: if it is "complete", the streams below have their last byte.
+        Known known{.id = id, .live = lives, .attachment = attachment_of(folder_of(root, id))};
         for (std::size_t stream = 0; stream < kStreams.size(); ++stream) {
             auto source = std::make_unique<Source>(folder_of(root, id) + kStreams[stream], id,
                                                    stream, lives, now_ms);
@@ -186,7 +201,7 @@ Page read_page(const std::string& root, const Question& question, const Containe
         if (question.since_ms) start_at_time(sources, *question.since_ms);
         if (question.tail) start_at_tail(sources, *question.tail);
     }
-    merge(sources, question.page_max, page);
+    merge(sources, question, page);
     for (const auto& source : sources) {
         page.next[{source->id().slot.index, source->id().epoch}].at(source->stream()) =
             source->at();

@@ -3,6 +3,7 @@
 // Reads files and may block on the disk: for the keeper's thread.
 #pragma once
 
+#include "node/host/logs/attachment.h"
 #include "node/host/logs/cursor.h"
 #include "placement/types.h"
 
@@ -26,6 +27,8 @@ struct Question {
     std::optional<std::size_t> tail{};
     std::optional<std::int64_t> since_ms{};
     std::size_t page_max = 512U << 10U;  // bytes of the answer, roughly
+    std::optional<placement::Epoch> epoch{};
+    bool raw = false;  // The output comes in chunks of bytes, and is not split into lines.
 };
 
 struct Line {
@@ -48,6 +51,7 @@ struct Known {
     bool live = false;
     std::array<std::uint64_t, 2> bytes{};  // that can be read, of each stream
     std::int64_t written_ms = 0;
+    std::optional<Attachment> attachment{};
 };
 
 struct Page {

@@ -6,8 +6,10 @@
 #include "node/host/logs/log_stream.h"
 
 #include <algorithm>
+#include <array>
 #include <cstdio>
 #include <fcntl.h>
+#include <sys/file.h>
 #include <unistd.h>
 
 namespace shoal::host::logs {
@@ -38,13 +40,18 @@ void LogStream::note() {
     if (!current_) return;
     finish_rotation();
     notice_truncation();
+    import_marks();
     times_.add({written_ms_, end()});
 }
 
-void LogStream::tend(std::uint64_t generation_max) {
+void LogStream::tend(std::uint64_t generation_max, std::optional<std::uint64_t> unread) {
     note();
     if (current_size_ <= generation_max) return;
-    rotate(generation_max);
+    if (unread) {
+        rotate_keeping(*unread);
+    } else {
+        rotate(generation_max);
+    }
     look();
     times_.add({written_ms_, end()});
     times_.forget_before(begin());
@@ -88,6 +95,34 @@ void LogStream::notice_truncation() {
     look();
 }
 
+// When a container changes from this stream to the other one, the log writer records the time and
+// the size of this file in ".marks", as two 64-bit numbers. They put the streams in order.
+void LogStream::import_marks() {
+    const auto path = path_ + ".marks";
+    const Descriptor file{::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK)};
+    if (!file) return;
+    ::unlink(path.c_str());
+    look();
+    std::array<std::uint64_t, 2> mark{};
+    constexpr auto kSize = static_cast<ssize_t>(sizeof mark);
+    while (::read(file.get(), mark.data(), sizeof mark) == kSize) {
+        const auto [ms, size] = mark;
+        // A larger size is from before a truncation.
+        if (size <= current_size_)
+            times_.add({static_cast<std::int64_t>(ms), current_begin_ + size});
+    }
+}
+
+// Copies only what is unread, so the rotation succeeds on a full disk once the reader catches up.
+void LogStream::rotate_keeping(std::uint64_t unread) {
+    if (unread < current_begin_) return;  // The older generation is still needed.
+    // One block is always copied, because still_has() compares it after a crash.
+    const auto skipped = std::min(unread - current_begin_,
+                                  current_size_ - std::min<std::uint64_t>(current_size_, kBlock));
+    const auto part = path_ + ".part";
+    if (copy_from(skipped, part)) replace_by(part, current_begin_ + skipped);
+}
+
 bool LogStream::make_empty(const std::string& path) const {
     return static_cast<bool>(
         Descriptor{::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600)});
@@ -109,22 +144,30 @@ void LogStream::rotate(std::uint64_t generation_max) {
     if (make_empty(part)) replace_by(part, end());
 }
 
-// Copies to the end of the file, including what is written meanwhile, as long as copying is faster.
+// Copies to the end of the file. The log writer is locked out for the last part only, and stays
+// locked out until look() closes the file.
 bool LogStream::copy_from(std::uint64_t from, const std::string& path) const {
     const Descriptor copy{
         ::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600)};
     if (!copy) return false;
-    const auto most = 2 * current_size_;
-    for (auto at = from; at < most;) {
-        const auto block = read_at(current_, at);
-        if (block.empty()) break;
-        if (!write_all(copy, block)) {
-            ::unlink(path.c_str());
-            return false;
+    auto at = from;
+    const auto copy_until = [&](std::uint64_t limit) {
+        while (at < limit) {
+            const auto block = read_at(current_, at);
+            if (block.empty()) break;
+            if (!write_all(copy, block)) return false;
+            at += block.size();
         }
-        at += block.size();
+        return true;
+    };
+    if (copy_until(current_size_)) {
+        (void)::flock(current_.get(), LOCK_EX);
+        // The limit is for a writer that takes no lock and is faster than the copy.
+        const auto size = std::max<off_t>(::lseek(current_.get(), 0, SEEK_END), 0);
+        if (copy_until(static_cast<std::uint64_t>(size) + current_size_)) return true;
     }
-    return true;
+    ::unlink(path.c_str());
+    return false;
 }
 
 void LogStream::replace_by(const std::string& path, std::uint64_t begin) {

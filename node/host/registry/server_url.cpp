@@ -1,10 +1,9 @@
 #include "node/host/registry/server_url.h"
 
+#include "node/api/values.h"
 #include "node/host/http/text.h"
 
 #include <algorithm>
-#include <array>
-#include <charconv>
 #include <utility>
 
 namespace shoal::host::registry {
@@ -55,27 +54,8 @@ Result<Endpoint> parse_server(std::string_view text, bool as_it_is) {
 }
 
 std::optional<std::chrono::milliseconds> parse_duration(std::string_view text) {
-    constexpr std::array<std::pair<std::string_view, double>, 4> kUnits{
-        {{"ms", 1}, {"s", 1e3}, {"m", 60e3}, {"h", 3600e3}}};
-    constexpr double kMost = 24 * 3600e3;
-    double sum = 0;
-    if (text.empty()) return std::nullopt;
-    while (!text.empty()) {
-        double number = 0;
-        const auto* end = text.data() + text.size();
-        const auto [stopped, error] =
-            std::from_chars(text.data(), end, number, std::chars_format::fixed);
-        if (error != std::errc{} || !(number >= 0)) return std::nullopt;
-        text.remove_prefix(static_cast<std::size_t>(stopped - text.data()));
-        const auto* unit = std::find_if(kUnits.begin(), kUnits.end(), [&](const auto& known) {
-            return text.starts_with(known.first);
-        });
-        if (unit == kUnits.end()) return std::nullopt;
-        text.remove_prefix(unit->first.size());
-        sum += number * unit->second;
-        if (!(sum <= kMost)) return std::nullopt;
-    }
-    return std::chrono::milliseconds{static_cast<std::int64_t>(sum)};
+    const auto duration = api::parse_duration(text);
+    return duration && *duration <= std::chrono::hours{24} ? duration : std::nullopt;
 }
 
 bool is_host(std::string_view text) {

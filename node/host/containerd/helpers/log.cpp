@@ -6,14 +6,21 @@
 // full for a moment then leaves the program hanging in its next write for ever. This loses what
 // cannot be written, says how much, and goes on. Static and without the C++ library: there is one
 // of it for each container.
+//
+// It shares three things with the agent (node/host/logs): a lock that keeps writes out of a
+// rotation, the marks that put the two streams in order, and the marker of an attached run.
 #include <array>
 #include <cerrno>
+#include <climits>
 #include <csignal>
 #include <cstddef>
+#include <cstdint>
 #include <cstdio>
 #include <cstring>
 #include <fcntl.h>
 #include <poll.h>
+#include <sys/file.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 namespace {
@@ -22,6 +29,11 @@ constexpr int kOut = 3;  // what containerd gives a logger: two pipes to read
 constexpr int kErr = 4;
 constexpr int kReady = 5;  // and one to close when it reads
 constexpr int kUsage = 2;
+constexpr int kAppend = O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC | O_NOFOLLOW;
+// An attached container waits at this size until the agent rotates the file, which it does at
+// 16 MiB, as soon as the client has read enough.
+constexpr off_t kAttachedFileMax = off_t{32} << 20U;
+constexpr int kRotationPollMs = 20;
 
 std::array<char, 65536> buffer;
 
@@ -31,7 +43,48 @@ struct Stream {
     int file = -1;
     std::size_t lost = 0;
     int why = 0;
+    std::uint64_t marked_ms = 0;
 };
+
+const Stream* attached = nullptr;  // stdout, while a client reads everything and nothing is lost
+Stream* last_written = nullptr;
+
+std::array<char, PATH_MAX> beside(const Stream& stream, const char* suffix) {
+    std::array<char, PATH_MAX> path{};
+    (void)std::snprintf(path.data(), path.size(), "%s.%s", stream.path, suffix);
+    return path;
+}
+
+void end_attachment(const char* state) {
+    if (attached == nullptr) return;
+    (void)std::rename(beside(*attached, "open").data(), beside(*attached, state).data());
+    attached = nullptr;
+}
+
+// Holds the container back while its client is behind. After the container's end only the content
+// of the pipe is left, and that is written at once.
+void wait_for_rotation(const Stream& stream) {
+    pollfd hangup{stream.pipe, 0, 0};
+    while (attached != nullptr && ::lseek(stream.file, 0, SEEK_END) >= kAttachedFileMax) {
+        if (::poll(&hangup, 1, kRotationPollMs) > 0) return;
+    }
+}
+
+// Records when the stream was last written, and its size, at most once for each clock tick.
+void mark(Stream& stream) {
+    struct stat facts {};
+
+    if (::fstat(stream.file, &facts) != 0) return;
+    const auto ms = static_cast<std::uint64_t>(facts.st_mtim.tv_sec) * 1000 +
+                    static_cast<std::uint64_t>(facts.st_mtim.tv_nsec) / 1'000'000;
+    if (ms == stream.marked_ms) return;
+    stream.marked_ms = ms;
+    const int file = ::open(beside(stream, "marks").data(), kAppend, 0600);
+    if (file < 0) return;
+    const std::array<std::uint64_t, 2> record{ms, static_cast<std::uint64_t>(facts.st_size)};
+    (void)!::write(file, record.data(), sizeof record);
+    ::close(file);
+}
 
 bool write_all(int file, const char* bytes, std::size_t size, std::size_t& written) {
     while (written < size) {
@@ -62,16 +115,24 @@ bool tell_loss(Stream& stream) {
 }
 
 void append(Stream& stream, const char* bytes, std::size_t size) {
-    if (stream.file < 0) {
-        constexpr int kHow = O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC | O_NOFOLLOW;
-        stream.file = ::open(stream.path, kHow, 0600);
+    if (size > 0) {
+        if (last_written != nullptr && last_written != &stream) mark(*last_written);
+        last_written = &stream;
+    }
+    if (stream.file < 0) stream.file = ::open(stream.path, kAppend, 0600);
+    if (stream.file >= 0) {
+        wait_for_rotation(stream);
+        (void)::flock(stream.file, LOCK_EX);
     }
     std::size_t written = 0;
     const bool whole =
         stream.file >= 0 && tell_loss(stream) && write_all(stream.file, bytes, size, written);
-    if (whole) return;
-    stream.why = errno;
-    stream.lost += size - written;
+    if (!whole) {
+        stream.why = errno;
+        stream.lost += size - written;
+        end_attachment("damaged");
+    }
+    (void)::flock(stream.file, LOCK_UN);
 }
 
 // False: nobody can write to it any more.
@@ -85,7 +146,7 @@ bool pump(Stream& stream) {
 }  // namespace
 
 int main(int count, char** words) {
-    std::array<Stream, 2> streams{Stream{.pipe = kOut}, Stream{.pipe = kErr}};
+    static std::array<Stream, 2> streams{Stream{.pipe = kOut}, Stream{.pipe = kErr}};
     for (int i = 1; i + 1 < count; i += 2) {
         if (std::strcmp(words[i], "out") == 0) streams[0].path = words[i + 1];
         if (std::strcmp(words[i], "err") == 0) streams[1].path = words[i + 1];
@@ -94,6 +155,7 @@ int main(int count, char** words) {
     // Its end is that of the output; a shim that is in a hurry may kill it.
     (void)std::signal(SIGTERM, SIG_IGN);
     (void)std::signal(SIGXFSZ, SIG_IGN);
+    if (::access(beside(streams[0], "open").data(), F_OK) == 0) attached = streams.data();
     ::close(kReady);
     std::array<pollfd, 2> waiting{pollfd{kOut, POLLIN, 0}, pollfd{kErr, POLLIN, 0}};
     while (waiting[0].fd >= 0 || waiting[1].fd >= 0) {
@@ -104,5 +166,6 @@ int main(int count, char** words) {
             }
         }
     }
+    end_attachment("complete");
     return 0;
 }
