@@ -1,5 +1,6 @@
 #include "node/host/faces/consul_catalog.h"
 
+#include "node/catalog/tags.h"
 #include "node/host/faces/consul_nodes.h"
 #include "node/host/faces/consul_words.h"
 #include "node/host/faces/field_reader.h"
@@ -20,13 +21,7 @@ using nlohmann::json;
 // Traefik reads its settings out of tags, and out of labels in a Compose file: one becomes the
 // other.
 json tags_of(const catalog::Service& service) {
-    json out = json::array();
-    auto said = label_of(service, "consul.tags");
-    for (std::string_view rest = said; !rest.empty();) {
-        const auto comma = std::min(rest.find(','), rest.size());
-        if (comma > 0) out.push_back(std::string{rest.substr(0, comma)});
-        rest.remove_prefix(std::min(comma + 1, rest.size()));
-    }
+    json out = catalog::tags_in(service.labels);
     for (const auto& [name, value] : service.labels) {
         if (name.starts_with("traefik.")) out.push_back(name + "=" + value);
     }
