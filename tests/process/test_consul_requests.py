@@ -119,7 +119,8 @@ class Requests(FacesTest):
         self.put(a, "agent/service/maintenance/a?enable=False")
         self.put(a, "agent/check/deregister/beat")
         self.assertEqual(self.checks(a), {"c1": "passing"})
-        self.put(a, "agent/service/register?replace-existing-checks=true", {"Name": "a", "Check": {"TTL": 3600 * 10**9}})
+        self.put(a, "agent/service/register?replace-existing-checks=true",
+                 {"Name": "a", "Check": {"TTL": 3600 * 10**9}})
         self.assertEqual(self.checks(a), {"service:a": "critical"})
 
     def test_a_check_asks_as_it_is_told(self):

@@ -57,7 +57,8 @@ class Tables(FacesTest):
         a, = self.with_faces("a")
 
         def prepare():
-            self.send(a.consul, "PUT", REGISTER, {"ID": "u1", "Name": "users", "Check": {"CheckID": "beat", "TTL": "1h"}})
+            self.send(a.consul, "PUT", REGISTER,
+                      {"ID": "u1", "Name": "users", "Check": {"CheckID": "beat", "TTL": "1h"}})
             self.send(a.consul, "PUT", "/v1/agent/service/maintenance/u1?enable=false")
             self.send(a.consul, "PUT", "/v1/agent/check/pass/beat")
         self.send(a.consul, "PUT", "/v1/kv/app/color", "blue")
