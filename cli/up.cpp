@@ -16,6 +16,7 @@
 #include "cli/project_plan.h"
 #include "cli/project_selection.h"
 #include "cli/project_tree.h"
+#include "cli/project_upgrade.h"
 #include "cli/refused_keys.h"
 #include "cli/settling.h"
 #include "cli/text.h"
@@ -78,6 +79,9 @@ Outcome<Plan> plan(Context& context, const ComposeFile& file, bool is_partial) {
     });
     const auto digests = digests_for(context, *existing);
     if (!digests) return failed(digests.error());
+    for (auto& job : wanted) {
+        job = with_released_modes(std::move(job), project, *existing, *digests);
+    }
     auto steps = plan_project(wanted, *existing, *digests, project.name);
     if (!steps) return failed(steps.error());
     if (is_partial) {

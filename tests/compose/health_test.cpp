@@ -105,7 +105,7 @@ TEST(Orders, HaveAShortAndALongForm) {
 TEST(Orders, ComeOfLinksToo) {
     const auto project = loaded(file({{"web", "links: ['db:store']"}, {"db", ""}}));
     EXPECT_EQ(job_of(project, project.services.at(0), "")["after"],
-              Json::parse(R"([{"job": "shop/db", "condition": "started", "required": false}])"));
+              Json::parse(R"([{"job": "shop/db", "condition": "started", "required": true}])"));
 }
 
 TEST(Orders, SayWhatIsWrongWithOne) {
@@ -178,7 +178,7 @@ TEST(Orders, GoWithoutARestartWithAnother) {
         if (project.findings.empty()) return std::string{};
         return std::string{to_string(project.findings[0].treatment)};
     };
-    EXPECT_EQ(finding("true"), "harmless");
+    EXPECT_EQ(finding("true"), "warning");
     EXPECT_EQ(finding("false"), "") << "that is how it is anyway";
 }
 

@@ -193,9 +193,8 @@ TEST(Preferences, AreAttributesToSpreadOver) {
                         "{spread: node.hostname}]}}\n")
                     .job.spread,
                 ElementsAre("node.labels.rack", "node.name"));
-    EXPECT_THAT(
-        process_complaint("    deploy: {placement: {preferences: [{spread: engine.labels.x}]}}\n"),
-        HasSubstr("preferences: 'engine.labels.x' does not fit; allowed is {spread: "));
+    EXPECT_THAT(process_complaint("    deploy: {placement: {preferences: [{spread: engine.x}]}}\n"),
+                HasSubstr("preferences: 'engine.x' does not fit; allowed is {spread: "));
     EXPECT_THAT(process_complaint("    deploy: {placement: {preferences: [{}]}}\n"),
                 HasSubstr("preferences: a map does not fit"));
 }

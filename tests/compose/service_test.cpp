@@ -367,7 +367,7 @@ TEST(Job, HasEveryMemberInTheFormOfTheApi) {
             R"("shoal.service":"Web.App","tier":"front"},"cpus":0.5,"memory":0,"ports":["8080:80"],)"
             R"("publish":"default","expose":[],"aliases":["Web.App"],"links":{},"networks":[],)"
             R"("isolated":false,"internal":false,)"
-            R"("constraints":[],"max_replicas_per_node":0,"restart":"never","remove_after_ms":0,"on_partition":"replace",)"
+            R"("constraints":[],"max_replicas_per_node":0,"restart":"on-failure","remove_after_ms":0,"on_partition":"replace",)"
             R"("reconcile":"oldest","stop_grace_ms":10000,"init":false,"process":{},"spread":[],)"
             R"("mounts":[],"files":[],"on_volume_node_loss":"wait","health":{},"after":[]})"));
 }

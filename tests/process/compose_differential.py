@@ -38,7 +38,7 @@ class RecordingNode(http.server.BaseHTTPRequestHandler):
         self.wfile.write(data)
 
     def do_GET(self):
-        self.answer(200 if self.path in ("/v1/jobs", "/v1/nodes") else 404, [])
+        self.answer(200 if self.path in ("/v1/jobs", "/v1/nodes", "/v1/volumes") else 404, [])
 
     def do_PUT(self):
         job = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
@@ -88,13 +88,14 @@ def of_compose(service, project):
         "cpus": float(limits.get("cpus", service.get("cpus", 0))),
         "memory": int(limits.get("memory", service.get("mem_limit", 0))),
         "grace": milliseconds(service.get("stop_grace_period", "10s")),
-        "health": (health.get("test"), milliseconds(health.get("interval", "")), health.get("retries", 0)),
+        "health": (["NONE"] if health.get("disable") else health.get("test"),
+                   milliseconds(health.get("interval", "")), health.get("retries", 0)),
         "process": {key: service[key] for key in PROCESS if service.get(key)},
         "cap_add": sorted(service.get("cap_add", [])),
         "devices": sorted((one["source"], one["target"]) for one in service.get("devices", [])),
         "targets": sorted({*mounts, *files}),
         "sources": {target: project["volumes"][one["source"]]["name"] if one["type"] == "volume"
-                    else os.path.normpath(one["source"]) for target, one in mounts.items() if "source" in one},
+                    else one["source"].rstrip("/") for target, one in mounts.items() if "source" in one},
         "read_only": {target: one.get("read_only", False) for target, one in mounts.items()},
         "modes": {target: int(one.get("mode", "0444"), 8) for target, one in files.items()},
     }
@@ -124,7 +125,7 @@ def of_shoal(job, expected):
         "cap_add": process.get("cap_add", []),
         "devices": sorted(device_of(one) for one in process.get("devices", [])),
         "targets": sorted({*mounts, *(target for target in files if not target.startswith(folders))}),
-        "sources": {target: source if target in copies else mounts.get(target, {}).get("source")
+        "sources": {target: source if target in copies else mounts.get(target, {}).get("source", "").rstrip("/")
                     for target, source in expected["sources"].items()},
         "read_only": {target: value if target in files else mounts.get(target, {}).get("read_only")
                       for target, value in expected["read_only"].items()},

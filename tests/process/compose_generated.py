@@ -14,14 +14,14 @@ DECLARED = {"volumes": {"data": None, "named": {"name": "fixed"}}, "secrets": {"
             "configs": {"c": {"content": "text ${TAG}"}}}
 WORDS = ["serve", "--flag=a", "'two words'", '"a \\" b"', "a\\ b", '"a\\nb"', "c\\td", "'\\n'", '"a\\.b"', "''",
          "$$HOME", "${TAG}", "${UNSET:-x y}", "a'b'\"c\"", '"a && b"', "\\;"]
-# Each key with values that it may have. A list of lists is one to take items from.
+# Each key with values that it may have.
 CHOICES = {
     "environment": [["B"], ["B=own", "OWN=3"], {"B": None, "TAG": None}, {"N": 1, "T": True, "E": ""},
                     ["A=${LAST}", "D=${EMPTY:-d}", "E=${EMPTY-e}", "F=${TAG:+f}", "G=$${TAG}", "H=a=b"]],
     "env_file": ["one.env", ["one.env", "two.env"], ["two.env", "one.env"],
                  [{"path": "none.env", "required": False}, {"path": "two.env"}]],
     "labels": [["a=1", "b"], {"a": 1, "c": "x y"}],
-    "label_file": [["one.env", "two.env"]],
+    "label_file": [["one.env"], ["two.env", "one.env"]],
     "ports": [["80"], ["8080:80", "53:53/udp"], ["${EMPTY}:81:81"], ["0:82"], ["${EMPTY}:83"], ["127.0.0.1::84"],
               ["127.0.0.1:9000-9001:90-91"], ["7000-7005:85"], [{"target": 86, "published": "8086"}],
               [{"target": 87, "published": 0, "protocol": "udp"}]],
@@ -72,6 +72,8 @@ INTENDED = [
      "Compose silently drops the rest of the line; shoal keeps it, with a remark"),
     ("deploy: {replicas: 1}", "restart", "on-failure", "Swarm restarts always and Compose never"),
     ("deploy: {labels: [a=1]}", "labels", {"a": "1"}, "a job has one set of labels"),
+    ("label_file: [one.env, two.env]", "labels", {"B": "one", "C": "2", "Q": "single $B", "X": "one", "Y": "2\nnone"},
+     "a label file sees the latest value, as an env_file does; in Compose an earlier file wins over the line above"),
     ("mem_reservation: 64m", "memory", 64 << 20, "a job has one number for the reservation and the limit"),
     ("secrets: [{source: s, mode: 644}]", "modes", {"/run/secrets/s": 0o644}, "as a decimal number it would be 01204"),
 ]

@@ -105,27 +105,37 @@ class Compose(ProcessTest):
         released = releases.unpack("0.2.0", self.root)
         a = self.node("a", program=released).start()
         self.assertEqual(a.cli("init").code, 0)
-        text = b"""
+        for name, mode in (("public", 0o644), ("private", 0o600)):
+            with open(os.path.join(self.root, name), "w", encoding="utf-8") as file:
+                file.write(name)
+            os.chmod(file.name, mode)
+        text = """
 name: old
 services:
-  same: {image: example/web, restart: always, labels: [a=1], command: sh -c "a && b"}
+  same: {image: example/web, restart: always, volumes: ["./public:/public:ro"], command: sh -c "a && b"}
+  private: {image: example/web, restart: always, volumes: ["./private:/private:ro"]}
   restarts: {image: example/web, links: [same], deploy: {replicas: 1}}
   labelled: {image: example/web, restart: always, deploy: {labels: [traefik.enable=true]}}
 """
-        subprocess.run([released, "up", "-y", "-"], input=text, env={"SHOAL_ADDR": "unix://" + a.socket}, check=True,
+        path = os.path.join(self.root, "compose.yaml")
+        with open(path, "w", encoding="utf-8") as file:
+            file.write(text)
+        subprocess.run([released, "up", "-y", path], env={"SHOAL_ADDR": "unix://" + a.socket}, check=True,
                        capture_output=True)
 
         def containers():
-            slots = {name: self.job(a, "old%2F" + name)["slots"][0] for name in ("same", "restarts", "labelled")}
+            slots = {name: self.job(a, "old%2F" + name)["slots"][0]
+                     for name in ("same", "private", "restarts", "labelled")}
             return {name: (slot["epoch"], slot["restarts"]) for name, slot in slots.items()}
 
         before = containers()
-        plan = self.up(a, text).err
+        plan = a.cli("up", "-y", path).err
+        self.assertIn("    changes  files./private; its containers are replaced\n", plan)
         self.assertIn("  keep same: ", plan)
         self.assertIn("    changes  restart, after\n", plan)
         self.assertIn("    changes  labels.traefik.enable; its containers are replaced\n", plan)
-        self.assertEqual([name for name, now in containers().items() if now != before[name]], ["labelled"])
-        self.assertIn("project old is as ", self.up(a, text).out)
+        self.assertEqual([name for name, now in containers().items() if now != before[name]], ["private", "labelled"])
+        self.assertIn("project old is as ", a.cli("up", "-y", path).out)
 
     def test_down_ends_when_all_has_stopped(self):
         a, b = self.cluster("a", "b")
