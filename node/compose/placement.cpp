@@ -63,6 +63,10 @@ void read_constraint(const Value& item, std::size_t index, Service& out, Problem
     const auto text = read_text(item, "constraints", problems);
     if (!text) return;
     auto constraint = job::parse_constraint(*text);
+    // Releases accepted a single '=' after this attribute.
+    if (!constraint && text->starts_with("node.role")) {
+        constraint = job::parse_constraint(std::string{*text}.insert(text->find('='), "="));
+    }
     if (const auto verdict = constraint ? judge_constraint(*constraint) : std::nullopt) {
         const Path path{"services",  out.name,      "deploy",
                         "placement", "constraints", "[" + std::to_string(index) + "]"};

@@ -112,6 +112,7 @@ TEST(Swarm, PlatformConstraintsAreMetByAllNodesOrByNone) {
     for (const auto* unmet : {"node.platform.arch == aarch64", "node.platform.OS != Linux"}) {
         EXPECT_THAT(verdict(unmet), HasSubstr("refused ")) << unmet;
     }
+    EXPECT_THAT(verdict("node.role = manager"), HasSubstr("warning "));
     EXPECT_THAT(verdict("node.ip == 10.0.0.0/8"), HasSubstr("not yet "));
 }
 
