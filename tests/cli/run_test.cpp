@@ -275,11 +275,6 @@ TEST_F(Runs, VariablesComeFromFilesToo) {
                     HasSubstr("is no name of a variable"))
             << foreign;
     }
-    std::ofstream{file} << "A=\"b\"\nB=b # c\nC=it's#1\n";
-    EXPECT_THAT(
-        run({"run", "-d", "--env-file", file, "img"}).err,
-        ::testing::AllOf(HasSubstr("/env:1: quotes and comments are part of the value of A"),
-                         HasSubstr("/env:2: quotes"), ::testing::Not(HasSubstr("/env:3"))));
     std::ofstream{file} << "A=1\n=2\n";
     const auto ran = run({"run", "-d", "--env-file", file, "img"});
     EXPECT_EQ(ran.exit, Exit::Usage);

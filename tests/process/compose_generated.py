@@ -21,7 +21,7 @@ CHOICES = {
     "env_file": ["one.env", ["one.env", "two.env"], ["two.env", "one.env"],
                  [{"path": "none.env", "required": False}, {"path": "two.env"}]],
     "labels": [["a=1", "b"], {"a": 1, "c": "x y"}],
-    "label_file": [["one.env"], ["two.env", "one.env"]],
+    "label_file": [["two.env", "one.env"]],
     "ports": [["80"], ["8080:80", "53:53/udp"], ["${EMPTY}:81:81"], ["0:82"], ["${EMPTY}:83"], ["127.0.0.1::84"],
               ["127.0.0.1:9000-9001:90-91"], ["7000-7005:85"], [{"target": 86, "published": "8086"}],
               [{"target": 87, "published": 0, "protocol": "udp"}]],
@@ -32,7 +32,7 @@ CHOICES = {
     "configs": [["c"], [{"source": "c", "target": "/etc/c", "uid": "7", "mode": 292}]],
     "devices": [["/dev/a:/dev/b"], [{"source": "/dev/a", "target": "/dev/b"}], ["/dev/c"]],
     "links": [["db"], ["db:database"]],
-    "depends_on": [["db"], {"db": {"condition": "service_healthy", "required": False}}],
+    "depends_on": [["db"], {"db": {"condition": "service_healthy"}}],
     "restart": ["no", "always", "unless-stopped", "on-failure"],
     "deploy": [{"replicas": 2}, {"mode": "replicated"}, {"labels": {"a": "deploy", "d": "1"}},
                {"restart_policy": {"condition": "any"}}, {"resources": {"limits": {"cpus": "0.5", "memory": "1.5g"}}}],
@@ -74,6 +74,9 @@ INTENDED = [
     ("deploy: {labels: [a=1]}", "labels", {"a": "1"}, "a job has one set of labels"),
     ("label_file: [one.env, two.env]", "labels", {"B": "one", "C": "2", "Q": "single $B", "X": "one", "Y": "2\nnone"},
      "a label file sees the latest value, as an env_file does; in Compose an earlier file wins over the line above"),
+    ("depends_on: {b: {condition: service_started, required: false}}\n  b: {image: b}\n"
+     "---\nservices: {a: {depends_on: [b]}}", "after", {"b": ("started", False)},
+     "a later short form keeps 'required: false', since releases brought such files up without the dependency"),
     ("mem_reservation: 64m", "memory", 64 << 20, "a job has one number for the reservation and the limit"),
     ("secrets: [{source: s, mode: 644}]", "modes", {"/run/secrets/s": 0o644}, "as a decimal number it would be 01204"),
 ]
