@@ -35,10 +35,9 @@ class Names(TwoNodes):
     def test_names_behave_as_under_docker(self):
         check = "    healthcheck: {test: 'wget -qO- http://twins:9000/', interval: 1s, retries: 60}\n"
         alias = "    networks: {default: {aliases: [either]}}\n"
-        listens = "hostname > /tmp/index.html; exec httpd -f -p one:9000 -h /tmp"
         # `up` waits until the twins are healthy, whose check goes through their own name.
         self.up("nine", service("web", "==n1", command="sleep 1000"), service("twins", replicas=2, more=check),
-                service("one", "==n2", command=listens, more=alias), service("two", "==n2", more=alias))
+                service("one", "==n2", more=alias), service("two", "==n2", more=alias))
         web = self.pid(self.first, "nine", "web")
         for name in ("one", "nine_one", "nine-one-1", "nine_one_1"):
             self.answers(web, f"{name}:9000", "nine-one-0")
@@ -46,8 +45,10 @@ class Names(TwoNodes):
         seen = set()
         until(lambda: seen.add(self.fetch(web, "either:9000")) or {"nine-one-0", "nine-two-0"} <= seen,
               "an alias of two services leads to both")
-        # The first large datagram is split by its sender, and not lost at the tunnel.
+        # The only replica can listen at its own name.
         far = self.second.agent.api("GET", "/v1/jobs/nine%2Fone")[1]["slots"][0]["address"]
+        self.assertEqual(address_of(self.pid(self.second, "nine", "one"), "one"), far)
+        # The first large datagram is split by its sender, and not lost at the tunnel.
         for target in (far, address_of(web, "two")):
             sent = self.inside(web, "/bin/busybox", "ping", "-c1", "-s1432", target).stdout
             self.assertIn("1 packets received", sent)
