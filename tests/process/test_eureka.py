@@ -65,6 +65,16 @@ class Eureka(FacesTest):
         self.enter(a, "BB", hostName="box7")
         self.assertEqual(self.services(a).keys(), {("billing", "b1.example"), ("bb", "box7")})
 
+    def test_an_instance_that_is_not_up_stays_while_it_sends_heartbeats(self):
+        a, = self.with_faces("a")
+        self.enter(a, "AA", hostName="starting", status="STARTING", leaseInfo={"durationInSecs": 4})
+        self.enter(a, "AA", hostName="silent", leaseInfo={"durationInSecs": 3})
+
+        def beats_alone():
+            self.send(a.eureka, "PUT", "/eureka/apps/AA/starting?status=STARTING")
+            return self.services(a).keys() == {("aa", "starting")}
+        until(beats_alone, "the silent one is removed", a)
+
     def test_every_node_takes_the_changes_of_an_instance(self):
         a, b = self.with_faces("a", "b")
         own = "/eureka/apps/CC/c1"

@@ -75,9 +75,10 @@ class Tables(FacesTest):
         self.fields("consul-api.md", "Fields of a service", register, service)
 
         def register_check(field):
-            return register({"Check": {**({} if CHECK_KINDS & set(field) else {"TCP": f":{a.consul}"}), **field}})
+            kind = {} if CHECK_KINDS & set(field) else {"TCP": f":{a.consul}"}
+            return register({"Name": "checked", "Check": {**kind, **field}})
         self.fields("consul-api.md", "Fields of a check", register_check,
-                    lambda _: self.send(a.consul, "GET", "/v1/health/checks/x")[0], a.consul)
+                    lambda _: self.send(a.consul, "GET", "/v1/health/checks/checked")[0], a.consul)
 
     def test_eureka(self):
         a, = self.with_faces("a")
