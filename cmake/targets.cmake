@@ -6,6 +6,12 @@ function(shoal_precompile target)
             <set> <sstream> <string> <tuple> <variant> <vector> ${ARGN})
         # Without it the compiler cache does not see what a source came from.
         target_compile_options(${target} PRIVATE -fpch-preprocess)
+        # After a change of a comment, ccache's preprocessor mode would return the old precompiled header,
+        # in which `#pragma once` does not recognise the changed file. Its depend mode compares the files.
+        if(SHOAL_CCACHE AND ARGN MATCHES "<(membership|placement|node)/")
+            set_target_properties(${target} PROPERTIES CXX_COMPILER_LAUNCHER
+                "env;CCACHE_DEPEND=1;CCACHE_NAMESPACE=depend;${SHOAL_CCACHE}")
+        endif()
     endif()
 endfunction()
 
