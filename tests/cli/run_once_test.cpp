@@ -65,6 +65,7 @@ TEST_F(RunsOnce, WhatItWritesIsShownAndItsJobIsRemoved) {
     becomes("starting");
     becomes("healthy");
     becomes("complete", 0);
+    writes("hello", "a remark");  // Before the start, this page may be of an earlier job.
     writes("hello", "a remark");
     writes("", "");
     const auto ran = once();

@@ -138,7 +138,7 @@ TEST_F(Usage, CommandsOfTwoWordsAreAnsweredWithOurs) {
         {{"volume", "create", "data"}, "a volume is made when it is first used"},
         {{"system", "prune"}, "try: shoal image prune"},
         {{"system", "info"}, "try: shoal status"},
-        {{"build", "."}, "docker save web:1 | shoal image load -"}};
+        {{"build", "."}, "docker save NAME | shoal image load -"}};
     for (const auto& [words, answer] : rows) {
         const auto ran = run(words);
         EXPECT_EQ(ran.exit, Exit::Usage) << answer;
@@ -149,6 +149,7 @@ TEST_F(Usage, CommandsOfTwoWordsAreAnsweredWithOurs) {
 TEST_F(Usage, FlagsOfOthersAreTaken) {
     node_.answers("GET /v1/jobs", "[]");
     node_.answers("GET /v1/nodes", "[]");
+    node_.answers("GET /v1/slots", "[]");
     EXPECT_EQ(run({"ls", "--json"}).out, "[]\n");
     EXPECT_EQ(run({"ls", "--json", "-o", "yaml"}).exit, Exit::Usage);
     EXPECT_EQ(run({"stats", "--no-stream"}).exit, Exit::Ok);
