@@ -215,6 +215,16 @@ void answer_with(const FaceCall& call, const Read& read, const std::string& name
         });
 }
 
+http::Response health_response(const FaceCall& call, const std::string& health, const json& body) {
+    const auto accept = call.request.headers.find("accept");
+    const bool as_text =
+        call.word("format") == "text" ||
+        (accept != call.request.headers.end() && accept->second.starts_with("text/plain"));
+    auto out = as_text ? plain(200, health) : to_response(body);
+    out.status = health == "passing" ? 200 : health == "warning" ? 429 : 503;
+    return out;
+}
+
 // For load balancers: the status code tells the worst health of the service on this node.
 http::Response local_health(const FaceCall& call, const std::string& name, bool by_id) {
     const auto services = call.directory.services();
@@ -230,13 +240,7 @@ http::Response local_health(const FaceCall& call, const std::string& name, bool 
                        {"Checks", std::move(entry.checks)}});
     }
     if (all.empty()) return plain(404, "this node has no service '" + name + "'");
-    const auto accept = call.request.headers.find("accept");
-    const bool as_text =
-        call.word("format") == "text" ||
-        (accept != call.request.headers.end() && accept->second.starts_with("text/plain"));
-    auto out = as_text ? plain(200, worst) : to_response(by_id ? all.front() : all);
-    out.status = worst == "passing" ? 200 : worst == "warning" ? 429 : 503;
-    return out;
+    return health_response(call, worst, by_id ? all.front() : all);
 }
 
 }  // namespace

@@ -42,6 +42,13 @@ void read_scope(FieldReader& from) {
     from.skip({"token"});
 }
 
+void set_target(std::string_view kind, const std::string& target, Check& out) {
+    out.kind = kind == "http" ? Check::Kind::Http : Check::Kind::Tcp;
+    out.target = kind == "http" ? target : target.substr(0, target.find('/'));
+    // Of gRPC and HTTP/2 only the port is tried.
+    if (kind == "grpc" || kind == "h2ping") out.protocol = kind;
+}
+
 void read_kind(FieldReader& from, Check& out) {
     from.refuse_set({"args", "scriptargs", "script", "dockercontainerid", "shell", "aliasservice",
                      "aliasnode", "udp", "osservice"},
@@ -51,7 +58,6 @@ void read_kind(FieldReader& from, Check& out) {
         out.every_ms = ttl;
     }
     const auto interval = duration_in(from, "interval", out.every_ms);
-    const bool tls = from.flag("tcpusetls");
     for (const std::string_view name : {"http", "tcp", "grpc", "h2ping"}) {
         const auto target = from.text(name);
         if (target.empty()) continue;
@@ -59,12 +65,10 @@ void read_kind(FieldReader& from, Check& out) {
             from.refuse(name, "a check has only one of http, tcp, grpc, h2ping and ttl");
         }
         out.every_ms = interval;
-        out.kind = name == "http" ? Check::Kind::Http : Check::Kind::Tcp;
-        out.target = name == "http" ? target : target.substr(0, target.find('/'));
-        // Of gRPC and HTTP/2 only the port is tried.
-        if (name == "grpc" || name == "h2ping") out.protocol = name;
-        if (name == "tcp" && tls) out.protocol = "tls";
+        set_target(name, target, out);
     }
+    const bool is_tcp = out.kind == Check::Kind::Tcp && out.protocol.empty();
+    if (from.flag("tcpusetls") && is_tcp) out.protocol = "tls";
     from.skip({"grpcusetls", "h2pingusetls"});
 }
 

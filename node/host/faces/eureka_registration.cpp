@@ -122,6 +122,20 @@ json read_plain_fields(FieldReader& from) {
     return out;
 }
 
+void read_ports_and_status(FieldReader& from, json& fields, catalog::Registration& out) {
+    const auto secure = read_port(from, "securePort", false, fields);
+    const auto port = read_port(from, "port", true, fields);
+    out.port = port != 0 ? port : secure;
+    if (secure != 0 && !fields.contains("port")) fields["port"] = {{"$", 0}, {"@enabled", "false"}};
+    out.output = status_in(from, "status", "UP");
+    out.health = out.output == "UP" ? catalog::Health::Passing : catalog::Health::Critical;
+    fields["status"] = out.output;
+    if (auto overridden = status_in(from, "overriddenStatus", "UNKNOWN"); overridden != "UNKNOWN") {
+        out.maintenance = overridden != "UP";
+        out.reason = std::move(overridden);
+    }
+}
+
 }  // namespace
 
 Result<catalog::Registration> registration_in(const json& body, const std::string& app,
@@ -147,17 +161,7 @@ Result<catalog::Registration> registration_in(const json& body, const std::strin
     if (out.address.empty()) from.refuse("ipAddr", "the instance needs it, or a hostName");
     // Eureka writes names in capitals; others look for them in lower case.
     out.identify(id.empty() ? http::lower(app) : id, http::lower(app));
-    const auto secure = read_port(from, "securePort", false, fields);
-    const auto port = read_port(from, "port", true, fields);
-    out.port = port != 0 ? port : secure;
-    if (secure != 0 && !fields.contains("port")) fields["port"] = {{"$", 0}, {"@enabled", "false"}};
-    out.output = status_in(from, "status", "UP");
-    out.health = out.output == "UP" ? catalog::Health::Passing : catalog::Health::Critical;
-    fields["status"] = out.output;
-    if (auto overridden = status_in(from, "overriddenStatus", "UNKNOWN"); overridden != "UNKNOWN") {
-        out.maintenance = overridden != "UP";
-        out.reason = std::move(overridden);
-    }
+    read_ports_and_status(from, fields, out);
     if (!error.empty()) return fail(Errc::Malformed, error);
     ignored = from.unread();
     // Every node keeps the record, so it holds only what differs from the defaults.

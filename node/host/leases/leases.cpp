@@ -61,6 +61,12 @@ const catalog::Registration* last_word_on(const catalog::Registration& what,
     return out;
 }
 
+void keep_maintenance(catalog::Registration& wish, const catalog::Registration* last) {
+    if (last == nullptr || !wish.reason.empty()) return;
+    wish.maintenance = last->maintenance;
+    wish.reason = last->reason;
+}
+
 }  // namespace
 
 Leases::Leases(asio::io_context& loop, Node& node) : node_(node), checker_(loop), alarm_(loop) {
@@ -92,11 +98,7 @@ Result<std::string> Leases::take(catalog::Registration wish) {
     if (before != nullptr) keep_results(wish, *before);
     const bool same = before != nullptr && before->health == wish.health;
     wish.since = same ? before->since : node_.clock().wall();
-    const auto* last = before != nullptr ? before : last_word_on(wish, others);
-    if (last != nullptr && wish.reason.empty()) {
-        wish.maintenance = last->maintenance;
-        wish.reason = last->reason;
-    }
+    keep_maintenance(wish, before != nullptr ? before : last_word_on(wish, others));
     wish.moves = catalog::moves_of(agent.self(), others, wish);
     wish.is_complete = true;
     if (before == nullptr || *before != wish) keep(wish);
