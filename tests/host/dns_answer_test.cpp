@@ -63,7 +63,7 @@ bool contains(const Bytes& answer, const Bytes& part) {
 }
 
 // Sends one question by UDP and waits for its answer.
-Bytes exchange(const Endpoint& at, const Bytes& bytes) {
+Bytes ask_by_udp(const Endpoint& at, const Bytes& bytes) {
     asio::io_context loop;
     asio::ip::udp::socket socket{loop};
     socket.connect({asio::ip::make_address(at.ip), at.port});
@@ -199,9 +199,9 @@ TEST_F(Answers, BringTheAddressesOfARegisteredHostAlong) {
     ours.show(std::move(known_));
     const Endpoint any{"127.0.0.1", 0};
     const auto refuses = without_upstream.listen(any, {}).value();
-    EXPECT_EQ(counts(exchange(refuses, question("app.example", kA))).status, 5U);
+    EXPECT_EQ(counts(ask_by_udp(refuses, question("app.example", kA))).status, 5U);
     const auto at = ours.listen(any, {refuses, theirs.listen(any, {}).value()}).value();
-    const auto got = exchange(at, question("users.shoal.internal", kA));
+    const auto got = ask_by_udp(at, question("users.shoal.internal", kA));
     ASSERT_EQ(counts(got), (Counts{0, 2, 0, false}));
     EXPECT_THAT(Bytes(got.end() - 4, got.end()), ElementsAre(192, 0, 2, 9));
 }
