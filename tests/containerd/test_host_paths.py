@@ -72,11 +72,11 @@ class HostPaths(ProcessTest):
             below = os.path.join(top, "disk")
             os.mkdir(below)
             kernel.mount_tmpfs(below)
-            self.addCleanup(kernel.unmount, below)
             os.mkdir(os.path.join(below, "seen"))
             said = self.output(["-v", top + ":/d:ro"], "sh", "-c", "touch /d/disk/written 2>&1; ls /d/disk")
             self.assertEqual(said, "touch: /d/disk/written: Read-only file system\nseen\n")
             self.assertTrue(os.path.ismount(below))
+            kernel.unmount(below)
 
     def test_links_are_followed_only_inside_the_allowed_folder(self):
         inside = self.folder("allowed/inside")

@@ -221,7 +221,7 @@ class Containers(RegistryTest):
         a.start()
         self.runs(f"{host}/x:1")
         self.ends(0, "pull", f"{host}/y:1", node=b)
-        self.assertIn(f"shoal login --insecure {host}", self.log_in(host, code=1))
+        self.assertIn(f"shoal login --insecure {host}", self.log_in(host, code=7))
         until(lambda: a.cli("logout", host).code == 0, "both nodes forget it", a, b)
         self.assertIn("no TLS there", self.ends(1, "pull", f"{host}/z:1"))
 

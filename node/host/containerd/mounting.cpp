@@ -88,6 +88,20 @@ struct MountResolver {
     }
 };
 
+Awaitable<Result<job::Mount>> resolve_mount(Site& site, const job::Mount& mount,
+                                            const placement::ContainerId& container,
+                                            const std::string& pin) {
+    const MountResolver resolver{site.settings.volumes, site.settings.allow_bind, pin};
+    const auto volume = volume_of(mount, container);
+    const auto resolve = [resolver, mount, volume]() -> Result<job::Mount> {
+        if (mount.kind == MountKind::Bind) return resolver.of_bind(mount);
+        return mount.kind == MountKind::Volume ? resolver.of_volume(mount, volume) : mount;
+    };
+    Disks::Errand errand{mount.source, "looking for a folder to mount", kFolderAnswers};
+    if (mount.kind == MountKind::Volume) errand = {volumes::place_of(volume), "finding a volume"};
+    return on_disk(site.disks, std::move(errand), resolve);
+}
+
 Result<void> make_memory(const std::string& folder) {
     std::error_code error;
     fs::create_directories(folder, error);
@@ -123,24 +137,12 @@ Result<void> write_file(const std::string& path, const job::File& file) {
 Awaitable<Result<std::vector<job::Mount>>> resolve_mounts(Site& site,
                                                           placement::StartContainer request,
                                                           std::string id) {
-    auto out = std::move(request.container.mounts);
-    for (std::size_t i = 0; i < out.size(); ++i) {
-        const auto mount = out[i];
-        if (mount.kind == MountKind::Tmpfs) continue;
-        const MountResolver resolver{site.settings.volumes, site.settings.allow_bind,
-                                     site.settings.pins + "/" + id + "/" + std::to_string(i)};
-        const auto volume = volume_of(mount, request.id);
-        const auto resolve = [resolver, mount, volume] {
-            return mount.kind == MountKind::Bind ? resolver.of_bind(mount)
-                                                 : resolver.of_volume(mount, volume);
-        };
-        Disks::Errand errand{mount.source, "looking for a folder to mount", kFolderAnswers};
-        if (mount.kind == MountKind::Volume) {
-            errand = {volumes::place_of(volume), "looking for a volume"};
-        }
-        auto resolved = co_await on_disk(site.disks, std::move(errand), resolve);
+    std::vector<job::Mount> out;
+    for (const auto& mount : request.container.mounts) {
+        const auto pin = site.settings.pins + "/" + id + "/" + std::to_string(out.size());
+        auto resolved = co_await resolve_mount(site, mount, request.id, pin);
         if (!resolved) co_return fail(resolved.error());
-        out[i] = std::move(*resolved);
+        out.push_back(std::move(*resolved));
     }
     co_return out;
 }
@@ -158,13 +160,14 @@ Awaitable<void> release_mounts(Site& site, std::string id) {
 
 Awaitable<Result<void>> prepare_mounts(Site& site, placement::StartContainer request,
                                        std::vector<job::Mount> resolved, RootOf root) {
-    for (std::size_t i = 0; i < resolved.size(); ++i) {
-        const auto& mount = request.container.mounts[i];
+    auto on_host = resolved.begin();
+    for (const auto& mount : request.container.mounts) {
+        const auto& folder = (on_host++)->source;
         if (mount.kind != MountKind::Volume) continue;
         const auto id = volume_of(mount, request.id);
         FirstContent content{.path = mount.target, .copy = mount.copy, .user = root.user};
-        const auto make = [where = site.settings.volumes, id, folder = resolved[i].source,
-                           content = std::move(content), layers = root.layers] {
+        const auto make = [where = site.settings.volumes, id, folder, content = std::move(content),
+                           layers = root.layers] {
             return make_volume(where, id, folder, content, layers);
         };
         Disks::Errand errand{volumes::place_of(id), "making a volume"};
