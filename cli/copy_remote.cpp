@@ -20,6 +20,15 @@ constexpr std::size_t kErrorTextMax = 2'000;
 constexpr const char* kPrintKinds =
     R"(for p; do if [ -d "$p" ]; then echo d; elif [ -e "$p" ]; then echo f; else echo -; fi; done)";
 
+// Reads what kPrintKinds has printed.
+void add_path_kinds(const std::string& letters, std::vector<PathKind>& kinds) {
+    for (const char letter : letters) {
+        if (letter == 'd') kinds.push_back(PathKind::Folder);
+        if (letter == 'f') kinds.push_back(PathKind::Other);
+        if (letter == '-') kinds.push_back(PathKind::Missing);
+    }
+}
+
 }  // namespace
 
 ScratchFile::~ScratchFile() {
@@ -107,11 +116,7 @@ Outcome<std::vector<PathKind>> RemoteShell::kinds_of(const std::vector<std::stri
         }
         const ScratchFile kinds;
         if (auto ran = run(command, -1, kinds.descriptor()); !ran) return failed(ran.error());
-        for (const char letter : kinds.text()) {
-            if (letter == 'd') out.push_back(PathKind::Folder);
-            if (letter == 'f') out.push_back(PathKind::Other);
-            if (letter == '-') out.push_back(PathKind::Missing);
-        }
+        add_path_kinds(kinds.text(), out);
     }
     if (out.size() == paths.size()) return out;
     return failed({Exit::Failed, wanted, "sh in the container did not say which paths exist", {}});

@@ -83,7 +83,8 @@ Outcome<ComposeFile> load_selected_services(Context& context, const ComposeWords
 Outcome<void> scale_services(ComposeFile& file, const std::vector<std::string>& values) {
     for (const auto& value : values) {
         const auto invalid = [&](const std::string& why) {
-            return failed({Exit::Usage, {}, "--scale " + value + ": " + why, "--scale web=3"});
+            return failed(
+                {Exit::Usage, {}, ("--scale " + value).append(": ").append(why), "--scale web=3"});
         };
         const auto parts = split(value, '=');
         const auto replicas = parts.size() == 2 ? parse_number(parts[1]) : std::nullopt;

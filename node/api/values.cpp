@@ -48,8 +48,8 @@ std::string_view take_decimals(std::string_view& text) {
 // The part of `unit` that the digits after a decimal point stand for, rounded down.
 std::int64_t fraction_of(std::int64_t unit, std::string_view decimals) {
     std::int64_t out = 0;
-    for (auto digit = decimals.rbegin(); digit != decimals.rend(); ++digit) {
-        out = (out + (*digit - '0') * unit) / 10;
+    for (auto left = decimals.size(); left > 0; --left) {
+        out = (out + (decimals[left - 1] - '0') * unit) / 10;
     }
     return out;
 }

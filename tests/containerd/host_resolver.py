@@ -19,7 +19,8 @@ def answer(question, names):
     known = ".".join(parts) in names
     has_record = known and question[end + 1:end + 3] == b"\0\1"
     record = struct.pack("!HHHIH", 0xc00c, 1, 1, 1, 4) + socket.inet_aton(ADDRESS) if has_record else b""
-    return question[:2] + struct.pack("!5H", 0x8180 if known else 0x8183, 1, has_record, 0, 0) + question[12:end + 5] + record
+    head = struct.pack("!5H", 0x8180 if known else 0x8183, 1, has_record, 0, 0)
+    return question[:2] + head + question[12:end + 5] + record
 
 
 def serve(*names):

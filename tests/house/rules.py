@@ -82,7 +82,7 @@ ON_A_THREAD = """
     containerd/log_files.cpp containerd/root_files.cpp containerd/root_folder.cpp containerd/root_paths.cpp
     daemon/member_images.cpp daemon/space_watch.cpp images/blob_file.cpp images/downloads.cpp images/look_up.cpp
     images/puller.cpp images/spool.cpp images/spool.h images/uploads.cpp logs/keeper.cpp logs/layout.cpp
-    logs/log_stream.cpp logs/rotation.cpp logs/sweep.cpp logs/time_index.cpp network/files.cpp network/hosts_file.cpp
+    logs/log_stream.cpp logs/rotation.cpp logs/sweep.cpp logs/time_index.cpp network/files.cpp
     network/namespaces.cpp oci/vendor.cpp registry/endpoints.cpp registry/hosts_file.cpp
     volumes/directories.cpp volumes/host_paths.cpp""".split()
 # Before the loop turns, after it has, or when somebody changes which cluster a node is in.

@@ -60,13 +60,7 @@ public:
         for (const auto& service : project.services) {
             if (!service.name.starts_with(prefix)) continue;
             for (const auto& alias : service.aliases) {
-                const auto shared = shared_alias_name(service.name, alias);
-                const auto& all = by_alias.at(shared);
-                if (all.size() == 1) {
-                    add(alias, project, service);
-                } else if (add(alias, addresses_.of_service(project.name, shared))) {
-                    std::ranges::for_each(all, [&](const auto* one) { add_tasks(alias, *one); });
-                }
+                add_alias(alias, project, by_alias.at(shared_alias_name(service.name, alias)));
             }
         }
     }
@@ -95,6 +89,17 @@ public:
     [[nodiscard]] HostNames take() { return std::move(out_); }
 
 private:
+    void add_alias(const std::string& alias, const NamedProject& project,
+                   const std::set<const NamedService*>& services) {
+        const NamedService& first = **services.begin();
+        if (services.size() == 1) return add(alias, project, first);
+        const auto shared = shared_alias_name(first.name, alias);
+        if (!add(alias, addresses_.of_service(project.name, shared))) return;
+        for (const auto* service : services) {
+            add_tasks(alias, *service);
+        }
+    }
+
     void add(const std::string& name, const NamedProject& project, const NamedService& service) {
         const bool is_own = service.is_single && job_of(project, service) == asker_.slot.job;
         if (add(name, is_own ? own_ : addresses_.of_service(project.name, service.name))) {

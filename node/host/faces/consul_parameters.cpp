@@ -12,6 +12,12 @@
 namespace shoal::host::consul {
 namespace {
 
+std::string header_or_parameter(const FaceCall& call, const std::string& name) {
+    const auto header = call.request.headers.find(name);
+    const bool is_header = name.starts_with("x-") && header != call.request.headers.end();
+    return is_header ? header->second : call.word(name);
+}
+
 std::optional<http::Response> refuse_scope(const FaceCall& call) {
     for (const auto* name : {"dc", "datacenter"}) {
         const auto wanted = http::lower(call.word(name));
@@ -20,9 +26,7 @@ std::optional<http::Response> refuse_scope(const FaceCall& call) {
     }
     for (const std::string name :
          {"ns", "namespace", "partition", "x-consul-namespace", "x-consul-partition"}) {
-        const auto header = call.request.headers.find(name);
-        const bool is_header = name.starts_with("x-") && header != call.request.headers.end();
-        const auto wanted = is_header ? header->second : call.word(name);
+        const auto wanted = header_or_parameter(call, name);
         if (wanted == "*" || is_default_scope(wanted)) continue;
         return plain(400, name + ": only 'default' exists");
     }
