@@ -137,7 +137,6 @@ private:
         const auto status = fs::symlink_status(from_.path, error);
         if (!fs::exists(status)) return refuse("there is no " + from_.path + " here");
         const bool is_folder = fs::is_directory(status);
-        const auto name = packed_path(from_.path).name;
         const auto target = packed_path(to_.path);
         const auto kinds =
             shell_.kinds_of({to_.path, target.folder, target.folder + "/" + target.name});
@@ -145,15 +144,7 @@ private:
         const auto source = is_folder ? packed_path(fs::canonical(from_.path, error).string())
                                       : packed_path(from_.path);
         if (error) return refuse(from_.path + ": " + error.message());
-        if (kinds->at(0) == PathKind::Folder) {
-            if (name == ".") return merge_into(from_.path, to_.path);
-            const auto inside = to_.path + "/" + name;
-            const auto kind = shell_.kinds_of({inside});
-            if (!kind) return failed(kind.error());
-            if (auto fits = check_kind(is_folder, kind->front(), inside); !fits) return fits;
-            if (kind->front() == PathKind::Folder) return merge_into(from_.path, inside);
-            return send(source.folder, {source.name}, to_.path, renaming(source.name, name));
-        }
+        if (kinds->at(0) == PathKind::Folder) return copy_into_folder(source, is_folder);
         if (auto fits = check_kind(is_folder, kinds->at(2), to_.path); !fits) return fits;
         const bool wants_folder = !is_folder && (to_.path.ends_with('/') || target.name == ".");
         if (wants_folder || kinds->at(1) != PathKind::Folder) {
@@ -163,6 +154,18 @@ private:
         }
         return send(source.folder, {source.name}, target.folder,
                     renaming(source.name, target.name));
+    }
+
+    // The target is a folder that exists.
+    Outcome<void> copy_into_folder(const PackedPath& source, bool is_folder) {
+        const auto name = packed_path(from_.path).name;
+        if (name == ".") return merge_into(from_.path, to_.path);
+        const auto inside = to_.path + "/" + name;
+        const auto kind = shell_.kinds_of({inside});
+        if (!kind) return failed(kind.error());
+        if (auto fits = check_kind(is_folder, kind->front(), inside); !fits) return fits;
+        if (kind->front() == PathKind::Folder) return merge_into(from_.path, inside);
+        return send(source.folder, {source.name}, to_.path, renaming(source.name, name));
     }
 
     [[nodiscard]] Outcome<void> check_kind(bool is_folder, PathKind there,
@@ -177,31 +180,45 @@ private:
     Outcome<void> merge_into(const fs::path& source, const std::string& target) {
         std::vector<std::string> entries;
         for (std::vector<fs::path> existing{"."}; !existing.empty();) {
-            const auto level = entries_of(source, std::exchange(existing, {}));
+            const auto level = entries_of(source, existing);
             if (!level) return failed(level.error());
-            std::vector<std::string> paths;
-            for (const auto& entry : *level) {
-                paths.push_back(target + entry.string().substr(1));
-            }
-            const auto kinds = shell_.kinds_of(paths);
-            if (!kinds) return failed(kinds.error());
-            for (std::size_t i = 0; i < paths.size(); ++i) {
-                std::error_code error;
-                const auto& entry = level->at(i);
-                const auto status = fs::symlink_status(source / entry, error);
-                const bool is_folder = fs::is_directory(status);
-                // A link to a folder looks like a folder there, and may be that of an earlier copy.
-                const auto kind = fs::is_symlink(status) ? PathKind::Missing : kinds->at(i);
-                if (auto fits = check_kind(is_folder, kind, paths[i]); !fits) return fits;
-                if (kind == PathKind::Folder) {
-                    existing.push_back(entry);
-                } else {
-                    entries.push_back(entry.string());
-                }
-            }
+            auto folders = sort_level(source, target, *level, entries);
+            if (!folders) return failed(folders.error());
+            existing = std::move(*folders);
         }
         if (entries.empty()) return {};
         return send(source.string(), entries, target, {});
+    }
+
+    // Returns the entries of one level that are folders in the container, and adds all others to
+    // `entries`.
+    [[nodiscard]] Outcome<std::vector<fs::path>> sort_level(
+        const fs::path& source, const std::string& target, const std::vector<fs::path>& level,
+        std::vector<std::string>& entries) const {
+        std::vector<fs::path> existing;
+        std::vector<std::string> paths;
+        for (const auto& entry : level) {
+            paths.push_back(target + entry.string().substr(1));
+        }
+        const auto kinds = shell_.kinds_of(paths);
+        if (!kinds) return failed(kinds.error());
+        for (std::size_t i = 0; i < paths.size(); ++i) {
+            std::error_code error;
+            const auto& entry = level[i];
+            const auto status = fs::symlink_status(source / entry, error);
+            const bool is_folder = fs::is_directory(status);
+            // A link to a folder looks like a folder there, and may be that of an earlier copy.
+            const auto kind = fs::is_symlink(status) ? PathKind::Missing : kinds->at(i);
+            if (auto fits = check_kind(is_folder, kind, paths[i]); !fits) {
+                return failed(fits.error());
+            }
+            if (kind == PathKind::Folder) {
+                existing.push_back(entry);
+            } else {
+                entries.push_back(entry.string());
+            }
+        }
+        return existing;
     }
 
     // What is in `folders`. All paths are relative to `source`.

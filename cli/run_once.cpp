@@ -170,8 +170,8 @@ private:
         for (auto before = Progress::Copied; context_.world.out;) {
             const auto progress = copy_page();
             if (progress != Progress::NoAnswer) silent_since_.reset();
-            if (progress == Progress::Complete) return;
-            if (progress == Progress::Idle && before == Progress::Idle) return;
+            const bool stays_idle = progress == Progress::Idle && before == Progress::Idle;
+            if (progress == Progress::Complete || stays_idle) return;
             const bool copied = progress == Progress::Copied;
             if (copied) last_output = now();
             incomplete_ = (progress == Progress::NoAnswer && !tolerates_silence()) ||

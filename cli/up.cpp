@@ -276,6 +276,22 @@ Outcome<ComposeFile> load_for_up(Context& context, const UpArguments& arguments)
     return file;
 }
 
+// Reports what was written, and waits for it unless `-d` was given.
+Outcome<Exit> conclude_up(Context& context, const ComposeFile& file, const UpArguments& arguments,
+                          const Done& done) {
+    if (arguments.detach) {
+        print(View{Json(done.answers), done.names, done.text, {}}, context.flags.shape,
+              context.world.out);
+        return Exit::Ok;
+    }
+    if (context.talkative()) context.world.err << done.text << std::flush;
+    const auto settled = wait_until_settled(context, done.awaited, Ending::Project);
+    if (settled && *settled == Exit::Ok && context.talkative() && !done.names.empty()) {
+        tell_where_it_is(context, file, arguments.words, done.names);
+    }
+    return settled;
+}
+
 Outcome<Exit> up(Context& context, UpArguments arguments) {
     arguments.words = with_service_arguments(std::move(arguments.words));
     const auto file = load_for_up(context, arguments);
@@ -309,17 +325,7 @@ Outcome<Exit> up(Context& context, UpArguments arguments) {
     if (!given) return failed(given.error());
     const auto done = carry_out(context, steps);
     if (!done) return failed(done.error());
-    if (arguments.detach) {
-        print(View{Json(done->answers), done->names, done->text, {}}, context.flags.shape,
-              context.world.out);
-        return Exit::Ok;
-    }
-    if (context.talkative()) context.world.err << done->text << std::flush;
-    const auto settled = wait_until_settled(context, done->awaited, Ending::Project);
-    if (settled && *settled == Exit::Ok && context.talkative() && !done->names.empty()) {
-        tell_where_it_is(context, *file, arguments.words, done->names);
-    }
-    return settled;
+    return conclude_up(context, *file, arguments, *done);
 }
 
 constexpr std::chrono::milliseconds kLongestGrace{120'000};

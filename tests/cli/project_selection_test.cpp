@@ -15,7 +15,10 @@ class InProject : public Compose {
 protected:
     InProject() { std::filesystem::current_path(node_.folder()); }
 
-    ~InProject() override { std::filesystem::current_path(before_); }
+    void TearDown() override {
+        std::filesystem::current_path(before_);
+        Compose::TearDown();
+    }
 
     void services(const std::string& text, const std::vector<nlohmann::ordered_json>& jobs = {}) {
         write("compose.yaml", "name: shop\nservices:\n" + text);

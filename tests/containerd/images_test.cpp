@@ -66,7 +66,7 @@ protected:
         ASSERT_TRUE(documents);
         config_ = documents->manifest.config.digest;
         keep(target->digest);
-        keep(documents->manifest_digest);
+        keep(documents->visited.back().digest);
         keep(config_);
         for (const auto& layer : documents->manifest.layers) {
             keep(layer.digest);

@@ -165,7 +165,9 @@ Applications applications_of(const std::vector<catalog::Service>& services,
 json applications_json(Applications applications) {
     json list = json::array();
     std::map<std::string, std::size_t> by_status;
-    for (auto& [name, instances] : applications) {
+    for (auto& application : applications) {
+        const auto& name = application.first;
+        auto& instances = application.second;
         if (instances.empty()) continue;
         for (const auto& instance : instances) {
             ++by_status[text_field(instance, "status", "")];

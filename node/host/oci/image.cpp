@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <iterator>
 #include <nlohmann/json.hpp>
 #include <tuple>
 #include <utility>
@@ -223,9 +224,8 @@ Result<std::optional<Manifest>> ManifestSearch::take(std::string_view document) 
         return std::tie(b.names_platform, a.variant) < std::tie(a.names_platform, b.variant);
     });
     pending_.pop_back();
-    for (auto offer = offers->rbegin(); offer != offers->rend(); ++offer) {
-        pending_.push_back(std::move(offer->manifest));
-    }
+    std::transform(offers->rbegin(), offers->rend(), std::back_inserter(pending_),
+                   [](const Offer& offer) { return offer.manifest; });
     return std::optional<Manifest>{};
 }
 
