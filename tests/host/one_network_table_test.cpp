@@ -89,7 +89,7 @@ TEST_F(OneNetworkTable, ASlotHasItsNameBeforeItIsHealthyAndLeadsToOneReplica) {
     auto slots = table().projects.at(0).slots;
     ASSERT_THAT(slots, SizeIs(2));
     EXPECT_EQ(slots[0].name, "0.db.shop");
-    EXPECT_THAT(slots[0].aliases, ElementsAre("shop-db-0"));
+    EXPECT_THAT(slots[0].aliases, ElementsAre("shop-db-0", "shop_db_1", "shop-db-2"));
     EXPECT_EQ(slots[0].replicas.at(0).own_address, kFarBase + 5);
     EXPECT_THAT(slots[1].replicas, IsEmpty());
     runs_there("shop/db", 6, ClaimState::Healthy);

@@ -15,9 +15,10 @@
 namespace shoal::placement {
 
 // A job's name for which this node comes so many places behind the first among these.
-inline std::string name_with_rank(std::size_t rank, std::vector<NodeId> others) {
+inline std::string name_with_rank(std::size_t rank, std::vector<NodeId> others,
+                                  const std::string& stem = "web-") {
     for (int i = 0;; ++i) {
-        const std::string name = "web-" + std::to_string(i);
+        const std::string name = stem + std::to_string(i);
         const auto place = [&](const NodeId& node) {
             return std::make_tuple(rendezvous_score(name, node), node);
         };

@@ -99,19 +99,21 @@ TEST_F(Moving, IsNothingForWhatRunsOnce) {
 
 TEST_F(Moving, IsNothingForAServiceWhoseEndIsAwaited) {
     auto spec = plain();
-    spec.name = "shop/migrate";
+    spec.name = name_with_rank(0, kOthers, "shop/migrate-");
     spec.restart = RestartPolicy::Never;
     auto next = plain(0);
     next.name = "shop/web";
     next.after = {{.job = spec.name, .condition = After::Condition::Complete}};
     (void)lone.learns(next);
     stands_on(spec, {kAnn});
-    EXPECT_TRUE(asked_of(lone.learns(only_on(spec, "bob"), 2)).empty());
+    const auto effects = lone.learns(only_on(spec, "bob"), 2);
+    EXPECT_TRUE(asked_of(effects).empty());
+    EXPECT_THAT(pending(effects), HasSubstr("stays on ann"));
 }
 
 TEST_F(Moving, IsForAWorkerWithoutRestartPortAndCheck) {
     auto spec = plain();
-    spec.name = "shop/worker";
+    spec.name = name_with_rank(0, kOthers, "shop/worker-");
     spec.restart = RestartPolicy::Never;
     stands_on(spec, {kAnn});
     EXPECT_EQ(asked_of(lone.learns(only_on(spec, "bob"), 2)), (std::vector{kBob}));

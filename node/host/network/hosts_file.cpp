@@ -49,9 +49,10 @@ Result<std::string> refresh_hosts(const std::string& path, const std::vector<Hos
                                   const std::vector<HostName>& callers) {
     auto old = read_file(path);
     if (!old) return fail(old.error());
-    const std::string fresh = with_services(*old, services, callers);
+    std::string fresh = with_services(*old, services, callers);
     if (fresh == *old) return old;
-    return write_over(path, fresh).map([&] { return fresh; });
+    if (const auto written = write_over(path, fresh); !written) return fail(written.error());
+    return fresh;
 }
 
 }  // namespace shoal::network
