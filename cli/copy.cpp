@@ -28,6 +28,14 @@ std::string shown_end(const CopyEnd& end) {
     return end.replica.empty() ? end.path : end.replica + ":" + end.path;
 }
 
+// A file that is copied onto a link replaces the file that the link leads to.
+fs::path local_target(const fs::path& copy, const fs::path& named) {
+    std::error_code error;
+    if (!fs::is_regular_file(fs::symlink_status(copy, error))) return named;
+    auto real = fs::canonical(named, error);
+    return error ? named : real;
+}
+
 class Copy {
 public:
     Copy(Context& context, CopyEnd from, CopyEnd to)
@@ -125,7 +133,8 @@ private:
         if (!into_folder && !is_folder && to_.path.ends_with('/')) {
             return refuse("there is no folder " + to_.path + " here");
         }
-        const auto moved = move_into_place(copy, fs::path{place.folder} / place.name);
+        const auto target = fs::path{place.folder} / place.name;
+        const auto moved = move_into_place(copy, into_folder ? target : local_target(copy, target));
         if (!moved) return refuse(moved.error().detail);
         return {};
     }
@@ -152,8 +161,23 @@ private:
             return refuse("there is no folder " + (wants_folder ? to_.path : target.folder) +
                           " in the container");
         }
-        return send(source.folder, {source.name}, target.folder,
-                    renaming(source.name, target.name));
+        const bool replaces = fs::is_regular_file(status) && kinds->at(2) == PathKind::Other;
+        const auto real = replaces ? remote_target(target) : target;
+        if (!real) return failed(real.error());
+        return send(source.folder, {source.name}, real->folder, renaming(source.name, real->name));
+    }
+
+    // The same as local_target(), in the container.
+    [[nodiscard]] Outcome<PackedPath> remote_target(const PackedPath& named) const {
+        const ScratchFile output;
+        const auto ran = shell_.run({"sh", "-c", R"([ ! -L "$1" ] || readlink -f "$1")", "sh",
+                                     named.folder + "/" + named.name},
+                                    -1, output.descriptor());
+        if (!ran) return failed(ran.error());
+        auto path = output.text();
+        if (path.empty()) return named;
+        path.pop_back();  // the end of the line
+        return packed_path(path);
     }
 
     // The target is a folder that exists.

@@ -59,6 +59,14 @@ bool is_submission(const std::string& text) {
     return text.size() == 32 && text.find_first_not_of("0123456789abcdef") == std::string::npos;
 }
 
+void warn_of_unused_names(Context& context, const RunWords& words, const Json& job) {
+    if (words.name.find('/') != std::string::npos) return;
+    if (items_at(job, "aliases").empty() && member(job, "links").empty()) return;
+    warn(context,
+         "--link and --network-alias have no effect outside a project; "
+         "with --name PROJECT/NAME the job finds that project's services by their names");
+}
+
 Outcome<Exit> run_job(Context& context, const RunWords& words) {
     if (!words.submission.empty() && !is_submission(words.submission)) {
         return failed({Exit::Usage, "run this", "--submission: expected 32 hex digits", {}});
@@ -74,6 +82,7 @@ Outcome<Exit> run_job(Context& context, const RunWords& words) {
     }
     const auto job = job_of(words, context.world);
     if (!job) return failed(job.error());
+    warn_of_unused_names(context, words, *job);
     const auto known = know_images(context, {{words.image, words.pull}});
     if (!known) return failed(known.error());
     std::vector<Json> jobs{*job};

@@ -111,6 +111,13 @@ TEST_F(Runs, LinesOfAnEnvFileThatUpReadsDifferentlyAreNamed) {
     EXPECT_THAT(ran.err, Not(HasSubstr("of C")));
 }
 
+TEST_F(Runs, NamesOutsideAProjectAreReported) {
+    EXPECT_THAT(run({"run", "-d", "--link", "db=shop/db", "img"}).err, HasSubstr("no effect"));
+    EXPECT_THAT(run({"run", "-d", "--network-alias", "db", "img"}).err, HasSubstr("no effect"));
+    EXPECT_THAT(run({"run", "-d", "--name", "shop/x", "--link", "db=shop/db", "img"}).err,
+                Not(HasSubstr("no effect")));
+}
+
 TEST_F(Runs, WhatNobodyWaitsForRemovesItself) {
     const auto job = sent({"--rm", "--name", "web", "img", "true"});
     EXPECT_EQ(job["remove_after_ms"], 60'000);

@@ -42,6 +42,7 @@ class Copy(OneNode):
     def test_all(self):
         self.begin("web")
         for case in (self.folders_in_the_container_keep_owner_and_mode, self.folders_here_keep_their_mode,
+                     self.a_link_as_the_target_is_followed,
                      self.new_folders_are_made, self.a_link_with_a_slash_is_its_folder, self.a_dash_is_an_archive,
                      self.files_and_folders_do_not_replace_one_another, self.a_user_without_capabilities_may_copy):
             with self.subTest(case.__name__):
@@ -68,6 +69,16 @@ class Copy(OneNode):
         self.assertEqual(modes, [0o1777, 0o700, 0o555])
         self.assertEqual((self.read("kept/sub/old"), self.read("kept/sub/new/f")), ("fish", "new"))
         self.assertEqual(os.listdir(self.root + "/kept"), ["sub"])
+
+    def a_link_as_the_target_is_followed(self):
+        self.shell("mkdir /tmp/onto; cd /tmp/onto; echo old >real; ln -s real link")
+        self.copy(self.make("onto/new", "new"), "web:/tmp/onto/link")
+        self.assertEqual(self.shell("cd /tmp/onto; readlink link; cat real"), ["real", "new"])
+        link = os.path.join(self.root, "onto/link")
+        os.symlink(self.make("onto/real", "old"), link)
+        self.copy("web:/tmp/onto/real", link)
+        self.assertTrue(os.path.islink(link))
+        self.assertEqual(self.read("onto/real"), "new")
 
     def new_folders_are_made(self):
         os.link(self.make("site/index"), self.root + "/site/same")
