@@ -276,6 +276,15 @@ Outcome<ComposeFile> load_for_up(Context& context, const UpArguments& arguments)
     return file;
 }
 
+void show_plan(Context& context, const ComposeFile& file, const Plan& planned,
+               const std::vector<std::string>& privileges) {
+    tell_what_is_ignored(context, file);
+    preview(context, file, planned);
+    for (const auto& line : privileges) {
+        context.world.err << printable(line) << '\n';
+    }
+}
+
 // Reports what was written, and waits for it unless `-d` was given.
 Outcome<Exit> conclude_up(Context& context, const ComposeFile& file, const UpArguments& arguments,
                           const Done& done) {
@@ -285,7 +294,7 @@ Outcome<Exit> conclude_up(Context& context, const ComposeFile& file, const UpArg
         return Exit::Ok;
     }
     if (context.talkative()) context.world.err << done.text << std::flush;
-    const auto settled = wait_until_settled(context, done.awaited, Ending::Project);
+    auto settled = wait_until_settled(context, done.awaited, Ending::Project);
     if (settled && *settled == Exit::Ok && context.talkative() && !done.names.empty()) {
         tell_where_it_is(context, file, arguments.words, done.names);
     }
@@ -310,13 +319,7 @@ Outcome<Exit> up(Context& context, UpArguments arguments) {
     if (!changes_anything(steps) && (arguments.detach || is_done(context, steps))) {
         return tell_nothing_to_do(context, *file, steps, arguments.words, !arguments.detach);
     }
-    if (context.talkative()) {
-        tell_what_is_ignored(context, *file);
-        preview(context, *file, *planned);
-        for (const auto& line : *reaching) {
-            context.world.err << printable(line) << '\n';
-        }
-    }
+    if (context.talkative()) show_plan(context, *file, *planned, *reaching);
     if (ends_something(steps)) {
         const auto sure = confirm(context, wanted, consequence(steps));
         if (!sure) return failed(sure.error());

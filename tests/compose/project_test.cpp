@@ -85,7 +85,7 @@ TEST(Problems, NameTheirCause) {
 
 TEST(ProjectName, SaidOutrightHasToFit) {
     for (const auto& bad : {std::string{"___"}, std::string(64, 'a')}) {
-        EXPECT_THAT(complaints("name: " + bad + "\n" + kWeb),
+        EXPECT_THAT(complaints(("name: " + bad).append("\n").append(kWeb)),
                     HasSubstr("f:1:7: name: '" + bad + "' is no name of a project"));
     }
     for (const auto* bad : {"Shop", "-shop", "my shop", "a.b"}) {

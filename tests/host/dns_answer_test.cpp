@@ -59,7 +59,7 @@ bool ends_with(const Bytes& answer, const Bytes& tail) {
 }
 
 bool contains(const Bytes& answer, const Bytes& part) {
-    return !std::ranges::search(answer, part).empty();
+    return std::search(answer.begin(), answer.end(), part.begin(), part.end()) != answer.end();
 }
 
 // Sends one question by UDP and waits for its answer.

@@ -72,6 +72,15 @@ class Lint(Checkout):
         self.assertIn("node/old.cpp:1:5: error: invalid case style for function 'Old'",
                       self.lint(1, DEV_BASE=self.empty_commit()))
 
+    def test_a_header_that_no_listed_source_includes_is_read_as_cpp(self):
+        self.write("node/alone.h", "#pragma once\n#include <cstddef>\ninline std::size_t none() { return 0; }\n")
+        self.lint(0)
+
+    def test_an_error_in_a_template_of_the_library_is_found_each_time(self):
+        self.write("node/two.cpp", "#include <utility>\nvoid second(const int& one) { std::exchange(one, 2); }\n")
+        for _ in range(2):
+            self.assertIn("clang-diagnostic-error", self.lint(1))
+
     def test_old_faults_in_a_changed_file_do_not_count(self):
         self.write("node/old.cpp", PROJECT["node/old.cpp"] + "int fine() { return 0; }\n")
         self.lint(0)

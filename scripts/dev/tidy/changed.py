@@ -62,9 +62,11 @@ class Tidy:
         return {path: said for path, said in found.items() if said}
 
     def _alone(self, path: str, more: Flags = ()) -> Findings:
-        """A header: through a source that includes it."""
+        """A header: through a source that includes it. Without one it would be read as C."""
         source = path if path.endswith(".cpp") else self.compiled.user(path)
-        return self._tidy(os.path.join(self.root, source), (*self.compiled.own.get(source, self.compiled.flags), *more))
+        language = () if source.endswith(".cpp") else ("-xc++", "-Wno-pragma-once-outside-header")
+        flags = self.compiled.own.get(source, self.compiled.flags)
+        return self._tidy(os.path.join(self.root, source), (*flags, *more, *language))
 
     def _together(self, paths: Sequence[str]) -> tuple[Findings, list[str]]:
         with tempfile.TemporaryDirectory(prefix="shoal-tidy-") as folder:
@@ -149,7 +151,9 @@ def check(tidy: Tidy, paths: Sequence[str], verdicts: Verdicts) -> tuple[set[str
                 continue
             wrong.update(found)
             # A finding in a header may need the source to be seen: then neither is clean.
-            verdicts.remember(path for path in running[done] if not closure(path) & found.keys())
+            # One outside of the tree, as in a template of the library, may be the fault of any of them.
+            if all(any(place in closure(path) for path in running[done]) for place in found):
+                verdicts.remember(path for path in running[done] if not closure(path) & found.keys())
             for said in sorted({said for all_said in found.values() for said in all_said} - told):
                 print(said, flush=True)
                 told.add(said)
