@@ -118,7 +118,7 @@ class Bridge(ProcessTest):
         os.makedirs("/run/cdi", exist_ok=True)  # of this world alone
         with open("/run/cdi/test.json", "w", encoding="utf-8") as file:
             json.dump(about, file)
-        script = "head -c 1 /dev/gpu0 && test -e /usr/lib/gpu/passwd && echo $GPU"
+        script = "head -c 1 /dev/gpu0 >/dev/null && test -e /usr/lib/gpu/passwd && echo $GPU"
         ran = self.agent.cli("run", "-d", "--name", "web", "--device", "test.example/gpu=0",
                              "test/busybox:1", "sh", "-c", script)
         self.assertEqual(ran.code, 0, ran)
