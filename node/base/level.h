@@ -13,6 +13,8 @@ inline constexpr std::uint32_t kFirstLevel = 1;  // shoal 0.1.0, which tells non
 // Level 2 keeps what it does not know of a job, and knows that a job may go without the filter of
 // system calls. Level 3 knows ports that replicas share, and networks that keep siblings apart.
 inline constexpr std::uint32_t kOneNetworkLevel = 3;
-inline constexpr std::uint32_t kLevel = kOneNetworkLevel;
+// Level 4 knows reservations, templates, port ranges and files that are stored by their digest.
+inline constexpr std::uint32_t kReservationLevel = 4;
+inline constexpr std::uint32_t kLevel = kReservationLevel;
 
 }  // namespace shoal
