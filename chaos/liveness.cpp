@@ -160,7 +160,8 @@ bool Oracles::waits_rightly(const placement::SlotId& slot, const job::Spec& spec
             if (other == nullptr) continue;
             for (const auto& needed : placement::wanted_slots(view, *other)) {
                 const placement::SlotId first{after.job, needed.index};
-                if (waits_rightly(first, *other)) return true;
+                // An update has the time of L6, after which this invariant is checked again.
+                if (waits_rightly(first, *other) || !is_up_to_date(view, first)) return true;
                 if (!runs_anywhere(cluster_, first) && !has_place_for(*other)) return true;
             }
         }
