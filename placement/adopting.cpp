@@ -24,6 +24,8 @@ void Executor::listed(Instant now, const std::vector<ContainerReport>& container
         if (run.stopping) run.act_at = now;  // It was being stopped; ask again.
         use_volumes(report.id, out);
         runs_now(now, report, "adopted", out);
+        // Its claim may be the same as before the restart, and then no change prompts this.
+        reconsider(now, report.id, out);
     }
     std::vector<ContainerId> over;
     for (const auto& [id, run] : runs_.all()) {

@@ -82,9 +82,12 @@ void Executor::tell(const ContainerId& id, const std::string& what, const std::s
 void Executor::set_state(Instant /*now*/, const ContainerId& id, ClaimState state,
                          std::string detail, Effects& out) {
     Run& run = runs_.change(id);
+    // A container that ran on while its agent restarted keeps its age.
+    const bool adopted = run.running && run.state == ClaimState::Awarded;
+    const Claim* told = adopted ? told_before(id) : nullptr;
+    run.since = told != nullptr && told->state == state ? told->since : wall_;
     run.state = state;
     run.detail = std::move(detail);
-    run.since = wall_;
     if (state != ClaimState::Healthy) run.trial_ends = kNever;
     say(id, out);
 }

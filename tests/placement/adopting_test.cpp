@@ -41,6 +41,21 @@ TEST_F(Adoption, TakesRunningContainersAsTheyAre) {
     EXPECT_EQ(next.used(), (Resources{1000, kGiB}));
 }
 
+TEST_F(Adoption, ActsOnWhatItLearnedBeforeTheRuntimesList) {
+    const auto duplicate = lone.runs(job(), 0, 2);
+    LoneExecutor beaten = reborn();
+    (void)beaten.learns(job());
+    (void)beaten.meets(kAnn);
+    (void)beaten.sees(kAnn, claim_of(job(), 0, 1));
+    (void)beaten.sees(kSelf, claim_of(job(), 0, 2));
+    EXPECT_FALSE(has<StopContainer>(beaten.starts(facts_of("self"), {running(duplicate)})));
+    EXPECT_TRUE(has<StopContainer>(beaten.waits(ExecutorConfig{}.linger)));
+
+    LoneExecutor deleted = reborn();
+    (void)deleted.learns_of_deletion("web");
+    EXPECT_TRUE(has<StopContainer>(deleted.boots(facts_of("self"), {running(duplicate)})));
+}
+
 TEST_F(Adoption, StartsWhatDoesNotRunOnlyOnceSettled) {
     (void)lone.runs(job());
     LoneExecutor next = reborn();

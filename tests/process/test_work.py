@@ -79,6 +79,16 @@ class Work(ProcessTest):
         self.healthy(a, "web", 2)
         self.assertEqual({(s["index"], s["epoch"]) for s in self.job(a, "web")["slots"]}, before)
 
+    def test_a_replica_keeps_its_age_over_a_restart_of_its_agent(self):
+        a = self.node("a").start("--init")
+        self.apply(a, name="web", image="example/web")
+        self.healthy(a, "web", 1)
+        since = self.job(a, "web")["slots"][0]["since"]
+        a.kill()
+        a.start()
+        until(lambda: self.job(a, "web")["slots"][0]["detail"] == "adopted", "it is adopted", a)
+        self.assertEqual(self.job(a, "web")["slots"][0]["since"], since)
+
     def test_why_what_runs_once_does_not_begin_elsewhere_is_explained(self):
         a, b = self.cluster("a", "b")
         self.apply(a, name="once", image="example/migrate", restart="never", constraints=["node.name == b"])
