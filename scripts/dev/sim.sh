@@ -133,8 +133,9 @@ fuzz_one() {
     mkdir -p "$corpus" "$root/build/crashes"
     [ ! -d "tests/fuzz/seeds/$target" ] || cp "tests/fuzz/seeds/$target"/* "$corpus"
     # Long inputs from the start: a machine's bugs lie many steps deep. Leaks are looked for once, at the end.
+    # In a short run of a large program, the entropic schedule would take three quarters of the time.
     "$root/build/sanitized/tests/fuzz/$target" -max_total_time="$seconds" -timeout=10 -rss_limit_mb=2048 \
-        -len_control=0 -detect_leaks=0 ${fuzz_seed:+-seed=$fuzz_seed} \
+        -len_control=0 -detect_leaks=0 -entropic=0 ${fuzz_seed:+-seed=$fuzz_seed} \
         -artifact_prefix="$root/build/crashes/$target-" "$corpus" >"$log" 2>&1 || {
         tail -n 60 "$log" >&2
         die "$target failed; the input is in build/crashes; replay: build/sanitized/tests/fuzz/$target FILE"
