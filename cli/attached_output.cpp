@@ -43,8 +43,19 @@ std::string tame_chunk(std::string_view chunk) {
 
 }  // namespace
 
-AttachedOutput::AttachedOutput(Context& context, std::string job, std::string run)
-    : context_(context), job_(std::move(job)), run_(std::move(run)) {}
+bool is_runtime_error(const Json& slot, const LogLine& line) {
+    const auto state = text_at(slot, "state");
+    const bool has_run = !may_not_have_started(slot) && state != "pending" &&
+                         (state != "failed" || count_at(slot, "exit_code") != 0);
+    return !has_run && line.stream == "stderr" && line.text.starts_with("runc create failed: ");
+}
+
+AttachedOutput::AttachedOutput(Context& context, std::string job, std::string run,
+                               std::chrono::milliseconds keep_alive)
+    : context_(context),
+      job_(std::move(job)),
+      run_(std::move(run)),
+      keep_alive_(context.client.settings(), keep_alive) {}
 
 void AttachedOutput::report(std::string problem) {
     if (problem_.empty()) problem_ = std::move(problem);
@@ -63,15 +74,19 @@ void AttachedOutput::follow(const Json& slot) {
     epoch_ = epoch;
 }
 
-AttachedOutput::Progress AttachedOutput::copy_page(const Json& slot) {
-    follow(slot);
-    if (node_.empty()) return Progress::Idle;
+Request AttachedOutput::next_request() const {
     Request request{.wanted = "read the output of '" + job_ + "'",
                     .path = "/v1/logs/" + url_escaped(job_),
                     .query = {{"epoch", std::to_string(epoch_)}, {"raw", "1"}},
                     .timeout = std::min(kOutputPageTimeout, context_.client.settings().timeout)};
     if (cursor_) request.query.emplace_back("cursor", *cursor_);
-    const auto answer = context_.client.call_at(node_, request);
+    return request;
+}
+
+AttachedOutput::Progress AttachedOutput::copy_page(const Json& slot) {
+    follow(slot);
+    if (node_.empty()) return Progress::Idle;
+    const auto answer = context_.client.call_at(node_, next_request());
     if (!answer) return Progress::NoAnswer;
     const auto& page = answer->body;
     const auto& container = container_in(page, epoch_);
@@ -81,12 +96,18 @@ AttachedOutput::Progress AttachedOutput::copy_page(const Json& slot) {
     if (state.empty() && !cursor_ && may_not_have_started(slot)) return Progress::Idle;
 
     const auto& lines = items_at(page, "lines");
+    // The cursor stays, so the line is copied later if the command itself has written it.
+    if (copied_ == 0 && !lines.empty() &&
+        is_runtime_error(slot, read_log_line(job_, node_, lines.front()))) {
+        return Progress::Idle;
+    }
+    cursor_ = text_at(page, "cursor");
+    if (state == "open") keep_alive_.repeat(node_, next_request());
     for (const auto& line : lines) {
         if (count_at(line, "epoch") == epoch_) write(line);
     }
     context_.world.out.flush();
     check(page, container);
-    cursor_ = text_at(page, "cursor");
     expects_more_ = !container.is_null() && (is_set(page, "more") || state == "open");
     if (!lines.empty()) return Progress::Copied;
     if (state == "open") return Progress::Open;

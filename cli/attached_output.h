@@ -3,12 +3,19 @@
 #pragma once
 
 #include "cli/context.h"
+#include "cli/keep_alive.h"
+#include "cli/log_line.h"
 
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
 
 namespace shoal::cli {
+
+// True if `line` is the runtime's own message that it cannot start the container of `slot`. The
+// slot's detail reports that failure, so `run --rm` does not show the line.
+[[nodiscard]] bool is_runtime_error(const Json& slot, const LogLine& line);
 
 class AttachedOutput {
 public:
@@ -20,8 +27,10 @@ public:
         NoAnswer,
     };
 
-    // `run` is the value of the job's label (node/api/attached.h).
-    AttachedOutput(Context& context, std::string job, std::string run);
+    // `run` is the value of the job's label (node/api/attached.h). While a write here is blocked,
+    // the node is told at each `keep_alive` that its reader is still there.
+    AttachedOutput(Context& context, std::string job, std::string run,
+                   std::chrono::milliseconds keep_alive = std::chrono::seconds{10});
 
     // Copies the next page of the output of the container that `slot` describes.
     Progress copy_page(const Json& slot);
@@ -30,6 +39,7 @@ public:
     [[nodiscard]] const std::string& problem() const { return problem_; }
 
 private:
+    [[nodiscard]] Request next_request() const;
     void follow(const Json& slot);
     void check(const Json& page, const Json& container);
     void write(const Json& line);
@@ -38,6 +48,7 @@ private:
     Context& context_;
     std::string job_;
     std::string run_;
+    KeepAlive keep_alive_;
     std::string node_{};
     std::uint64_t epoch_ = 0;
     std::optional<std::string> cursor_{};

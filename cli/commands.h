@@ -11,7 +11,8 @@ void add_status_command(Program& program);
 void add_node_commands(Program& program);
 void add_config_command(Program& program);
 void add_build_command(Program& program);
-void add_up_commands(Program& program);  // up, down
+void add_up_command(Program& program);
+void add_down_command(Program& program);
 void add_run_command(Program& program);
 void add_services_command(Program& program);  // ls
 void add_service_commands(Program& program);

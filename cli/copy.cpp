@@ -275,8 +275,10 @@ private:
         pack.insert(pack.end(), {"--no-unquote", "-C", folder, "--null", "-T",
                                  fmt::format("/dev/fd/{}", list.descriptor())});
         LocalTar tar{pack, "r"};
-        return both_tars(
-            shell_.run({"tar", "-xpf", "-", "-C", into}, tar.descriptor(), STDERR_FILENO), tar);
+        auto unpacked =
+            shell_.run({"tar", "-xpf", "-", "-C", into}, tar.descriptor(), STDERR_FILENO);
+        if (!unpacked) explain_mounted_file(unpacked.error());
+        return both_tars(std::move(unpacked), tar);
     }
 
     Context& context_;

@@ -69,6 +69,23 @@ bool LocalTar::finish() {
     return worked_;
 }
 
+void explain_mounted_file(Failure& failure) {
+    const auto has = [&](const char* part) {
+        return failure.happened.find(part) != std::string::npos;
+    };
+    // These are the words of BusyBox with glibc and with musl, and of GNU tar.
+    if (!has("resource busy") && !has("Resource busy") && !has("Cannot open: File exists")) return;
+    if (has("hosts: ")) {
+        failure.hint = "extra_hosts: in the Compose file, or run --add-host NAME=ADDRESS";
+    } else if (has("resolv.conf: ")) {
+        failure.hint = "dns: in the Compose file, or run --dns ADDRESS";
+    } else {
+        failure.hint = "change the config, secret or file that is mounted there, then shoal up";
+    }
+    failure.happened.insert(
+        0, "the node mounts that file into the container, so it cannot be replaced\n");
+}
+
 Outcome<void> RemoteShell::run(const std::vector<std::string>& command, int in, int out) const {
     // The user of `cp` has not asked for a command, so failures are about the files.
     const auto about_files = [&](Failure failure) {

@@ -53,6 +53,9 @@ private:
 
 enum class PathKind : std::uint8_t { Missing, Folder, Other };
 
+// Adds the cause and a hint if tar in a container has failed because a file is a mount point.
+void explain_mounted_file(Failure& failure);
+
 // Runs commands in a replica's container, as `user` or, if that is empty, as the container's user.
 struct RemoteShell {
     Context& context;

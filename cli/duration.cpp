@@ -24,6 +24,7 @@ constexpr std::array kUnits = {
 Result<std::chrono::milliseconds> parse_duration(std::string_view text) {
     const auto duration = api::parse_duration(text);
     if (duration && duration->count() > 0) return *duration;
+    if (duration) return fail(Errc::Malformed, fmt::format("'{}' is less than 1ms", text));
     return fail(Errc::Malformed,
                 fmt::format("'{}' is not a duration; write 500ms, 3s, 2m or 1h30m", text));
 }

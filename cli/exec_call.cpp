@@ -19,6 +19,24 @@ namespace {
 // The best first: what is not well may still be looked at.
 constexpr std::array kRunning{"healthy", "unhealthy", "starting"};
 
+// Says why no node can be asked about this replica.
+Failure without_node(const Json& replica, const std::string& wanted) {
+    const auto job = text_at(replica, "job");
+    const auto name = slot_name(job, replica);
+    const auto node = text_at(replica, "last_node");
+    if (node.empty()) {
+        const auto detail = text_at(replica, "detail");
+        return {Exit::Failed, wanted,
+                name + " runs on no node" + (detail.empty() ? "" : ": " + detail),
+                "shoal ps " + job};
+    }
+    return {Exit::Failed, wanted,
+            fmt::format("{} was last on node {}, whose agent does not answer; the container may "
+                        "still run there",
+                        name, node),
+            fmt::format("start the agent on {0}; shoal node inspect {0}", node)};
+}
+
 Outcome<Json> replica_that_runs(Context& context, const std::string& job,
                                 const std::string& wanted) {
     const auto answer = ask_of_job(context, job, [&](const std::string& name) {
@@ -39,6 +57,9 @@ Outcome<Json> replica_that_runs(Context& context, const std::string& job,
         }
         return *found;
     }
+    for (const auto& slot : slots) {
+        if (slot.contains("last_node")) return failed(without_node(slot, wanted));
+    }
     return failed({Exit::Failed, wanted, "no replica of it runs", "shoal ps " + job});
 }
 
@@ -56,8 +77,10 @@ bool is_broken_relay(const Failure& failure, const std::string& node) {
 
 Outcome<Json> replica_to_ask(Context& context, const std::string& name, const std::string& wanted) {
     const auto word = replica_word(name);
-    return word.is_one() ? find_replica(context, word, wanted)
-                         : replica_that_runs(context, word.job, wanted);
+    if (!word.is_one()) return replica_that_runs(context, word.job, wanted);
+    auto replica = find_replica(context, word, wanted);
+    if (replica && text_at(*replica, "node").empty()) return failed(without_node(*replica, wanted));
+    return replica;
 }
 
 Outcome<ExecLine> call_in(Context& context, const Json& replica, const std::string& wanted,
@@ -65,10 +88,10 @@ Outcome<ExecLine> call_in(Context& context, const Json& replica, const std::stri
     const auto node = text_at(replica, "node");
     const auto slot = fmt::format("{}.{}", text_at(replica, "job"), count_at(replica, "index"));
     body["epoch"] = count_at(replica, "epoch");
-    Request request{.wanted = wanted,
-                    .path = "/v1/slots/" + url_escaped(slot) + "/exec",
-                    .body = std::move(body)};
-    if (!node.empty()) request.query.emplace_back("node", node);
+    const Request request{.wanted = wanted,
+                          .path = "/v1/slots/" + url_escaped(slot) + "/exec",
+                          .query = {{"node", node}},
+                          .body = std::move(body)};
     auto line = open_exec_line(context.client.settings(), request);
     if (!line && is_broken_relay(line.error(), node)) return failed(exec_connection_broke());
     if (line || !is_unknown_path(line.error())) return line;

@@ -94,17 +94,20 @@ constexpr std::string_view kNobodyThere = "nobody sits at the terminal of a job"
 constexpr std::string_view kShell =
     "shoal run -d --name web IMAGE sleep 1d, then shoal exec -it web sh";
 
+constexpr std::string_view kNoInput = "a job cannot read the standard input of this command";
+constexpr std::string_view kPipe =
+    "shoal run -d --name web IMAGE sleep 1d, then shoal exec -i web CMD < FILE (-it for a shell)";
+
 struct FlagHabit {
     std::string_view command{};
     Habit habit{};  // `word`: the flag
 };
 
 constexpr std::array kFlagHabits = {
-    FlagHabit{"run", {"-i", kNobodyThere, kShell}},
+    FlagHabit{"run", {"-i", kNoInput, kPipe}},
     FlagHabit{"run", {"-t", kNobodyThere, kShell}},
     FlagHabit{"run", {"-it", kNobodyThere, kShell}},
-    FlagHabit{"run", {"-ti", kNobodyThere, kShell}},
-    FlagHabit{"run", {"--interactive", kNobodyThere, kShell}},
+    FlagHabit{"run", {"--interactive", kNoInput, kPipe}},
     FlagHabit{
         "run",
         {"--network", "each project has a network of its own, made with it", "shoal up FILE"}},
@@ -116,10 +119,13 @@ constexpr std::array kFlagHabits = {
 }  // namespace
 
 std::optional<Habit> habit_of_flag(std::string_view command, std::string_view flag) {
-    const auto found = std::find_if(
-        kFlagHabits.begin(), kFlagHabits.end(),
-        [&](const FlagHabit& one) { return one.command == command && one.habit.word == flag; });
-    return found == kFlagHabits.end() ? std::nullopt : std::optional{found->habit};
+    // Short flags may be joined, as in "-itd". The longest beginning that is known counts.
+    for (const auto word : {flag, flag.substr(0, 3), flag.substr(0, 2)}) {
+        for (const auto& one : kFlagHabits) {
+            if (one.command == command && one.habit.word == word) return one.habit;
+        }
+    }
+    return std::nullopt;
 }
 
 std::optional<Habit> habit_of(std::string_view word) {

@@ -15,6 +15,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <memory>
 #include <string_view>
 #include <utility>
@@ -157,6 +158,17 @@ Outcome<Exit> remove_by_name(Context& context, const std::string& name) {
                       fmt::format("job '{}' deleted", printable(name)));
 }
 
+// A global job has no slot for such a node, although its container may still run.
+bool is_silent_node(Context& context, const std::string& name) {
+    const auto nodes = context.client.call({.path = "/v1/nodes"});
+    if (!nodes) return false;
+    return std::any_of(nodes->body.begin(), nodes->body.end(), [&](const Json& node) {
+        const auto standing = text_at(node, "standing");
+        return text_at(node, "name") == name && standing != "alive" && standing != "suspect" &&
+               standing != "left";
+    });
+}
+
 }  // namespace
 
 std::string job_word(std::string word) {
@@ -206,6 +218,10 @@ Outcome<Json> find_replica(Context& context, const ReplicaWord& word, const std:
         const bool same =
             word.slot ? count_at(slot, "index") == *word.slot : text_at(slot, "of") == word.node;
         if (same) return slot;
+    }
+    if (!word.slot && is_silent_node(context, word.node)) {
+        return failed({Exit::Failed, wanted, "the agent of node " + word.node + " does not answer",
+                       "shoal node inspect " + word.node});
     }
     return failed(
         {Exit::Failed, wanted,

@@ -5,13 +5,11 @@
 
 namespace shoal::cli {
 
-LogJobs::LogJobs(Context& context, const LogWish& wish, const std::vector<std::string>& jobs,
-                 Until until) {
-    for (const auto& job : jobs) {
+LogJobs::LogJobs(Context& context, const std::vector<LogWish>& wishes, Until until) {
+    for (const auto& wish : wishes) {
         auto one = wish;
-        one.job = job;
         one.tells_who_is_away = sources_.empty();  // once is enough
-        sources_.push_back({LogNodes{context, std::move(one), until}});
+        sources_.push_back({wish.job, LogNodes{context, std::move(one), until}});
     }
 }
 
@@ -44,9 +42,15 @@ std::optional<LogLine> LogJobs::take() {
     return first == nullptr ? std::nullopt : std::exchange(first->next, std::nullopt);
 }
 
-bool LogJobs::anything() const {
+bool LogJobs::misses_a_node() const {
     return std::any_of(sources_.begin(), sources_.end(),
-                       [](const Source& source) { return source.nodes.anything(); });
+                       [](const Source& source) { return source.nodes.misses_a_node(); });
+}
+
+bool LogJobs::anything_of(const std::string& job) const {
+    return std::any_of(sources_.begin(), sources_.end(), [&](const Source& source) {
+        return source.job == job && source.nodes.anything();
+    });
 }
 
 }  // namespace shoal::cli

@@ -12,19 +12,21 @@ namespace shoal::cli {
 
 class LogJobs {
 public:
-    // `wish` of each of `jobs`, whatever job it names.
-    LogJobs(Context& context, const LogWish& wish, const std::vector<std::string>& jobs,
-            Until until);
+    LogJobs(Context& context, const std::vector<LogWish>& wishes, Until until);
 
     // The functions of LogNodes, for all jobs together.
     Outcome<void> discover();
     void ask_all(std::chrono::milliseconds wait = {});
     [[nodiscard]] bool has_waited() const;
     std::optional<LogLine> take();
-    [[nodiscard]] bool anything() const;
+    [[nodiscard]] bool misses_a_node() const;
+
+    // True if any node has ever had a container of this job.
+    [[nodiscard]] bool anything_of(const std::string& job) const;
 
 private:
     struct Source {
+        std::string job;
         LogNodes nodes;
         std::optional<LogLine> next{};  // taken from there, and later than what others have
     };

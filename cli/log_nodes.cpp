@@ -82,7 +82,7 @@ Outcome<void> LogNodes::discover() {
         node.present = standing == "alive" || standing == "suspect";
         const bool first = !node.cursor;
         node.expected = few || first || node.had_containers || places.contains(node.name);
-        if (!node.present) tell_away(node, "it is " + standing);
+        if (!node.present) tell_away(node, "its agent does not answer (" + standing + ")");
     }
     return {};
 }
@@ -99,7 +99,10 @@ Request LogNodes::question(const Node& node, milliseconds wait) const {
     // wanted anyway.
     const bool late = begun_ && wish_.tail;
     const auto since = late ? std::optional{started_ms_} : wish_.since_ms;
-    if (wish_.tail && !late) out.query.emplace_back("tail", std::to_string(*wish_.tail));
+    if (wish_.tail && !late) {
+        out.query.emplace_back("tail", std::to_string(*wish_.tail));
+        out.query.emplace_back("per_replica", "1");
+    }
     if (since) out.query.emplace_back("since", std::to_string(*since));
     return out;
 }
@@ -194,6 +197,10 @@ std::optional<LogLine> LogNodes::take() {
 bool LogNodes::is_away(const std::string& name) const {
     return std::any_of(nodes_.begin(), nodes_.end(),
                        [&](const Node& node) { return node.away && node.name == name; });
+}
+
+bool LogNodes::misses_a_node() const {
+    return std::any_of(nodes_.begin(), nodes_.end(), [](const Node& node) { return node.away; });
 }
 
 void LogNodes::retry_at_once() {

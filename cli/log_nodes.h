@@ -49,6 +49,8 @@ public:
 
     // True if the node of this name is a member whose last lines could not be read.
     [[nodiscard]] bool is_away(const std::string& name) const;
+    // True if that is so for any member.
+    [[nodiscard]] bool misses_a_node() const;
 
     // Makes the next ask_all() ask also those nodes that failed a moment ago.
     void retry_at_once();

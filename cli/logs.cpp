@@ -1,24 +1,26 @@
-// `shoal logs NAME[.N]`: what replicas have written, wherever they run or ran, in the order of
+// `shoal logs NAME[.N]...`: what replicas have written, wherever they run or ran, in the order of
 // time. NAME is a job, or a project and all its jobs.
 //
 // Nodes that cannot be asked are named on standard error and do not end it: their lines come when
 // they are back. A job that is no more has logs as long as some node keeps them.
 #include "cli/commands.h"
-#include "cli/compose_file.h"
 #include "cli/job.h"
 #include "cli/log_jobs.h"
 #include "cli/log_line.h"
 #include "cli/log_nodes.h"
-#include "cli/named_jobs.h"
+#include "cli/log_targets.h"
 #include "cli/text.h"
 #include "node/api/quantities.h"
 #include "node/api/values.h"
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <chrono>
 #include <ctime>
 #include <deque>
+#include <list>
+#include <map>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -35,7 +37,8 @@ constexpr milliseconds kLookAroundEvery{2'000};
 constexpr std::uint64_t kTailMax = 10'000;
 
 struct Words {
-    std::string name{};
+    std::vector<std::string> names{};
+    std::string project{};
     std::string tail{};
     std::string since{};
     std::string until{};
@@ -77,14 +80,8 @@ Outcome<std::optional<std::int64_t>> moment_of(const std::string& flag, const st
                         flag + " 1h30m, or " + flag + " 2026-01-31T10:00:00Z"));
 }
 
-Outcome<LogWish> wish_of(const Words& words, Context& context) {
-    const auto replica = replica_word(words.name);
-    LogWish wish{.job = replica.job, .slot = replica.slot};
-    if (!replica.node.empty()) {
-        const auto found = find_replica(context, replica, "read logs");
-        if (!found) return failed(found.error());
-        wish.slot = count_at(*found, "index");
-    }
+Outcome<LogWish> wish_of(const Words& words, const Context& context) {
+    LogWish wish;
     if (!words.tail.empty() && words.tail != "all") {
         wish.tail = parse_number(words.tail);
         if (!wish.tail || *wish.tail > kTailMax) {
@@ -98,15 +95,6 @@ Outcome<LogWish> wish_of(const Words& words, Context& context) {
     return wish;
 }
 
-// The job, or what else has this name (cli/named_jobs.h). One that is no more has logs as well.
-std::vector<std::string> jobs_named(Context& context, const LogWish& wish) {
-    if (wish.slot || wish.job.find('/') != std::string::npos) return {wish.job};
-    const auto all = context.client.call({.wanted = "list the jobs", .path = "/v1/jobs"});
-    if (!all) return {wish.job};
-    auto out = jobs_meant(texts_of(all->body, "name"), wish.job);
-    return out.empty() ? std::vector{wish.job} : out;
-}
-
 // A node's last lines may all be after `until_ms`, so then the last ones are picked here alone.
 LogWish asked_of_nodes(LogWish wish, std::optional<std::int64_t> until_ms) {
     if (until_ms) wish.tail.reset();
@@ -115,21 +103,23 @@ LogWish asked_of_nodes(LogWish wish, std::optional<std::int64_t> until_ms) {
 
 class Logs {
 public:
-    Logs(Context& context, const LogWish& wish, const Words& words,
+    Logs(Context& context, std::vector<LogTarget> targets, const LogWish& wish, const Words& words,
          std::optional<std::int64_t> until_ms)
         : context_(context),
-          wish_(wish),
-          jobs_(jobs_named(context, wish)),
+          targets_(std::move(targets)),
+          tail_(wish.tail),
           until_ms_(until_ms),
-          nodes_(context, asked_of_nodes(wish, until_ms), jobs_,
+          nodes_(context, wishes_for(targets_, asked_of_nodes(wish, until_ms)),
                  words.follow ? Until::Stopped : Until::Now),
           printer_(context, words.timestamps ? LogPrinter::Times::On : LogPrinter::Times::Off) {}
 
     Outcome<Exit> show() {
         if (auto found = nodes_.discover(); !found) return failed(found.error());
         nodes_.ask_all();
-        if (!nodes_.anything()) {
-            if (auto known = exists(); !known) return failed(known.error());
+        const auto has_logs = [this](const std::string& job) { return nodes_.anything_of(job); };
+        for (const auto& target : targets_) {
+            if (std::any_of(target.jobs.begin(), target.jobs.end(), has_logs)) continue;
+            if (auto known = exists(target); !known) return failed(known.error());
         }
         print_last();
         return Exit::Ok;
@@ -158,25 +148,28 @@ public:
 
 private:
     // Called if no node has logs: fails if that is because there is no such job.
-    Outcome<void> exists() {
-        const auto job = context_.client.call(
-            {.wanted = "read the logs of '" + wish_.job + "'", .path = job_path(jobs_.front())});
+    Outcome<void> exists(const LogTarget& target) {
+        const auto job = context_.client.call({.wanted = "read the logs of '" + target.name + "'",
+                                               .path = job_path(target.jobs.front())});
         if (job) {
-            if (wish_.slot) {
+            if (target.slot) {
                 const auto replica =
-                    find_replica(context_, {wish_.job, wish_.slot, {}}, "read logs");
+                    find_replica(context_, {target.jobs.front(), target.slot, {}}, "read logs");
                 if (!replica) return failed(replica.error());
             }
             if (context_.talkative()) {
-                context_.world.err << printable(wish_.job) << " has not written anything yet\n";
+                context_.world.err
+                    << printable(target.name)
+                    << (nodes_.misses_a_node() ? " has no output on the nodes that answer\n"
+                                               : " has not written anything yet\n");
             }
             return {};
         }
         auto failure = job.error();
         if (failure.exit == Exit::Failed) {
             failure.hint = "shoal ls lists the jobs; of one that was removed, logs stay 7 days";
-            if (wish_.job.find('/') == std::string::npos) {
-                failure.hint += ": of a project's, shoal logs " + wish_.job + "/SERVICE";
+            if (target.name.find('/') == std::string::npos) {
+                failure.hint += ": of a project's, shoal logs " + target.name + "/SERVICE";
             }
         }
         return failed(std::move(failure));
@@ -208,16 +201,21 @@ private:
         return any;
     }
 
-    // Each node gave its own last ones; of these, the last.
+    // Prints the last lines of each replica, which may have run on several nodes.
     void print_last() {
-        if (!wish_.tail) {
+        if (!tail_) {
             print_all();
             return;
         }
-        std::deque<LogLine> last;
+        std::list<LogLine> last;
+        std::map<std::pair<std::string, std::uint64_t>, std::deque<std::list<LogLine>::iterator>>
+            by_replica;
         while (auto line = take()) {
-            last.push_back(std::move(*line));
-            if (last.size() > *wish_.tail) last.pop_front();
+            auto& own = by_replica[{line->job, line->slot}];
+            own.push_back(last.insert(last.end(), std::move(*line)));
+            if (own.size() <= *tail_) continue;
+            last.erase(own.front());
+            own.pop_front();
         }
         for (const auto& line : last) {
             printer_.print(line);
@@ -226,29 +224,22 @@ private:
     }
 
     Context& context_;
-    LogWish wish_;
-    std::vector<std::string> jobs_;  // the one it names, or those of the project
+    std::vector<LogTarget> targets_;
+    std::optional<std::uint64_t> tail_;
     std::optional<std::int64_t> until_ms_;
     LogJobs nodes_;
     LogPrinter printer_;
     bool reachable_ = true;  // somebody answers at all
 };
 
-Outcome<Exit> show_logs(Context& context, Words words) {
-    if (words.name.empty()) {
-        const auto project = project_name(context, {});
-        if (!project) {
-            return failed(usage("no job is named, and this folder has no usable Compose file\n" +
-                                    project.error().happened,
-                                "shoal logs NAME"));
-        }
-        words.name = project->name;
-    }
+Outcome<Exit> show_logs(Context& context, const Words& words) {
     const auto wish = wish_of(words, context);
     if (!wish) return failed(wish.error());
     const auto until = moment_of("--until", words.until, context.world.wall());
     if (!until) return failed(until.error());
-    Logs logs{context, *wish, words, *until};
+    auto targets = log_targets(context, words.names, words.project);
+    if (!targets) return failed(targets.error());
+    Logs logs{context, std::move(*targets), *wish, words, *until};
     auto shown = logs.show();
     if (!shown || !words.follow) return shown;
     return logs.follow();
@@ -263,11 +254,12 @@ void add_logs_command(Program& program) {
                         "what replicas have written, on all nodes, also those that are gone",
                         [words](Context& context) { return show_logs(context, *words); },
                         {.objects = Objects::Jobs});
-    command.add_option(
-        "NAME[.N]", words->name,
-        "a job, one of its replicas, or a project (default: the project of this folder)");
+    command.add_option("NAME[.N]", words->names,
+                       "jobs, single replicas or projects (default: the project of this folder)");
+    command.add_option("-p,--project-name", words->project, "the project whose services are meant")
+        .type_name("NAME");
     command.add_flag("-f,--follow", words->follow, "go on with what is written next");
-    command.add_option("-n,--tail", words->tail, "only the last lines: 100 (default: all)")
+    command.add_option("-n,--tail", words->tail, "the last lines of each replica (default: all)")
         .type_name("N");
     command.add_option("--since", words->since, "only what is newer: 1h30m, 2026-01-31T10:00:00Z")
         .type_name("TIME");

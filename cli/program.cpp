@@ -218,7 +218,8 @@ void add_commands(Program& program) {
     add_node_commands(program);
     add_config_command(program);
     add_build_command(program);
-    add_up_commands(program);
+    add_up_command(program);
+    add_down_command(program);
     add_run_command(program);
     add_services_command(program);
     add_service_commands(program);

@@ -110,6 +110,10 @@ Outcome<void> resolve_node_ids(Context& context, compose::Project& project) {
             constraints.push_back(&service.job.constraints.at(index));
         }
     }
+    return resolve_node_ids(context, constraints);
+}
+
+Outcome<void> resolve_node_ids(Context& context, const std::vector<job::Constraint*>& constraints) {
     if (constraints.empty()) return {};
     const auto nodes = context.client.call({.wanted = "list the nodes", .path = "/v1/nodes"});
     if (!nodes) return failed(nodes.error());

@@ -23,5 +23,6 @@ Outcome<void> scale_services(ComposeFile& file, const std::vector<std::string>& 
 
 // Replaces the IDs of nodes in constraints with their names, which is what jobs refer to.
 Outcome<void> resolve_node_ids(Context& context, compose::Project& project);
+Outcome<void> resolve_node_ids(Context& context, const std::vector<job::Constraint*>& constraints);
 
 }  // namespace shoal::cli

@@ -8,6 +8,7 @@
 #include "cli/pull.h"
 #include "cli/run_job.h"
 #include "cli/run_once.h"
+#include "cli/run_placement.h"
 #include "cli/text.h"
 #include "cli/wait.h"
 #include "cli/write.h"
@@ -80,8 +81,9 @@ Outcome<Exit> run_job(Context& context, const RunWords& words) {
              "--rm and --restart " + restart.back() + " exclude one another",
              "--rm alone: it waits for the end, shows what is written, and removes the job"});
     }
-    const auto job = job_of(words, context.world);
+    auto job = job_of(words, context.world);
     if (!job) return failed(job.error());
+    if (auto done = translate_placement(context, *job); !done) return failed(done.error());
     warn_of_unused_names(context, words, *job);
     const auto known = know_images(context, {{words.image, words.pull}});
     if (!known) return failed(known.error());

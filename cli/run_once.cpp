@@ -188,6 +188,13 @@ private:
         return first == first_epochs_.end() || line.epoch >= first->second;
     }
 
+    [[nodiscard]] bool is_from_runtime(const LogLine& line) const {
+        const auto& slots = items_at(job_, "slots");
+        return std::any_of(slots.begin(), slots.end(), [&](const Json& slot) {
+            return count_at(slot, "index") == line.slot && is_runtime_error(slot, line);
+        });
+    }
+
     // One replica's words are passed on as they are, to where they belong.
     void print(const LogLine& line) {
         const bool alone = count_at(job_, "replicas") <= 1;
@@ -214,7 +221,7 @@ private:
         nodes_.ask_all();
         bool any = false;
         while (const auto line = nodes_.take()) {
-            if (is_of_this_run(*line)) print(*line);
+            if (is_of_this_run(*line) && !is_from_runtime(*line)) print(*line);
             any = true;
         }
         context_.world.out.flush();

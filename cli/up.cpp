@@ -1,14 +1,14 @@
 // `shoal up [FILE] [SERVICE...]`: a Compose file's services become jobs, those that left the file
-// go, and all of them are waited for. `shoal down [FILE]`: all jobs of the project go, and are
-// waited for too.
+// go, and all of them are waited for.
 //
 // Each job carries its project as a label, so nothing but the cluster has to remember what a
 // project is made of, and any machine may continue what another began.
+#include "cli/up.h"
+
 #include "cli/build.h"
 #include "cli/commands.h"
 #include "cli/compose_file.h"
 #include "cli/compose_place.h"
-#include "cli/ending.h"
 #include "cli/host_folders.h"
 #include "cli/human.h"
 #include "cli/job.h"
@@ -20,7 +20,6 @@
 #include "cli/refused_keys.h"
 #include "cli/settling.h"
 #include "cli/text.h"
-#include "cli/volume.h"
 #include "cli/wait.h"
 #include "cli/write.h"
 #include "node/compose/render.h"
@@ -179,6 +178,8 @@ Exit tell_nothing_to_do(Context& context, const ComposeFile& file, const std::ve
     return Exit::Ok;
 }
 
+}  // namespace
+
 std::string consequence(const std::vector<Step>& steps) {
     std::vector<std::string> parts;
     for (const auto kind : {Step::Kind::Create, Step::Kind::Change, Step::Kind::Remove}) {
@@ -191,6 +192,8 @@ std::string consequence(const std::vector<Step>& steps) {
     return join(parts, "; ");
 }
 
+namespace {
+
 // What runs is replaced or ended; what is created takes nothing from anybody.
 bool ends_something(const std::vector<Step>& steps) {
     return std::any_of(steps.begin(), steps.end(), [](const Step& step) {
@@ -198,13 +201,6 @@ bool ends_something(const std::vector<Step>& steps) {
         return changes && (is_global(step.there) || count_at(step.there, "replicas") > 0);
     });
 }
-
-struct Done {
-    std::vector<Json> answers{};
-    std::vector<std::string> names{};
-    std::string text{};
-    std::vector<Awaited> awaited{};
-};
 
 Request request_for(const Step& step) {
     if (step.kind == Step::Kind::Remove) return removal_request(step.name);
@@ -226,7 +222,8 @@ std::string_view past_of(Step::Kind kind) {
                                         : "as it should be";
 }
 
-// One after another. What was written before a failure stays; the same command goes on from there.
+}  // namespace
+
 Outcome<Done> carry_out(Context& context, const std::vector<Step>& steps) {
     Done done;
     const auto kept = count_kept(steps);
@@ -255,6 +252,8 @@ Outcome<Done> carry_out(Context& context, const std::vector<Step>& steps) {
     warn_of(context, done.answers);
     return done;
 }
+
+namespace {
 
 std::string bringing_up(const ComposeFile& file) {
     return "bring up project '" + file.project.name + "'";
@@ -331,73 +330,9 @@ Outcome<Exit> up(Context& context, UpArguments arguments) {
     return conclude_up(context, *file, arguments, *done);
 }
 
-constexpr std::chrono::milliseconds kLongestGrace{120'000};
-
-// Until what the removed jobs ran has stopped; then what it had in these volumes is free to go.
-Outcome<Exit> see_off(Context& context, const std::string& project, bool detach,
-                      const std::vector<std::string>& volumes) {
-    auto stopped = detach ? Outcome<Exit>{Exit::Ok} : wait_until_stopped(context, project);
-    if (volumes.empty()) return stopped;
-    if (!stopped || *stopped != Exit::Ok) {
-        warn(context, "its volumes stay; later: shoal volume rm " + join(volumes, " "));
-        return stopped;
-    }
-    const auto removed = remove_volumes(context, volumes, kLongestGrace);
-    if (!removed) return failed(removed.error());
-    if (context.talkative()) context.world.out << *removed;
-    return Exit::Ok;
-}
-
-// Says that nothing of the project runs, once all that an earlier `down` removed has stopped.
-Outcome<Exit> tell_nothing_runs(Context& context, const std::string& project, bool detach) {
-    auto stopped = detach ? Outcome<Exit>{Exit::Ok} : wait_until_stopped(context, project);
-    if (!stopped || *stopped != Exit::Ok) return stopped;
-    print(View{Json::array(), {}, "nothing of project '" + printable(project) + "' runs\n", {}},
-          context.flags.shape, context.world.out);
-    return Exit::Ok;
-}
-
-Outcome<Exit> down(Context& context, const UpArguments& arguments, bool with_volumes) {
-    const auto& files = arguments.words.files;
-    if (!files.empty() && is_service_argument(files.front())) {
-        return failed({Exit::Failed, "take down '" + files.front() + "'",
-                       "no Compose file has that name, and 'down' removes a whole project",
-                       "for one service: shoal rm PROJECT/" + files.front()});
-    }
-    const auto project = project_name(context, arguments.words);
-    if (!project) return failed(project.error());
-    const auto existing = jobs_of_project(context, project->name);
-    if (!existing) return failed(existing.error());
-    if (!project->folder.empty()) {
-        const auto same = check_folder(*existing, project->name, project->folder);
-        if (!same) return failed(same.error());
-    }
-    const auto steps = plan_project({}, *existing, {}, project->name);
-    if (!steps) return failed(steps.error());
-    if (steps->empty()) return tell_nothing_runs(context, project->name, arguments.detach);
-    auto ours = *existing;
-    std::erase_if(ours, [&](const Json& job) { return !belongs_to(job, project->name); });
-    const auto lost = with_volumes ? volumes_of_jobs(ours) : std::vector<std::string>{};
-    const auto sure =
-        confirm(context, "take down project '" + project->name + "'",
-                consequence(*steps) +
-                    (lost.empty() ? std::string{}
-                                  : "; remove volumes " + join(lost, ", ") + " and all in them"));
-    if (!sure) return failed(sure.error());
-    const auto done = carry_out(context, *steps);
-    if (!done) return failed(done.error());
-    View view{Json(done->answers), {}, done->text, {}};
-    for (const auto& step : *steps) {
-        view.names.push_back(step.name);
-    }
-    print(view, context.flags.shape, context.world.out);
-    context.world.out.flush();
-    return see_off(context, project->name, arguments.detach, lost);
-}
-
 }  // namespace
 
-void add_up_commands(Program& program) {
+void add_up_command(Program& program) {
     auto arguments = std::make_shared<UpArguments>();
     auto raising = program.command(
         program.root(), "up", "run a Compose file's services, and wait until they are healthy",
@@ -411,17 +346,6 @@ void add_up_commands(Program& program) {
     raising.add_flag("-d,--detach", arguments->detach, "do not wait until they are healthy");
     raising.add_flag("--build", arguments->build, "build images again that a node has already");
     raising.add_flag("--pull", arguments->pull, "ask registries what the images' tags mean now");
-
-    auto volumes = std::make_shared<bool>(false);
-    auto lowering = program.command(
-        program.root(), "down",
-        "remove all jobs of a Compose file's project, and wait until they stopped",
-        [arguments, volumes](Context& context) { return down(context, *arguments, *volumes); },
-        {.acks = true});
-    add_file_options(lowering, arguments->words);
-    lowering.add_flag("-d,--detach", arguments->detach, "do not wait until all has stopped");
-    lowering.add_flag("-v,--volumes", *volumes,
-                      "remove their volumes too, and all that is in them");
 }
 
 }  // namespace shoal::cli

@@ -33,7 +33,7 @@ std::vector<std::string> in_parsed_order(const CLI::App& root, std::vector<std::
         return words;
     }
     for (const auto* command : root.get_subcommands([](const CLI::App*) { return true; })) {
-        if (command->get_option_no_throw("--file") == nullptr) continue;
+        if (command->get_option_no_throw("--project-name") == nullptr) continue;
         const auto at = static_cast<std::ptrdiff_t>(place_of(*command, words));
         std::rotate(words.begin(), words.begin() + at, words.begin() + at + (at > 0 ? 1 : 0));
         if (at > 0) break;

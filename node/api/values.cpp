@@ -4,9 +4,7 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <cstdint>
-#include <string>
 #include <utility>
 
 namespace shoal::api {
@@ -15,7 +13,6 @@ namespace {
 constexpr std::int64_t kNsPerMs = 1'000'000;
 constexpr std::int64_t kNsPerSecond = 1'000 * kNsPerMs;
 constexpr std::int64_t kNsPerDay = 86'400 * kNsPerSecond;
-constexpr std::int64_t kDurationMaxNs = 365 * kNsPerDay;
 
 constexpr std::array<std::pair<std::string_view, std::int64_t>, 8> kDurationUnits{
     {{"ns", 1},
@@ -75,9 +72,11 @@ std::optional<std::chrono::minutes> zone_offset(std::string_view zone) {
 
 }  // namespace
 
-std::optional<std::chrono::milliseconds> parse_duration(std::string_view text) {
+std::optional<std::chrono::milliseconds> parse_duration(std::string_view text,
+                                                        std::chrono::days max) {
     if (text == "0") return std::chrono::milliseconds{0};
     if (text.empty()) return std::nullopt;
+    const std::int64_t max_ns = max.count() * kNsPerDay;
     std::int64_t ns = 0;
     while (!text.empty()) {
         const auto digits = take_digits(text);
@@ -87,11 +86,11 @@ std::optional<std::chrono::milliseconds> parse_duration(std::string_view text) {
                                         [&](const auto& known) { return known.first == name; });
         const auto whole =
             parse_number<std::int64_t>(digits.empty() && !decimals.empty() ? "0" : digits);
-        if (!whole || unit == kDurationUnits.end() || *whole > kDurationMaxNs / unit->second) {
+        if (!whole || unit == kDurationUnits.end() || *whole > max_ns / unit->second) {
             return std::nullopt;
         }
         ns += *whole * unit->second + fraction_of(unit->second, decimals);
-        if (ns > kDurationMaxNs) return std::nullopt;
+        if (ns > max_ns) return std::nullopt;
     }
     return std::chrono::milliseconds{ns / kNsPerMs};
 }
@@ -112,15 +111,6 @@ std::optional<WallTime> parse_time(std::string_view text) {
                       std::chrono::seconds{field_at(head, 17)} +
                       std::chrono::milliseconds{fraction_of(1'000, decimals)};
     return WallTime{time.time_since_epoch().count()};
-}
-
-std::optional<bool> parse_bool(std::string_view text) {
-    std::string word{text};
-    std::transform(word.begin(), word.end(), word.begin(),
-                   [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-    if (word == "true" || word == "yes" || word == "on" || word == "1") return true;
-    if (word == "false" || word == "no" || word == "off" || word == "0") return false;
-    return std::nullopt;
 }
 
 }  // namespace shoal::api

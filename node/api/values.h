@@ -2,6 +2,7 @@
 // are in quantities.h.
 #pragma once
 
+#include "node/base/ascii.h"
 #include "node/base/time.h"
 
 #include <chrono>
@@ -11,13 +12,13 @@
 namespace shoal::api {
 
 // "0", or decimal numbers with a unit each (ns, us, ms, s, m, h, d): "1.5s", "1h30m". The sum is
-// rounded down to milliseconds and is at most 365 days.
-[[nodiscard]] std::optional<std::chrono::milliseconds> parse_duration(std::string_view text);
+// rounded down to milliseconds. It is at most `max`, which must not exceed 100 years.
+[[nodiscard]] std::optional<std::chrono::milliseconds> parse_duration(
+    std::string_view text, std::chrono::days max = std::chrono::days{365});
 
 // RFC 3339: "2026-01-31T10:00:00Z", "2026-01-31T11:00:00.5+01:00".
 [[nodiscard]] std::optional<WallTime> parse_time(std::string_view text);
 
-// true, yes, on, 1 and false, no, off, 0, in upper or lower case.
-[[nodiscard]] std::optional<bool> parse_bool(std::string_view text);
+using shoal::parse_bool;
 
 }  // namespace shoal::api

@@ -69,20 +69,31 @@ std::vector<Instance> instances_of(const Sources& sources,
     return out;
 }
 
-// Gives each job what its replicas have registered under its name.
-void add_self_registered(const Sources& sources, std::vector<Service>& jobs) {
-    const auto has_job = [](const Lease& lease) { return !lease.what.job.empty(); };
-    if (std::none_of(sources.leases.begin(), sources.leases.end(), has_job)) return;
-    std::map<std::string, std::vector<const Lease*>> by_job;
-    for (const Lease* lease : current(sources.view, sources.leases)) {
-        by_job[lease->what.job].push_back(lease);
-    }
-    for (Service& service : jobs) {
-        service.self_registered = instances_of(sources, by_job[service.name]);
-    }
+}  // namespace
+
+const Door* main_door(const Instance& instance) {
+    const auto rank = [](const Door& door) {
+        return (door.port.protocol == job::Protocol::Tcp ? 0 : 2) + (door.published ? 0 : 1);
+    };
+    const auto best =
+        std::min_element(instance.doors.begin(), instance.doors.end(),
+                         [&](const Door& a, const Door& b) { return rank(a) < rank(b); });
+    return best == instance.doors.end() ? nullptr : &*best;
 }
 
-}  // namespace
+SelfRegistered self_registered(const Sources& sources) {
+    const auto has_job = [](const Lease& lease) { return !lease.what.job.empty(); };
+    if (std::none_of(sources.leases.begin(), sources.leases.end(), has_job)) return {};
+    std::map<std::string, std::vector<const Lease*>> by_job;
+    for (const Lease* lease : current(sources.view, sources.leases)) {
+        if (has_job(*lease)) by_job[lease->what.job].push_back(lease);
+    }
+    SelfRegistered out;
+    for (const auto& [name, leases] : by_job) {
+        out[name] = instances_of(sources, leases);
+    }
+    return out;
+}
 
 std::vector<Service> registered(const Sources& sources) {
     std::map<std::string, std::vector<const Lease*>> by_name;
@@ -134,12 +145,13 @@ bool is_listed(const job::Spec& spec, const Service& service) {
 
 std::vector<Service> services(const Sources& sources) {
     std::vector<Service> out;
+    auto own = self_registered(sources);
     for (const auto& [name, job] : sources.view.jobs) {
         if (!job.spec) continue;
         auto service = service_of(sources, *job.spec);
+        if (auto found = own.extract(name)) service.self_registered = std::move(found.mapped());
         if (is_listed(*job.spec, service)) out.push_back(std::move(service));
     }
-    add_self_registered(sources, out);
     auto more = registered(sources);
     std::move(more.begin(), more.end(), std::back_inserter(out));
     return out;

@@ -44,6 +44,10 @@ struct Instance {
     friend bool operator==(const Instance&, const Instance&) = default;
 };
 
+// The door that clients use which know one port of an instance: the first published TCP port, else
+// the first TCP port, else any. Null: it has none.
+[[nodiscard]] const Door* main_door(const Instance& instance);
+
 struct Service {
     std::string name{};       // "shop/web": of its job, or as it was registered
     bool registered = false;  // shoal did not start it
@@ -64,6 +68,10 @@ struct Sources {
 
 // Whether the list has a job: one that runs to its end is no service once it has ended.
 [[nodiscard]] bool is_listed(const job::Spec& spec, const Service& service);
+
+// What replicas have registered under the name of their job, by job.
+using SelfRegistered = std::map<std::string, std::vector<Instance>>;
+[[nodiscard]] SelfRegistered self_registered(const Sources& sources);
 
 // What was registered, by name.
 [[nodiscard]] std::vector<Service> registered(const Sources& sources);

@@ -1,5 +1,7 @@
 #include "node/catalog/variables.h"
 
+#include "node/base/ascii.h"
+
 #include <algorithm>
 #include <string_view>
 
@@ -26,7 +28,7 @@ std::map<std::string, std::string> variables_for(const placement::View& view,
     const std::string project{job::project_of(job)};
     if (own == nullptr || project.empty()) return out;
     const auto label = own->container.labels.find(kVariablesLabel);
-    if (label == own->container.labels.end() || label->second != "true") return out;
+    if (label == own->container.labels.end() || parse_bool(label->second) != true) return out;
     const auto prefix = project + "/";
     for (auto at = view.jobs.lower_bound(prefix);
          at != view.jobs.end() && at->first.starts_with(prefix); ++at) {

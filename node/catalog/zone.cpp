@@ -1,5 +1,6 @@
 #include "node/catalog/zone.h"
 
+#include "node/base/ascii.h"
 #include "node/catalog/tags.h"
 #include "node/job/words.h"
 
@@ -50,7 +51,7 @@ std::set<std::string> tag_names(const Service& service, const Instance& instance
     std::set<std::string> out;
     if (!name.ends_with(kConsulServices)) return out;
     for (const auto& tag : service.registered ? instance.tags : tags_in(service.labels)) {
-        auto tagged = lower_case(tag).append(".").append(name);
+        auto tagged = lower(tag).append(".").append(name);
         if (is_dns_name(tagged)) out.insert(std::move(tagged));
     }
     return out;
@@ -75,12 +76,17 @@ public:
     }
 
     void add_service(const Service& service) {
-        if (service.registered && !is_dns_name(lower_case(service.name))) return;
+        if (service.registered && !is_dns_name(lower(service.name))) return;
         const std::string project{job::project_of(service.name)};
         auto name = std::string{job::service_of(service.name)};
         if (!project.empty()) name += "." + project;
-        add_service(service, lower_case(name) + "." + options_.domain);
-        add_service(service, lower_case(options_.plain_name(service)).append(kConsulServices));
+        name = lower(name) + "." + options_.domain;
+        const auto for_consul = lower(options_.plain_name(service)).append(kConsulServices);
+        add_service(service, name);
+        if (service.self_registered.empty()) return add_service(service, for_consul);
+        const Service registered{.registered = true, .instances = service.self_registered};
+        add_service(registered, for_consul);
+        replace_places(registered, name);
     }
 
     [[nodiscard]] Zone take() { return std::move(zone_); }
@@ -113,6 +119,16 @@ private:
         }
     }
 
+    // Makes SRV records lead to the registered instances. The names that exist keep their
+    // addresses.
+    void replace_places(const Service& registered, const std::string& name) {
+        Maker other{options_};
+        other.add_service(registered, name);
+        for (const auto& [one, records] : other.zone_) {
+            zone_.try_emplace(one, records).first->second.places = records.places;
+        }
+    }
+
     void add_instance(const Service& service, const Instance& instance, const std::string& name,
                       std::size_t number) {
         const auto where = address_of(instance);
@@ -129,6 +145,10 @@ private:
         const auto place_of = [&](const Door& door) {
             return PlaceRecord{door.at, weight, target, door.port.number};
         };
+        // A question that names no port gets the first one, or the one that Consul's API lists.
+        const Door* unnamed = name.ends_with(kConsulServices) || instance.doors.empty()
+                                  ? main_door(instance)
+                                  : &instance.doors.front();
         auto names = tag_names(service, instance, name);
         names.insert({name, own});
         for (const auto& one : names) {
@@ -136,8 +156,7 @@ private:
             if (listed_.emplace(one, where).second) {
                 (is_host ? records.hosts : records.addresses).push_back(where);
             }
-            // A question that names no port, as clients of Consul ask, gets the first one.
-            if (!instance.doors.empty()) records.places.push_back(place_of(instance.doors.front()));
+            if (unnamed != nullptr) records.places.push_back(place_of(*unnamed));
         }
         for (const Door& door : instance.doors) {
             add_port(door.port, place_of(door), name);
@@ -146,7 +165,7 @@ private:
 
     // An address, or the name of a host that is no node.
     [[nodiscard]] std::string address_of(const Instance& instance) const {
-        auto out = lower_case(instance.address);
+        auto out = lower(instance.address);
         if (out.ends_with('.')) out.pop_back();
         const auto node = options_.nodes.find(out);
         return node == options_.nodes.end() ? out : node->second;
@@ -156,7 +175,7 @@ private:
     // Eureka have colons, which resolvers refuse.
     [[nodiscard]] std::string name_of(const Instance& instance, std::size_t number,
                                       const std::string& service) const {
-        auto id = lower_case(instance.slot);
+        auto id = lower(instance.slot);
         std::replace(id.begin(), id.end(), ':', '-');
         const auto own = id + "." + service;
         const auto known = zone_.find(own);
@@ -218,12 +237,6 @@ std::string canonical_consul_name(std::string_view name) {
     (void)remove_suffix(tag, ".service");
     auto out = tag == "tcp" || tag == "udp" ? std::string{} : std::string{tag} + ".";
     return out.append(service).append(kConsulServices);
-}
-
-std::string lower_case(std::string text) {
-    std::transform(text.begin(), text.end(), text.begin(),
-                   [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; });
-    return text;
 }
 
 }  // namespace shoal::catalog

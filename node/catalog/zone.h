@@ -57,9 +57,6 @@ struct ZoneOptions {
 // "TAG.SERVICE.service.consul" for "_SERVICE._TAG.service.consul". Other names stay as they are.
 [[nodiscard]] std::string canonical_consul_name(std::string_view name);
 
-// DNS ignores the case of ASCII letters.
-[[nodiscard]] std::string lower_case(std::string text);
-
 // "1.2.0.192.in-addr.arpa" for "192.0.2.1", and its like for IPv6; empty: it is no address.
 [[nodiscard]] std::string reverse_name(const std::string& address);
 

@@ -27,6 +27,13 @@ bool is_among(std::string_view word, std::string_view words) {
     return false;
 }
 
+// In `words`, "true" and "false" stand for all their spellings.
+bool is_listed_in(const Value& value, std::string_view words) {
+    return (value.is_scalar() && is_among(value.text, words)) ||
+           (value.is_truth(true) && is_among("true", words)) ||
+           (value.is_truth(false) && is_among("false", words));
+}
+
 class Search {
 public:
     Search(Path path, Problems& problems) : problems_(problems), path_(std::move(path)) {
@@ -79,9 +86,8 @@ private:
         if (rule.treatment == Treatment::Honoured || asks_for_nothing(value)) {
             return Treatment::Honoured;
         }
-        if (value.is_scalar() && is_among(value.text, rule.as_is)) return Treatment::Honoured;
-        const bool harmless = value.is_scalar() && is_among(value.text, rule.harmless_as);
-        return harmless ? Treatment::Harmless : rule.treatment;
+        if (is_listed_in(value, rule.as_is)) return Treatment::Honoured;
+        return is_listed_in(value, rule.harmless_as) ? Treatment::Harmless : rule.treatment;
     }
 
     [[nodiscard]] std::string complaint(const std::string& key, const Path& parent) const {

@@ -245,7 +245,9 @@ private:
             return;
         }
         const auto& external = at(*found, "external");
-        mount.external = external.is_truth(true) || external.kind == Value::Kind::Map;
+        mount.external = external.kind == Value::Kind::Map ||
+                         (is_said(external) && !is_empty_text(external) &&
+                          read_truth(external, "external", problems_).value_or(false));
         const auto* name = found->find("name");
         if (name == nullptr) name = external.find("name");
         if (name != nullptr && has_template(name->text)) {

@@ -52,11 +52,14 @@ std::string shared_name(const Value& root, const std::string& network) {
     return external.is_truth(true) ? network : std::string{};
 }
 
-// A word that is not understood must not leave a way out.
-void check_internal(const Value& root, Problems& problems) {
+// A word that is not understood must not leave a way out, nor select another network.
+void check_booleans(const Value& root, Problems& problems) {
     for (const auto& network : at(root, "networks").members) {
-        const auto& said = at(network.value, "internal");
-        if (is_said(said) && !is_empty_text(said)) (void)read_truth(said, "internal", problems);
+        for (const char* key : {"internal", "external"}) {
+            const auto& said = at(network.value, key);
+            if (!said.is_scalar() || !is_said(said) || is_empty_text(said)) continue;
+            (void)read_truth(said, key, problems);
+        }
     }
 }
 
@@ -69,7 +72,7 @@ bool are_internal(const Value& root, const Networks& networks) {
 }  // namespace
 
 void join_networks(Project& project, Problems& problems) {
-    check_internal(project.root, problems);
+    check_booleans(project.root, problems);
     const bool apart = keeps_services_apart(project);
     for (auto& service : project.services) {
         auto& naming = service.job.naming;

@@ -1,8 +1,8 @@
 #include "node/compose/placement.h"
 
+#include "node/base/ascii.h"
 #include "node/job/text.h"
 
-#include <algorithm>
 #include <optional>
 #include <string_view>
 #include <utility>
@@ -12,16 +12,10 @@ namespace {
 
 constexpr std::uint64_t kPerNodeMax = 10'000;
 
-std::string in_lower_case(std::string text) {
-    std::transform(text.begin(), text.end(), text.begin(),
-                   [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; });
-    return text;
-}
+}  // namespace
 
-// An attribute of nodes as the API writes it; nothing if nodes have no such attribute. As in Swarm,
-// case matters only in the key of a label.
-std::optional<std::string> attribute_of(const std::string& text) {
-    const auto name = in_lower_case(text);
+std::optional<std::string> node_attribute(const std::string& text) {
+    const auto name = shoal::lower(text);
     if (name == "node.hostname" || name == "node.name" || name == "node.id") return "node.name";
     if (name == "node.zone") return "node.zone";
     for (const std::string_view prefix : {"node.labels.", "engine.labels."}) {
@@ -32,31 +26,29 @@ std::optional<std::string> attribute_of(const std::string& text) {
     return std::nullopt;
 }
 
-struct Verdict {
-    Treatment treatment = Treatment::Harmless;
-    const char* why = "";
-};
-
-// For a comparison with an attribute that Swarm has and jobs do not.
-std::optional<Verdict> judge_constraint(const job::Constraint& constraint) {
+std::optional<ConstraintVerdict> judge_constraint(const job::Constraint& constraint) {
     if (constraint.op == job::Constraint::Op::Exists) return std::nullopt;
-    const auto name = in_lower_case(constraint.attribute);
-    const auto value = in_lower_case(constraint.value);
+    const auto name = shoal::lower(constraint.attribute);
+    const auto value = shoal::lower(constraint.value);
     if (name == "node.role") {
-        return Verdict{Treatment::Warned,
-                       "nodes have no roles, so any node may run it; use node.labels.KEY"};
+        return ConstraintVerdict{
+            Treatment::Warned, "nodes have no roles, so any node may run it; use node.labels.KEY"};
     }
     if (name == "node.ip") {
-        return Verdict{Treatment::NotYet, "nodes are not chosen by address; use node.hostname"};
+        return ConstraintVerdict{Treatment::NotYet,
+                                 "nodes are not chosen by address; use node.hostname"};
     }
     if (name != "node.platform.os" && name != "node.platform.arch") return std::nullopt;
     const bool is_ours =
         name == "node.platform.os" ? value == "linux" : value == "x86_64" || value == "amd64";
     if (is_ours == (constraint.op == job::Constraint::Op::Equals)) {
-        return Verdict{Treatment::Harmless, "every node meets it: all are Linux on x86_64"};
+        return ConstraintVerdict{Treatment::Harmless,
+                                 "every node meets it: all are Linux on x86_64"};
     }
-    return Verdict{Treatment::Refused, "no node meets it: all are Linux on x86_64"};
+    return ConstraintVerdict{Treatment::Refused, "no node meets it: all are Linux on x86_64"};
 }
+
+namespace {
 
 void read_constraint(const Value& item, std::size_t index, Service& out, Problems& problems,
                      std::vector<Problem>& remarks) {
@@ -75,14 +67,14 @@ void read_constraint(const Value& item, std::size_t index, Service& out, Problem
     }
     const bool is_word =
         constraint && constraint->attribute.find_first_of(" =!") == std::string::npos;
-    const auto attribute = is_word ? attribute_of(constraint->attribute) : std::nullopt;
+    const auto attribute = is_word ? node_attribute(constraint->attribute) : std::nullopt;
     if (!attribute) {
         problems.unfit(item, "constraints",
                        "node.hostname, node.name, node.id, node.zone or node.labels.KEY, alone or "
                        "with '== VALUE' or '!= VALUE'");
         return;
     }
-    const auto name = in_lower_case(constraint->attribute);
+    const auto name = shoal::lower(constraint->attribute);
     if (name == "node.id") {
         out.constraints_by_id.push_back(out.job.constraints.size());
         remarks.push_back({item.mark,
@@ -101,7 +93,7 @@ void read_constraint(const Value& item, std::size_t index, Service& out, Problem
 void read_preference(const Value& item, job::Spec& out, Problems& problems) {
     const auto& spread = at(item, "spread");
     const auto& place = is_said(spread) ? spread : item;
-    const auto attribute = spread.is_scalar() ? attribute_of(spread.text) : std::nullopt;
+    const auto attribute = spread.is_scalar() ? node_attribute(spread.text) : std::nullopt;
     if (attribute) {
         out.spread.push_back(*attribute);
     } else {

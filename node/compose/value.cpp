@@ -1,5 +1,7 @@
 #include "node/compose/value.h"
 
+#include "node/base/ascii.h"
+
 #include <algorithm>
 #include <utility>
 
@@ -11,8 +13,7 @@ Value::Value(Kind its_kind, Mark its_mark, std::string its_text)
 
 bool Value::is_truth(bool wanted) const {
     if (kind != Kind::Truth && kind != Kind::Text) return false;
-    return wanted ? text == "true" || text == "True" || text == "TRUE"
-                  : text == "false" || text == "False" || text == "FALSE";
+    return parse_bool(text) == wanted;
 }
 
 const Value* Value::find(std::string_view key) const {

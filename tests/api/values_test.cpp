@@ -34,6 +34,12 @@ TEST(Values, DurationsAreSumsOfNumbersWithUnits) {
     }
 }
 
+TEST(Values, ADurationMayHaveAnotherLimit) {
+    constexpr std::chrono::days kCentury{36'500};
+    EXPECT_EQ(parse_duration("87600h", kCentury), std::chrono::hours{87'600});
+    EXPECT_EQ(parse_duration("36500d36500.9d", kCentury), std::nullopt);
+}
+
 TEST(Values, TimesAreThoseOfRfc3339) {
     constexpr std::int64_t kTen = 1'769'853'600'000;
     const std::pair<const char*, std::int64_t> rows[] = {
@@ -52,10 +58,10 @@ TEST(Values, TimesAreThoseOfRfc3339) {
 }
 
 TEST(Values, BooleansHaveTheUsualSpellings) {
-    for (const auto* text : {"true", "True", "YES", "on", "1"}) {
+    for (const auto* text : {"true", "True", "YES", "on", "1", "y", "T"}) {
         EXPECT_EQ(parse_bool(text), true) << text;
     }
-    for (const auto* text : {"false", "FALSE", "no", "Off", "0"}) {
+    for (const auto* text : {"false", "FALSE", "no", "Off", "0", "N", "f"}) {
         EXPECT_EQ(parse_bool(text), false) << text;
     }
     EXPECT_EQ(parse_bool(""), std::nullopt);

@@ -181,5 +181,31 @@ TEST(ReverseName, IsOfAddressesAlone) {
     EXPECT_EQ(reverse_name("web"), "");
 }
 
+TEST(Zone, AJobsOwnRegistrationsDecideItsPorts) {
+    auto registration = replica("b1", "192.0.2.9", 8080);
+    registration.doors = {{{8080, job::Protocol::Tcp}, 8080, true}};
+    registration.tags = {"v1"};
+    const auto zone = zone_of({{.name = "web",
+                                .instances = {replica("0", "192.0.2.1", 20'001)},
+                                .self_registered = {registration}}});
+    for (const auto* name : {"plain-web.service.consul", "v1.plain-web.service.consul"}) {
+        EXPECT_THAT(zone.at(name).addresses, ElementsAre("192.0.2.9"));
+        EXPECT_THAT(zone.at(name).places,
+                    ElementsAre(PlaceRecord{8080, 1, "b1.plain-web.service.consul", 8080}));
+    }
+    EXPECT_THAT(zone.at("web.shoal.internal").places,
+                ElementsAre(PlaceRecord{8080, 1, "b1.web.shoal.internal", 8080}));
+    EXPECT_THAT(zone.at("b1.web.shoal.internal").addresses, ElementsAre("192.0.2.9"));
+    EXPECT_THAT(zone.at("web.shoal.internal").addresses, ElementsAre("192.0.2.1"));
+    EXPECT_EQ(zone.at("_80._tcp.web.shoal.internal").places.at(0).port, 20'001);
+}
+
+TEST(Zone, ClientsOfConsulGetThePortThatItsApiLists) {
+    auto two_ports = replica("0", "192.0.2.1", 8080);
+    two_ports.doors.insert(two_ports.doors.begin(), Door{{22, job::Protocol::Tcp}, 20'001, false});
+    const auto zone = zone_of({{.name = "web", .instances = {two_ports}}});
+    EXPECT_EQ(zone.at("plain-web.service.consul").places.at(0).port, 8080);
+}
+
 }  // namespace
 }  // namespace shoal::catalog

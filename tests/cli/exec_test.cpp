@@ -83,6 +83,20 @@ TEST_F(Execs, WhereNothingRunsThereIsNothingToAsk) {
     EXPECT_EQ(node_.lines().size(), 1U);
 }
 
+TEST_F(Execs, AReplicaWithoutANodeIsNotLookedForHere) {
+    node_.answers("GET /v1/jobs/web", R"({"name": "web", "slots": [
+        {"index": 0, "state": "pending", "node": ""},
+        {"index": 1, "state": "pending", "node": "", "last_node": "b"}]})");
+    for (const auto& words : {std::vector<std::string>{"exec", "web", "true"},
+                              {"exec", "web.1", "true"},
+                              {"cp", "web:/etc/hosts", node_.folder()}}) {
+        const auto ran = run(words);
+        EXPECT_EQ(ran.exit, Exit::Failed);
+        EXPECT_THAT(ran.err, HasSubstr("web.1 was last on node b, whose agent does not answer"));
+    }
+    EXPECT_THAT(run({"exec", "web.0", "true"}).err, HasSubstr("web.0 runs on no node"));
+}
+
 TEST_F(Execs, AnOlderNodeIsNamed) {
     runs({"healthy"});
     node_.refuses("POST /v1/slots/shop%2Fweb.0/exec", 404, "not-found",

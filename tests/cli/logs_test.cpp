@@ -71,12 +71,42 @@ TEST_F(LogsTest, MergesNodesByTimeAndSaysWhoseALineIs) {
     EXPECT_THAT(questions(), ElementsAre("node=id-a", "node=id-b"));
 }
 
-TEST_F(LogsTest, TakesTheLastLinesOfAllTogether) {
+TEST_F(LogsTest, TakesTheLastLinesOfEachReplica) {
     nodes({{"a", "alive"}, {"b", "alive"}});
-    then(page({line(1, 0, "one"), line(3, 0, "three")}, "c1"));
-    then(page({line(2, 2, "two"), line(4, 2, "four")}, "c2"));
-    EXPECT_EQ(run({"logs", "web", "-n", "2", "-q"}).out, "three\nfour\n");
-    EXPECT_THAT(questions(), ElementsAre("tail=2&node=id-a", "tail=2&node=id-b"));
+    then(page({line(1, 0, "one"), line(2, 1, "two"), line(3, 0, "three")}, "c1"));
+    then(page({line(4, 0, "moved"), line(5, 2, "five")}, "c2"));
+    EXPECT_EQ(run({"logs", "web", "-n", "2", "-q"}).out, "two\nthree\nmoved\nfive\n");
+    EXPECT_THAT(questions(),
+                ElementsAre("tail=2&per_replica=1&node=id-a", "tail=2&per_replica=1&node=id-b"));
+}
+
+TEST_F(LogsTest, TakesSeveralNamesAndAProject) {
+    nodes({{"a", "alive"}});
+    node_.answers("GET /v1/jobs", R"([{"name": "shop/web"}, {"name": "shop/db"}])");
+    node_.answers("GET /v1/logs/shop%2Fweb", page({line(2, 0, "web")}, "c").dump());
+    node_.answers("GET /v1/logs/shop%2Fdb", page({line(1, 0, "db")}, "c").dump());
+    for (auto words : {std::vector<std::string>{"logs", "web", "db"},
+                       {"logs", "-p", "shop"},
+                       {"-p", "shop", "logs", "web", "db.0"},
+                       {"logs", "web.0", "shop", "shop/db"}}) {
+        words.emplace_back("-q");
+        EXPECT_EQ(run(words).out, "db\nweb\n") << ::testing::PrintToString(words);
+    }
+    node_.answers("GET /v1/logs/shop%2Fdp", R"({"lines": [], "containers": [], "cursor": ""})");
+    const auto ran = run({"logs", "-p", "shop", "web", "dp"});
+    EXPECT_EQ(ran.exit, Exit::Failed);
+    EXPECT_THAT(ran.err, HasSubstr("cannot read the logs of 'shop/dp'"));
+}
+
+TEST_F(LogsTest, AJobWhoseAgentIsDownIsNotCalledSilent) {
+    nodes({{"a", "alive"}, {"b", "agent-down"}});
+    node_.answers(kAsk, R"({"job": "web", "lines": [], "containers": [], "cursor": ""})");
+    job_becomes(node_, "web", {{.state = "pending"}});
+    EXPECT_EQ(run({"logs", "web"}).err,
+              "warning: b cannot be asked, its lines are missing: its agent does not answer "
+              "(agent-down)\n"
+              "web has no output on the nodes that answer\n");
+    EXPECT_THAT(run({"logs", "web@b"}).err, HasSubstr("the agent of node b does not answer"));
 }
 
 TEST_F(LogsTest, UntilComesBeforeTailAndEndsFollowing) {
@@ -163,8 +193,10 @@ TEST_F(LogsTest, AProjectIsAllOfItsJobsByTime) {
               "shop/db.0@a | two\n"
               "shop/web.0@a | three\n"
               "shop/db.0@a | four\n");
-    EXPECT_EQ(ran.err, "warning: b cannot be asked, its lines are missing: it is dead\n");
-    EXPECT_EQ(run({"logs", "shop", "-n", "1", "-q"}).out, "four\n");
+    EXPECT_EQ(
+        ran.err,
+        "warning: b cannot be asked, its lines are missing: its agent does not answer (dead)\n");
+    EXPECT_EQ(run({"logs", "shop", "-n", "1", "-q"}).out, "three\nfour\n");
 }
 
 TEST_F(LogsTest, AProjectThatIsSilentIsThere) {
@@ -226,7 +258,7 @@ TEST_F(LogsTest, FollowsWithCursorsAlsoANodeThatComesLater) {
     EXPECT_THAT(ran.out, HasSubstr("web.0@b | moved\n"));
     const auto asked = questions();
     ASSERT_GT(asked.size(), 3U);
-    EXPECT_EQ(asked[0], "tail=5&node=id-a");
+    EXPECT_EQ(asked[0], "tail=5&per_replica=1&node=id-a");
     EXPECT_EQ(asked[1], "wait_ms=2000&cursor=c1&node=id-a");
     EXPECT_THAT(asked, ::testing::Contains("since=1769853600000&node=id-b"))
         << "a node that comes later is asked for what is new";
@@ -242,7 +274,8 @@ TEST_F(LogsTest, GoesOnWithoutANodeThatIsAwayAndSaysSoOnce) {
     const auto ran = run({"logs", "-f", "web"});
     EXPECT_THAT(ran.out, HasSubstr("one\nweb.0@a | two\n"));
     EXPECT_EQ(ran.err,
-              "warning: c cannot be asked, its lines are missing: it is unreachable\n"
+              "warning: c cannot be asked, its lines are missing: its agent does not answer "
+              "(unreachable)\n"
               "warning: b cannot be asked, its lines are missing: node b cannot be reached from "
               "here\n"
               "warning: a cannot be asked, its lines are missing: node b cannot be reached from "

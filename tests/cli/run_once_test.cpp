@@ -1,6 +1,9 @@
 // `shoal run --rm`: a command that runs to its end somewhere, as if it ran here.
+#include "cli/attached_output.h"
 #include "tests/cli/cli_test.h"
 #include "tests/cli/job_story.h"
+
+#include <thread>
 
 namespace shoal::cli {
 namespace {
@@ -149,6 +152,46 @@ TEST_F(RunsAttached, BytesThatAReleasedAgentReplacedAreAFailure) {
     const auto ran = once();
     EXPECT_EQ(ran.exit, Exit::Failed);
     EXPECT_THAT(ran.err, HasSubstr("node a runs an older shoal"));
+}
+
+// A stream whose writes return only when the node has had three requests.
+class StalledPipe : public std::streambuf {
+public:
+    explicit StalledPipe(const FakeNode& node) : node_(node) {}
+
+private:
+    std::streamsize xsputn(const char* /*bytes*/, std::streamsize count) override {
+        const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds{60};
+        while (node_.lines().size() < 3 && std::chrono::steady_clock::now() < deadline) {
+            std::this_thread::yield();
+        }
+        return count;
+    }
+
+    const FakeNode& node_;
+};
+
+TEST_F(RunsAttached, TheNodeHearsFromAReaderThatIsBlocked) {
+    page(chunk_, "open");
+    StalledPipe pipe{node_};
+    std::ostream out{&pipe};
+    std::stringstream others;
+    World world{.in = others, .out = out, .err = others};
+    Context context{world, {}, Client{{.addresses = parse_addresses(node_.address()).value()}}};
+    AttachedOutput output{context, "job", std::string(32, '7'), std::chrono::milliseconds{1}};
+    output.copy_page(Json{{"node", "a"}, {"epoch", 1U}, {"state", "healthy"}});
+    EXPECT_EQ(node_.lines().at(2), "GET /v1/logs/job?epoch=1&raw=1&cursor=c&node=a");
+}
+
+TEST_F(RunsOnce, AProgramThatCannotStartIsReportedOnce) {
+    becomes("failed", 0, "the program 'do' was not found in the container");
+    writes("", "runc create failed: unable to start container process");
+    writes("");
+    out_is_terminal_ = true;
+    const auto ran = once();
+    EXPECT_EQ(ran.exit, Exit::Unhealthy);
+    EXPECT_THAT(ran.err, HasSubstr("the program 'do' was not found"));
+    EXPECT_THAT(ran.err, Not(HasSubstr("runc")));
 }
 
 TEST_F(RunsOnce, ATerminalGetsNoLinesOfAnEarlierJobWithThisName) {

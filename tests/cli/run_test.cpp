@@ -28,7 +28,7 @@ protected:
         for (const auto* question : {"GET /v1/images", "GET /v1/nodes", "GET /v1/volumes"}) {
             node_.overlooks(question);
         }
-        node_.answers("GET /v1/nodes", R"([{"name": "a", "binds": ["/srv"]}])");
+        node_.answers("GET /v1/nodes", R"([{"name": "a", "id": "id-a", "binds": ["/srv"]}])");
         node_.answers("GET /v1/volumes", "[]");
         node_.answers("PUT /v1/jobs/web-7777", kRunWritten);
         node_.answers("PUT /v1/jobs/web", kRunWritten);
@@ -45,6 +45,20 @@ protected:
         return json::parse(asked.back().body);
     }
 };
+
+TEST_F(Runs, ConstraintsTakeTheAttributesOfAComposeFile) {
+    const auto job = sent({"--constraint", "node.hostname==x", "--constraint", "node.id != id-a",
+                           "--constraint", "node.Labels.Disk==ssd", "--constraint",
+                           "node.platform.os==linux", "--spread", "node.hostname", "web"});
+    EXPECT_EQ(job["constraints"],
+              json({"node.name == x", "node.name != a", "node.labels.Disk == ssd"}));
+    EXPECT_EQ(job["spread"], json::array({"node.name"}));
+    EXPECT_THAT(run({"run", "-d", "--constraint", "node.role==manager", "web"}).err,
+                HasSubstr("warning: --constraint 'node.role==manager': nodes have no roles"));
+    const auto ran = run({"run", "-d", "--constraint", "node.platform.arch==aarch64", "web"});
+    EXPECT_EQ(ran.exit, Exit::Failed);
+    EXPECT_THAT(ran.err, HasSubstr("no node meets it"));
+}
 
 TEST_F(Runs, AnImageAloneIsAJobNamedAfterIt) {
     const auto ran = run({"run", "-d", "example/web:1"});

@@ -1,4 +1,4 @@
-// `shoal up` and `down`: what is said before, what is asked of the node, and when it is done.
+// `shoal up`: what is said before, what is asked of the node, and when it is done.
 #include "cli/host_folders.h"
 #include "node/job/mounts.h"
 #include "tests/cli/shop.h"
@@ -342,109 +342,6 @@ TEST_F(Compose, TwoFoldersOfOneNameAreTwoProjects) {
     const auto ran = run({"up", "-y", "-d", here, "-p", "shop"});
     EXPECT_EQ(ran.exit, Exit::Ok) << "said outright, it is the same: " << ran.err;
     EXPECT_THAT(writes(), ElementsAre()) << "and nothing is replaced for it";
-}
-
-TEST_F(Compose, DownRemovesAllOfTheProjectAndNothingElse) {
-    auto jobs = jobs_of(kShop);
-    auto other = jobs[0];
-    other["name"] = "shop/other";
-    other["labels"] = json::object();
-    jobs.push_back(other);
-    node_has(jobs);
-    node_takes_everything();
-    node_.answers("GET /v1/slots", "[]");
-    auto ran = run({"down", "-p", "shop"});
-    EXPECT_EQ(ran.exit, Exit::Usage) << "it destroys, so it wants a yes";
-    ran = run({"down", "-y", "-p", "shop"});
-    EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
-    EXPECT_THAT(writes(), ElementsAre("DELETE /v1/jobs/shop%2Fweb", "DELETE /v1/jobs/shop%2Fdb"));
-    EXPECT_EQ(ran.out,
-              "job 'shop/web' removed: generation 4, on 3 of 3 disks\n"
-              "job 'shop/db' removed: generation 4, on 3 of 3 disks\n");
-    ran = run({"down", "-"}, "name: fish\nservices: {web: {image: \"${NEEDED:?}\"}}\n");
-    EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
-    EXPECT_EQ(ran.out, "nothing of project 'fish' runs\n");
-}
-
-class Downs : public Compose {
-protected:
-    Downs() {
-        node_has(jobs_of(kShop));
-        node_takes_everything();
-    }
-
-    // What of jobs that are removed still has its grace.
-    void still(const std::vector<std::string>& jobs, const std::string& standing = "alive") {
-        auto slots = json::array();
-        for (const auto& job : jobs) {
-            slots.push_back({{"job", job},
-                             {"index", 0},
-                             {"node", "n1"},
-                             {"state", "draining"},
-                             {"standing", standing},
-                             {"reachable", standing == "alive"}});
-        }
-        node_.answers("GET /v1/slots", slots.dump());
-    }
-};
-
-TEST_F(Downs, EndsWhenAllHasStopped) {
-    still({"shop/web", "shop/db", "other/web"});
-    still({"shop/db", "other/web"});
-    still({"other/web"});
-    const auto ran = run({"down", "-y", "-p", "shop"});
-    EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
-    EXPECT_EQ(ran.err, "shop/web.0 stops on n1\nshop/db.0 stops on n1\nall of it has stopped\n");
-    const auto asked = node_.lines();
-    EXPECT_EQ(std::count(asked.begin(), asked.end(), "GET /v1/slots?ending=1"), 3);
-}
-
-TEST_F(Downs, NamesTheNodesThatAreAwayAndWaitsForNone) {
-    still({"shop/web"}, "unreachable");
-    const auto ran = run({"down", "-y", "-p", "shop"});
-    EXPECT_EQ(ran.exit, Exit::Ok);
-    EXPECT_EQ(ran.err,
-              "warning: shop/web.0 may still run on n1, which is unreachable; it ends there when "
-              "that node is back\n");
-}
-
-TEST_F(Downs, EndsWithTheTimeGivenAndNeverWaitsWhenDetached) {
-    still({"shop/web"});
-    auto ran = run({"down", "-y", "-p", "shop", "--timeout", "3s"});
-    EXPECT_EQ(ran.exit, Exit::TimedOut);
-    EXPECT_THAT(ran.err, HasSubstr("shop/web.0 stops on n1"));
-    EXPECT_THAT(ran.out, HasSubstr("job 'shop/web' removed")) << "that is done all the same";
-    now_ = {};
-    ran = run({"down", "-y", "-d", "-p", "shop"});
-    EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
-    EXPECT_EQ(now_.count(), 0);
-}
-
-TEST_F(Downs, AgainWaitsOn) {
-    FakeNode other;
-    environment_["SHOAL_ADDR"] = other.address();
-    other.answers("GET /v1/jobs", "[]");
-    other.answers("GET /v1/slots",
-                  R"([{"job": "shop/web", "index": 0, "node": "n1", "reachable": true}])");
-    other.answers("GET /v1/slots", "[]");
-    const auto ran = run({"down", "-p", "shop"});
-    EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
-    EXPECT_EQ(ran.out, "nothing of project 'shop' runs\n");
-    EXPECT_GT(now_.count(), 0);
-}
-
-TEST_F(Downs, TheFileMayStandBeforeTheCommand) {
-    node_.answers("GET /v1/slots", "[]");
-    const auto file = write("x/other.yaml", "name: shop\nservices: {web: {image: a}}\n");
-    for (const auto& words : {std::vector<std::string>{"-f", file, "down", "-y"},
-                              {"-q", "--file", file, "-y", "down"},
-                              {"-p", "shop", "--timeout", "3s", "down", "-y"}}) {
-        const auto ran = run(words);
-        EXPECT_EQ(ran.exit, Exit::Ok) << ::testing::PrintToString(words) << ran.err;
-    }
-    EXPECT_EQ(writes().size(), 6U);
-    EXPECT_THAT(run({"-f", file, "config"}).out, HasSubstr("name: shop"));
-    EXPECT_EQ(run({"-f", file, "ps"}).exit, Exit::Usage) << "that reads no file";
 }
 
 TEST_F(Compose, AFailureHalfwaySaysHowToGoOn) {

@@ -127,6 +127,8 @@ TEST_F(Usage, CommandsOfOthersAreAnsweredWithOurs) {
     EXPECT_THAT(run({"run", "-it", "web"}).err,
                 AllOf(HasSubstr("shoal run has no flag '-it': nobody sits at the terminal"),
                       HasSubstr("shoal exec -it web sh")));
+    EXPECT_THAT(run({"run", "-itd", "web"}).err, HasSubstr("shoal exec -it web sh"));
+    EXPECT_THAT(run({"run", "--rm", "-i", "web"}).err, HasSubstr("shoal exec -i web CMD < FILE"));
     EXPECT_THAT(node_.asked(), IsEmpty());
 }
 

@@ -5,6 +5,7 @@
 #include <asio/detached.hpp>
 
 #include <csignal>
+#include <stdexcept>
 
 namespace shoal::tests {
 namespace {
@@ -95,6 +96,28 @@ TEST_F(ContainerdTest, AStartThatFindsNoContainerdForTooLongFails) {
     const auto report = next_report();
     EXPECT_EQ(report.state, ContainerState::StartFailed);
     EXPECT_THAT(report.detail, HasSubstr(daemon_.socket()));
+}
+
+TEST_F(ContainerdTest, AnExceptionFailsAStartAndDelaysAStop) {
+    auto with = settings();
+    int detached = 0;
+    with.network.detach = [&](const ContainerId& id) {
+        if (id == slot(2) && ++detached == 1) throw std::runtime_error{"in a stop"};
+    };
+    bool throws = true;
+    runtime_ = std::make_unique<ContainerdRuntime>(loop_, with, [&](const ContainerReport& report) {
+        if (std::exchange(throws, false)) throw std::runtime_error{"in a start"};
+        reports_.push_back(report);
+    });
+    runtime_->start(request(slot(1), {"no-such-program"}));
+    const auto report = next_report();
+    EXPECT_EQ(report.state, ContainerState::StartFailed);
+    EXPECT_THAT(report.detail, HasSubstr("the log of this node says why"));
+    runtime_->stop({.id = slot(2), .grace_ms = 0});
+    EXPECT_EQ(next_report().state, ContainerState::Gone);
+    EXPECT_EQ(detached, 2);
+    nothing_is_left();
+    agent_ends();
 }
 
 TEST_F(ContainerdTest, AKillInTheMiddleOfStartsLeavesEachRunningOnce) {

@@ -139,7 +139,7 @@ class Bridge(ProcessTest):
 
         def said():
             return self.agent.cli("logs", "asks").out
-        until(lambda: '"consul"' in said(), "it reads the catalog", self.agent)
+        until(lambda: "| {}" in said(), "it reads the catalog", self.agent)
         until(lambda: "Name:" in said() and "0.asks.shoal.internal" in said(), "it asks for names", self.agent)
 
     def test_a_replica_registers_under_the_name_of_its_job_but_no_check_of_loopback(self):

@@ -42,11 +42,16 @@ class Copy(OneNode):
     def test_all(self):
         self.begin("web")
         for case in (self.folders_in_the_container_keep_owner_and_mode, self.folders_here_keep_their_mode,
-                     self.a_link_as_the_target_is_followed,
+                     self.a_link_as_the_target_is_followed, self.a_mounted_file_is_named_as_such,
                      self.new_folders_are_made, self.a_link_with_a_slash_is_its_folder, self.a_dash_is_an_archive,
                      self.files_and_folders_do_not_replace_one_another, self.a_user_without_capabilities_may_copy):
             with self.subTest(case.__name__):
                 case()
+
+    def a_mounted_file_is_named_as_such(self):
+        self.copy(self.make("names"), "web:/etc/hosts", "the node mounts that file into the container")
+        self.copy(self.make("hosts"), "web:/etc/", "--add-host")
+        self.copy(self.make("names"), "web:/etc/resolv.conf", "--dns")
 
     def folders_in_the_container_keep_owner_and_mode(self):
         self.make("seed/f")

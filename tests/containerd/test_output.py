@@ -28,7 +28,7 @@ class Output(OneNode):
 
     def test_all(self):
         for case in (self.binary_output_is_exact, self.a_slow_reader_misses_nothing, self.a_full_disk_here_is_a_failure,
-                     self.logs_keep_the_order_of_the_streams):
+                     self.logs_keep_the_order_of_the_streams, self.a_missing_program_is_reported_once):
             with self.subTest(case.__name__):
                 case()
 
@@ -85,6 +85,13 @@ class Output(OneNode):
             until(lambda: os.path.getsize(log) > size, "it is written", self.agent)
             until(lambda: self.file_clock() > os.path.getmtime(log) + 0.001, "the clock of files ticks", self.agent)
         self.assertEqual(self.agent.cli("logs", "-q", "web").out.split(), lines)
+
+    def a_missing_program_is_reported_once(self):
+        code, _, err = self.ran("run", "--rm", IMAGE, "no-such-program")
+        self.assertEqual((code, err.count(b"no-such-program")), (4, 1), err)
+        code, _, err = self.ran("run", "--rm", IMAGE, "sh", "-c", "echo 'runc create failed: nested' >&2")
+        self.assertEqual(code, 0)
+        self.assertIn(b"runc create failed: nested\n", err, "what the command itself writes arrives")
 
     def file_clock(self):
         with open(self.root + "/clock", "wb") as file:

@@ -180,6 +180,14 @@ TEST_F(LogPages, TheTailIsTheLatestOfAllTogether) {
                 ElementsAre("b1", "a4", "b2"));
 }
 
+TEST_F(LogPages, TheTailMayBeThatOfEachReplica) {
+    folder_.says(container(1), "b1\n", kNow - 9'000);
+    folder_.says(container(0, 1), "a1\na2\n", kNow - 8'000);
+    folder_.says(container(0, 2), "a3\n", kNow - 7'000);
+    EXPECT_THAT(texts(read({.job = "web", .tail = 2, .per_replica = true})),
+                ElementsAre("b1", "a2", "a3"));
+}
+
 TEST_F(LogPages, SinceBeginsWithTheFirstLineThatBeganThen) {
     folder_.says(container(0), "old\nbegun be", kNow - 9'000);
     folder_.says(container(0), "fore\nnew\n", kNow - 5'000);

@@ -35,5 +35,21 @@ TEST(Ending, HasTheLimitFromTheSpec) {
     }
 }
 
+TEST(Ending, AProgramThatCannotStartIsNamedWithoutTheRuntimesSteps) {
+    const auto said = [](const std::string& cause) {
+        return describe_start_failure(
+            "creating the task: failed to create shim task: OCI runtime create failed: runc create "
+            "failed: unable to start container process: exec: " +
+            cause + ": unknown");
+    };
+    EXPECT_EQ(said(R"("nope": executable file not found in $PATH)"),
+              "the program 'nope' was not found in the container");
+    EXPECT_EQ(said(R"("/a": stat /a: no such file or directory)"),
+              "the program '/a' was not found in the container");
+    EXPECT_EQ(said(R"("/a": permission denied)"),
+              R"('/a' cannot be started: exec: "/a": permission denied)");
+    EXPECT_EQ(describe_start_failure("no such image"), "no such image");
+}
+
 }  // namespace
 }  // namespace shoal::host::oci

@@ -85,7 +85,7 @@ class Programs(FacesTest):
         a, b = self.begin()
         self.server(a, "users")
         until(lambda: self.services(b) == {("users", "users"): "passing"}, "both checks pass", a, b)
-        self.assertEqual(self.consul(b, "catalog", "services").split(), ["consul", "shop-web", "users"])
+        self.assertEqual(self.consul(b, "catalog", "services").split(), ["shop-web", "users"])
         self.assertIn('"Service": "users"', self.consul(b, "watch", "-type", "service", "-service", "users"))
         self.assertIn("version", self.consul(a, "info"))
         self.consul(a, "maint", "-enable", "-service", "users")

@@ -263,7 +263,7 @@ class Api(ProcessTest):
         b.kill()
         down = a.cli("--node", "b", "status")
         self.assertNotEqual(down.code, 0)
-        self.assertIn("b cannot be reached from here", down.err)
+        self.assertRegex(down.err, r"node b cannot be reached from here: its agent at \S+ does not answer")
         self.assertEqual(a.cli("status").code, 0)
 
     def test_a_deletion_repeated_at_another_node_is_the_same_one(self):

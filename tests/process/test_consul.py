@@ -19,7 +19,7 @@ class Consul(FacesTest):
     def test_a_client_of_consul_reads_waits_and_writes(self):
         a, b = self.begin()
         there, here = (consul().Consul("127.0.0.1", node.consul) for node in (a, b))
-        self.assertEqual(here.catalog.services()[1], {"consul": [], "shop-web": ["traefik.enable=true"]})
+        self.assertEqual(here.catalog.services()[1], {"shop-web": ["traefik.enable=true"]})
         index, found = here.health.service("shop-web", passing=True, tag="traefik.enable=true")
         self.assertEqual(sorted(one["Node"]["Node"] for one in found), ["a", "b"])
         self.assertEqual(here.health.service("nobody")[1], [])

@@ -162,6 +162,13 @@ class Requests(FacesTest):
         self.assertEqual(len(self.send(a.eureka, "GET", "/apps/BILLING")["application"]["instance"]), 2)
         self.assertEqual(self.services(a).keys(), {("billing", "b1"), ("billing", "b2")})
 
+        def ports():
+            return [place.split()[2] for place in self.dig(a, "SRV", "billing.service.consul")]
+        until(lambda: ports() == ["8080", "8081"], "DNS has the registered ports", a)
+        self.put(a, "agent/service/deregister/b1")
+        self.send(a.eureka, "DELETE", "/apps/BILLING/b2")
+        until(lambda: not ports(), "they go with the registrations", a)
+
 
 if __name__ == "__main__":
     main()

@@ -53,7 +53,7 @@ class Logs(ProcessTest):
         documents = [json.loads(line) for line in ran.out.splitlines()]
         self.assertEqual({(d["slot"], d["node"]) for d in documents}, {(2, places[2])})
         self.assertEqual([d["at"] for d in documents], sorted(d["at"] for d in documents))
-        self.assertEqual(len(a.cli("logs", "web", "-n", "5").out.splitlines()), 5)
+        self.assertEqual(len(a.cli("logs", "web", "-n", "2").out.splitlines()), 8, "two of each replica")
         self.assertEqual(a.cli("logs", "web", "--since", "365d").out.count("\n"), 12)
         self.assertEqual(a.cli("logs", "web", "--since", "2100-01-01T00:00:00Z").out, "")
 

@@ -1,11 +1,11 @@
 // The part of Client that is about images: names, blobs, leases, snapshots, unpacking.
 #include "node/host/containerd/gate.h"
+#include "node/host/containerd/guarded.h"
 #include "node/host/containerd/stream.h"
 #include "node/host/containerd/stubs.h"
 #include "node/host/identity/secret.h"
 
 #include <asio/co_spawn.hpp>
-#include <asio/detached.hpp>
 #include <asio/this_coro.hpp>
 #include <fmt/format.h>
 
@@ -305,7 +305,7 @@ Awaitable<Result<std::string>> Client::apply(oci::Descriptor layer, Mounts mount
     auto scope = this->scope();
     scope.interrupt = std::make_shared<Interrupt>();
     asio::co_spawn(co_await asio::this_coro::executor, watch(scope.interrupt, std::move(goes_on)),
-                   asio::detached);
+                   LogsException{"watching the unpacking of a layer"});
     services::diff::v1::ApplyRequest request;
     put(*request.mutable_diff(), layer);
     put_mounts(*request.mutable_mounts(), mounts);

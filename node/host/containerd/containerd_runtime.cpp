@@ -4,6 +4,7 @@
 #include "node/host/containerd/check.h"
 #include "node/host/containerd/containerd_images.h"
 #include "node/host/containerd/exec_start.h"
+#include "node/host/containerd/guarded.h"
 #include "node/host/containerd/labels.h"
 #include "node/host/containerd/lane.h"
 #include "node/host/containerd/launch.h"
@@ -11,7 +12,6 @@
 #include "node/host/oci/health.h"
 
 #include <asio/co_spawn.hpp>
-#include <asio/detached.hpp>
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
@@ -68,7 +68,8 @@ public:
     void begin() {
         end_commands(site_, orphaned_commands(site_->settings));
         asio::co_spawn(
-            site_->executor, [self = shared_from_this()] { return self->keep(); }, asio::detached);
+            site_->executor, [self = shared_from_this()] { return self->keep(); },
+            LogsException{"the connection to containerd"});
     }
 
     void list(Listed done) {
@@ -76,7 +77,7 @@ public:
         if (!site_->connected) return;  // The connection will answer.
         asio::co_spawn(
             site_->executor, [self = shared_from_this()] { return self->take_stock(); },
-            asio::detached);
+            LogsException{"listing containers"});
     }
 
     void start(const placement::StartContainer& request) { lane(request.id).start(request); }
@@ -91,7 +92,7 @@ public:
             [site = site_, request = std::move(request), done = std::move(done)]() mutable {
                 return answer_check(std::move(site), std::move(request), std::move(done));
             },
-            asio::detached);
+            LogsException{"a health check"});
     }
 
     void exec(ExecWish wish, ExecAnswer done) {
@@ -100,7 +101,7 @@ public:
             [site = site_, wish = std::move(wish), done = std::move(done)]() mutable {
                 return answer_exec(std::move(site), std::move(wish), std::move(done));
             },
-            asio::detached);
+            LogsException{"starting a command"});
     }
 
     [[nodiscard]] const std::shared_ptr<Site>& site() const { return site_; }
@@ -135,9 +136,11 @@ private:
             const bool ready = co_await connect();
             if (!ready) continue;
             asio::co_spawn(
-                site_->executor, [self] { return self->take_stock(); }, asio::detached);
+                site_->executor, [self] { return self->take_stock(); },
+                LogsException{"listing containers"});
             asio::co_spawn(
-                site_->executor, [self] { return self->keep_asking(); }, asio::detached);
+                site_->executor, [self] { return self->keep_asking(); },
+                LogsException{"watching containerd"});
             std::function<void(const Event&)> see = [weak = weak_from_this()](const Event& event) {
                 if (const auto keeper = weak.lock()) keeper->saw(event);
             };
@@ -167,12 +170,16 @@ private:
 
     static Awaitable<void> answer_check(std::shared_ptr<Site> site,
                                         placement::CheckContainer request, Checked done) {
-        auto report = co_await run_check(site, std::move(request));
+        placement::CheckReport unknown{.id = request.id, .number = request.number};
+        auto checking =
+            guarded("a health check", run_check(site, std::move(request)), std::move(unknown));
+        auto report = co_await std::move(checking);
         if (!site->closed) done(std::move(report));
     }
 
     static Awaitable<void> answer_exec(std::shared_ptr<Site> site, ExecWish wish, ExecAnswer done) {
-        auto begun = co_await start_command(site, std::move(wish));
+        auto starting = guarded("starting a command", start_command(site, std::move(wish)));
+        auto begun = co_await std::move(starting);
         if (!site->closed) done(std::move(begun));
     }
 

@@ -1,10 +1,10 @@
 #include "node/host/containerd/exec_session.h"
 
+#include "node/host/containerd/guarded.h"
 #include "node/host/containerd/process_group.h"
 
 #include <asio/buffer.hpp>
 #include <asio/co_spawn.hpp>
-#include <asio/detached.hpp>
 
 #include <algorithm>
 #include <csignal>
@@ -49,7 +49,7 @@ ExecSession::~ExecSession() {
 void ExecSession::spawn(Awaitable<void> (ExecSession::*work)()) {
     asio::co_spawn(
         site_->executor, [self = shared_from_this(), work] { return (self.get()->*work)(); },
-        asio::detached);
+        LogsException{"running a command"});
 }
 
 void ExecSession::begin() {
@@ -57,7 +57,7 @@ void ExecSession::begin() {
         asio::co_spawn(
             site_->executor,
             [self = shared_from_this(), output = &output] { return self->pass(*output); },
-            asio::detached);
+            LogsException{"running a command"});
     }
     spawn(&ExecSession::wait_for_end);
     spawn(&ExecSession::live);

@@ -1,6 +1,7 @@
 #include "node/host/containerd/exec_start.h"
 
 #include "node/host/containerd/exec_session.h"
+#include "node/host/containerd/guarded.h"
 #include "node/host/containerd/labels.h"
 #include "node/host/containerd/on_disk.h"
 #include "node/host/containerd/root_files.h"
@@ -8,7 +9,6 @@
 #include "node/host/oci/exec.h"
 
 #include <asio/co_spawn.hpp>
-#include <asio/detached.hpp>
 #include <fmt/format.h>
 
 #include <string>
@@ -197,7 +197,8 @@ std::vector<ExecId> orphaned_commands(const Settings& settings) {
 void end_commands(const std::shared_ptr<Site>& site, const std::vector<ExecId>& commands) {
     for (const auto& id : commands) {
         asio::co_spawn(
-            site->executor, [site, id] { return end_command(site, id); }, asio::detached);
+            site->executor, [site, id] { return end_command(site, id); },
+            LogsException{"ending a command"});
     }
 }
 

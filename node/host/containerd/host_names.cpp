@@ -1,5 +1,6 @@
 #include "node/host/containerd/host_names.h"
 
+#include "node/base/ascii.h"
 #include "node/host/containerd/service_names.h"
 #include "node/host/runtime/host_name.h"
 #include "node/job/words.h"
@@ -51,12 +52,7 @@ public:
         for (const auto& service : project.services) {
             add(service.name, project, service);
         }
-        std::map<std::string, std::set<const NamedService*>> by_alias;
-        for (const auto& service : project.services) {
-            for (const auto& alias : service.aliases) {
-                by_alias[shared_alias_name(service.name, alias)].insert(&service);
-            }
-        }
+        const auto by_alias = services_by_alias(project);
         for (const auto& service : project.services) {
             if (!service.name.starts_with(prefix)) continue;
             for (const auto& alias : service.aliases) {
@@ -109,8 +105,7 @@ private:
 
     // Returns false if the name is left out. Look-ups of host names ignore upper and lower case.
     bool add(const std::string& name, std::optional<network::Ipv4> address) {
-        if (!address || !job::is_host_name(name) ||
-            !taken_.insert(catalog::lower_case(name)).second) {
+        if (!address || !job::is_host_name(name) || !taken_.insert(lower(name)).second) {
             return false;
         }
         out_.services.push_back({name, *address});
@@ -118,7 +113,7 @@ private:
     }
 
     void add_tasks(const std::string& name, const NamedService& service) {
-        auto& list = out_.tasks["tasks." + catalog::lower_case(name)].addresses;
+        auto& list = out_.tasks["tasks." + lower(name)].addresses;
         for (const auto* replicas : {&service.replicas, &service.staying}) {
             for (const ServedReplica& one : *replicas) {
                 const auto address = one.here ? addresses_.of_container(one.container)

@@ -3,12 +3,12 @@
 #include "node/api/image_name.h"
 #include "node/host/containerd/arrival.h"
 #include "node/host/containerd/blob_files.h"
+#include "node/host/containerd/guarded.h"
 #include "node/host/containerd/image_documents.h"
 #include "node/host/containerd/on_disk.h"
 #include "node/host/identity/files.h"
 
 #include <asio/co_spawn.hpp>
-#include <asio/detached.hpp>
 
 #include <algorithm>
 #include <filesystem>
@@ -122,7 +122,8 @@ private:
         }
         arrival->under_way = std::min(kBlobsAtOnce, arrival->left.size());
         for (std::size_t i = arrival->under_way; i > 0; --i) {
-            asio::co_spawn(site_.executor, some_of(client, arrival), asio::detached);
+            asio::co_spawn(site_.executor, some_of(client, arrival),
+                           LogsException{"fetching layers"});
         }
         auto config = co_await document(client, manifest.config);
         if (config) {
@@ -140,7 +141,8 @@ private:
         while (arrival->done && !arrival->left.empty()) {
             const auto next = std::move(arrival->left.front());
             arrival->left.pop_front();
-            const auto done = co_await blob(client, next);
+            auto fetching = guarded("fetching a layer", blob(client, next));
+            const auto done = co_await std::move(fetching);
             if (done) arrival->here.insert(next.digest);
             if (!done && arrival->done) arrival->done = done;
             if (!arrival->left.empty()) arrival->changed.open();

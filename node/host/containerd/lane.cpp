@@ -1,5 +1,6 @@
 #include "node/host/containerd/lane.h"
 
+#include "node/host/containerd/guarded.h"
 #include "node/host/containerd/image_fetch.h"
 #include "node/host/containerd/launch.h"
 #include "node/host/containerd/tasks.h"
@@ -7,11 +8,11 @@
 #include "node/host/oci/health.h"
 
 #include <asio/co_spawn.hpp>
-#include <asio/detached.hpp>
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
 #include <csignal>
+#include <iterator>
 #include <utility>
 
 namespace shoal::host::ctrd {
@@ -61,7 +62,8 @@ void Lane::ask(Work work) {
     queue_.push_back(std::move(work));
     if (std::exchange(working_, true)) return;
     asio::co_spawn(
-        site_->executor, [self = shared_from_this()]() { return self->work(); }, asio::detached);
+        site_->executor, [self = shared_from_this()]() { return self->work(); },
+        LogsException{"work on a container"});
 }
 
 // A piece of work stays at the front of the queue until it is done, so a stop that is being carried
@@ -70,19 +72,53 @@ Awaitable<void> Lane::work() {
     const auto self = shared_from_this();
     while (!queue_.empty() && !site_->closed) {
         const Work next = queue_.front();
-        if (const auto* request = std::get_if<placement::StartContainer>(&next)) {
-            co_await run(*request);
-        } else if (const auto* stop = std::get_if<Stop>(&next)) {
-            co_await run(*stop);
-        } else if (const auto* ended = std::get_if<Ended>(&next)) {
-            co_await run(*ended);
-        } else {
-            co_await run(Sweep{});
+        auto doing = guarded("work on a container", carry_out(next), false);
+        const bool done = co_await std::move(doing);
+        if (!done && std::holds_alternative<Stop>(next)) {
+            // A container counts as stopped only on evidence, so a stop is tried again.
+            co_await pause(site_->executor, kRetrySlowly);
+            continue;
         }
+        if (!done) contain("reporting on a container", [&] { answer_unfinished(next); });
         queue_.pop_front();
     }
     working_ = false;
     if (!site_->closed && idle()) finished_();
+}
+
+// Returns true, unless it throws.
+Awaitable<bool> Lane::carry_out(const Work& next) {
+    if (const auto* request = std::get_if<placement::StartContainer>(&next)) {
+        co_await run(*request);
+    } else if (const auto* stop = std::get_if<Stop>(&next)) {
+        co_await run(*stop);
+    } else if (const auto* ended = std::get_if<Ended>(&next)) {
+        co_await run(*ended);
+    } else {
+        co_await run(Sweep{});
+    }
+    co_return true;
+}
+
+// Gives the report that the agent still waits for after an exception has ended `unfinished`.
+void Lane::answer_unfinished(const Work& unfinished) {
+    const bool is_start = std::holds_alternative<placement::StartContainer>(unfinished);
+    if (is_start && (running_ || end_)) {
+        site_->say({.id = id_, .state = ContainerState::Running});
+    } else if (is_start) {
+        failed_to_start(unexpected_failure("starting the container").detail);
+        sweep_next();
+    } else if (std::holds_alternative<Ended>(unfinished) && end_) {
+        const auto report = exit_report();
+        end_.reset();
+        site_->say(report);
+        sweep_next();
+    }
+}
+
+// Removes the container's remains directly after the work in progress.
+void Lane::sweep_next() {
+    queue_.insert(std::next(queue_.begin()), Sweep{});
 }
 
 // ---- starting
@@ -126,8 +162,8 @@ Awaitable<void> Lane::run(const placement::StartContainer& request) {
         if (!may_pass(started.error())) break;
         co_await pause(site_->executor, kLaneRetry);
     }
-    failed_to_start(last);
-    co_await remove_for_good();
+    failed_to_start(oci::describe_start_failure(last));
+    sweep_next();
 }
 
 // Reports a running container, with the check of its image, which containerd has kept.
@@ -182,7 +218,7 @@ void Lane::saw_oom() {
     if (std::exchange(shortage_.killed, true) || !running_) return;
     asio::co_spawn(
         site_->executor, [self = shared_from_this()]() { return self->tell_of_shortage(); },
-        asio::detached);
+        LogsException{"reporting a lack of memory"});
 }
 
 Awaitable<void> Lane::tell_of_shortage() {
@@ -201,7 +237,8 @@ void Lane::begin_watch() {
     running_ = true;
     end_.reset();
     asio::co_spawn(
-        site_->executor, [self = shared_from_this()]() { return self->watch(); }, asio::detached);
+        site_->executor, [self = shared_from_this()]() { return self->watch(); },
+        LogsException{"watching a container"});
 }
 
 // Waits for the end of the program, even if containerd restarts meanwhile.
@@ -211,7 +248,9 @@ Awaitable<void> Lane::watch() {
     while (!end && !site_->closed) {
         const bool connected = co_await site_->connected_by(Moment::max());
         if (!connected) continue;
-        const auto code = co_await site_->client.wait_task(name_, std::chrono::milliseconds{0});
+        auto waiting = guarded("watching a container",
+                               site_->client.wait_task(name_, std::chrono::milliseconds{0}));
+        const auto code = co_await std::move(waiting);
         if (code) {
             end = End{static_cast<std::int32_t>(*code), ""};
         } else if (!site_->closed) {

@@ -53,6 +53,9 @@ private:
 
     void ask(Work work);
     Awaitable<void> work();
+    Awaitable<bool> carry_out(const Work& next);
+    void answer_unfinished(const Work& unfinished);
+    void sweep_next();
     Awaitable<void> run(const placement::StartContainer& request);
     Awaitable<void> run(const Stop& stop);
     Awaitable<void> run(const Ended& ended);

@@ -1,5 +1,6 @@
 #include "node/host/containerd/name_files.h"
 
+#include "node/base/ascii.h"
 #include "node/host/containerd/host_names.h"
 #include "node/host/containerd/own_files.h"
 #include "node/host/network/hosts_file.h"
@@ -106,7 +107,7 @@ void NameFiles::refresh(const placement::ContainerId& id, const Known& known) {
     names_.tell(container,
                 {.hosts = hosts ? *hosts : network::with_services({}, names.services, callers),
                  .zone = std::move(names.tasks),
-                 .project = catalog::lower_case(std::string{job::project_of(id.slot.job)}),
+                 .project = lower(job::project_of(id.slot.job)),
                  .walled_in = std::ranges::count(known.services.internal, id) > 0});
 }
 

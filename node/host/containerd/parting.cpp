@@ -1,13 +1,13 @@
 #include "node/host/containerd/parting.h"
 
 #include "node/api/quantities.h"
+#include "node/host/containerd/guarded.h"
 #include "node/host/containerd/labels.h"
 #include "node/host/containerd/launch.h"
 #include "node/host/containerd/site.h"
 #include "node/host/containerd/tasks.h"
 
 #include <asio/co_spawn.hpp>
-#include <asio/detached.hpp>
 #include <asio/executor_work_guard.hpp>
 #include <asio/io_context.hpp>
 #include <asio/local/stream_protocol.hpp>
@@ -101,7 +101,8 @@ public:
         left_ = tasks->size();
         for (const Task& task : *tasks) {
             asio::co_spawn(
-                site_.executor, [this, id = task.id] { return end(id); }, asio::detached);
+                site_.executor, [this, id = task.id] { return end(id); },
+                LogsException{"ending a container"});
         }
         while (left_ > 0) {
             co_await one_less_.wait();
@@ -131,7 +132,8 @@ private:
     }
 
     Awaitable<void> end(std::string id) {
-        const bool gone = co_await end_it(id);
+        auto ending = guarded("ending a container", end_it(id), false);
+        const bool gone = co_await std::move(ending);
         if (!gone) stays_ += (stays_.empty() ? "" : ", ") + id;
         --left_;
         one_less_.open();

@@ -1,6 +1,7 @@
 #include "node/host/containerd/service_names.h"
 
-#include "node/catalog/zone.h"
+#include "node/base/ascii.h"
+#include "node/job/spec.h"
 
 #include <algorithm>
 #include <map>
@@ -49,13 +50,7 @@ network::Service in_network_words(const NamedService& service, const NameContain
 // Adds a service for each alias that several have. It leads to healthy replicas if any has one.
 void add_shared_aliases(const NamedProject& project, const NameContainer& name_of,
                         std::vector<network::Service>& out) {
-    std::map<std::string, std::set<const NamedService*>> by_alias;
-    for (const auto& service : project.services) {
-        for (const auto& alias : service.aliases) {
-            by_alias[shared_alias_name(service.name, alias)].insert(&service);
-        }
-    }
-    for (const auto& [name, services] : by_alias) {
+    for (const auto& [name, services] : services_by_alias(project)) {
         if (services.size() == 1) continue;
         const bool has_healthy = std::ranges::any_of(
             services, [](const auto* one) { return !one->is_unhealthy && !one->replicas.empty(); });
@@ -72,7 +67,18 @@ void add_shared_aliases(const NamedProject& project, const NameContainer& name_o
 }  // namespace
 
 std::string shared_alias_name(const std::string& service, const std::string& alias) {
-    return std::string{job::project_of(service)} + "@" + catalog::lower_case(alias);
+    return std::string{job::project_of(service)} + "@" + lower(alias);
+}
+
+std::map<std::string, std::set<const NamedService*>> services_by_alias(
+    const NamedProject& project) {
+    std::map<std::string, std::set<const NamedService*>> by_alias;
+    for (const auto& service : project.services) {
+        for (const auto& alias : service.aliases) {
+            by_alias[shared_alias_name(service.name, alias)].insert(&service);
+        }
+    }
+    return by_alias;
 }
 
 std::vector<network::Project> projects_of(const ServiceTable& table, const NameContainer& name_of) {

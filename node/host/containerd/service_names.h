@@ -5,6 +5,8 @@
 #include "node/host/runtime/service_table.h"
 
 #include <functional>
+#include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -15,6 +17,10 @@ using NameContainer = std::function<std::string(const placement::ContainerId&)>;
 // An alias that several services of one project have is a service of its own, with the replicas of
 // all. Returns its name. `service` is the name of any of them.
 [[nodiscard]] std::string shared_alias_name(const std::string& service, const std::string& alias);
+
+// The services that have each alias, by shared_alias_name().
+[[nodiscard]] std::map<std::string, std::set<const NamedService*>> services_by_alias(
+    const NamedProject& project);
 
 // Replicas on nodes whose address is not IPv4 are reached by the tunnel alone.
 [[nodiscard]] std::vector<network::Project> projects_of(const ServiceTable& table,

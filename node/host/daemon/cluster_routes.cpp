@@ -5,6 +5,7 @@
 #include "node/host/daemon/node_views.h"
 #include "node/host/daemon/openapi.h"
 #include "node/host/daemon/requests.h"
+#include "node/host/faces/field_reader.h"
 
 #include <asio/steady_timer.hpp>
 
@@ -33,9 +34,10 @@ void show_status(const Call& call) {
 
 void show_events(const Call& call) {
     const auto since = number_of(call.request, "since");
-    const auto wait = number_of(call.request, "wait_ms");
+    const auto wait = milliseconds_of(call.request, "wait_ms");
     if (!since || !wait || *wait > 30'000) {
-        return call.respond(error(Errc::Malformed, "since: a number; wait_ms: at most 30000"));
+        return call.respond(
+            error(Errc::Malformed, "since: a number; wait_ms: at most 30000, or 30s"));
     }
     auto& log = call.node.events();
     auto known = view_events(log, *since);
@@ -104,14 +106,12 @@ void join_cluster(const Call& call) {
 
 void leave_cluster(const Call& call) {
     const auto now = call.body.value("now", json(false));
-    const auto deadline = call.body.value("deadline_ms", json(30'000U));
-    if (!now.is_boolean() || !deadline.is_number_unsigned() ||
-        deadline.get<std::uint64_t>() > 86'400'000) {
+    const auto deadline = milliseconds_in(call.body.value("deadline_ms", json(30'000U)));
+    if (!now.is_boolean() || !deadline || *deadline > 86'400'000) {
         return call.respond(error(
             Errc::Malformed, "expected {\"now\": true or false, \"deadline_ms\": up to a day}"));
     }
-    const auto left =
-        call.node.leave(now.get<bool>(), std::chrono::milliseconds{deadline.get<int>()});
+    const auto left = call.node.leave(now.get<bool>(), std::chrono::milliseconds{*deadline});
     call.respond(left ? answer({{"state", "leaving"}}, 202) : error(left.error()));
 }
 

@@ -147,8 +147,9 @@ void list_jobs(const Call& call) {
 
 void list_slots(const Call& call) {
     const auto& agent = call.member().agent();
-    const bool ending = call.request.query.contains("ending");
-    call.respond(answer(ending ? view_ending(agent) : view_slots(agent)));
+    const auto ending = flag_of(call.request, "ending");
+    if (!ending) return call.respond(error(ending.error()));
+    call.respond(answer(*ending ? view_ending(agent) : view_slots(agent)));
 }
 
 void explain_job(const Call& call) {

@@ -5,6 +5,7 @@
 #include "node/api/values.h"
 #include "node/base/utf8.h"
 #include "node/host/daemon/answers.h"
+#include "node/host/daemon/requests.h"
 #include "node/host/daemon/views.h"
 #include "node/host/logs/layout.h"
 #include "node/job/spec.h"
@@ -47,16 +48,21 @@ Result<std::optional<std::uint64_t>> number(const http::Request& request, const 
     return fail(Errc::Malformed, name + ": a whole number from 0 to " + std::to_string(max));
 }
 
-// Milliseconds since 1970, or a time in RFC 3339.
-Result<std::optional<std::uint64_t>> since_of(const http::Request& request) {
+// Milliseconds since 1970, a time in RFC 3339, or a duration before `now`.
+Result<std::optional<std::uint64_t>> since_of(const http::Request& request, WallTime now) {
     if (auto ms = number(request, "since", kTimeMax)) return ms;
-    const auto time = api::parse_time(request.query.at("since"));
+    const auto& text = request.query.at("since");
+    if (const auto ago = api::parse_duration(text)) {
+        return static_cast<std::uint64_t>(std::max<std::int64_t>(0, now.ms - ago->count()));
+    }
+    const auto time = api::parse_time(text);
     if (time && time->ms >= 0) return static_cast<std::uint64_t>(time->ms);
-    return fail(Errc::Malformed,
-                "since: milliseconds since 1970, or a time as 2026-01-31T10:00:00Z");
+    return fail(
+        Errc::Malformed,
+        "since: milliseconds since 1970, a time as 2026-01-31T10:00:00Z, or a duration as 1h30m");
 }
 
-Result<Asked> read_question(const http::Request& request, const std::string& name) {
+Result<Asked> read_question(const http::Request& request, const std::string& name, WallTime now) {
     if (!job::is_name(name)) {
         return fail(Errc::Malformed, "'" + name.substr(0, 64) + "' is no name of a job");
     }
@@ -66,15 +72,17 @@ Result<Asked> read_question(const http::Request& request, const std::string& nam
     if (!tail) return fail(tail.error());
     const auto epoch = number(request, "epoch", std::numeric_limits<placement::Epoch>::max());
     if (!epoch) return fail(epoch.error());
-    const auto raw = api::parse_bool(request.query.contains("raw") ? request.query.at("raw") : "0");
-    if (!raw) return fail(Errc::Malformed, "raw: true or false");
-    const auto since = since_of(request);
+    const auto raw = flag_of(request, "raw");
+    if (!raw) return fail(raw.error());
+    const auto per_replica = flag_of(request, "per_replica");
+    if (!per_replica) return fail(per_replica.error());
+    const auto since = since_of(request, now);
     if (!since) return fail(since.error());
-    const auto wait = number(request, "wait_ms", kWaitMax);
-    if (!wait) return fail(wait.error());
+    const auto wait = milliseconds_of(request, "wait_ms");
+    if (!wait || *wait > kWaitMax) return fail(Errc::Malformed, "wait_ms: at most 30000, or 30s");
 
-    Asked out{.question = {.job = name, .epoch = *epoch, .raw = *raw},
-              .wait = milliseconds{wait->value_or(0)}};
+    Asked out{.question = {.job = name, .epoch = *epoch, .raw = *raw, .per_replica = *per_replica},
+              .wait = milliseconds{*wait}};
     if (*slot) out.question.slot = static_cast<std::uint32_t>(**slot);
     if (*tail) out.question.tail = static_cast<std::size_t>(**tail);
     if (*since) out.question.since_ms = static_cast<std::int64_t>(**since);
@@ -172,7 +180,7 @@ private:
 }  // namespace
 
 void show_logs(const Call& call) {
-    auto asked = read_question(call.request, call.name);
+    auto asked = read_question(call.request, call.name, call.clock().wall());
     if (!asked) return call.respond(error(asked.error()));
     std::make_shared<Reading>(call.loop, call.node, std::move(*asked), call.respond)->look();
 }

@@ -20,17 +20,29 @@ std::optional<std::uint64_t> number_of(const Request& request, const std::string
     return api::parse_number<std::uint64_t>(found->second);
 }
 
+std::optional<std::uint64_t> milliseconds_of(const Request& request, const std::string& name) {
+    if (const auto number = number_of(request, name)) return number;
+    const auto duration = api::parse_duration(request.query.at(name));
+    if (!duration) return std::nullopt;
+    return static_cast<std::uint64_t>(duration->count());
+}
+
+Result<bool> flag_of(const Request& request, const std::string& name, bool bare) {
+    const auto found = request.query.find(name);
+    if (found == request.query.end()) return false;
+    if (found->second.empty()) return bare;
+    if (const auto flag = parse_bool(found->second)) return *flag;
+    return fail(Errc::Malformed, name + ": true or false");
+}
+
 Result<Wishes> wishes_of(const Request& request) {
     Wishes out;
     const auto acks = number_of(request, "acks");
     if (!acks || *acks > 1000) return fail(Errc::Malformed, "acks: a whole number up to 1000");
     out.acks = static_cast<std::uint32_t>(*acks);
-    const auto absent = request.query.find("if_absent");
-    if (absent != request.query.end() && !absent->second.empty()) {
-        const auto wanted = api::parse_bool(absent->second);
-        if (!wanted) return fail(Errc::Malformed, "if_absent: true or false");
-        out.if_absent = *wanted;
-    }
+    const auto absent = flag_of(request, "if_absent", false);
+    if (!absent) return fail(absent.error());
+    out.if_absent = *absent;
     const auto submission = request.query.find("submission");
     if (submission == request.query.end()) {
         out.submission = {random_u64(), random_u64()};

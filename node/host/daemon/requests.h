@@ -16,6 +16,14 @@ namespace shoal::host {
 [[nodiscard]] std::optional<std::uint64_t> number_of(const http::Request& request,
                                                      const std::string& name);
 
+// The same for milliseconds, which may also be given as a duration: "1500" or "1.5s".
+[[nodiscard]] std::optional<std::uint64_t> milliseconds_of(const http::Request& request,
+                                                           const std::string& name);
+
+// A boolean of the query; false if it is not there, `bare` if it has no value.
+[[nodiscard]] Result<bool> flag_of(const http::Request& request, const std::string& name,
+                                   bool bare = true);
+
 // What a client may ask of a write, in the query.
 struct Wishes {
     SubmissionId submission{};

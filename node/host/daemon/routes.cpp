@@ -108,11 +108,12 @@ void Routes::relay(Request request, const std::string& name, const Respond& pass
         respond(http::json_error(403, "forbidden", "a relayed request is not relayed again"));
         return;
     }
-    member->open_relay(*to, [this, request = std::move(request), name, pass_on,
-                             respond](Result<std::shared_ptr<Pipe>> pipe) {
+    member->open_relay(*to, [this, request = std::move(request), name, pass_on, respond,
+                             shown = display_name(member->agent(), *to)](
+                                Result<std::shared_ptr<Pipe>> pipe) {
         if (!pipe) {
-            respond(error(Errc::Unavailable,
-                          "node " + name + " cannot be reached from here: " + pipe.error().detail));
+            respond(error(Errc::Unavailable, "node " + shown + " cannot be reached from here: " +
+                                                 pipe.error().detail));
             return;
         }
         http::forward(

@@ -56,9 +56,9 @@ catalog::Check check_in(FieldReader from) {
         from.refuse("kind", "expected none, ttl, http or tcp");
     }
     out.target = from.text("target");
-    out.every_ms = from.number("every_ms", UINT32_MAX, out.every_ms);
-    out.timeout_ms = from.number("timeout_ms", UINT32_MAX, out.timeout_ms);
-    out.drop_after_ms = from.number("drop_after_ms", UINT32_MAX);
+    out.every_ms = from.milliseconds("every_ms", out.every_ms);
+    out.timeout_ms = from.milliseconds("timeout_ms", out.timeout_ms);
+    out.drop_after_ms = from.milliseconds("drop_after_ms");
     out.headers = from.texts("headers");
     out.insecure = from.flag("insecure");
     from.refuse_unread();
@@ -187,9 +187,9 @@ void change_eureka_instance(const Call& call) {
 }
 
 void watch_registry(const Call& call) {
-    const auto wait = number_of(call.request, "wait_ms");
+    const auto wait = milliseconds_of(call.request, "wait_ms");
     if (!wait || *wait > kWatchWaitMost) {
-        return call.respond(error(Errc::Malformed, "wait_ms: at most 30000"));
+        return call.respond(error(Errc::Malformed, "wait_ms: at most 30000, or 30s"));
     }
     const auto word = [&](const char* name) {
         const auto found = call.request.query.find(name);

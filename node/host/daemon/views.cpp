@@ -142,6 +142,9 @@ json view_slot(const agent::Agent& agent, const std::string& job, std::uint32_t 
         out["epoch"] = claim.epoch;
         out["restarts"] = claim.restarts;
         out["since"] = show_time(claim.since);
+        if (standing_of(agent, held->node) != Standing::Left) {
+            out["last_node"] = display_name(agent, held->node);
+        }
         const auto waits = volume_away(agent, job, index);
         out["detail"] = !waits.empty()
                             ? waits

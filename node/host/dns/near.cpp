@@ -1,5 +1,7 @@
 #include "node/host/dns/near.h"
 
+#include "node/base/ascii.h"
+
 #include <algorithm>
 #include <string_view>
 #include <strings.h>
@@ -32,7 +34,7 @@ std::optional<catalog::Records> find_in_hosts(std::string_view hosts, const std:
         line = line.substr(0, line.find('#'));
         const auto address = take_word(line, " \t");
         if (is_reverse && catalog::reverse_name(std::string{address}) == name) {
-            out.name = catalog::lower_case(std::string{take_word(line, " \t")});
+            out.name = lower(take_word(line, " \t"));
             return out;
         }
         const auto is_same_family = [&](const std::string& other) {

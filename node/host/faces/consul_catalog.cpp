@@ -205,7 +205,6 @@ std::vector<Entry> entries_of(const agent::Agent& agent, const Services& service
 json names_of(const agent::Agent& agent, const Services& services, const Selection& selection) {
     SelectedNodes nodes{agent, selection};
     std::map<std::string, std::set<std::string>> out;
-    if (selection.node_meta.empty()) out["consul"];
     for (const auto& service : services) {
         const auto name = plain_name(service);
         const auto of_job = tags_of(service).get<std::vector<std::string>>();

@@ -1,11 +1,10 @@
 #include "node/host/faces/consul_words.h"
 
 #include "node/api/quantities.h"
+#include "node/api/values.h"
 #include "node/host/faces/consul_contact.h"
-#include "node/host/http/text.h"
 
 #include <algorithm>
-#include <array>
 #include <utility>
 
 namespace shoal::host::consul {
@@ -38,40 +37,14 @@ http::Response read_now(const Node& node, const std::function<http::Response()>&
     return out;
 }
 
-// "1.5" -> 1500
-std::optional<std::int64_t> thousandths(std::string_view number) {
-    constexpr std::uint32_t kWholeMost = 1'000'000'000;  // as hours too, it fits into the sum
-    const auto point = std::min(number.find('.'), number.size());
-    const auto whole = api::parse_number<std::uint32_t>(number.substr(0, point));
-    const std::string behind{number.substr(std::min(point + 1, number.size()))};
-    const auto part = api::parse_number<std::uint32_t>((behind + "000").substr(0, 3));
-    if (!whole || !part || *whole > kWholeMost) return std::nullopt;
-    return std::int64_t{*whole} * 1000 + *part;
-}
-
 }  // namespace
 
 std::optional<milliseconds> parse_wait(const std::string& text) {
-    constexpr std::array<std::pair<std::string_view, std::int64_t>, 4> kUnits{
-        {{"ms", 1}, {"s", 1000}, {"m", 60'000}, {"h", 3'600'000}}};
-    constexpr std::string_view kDigits = "0123456789.";
-    constexpr std::size_t kTextMost = 64;  // keeps the sum within its type
-    if (text == "0") return milliseconds{0};
-    if (text.empty() || text.size() > kTextMost) return std::nullopt;
-    milliseconds out{0};
-    // Programs in Go write 90 seconds as "1m30s".
-    for (std::string_view rest = text; !rest.empty();) {
-        const auto digits = rest.substr(0, rest.find_first_not_of(kDigits));
-        rest.remove_prefix(digits.size());
-        const auto word = rest.substr(0, rest.find_first_of(kDigits));
-        rest.remove_prefix(word.size());
-        const auto number = thousandths(digits);
-        const auto* unit = std::find_if(kUnits.begin(), kUnits.end(),
-                                        [&](const auto& one) { return one.first == word; });
-        if (!number || unit == kUnits.end()) return std::nullopt;
-        out += milliseconds{*number * unit->second / 1000};
-    }
-    return out;
+    // Clients write "never" as ten years or more.
+    const auto out = api::parse_duration(text, std::chrono::days{36'500});
+    // Zero selects the default, so a fraction of a millisecond must not become zero.
+    const bool is_zero = text.find_first_of("123456789") == std::string::npos;
+    return out && !is_zero ? std::max(*out, milliseconds{1}) : out;
 }
 
 std::string single_slashes(std::string path) {
@@ -93,10 +66,7 @@ http::Response plain(int status, std::string text) {
 }
 
 std::optional<bool> parse_switch(const std::string& text) {
-    const auto word = http::lower(text);
-    if (word.empty() || word == "1" || word == "t" || word == "true") return true;
-    if (word == "0" || word == "f" || word == "false") return false;
-    return std::nullopt;
+    return text.empty() ? std::optional{true} : parse_bool(text);
 }
 
 bool is_on(const FaceCall& call, const std::string& name) {
@@ -114,7 +84,7 @@ void answer_when_new(const FaceCall& call, Changes::Prefixes prefixes,
     const auto seen = api::parse_number<std::uint64_t>(call.word("index")).value_or(0);
     const auto asked = call.has("wait") ? parse_wait(call.word("wait")) : kWaitMost;
     if (!asked) {
-        return call.respond(plain(400, "Invalid wait time: a number and ms, s, m or h"));
+        return call.respond(plain(400, "Invalid wait time: expected a duration, as 30s or 1m30s"));
     }
     const bool consistent = is_on(call, "consistent");
     // A number of another node says nothing here: the client hears at once which is ours.

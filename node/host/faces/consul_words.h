@@ -23,7 +23,7 @@ inline constexpr const char* kReadParameters = "index wait stale consistent cach
 void answer_when_new(const FaceCall& call, Changes::Prefixes prefixes,
                      std::function<http::Response()> make, std::uint64_t modify_index = 0);
 
-// The value of a boolean parameter, as Go reads it; an empty one is true. Nothing: it is none.
+// The value of a boolean parameter; an empty one is true. Nothing: it is none.
 [[nodiscard]] std::optional<bool> parse_switch(const std::string& text);
 
 // Whether the query has the parameter, and not as false.

@@ -32,10 +32,11 @@ std::uint64_t number_in(FieldReader& from, std::string_view name, std::uint64_t 
 }
 
 bool flag_in(FieldReader& from, std::string_view name, bool otherwise) {
-    const auto text = http::lower(scalar_in(from, name));
+    const auto text = scalar_in(from, name);
     if (text.empty()) return otherwise;
-    if (text != "true" && text != "false") from.refuse(name, "expected true or false");
-    return text == "true";
+    const auto flag = parse_bool(text);
+    if (!flag) from.refuse(name, "expected true or false");
+    return flag.value_or(otherwise);
 }
 
 std::string status_in(FieldReader& from, std::string_view name, const char* otherwise) {

@@ -1,5 +1,6 @@
 #include "node/host/faces/field_reader.h"
 
+#include "node/api/values.h"
 #include "node/host/http/text.h"
 
 #include <algorithm>
@@ -65,6 +66,15 @@ std::uint32_t FieldReader::number(std::string_view name, std::uint32_t max,
     return otherwise;
 }
 
+std::uint32_t FieldReader::milliseconds(std::string_view name, std::uint32_t otherwise) {
+    const auto& found = value(name);
+    const auto out = milliseconds_in(found);
+    if (!out && !found.is_null()) {
+        refuse(name, R"(expected milliseconds, or a duration of at most 49 days, as "1m30s")");
+    }
+    return out.value_or(otherwise);
+}
+
 std::vector<std::string> FieldReader::texts(std::string_view name) {
     const auto& found = value(name);
     const auto is_string = [](const json& item) { return item.is_string(); };
@@ -124,6 +134,16 @@ void FieldReader::refuse_unread() {
     for (const auto& name : unread()) {
         refuse(name, "unknown field");
     }
+}
+
+std::optional<std::uint32_t> milliseconds_in(const json& value) {
+    if (value.is_number_unsigned() && value.get<std::uint64_t>() <= UINT32_MAX) {
+        return value.get<std::uint32_t>();
+    }
+    if (!value.is_string()) return std::nullopt;
+    const auto duration = api::parse_duration(value.get<std::string>());
+    if (!duration || !std::in_range<std::uint32_t>(duration->count())) return std::nullopt;
+    return static_cast<std::uint32_t>(duration->count());
 }
 
 json stored_fields(const std::string& text) {

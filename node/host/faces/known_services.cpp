@@ -21,18 +21,9 @@ Services services_at(const agent::Agent& agent) {
         if (member.standing == Standing::Left) continue;
         sources.addresses[member.claim.about] = member.claim.endpoint.ip;
     }
-    sources.leases = catalog::leases_in_force(
-        sources.view,
-        agent::facts_below(agent.store(), agent.self(), std::string{agent::kServicePrefix}));
+    sources.leases = leases_in_force(agent);
     auto out = catalog::services(sources);
-    // A job that came later may be called so elsewhere.
-    std::set<std::string> taken;
-    for (const auto& service : out) {
-        if (!service.registered) taken.insert(http::lower(plain_name(service)));
-    }
-    std::erase_if(out, [&](const catalog::Service& service) {
-        return service.registered && taken.contains(http::lower(service.name));
-    });
+    drop_hidden_by_jobs(agent, out);
     return out;
 }
 
@@ -41,6 +32,18 @@ Services services_at(const agent::Agent& agent) {
 std::vector<catalog::Lease> leases_in(const agent::Agent& agent, const std::string& id) {
     return catalog::leases_in(
         agent::facts_below(agent.store(), agent.self(), std::string{agent::kServicePrefix} + id));
+}
+
+std::vector<catalog::Lease> leases_in_force(const agent::Agent& agent) {
+    return catalog::leases_in_force(
+        agent.placement().view(),
+        agent::facts_below(agent.store(), agent.self(), std::string{agent::kServicePrefix}));
+}
+
+void drop_hidden_by_jobs(const agent::Agent& agent, Services& services) {
+    std::erase_if(services, [&](const catalog::Service& service) {
+        return service.registered && !jobs_named(agent, service.name).empty();
+    });
 }
 
 std::set<std::string> jobs_named(const agent::Agent& agent, const std::string& name) {
@@ -88,16 +91,6 @@ std::vector<std::string> service_prefixes() {
 
 std::string plain_name(const catalog::Service& service) {
     return service.registered ? service.name : job::plain_name_of(service.name, service.labels);
-}
-
-const catalog::Door* main_door(const catalog::Instance& instance) {
-    const auto rank = [](const catalog::Door& door) {
-        return (door.port.protocol == job::Protocol::Tcp ? 0 : 2) + (door.published ? 0 : 1);
-    };
-    const auto best = std::min_element(
-        instance.doors.begin(), instance.doors.end(),
-        [&](const catalog::Door& a, const catalog::Door& b) { return rank(a) < rank(b); });
-    return best == instance.doors.end() ? nullptr : &*best;
 }
 
 std::vector<const catalog::Instance*> listed_instances(const catalog::Service& service) {

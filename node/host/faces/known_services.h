@@ -49,16 +49,18 @@ private:
 [[nodiscard]] std::vector<catalog::Lease> leases_in(const agent::Agent& agent,
                                                     const std::string& id = "");
 
+// The registrations that have not been revoked.
+[[nodiscard]] std::vector<catalog::Lease> leases_in_force(const agent::Agent& agent);
+
+// Removes the registered services that have the name of a job.
+void drop_hidden_by_jobs(const agent::Agent& agent, Services& services);
+
 // The jobs that are called so, here or by clients that know no projects.
 [[nodiscard]] std::set<std::string> jobs_named(const agent::Agent& agent, const std::string& name);
 
 // What clients that know no projects call a service: "shop-web" for "shop/web", or what its label
 // `shoal.name` says.
 [[nodiscard]] std::string plain_name(const catalog::Service& service);
-
-// The door that clients use which know one port of an instance: the first published TCP port, else
-// the first TCP port, else any. Null: it has none.
-[[nodiscard]] const catalog::Door* main_door(const catalog::Instance& instance);
 
 // The instances that Consul's and Eureka's clients see. Those of a job are what its replicas have
 // registered, or else the replicas that have a port.

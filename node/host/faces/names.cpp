@@ -1,8 +1,7 @@
 #include "node/host/faces/names.h"
 
 #include "node/agent/all_logs.h"
-#include "node/agent/facts.h"
-#include "node/catalog/revocations.h"
+#include "node/base/ascii.h"
 #include "node/host/daemon/node_views.h"
 #include "node/host/faces/known_services.h"
 
@@ -20,22 +19,15 @@ constexpr const char* kNodesPart = "";
 constexpr const char* kRegisteredPart = " registered";
 
 catalog::Zone zone_of_job(const catalog::ZoneOptions& options, const catalog::Sources& sources,
-                          const std::string& job) {
+                          const std::string& job, const catalog::SelfRegistered& registered) {
     const auto* spec = sources.view.spec(job);
     if (spec == nullptr) return {};
-    const auto service = catalog::service_of(sources, *spec);
+    auto service = catalog::service_of(sources, *spec);
     if (!catalog::is_listed(*spec, service)) return {};
+    if (const auto own = registered.find(job); own != registered.end()) {
+        service.self_registered = own->second;
+    }
     return catalog::zone_of_services(options, {&service, 1});
-}
-
-catalog::Zone zone_of_registered(const catalog::ZoneOptions& options, const agent::Agent& agent,
-                                 catalog::Sources sources) {
-    sources.leases = catalog::leases_in_force(
-        sources.view,
-        agent::facts_below(agent.store(), agent.self(), std::string{agent::kServicePrefix}));
-    auto services = catalog::registered(sources);
-    std::erase_if(services, [&](const auto& one) { return !jobs_named(agent, one.name).empty(); });
-    return catalog::zone_of_services(options, services);
 }
 
 }  // namespace
@@ -92,14 +84,14 @@ void Names::update(const agent::Agent& agent) {
     }
     const catalog::Sources sources{view, nodes_.addresses};
     dns::Server::Parts parts;
-    for (const auto& job : jobs) {
-        parts[job] = zone_of_job(options_, sources, job);
-    }
     // A job hides what is registered under its name.
     const auto as_of =
         node_.changes().last({std::string{agent::kServicePrefix}, std::string{agent::kJobPrefix}});
     if (std::exchange(registered_as_of_, as_of) != as_of || is_whole) {
-        parts[kRegisteredPart] = zone_of_registered(options_, agent, sources);
+        parts[kRegisteredPart] = read_registrations(agent, jobs);
+    }
+    for (const auto& job : jobs) {
+        parts[job] = zone_of_job(options_, sources, job, self_registered_);
     }
     if (!is_whole) return server_.change(std::move(parts));
     for (auto& [key, part] : parts) {
@@ -108,12 +100,28 @@ void Names::update(const agent::Agent& agent) {
     server_.show(std::move(whole));
 }
 
+catalog::Zone Names::read_registrations(const agent::Agent& agent, std::set<std::string>& jobs) {
+    const catalog::Sources sources{agent.placement().view(), nodes_.addresses,
+                                   leases_in_force(agent)};
+    auto before = std::exchange(self_registered_, catalog::self_registered(sources));
+    for (const auto& [job, instances] : self_registered_) {
+        const auto old = before.extract(job);
+        if (!old || old.mapped() != instances) jobs.insert(job);
+    }
+    for (const auto& [job, instances] : before) {
+        jobs.insert(job);
+    }
+    auto services = catalog::registered(sources);
+    drop_hidden_by_jobs(agent, services);
+    return catalog::zone_of_services(options_, services);
+}
+
 dns::Known Names::begin_zone() {
     dns::Known out{.domain = options_.domain};
     options_.nodes.clear();
     for (const auto& [node, name] : nodes_.names) {
-        options_.nodes[catalog::lower_case(name)] = nodes_.addresses.at(node);
-        if (node == nodes_.self) out.node = catalog::lower_case(name);
+        options_.nodes[lower(name)] = nodes_.addresses.at(node);
+        if (node == nodes_.self) out.node = lower(name);
     }
     out.zone.replace(kNodesPart, catalog::zone_of_nodes(options_));
     return out;

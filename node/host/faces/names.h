@@ -32,6 +32,10 @@ private:
 
     void update_and_wait();
     void update(const agent::Agent& agent);
+    // Returns the part of the registered services. `jobs` gets those whose replicas have changed
+    // their own registrations.
+    [[nodiscard]] catalog::Zone read_registrations(const agent::Agent& agent,
+                                                   std::set<std::string>& jobs);
     // Starts a zone that has the nodes alone.
     [[nodiscard]] dns::Known begin_zone();
 
@@ -40,6 +44,7 @@ private:
     Alarm pause_;
     catalog::ZoneOptions options_;
     Nodes nodes_;
+    catalog::SelfRegistered self_registered_;
     std::uint64_t jobs_read_ = 0;         // the position in the view's changed jobs
     std::uint64_t registered_as_of_ = 0;  // the last change that the registered part follows
     std::shared_ptr<Names*> alive_ = std::make_shared<Names*>(this);

@@ -1,5 +1,6 @@
 #include "node/host/faces/prometheus.h"
 
+#include "node/base/ascii.h"
 #include "node/host/daemon/answers.h"
 #include "node/host/daemon/node_views.h"
 #include "node/host/faces/known_services.h"
@@ -51,7 +52,8 @@ bool is_scraped(const catalog::Service& service, const catalog::Instance& instan
                 const catalog::Door& door) {
     const auto port = label_of(service, "prometheus.port");
     if (!port.empty()) return port == std::to_string(door.port.number);
-    return label_of(service, "prometheus.scrape") == "true" && main_door(instance) == &door;
+    return parse_bool(label_of(service, "prometheus.scrape")) == true &&
+           main_door(instance) == &door;
 }
 
 json service_targets(const Services& services, bool all) {

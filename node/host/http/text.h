@@ -1,12 +1,14 @@
 // Words of HTTP. ASCII only: the locale of a process must not change a protocol.
 #pragma once
 
+#include "node/base/ascii.h"
+
 #include <string>
 #include <string_view>
 
 namespace shoal::host::http {
 
-[[nodiscard]] std::string lower(std::string_view text);
+using shoal::lower;
 
 // Without spaces and tabs at both ends.
 [[nodiscard]] std::string_view trim(std::string_view text);

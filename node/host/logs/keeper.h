@@ -32,7 +32,8 @@ public:
         std::uint64_t generation_max = 16U << 20U;
         Keeping keeping{};
         // How long unread output of an attached container is kept after its reader's last request.
-        std::chrono::milliseconds reader_timeout{3'600'000};
+        // A reader that is only slow keeps asking.
+        std::chrono::milliseconds reader_timeout{60'000};
     };
 
     // Works as long as it lives; nothing of it happens on the loop afterwards.

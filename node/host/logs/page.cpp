@@ -6,6 +6,7 @@
 #include "node/host/logs/log_stream.h"
 
 #include <algorithm>
+#include <map>
 #include <memory>
 #include <tuple>
 #include <utility>
@@ -125,7 +126,7 @@ void start_at_time(Sources& sources, std::int64_t since_ms) {
 }
 
 // The last lines of all streams together: so many of each first, and of these the latest.
-void start_at_tail(Sources& sources, std::size_t count) {
+void start_at_tail(const std::vector<Source*>& sources, std::size_t count) {
     std::vector<std::tuple<std::int64_t, std::size_t, std::uint64_t>> lines;
     for (std::size_t i = 0; i < sources.size(); ++i) {
         auto& source = *sources[i];
@@ -139,6 +140,16 @@ void start_at_tail(Sources& sources, std::size_t count) {
     for (std::size_t k = skipped; k < lines.size(); ++k) {
         const auto& [ms, i, begin] = lines[k];
         if (begin < sources[i]->at()) sources[i]->begin_at(begin);
+    }
+}
+
+void start_at_tails(Sources& sources, std::size_t count, bool per_replica) {
+    std::map<std::uint32_t, std::vector<Source*>> groups;
+    for (auto& source : sources) {
+        groups[per_replica ? source->id().slot.index : 0].push_back(source.get());
+    }
+    for (const auto& [slot, group] : groups) {
+        start_at_tail(group, count);
     }
 }
 
@@ -199,7 +210,7 @@ Page read_page(const std::string& root, const Question& question, const Containe
         start_at_cursor(sources, *question.cursor, page);
     } else {
         if (question.since_ms) start_at_time(sources, *question.since_ms);
-        if (question.tail) start_at_tail(sources, *question.tail);
+        if (question.tail) start_at_tails(sources, *question.tail, question.per_replica);
     }
     merge(sources, question, page);
     for (const auto& source : sources) {

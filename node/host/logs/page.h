@@ -28,7 +28,8 @@ struct Question {
     std::optional<std::int64_t> since_ms{};
     std::size_t page_max = 512U << 10U;  // bytes of the answer, roughly
     std::optional<placement::Epoch> epoch{};
-    bool raw = false;  // The output comes in chunks of bytes, and is not split into lines.
+    bool raw = false;          // The output comes in chunks of bytes, and is not split into lines.
+    bool per_replica = false;  // `tail` counts the lines of each slot.
 };
 
 struct Line {

@@ -49,12 +49,12 @@ void Transport::Impl::open_relay(const NodeId& peer, const Endpoint& at, Relayed
     handlers.on_open = [this, serial, done](Stream& stream) {
         done(std::shared_ptr<Pipe>{make_pipe(serial, stream.shared_from_this())});
     };
-    handlers.on_end = [this, serial, peer, done](Stream& stream, const StreamEnd& end) {
+    handlers.on_end = [this, serial, done](Stream& stream, const StreamEnd& end) {
         streams_.erase(serial);
         const auto why =
             end.kind == EndKind::Rejected
                 ? describe(end.reject, stream.at(), end.theirs)
-                : "node " + to_short(peer) + " at " + to_string(stream.at()) + ": " + end.why;
+                : "its agent at " + to_string(stream.at()) + " does not answer: " + end.why;
         done(fail(Errc::Unavailable, why));
     };
     streams_.emplace(serial, Stream::dial(context_, at, peer, Purpose::Relay,

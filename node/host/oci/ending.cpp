@@ -1,5 +1,7 @@
 #include "node/host/oci/ending.h"
 
+#include "node/host/oci/exec.h"
+
 #include <fmt/format.h>
 
 #include <csignal>
@@ -32,6 +34,18 @@ std::string describe_exit(std::int32_t code, const Shortage& shortage) {
 
 std::string describe(const Shortage& shortage) {
     return "a process of it was killed, out of memory: " + about_limit(shortage.limit);
+}
+
+std::string describe_start_failure(const std::string& error) {
+    constexpr std::string_view kBefore = "unable to start container process: exec: \"";
+    const auto at = error.find(kBefore);
+    if (at == std::string::npos) return error;
+    const auto from = at + kBefore.size();
+    const auto program = error.substr(from, error.find("\": ", from) - from);
+    const auto why = why_not_started({Errc::Refused, error}, program);
+    return why.code == Errc::NotFound
+               ? "the program '" + program + "' was not found in the container"
+               : why.detail;
 }
 
 std::uint64_t memory_limit_in(std::string_view spec) {

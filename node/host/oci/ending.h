@@ -20,6 +20,10 @@ struct Shortage {
 // The same for a container that runs on.
 [[nodiscard]] std::string describe(const Shortage& shortage);
 
+// Returns a short sentence if the runtime's error is that it cannot execute the program, and else
+// the error as it is.
+[[nodiscard]] std::string describe_start_failure(const std::string& error);
+
 // The memory limit in a container's runtime spec; 0: none.
 [[nodiscard]] std::uint64_t memory_limit_in(std::string_view spec);
 

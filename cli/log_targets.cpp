@@ -1,0 +1,74 @@
+#include "cli/log_targets.h"
+
+#include "cli/compose_file.h"
+#include "cli/job.h"
+#include "cli/named_jobs.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace shoal::cli {
+namespace {
+
+Outcome<LogTarget> log_target(Context& context, const std::string& name) {
+    const auto replica = replica_word(name);
+    LogTarget out{.name = replica.job, .slot = replica.slot};
+    if (!replica.node.empty()) {
+        const auto found = find_replica(context, replica, "read logs");
+        if (!found) return failed(found.error());
+        out.slot = count_at(*found, "index");
+    }
+    if (out.name.find('/') == std::string::npos) {
+        const auto all = context.client.call({.wanted = "list the jobs", .path = "/v1/jobs"});
+        if (all) out.jobs = jobs_meant(texts_of(all->body, "name"), out.name);
+    }
+    if (out.jobs.empty()) out.jobs.push_back(out.name);
+    return out;
+}
+
+}  // namespace
+
+Outcome<std::vector<LogTarget>> log_targets(Context& context, std::vector<std::string> names,
+                                            const std::string& project) {
+    for (auto& name : names) {
+        if (!project.empty() && !name.starts_with(project + "/")) name.insert(0, project + "/");
+    }
+    if (names.empty()) {
+        const auto named = project_name(context, {.project = project});
+        if (!named) {
+            return failed({Exit::Usage, "read logs",
+                           "no job is named, and this folder has no usable Compose file\n" +
+                               named.error().happened,
+                           "shoal logs NAME"});
+        }
+        names.push_back(named->name);
+    }
+    std::vector<LogTarget> out;
+    for (const auto& name : names) {
+        auto target = log_target(context, name);
+        if (!target) return failed(target.error());
+        out.push_back(std::move(*target));
+    }
+    return out;
+}
+
+std::vector<LogWish> wishes_for(const std::vector<LogTarget>& targets, const LogWish& common) {
+    const auto covers = [](const LogWish& wide, const LogWish& narrow) {
+        return wide.job == narrow.job && (!wide.slot || wide.slot == narrow.slot);
+    };
+    std::vector<LogWish> out;
+    for (const auto& target : targets) {
+        for (const auto& job : target.jobs) {
+            auto wish = common;
+            wish.job = job;
+            wish.slot = target.slot;
+            const auto covers_it = [&](const LogWish& known) { return covers(known, wish); };
+            if (std::any_of(out.begin(), out.end(), covers_it)) continue;
+            std::erase_if(out, [&](const LogWish& known) { return covers(wish, known); });
+            out.push_back(std::move(wish));
+        }
+    }
+    return out;
+}
+
+}  // namespace shoal::cli
