@@ -54,7 +54,7 @@ std::string line_of_file(const Json& file) {
 std::string setting_of(const Json& job, const char* name) {
     const auto& value = member(job, name);
     if (value.is_number() && number_at(job, name) == 0) return {};
-    if (value.is_number() && std::string_view{name} == "memory") {
+    if (value.is_number() && std::string_view{name}.starts_with("memory")) {
         return human_size(count_at(job, name));
     }
     if (value.is_string()) return value.get<std::string>();

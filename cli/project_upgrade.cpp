@@ -2,6 +2,7 @@
 
 #include "node/compose/render.h"
 
+#include <algorithm>
 #include <string>
 
 namespace shoal::cli {
@@ -28,6 +29,19 @@ Json with_released_modes(Json job, const compose::Project& project,
     const bool stays =
         steps && steps->front().kind != Step::Kind::Create && !replaces_containers(steps->front());
     return stays ? released : job;
+}
+
+Json with_released_cpus(Json job, const std::vector<Json>& existing) {
+    const auto has_limit_alone = [&](const Json& there) {
+        return member(there, "name") == member(job, "name") &&
+               member(there, "cpus") == member(job, "cpus") &&
+               number_at(there, "cpu_reservation") == 0;
+    };
+    if (member(job, "cpu_reservation") == member(job, "cpus") &&
+        std::any_of(existing.begin(), existing.end(), has_limit_alone)) {
+        job["cpu_reservation"] = 0.0;
+    }
+    return job;
 }
 
 }  // namespace shoal::cli

@@ -14,4 +14,7 @@ namespace shoal::cli {
 [[nodiscard]] Json with_released_modes(Json job, const compose::Project& project,
                                        const std::vector<Json>& existing, const Digests& digests);
 
+// Releases stored a CPU reservation that equals the limit as the limit alone, which means the same.
+[[nodiscard]] Json with_released_cpus(Json job, const std::vector<Json>& existing);
+
 }  // namespace shoal::cli

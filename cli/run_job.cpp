@@ -5,6 +5,8 @@
 #include "node/api/encoding.h"
 #include "node/api/quantities.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <optional>
 #include <utility>
@@ -99,6 +101,18 @@ Outcome<Json> environment_of(const RunWords& words, const World& world) {
     return out;
 }
 
+// A size without a unit counts bytes, which is rarely meant.
+Outcome<void> check_memory(const JobFlags& flags, const std::string& name,
+                           const std::string& flag) {
+    for (const auto& memory : flags.given(name)) {
+        const auto bytes = api::parse_memory(memory).value_or(0);
+        if (bytes == 0 || bytes >= api::kLeastMemory) continue;
+        return failed(usage(fmt::format("{0} {1}: {1} bytes are no container's", flag, memory),
+                            fmt::format("{} {}MiB", flag, memory)));
+    }
+    return {};
+}
+
 }  // namespace
 
 std::string_view default_restart(const RunWords& words) {
@@ -126,11 +140,12 @@ Outcome<Json> job_of(const RunWords& words, const World& world) {
     job["restart"] = default_restart(words);
     if (words.remove && words.detach) job["remove_after_ms"] = kLogsKeptMs;
     if (auto done = words.flags.put_into(job); !done) return failed(done.error());
-    for (const auto& memory : words.flags.given("memory")) {
-        const auto bytes = api::parse_memory(memory).value_or(0);
-        if (bytes == 0 || bytes >= api::kLeastMemory) continue;
-        return failed(usage("--memory " + memory + ": " + memory + " bytes are no container's",
-                            "--memory " + memory + "MiB"));
+    if (auto done = check_memory(words.flags, "memory", "--memory"); !done) {
+        return failed(done.error());
+    }
+    if (auto done = check_memory(words.flags, "memory_reservation", "--memory-reservation");
+        !done) {
+        return failed(done.error());
     }
     return job;
 }

@@ -13,6 +13,7 @@
 #include "cli/human.h"
 #include "cli/job.h"
 #include "cli/neighbours.h"
+#include "cli/older_nodes.h"
 #include "cli/project_plan.h"
 #include "cli/project_selection.h"
 #include "cli/project_tree.h"
@@ -80,6 +81,7 @@ Outcome<Plan> plan(Context& context, const ComposeFile& file, bool is_partial) {
     const auto digests = digests_for(context, *existing);
     if (!digests) return failed(digests.error());
     for (auto& job : wanted) {
+        job = with_released_cpus(std::move(job), *existing);
         job = with_released_modes(std::move(job), project, *existing, *digests);
     }
     auto steps = plan_project(wanted, *existing, *digests, project.name);
@@ -271,6 +273,7 @@ Outcome<ComposeFile> load_for_up(Context& context, const UpArguments& arguments)
     auto done = scale_services(*file, arguments.scale);
     if (done) done = validate_jobs(*file);
     if (done) done = resolve_node_ids(context, file->project);
+    if (done) done = adapt_to_older_nodes(context, *file);
     if (!done) return failed(done.error());
     warn_of_ignored_keys(context, *file);
     return file;

@@ -74,7 +74,9 @@ Resources beyond(Resources need, const Promise* partner) {
 }  // namespace
 
 Resources reserved(const job::Spec& spec) {
-    Resources need = spec.container.need;
+    Resources need = spec.container.reservation;
+    if (need.cpu_milli == 0) need.cpu_milli = spec.container.need.cpu_milli;
+    if (need.memory_bytes == 0) need.memory_bytes = spec.container.need.memory_bytes;
     if (need.cpu_milli == 0) need.cpu_milli = job::kDefaultNeed.cpu_milli;
     if (need.memory_bytes == 0) need.memory_bytes = job::kDefaultNeed.memory_bytes;
     // A damaged disk, or a job that was never validated, may name any number: sums must not wrap.

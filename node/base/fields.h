@@ -11,8 +11,10 @@
 #pragma once
 
 #include <concepts>
+#include <cstddef>
 #include <tuple>
 #include <type_traits>
+#include <utility>
 
 namespace shoal {
 
@@ -23,5 +25,35 @@ template <class T>
 concept HasFields = requires(T& value) {
     fields(value);
 };
+
+// A struct may say how many of its fields the last release knew. Later ones are neither written nor
+// hashed while they have their defaults, so a value that uses none has the bytes and the hash that
+// it has in that release.
+template <class T>
+concept HasLaterFields = requires {
+    T::kReleasedFields;
+};
+
+// How many fields count: the released ones, and all up to the last that differs from its default.
+template <HasLaterFields T>
+std::size_t fields_in_use(const T& value) {
+    const T defaults{};
+    const auto own = fields(value);
+    const auto usual = fields(defaults);
+    std::size_t out = T::kReleasedFields;
+    [&]<std::size_t... I>(std::index_sequence<I...> /*all*/) {
+        ((out = I < out || std::get<I>(own) == std::get<I>(usual) ? out : I + 1), ...);
+    }
+    (std::make_index_sequence<std::tuple_size_v<decltype(own)>>{});
+    return out;
+}
+
+template <HasLaterFields T>
+void each_field_in_use(const T& value, const auto& see) {
+    const auto count = fields_in_use(value);
+    std::size_t index = 0;
+    std::apply([&](const auto&... field) { ((index++ < count ? see(field) : void()), ...); },
+               fields(value));
+}
 
 }  // namespace shoal

@@ -35,7 +35,9 @@ public:
 
     template <class T>
     void add(const T& value) {
-        if constexpr (HasFields<const T>) {
+        if constexpr (HasLaterFields<T>) {
+            each_field_in_use(value, [this](const auto& field) { this->add(field); });
+        } else if constexpr (HasFields<const T>) {
             std::apply([this](const auto&... field) { (this->add(field), ...); }, fields(value));
         } else if constexpr (std::is_enum_v<T>) {
             add_word(static_cast<std::uint64_t>(value));

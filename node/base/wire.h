@@ -148,7 +148,12 @@ void unpack_fields(const msgpack::object& object, Tuple&& target) {
 
 template <class T>
 void pack(Packer& packer, const T& value) {
-    if constexpr (HasFields<const T>) {
+    if constexpr (HasLaterFields<T>) {
+        std::uint32_t items = 0;
+        each_field_in_use(value, [&](const auto& field) { items += detail::items_of(field); });
+        packer.pack_array(items);
+        each_field_in_use(value, [&](const auto& field) { pack(packer, field); });
+    } else if constexpr (HasFields<const T>) {
         std::apply(
             [&](const auto&... field) {
                 packer.pack_array((std::uint32_t{0} + ... + detail::items_of(field)));

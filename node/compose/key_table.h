@@ -177,7 +177,7 @@ inline constexpr auto kKeyRules = std::to_array<KeyRule>({
     {"services.*.deploy", Treatment::Honoured},
     {"services.*.deploy.mode", Treatment::NotYet, "what ends is said by its restart", "replicated|global"},
     {"services.*.deploy.replicas", Treatment::Honoured},
-    {"services.*.deploy.endpoint_mode", Treatment::Warned, "the name of a service resolves to one virtual address, as with 'vip'", "", "vip"},
+    {"services.*.deploy.endpoint_mode", Treatment::Honoured},
     {"services.*.deploy.labels.**", Treatment::Honoured},
     {"services.*.deploy.update_config.**", Treatment::Warned, kRollout},
     {"services.*.deploy.rollback_config.**", Treatment::Warned, "a failed change is not rolled back; the old replicas that are left keep running"},

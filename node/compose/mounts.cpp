@@ -22,8 +22,8 @@ constexpr std::string_view kSocket =
 constexpr std::string_view kDriver =
     "a volume is a folder of a node; mount other file systems on the node, and name the folder";
 constexpr std::string_view kVolumeTemplate =
-    "templates are not filled in; leave the template out, since each replica has a volume of its "
-    "own anyway";
+    "a template here can only name a field such as {{.Task.Slot}}, and for an external volume only "
+    "one of .Service";
 
 // Options of a mount that are accepted and ignored. add_remarks() reports those of propagation.
 constexpr auto kNoMatter =
@@ -248,7 +248,7 @@ private:
         mount.external = external.is_truth(true) || external.kind == Value::Kind::Map;
         const auto* name = found->find("name");
         if (name == nullptr) name = external.find("name");
-        if (name != nullptr && has_template(name->text)) {
+        if (name != nullptr && !can_name_volume(name->text, mount.external)) {
             out_.refused.push_back({{"volumes", mount.source, "name"},
                                     name->mark,
                                     Treatment::NotYet,

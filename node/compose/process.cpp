@@ -2,8 +2,8 @@
 
 #include "node/api/quantities.h"
 #include "node/compose/gpus.h"
-#include "node/compose/templates.h"
 #include "node/job/device.h"
+#include "node/job/templates.h"
 #include "node/job/words.h"
 
 #include <algorithm>
@@ -115,9 +115,7 @@ private:
         texts("group_add", out_.groups, job::is_group_name, "the name or number of a group");
         text("working_dir", out_.working_dir, job::is_absolute_path,
              "a path from the root, as /srv");
-        if (!has_template(said("hostname").text)) {  // read_service reports a template.
-            text("hostname", out_.hostname, job::is_host_name, job::kHostNameRule);
-        }
+        text("hostname", out_.hostname, job::is_host_name_template, job::kHostNameRule);
         text("domainname", out_.domainname, job::is_host_name, job::kHostNameRule);
         text(
             "stop_signal", out_.stop_signal,

@@ -265,6 +265,7 @@ private:
                 const auto& users = users_[mount.source];
                 const bool per_node = std::all_of(users.begin(), users.end(),
                                                   [](const auto& user) { return user.second; });
+                if (service.replica_volumes.contains(mount.source)) continue;
                 mount.shared = mount.external || (users.size() > 1 && !per_node);
                 const auto who = "services." + service.name + ": ";
                 const auto what = " has a volume " + shown(mount.source) + " of its own";

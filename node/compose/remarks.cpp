@@ -53,16 +53,15 @@ struct ServiceRemarks {
     void on_templates() const {
         const auto& environment = at(keys, "environment");
         for (const auto& [name, value] : service.job.container.environment) {
-            if (!has_template(value)) continue;
+            if (!has_unsupported_template(value)) continue;
             add(is_said(environment) ? environment.mark : service.mark,
                 "environment: the template in " + shown(name) +
-                    " is not filled in yet; every replica gets the braces as written");
+                    " does more than name a field such as {{.Task.Slot}}, so it stays as written");
         }
         for (const auto& mount : service.job.container.mounts) {
             if (!has_template(mount.source)) continue;
-            add(at(keys, "volumes").mark,
-                "volumes: the template in " + shown(mount.source) +
-                    " is not filled in yet; all replicas share that path");
+            add(at(keys, "volumes").mark, "volumes: the template in " + shown(mount.source) +
+                                              " is not filled in; all replicas share that path");
         }
     }
 

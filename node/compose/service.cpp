@@ -10,6 +10,7 @@
 #include "node/compose/placement.h"
 #include "node/compose/ports.h"
 #include "node/compose/process.h"
+#include "node/compose/resources.h"
 #include "node/compose/templates.h"
 
 #include <algorithm>
@@ -29,8 +30,6 @@ using job::RestartPolicy;
 
 constexpr std::uint64_t kGraceMax = 24ULL * 3'600'000;
 constexpr std::size_t kServiceNameMax = 63;
-constexpr std::uint64_t kCpuPeriod = 100'000;  // microseconds, the kernel's own
-constexpr std::uint64_t kCpuTimeMax = 1'000'000'000;
 
 template <class T, std::size_t N>
 using Words = std::array<std::pair<std::string_view, T>, N>;
@@ -115,10 +114,9 @@ public:
         out_.profiles = read_texts(at(from_, "profiles"), "profiles", problems_);
         read_mode();
         read_replicas();
-        read_need();
+        read_resources(from_, container_, problems_);
         read_placement(at(at(from_, "deploy"), "placement"), out_, problems_, remarks_);
         read_service_labels();
-        check_hostname();
         read_restart();
         read_grace();
         container_.health = read_health(at(from_, "healthcheck"), problems_);
@@ -131,6 +129,9 @@ public:
             read_process(member_, container_.need.memory_bytes, out_.privileges, problems_);
         if (container_.process.host_network) listen_on_the_host();
         read_what_is_mounted();
+        out_.job.naming = read_names(member_, around_.project, problems_);
+        read_endpoint_mode();
+        apply_templates(out_, around_.project, remarks_);
         return std::move(out_);
     }
 
@@ -159,14 +160,17 @@ private:
         }
     }
 
-    void check_hostname() {
-        const auto& hostname = at(from_, "hostname");
-        if (!has_template(hostname.text)) return;
-        out_.findings.push_back({{"services", out_.name, "hostname"},
-                                 hostname.mark,
-                                 Treatment::NotYet,
-                                 "templates are not filled in; without this key each replica has "
-                                 "a host name of its own, PROJECT-SERVICE-INDEX"});
+    void read_endpoint_mode() {
+        const auto& mode = at(at(from_, "deploy"), "endpoint_mode");
+        if (!is_said(mode)) return;
+        const Path path{"services", out_.name, "deploy", "endpoint_mode"};
+        if (auto left_out = left_out_on_request(path, mode.mark, around_.ignored)) {
+            out_.findings.push_back(std::move(*left_out));
+        } else if (mode.text == "dnsrr") {
+            out_.job.naming.round_robin = true;
+        } else if (mode.text != "vip" && !is_empty_text(mode)) {
+            out_.findings.push_back({path, mode.mark, Treatment::Warned, "expected vip or dnsrr"});
+        }
     }
 
     void read_service_labels() {
@@ -243,89 +247,6 @@ private:
             problems_.add(scale.mark,
                           "scale: 'deploy.replicas' says another number; one of them "
                           "has to go");
-        }
-    }
-
-    // Nothing, or "0", which the specification has for no limit.
-    std::uint32_t cpus_of(const Value& value, const char* key) {
-        if (!is_said(value)) return 0;
-        const auto text = value.text.starts_with('.') ? "0" + value.text : value.text;
-        const auto milli = value.is_scalar() ? api::parse_cpus(text) : std::nullopt;
-        if (!milli) problems_.unfit(value, key, "cores, as 2 or 0.5, to the thousandth");
-        return milli.value_or(0);
-    }
-
-    std::uint64_t memory_of(const Value& value, const char* key) {
-        if (!is_said(value)) return 0;
-        const auto bytes = value.is_scalar() ? api::parse_memory(value.text) : std::nullopt;
-        if (!bytes) problems_.unfit(value, key, "a size, as 512m or 1.5g");
-        if (bytes && *bytes != 0 && *bytes < api::kLeastMemory) {
-            problems_.unfit(value, key, "at least 1m; a number without a unit counts bytes");
-        }
-        return bytes.value_or(0);
-    }
-
-    template <class Number>
-    Number one_of(Number limit, Number older, const Value& older_value, const char* key) {
-        if (limit != 0 && older != 0 && limit != older) {
-            problems_.add(older_value.mark, std::string{key} +
-                                                ": 'deploy.resources' says another; one of them "
-                                                "has to go");
-        }
-        return limit != 0 ? limit : older;
-    }
-
-    // The older way to say `cpus`: so many microseconds of each period.
-    std::uint32_t cpus_of_quota() {
-        const auto& quota = at(from_, "cpu_quota");
-        const auto& period = at(from_, "cpu_period");
-        const auto us = [&](const Value& value, const char* key, std::uint64_t otherwise) {
-            if (!is_said(value)) return otherwise;
-            return read_number(value, key, kCpuTimeMax, problems_).value_or(otherwise);
-        };
-        const auto whole = std::max<std::uint64_t>(1, us(period, "cpu_period", kCpuPeriod));
-        if (is_said(quota) && quota.text == "-1") return 0;
-        const auto part = us(quota, "cpu_quota", 0);
-        return static_cast<std::uint32_t>((part * 1000 + whole - 1) / whole);
-    }
-
-    void read_need() {
-        const auto& resources = at(at(from_, "deploy"), "resources");
-        const auto& limits = at(resources, "limits");
-        const auto& reserved = at(resources, "reservations");
-        container_.need.cpu_milli =
-            one_of(cpus_of(at(limits, "cpus"), "limits.cpus"), cpus_of(at(from_, "cpus"), "cpus"),
-                   at(from_, "cpus"), "cpus");
-        container_.need.cpu_milli =
-            one_of(container_.need.cpu_milli, cpus_of_quota(), at(from_, "cpu_quota"), "cpu_quota");
-        container_.need.memory_bytes = one_of(memory_of(at(limits, "memory"), "limits.memory"),
-                                              memory_of(at(from_, "mem_limit"), "mem_limit"),
-                                              at(from_, "mem_limit"), "mem_limit");
-        reserve(container_.need.cpu_milli, cpus_of(at(reserved, "cpus"), "reservations.cpus"),
-                at(reserved, "cpus"), "reservations.cpus");
-        const auto memory = memory_of(at(reserved, "memory"), "reservations.memory");
-        const auto older = memory_of(at(from_, "mem_reservation"), "mem_reservation");
-        const bool new_form = is_said(at(reserved, "memory"));
-        reserve(container_.need.memory_bytes, new_form ? memory : older,
-                new_form ? at(reserved, "memory") : at(from_, "mem_reservation"),
-                new_form ? "reservations.memory" : "mem_reservation");
-    }
-
-    // What a replica is promised is also what it may use: there is one number for both.
-    template <class Number>
-    void reserve(Number& need, Number reserved, const Value& value, const char* key) {
-        if (reserved == 0) return;
-        if (need != 0 && need < reserved) {
-            problems_.add(value.mark, std::string{key} + ": more than the limit");
-        } else if (need == 0) {
-            need = reserved;
-            remarks_.push_back({value.mark, "services." + out_.name + ": " + key +
-                                                " without a limit is taken as the limit too, so "
-                                                "a container that needs more is throttled (CPU) or "
-                                                "killed (memory); set a limit"});
-        } else if (need != reserved) {
-            remarks_.push_back({value.mark, "services." + out_.name + ": " + key +
-                                                " is ignored; the whole limit is reserved"});
         }
     }
 
@@ -420,9 +341,7 @@ private:
 
 Service read_service(const Member& member, const Surroundings& around, Problems& problems,
                      std::vector<Problem>& remarks) {
-    auto out = ServiceReader{member, around, problems, remarks}.read();
-    out.job.naming = read_names(member, around.project, problems);
-    return out;
+    return ServiceReader{member, around, problems, remarks}.read();
 }
 
 }  // namespace shoal::compose

@@ -34,6 +34,8 @@ struct Service {
     std::vector<std::size_t> constraints_by_id{};
     // Places that ask for more than a container may have on a node that allows no privileges.
     std::vector<Problem> privileges{};
+    // Volumes whose names had a template of the replica or its node: replicas never share these.
+    std::set<std::string> replica_volumes{};
     std::vector<Finding> findings{};  // by what a key says
     std::vector<job::Mount>
         travelling{};  // files it gets as they are, though it could write to them

@@ -1,9 +1,35 @@
 #include "node/compose/templates.h"
 
+#include "node/compose/project.h"
+#include "node/job/templates.h"
+
 #include <algorithm>
 #include <array>
 
 namespace shoal::compose {
+namespace {
+
+// Each replica has a volume of its own, NAME.INDEX, and placement needs NAME before it chooses a
+// node. So a field of the replica or its node becomes a fixed word: "data-slot".
+void name_volumes(Service& service, const std::string& project, std::vector<Problem>& remarks) {
+    auto labels = service.deploy_labels;
+    labels.insert(service.job.container.labels.begin(), service.job.container.labels.end());
+    for (auto& mount : service.job.container.mounts) {
+        if (mount.kind != job::MountKind::Volume || !job::has_fields(mount.source)) continue;
+        bool is_of_replica = false;
+        mount.source = job::replace_fields(mount.source, [&](const std::string& field) {
+            auto value = job::service_field(job_name(project, service.name), labels, field);
+            is_of_replica = is_of_replica || !value;
+            return value.value_or(field.starts_with(".Node.") ? "node" : "slot");
+        });
+        if (!is_of_replica || !service.replica_volumes.insert(mount.source).second) continue;
+        std::string text = "services." + service.name;
+        text += ": each replica has a volume " + shown(mount.source);
+        remarks.push_back({service.mark, text + " of its own, in place of the template's name"});
+    }
+}
+
+}  // namespace
 
 bool has_template(std::string_view text) {
     constexpr auto kFields = std::to_array<std::string_view>(
@@ -20,6 +46,27 @@ bool has_template(std::string_view text) {
         if (std::any_of(kFields.begin(), kFields.end(), is_used)) return true;
         text.remove_prefix(close);
     }
+}
+
+bool has_unsupported_template(std::string_view text) {
+    return has_template(
+        job::replace_fields(text, [](const std::string& /*field*/) { return std::string{"x"}; }));
+}
+
+bool can_name_volume(std::string_view name, bool is_external) {
+    return !has_template(job::replace_fields(name, [&](const std::string& field) {
+        const bool is_filled = !is_external || field.starts_with(".Service.");
+        return is_filled ? std::optional<std::string>{"x"} : std::nullopt;
+    }));
+}
+
+void apply_templates(Service& service, const std::string& project, std::vector<Problem>& remarks) {
+    auto& container = service.job.container;
+    container.templates =
+        job::has_fields(container.process.hostname) ||
+        std::any_of(container.environment.begin(), container.environment.end(),
+                    [](const auto& variable) { return job::has_fields(variable.second); });
+    name_volumes(service, project, remarks);
 }
 
 }  // namespace shoal::compose

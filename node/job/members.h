@@ -159,8 +159,10 @@ void each_member(Is<Spec> auto& spec, auto&& see) {
     see(Member{"command", "words for the entrypoint instead of the image's; \"\": none"}, form::ProgramWords{}, container.command);
     see(Member{"environment", "variables of the program"}, kPlain, container.environment);
     see(Member{"labels", "of the containers", "--label", "K=V"}, kPlain, container.labels);
-    see(Member{"cpus", "cores it is promised: 2, 0.5, 500m", "--cpus", "CPUS"}, form::Cores{}, container.need.cpu_milli);
-    see(Member{"memory", "memory it is promised, and its limit: 64MiB, 2GiB", "-m,--memory", "SIZE"}, form::Size{}, container.need.memory_bytes);
+    see(Member{"cpus", "its limit of cores: 2, 0.5, 500m", "--cpus", "CPUS"}, form::Cores{}, container.need.cpu_milli);
+    see(Member{"memory", "its limit of memory: 64MiB, 2GiB", "-m,--memory", "SIZE"}, form::Size{}, container.need.memory_bytes);
+    see(Member{"cpu_reservation", "cores that its node reserves for it; else the limit", "--reserve-cpu", "CPUS", 4}, form::Cores{}, container.reservation.cpu_milli);
+    see(Member{"memory_reservation", "memory that its node reserves for it, which is no limit; else the limit", "--reserve-memory,--memory-reservation", "SIZE", 4}, form::Size{}, container.reservation.memory_bytes);
     see(Member{"ports", "a port of the container at one of the host; without HOST each node chooses, see 'shoal ps'", "-p,--publish", "[[IP:]HOST:]CONTAINER[/udp]"}, form::Published{}, container.ports);
     see(Member{"publish", "where a HOST port answers. host: on the node of each replica; ingress: on the other nodes too, at the address that members know; all: at every address of every node; default: ingress where all nodes can, host for a global job", "--publish-on", "WHERE", 3}, form::words<Publish>({{"default", Publish::Usual}, {"host", Publish::Host}, {"ingress", Publish::Ingress}, {"all", Publish::All}}), container.publish);
     see(Member{"expose", "a port that siblings on other nodes reach", "--expose", "PORT[/udp]"}, form::Exposed{}, container.ports);
@@ -169,6 +171,7 @@ void each_member(Is<Spec> auto& spec, auto&& see) {
     see(Member{"networks", "where it and jobs of other projects find one another", "", "", 2}, kPlain, spec.naming.networks);
     see(Member{"isolated", "it reaches and is reached through its networks alone, not by all siblings", "", "", 3}, kPlain, spec.naming.isolated);
     see(Member{"internal", "its containers reach other containers, and nothing outside", "", "", 3}, kPlain, spec.naming.internal);
+    see(Member{"endpoint_mode", "vip, or dnsrr: its name resolves to the address of each replica", "--endpoint-mode", "MODE", 4}, form::words<bool>({{"vip", false}, {"dnsrr", true}}), spec.naming.round_robin);
     see(Member{"constraints", "'node.labels.disk == ssd', 'node.zone != west'", "--constraint", "TEXT"}, form::Constraints{}, spec.constraints);
     see(Member{"max_replicas_per_node", "0: no limit", "--replicas-max-per-node", "N"}, kPlain, spec.per_node_max);
     see(Member{"restart", "always, on-failure or never; default of 'run': always for what has --publish, --replicas or --global, else on-failure, so that a command that ended with 0 is done", "--restart", "POLICY"}, form::words<RestartPolicy>({{"always", RestartPolicy::Always}, {"on-failure", RestartPolicy::OnFailure}, {"never", RestartPolicy::Never}}), spec.restart);
@@ -177,6 +180,7 @@ void each_member(Is<Spec> auto& spec, auto&& see) {
     see(Member{"reconcile", "which of two replicas of one slot stays: the oldest or the newest", "--reconcile", "POLICY"}, form::words<Reconcile>({{"oldest", Reconcile::Oldest}, {"newest", Reconcile::Newest}}), spec.reconcile);
     see(Member{"stop_grace_ms", "until what does not end when asked is killed; else 10s", "--stop-timeout", "TIME"}, form::Span{}, container.stop_grace_ms);
     see(Member{"init", "a small process 1 that passes signals on and reaps orphans", "--init"}, kPlain, container.init);
+    see(Member{"templates", "fill in {{.Task.Slot}} and Swarm's other templates in the environment and the host name", "--templates", "", 4}, kPlain, container.templates);
     see(Member{"process", "how the program runs, see below"}, form::Sparse{}, container.process);
     see(Member{"spread", "node.zone, node.name or node.labels.KEY: replicas differ in it where they can", "--spread", "ATTRIBUTE"}, kPlain, spec.spread);
     see(Member{"mounts", "a volume, which outlives the container, or a folder of the node", "-v,--volume", "[SOURCE:]TARGET[:ro]"}, kPlain, container.mounts);

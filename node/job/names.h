@@ -57,14 +57,17 @@ struct Naming {
     // Where jobs of other projects find it, and it finds them, as siblings do. "shop_default" is
     // the whole project "shop".
     std::vector<std::string> networks{};
-    bool isolated = false;  // it is in `networks` alone, and not with all its siblings
-    bool internal = false;  // its containers reach nothing but the containers of its networks
+    bool isolated = false;     // it is in `networks` alone, and not with all its siblings
+    bool internal = false;     // its containers reach nothing but the containers of its networks
+    bool round_robin = false;  // its names resolve to its replicas, not to one virtual address
     Rest rest{};
     friend bool operator==(const Naming&, const Naming&) = default;
+
+    static constexpr std::size_t kReleasedFields = 5;  // see fields_in_use()
 };
 
 auto fields(Is<Naming> auto& v) {
-    return std::tie(v.aliases, v.links, v.networks, v.isolated, v.internal, v.rest);
+    return std::tie(v.aliases, v.links, v.networks, v.isolated, v.internal, v.round_robin, v.rest);
 }
 
 inline constexpr std::size_t kAliasesMax = 64;

@@ -2,6 +2,7 @@
 
 #include "node/base/hash.h"
 #include "node/base/trace.h"
+#include "node/job/templates.h"
 
 #include <algorithm>
 #include <set>
@@ -63,6 +64,31 @@ Result<void> validate_spread(const Spec& spec) {
                                          "' is not node.name, node.zone or node.labels.KEY");
     }
     return {};
+}
+
+Result<void> validate_resources(const Template& container) {
+    const auto& limit = container.need;
+    const auto& reservation = container.reservation;
+    if (std::max(limit.cpu_milli, reservation.cpu_milli) > kNeedMax.cpu_milli ||
+        std::max(limit.memory_bytes, reservation.memory_bytes) > kNeedMax.memory_bytes) {
+        return fail(Errc::TooLarge, "need: over 10000 cores or 1 PiB of memory");
+    }
+    if (limit.cpu_milli != 0 && reservation.cpu_milli > limit.cpu_milli) {
+        return fail(Errc::Malformed, "cpu_reservation: more than the limit, which is 'cpus'");
+    }
+    if (limit.memory_bytes != 0 && reservation.memory_bytes > limit.memory_bytes) {
+        return fail(Errc::Malformed, "memory_reservation: more than the limit, which is 'memory'");
+    }
+    return {};
+}
+
+Result<void> validate_process(const Spec& spec) {
+    const auto& container = spec.container;
+    if (!container.templates) return validate(container.process, container.need.memory_bytes);
+    auto process = container.process;
+    process.hostname.clear();
+    if (auto good = validate(process, container.need.memory_bytes); !good) return good;
+    return validate_templates(spec);
 }
 
 Result<void> validate_after(const Spec& spec) {
@@ -130,7 +156,7 @@ Result<void> validate(const Spec& spec) {
                     "remove_after_ms: with restart 'always' a job never ends; expected on-failure "
                     "or never");
     }
-    if (auto good = validate(container.process, container.need.memory_bytes); !good) return good;
+    if (auto good = validate_process(spec); !good) return good;
     if (auto good = validate_spread(spec); !good) return good;
     if (auto named = validate(spec.naming); !named) return named;
     if (auto fault = fault_of(container.mounts); !fault.empty()) {
@@ -149,10 +175,7 @@ Result<void> validate(const Spec& spec) {
         return fail(Errc::TooLarge,
                     "more than 64 KiB of text in one job, its configs and secrets included");
     }
-    if (container.need.cpu_milli > kNeedMax.cpu_milli ||
-        container.need.memory_bytes > kNeedMax.memory_bytes) {
-        return fail(Errc::TooLarge, "need: over 10000 cores or 1 PiB of memory");
-    }
+    if (auto good = validate_resources(container); !good) return good;
     for (const auto& constraint : spec.constraints) {
         const auto& name = constraint.attribute;
         if (name.size() + constraint.value.size() > kConstraintBytesMax) {

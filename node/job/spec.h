@@ -99,7 +99,7 @@ struct Template {
     std::vector<std::string> command{};
     std::map<std::string, std::string> environment{};
     std::map<std::string, std::string> labels{};
-    Resources need{};
+    Resources need{};  // the limits; 0: none
     std::vector<PortWish> ports{};
     std::uint32_t stop_grace_ms = 10'000;
     bool init = false;  // shoal's own process 1 starts the program
@@ -108,14 +108,18 @@ struct Template {
     std::vector<File> files{};
     HealthCheck health{};
     Publish publish = Publish::Usual;
+    Resources reservation{};  // what placement counts; 0: the limit
+    bool templates = false;   // the node fills in those of Swarm (node/job/templates.h)
     Rest rest{};
     friend bool operator==(const Template&, const Template&) = default;
+
+    static constexpr std::size_t kReleasedFields = 14;  // see fields_in_use()
 };
 
 auto fields(Is<Template> auto& v) {
     return std::tie(v.image, v.entrypoint, v.command, v.environment, v.labels, v.need, v.ports,
                     v.stop_grace_ms, v.init, v.process, v.mounts, v.files, v.health, v.publish,
-                    v.rest);
+                    v.reservation, v.templates, v.rest);
 }
 
 enum class RestartPolicy : std::uint8_t { Always = 0, OnFailure = 1, Never = 2 };

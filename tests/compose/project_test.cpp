@@ -178,7 +178,7 @@ TEST(Findings, AreOnePerPlace) {
 
 TEST(Findings, AreWarningsWhereIgnoringAKeyCanMatter) {
     for (const std::string keys :
-         {"    deploy: {update_config: {order: stop-first}}", "    deploy: {endpoint_mode: dnsrr}",
+         {"    deploy: {update_config: {order: stop-first}}", "    deploy: {endpoint_mode: other}",
           "    deploy: {restart_policy: {max_attempts: 3}}", "    logging: {driver: loki}",
           "    deploy: {placement: {constraints: [node.role == manager]}}",
           "    volumes: [{type: bind, source: /a, target: /a, bind: {create_host_path: false}}]",
@@ -186,9 +186,8 @@ TEST(Findings, AreWarningsWhereIgnoringAKeyCanMatter) {
           "networks: {n: {driver_opts: {com.docker.network.bridge.enable_icc: 'false'}}}"}) {
         EXPECT_THAT(findings(keys), HasSubstr("warning ")) << keys;
     }
-    EXPECT_EQ(
-        findings("    deploy: {endpoint_mode: vip}\n    logging: {driver: json-file}"),
-        "harmless services.web.deploy.endpoint_mode 4:14\nharmless services.web.logging 5:5\n");
+    EXPECT_EQ(findings("    deploy: {endpoint_mode: vip}\n    logging: {driver: json-file}"),
+              "harmless services.web.logging 5:5\n");
 }
 
 TEST(Findings, AreNoneWhereNothingIsAskedFor) {

@@ -252,14 +252,8 @@ TEST(Needs, AreLimitsAndReservations) {
         service("    cpus: .25\n    mem_limit: 64m\n    mem_reservation: 32m\n").job.container.need;
     EXPECT_EQ(need.cpu_milli, 250U);
     EXPECT_EQ(need.memory_bytes, 64ULL << 20U);
-    const auto project = loaded(
-        "services:\n  web:\n    image: web\n    deploy: {resources: {reservations: {memory: "
-        "32M}}}\n");
-    EXPECT_EQ(project.services[0].job.container.need.memory_bytes, 32ULL << 20U);
-    EXPECT_EQ(
-        lines_of(project.remarks),
-        "f:4:49: services.web: reservations.memory without a limit is taken as the limit too, so "
-        "a container that needs more is throttled (CPU) or killed (memory); set a limit\n");
+    EXPECT_THAT(complaint("    cpus: 1\n    deploy: {resources: {reservations: {cpus: 2}}}\n"),
+                HasSubstr("reservations.cpus: more than the limit"));
     EXPECT_THAT(complaint("    mem_limit: 32m\n    mem_reservation: 64m\n"),
                 HasSubstr("mem_reservation: more than the limit"));
     EXPECT_THAT(complaint("    cpus: 1\n    deploy: {resources: {limits: {cpus: 2}}}\n"),
@@ -364,11 +358,12 @@ TEST(Job, HasEveryMemberInTheFormOfTheApi) {
         Json::parse(
             R"({"name":"shop/web-app","image":"nginx","mode":"replicated","replicas":2,"entrypoint":[],"command":["a"],)"
             R"("environment":{},"labels":{"shoal.project":"shop","shoal.project.folder":"a:/srv/shop",)"
-            R"("shoal.service":"Web.App","tier":"front"},"cpus":0.5,"memory":0,"ports":["8080:80"],)"
+            R"("shoal.service":"Web.App","tier":"front"},"cpus":0.5,"memory":0,)"
+            R"("cpu_reservation":0.0,"memory_reservation":0,"ports":["8080:80"],)"
             R"("publish":"default","expose":[],"aliases":["Web.App"],"links":{},"networks":[],)"
-            R"("isolated":false,"internal":false,)"
+            R"("isolated":false,"internal":false,"endpoint_mode":"vip",)"
             R"("constraints":[],"max_replicas_per_node":0,"restart":"on-failure","remove_after_ms":0,"on_partition":"replace",)"
-            R"("reconcile":"oldest","stop_grace_ms":10000,"init":false,"process":{},"spread":[],)"
+            R"("reconcile":"oldest","stop_grace_ms":10000,"init":false,"templates":false,"process":{},"spread":[],)"
             R"("mounts":[],"files":[],"on_volume_node_loss":"wait","health":{},"after":[]})"));
 }
 

@@ -70,23 +70,68 @@ TEST(Swarm, DeployLabelsAreLabelsOfTheJob) {
     EXPECT_EQ(remarks.find("Traefik"), remarks.rfind("Traefik")) << "once for the project";
 }
 
-TEST(Swarm, TemplatesAreReported) {
-    const auto remarks = lines_of(
-        stack("environment: {ID: '{{.Task.Slot}}', N: '{{ .Node.Hostname }}', J: '{{ .Value }}'}, "
-              "volumes: ['/srv/{{.Task.Slot}}:/data']")
-            .remarks);
-    EXPECT_THAT(remarks, AllOf(HasSubstr("the template in 'ID' is not filled in"), HasSubstr("'N'"),
-                               HasSubstr("'/srv/{{.Task.Slot}}'"), Not(HasSubstr("'J'"))));
-    const auto project = stack("hostname: 'db-{{.Task.Slot}}', volumes: ['d:/d']",
-                               "volumes: {d: {name: 'd-{{.Task.Slot}}'}}");
-    EXPECT_EQ(verdicts(project), "not yet services.web.hostname\nnot yet volumes.d.name\n");
-    EXPECT_TRUE(job::validate(spec_of(project, project.services.at(0), "")))
-        << "it runs without these keys";
+TEST(Swarm, TemplatesAreLeftToTheNode) {
+    for (const auto* keys : {"environment: {ID: '{{.Task.Slot}}', N: '{{.Node.Hostname}}'}",
+                             "hostname: 'db-{{.Task.Slot}}'", "hostname: '{{ .Node.Hostname }}'"}) {
+        const auto project = stack(keys);
+        const auto spec = spec_of(project, project.services.at(0), "");
+        EXPECT_TRUE(spec.container.templates && job::validate(spec)) << keys;
+        EXPECT_THAT(spec.naming.aliases, IsEmpty());
+        EXPECT_EQ(verdicts(project) + lines_of(project.remarks), "");
+    }
+    EXPECT_FALSE(stack("environment: {J: '{{ .Value }}'}, command: ['{{.Task.Slot}}']")
+                     .services.at(0)
+                     .job.container.templates);
+    EXPECT_THAT(complaints("services: {a: {image: a, hostname: 'a b{{.Task.Slot}}'}}"),
+                HasSubstr("hostname"));
 }
 
-TEST(Swarm, AReservationBelowTheLimitIsReported) {
-    EXPECT_THAT(lines_of(stack("mem_limit: 64m, mem_reservation: 32m").remarks),
-                HasSubstr("mem_reservation is ignored; the whole limit is reserved"));
+TEST(Swarm, TemplatesThatStayAreReported) {
+    const auto remarks = lines_of(
+        stack("environment: {ID: '{{.Task.Slot}}', N: '{{len .Node.ID}}', J: '{{ .Value }}'}, "
+              "volumes: ['/srv/{{.Task.Slot}}:/data']")
+            .remarks);
+    EXPECT_THAT(remarks, AllOf(HasSubstr("'N' does more than name a field"),
+                               HasSubstr("'/srv/{{.Task.Slot}}'"), Not(HasSubstr("'J'")),
+                               Not(HasSubstr("'ID'"))));
+}
+
+TEST(Swarm, TemplatesNameVolumes) {
+    const auto with = [](const std::string& volume) {
+        return stack("volumes: ['d:/d']",
+                     "  b: {image: b, volumes: ['d:/d']}\nvolumes: {d: " + volume + "}");
+    };
+    const auto project = with("{name: 'd-{{.Task.Slot}}'}");
+    for (const auto& service : project.services) {
+        EXPECT_EQ(service.job.container.mounts.at(0).source, "d-slot");
+        EXPECT_FALSE(service.job.container.mounts.at(0).shared);
+    }
+    EXPECT_EQ(verdicts(project), "");
+    EXPECT_THAT(lines_of(project.remarks), HasSubstr("each replica has a volume 'd-slot'"));
+    const auto external = with("{name: '{{.Service.Name}}-d', external: true}");
+    EXPECT_EQ(external.services.at(1).job.container.mounts.at(0).source, "shop_b-d");
+    for (const auto* volume :
+         {"{name: 'd-{{.Task.Slot}}', external: true}", "{name: '{{len .Node.ID}}'}"}) {
+        EXPECT_THAT(verdicts(with(volume)), HasSubstr("not yet volumes.d.name")) << volume;
+    }
+}
+
+TEST(Swarm, AReservationIsNoLimit) {
+    const auto project = stack("deploy: {resources: {reservations: {memory: 64M, cpus: '0.5'}}}");
+    EXPECT_EQ(project.services.at(0).job.container.need, job::Resources{});
+    EXPECT_EQ(project.services.at(0).job.container.reservation, (job::Resources{500, 64U << 20U}));
+    EXPECT_THAT(project.remarks, IsEmpty());
+    const auto both = stack("mem_limit: 64m, mem_reservation: 32m").services.at(0).job.container;
+    EXPECT_EQ(both.need.memory_bytes, 64U << 20U);
+    EXPECT_EQ(both.reservation.memory_bytes, 32U << 20U);
+}
+
+TEST(Swarm, TheEndpointModeIsHonouredUnlessItIsLeftOut) {
+    auto source = source_of("services: {a: {image: a, deploy: {endpoint_mode: dnsrr}}}");
+    EXPECT_TRUE(loaded(source).services.at(0).job.naming.round_robin);
+    source.ignored = {{"services", "*", "deploy", "endpoint_mode"}};
+    EXPECT_FALSE(loaded(source).services.at(0).job.naming.round_robin);
+    EXPECT_EQ(verdicts(loaded(source)), "harmless services.a.deploy.endpoint_mode\n");
 }
 
 TEST(Swarm, ConstraintsAreTakenInAnyCase) {

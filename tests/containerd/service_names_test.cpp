@@ -108,6 +108,24 @@ TEST(ServiceNames, BelowTasksHaveEachReplicaThatRuns) {
     }
 }
 
+TEST(ServiceNames, WithRoundRobinHaveEachReplicaThatTakesConnections) {
+    auto all = table();
+    auto& api = all.projects[0].services[0];
+    api.round_robin = true;
+    EXPECT_THAT(names("shop/web", all), Contains("api=1")) << "as without the tunnel";
+    api.replicas.pop_back();
+    api.replicas[1].own_address = 8;
+    api.staying[0].own_address = 9;
+    const auto found = names_in(all, "shop/web");
+    for (const auto* name : {"api", "shop_api", "main", "database"}) {
+        EXPECT_THAT(found.tasks.at(name).addresses, ElementsAre("0.0.0.7", "0.0.0.8")) << name;
+    }
+    EXPECT_THAT(found.round_robin, SizeIs(5));
+    EXPECT_THAT(names("shop/web", all), ElementsAre("web=2", "front=2", "shop_web=2"));
+    api.replicas.clear();
+    EXPECT_THAT(names("shop/web", all), Contains("api=1"));
+}
+
 TEST(ServiceNames, ThatTwoServicesShareLeadToBoth) {
     auto all = table();
     auto& web = all.projects[0].services[1];

@@ -93,6 +93,17 @@ TEST(Spec, LimitsMemoryWithoutSwapAndTheProcessorByQuota) {
               Json::parse(R"({"quota": 150000, "period": 100000, "shares": 1536})"));
 }
 
+TEST(Spec, TakesAReservationForNoLimit) {
+    auto reserving = wish();
+    reserving.container.reservation = {500, 64U << 20U};
+    const auto resources = spec(reserving)["linux"]["resources"];
+    EXPECT_EQ(resources["memory"], Json::parse(R"({"reservation": 67108864})"));
+    EXPECT_EQ(resources["cpu"], Json::parse(R"({"shares": 512})"));
+    reserving.container.need = {1500, 0};
+    EXPECT_EQ(spec(reserving)["linux"]["resources"]["cpu"],
+              Json::parse(R"({"quota": 150000, "period": 100000, "shares": 512})"));
+}
+
 TEST(Spec, LeavesUnlimitedWhatDeclaresNothing) {
     const auto resources = spec(wish())["linux"]["resources"];
     EXPECT_FALSE(resources.contains("memory"));

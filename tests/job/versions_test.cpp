@@ -102,6 +102,19 @@ TEST(Versions, AJobThatEveryNodeUnderstandsHasTheHashItHad) {
     EXPECT_EQ(template_hash(container), before);
 }
 
+TEST(Versions, LaterFieldsAreWrittenAndHashedOnlyWhereTheyAreUsed) {
+    const auto items = [](const Template& container) { return wire::encode(container).at(0); };
+    auto container = web().container;
+    const auto before = template_hash(container);
+    EXPECT_EQ(items(container), 0x9e) << "an array of the 14 fields that release 0.2.0 has";
+    container.reservation.memory_bytes = 1;
+    EXPECT_EQ(items(container), 0x9f);
+    EXPECT_NE(template_hash(container), before);
+    container = web().container;
+    container.templates = true;
+    EXPECT_EQ(wire::decode<Template>(wire::encode(container)).value(), container);
+}
+
 TEST(Versions, OlderNodesAreNamedWhatTheyDoNotKnow) {
     auto spec = web();
     EXPECT_THAT(members_above(kFirstLevel, spec), IsEmpty());

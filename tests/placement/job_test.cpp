@@ -93,6 +93,26 @@ TEST(JobSpecs, HaveAKeyOfTheirOwn) {
     EXPECT_FALSE(job::is_key("kv/job/web"));
 }
 
+TEST(JobSpecs, ReserveTheirReservationOrElseTheirLimit) {
+    job::Spec spec = job();
+    spec.container.reservation = {0, 1000};
+    EXPECT_EQ(reserved(spec), (Resources{1000, 1000}));
+    spec.container.reservation = {10, 0};
+    EXPECT_EQ(reserved(spec), (Resources{10, kGiB}));
+}
+
+TEST(JobSpecs, ReserveNoMoreThanTheirLimit) {
+    job::Spec spec = job();
+    for (const auto& reservation : {Resources{1001, 0}, Resources{0, kGiB + 1}}) {
+        spec.container.reservation = reservation;
+        EXPECT_FALSE(job::validate(spec));
+    }
+    spec.container.need = {};
+    EXPECT_TRUE(job::validate(spec));
+    spec.container.reservation.memory_bytes = job::kNeedMax.memory_bytes + 1;
+    EXPECT_FALSE(job::validate(spec));
+}
+
 TEST(JobSpecs, ReserveTheDefaultsForWhatIsNotDeclared) {
     job::Spec spec = job();
     EXPECT_EQ(reserved(spec), (Resources{1000, kGiB}));

@@ -69,6 +69,7 @@ def of_compose(service, project):
     """What a service of `docker-compose config` means, in the form of of_shoal()."""
     deploy = service.get("deploy", {})
     limits = deploy.get("resources", {}).get("limits", {})
+    reservations = deploy.get("resources", {}).get("reservations", {})
     policy = deploy.get("restart_policy")
     restart = service.get("restart", "no") if policy is None else policy.get("condition", "any")
     health = service.get("healthcheck", {})
@@ -87,6 +88,9 @@ def of_compose(service, project):
         "restart": RESTART.get(restart, restart.partition(":")[0]),
         "cpus": float(limits.get("cpus", service.get("cpus", 0))),
         "memory": int(limits.get("memory", service.get("mem_limit", 0))),
+        "reservation": (float(reservations.get("cpus", 0)),
+                        int(reservations.get("memory", service.get("mem_reservation", 0)))),
+        "endpoint_mode": deploy.get("endpoint_mode", "vip"),
         "grace": milliseconds(service.get("stop_grace_period", "10s")),
         "health": (["NONE"] if health.get("disable") else health.get("test"),
                    milliseconds(health.get("interval", "")), health.get("retries", 0)),
@@ -119,6 +123,8 @@ def of_shoal(job, expected):
         "restart": job.get("restart", "always"),
         "cpus": job.get("cpus", 0),
         "memory": job.get("memory", 0),
+        "reservation": (job.get("cpu_reservation", 0), job.get("memory_reservation", 0)),
+        "endpoint_mode": job.get("endpoint_mode", "vip"),
         "grace": job.get("stop_grace_ms", 10_000),
         "health": (health.get("test"), health.get("interval_ms", 0), health.get("retries", 0)),
         "process": {key: process[key] for key in PROCESS if key in process},

@@ -35,7 +35,9 @@ CHOICES = {
     "depends_on": [["db"], {"db": {"condition": "service_healthy"}}],
     "restart": ["no", "always", "unless-stopped", "on-failure"],
     "deploy": [{"replicas": 2}, {"mode": "replicated"}, {"labels": {"a": "deploy", "d": "1"}},
-               {"restart_policy": {"condition": "any"}}, {"resources": {"limits": {"cpus": "0.5", "memory": "1.5g"}}}],
+               {"restart_policy": {"condition": "any"}}, {"resources": {"limits": {"cpus": "0.5", "memory": "1.5g"}}},
+               {"resources": {"reservations": {"cpus": "0.25", "memory": "64m"}}}, {"endpoint_mode": "dnsrr"}],
+    "mem_reservation": ["64m"],
     "healthcheck": [{"test": "true", "interval": "1m30s"}, {"test": ["CMD", "a", "b"], "retries": 2}],
     "stop_grace_period": ["1s", "1m0.5s"],
     "user": ["fish", "1000:1000"],
@@ -77,6 +79,5 @@ INTENDED = [
     ("depends_on: {b: {condition: service_started, required: false}}\n  b: {image: b}\n"
      "---\nservices: {a: {depends_on: [b]}}", "after", {"b": ("started", False)},
      "a later short form keeps 'required: false', since releases brought such files up without the dependency"),
-    ("mem_reservation: 64m", "memory", 64 << 20, "a job has one number for the reservation and the limit"),
     ("secrets: [{source: s, mode: 644}]", "modes", {"/run/secrets/s": 0o644}, "as a decimal number it would be 01204"),
 ]

@@ -120,6 +120,49 @@ class BesideTheSecondRelease(Mixed, ProcessTest):
         self.shows(b, ("service", "ls"), "db")
         self.runs(nodes, "web", 2)
 
+    def test_a_project_comes_up_as_under_the_release_until_that_node_is_upgraded(self):
+        nodes = a, b = self.mixed(AGENT, self.released)
+        until(lambda: [node["level"] for node in a.api("GET", "/v1/nodes")[1] if node["counts_for_level"]][1:] == [3],
+              "a knows the level of b", a)
+        text = b"""{name: shop, services: {
+            web: {image: example/web, environment: {ID: '{{.Task.Slot}}'}, ports: ['9000-9002:9000-9002'],
+                  deploy: {endpoint_mode: dnsrr, resources: {reservations: {memory: 32M}}}},
+            plain: {image: example/web}}}"""
+
+        def up(asked, program=AGENT, file=text):
+            own, asked.program = asked.program, program
+            try:
+                return asked.cli("up", "-y", "-d", "-", stdin=file)
+            finally:
+                asked.program = own
+
+        def generations(node):
+            return [(self.job(node, "shop%2F" + name) or {}).get("generation") for name in ("web", "plain")]
+
+        ran = up(a)
+        self.assertEqual(ran.code, 0, ran)
+        for loss in ("the memory reservation is the limit too", "the templates", "its name resolves"):
+            self.assertIn("node b runs an older shoal, so " + loss, ran.err)
+        before = generations(a)
+        until(lambda: generations(b) == before, "b has the jobs", b)
+        # Neither this program nor the released one finds anything to change at the released agent.
+        self.assertIn("node b runs an older shoal", up(b).err)
+        self.assertEqual(up(b, self.released).code, 0)
+        self.assertEqual(generations(b), before)
+        for node in nodes:
+            ran = up(node, file=text.replace(b"plain: {", b"plain: {hostname: '{{.Node.Hostname}}', "))
+            self.assertEqual(ran.code, 6, ran)
+            self.assertIn("upgrade b first", ran.err)
+        status, answer = a.api("PUT", "/v1/jobs/web", {"name": "web", "image": "web", "memory_reservation": "32MiB"})
+        self.assertEqual(status, 409, answer)
+        self.assertIn("memory_reservation: node b", answer["error"]["message"])
+        self.upgrade(b)
+        until(lambda: "older" not in up(a).err, "the upgraded node knows it all", a, b)
+        web = self.job(a, "shop%2Fweb")
+        self.assertEqual((web["memory"], web["memory_reservation"], web["templates"], web["endpoint_mode"]),
+                         (0, 32 << 20, True, "dnsrr"))
+        self.assertEqual(generations(a)[1], before[1])
+
     def test_all_three_versions_share_a_cluster(self):
         nodes = self.mixed(releases.unpack("0.1.0", self.root), self.released, AGENT)
         for node in nodes:

@@ -102,9 +102,20 @@ private:
 
     void add(const std::string& name, const NamedProject& project, const NamedService& service) {
         const bool is_own = service.is_single && job_of(project, service) == asker_.slot.job;
-        if (add(name, is_own ? own_ : addresses_.of_service(project.name, service.name))) {
-            add_tasks(name, service);
-        }
+        if (!add(name, is_own ? own_ : addresses_.of_service(project.name, service.name))) return;
+        add_tasks(name, service);
+        if (service.round_robin && !is_own) resolve_last_to(service.replicas);
+    }
+
+    // Moves the name that was added last from /etc/hosts to DNS. It keeps its virtual address if a
+    // replica cannot be reached at one of its own, as without the tunnel, or if there is none.
+    void resolve_last_to(const std::vector<ServedReplica>& replicas) {
+        std::vector<std::string> list;
+        add_addresses(replicas, list);
+        if (list.empty() || list.size() < replicas.size()) return;
+        out_.tasks[catalog::lower_case(out_.services.back().name)].addresses = std::move(list);
+        out_.round_robin.push_back(std::move(out_.services.back()));
+        out_.services.pop_back();
     }
 
     // Returns false if the name is left out. Look-ups of host names ignore upper and lower case.
@@ -119,12 +130,16 @@ private:
 
     void add_tasks(const std::string& name, const NamedService& service) {
         auto& list = out_.tasks["tasks." + catalog::lower_case(name)].addresses;
-        for (const auto* replicas : {&service.replicas, &service.staying}) {
-            for (const ServedReplica& one : *replicas) {
-                const auto address = one.here ? addresses_.of_container(one.container)
-                                              : network::Ipv4{one.own_address};
-                if (address && !address->is_any()) list.push_back(to_string(*address));
-            }
+        add_addresses(service.replicas, list);
+        add_addresses(service.staying, list);
+    }
+
+    void add_addresses(const std::vector<ServedReplica>& replicas,
+                       std::vector<std::string>& list) const {
+        for (const ServedReplica& one : replicas) {
+            const auto address =
+                one.here ? addresses_.of_container(one.container) : network::Ipv4{one.own_address};
+            if (address && !address->is_any()) list.push_back(to_string(*address));
         }
     }
 

@@ -25,8 +25,11 @@ struct HostNames {
     // aliases, then their slots. A name stands once, for the first that has it. The names of its
     // own slot, and of a service that has no other, are its own address: programs listen there.
     std::vector<network::HostName> services{};
-    // For DNS alone: "tasks.NAME" has the address of each replica that runs.
+    // For DNS alone: "tasks.NAME" has the address of each replica that runs, and the name of
+    // a service with `endpoint_mode: dnsrr` that of each one that takes connections.
     catalog::Zone tasks{};
+    // The latter names with their virtual addresses: for /etc/hosts while there is no name server.
+    std::vector<network::HostName> round_robin{};
 };
 
 [[nodiscard]] HostNames host_names(const ServiceTable& table, const placement::ContainerId& asker,

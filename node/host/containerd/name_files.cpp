@@ -98,6 +98,13 @@ void NameFiles::refresh(const placement::ContainerId& id, const Known& known) {
     auto names = names_for(id, known);
     const auto callers =
         caller_names(known.services, id.slot.job, known.network.bridge().subnet.gateway());
+    without_server_.erase(container);
+    if (!names.round_robin.empty()) {
+        auto all = names.services;
+        all.insert(all.end(), names.round_robin.begin(), names.round_robin.end());
+        if (!asks_name_server(container)) names.services = all;
+        without_server_[container] = {std::move(all), callers};
+    }
     const auto hosts =
         network::refresh_hosts(folder_ + "/" + container + "/hosts", names.services, callers);
     // There is no file where the container shares the host's network.
@@ -110,6 +117,11 @@ void NameFiles::refresh(const placement::ContainerId& id, const Known& known) {
                  .walled_in = std::ranges::count(known.services.internal, id) > 0});
 }
 
+bool NameFiles::asks_name_server(const std::string& container) const {
+    return (names_.is_open(container) || adopted_.contains(container)) &&
+           !has_loopback(kept_servers(folder_ + "/" + container));
+}
+
 void NameFiles::serve_again(const std::string& container, const network::Network& network) {
     const auto attachment = network.find(container);
     if (!attachment || names_.is_open(container)) return;
@@ -120,6 +132,11 @@ void NameFiles::serve_again(const std::string& container, const network::Network
 }
 
 void NameFiles::hand_over_to_host() {
+    for (const auto& [container, file] : without_server_) {
+        const auto done = network::refresh_hosts(folder_ + "/" + container + "/hosts",
+                                                 file.services, file.callers);
+        if (!done && done.error().code != Errc::NotFound) tell_(done.error().detail);
+    }
     const auto sources = network::read_resolv_sources();
     for (const auto& container : names_.containers()) {
         list_behind_own(container,
@@ -139,6 +156,7 @@ void NameFiles::list_behind_own(const std::string& container,
 
 void NameFiles::remove(const std::string& container) {
     adopted_.erase(container);
+    without_server_.erase(container);
     names_.close(container);
     remove_own_files(folder_ + "/" + container);
 }

@@ -5,14 +5,17 @@
 #include "node/host/containerd/container_names.h"
 #include "node/host/containerd/service_names.h"
 #include "node/host/network/network.h"
+#include "node/host/network/resolv.h"
 #include "node/host/runtime/container_network.h"
 #include "node/host/runtime/service_table.h"
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
 namespace shoal::host::ctrd {
 
@@ -44,6 +47,12 @@ public:
     void hand_over_to_host();
 
 private:
+    struct HostsFile {
+        std::vector<network::HostName> services{};
+        std::vector<network::HostName> callers{};
+    };
+
+    [[nodiscard]] bool asks_name_server(const std::string& container) const;
     void serve_again(const std::string& container, const network::Network& network);
     void list_behind_own(const std::string& container, const std::vector<std::string>& servers);
 
@@ -51,6 +60,8 @@ private:
     ContainerNames names_;
     Tell tell_;
     std::set<std::string> adopted_;  // and not served yet
+    // What /etc/hosts has to list without the name server, for containers where that is more.
+    std::map<std::string, HostsFile> without_server_;
 };
 
 }  // namespace shoal::host::ctrd

@@ -1,10 +1,12 @@
 #include "node/host/daemon/containers.h"
 
 #include "node/catalog/variables.h"
+#include "node/job/templates.h"
 
 #include <asio/post.hpp>
 
 #include <chrono>
+#include <sys/utsname.h>
 #include <utility>
 
 namespace shoal::host {
@@ -13,6 +15,20 @@ namespace {
 constexpr std::chrono::seconds kRuntimeAgain{5};
 constexpr std::chrono::milliseconds kPublishSoon{200};
 constexpr std::chrono::seconds kPublishAgain{10};
+
+job::ReplicaIdentity identity_of_replica(const agent::Agent& agent, const std::string& node_name,
+                                         const placement::ContainerId& id) {
+    const auto* promise = agent.placement().ledger().find(id);
+    utsname kernel{};
+    (void)::uname(&kernel);
+    return {.job = id.slot.job,
+            .global = promise != nullptr && promise->spec.global,
+            .index = id.slot.index,
+            .epoch = id.epoch,
+            .node_id = to_hex(agent.self()),
+            .node_name = node_name,
+            .architecture = kernel.machine};
+}
 
 }  // namespace
 
@@ -109,6 +125,10 @@ void Containers::start(const agent::StartContainer& what) {
     if (!runtime_) return;
     if (services_) services_->look();
     auto whole = what;
+    if (whole.container.templates) {
+        job::fill_in_templates(whole.container,
+                               identity_of_replica(*agent_, world_.node_name, what.id));
+    }
     whole.container.environment.insert(world_.environment.begin(), world_.environment.end());
     whole.container.environment.merge(
         catalog::variables_for(agent_->placement().view(), what.id.slot.job));

@@ -31,6 +31,7 @@ public:
         std::function<void()> ready{};
         std::shared_ptr<Disks> disks{};
         std::map<std::string, std::string> environment{};  // of containers that do not set it
+        std::string node_name{};
     };
 
     Containers(asio::io_context& loop, World world);

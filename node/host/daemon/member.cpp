@@ -101,7 +101,8 @@ Containers::World Member::containers_world() {
                           .troubled = [this](const std::string& why) { runtime_troubled(why); },
                           .ready = [this] { begin_images(); },
                           .disks = birth_.disks,
-                          .environment = birth_.environment};
+                          .environment = birth_.environment,
+                          .node_name = birth_.facts.name};
     if (!birth_.make_runtime) return out;
     out.make_runtime = [this](Runtime::Report report) {
         return birth_.make_runtime(

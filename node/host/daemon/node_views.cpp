@@ -3,6 +3,7 @@
 #include "node/host/daemon/job_json.h"
 #include "node/host/daemon/link_views.h"
 #include "node/host/daemon/newer_job.h"
+#include "placement/level.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -132,6 +133,9 @@ json outline(const Sight& sight, const membership::Member& member) {
     out["zone"] = facts.zone;
     out["labels"] = facts.labels;
     out["version"] = version_of(facts);
+    out["level"] = facts.level;
+    out["counts_for_level"] =
+        all.contains(node) && placement::is_counted_on(agent.placement().view(), node, sight.now);
     out["draining"] = facts.draining;
     out["runtime"] = facts.runtime;
     out["routes"] = facts.routes;

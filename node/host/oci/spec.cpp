@@ -136,11 +136,16 @@ Json resources(const SpecWish& wish) {
             if (wished.memswap_limit != 0) out["memory"]["swap"] = wished.memswap_limit;
         }
     }
-    const std::uint64_t milli = need.cpu_milli != 0 ? need.cpu_milli : job::kDefaultNeed.cpu_milli;
+    const auto& reservation = wish.container.reservation;
+    if (reservation.memory_bytes != 0) {  // memory.low, or the soft limit of cgroups version 1
+        out["memory"]["reservation"] = std::min<std::uint64_t>(reservation.memory_bytes, INT64_MAX);
+    }
+    const auto reserved = reservation.cpu_milli != 0 ? reservation.cpu_milli : need.cpu_milli;
+    const std::uint64_t milli = reserved != 0 ? reserved : job::kDefaultNeed.cpu_milli;
     const auto shares = wished.cpu_shares != 0 ? wished.cpu_shares : milli * 1024 / 1000;
     out["cpu"] = {{"shares", std::clamp(shares, job::kCpuSharesLeast, job::kCpuSharesMost)}};
     if (need.cpu_milli != 0) {
-        const auto quota = static_cast<std::int64_t>(milli) * kCpuPeriod / 1000;
+        const auto quota = std::int64_t{need.cpu_milli} * kCpuPeriod / 1000;
         out["cpu"]["quota"] = std::max(quota, kCpuQuotaMin);
         out["cpu"]["period"] = kCpuPeriod;
     }

@@ -106,6 +106,7 @@ NamedProject JobServices::part_of(const std::string& project,
     const auto is_here = [&](const auto& one) { return *one.node == from_.view.self; };
     service.is_single =
         spec_->global ? std::ranges::all_of(candidates, is_here) : spec_->replicas == 1;
+    service.round_robin = spec_->naming.round_robin;
     out.services.push_back(std::move(service));
     replicas_.add_slots(*spec_, out.slots);
     replicas_.add_addresses(job_, out.addresses);

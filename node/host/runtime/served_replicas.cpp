@@ -1,6 +1,7 @@
 #include "node/host/runtime/served_replicas.h"
 
 #include "node/host/runtime/host_name.h"
+#include "node/job/templates.h"
 
 #include <algorithm>
 #include <tuple>
@@ -34,6 +35,9 @@ std::vector<std::string> aliases_of_slot(const job::Spec& spec, std::uint32_t in
     std::ranges::replace(underscored, '/', '_');
     std::vector out{hostname_of({spec.name, index}), std::move(underscored)};
     if (index == 0) out.push_back(hostname_of({spec.name, spec.replicas}));
+    if (auto name = job::templated_slot_name(spec, index); !name.empty()) {
+        out.push_back(std::move(name));
+    }
     return out;
 }
 

@@ -33,6 +33,7 @@ struct NamedService {
     std::vector<ServedReplica> staying{};
     bool is_single = false;     // the job wants no replica but one, or none on another node
     bool is_unhealthy = false;  // no replica is healthy, and `replicas` are those that run
+    bool round_robin = false;   // its names resolve to `replicas`, not to its virtual address
     friend bool operator==(const NamedService&, const NamedService&) = default;
 };
 

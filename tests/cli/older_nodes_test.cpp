@@ -1,0 +1,83 @@
+// `shoal up` beside a node of a release: what is sent, what is said and what is refused.
+#include "tests/cli/shop.h"
+
+namespace shoal::cli {
+namespace {
+
+using ::testing::AllOf;
+using ::testing::Contains;
+using ::testing::HasSubstr;
+using ::testing::IsEmpty;
+using ::testing::Not;
+
+class OlderNodes : public Compose {
+protected:
+    auto up(const std::string& keys) {
+        node_takes_everything();
+        return run({"up", "-y", "-d", "-"}, file_with(keys));
+    }
+
+    static std::string file_with(const std::string& keys) {
+        return "{name: shop, services: {web: {image: web, " + keys + "}}}";
+    }
+
+    void other_node_has(const std::string& members) {
+        node_has({});
+        node_.answers("GET /v1/nodes",
+                      R"([{"name": "a", "self": true, "level": 4, "counts_for_level": true},
+                          {"name": "b", )" +
+                          members + "}]");
+    }
+
+    [[nodiscard]] nlohmann::json last_job() const {
+        nlohmann::json out;
+        for (const auto& one : node_.asked()) {
+            if (one.line.starts_with("PUT")) out = nlohmann::json::parse(one.body);
+        }
+        return out;
+    }
+};
+
+TEST_F(OlderNodes, GetOneNumberForReservationAndLimit) {
+    other_node_has(R"("level": 3, "counts_for_level": true)");
+    const auto ran = up("cpus: 1, deploy: {resources: {reservations: {memory: 64M, cpus: 0.5}}}");
+    EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
+    EXPECT_THAT(ran.err, AllOf(HasSubstr("node b runs an older shoal, so the memory reservation is "
+                                         "the limit too"),
+                               HasSubstr("so the whole CPU limit is reserved")));
+    EXPECT_EQ(last_job()["memory"], 64 << 20);
+    EXPECT_EQ(last_job()["cpus"], 1);
+    EXPECT_THAT(last_job().dump(), Not(HasSubstr("reservation")));
+}
+
+TEST_F(OlderNodes, DoNotCountOnceTheyHaveBeenAwayForLong) {
+    other_node_has(R"("level": 3, "counts_for_level": false)");
+    EXPECT_THAT(up("mem_reservation: 64m").err, Not(HasSubstr("older")));
+    EXPECT_EQ(last_job()["memory_reservation"], 64 << 20);
+}
+
+TEST_F(OlderNodes, RefuseWhatTheReleaseRefusedBeforeAnythingIsWritten) {
+    other_node_has(R"("level": 1, "counts_for_level": true)");
+    const auto ran = up("hostname: 'db-{{.Task.Slot}}'");
+    EXPECT_EQ(ran.exit, Exit::Conflict);
+    EXPECT_THAT(ran.err, AllOf(HasSubstr("'hostname': node b runs"), HasSubstr("upgrade b first")));
+    EXPECT_THAT(writes(), IsEmpty());
+}
+
+TEST_F(OlderNodes, AreNotLookedForByAProjectThatUsesNothingNew) {
+    node_has(running(jobs_of(file_with("mem_limit: 64m"))));
+    EXPECT_EQ(up("mem_limit: 64m").exit, Exit::Ok);
+    EXPECT_THAT(node_.lines(), Not(Contains("GET /v1/nodes")));
+}
+
+TEST_F(OlderNodes, LeaveJobsThatChangeOnlyWhereAValueIsCorrected) {
+    other_node_has(R"("level": 4, "counts_for_level": true)");
+    node_has(running(jobs_of(file_with("cpus: 1, deploy: {}"))));
+    EXPECT_EQ(up("cpus: 1, deploy: {resources: {reservations: {cpus: 1}}}").exit, Exit::Ok);
+    EXPECT_THAT(writes(), IsEmpty());
+    EXPECT_THAT(up("cpus: 1, deploy: {resources: {reservations: {cpus: 0.5}}}").err,
+                HasSubstr("cpu_reservation"));
+}
+
+}  // namespace
+}  // namespace shoal::cli
