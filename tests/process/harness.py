@@ -146,12 +146,12 @@ class Node:
         finally:
             connection.close()
 
-    def cli(self, *arguments, stdin=b"", env=None, timeout=60):
+    def cli(self, *arguments, stdin=b"", env=None, timeout=60, program=SHOAL):
         environment = {k: v for k, v in os.environ.items() if not k.startswith("SHOAL_")}
         environment["SHOAL_ADDR"] = "unix://" + self.socket
         environment["SHOAL_BUILDER"] = "a-tool-of-the-test"  # never one that this machine happens to have
         environment.update(env or {})
-        return Ran(subprocess.run([SHOAL, *arguments], input=stdin, stdout=subprocess.PIPE,
+        return Ran(subprocess.run([program, *arguments], input=stdin, stdout=subprocess.PIPE,
                                   stderr=subprocess.PIPE, env=environment, timeout=timeout, check=False))
 
     def standings(self):

@@ -129,12 +129,8 @@ class BesideTheSecondRelease(Mixed, ProcessTest):
                   deploy: {endpoint_mode: dnsrr, resources: {reservations: {memory: 32M}}}},
             plain: {image: example/web}}}"""
 
-        def up(asked, program=AGENT, file=text):
-            own, asked.program = asked.program, program
-            try:
-                return asked.cli("up", "-y", "-d", "-", stdin=file)
-            finally:
-                asked.program = own
+        def up(asked, file=text, **how):
+            return asked.cli("up", "-y", "-d", "-", stdin=file, **how)
 
         def generations(node):
             return [(self.job(node, "shop%2F" + name) or {}).get("generation") for name in ("web", "plain")]
@@ -147,7 +143,7 @@ class BesideTheSecondRelease(Mixed, ProcessTest):
         until(lambda: generations(b) == before, "b has the jobs", b)
         # Neither this program nor the released one finds anything to change at the released agent.
         self.assertIn("node b runs an older shoal", up(b).err)
-        self.assertEqual(up(b, self.released).code, 0)
+        self.assertEqual(up(b, program=self.released).code, 0)
         self.assertEqual(generations(b), before)
         for node in nodes:
             ran = up(node, file=text.replace(b"plain: {", b"plain: {hostname: '{{.Node.Hostname}}', "))
