@@ -15,6 +15,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <memory>
 #include <string_view>
 #include <utility>
@@ -54,7 +55,7 @@ std::string line_of_file(const Json& file) {
 std::string setting_of(const Json& job, const char* name) {
     const auto& value = member(job, name);
     if (value.is_number() && number_at(job, name) == 0) return {};
-    if (value.is_number() && std::string_view{name} == "memory") {
+    if (value.is_number() && std::string_view{name}.starts_with("memory")) {
         return human_size(count_at(job, name));
     }
     if (value.is_string()) return value.get<std::string>();
@@ -157,6 +158,17 @@ Outcome<Exit> remove_by_name(Context& context, const std::string& name) {
                       fmt::format("job '{}' deleted", printable(name)));
 }
 
+// A global job has no slot for such a node, although its container may still run.
+bool is_silent_node(Context& context, const std::string& name) {
+    const auto nodes = context.client.call({.path = "/v1/nodes"});
+    if (!nodes) return false;
+    return std::any_of(nodes->body.begin(), nodes->body.end(), [&](const Json& node) {
+        const auto standing = text_at(node, "standing");
+        return text_at(node, "name") == name && standing != "alive" && standing != "suspect" &&
+               standing != "left";
+    });
+}
+
 }  // namespace
 
 std::string job_word(std::string word) {
@@ -206,6 +218,10 @@ Outcome<Json> find_replica(Context& context, const ReplicaWord& word, const std:
         const bool same =
             word.slot ? count_at(slot, "index") == *word.slot : text_at(slot, "of") == word.node;
         if (same) return slot;
+    }
+    if (!word.slot && is_silent_node(context, word.node)) {
+        return failed({Exit::Failed, wanted, "the agent of node " + word.node + " does not answer",
+                       "shoal node inspect " + word.node});
     }
     return failed(
         {Exit::Failed, wanted,

@@ -1,5 +1,6 @@
 #include "node/host/containerd/host_names.h"
 
+#include "node/base/ascii.h"
 #include "node/host/containerd/service_names.h"
 #include "node/host/runtime/host_name.h"
 #include "node/job/words.h"
@@ -51,12 +52,7 @@ public:
         for (const auto& service : project.services) {
             add(service.name, project, service);
         }
-        std::map<std::string, std::set<const NamedService*>> by_alias;
-        for (const auto& service : project.services) {
-            for (const auto& alias : service.aliases) {
-                by_alias[shared_alias_name(service.name, alias)].insert(&service);
-            }
-        }
+        const auto by_alias = services_by_alias(project);
         for (const auto& service : project.services) {
             if (!service.name.starts_with(prefix)) continue;
             for (const auto& alias : service.aliases) {
@@ -102,15 +98,25 @@ private:
 
     void add(const std::string& name, const NamedProject& project, const NamedService& service) {
         const bool is_own = service.is_single && job_of(project, service) == asker_.slot.job;
-        if (add(name, is_own ? own_ : addresses_.of_service(project.name, service.name))) {
-            add_tasks(name, service);
-        }
+        if (!add(name, is_own ? own_ : addresses_.of_service(project.name, service.name))) return;
+        add_tasks(name, service);
+        if (service.round_robin && !is_own) resolve_last_to(service.replicas);
+    }
+
+    // Moves the name that was added last from /etc/hosts to DNS. It keeps its virtual address if a
+    // replica cannot be reached at one of its own, as without the tunnel, or if there is none.
+    void resolve_last_to(const std::vector<ServedReplica>& replicas) {
+        std::vector<std::string> list;
+        add_addresses(replicas, list);
+        if (list.empty() || list.size() < replicas.size()) return;
+        out_.tasks[lower(out_.services.back().name)].addresses = std::move(list);
+        out_.round_robin.push_back(std::move(out_.services.back()));
+        out_.services.pop_back();
     }
 
     // Returns false if the name is left out. Look-ups of host names ignore upper and lower case.
     bool add(const std::string& name, std::optional<network::Ipv4> address) {
-        if (!address || !job::is_host_name(name) ||
-            !taken_.insert(catalog::lower_case(name)).second) {
+        if (!address || !job::is_host_name(name) || !taken_.insert(lower(name)).second) {
             return false;
         }
         out_.services.push_back({name, *address});
@@ -118,13 +124,17 @@ private:
     }
 
     void add_tasks(const std::string& name, const NamedService& service) {
-        auto& list = out_.tasks["tasks." + catalog::lower_case(name)].addresses;
-        for (const auto* replicas : {&service.replicas, &service.staying}) {
-            for (const ServedReplica& one : *replicas) {
-                const auto address = one.here ? addresses_.of_container(one.container)
-                                              : network::Ipv4{one.own_address};
-                if (address && !address->is_any()) list.push_back(to_string(*address));
-            }
+        auto& list = out_.tasks["tasks." + lower(name)].addresses;
+        add_addresses(service.replicas, list);
+        add_addresses(service.staying, list);
+    }
+
+    void add_addresses(const std::vector<ServedReplica>& replicas,
+                       std::vector<std::string>& list) const {
+        for (const ServedReplica& one : replicas) {
+            const auto address =
+                one.here ? addresses_.of_container(one.container) : network::Ipv4{one.own_address};
+            if (address && !address->is_any()) list.push_back(to_string(*address));
         }
     }
 
