@@ -2,6 +2,7 @@
 
 #include "cli/build_tool.h"
 #include "cli/text.h"
+#include "node/compose/first_release.h"
 
 #include <fmt/format.h>
 
@@ -68,6 +69,7 @@ Outcome<void> judge_keys(ComposeFile& file, const ComposeWords& words) {
         ignore_networks(*path, file.project);
     }
     for (auto& finding : file.project.findings) {
+        if (finding.why == compose::kLeftOutAsBefore) ignore_networks(finding.path, file.project);
         bool is_allowed = false;
         for (auto& [area, used] : allowed) {
             if (compose::lies_within(finding.path, area)) is_allowed = used = true;

@@ -38,8 +38,9 @@ void append_documents(std::vector<std::optional<Value>>& roots, std::vector<Valu
 
 class ModelReader {
 public:
-    ModelReader(Documents& documents, Problems& problems, std::vector<Problem>& remarks)
-        : documents_(documents), problems_(problems), remarks_(remarks) {}
+    ModelReader(Documents& documents, Problems& problems, std::vector<Problem>& remarks,
+                const FileFilter& filter)
+        : documents_(documents), problems_(problems), remarks_(remarks), filter_(filter) {}
 
     std::optional<Model> first(const std::vector<NamedText>& files, const Variables& variables) {
         std::vector<std::optional<Value>> roots;
@@ -78,6 +79,7 @@ private:
             return false;
         }
         if (!documents_.interpolate(root, *variables)) return false;
+        filter_(root);
         lead_from(root, {}, folder);
         if (!include(root, variables, of_services)) return false;
         Extending{documents_, *variables, problems_}.resolve(root);
@@ -205,6 +207,7 @@ private:
     Documents& documents_;
     Problems& problems_;
     std::vector<Problem>& remarks_;
+    const FileFilter& filter_;
     std::vector<std::string> way_{};  // of files that include one another
 };
 
@@ -212,8 +215,8 @@ private:
 
 std::optional<Model> read_model(const std::vector<NamedText>& files, const Variables& variables,
                                 Documents& documents, Problems& problems,
-                                std::vector<Problem>& remarks) {
-    return ModelReader{documents, problems, remarks}.first(files, variables);
+                                std::vector<Problem>& remarks, const FileFilter& filter) {
+    return ModelReader{documents, problems, remarks, filter}.first(files, variables);
 }
 
 }  // namespace shoal::compose

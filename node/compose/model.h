@@ -4,6 +4,7 @@
 
 #include "node/compose/documents.h"
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -18,9 +19,13 @@ struct Model {
     std::map<std::string, std::shared_ptr<const Variables>> variables{};
 };
 
+// Edits the tree of a file before its `include` and `extends` are resolved.
+using FileFilter = std::function<void(Value&)>;
+
 // Nothing where something is wrong with any of the files, and that was said.
 [[nodiscard]] std::optional<Model> read_model(const std::vector<NamedText>& files,
                                               const Variables& variables, Documents& documents,
-                                              Problems& problems, std::vector<Problem>& remarks);
+                                              Problems& problems, std::vector<Problem>& remarks,
+                                              const FileFilter& filter);
 
 }  // namespace shoal::compose

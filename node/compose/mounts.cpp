@@ -1,6 +1,7 @@
 #include "node/compose/mounts.h"
 
 #include "node/api/quantities.h"
+#include "node/compose/first_release.h"
 #include "node/compose/handing_over.h"
 #include "node/compose/paths.h"
 #include "node/compose/templates.h"
@@ -223,9 +224,18 @@ private:
             refuse(mark, kSocket);
         } else if (mount.source.starts_with('/')) {
             keep(mark, std::move(mount));
-        } else {
+        } else if (!is_left_out_as_before(mark, mount)) {
             beside_the_file(mark, std::move(mount));
         }
+    }
+
+    // Of the relative paths, release 0.1.0 took only files that are mounted read-only.
+    bool is_left_out_as_before(Mark mark, const Mount& mount) {
+        auto finding = left_out_as_before(path_, mark, place_.as_before);
+        if (!finding) return false;
+        if (mount.read_only && !is_in_home(mount.source) && place_.read(mount.source)) return false;
+        out_.refused.push_back(std::move(*finding));
+        return true;
     }
 
     void named(Mark mark, Mount mount) {

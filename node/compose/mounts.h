@@ -25,6 +25,7 @@ struct MountPlace {
     std::string home{};                    // what '~' is
     const std::set<std::string>& written;  // see written_places()
     const std::vector<Path>& ignored;      // see left_out_on_request()
+    const std::vector<Path>& as_before;    // see first_release_paths()
 };
 
 // Files and folders of the host that some service of the file may write to, as paths from the

@@ -1,5 +1,6 @@
 #include "node/compose/project.h"
 
+#include "node/compose/first_release.h"
 #include "node/compose/model.h"
 #include "node/compose/mounts.h"
 #include "node/compose/networks.h"
@@ -48,13 +49,17 @@ std::string normalized_name(const std::string& name) {
 
 class Loading {
 public:
-    explicit Loading(const Source& source)
-        : source_(source), documents_(source.read, source.beside, problems_, out_.remarks) {}
+    explicit Loading(const Source& source, std::vector<Path> as_before = {})
+        : source_(source),
+          as_before_(std::move(as_before)),
+          documents_(source.read, source.beside, problems_, out_.remarks) {}
 
     tl::expected<Project, std::vector<Problem>> project() {
         if (!read_root() || !resolve_name()) return failed();
-        out_.findings = find_unhonoured(out_.root, problems_);
+        const auto unhonoured = find_unhonoured(out_.root, problems_);
+        out_.findings.insert(out_.findings.end(), unhonoured.begin(), unhonoured.end());
         read_services();
+        revert_first_release_keys(out_, as_before_);
         if (problems_.empty()) {
             if (auto problem = hold_against_schema(out_.root)) problems_.add(std::move(*problem));
         }
@@ -120,7 +125,10 @@ private:
 
     bool read_root() {
         if (!read_variables()) return false;
-        auto model = read_model(files(), variables_, documents_, problems_, out_.remarks);
+        const auto filter = [this](Value& root) {
+            remove_first_release_keys(root, as_before_, out_.findings);
+        };
+        auto model = read_model(files(), variables_, documents_, problems_, out_.remarks, filter);
         if (!model) return false;
         out_.root = std::move(model->root);
         own_variables_ = std::move(model->variables);
@@ -192,7 +200,8 @@ private:
                                       out_.name,
                                       out_.root,
                                       places,
-                                      source_.ignored};
+                                      source_.ignored,
+                                      as_before_};
             auto service = read_service(member, around, problems_, remarks);
             for (const auto& mount : service.job.container.mounts) {
                 if (mount.kind == job::MountKind::Volume) {
@@ -350,6 +359,7 @@ private:
     }
 
     const Source& source_;
+    std::vector<Path> as_before_;  // see first_release_paths()
     Project out_{};
     Problems problems_{};
     Documents documents_;
@@ -364,7 +374,17 @@ private:
 }  // namespace
 
 tl::expected<Project, std::vector<Problem>> load(const Source& source) {
-    return Loading{source}.project();
+    auto project = Loading{source}.project();
+    std::vector<Path> as_before;
+    const auto load_again = [&](const Project* known) {
+        const auto more = first_release_paths(source.ignored, known);
+        if (more.empty()) return;
+        as_before.insert(as_before.end(), more.begin(), more.end());
+        project = Loading{source, as_before}.project();
+    };
+    if (!project) load_again(nullptr);
+    if (project) load_again(&*project);
+    return project;
 }
 
 tl::expected<Named, std::vector<Problem>> load_name(const Source& source) {

@@ -396,7 +396,8 @@ private:
                          .directory = around_.directory,
                          .home = home == around_.variables.end() ? std::string{} : home->second,
                          .written = around_.written,
-                         .ignored = around_.ignored},
+                         .ignored = around_.ignored,
+                         .as_before = around_.as_before},
                         problems_);
         std::move(mounts.remarks.begin(), mounts.remarks.end(), std::back_inserter(remarks_));
         container_.mounts = std::move(mounts.mounts);
