@@ -7,6 +7,7 @@
 //
 //     shoal-mutants [BUG | --share K/N]      one bug, or every N-th of them from the K-th on
 #include "chaos/apart.h"
+#include "chaos/older_node.h"
 #include "chaos/run.h"
 #include "node/base/mutant.h"
 
@@ -32,6 +33,7 @@ struct Case {
     std::vector<std::string> caught_by{};  // any of these
     std::uint32_t nodes = 3;
     bool everyday = false;  // whether the run goes on with everyday use, where alone the bug shows
+    bool older = false;     // whether it is a run beside an older node instead
 };
 
 constexpr std::uint64_t kSeeds = 200;
@@ -108,6 +110,9 @@ const std::vector<Case>& cases() {
         {Mutant::NeverBrake, "NeverBrake", {"S22"}, 12},
         {Mutant::BidWhileUnwell, "BidWhileUnwell", {"S24"}, 5},
         {Mutant::ShareWithAnyJob, "ShareWithAnyJob", {"S43"}},
+        {Mutant::NeverSeal, "NeverSeal", {"S49"}, 4, false, true},
+        {Mutant::NeverSealLate, "NeverSealLate", {"S49"}, 4, false, true},
+        {Mutant::WaitForOlder, "WaitForOlder", {"L19"}, 4, false, true},
         {Mutant::OwnSubnetFirst, "OwnSubnetFirst", {"L13"}},
         {Mutant::ForgetSubnetRank, "ForgetSubnetRank", {"S44"}},
         {Mutant::KeepDisputedSubnet, "KeepDisputedSubnet", {"L13"}, 5},
@@ -122,9 +127,10 @@ std::string outcome(const Case& one, std::uint64_t seed) {
     const auto name = apart([&] {
         if (std::freopen("/dev/null", "w", stderr) == nullptr) _exit(3);
         active_mutant = one.mutant;
-        const auto result = run({.nodes = one.nodes, .seed = seed, .everyday = one.everyday});
+        const RunOptions options{.nodes = one.nodes, .seed = seed, .everyday = one.everyday};
+        const auto violation = one.older ? run_beside_older_node(seed) : run(options).violation;
         Name out{};
-        if (result.violation) result.violation->invariant.copy(out.data(), out.size() - 1);
+        if (violation) violation->invariant.copy(out.data(), out.size() - 1);
         return out;
     });
     return name ? name->data() : "check";
@@ -169,6 +175,7 @@ bool is_clean(const Share& share) {
     for (std::uint64_t seed = share.first; seed <= kSeeds; seed += share.of) {
         std::string name = outcome({}, seed);
         if (name.empty() && seed <= kEverydaySeeds) name = outcome({.everyday = true}, seed);
+        if (name.empty() && seed <= kEverydaySeeds) name = outcome({.older = true}, seed);
         if (name.empty()) continue;
         std::printf("%-24s %s violated in seed %llu\n", "(no bug)", name.c_str(),
                     static_cast<unsigned long long>(seed));

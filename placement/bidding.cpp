@@ -3,6 +3,7 @@
 #include "node/base/mutant.h"
 #include "node/job/text.h"
 #include "placement/executor.h"
+#include "placement/older_nodes.h"
 #include "placement/publishing.h"
 #include "placement/slots.h"
 
@@ -263,7 +264,8 @@ void Executor::awarded(Instant now, const Award& award, NodeId from, Effects& ou
     if (!validate(award.spec) || award.slots.size() > kSlotsPerBidMax) return;
     const bool absurd = std::any_of(award.slots.begin(), award.slots.end(),
                                     [](const auto& slot) { return slot.epoch >= kEpochMax; });
-    if (absurd) return;
+    // An older coordinator may have dropped fields from its copy of the job.
+    if (absurd || is_too_old(view_, from, award.spec.name)) return;
     PendingAward pending{.from = from, .request = award.request, .job = award.spec.name};
     const auto ticket = tickets_.find(award.ticket);
     const bool good_ticket = ticket != tickets_.end() && ticket->second > now;

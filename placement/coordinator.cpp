@@ -3,6 +3,7 @@
 #include "node/base/mutant.h"
 #include "node/base/rendezvous.h"
 #include "placement/executor.h"
+#include "placement/older_nodes.h"
 #include "placement/slots.h"
 #include "placement/waiting.h"
 
@@ -98,15 +99,18 @@ void Coordinator::drop(const std::string& name) {
 
 void Coordinator::refresh_rank(const std::string& name, Job& job) const {
     auto key = view_.order_key(name);
-    if (job.rank_version == view_.roster_version + 1 && job.key == key) return;
+    const auto level = level_needed(view_, name);
+    if (job.rank_version == view_.roster_version + 1 && job.key == key && job.level == level)
+        return;
+    job.level = level;
     job.rank_version = view_.roster_version + 1;
     job.key = std::move(key);
     job.above.clear();
     const auto mine = std::make_tuple(rendezvous_score(job.key, view_.self), view_.self);
     for (const auto& [node, peer] : view_.peers) {
         if (!present(peer.standing)) continue;
-        if (std::make_tuple(rendezvous_score(job.key, node), node) > mine)
-            job.above.push_back(node);
+        if (std::make_tuple(rendezvous_score(job.key, node), node) <= mine) continue;
+        if (!view_.is_below(node, level) || SHOAL_MUTANT(WaitForOlder)) job.above.push_back(node);
     }
     job.rank = static_cast<std::uint32_t>(job.above.size());
 }
@@ -174,6 +178,14 @@ bool Coordinator::may_begin(const job::Spec& spec, Job& job, Effects& out) const
     return false;
 }
 
+// Seals a job when a node has joined that is too old for it.
+void Coordinator::seal_late(const std::string& name, const Job& job, Effects& out) const {
+    if (job.rank != 0) return;
+    if (auto sealed = late_seal(view_, name)) {
+        out.push_back(WriteJob{name, view_.jobs.at(name).gen, std::move(sealed)});
+    }
+}
+
 void Coordinator::consider(Instant now, const std::string& name, Job& job, Effects& out) {
     const job::Spec& spec = *view_.spec(name);
     job.look_at = kNever;
@@ -183,6 +195,7 @@ void Coordinator::consider(Instant now, const std::string& name, Job& job, Effec
     // something is missing, it has to take that back once it is no longer true.
     refresh_rank(name, job);
     if (job.rank > kStandIns && job.sentence.empty()) return;
+    seal_late(name, job, out);
     // The job has changed, so earlier rounds in vain say nothing of it.
     const std::uint64_t gen = view_.jobs.at(name).gen;
     if (std::exchange(job.gen, gen) != gen) {

@@ -159,6 +159,7 @@ private:
         std::string key{};                               // see View::order_key
         bool waits = false;                              // for other jobs
         std::optional<Instant> ended_at{};               // when all its replicas were seen to have
+        std::uint32_t level = 0;                         // see level_needed()
         std::uint64_t rank_version = 0;                  // roster_version the next three belong to
         std::uint32_t rank = 0;
         std::vector<NodeId> above{};
@@ -182,6 +183,7 @@ private:
     bool may_begin(const job::Spec& spec, Job& job, Effects& out) const;
     void say_missing(const job::Spec& spec, Job& job, std::string text, Effects& out) const;
     void refresh_rank(const std::string& name, Job& job) const;
+    void seal_late(const std::string& name, const Job& job, Effects& out) const;
     bool may_act(Instant now, const std::string& name, Job& job, Effects& out);
     std::vector<Need> needs(Instant now, const job::Spec& spec, Job& job, Instant& again) const;
     void note_failure(Instant now, const NodeId& node, const Claim& claim,
@@ -208,7 +210,7 @@ private:
                                          const Need& need) const;
     [[nodiscard]] std::string who_waits(const job::Spec& spec, const Job& job) const;
     void tell_waiting(const std::string& name, const job::Spec& spec, Job& job, Effects& out);
-    [[nodiscard]] Instant takeover_at(const std::string& key) const;
+    [[nodiscard]] Instant takeover_at(const std::string& job) const;
     void line_up(Instant now);
     bool waits_for_turn(Instant now, const SlotId& slot, const NodeId& lost, Job& job,
                         Instant& again) const;

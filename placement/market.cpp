@@ -3,6 +3,7 @@
 #include "node/job/text.h"
 #include "placement/coordinator.h"
 #include "placement/executor.h"
+#include "placement/older_nodes.h"
 #include "placement/publishing.h"
 #include "placement/slots.h"
 
@@ -54,6 +55,9 @@ std::vector<Reason> Coordinator::unfit(Instant now, const NodeId& node,
     const NodeFacts& facts = known->second;
     if (!facts.runtime) out.push_back({Filter::NoRuntime, 0, 0, std::string{kNoRuntime}});
     if (facts.draining) out.push_back({Filter::Draining, 0, 0, "drains"});
+    if (is_too_old(view_, node, spec.name)) {
+        out.push_back({Filter::Constraint, 0, 0, std::string{kNeedsUpgrade}});
+    }
     for (const Constraint& constraint : spec.constraints) {
         if (!holds(constraint, facts)) {
             out.push_back({Filter::Constraint, 0, 0, "lacks " + to_string(constraint)});

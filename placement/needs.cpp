@@ -3,6 +3,7 @@
 #include "node/base/mutant.h"
 #include "node/base/rendezvous.h"
 #include "placement/coordinator.h"
+#include "placement/older_nodes.h"
 #include "placement/slots.h"
 
 #include <algorithm>
@@ -13,13 +14,14 @@ namespace shoal::placement {
 
 // Until when slots without any claim have to wait after a coordinator was lost: awards of the lost
 // one may still be on their way, and its tickets have to expire first.
-Instant Coordinator::takeover_at(const std::string& key) const {
+Instant Coordinator::takeover_at(const std::string& job) const {
+    const auto key = view_.order_key(job);
     auto first = std::make_tuple(rendezvous_score(key, view_.self), view_.self);
     Instant lost{};
     for (const auto& [node, peer] : view_.peers) {
         if (peer.standing == Standing::Left) continue;
         const auto score = std::make_tuple(rendezvous_score(key, node), node);
-        if (score <= first) continue;
+        if (score <= first || is_too_old(view_, node, job)) continue;
         first = score;
         lost = present(peer.standing) ? Instant{} : peer.since;
     }
@@ -91,7 +93,7 @@ bool Coordinator::waits_for_volume(std::uint32_t index, Pins::Pin& pin, Survey& 
 // Whether awards of a former coordinator may still be on their way.
 bool Coordinator::waits_for_takeover(Survey& survey) const {
     // The same for all slots, and not cheap.
-    if (!survey.takeover) survey.takeover = takeover_at(view_.order_key(survey.spec.name));
+    if (!survey.takeover) survey.takeover = takeover_at(survey.spec.name);
     if (*survey.takeover <= survey.now) return false;
     survey.again = std::min(survey.again, *survey.takeover);
     return true;

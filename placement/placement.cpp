@@ -148,11 +148,7 @@ void Placement::on(Instant now, const FactsSeen& seen, Effects& /*out*/) {
     const auto known = view_.facts.find(seen.node);
     const bool same = known == view_.facts.end() ? !seen.facts : seen.facts == known->second;
     if (same) return;
-    if (seen.facts) {
-        view_.facts[seen.node] = *seen.facts;
-    } else {
-        view_.facts.erase(seen.node);
-    }
+    view_.see(seen);
     coordinator_.facts_changed(now, seen.node);
 }
 

@@ -3,6 +3,7 @@
 #include "node/base/mutant.h"
 #include "node/job/text.h"
 #include "placement/executor.h"
+#include "placement/older_nodes.h"
 
 #include <algorithm>
 #include <utility>
@@ -65,7 +66,8 @@ std::vector<WantedSlot> wanted_slots(const View& view, const job::Spec& spec) {
     std::vector<std::pair<std::string, NodeId>> nodes;
     for (const auto& [node, facts] : view.facts) {
         const bool could = view.is_present(node) && facts.runtime && !facts.draining;
-        if (could && is_meant(spec, facts)) nodes.emplace_back(facts.name, node);
+        if (!could || !is_meant(spec, facts) || is_too_old(view, node, spec.name)) continue;
+        nodes.emplace_back(facts.name, node);
     }
     std::sort(nodes.begin(), nodes.end());
     for (const auto& [name, node] : nodes) {
@@ -90,6 +92,7 @@ std::string out_of_place_at(const View& view, const job::Spec& spec, const NodeI
     const bool is_asked = !spec.global && !ends_where_it_began(view, spec) &&
                           facts != view.facts.end() && view.is_present(node);
     if (!is_asked || SHOAL_MUTANT(StayAnywhere)) return {};
+    if (is_too_old(view, node, spec.name)) return std::string{kNeedsUpgrade};
     for (const Constraint& constraint : spec.constraints) {
         if (!holds(constraint, facts->second)) return "lacks " + to_string(constraint);
     }

@@ -98,10 +98,11 @@ struct JobChanged {
     std::string job{};
     std::uint64_t gen = 0;
     std::optional<job::Spec> spec{};
+    std::uint32_t sealed_at = 0;  // the level of its seal (node/job/sealed.h); 0: it has none
 };
 
 auto fields(Is<JobChanged> auto& v) {
-    return std::tie(v.job, v.gen, v.spec);
+    return std::tie(v.job, v.gen, v.spec, v.sealed_at);
 }
 
 // Some node's claim (also our own, echoed by the store), or its removal.

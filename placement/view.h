@@ -25,6 +25,8 @@ namespace shoal::placement {
 struct JobView {
     std::uint64_t gen = 0;
     std::optional<job::Spec> spec{};  // nothing: the job was deleted
+    std::uint32_t sealed_at = 0;      // see JobChanged
+    mutable std::uint32_t level = 0;  // a cache of older_nodes.cpp; 0: not computed yet
 };
 
 struct PeerView {
@@ -59,9 +61,10 @@ struct View {
     std::map<NodeId, PeerView> peers{};                          // not ourselves
     std::size_t staying = 0;                                     // how many of them have not left
     std::map<NodeId, NodeFacts> facts{};
+    std::map<NodeId, std::uint32_t> older{};  // the levels of other nodes that are below kLevel
     Permits permits{};
     std::optional<HostDevices> devices{};  // of this node, once its host has told
-    std::uint64_t roster_version = 0;      // changes whenever somebody becomes present or absent
+    std::uint64_t roster_version = 0;      // changes with the presence or the level of any node
     ChangedJobs changed_jobs{};            // in `jobs` or in `claims`
 
     void see(const JobChanged& job) {
@@ -80,7 +83,7 @@ struct View {
                 take_out(networks, network, job.job);
             }
         }
-        known = {job.gen, job.spec};
+        known = {job.gen, job.spec, job.sealed_at};
         if (!known.spec) return;
         plain_names[job::plain_name_of(job.job, known.spec->container.labels)].insert(job.job);
         for (const After& after : known.spec->after) {
@@ -144,6 +147,29 @@ struct View {
         if (found == volumes.end()) return;
         found->second.erase(seen.node);
         if (found->second.empty()) volumes.erase(found);
+    }
+
+    void see(const FactsSeen& seen) {
+        if (older.erase(seen.node) != 0) ++roster_version;
+        if (!seen.facts) {
+            facts.erase(seen.node);
+            return;
+        }
+        facts[seen.node] = *seen.facts;
+        if (seen.node == self || seen.facts->level >= kLevel) return;
+        older[seen.node] = seen.facts->level;
+        ++roster_version;
+    }
+
+    [[nodiscard]] std::uint32_t own_level() const {
+        const auto own = facts.find(self);
+        return own == facts.end() ? kLevel : own->second.level;
+    }
+
+    // True if the node is known to be below that level, and older than this node.
+    [[nodiscard]] bool is_below(const NodeId& node, std::uint32_t level) const {
+        const auto found = older.find(node);
+        return found != older.end() && found->second < std::min(level, own_level());
     }
 
     void see(Instant now, const PeerChanged& changed) {

@@ -7,6 +7,8 @@
 #include "node/base/check.h"
 #include "node/base/mutant.h"
 #include "node/base/overloaded.h"
+#include "node/job/sealed.h"
+#include "placement/older_nodes.h"
 
 #include <algorithm>
 #include <string>
@@ -228,28 +230,30 @@ void Agent::on(Instant /*now*/, const ClientWrite& write, Effects& out) {
 // which is known.
 void Agent::on(Instant now, const ClientJob& job, Effects& out) {
     const std::string key = job::key_of(job.spec.name);
-    if (const auto valid = job::validate(job.spec); !valid) {
+    const auto refuse = [&](const std::string& why) {
         out.push_back(WriteDone{.request = job.request,
                                 .outcome = store::WriteOutcome::Failed,
                                 .key = key,
-                                .why = valid.error().detail});
-        return;
-    }
+                                .why = why});
+    };
+    if (const auto valid = job::validate(job.spec); !valid) return refuse(valid.error().detail);
     job::Spec spec = job.spec;
     const store::Version* known = store_.find(key);
     spec.template_gen = known == nullptr ? store_.first_generation(job.wall) : known->gen + 1;
     spec.template_hash = job::template_hash(spec.container);
     if (known != nullptr && !known->tombstone) {
-        const auto before = job::decode(known->body.view());
-        if (before && job::template_hash(before->container) == spec.template_hash &&
-            job.spec.template_gen <= before->template_gen) {
-            spec.template_gen = before->template_gen;
-            spec.template_hash = before->template_hash;
+        const auto before = job::open(known->body.view(), facts_.level);
+        if (before && job::template_hash(before->spec.container) == spec.template_hash &&
+            job.spec.template_gen <= before->spec.template_gen) {
+            spec.template_gen = before->spec.template_gen;
+            spec.template_hash = before->spec.template_hash;
         }
     }
+    const auto stored = placement::stored_form(placement_.view(), spec);
+    if (!stored) return refuse("more than 64 KiB in one job, its configs and secrets included");
     const ClientWrite write{.request = job.request,
                             .key = key,
-                            .body = Blob{job::encode(spec)},
+                            .body = Blob{job::encode(*stored)},
                             .submission = job.submission,
                             .wall = job.wall,
                             .acks = job.acks,

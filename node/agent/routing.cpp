@@ -10,6 +10,7 @@
 #include "node/base/overloaded.h"
 #include "node/base/utf8.h"
 #include "node/base/wire.h"
+#include "node/job/sealed.h"
 
 #include <algorithm>
 #include <optional>
@@ -287,9 +288,10 @@ void Agent::tell_placement(const store::EntryChanged& changed) {
     placement::JobChanged job{.job = changed.key.substr(kJobPrefix.size()),
                               .gen = changed.winner.gen};
     if (!changed.winner.tombstone) {
-        auto spec = job::decode(changed.winner.body.view());
-        if (!spec || spec->name != job.job || !job::validate(*spec)) return;
-        job.spec = std::move(*spec);
+        auto opened = job::open(changed.winner.body.view(), facts_.level);
+        if (!opened || opened->spec.name != job.job || !job::validate(opened->spec)) return;
+        job.spec = std::move(opened->spec);
+        job.sealed_at = opened->sealed_at;
     }
     // Who makes a job of that name anew has to be permitted again.
     if (!job.spec && placement_.view().permits.find(job.job, self()) != nullptr) {

@@ -85,6 +85,9 @@ enum class Mutant : std::uint8_t {
     KeepGoneJobs,        // placement remembers deleted jobs for ever
     KeepEndedSlots,      // the ledger remembers the replicas of deleted jobs for ever
     ShareWithAnyJob,     // replicas of two jobs share a published port of one node
+    NeverSeal,           // a job is stored so that older nodes run it without its newer fields
+    NeverSealLate,       // a job stays without a seal when a node joins that is too old for it
+    WaitForOlder,        // the others leave a job to a coordinator that is too old for it
     // subnets
     OwnSubnetFirst,      // of two claims of a subnet every node prefers its own
     ForgetSubnetRank,    // a node that restarts claims its subnet as a newcomer would

@@ -37,11 +37,14 @@ bool is_lost(Instant now, const placement::View& view, const NodeId& node) {
     return peer != view.peers.end() && now - peer->second.since >= kTakenOverAfter;
 }
 
-// Of all that are there, this node is the one that everybody expects to do it.
-bool is_first(const placement::View& view, const std::string& key) {
+// Of all that are there and can keep the whole registration, this node is the one that everybody
+// expects to do it. Release 0.1.0 has no registrations.
+bool is_first(const placement::View& view, const Registration& what) {
+    const auto level = has_details(what) ? kReservationLevel : kOneNetworkLevel;
+    const std::string& key = what.id;
     const auto own = std::make_tuple(rendezvous_score(key, view.self), view.self);
     return std::none_of(view.peers.begin(), view.peers.end(), [&](const auto& peer) {
-        return present(peer.second.standing) &&
+        return present(peer.second.standing) && !view.is_below(peer.first, level) &&
                std::make_tuple(rendezvous_score(key, peer.first), peer.first) > own;
     });
 }
@@ -61,6 +64,19 @@ std::vector<Check> reduced_checks(const Registration& what) {
                one.drop_after_ms, one.headers, one.insecure};
     }
     return out;
+}
+
+// The lease of which a node of release 0.2.0 has made `last` by dropping fields; else `last`
+// itself.
+const Lease* original_of(const Lease& last, const std::vector<const Lease*>& leases) {
+    const Lease* out = nullptr;
+    for (const Lease* lease : leases) {
+        if (!lease->what.is_complete) continue;
+        if (out == nullptr || comes_before(*out, *lease)) out = lease;
+    }
+    const bool is_reduced =
+        out != nullptr && has_details(out->what) && is_reduced_copy(last.what, out->what);
+    return is_reduced ? out : &last;
 }
 
 }  // namespace
@@ -93,16 +109,18 @@ std::vector<Registration> orphans(Instant now, const placement::View& view,
     std::vector<Registration> out;
     if (SHOAL_MUTANT(LeaveOrphans)) return out;
     for (const auto& [key, leases] : by_subject(all)) {
-        const bool all_lost = std::all_of(leases.begin(), leases.end(), [&](const Lease* lease) {
-            return is_lost(now, view, lease->node);
-        });
         const auto* last =
             *std::max_element(leases.begin(), leases.end(),
                               [](const Lease* a, const Lease* b) { return comes_before(*a, *b); });
-        if (!all_lost || speaks_for_itself(last->what)) continue;
-        if (!is_first(view, last->what.id)) continue;
-        out.push_back(last->what);
-        ++out.back().moves;
+        const Lease* whole = original_of(*last, leases);
+        const bool all_lost = std::all_of(leases.begin(), leases.end(), [&](const Lease* lease) {
+            const bool is_reduced = whole != last && !lease->what.is_complete;
+            return is_reduced || is_lost(now, view, lease->node);
+        });
+        if (!all_lost || speaks_for_itself(whole->what) || !is_first(view, whole->what)) continue;
+        out.push_back(whole->what);
+        out.back().moves = last->what.moves + 1;
+        out.back().maintenance = last->what.maintenance;
     }
     return out;
 }

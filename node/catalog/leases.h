@@ -32,7 +32,8 @@ inline constexpr Duration kTakenOverAfter = std::chrono::seconds{10};
                                                 const std::vector<Lease>& all);
 
 // What this node has to go on with now. Services that have to speak for themselves are left out:
-// they speak to the node that is lost, and register again elsewhere.
+// they speak to the node that is lost, and register again elsewhere. A service that a node of
+// release 0.2.0 has taken over without some fields is taken from that node, with all fields.
 [[nodiscard]] std::vector<Registration> orphans(Instant now, const placement::View& view,
                                                 const std::vector<Lease>& all);
 

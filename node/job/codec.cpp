@@ -1,5 +1,8 @@
 #include "node/base/wire.h"
+#include "node/job/sealed.h"
 #include "node/job/spec.h"
+
+#include <utility>
 
 namespace shoal::job {
 
@@ -7,8 +10,25 @@ Bytes encode(const Spec& spec) {
     return wire::encode(spec);
 }
 
+Result<Opened> open(ByteView bytes, std::uint32_t level) {
+    auto stored = wire::decode<Spec>(bytes);
+    if (!stored) return fail(stored.error());
+    const auto sealed_at = seal_level(*stored);
+    if (sealed_at == 0 || sealed_at > level) return Opened{std::move(*stored)};
+    auto inner = wire::decode<Spec>(stored->container.files.front().content.view());
+    if (!inner || seal_level(*inner) != 0) return fail(Errc::Malformed, "a sealed job is damaged");
+    // An older node changes these when it scales, stops, starts or restarts the job.
+    inner->replicas = stored->replicas;
+    inner->container.labels = std::move(stored->container.labels);
+    inner->template_gen = stored->template_gen;
+    inner->template_hash = stored->template_hash;
+    return Opened{std::move(*inner), sealed_at};
+}
+
 Result<Spec> decode(ByteView bytes) {
-    return wire::decode<Spec>(bytes);
+    auto opened = open(bytes, kLevel);
+    if (!opened) return fail(opened.error());
+    return std::move(opened->spec);
 }
 
 }  // namespace shoal::job

@@ -42,6 +42,22 @@ class BesideARelease(FacesTest):
         self.send(old.eureka, "POST", "/apps/PAY", {"instance": instance}, 204)
         self.assertEqual(self.services(old).keys(), {("pay", "p1"), ("db", "db"), ("my service", "api/1")})
 
+    def test_an_upgraded_node_restores_what_the_released_one_has_dropped(self):
+        first, second, old = self.with_faces("first", "second", "old")
+        self.send(first.consul, "PUT", "/v1/agent/service/register", SERVICE)
+        until(lambda: self.services(old) and self.services(second), "all list it", old, second)
+
+        def holders():
+            return [one["node"] for service in old.api("GET", "/v1/services")[1]["services"]
+                    for one in service["instances"]]
+        second.kill()
+        first.kill()
+        until(lambda: holders() == ["old"], "the released node goes on with it", old)
+        second.start()
+        until(lambda: holders() == ["second"], "the upgraded node takes it", old, second)
+        found = self.send(second.consul, "GET", "/v1/agent/service/api/1")
+        self.assertEqual((found["Service"], found["Weights"]), (SERVICE["Name"], SERVICE["Weights"]))
+
 
 if __name__ == "__main__":
     main()

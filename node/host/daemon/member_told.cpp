@@ -3,6 +3,7 @@
 #include "node/host/daemon/link_views.h"
 #include "node/host/daemon/member.h"
 #include "node/host/daemon/network_views.h"
+#include "node/host/daemon/newer_job.h"
 #include "node/host/daemon/views.h"
 #include "placement/level.h"
 
@@ -35,6 +36,9 @@ std::vector<std::string> Member::warnings() const {
         out.push_back(std::move(clash));
     }
     for (auto& warning : network_warnings(sight())) {
+        out.push_back(std::move(warning));
+    }
+    for (auto& warning : upgrade_warnings(sight())) {
         out.push_back(std::move(warning));
     }
     const auto level = placement::common_level(agent().placement().view(), clock_.now());

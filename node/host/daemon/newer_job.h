@@ -7,6 +7,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace shoal::host {
 
@@ -14,7 +15,11 @@ namespace shoal::host {
 // level.
 [[nodiscard]] std::string version_of(const placement::NodeFacts& facts);
 
-// Refuses it and names the node to upgrade: that node would run the job as if nothing were said.
+// Refuses it and names the node to upgrade. A job that was accepted while that node was away can
+// still be changed.
 [[nodiscard]] std::optional<http::Response> refuse_newer(const Sight& sight, const job::Spec& spec);
+
+// One warning for each present node that is too old for some jobs.
+[[nodiscard]] std::vector<std::string> upgrade_warnings(const Sight& sight);
 
 }  // namespace shoal::host

@@ -7,6 +7,7 @@
 #include "node/host/daemon/network_views.h"
 #include "node/host/images/copier.h"
 #include "placement/implied.h"
+#include "placement/older_nodes.h"
 #include "placement/slots.h"
 #include "placement/waiting.h"
 
@@ -303,7 +304,8 @@ NodeId coordinator_of(const placement::View& view, const std::string& job) {
     };
     NodeId out = view.self;
     for (const auto& [node, peer] : view.peers) {
-        if (present(peer.standing) && score(node) > score(out)) out = node;
+        if (!present(peer.standing) || placement::is_too_old(view, node, job)) continue;
+        if (score(node) > score(out)) out = node;
     }
     return out;
 }

@@ -1,0 +1,64 @@
+// Which jobs are sealed, and which members are left out of them.
+#include "placement/older_nodes.h"
+
+#include "node/job/sealed.h"
+#include "placement/slots.h"
+#include "tests/placement/words.h"
+
+#include <gtest/gtest.h>
+
+namespace shoal::placement {
+namespace {
+
+struct OlderNodes : testing::Test {
+    OlderNodes() {
+        view.self = kSelf;
+        joins(kSelf, kLevel);
+        spec.naming.isolated = true;  // level 3
+    }
+
+    void joins(const NodeId& node, std::uint32_t level) {
+        auto facts = facts_of("node");
+        facts.level = level;
+        view.see(FactsSeen{node, facts});
+        if (node != kSelf) view.see(kMorning, {node, Standing::Alive, false});
+    }
+
+    bool is_sealed() { return job::seal_level(stored_form(view, spec).value()) != 0; }
+
+    View view;
+    job::Spec spec = job();
+};
+
+TEST_F(OlderNodes, AJobThatAReleaseKnowsIsSealedOnlyIfThatExcludesNobodyWhoCanRunIt) {
+    EXPECT_FALSE(is_sealed());
+    joins(kAnn, kFirstLevel);
+    EXPECT_TRUE(is_sealed());
+    view.see(kMorning, {kBob, Standing::Alive, false});
+    EXPECT_FALSE(is_sealed()) << "its level is not known yet";
+    joins(kBob, kOneNetworkLevel);
+    EXPECT_FALSE(is_sealed());
+    view.see(kMorning, {kBob, Standing::Left, false});
+    EXPECT_TRUE(is_sealed());
+    spec.naming.isolated = false;
+    EXPECT_FALSE(is_sealed());
+    spec.container.ports = {{.host_port = 80, .container_port = 80, .shared = true}};
+    EXPECT_TRUE(is_sealed());
+}
+
+TEST_F(OlderNodes, GetNoSlotAndKeepNoReplicaUntilTheyAreUpgraded) {
+    joins(kAnn, kFirstLevel);
+    joins(kBob, kOneNetworkLevel);
+    view.see(JobChanged{spec.name, 1, spec});
+    EXPECT_EQ(out_of_place_at(view, spec, kAnn, 0), kNeedsUpgrade);
+    EXPECT_EQ(out_of_place_at(view, spec, kBob, 0), "");
+    spec.global = true;
+    EXPECT_EQ(wanted_slots(view, spec).size(), 2U);
+    view.see(JobChanged{spec.name, 2, spec, job::kSealLevel});
+    EXPECT_EQ(wanted_slots(view, spec).size(), 1U);
+    joins(kAnn, kLevel);
+    EXPECT_EQ(wanted_slots(view, spec).size(), 2U);
+}
+
+}  // namespace
+}  // namespace shoal::placement

@@ -1,0 +1,19 @@
+// A library for LD_PRELOAD. Once the file that DAY_LATER_FILE names exists, the monotonic clock of
+// the process is 25 hours ahead.
+#include <cerrno>
+#include <cstdlib>
+#include <ctime>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+// NOLINTNEXTLINE(readability-inconsistent-declaration-parameter-name)
+extern "C" int clock_gettime(clockid_t clock, timespec* time) noexcept {
+    constexpr time_t kJump = time_t{25} * 3600;
+    const auto result = static_cast<int>(::syscall(SYS_clock_gettime, clock, time));
+    if (result != 0 || clock != CLOCK_MONOTONIC) return result;
+    const int error = errno;
+    const char* file = std::getenv("DAY_LATER_FILE");
+    if (file != nullptr && ::access(file, F_OK) == 0) time->tv_sec += kJump;
+    errno = error;
+    return 0;
+}

@@ -1,0 +1,127 @@
+"""A node of a release comes back, or joins, when the cluster has jobs with fields that it does not know."""
+import os
+import pathlib
+
+import releases
+from harness import AGENT, ProcessTest, main, until
+
+LEVEL_4 = {"memory_reservation": "16MiB"}
+LEVEL_3 = {"networks": ["back"], "isolated": True}
+
+
+class Returning:
+    VERSION = None
+    FIELDS = None  # what the release does not know
+
+    def setUp(self):
+        super().setUp()
+        self.new = self.node("new")
+        self.old = self.node("old", program=releases.unpack(self.VERSION, self.root))
+        self.day = pathlib.Path(self.root, "day")
+        self.new.inside = ["env", "LD_PRELOAD=" + os.environ["SHOAL_DAY_LATER"], f"DAY_LATER_FILE={self.day}"]
+
+    def coordinated_by_old(self, stem):
+        """A job's name for which the released node is first in the common order, by its own word."""
+        for number in range(64):
+            name = f"{stem}-{number}"
+            self.apply(self.old, name=name, image="example/web", replicas=0)
+            if self.old.api("GET", f"/v1/jobs/{name}/explain")[1]["coordinator"] == "old":
+                return name
+        self.fail("the released node coordinates none of 64 jobs")
+
+    def runs(self, name, nodes):
+        until(lambda: self.healthy_on(self.new, name) == nodes,
+              f"{name} runs on {nodes}: {self.job(self.new, name)}", self.new, self.old)
+
+    def is_sealed(self, name):
+        until(lambda: "a newer shoal" in str((self.job(self.old, name) or {}).get("constraints")),
+              f"the released node has the sealed {name}", self.new, self.old)
+
+    def replicas_on_old(self):
+        return next(node["replicas"] for node in self.new.api("GET", "/v1/nodes")[1] if node["name"] == "old")
+
+    def change_at_old(self, name, verb, body, replicas):
+        """The change takes effect, and the job keeps all else."""
+        def fields(job):
+            return {key: job[key] for key in (*self.FIELDS, "constraints", "environment", "entrypoint", "files")}
+        before = self.job(self.new, name)
+        self.assertEqual(self.old.api("POST", f"/v1/jobs/{name}/{verb}", body)[0], 200)
+        until(lambda: self.job(self.new, name)["generation"] > before["generation"], f"{verb} arrives", self.new)
+        self.assertEqual(fields(self.job(self.new, name)), fields(before))
+        self.assertEqual(before["constraints"], [])
+        self.runs(name, ["new"] * replicas)
+
+    def test_it_comes_back_after_a_day(self):
+        new, old = self.joined(self.new, self.old)
+        name = self.coordinated_by_old("web")
+        web = {"name": name, "image": "example/web", "environment": {"A": "b"}, "replicas": 2}
+        everywhere = {"name": "logs", "image": "example/web", "mode": "global"}
+        self.apply(new, **web)
+        self.apply(new, **everywhere)
+        self.runs(name, ["new", "old"])
+        self.runs("logs", ["new", "old"])
+        old.kill()
+        until(lambda: new.standings()["old"] not in ("alive", "suspect"), "it is away", new)
+        self.assertEqual(new.api("PUT", f"/v1/jobs/{name}", {**web, **self.FIELDS})[0], 409)
+
+        self.day.touch()
+        self.apply(new, **web, **self.FIELDS)
+        self.apply(new, **everywhere, **self.FIELDS)
+        self.runs(name, ["new", "new"])
+        old.start()
+        self.all_see((new, old), old, "alive")
+        self.is_sealed(name)
+        self.shows(new, ("status",), f"old runs shoal {self.VERSION} and gets no replicas of job logs and 1 more: "
+                                     "upgrade old")
+        self.runs("logs", ["new"])
+        until(lambda: not self.replicas_on_old(), f"it runs none of them: {self.replicas_on_old()}", new, old)
+
+        self.change_at_old(name, "scale", {"replicas": 3}, 3)
+        if self.VERSION != "0.1.0":
+            self.change_at_old(name, "stop", {}, 0)
+            self.change_at_old(name, "start", {}, 3)
+            self.change_at_old(name, "restart", {}, 3)
+        self.apply(new, **{**web, "replicas": 4}, **self.FIELDS)
+        self.runs(name, ["new"] * 4)
+        self.shows(new, ("explain", name), "needs an upgrade of shoal")
+        self.assertEqual(new.api("PUT", "/v1/jobs/other", {**web, "name": "other", **self.FIELDS})[0], 409)
+        self.apply(new, **{**everywhere, "name": "plain"})
+        self.runs("plain", ["new", "old"])
+
+        old.kill()
+        old.program = AGENT
+        old.start()
+        self.runs("logs", ["new", "old"])
+        self.assertEqual(self.job(old, name)["constraints"], [])
+        self.assertNotIn("upgrade old", new.cli("status").out)
+
+    def test_it_joins(self):
+        new, = self.joined(self.new)
+        self.apply(new, name="web", image="example/web", **self.FIELDS)
+        self.apply(new, name="logs", image="example/web", mode="global", **self.FIELDS)
+        ran = self.old.start().cli("join", new.address, "--token-file", "-", stdin=self.token_of(new).encode())
+        self.assertEqual(ran.code, 0, ran)
+        self.is_sealed("web")
+        self.is_sealed("logs")
+        self.change_at_old("web", "scale", {"replicas": 4}, 4)
+        self.runs("logs", ["new"])
+        until(lambda: not self.replicas_on_old(), f"it runs none of them: {self.replicas_on_old()}", new, self.old)
+
+
+class FirstRelease(Returning, ProcessTest):
+    VERSION = "0.1.0"
+    FIELDS = LEVEL_4
+
+
+class FirstReleaseAndFieldsOfTheSecond(Returning, ProcessTest):
+    VERSION = "0.1.0"
+    FIELDS = LEVEL_3
+
+
+class SecondRelease(Returning, ProcessTest):
+    VERSION = "0.2.0"
+    FIELDS = LEVEL_4
+
+
+if __name__ == "__main__":
+    main()
