@@ -101,6 +101,7 @@ const std::vector<Case>& cases() {
         {Mutant::KeepBuriedLogs, "KeepBuriedLogs", {"S25", "L2"}},
         {Mutant::KeepOldBodies, "KeepOldBodies", {"S33"}},
         {Mutant::KeepDeletedBodies, "KeepDeletedBodies", {"S33"}},
+        {Mutant::DeleteNeededFiles, "DeleteNeededFiles", {"S50"}},
         {Mutant::FillTheRegistry, "FillTheRegistry", {"S34"}, 1},
         {Mutant::BelieveGenerations, "BelieveGenerations", {"S35", "L3", "L6"}},
         {Mutant::ForgetRefusedRows, "ForgetRefusedRows", {"L5"}},

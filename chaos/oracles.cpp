@@ -252,6 +252,7 @@ void Oracles::effect(const Machine& m, const agent::EntryChanged& e) {
     if (last.gen != 0 && store::precedence(e.winner, last) < 0) {
         fail("S4", m.facts.name + " reads " + e.key + " in an older version than before");
     }
+    if (!last.body.empty()) check_file_kept(m, e);
     last = e.winner;
     process(m).changed.insert(e.key);
     // S39: who removes a job because it has ended runs no replica that nobody has seen end.

@@ -130,6 +130,11 @@ job::Spec Workload::some_job(std::uint64_t number, std::uint32_t replicas) {
     spec.container.image = "web";
     spec.container.need = {400, 512ULL << 20U};
     if (random_.below(4) == 0) spec.container.command = {std::to_string(random_.below(3))};
+    if (number == 3) {
+        const auto& command = spec.container.command;
+        const auto content = to_blob(command.empty() ? "default" : command.front());
+        spec.container.files.push_back({.target = "/config", .content = content});
+    }
     if (random_.below(2) == 0) spec.container.health = quick_check();
     if (number > 0 && random_.below(2) == 0) {
         spec.after.push_back({.job = name_of(random_.below(number)),
@@ -220,10 +225,15 @@ void Workload::submit(Host host, job::Spec spec) {
     if (spec.container.process.devices == kPermitted) permit(host, spec);
     const Machine& m = cluster_.machine(host);
     if (m.facts.routes) add_ports(spec);
+    // Small as it is, the file is stored like one that does not fit into its job.
+    auto& files = spec.container.files;
+    auto pieces =
+        files.empty() ? std::vector<job::FilePiece>{} : job::store_file(files.front(), m.signer);
     cluster_.feed(host, agent::ClientJob{.request = request,
                                          .spec = std::move(spec),
                                          .submission = submission(),
-                                         .wall = cluster_.wall(m)});
+                                         .wall = cluster_.wall(m),
+                                         .pieces = std::move(pieces)});
 }
 
 // The job may have the device on this host, and there alone.

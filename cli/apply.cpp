@@ -9,6 +9,7 @@
 #include "cli/wait.h"
 #include "cli/write.h"
 #include "node/api/encoding.h"
+#include "node/api/limits.h"
 
 #include <fmt/format.h>
 
@@ -31,7 +32,8 @@ struct JobFile {
 
 Outcome<JobFile> read_job(Context& context, const std::string& file) {
     const auto wanted = "apply " + (file == "-" ? "the job on standard input" : file);
-    const auto read = file == "-" ? read_all(context.world.in) : read_file(file);
+    const auto read = file == "-" ? read_all(context.world.in, api::kJobBodyMax)
+                                  : read_file(file, api::kJobBodyMax);
     if (!read) return failed({Exit::Failed, wanted, read.error().detail, {}});
     const auto text = api::plain_text(*read);
     const std::string name = file == "-" ? "standard input" : file;

@@ -6,6 +6,7 @@
 #include "cli/text.h"
 #include "node/compose/paths.h"
 #include "node/compose/render.h"
+#include "node/job/stored_files.h"
 
 #include <fmt/format.h>
 
@@ -166,7 +167,7 @@ Outcome<void> validate_jobs(const ComposeFile& file) {
             // Most folders of the host become volumes before a node sees the job.
             if (mount.kind == job::MountKind::Bind) mount.source = "/";
         }
-        const auto valid = job::validate(spec);
+        const auto valid = job::validate_submitted(spec);
         if (valid) continue;
         const auto& name = file.project.files.at(static_cast<std::size_t>(service.mark.file));
         lines.push_back(fmt::format("{}: services.{}: {}", compose::place(name, service.mark),

@@ -66,11 +66,14 @@ struct Write {
     // The write gives up a node. In a full registry deleted keys are remembered until every node
     // has heard of them, that one included, so this write must not wait for room.
     bool makes_room = false;
+    // If not 0, the version gets a higher generation than this, even if none that high is known
+    // here. It has no parent, so the value that it replaces is not kept.
+    std::uint64_t above_gen = 0;
 };
 
 auto fields(Is<Write> auto& v) {
     return std::tie(v.request, v.key, v.body, v.submission, v.wall, v.acks, v.only_if_absent,
-                    v.makes_room);
+                    v.makes_room, v.above_gen);
 }
 
 struct Receive {

@@ -50,13 +50,14 @@ void Store::on(Instant now, const Write& write, Effects& out) {
 std::optional<Version> Store::plan(const Write& write, Planned& planned, Effects& out) {
     auto& earlier = planned[write.key];
     const Version* winner = earlier.empty() ? find(write.key) : &earlier.back();
+    const auto next_gen = winner == nullptr ? first_generation(write.wall) : winner->gen + 1;
     const Version mine{
-        .gen = winner == nullptr ? first_generation(write.wall) : winner->gen + 1,
+        .gen = std::max(next_gen, write.above_gen + 1),
         .tombstone = !write.body,
         .wall = write.wall,
         .author = self_,
         .submission = write.submission,
-        .parent = winner == nullptr ? 0 : version_id(write.key, *winner),
+        .parent = winner == nullptr || write.above_gen != 0 ? 0 : version_id(write.key, *winner),
         .body = write.body.value_or(Blob{}),
         .settles = earlier.empty() ? map_.conflicting(write.key) : std::vector<VersionId>{}};
     const VersionId id = version_id(write.key, mine);

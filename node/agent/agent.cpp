@@ -33,7 +33,8 @@ Agent::Agent(Identity identity, const Config& config, Random random, const Signe
       boot_(identity.boot),
       membership_(identity.self, config.membership, random.fork(), identity.boot, signer, rows),
       store_(identity.self, config.store, random.fork(), signer, rows),
-      placement_(identity.self, config.placement, random.fork(), rows) {}
+      placement_(identity.self, config.placement, random.fork(), rows),
+      files_(config.files, store_, placement_) {}
 
 Agent::~Agent() = default;
 
@@ -132,18 +133,23 @@ void Agent::on(Instant now, const Receive& receive, Effects& /*out*/) {
                        errands_.push_back(
                            membership::Input{membership::Receive{receive.from, receive.source, m}});
                    },
-                   [&](const store::Message& m) {
-                       const auto* entry = std::get_if<store::Entry>(&m);
-                       const bool is_lie =
-                           entry != nullptr && is_made_up(entry->version, wall_at(now));
-                       if (is_lie && !SHOAL_MUTANT(BelieveGenerations)) return;
-                       errands_.push_back(store::Input{store::Receive{receive.from, m}});
-                   },
+                   [&](const store::Message& m) { receive_for_store(now, receive.from, m); },
                    [&](const placement::Message& m) {
                        errands_.push_back(placement::Input{placement::Receive{receive.from, m}});
                    },
                },
                receive.message);
+}
+
+void Agent::receive_for_store(Instant now, const NodeId& from, const store::Message& message) {
+    if (const auto* entry = std::get_if<store::Entry>(&message)) {
+        if (is_made_up(entry->version, wall_at(now)) && !SHOAL_MUTANT(BelieveGenerations)) return;
+        if (auto write = files_.overrule(*entry, wall_at(now))) {
+            errands_.push_back(store::Input{std::move(*write)});
+            return;
+        }
+    }
+    errands_.push_back(store::Input{store::Receive{from, message}});
 }
 
 void Agent::on(Instant /*now*/, const SeedsResolved& resolved, Effects& /*out*/) {
@@ -227,6 +233,10 @@ void Agent::on(Instant /*now*/, const ClientWrite& write, Effects& out) {
 // as it was (scale, policies) restarts nothing, unless it says that its template is later than that
 // which is known.
 void Agent::on(Instant now, const ClientJob& job, Effects& out) {
+    if (!job.pieces.empty()) {
+        errands_.push_back(store::Input{files_.submit(job)});
+        return;
+    }
     const std::string key = job::key_of(job.spec.name);
     if (const auto valid = job::validate(job.spec); !valid) {
         out.push_back(WriteDone{.request = job.request,
@@ -306,6 +316,9 @@ void Agent::on(Instant now, const Tick& tick, Effects& out) {
     if (now - graves_looked_for_ >= kGravesEvery) {
         bury_the_long_dead(now);
         forget_the_gone();
+    }
+    for (auto& deletion : files_.collect(now, wall_)) {
+        errands_.push_back(store::Input{std::move(deletion)});
     }
     run_errands(now, out);
     // A step of leaving may be done as soon as it begins: a node alone has nothing to hand over.

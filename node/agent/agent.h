@@ -11,6 +11,7 @@
 
 #include "membership/membership.h"
 #include "node/agent/facts.h"
+#include "node/agent/file_keeper.h"
 #include "node/agent/grave.h"
 #include "node/agent/types.h"
 #include "node/base/random.h"
@@ -29,6 +30,7 @@ struct Config {
     membership::Config membership{};
     store::Config store{.history_of = std::string{kKvPrefix}};
     placement::Config placement{};
+    FileKeeperConfig files{};
 };
 
 class Agent {
@@ -88,6 +90,8 @@ private:
     void carry(Instant now, const membership::Effect& effect, Effects& out);
     void carry(Instant now, const store::Effect& effect, Effects& out);
     void carry(Instant now, const placement::Effect& effect, Effects& out);
+    void follow_write(Instant now, const WriteDone& done, Effects& out);
+    void receive_for_store(Instant now, const NodeId& from, const store::Message& message);
     void bury(const Grave& grave, const Blob& epitaph);
     void bury_the_long_dead(Instant now);
     void forget_the_gone();
@@ -125,6 +129,7 @@ private:
     membership::Membership membership_;
     store::Store store_;
     placement::Placement placement_;
+    FileKeeper files_;
     std::deque<Errand> errands_;
 };
 

@@ -129,6 +129,7 @@ void Agent::carry(Instant now, const store::Effect& effect, Effects& out) {
                        tell_placement(e);
                        out.push_back(e);
                    },
+                   [&](const store::WriteDone& e) { follow_write(now, e, out); },
                    [&](const store::SyncedWith& e) {
                        errands_.push_back(placement::Input{placement::SyncedWith{e.peer}});
                        ask_for_strangers(now);
@@ -140,6 +141,22 @@ void Agent::carry(Instant now, const store::Effect& effect, Effects& out) {
                    [&](const auto& e) { out.push_back(e); },
                },
                effect);
+}
+
+// A job with stored files takes several writes, and the driver hears of the last one.
+void Agent::follow_write(Instant now, const WriteDone& done, Effects& out) {
+    auto next = files_.written(done);
+    if (const auto* job = std::get_if<ClientJob>(&next)) {
+        Effects refusal;
+        on(now, *job, refusal);
+        if (refusal.empty()) return;
+        next = files_.written(std::get<WriteDone>(refusal.front()));
+    }
+    if (auto* piece = std::get_if<store::Write>(&next)) {
+        errands_.push_back(store::Input{std::move(*piece)});
+    } else {
+        out.push_back(std::get<WriteDone>(std::move(next)));
+    }
 }
 
 void Agent::carry(Instant now, const placement::Effect& effect, Effects& out) {

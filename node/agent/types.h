@@ -8,6 +8,7 @@
 #include "node/base/id.h"
 #include "node/base/journal.h"
 #include "node/base/time.h"
+#include "node/job/stored_files.h"
 #include "placement/types.h"
 #include "store/types.h"
 
@@ -159,10 +160,11 @@ struct ClientJob {
     WallTime wall{};
     std::uint32_t acks = 0;
     bool only_if_absent = false;
+    std::vector<job::FilePiece> pieces{};  // of its stored files; they are written before the job
 };
 
 auto fields(Is<ClientJob> auto& v) {
-    return std::tie(v.request, v.spec, v.submission, v.wall, v.acks, v.only_if_absent);
+    return std::tie(v.request, v.spec, v.submission, v.wall, v.acks, v.only_if_absent, v.pieces);
 }
 
 inline constexpr Duration kLeaveDeadlineMax = std::chrono::hours{24};

@@ -5,6 +5,7 @@
 #include "node/api/values.h"
 #include "node/base/no_words.h"
 #include "node/job/members.h"
+#include "node/job/stored_files.h"
 #include "node/job/text.h"
 #include "node/job/words.h"
 
@@ -357,7 +358,7 @@ Result<job::Spec> parse_job(const json& job) {
     for (const char* member : {"name", "image"}) {
         if (!job.contains(member)) return fail(Errc::Malformed, std::string{member} + ": missing");
     }
-    if (const auto good = validate(spec); !good) return fail(good.error());
+    if (const auto good = job::validate_submitted(spec); !good) return fail(good.error());
     return spec;
 }
 

@@ -5,7 +5,10 @@
 
 namespace shoal::api {
 
-inline constexpr std::size_t kJobTextMax = std::size_t{64} * 1024;  // with its configs and secrets
-inline constexpr std::size_t kJobItemsMax = 1024;                   // variables, or labels
+inline constexpr std::size_t kJobTextMax = std::size_t{64} * 1024;
+inline constexpr std::size_t kJobItemsMax = 1024;  // variables, or labels
+
+// The body of a request that submits a job: 8 MiB of files in base64, and the rest.
+inline constexpr std::size_t kJobBodyMax = std::size_t{12} << 20U;
 
 }  // namespace shoal::api

@@ -44,6 +44,7 @@ enum class Mutant : std::uint8_t {
     KeepDeletedBodies,      // what a deleted key was stays on disk
     FillTheRegistry,        // clients may write more than there is room for
     BelieveGenerations,     // a version is taken that nothing can follow
+    DeleteNeededFiles,      // a node accepts the deletion of a stored file that its jobs need
     // placement
     StartBeforeSync,     // a container starts before its ledger entry is durable
     OverCommit,          // an award is accepted without looking at the capacity

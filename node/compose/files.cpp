@@ -13,6 +13,9 @@ namespace {
 using job::File;
 
 constexpr std::uint64_t kIdMax = std::numeric_limits<std::uint32_t>::max();
+constexpr const char* kFileSizeAdvice =
+    "; at most 1 MiB (1048576 bytes) can be handed to a service, so mount a larger file under "
+    "'volumes', as ./FILE:/TARGET:ro";
 
 // The files of one group, "configs" or "secrets".
 class Group {
@@ -82,12 +85,10 @@ private:
         if (source == nullptr) return std::nullopt;  // Told by whoever looks at references.
         auto content = content_of(*source, name);
         if (!content) return std::nullopt;
-        if (content->size() > kFileBytesMax) {
-            problems_.add(named.mark,
-                          std::string{word()} + ": " + shown(name) + " is " +
-                              std::to_string(content->size()) +
-                              " bytes; at most 64 KiB can be handed to a service, "
-                              "so mount a larger file under 'volumes', as ./FILE:/TARGET:ro");
+        if (content->size() > job::kFileBytesMax) {
+            problems_.add(named.mark, std::string{word()} + ": " + shown(name) + " is " +
+                                          std::to_string(content->size()) + " bytes" +
+                                          kFileSizeAdvice);
             return std::nullopt;
         }
         file.content = to_blob(*content);
@@ -102,7 +103,8 @@ private:
             if (!text) return std::nullopt;
             auto content = read_(*text);
             if (content) return std::move(*content);
-            problems_.add(path->mark, where + ": " + content.error().detail);
+            const char* advice = content.error().code == Errc::TooLarge ? kFileSizeAdvice : "";
+            problems_.add(path->mark, where + ": " + content.error().detail + advice);
             return std::nullopt;
         }
         if (const auto* variable = source.find("environment")) {

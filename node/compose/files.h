@@ -6,15 +6,11 @@
 #include "node/compose/reading.h"
 #include "node/job/files.h"
 
-#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <vector>
 
 namespace shoal::compose {
-
-// The most that all files of one job may have together, because they travel within the job.
-inline constexpr std::size_t kFileBytesMax = 64U << 10U;
 
 // Whether a mode is a decimal number, as JSON writes it: 288 is 0440. A number that would set
 // unusual special bits, such as 644 or 1777, was meant to be octal.

@@ -1,6 +1,6 @@
 #include "node/compose/handing_over.h"
 
-#include "node/compose/files.h"
+#include "node/api/limits.h"
 
 #include <utility>
 
@@ -22,7 +22,7 @@ bool HandingOver::has_room(const std::vector<job::File>& files) const {
     for (const auto& file : files) {
         bytes += file.content.size();
     }
-    return bytes <= kFileBytesMax && count_ + files.size() <= job::kFilesMax;
+    return bytes <= api::kJobTextMax && count_ + files.size() <= job::kFilesMax;
 }
 
 std::optional<HandingOver::Handed> HandingOver::take(const job::Mount& mount) {

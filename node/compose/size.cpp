@@ -24,7 +24,8 @@ std::size_t size_of(const std::vector<std::string>& words) {
     return out;
 }
 
-// The parts of a job that can be long, with their sizes.
+// The parts of a job that can be long, with their sizes. The content of files is stored outside a
+// job that it does not fit into.
 std::vector<Part> parts_of(const job::Template& container) {
     std::vector<Part> out = {{"entrypoint", size_of(container.entrypoint)},
                              {"command", size_of(container.command)}};
@@ -35,7 +36,7 @@ std::vector<Part> parts_of(const job::Template& container) {
         out.push_back({"label " + shown(name), name.size() + value.size()});
     }
     for (const auto& file : container.files) {
-        out.push_back({"file " + shown(file.target), file.target.size() + file.content.size()});
+        out.push_back({"file " + shown(file.target), file.target.size()});
     }
     return out;
 }
@@ -53,6 +54,9 @@ void check_size(const Service& service, Problems& problems) {
     if (count > api::kJobItemsMax) {
         problems.add(service.mark, who + std::to_string(count) + " variables or labels; at most " +
                                        std::to_string(api::kJobItemsMax) + " fit into a job");
+    }
+    if (const auto fault = job::size_fault_of(container.files); !fault.empty()) {
+        problems.add(service.mark, who + fault);
     }
     const auto parts = parts_of(container);
     std::size_t total = 0;

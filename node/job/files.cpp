@@ -17,7 +17,22 @@ std::string fault_of(const std::vector<File>& files) {
         if (file.mode > 0777) return where + "a mode is 0 to 0777, octal";
         if (!targets.insert(file.target).second) return where + "is there twice";
     }
-    return {};
+    return size_fault_of(files);
+}
+
+std::string size_fault_of(const std::vector<File>& files) {
+    std::size_t total = 0;
+    for (const File& file : files) {
+        total += file.size();
+        if (file.size() <= kFileBytesMax) continue;
+        auto out = "files: '" + file.target.substr(0, 64);
+        out += "' has " + std::to_string(file.size());
+        return out + " bytes, over the limit of 1 MiB (1048576); put it into the image or a volume";
+    }
+    if (total <= kAllFileBytesMax) return {};
+    return "files: " + std::to_string(total) +
+           " bytes together, over the limit of 8 MiB for one job; put some into the image or a "
+           "volume";
 }
 
 std::size_t text_size(const std::vector<File>& files) {

@@ -180,7 +180,7 @@ void each_member(Is<Spec> auto& spec, auto&& see) {
     see(Member{"process", "how the program runs, see below"}, form::Sparse{}, container.process);
     see(Member{"spread", "node.zone, node.name or node.labels.KEY: replicas differ in it where they can", "--spread", "ATTRIBUTE"}, kPlain, spec.spread);
     see(Member{"mounts", "a volume, which outlives the container, or a folder of the node", "-v,--volume", "[SOURCE:]TARGET[:ro]"}, kPlain, container.mounts);
-    see(Member{"files", "small files handed over: configs and secrets"}, kPlain, container.files);
+    see(Member{"files", "files handed over: configs and secrets"}, kPlain, container.files);
     see(Member{"on_volume_node_loss", "while the node with its volume is away: wait, or recreate an empty one", "--on-volume-node-loss", "POLICY"}, form::words<OnVolumeLoss>({{"wait", OnVolumeLoss::Wait}, {"recreate", OnVolumeLoss::Recreate}}), spec.on_volume_loss);
     see(Member{"health", "how one knows that a replica is well; else as the image says"}, form::Sparse{}, container.health);
     see(Member{"after", "jobs that must have come so far before it is first placed"}, kPlain, spec.after);

@@ -2,6 +2,7 @@
 
 #include "node/base/trace.h"
 #include "node/job/members.h"
+#include "node/job/stored_files.h"
 
 namespace shoal::job {
 namespace {
@@ -40,6 +41,8 @@ std::vector<std::string> members_above(std::uint32_t level, const Spec& spec) {
     static const std::vector<Said> usual = members_of(Spec{});
     const auto said = members_of(spec);
     std::vector<std::string> out;
+    if (level < kReservationLevel && needs_stored_files(spec))
+        out.emplace_back("files over 64 KiB");
     for (std::size_t i = 0; i < said.size(); ++i) {
         if (said[i].level > level && said[i].value != usual[i].value) out.push_back(said[i].name);
     }

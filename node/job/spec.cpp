@@ -146,8 +146,7 @@ Result<void> validate(const Spec& spec) {
         return fail(Errc::Malformed, std::move(fault));
     }
     if (text_of(spec) > kSpecTextMax) {
-        return fail(Errc::TooLarge,
-                    "more than 64 KiB of text in one job, its configs and secrets included");
+        return fail(Errc::TooLarge, "more than 64 KiB of text in one job");
     }
     if (container.need.cpu_milli > kNeedMax.cpu_milli ||
         container.need.memory_bytes > kNeedMax.memory_bytes) {
@@ -174,6 +173,10 @@ std::uint64_t template_hash(const Template& container) {
     TraceHash hash;
     hash.add(shape);
     return hash.value();
+}
+
+std::size_t text_size(const Spec& spec) {
+    return text_of(spec);
 }
 
 std::string key_of(const std::string& name) {

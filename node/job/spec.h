@@ -195,6 +195,9 @@ inline constexpr Resources kNeedMax{10'000'000,
 
 [[nodiscard]] std::uint64_t template_hash(const Template& container);
 
+// What counts towards kSpecTextMax.
+[[nodiscard]] std::size_t text_size(const Spec& spec);
+
 [[nodiscard]] Bytes encode(const Spec& spec);
 [[nodiscard]] Result<Spec> decode(ByteView bytes);
 

@@ -332,13 +332,28 @@ TEST(HandedFiles, SayWhatIsWrongWithOne) {
     EXPECT_THAT(complaint("{file: ./a}"), HasSubstr("configs.a: not there"));
     EXPECT_THAT(complaint("{environment: A}"), HasSubstr("configs.a: variable 'A' is not set"));
     EXPECT_THAT(complaint("{}"), HasSubstr("expected 'file', 'environment' or 'content'"));
-    EXPECT_THAT(complaint("{file: ./a}", {{"./a", std::string(65 << 10U, 'x')}}),
-                HasSubstr("at most 64 KiB can be handed to a service, so mount a larger file"));
+    EXPECT_THAT(complaint("{file: ./a}", {{"./a", std::string((1U << 20U) + 1, 'x')}}),
+                HasSubstr("'a' is 1048577 bytes; at most 1 MiB (1048576 bytes) can be handed to a "
+                          "service, so mount a larger file"));
     EXPECT_THAT(
         complaints(with("    configs: [{source: a, mode: 999}]\n", "configs: {a: {content: x}}\n")),
         HasSubstr("octal digits, as 0444"));
     EXPECT_THAT(complaints(with("    secrets: [a]\n", "")),
                 HasSubstr("'a' is not among the secrets"));
+}
+
+TEST(HandedFiles, MayHaveOneMebibyteEachAndEightTogether) {
+    const auto complaint = [](int count) {
+        std::string configs = "    configs:\n";
+        for (int i = 0; i < count; ++i) {
+            configs += "      - {source: a, target: /" + std::to_string(i);
+            configs += "}\n";
+        }
+        return complaints(with(configs, "configs: {a: {file: ./a}}\n"),
+                          {{"./a", std::string(1U << 20U, 'x')}});
+    };
+    EXPECT_EQ(complaint(8), "none");
+    EXPECT_THAT(complaint(9), HasSubstr("9437184 bytes together, over the limit of 8 MiB"));
 }
 
 TEST(HandedFiles, AreNamedByADigestInTheJob) {

@@ -24,6 +24,8 @@ MessageLimits small() {
     MessageLimits out{};
     out.head = {400, 200, 8};
     out.body_max = 50;
+    out.large_prefix = "/large/";
+    out.large_body_max = 60;
     return out;
 }
 
@@ -350,6 +352,17 @@ TEST(Encode, LetsNoHeaderBreakTheFraming) {
     EXPECT_EQ(text,
               "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: 1\r\n"
               "X-Fine: yes\r\nConnection: close\r\n\r\nx");
+}
+
+TEST(RequestParser, OnlyAPutBelowThePrefixMayHaveALargeBody) {
+    const auto is_refused = [](const std::string& line, std::size_t size) {
+        const auto head = line + " HTTP/1.1\r\nHost: a\r\nContent-Length: " + std::to_string(size);
+        return read(head + "\r\n\r\n" + std::string(size, 'x')).refusal.has_value();
+    };
+    EXPECT_FALSE(is_refused("PUT /large/a", 60));
+    EXPECT_TRUE(is_refused("PUT /large/a", 61));
+    EXPECT_TRUE(is_refused("POST /large/a", 51));
+    EXPECT_TRUE(is_refused("PUT /other/a", 51));
 }
 
 }  // namespace

@@ -112,8 +112,7 @@ Result<void> make_memory(const std::string& folder) {
 
     if (::statfs(folder.c_str(), &facts) != 0) return fail(io_error("looking at", folder));
     if (facts.f_type == TMPFS_MAGIC) return {};
-    if (::mount("shoal", folder.c_str(), "tmpfs", MS_NOSUID | MS_NODEV, "mode=0700,size=64m") !=
-        0) {
+    if (::mount("shoal", folder.c_str(), "tmpfs", MS_NOSUID | MS_NODEV, "mode=0700,size=1g") != 0) {
         return fail(io_error("mounting memory on", folder));
     }
     return {};

@@ -1,4 +1,5 @@
 // `shoal agent`: the process around a node. Signals, logging, the API's doors, and the loop.
+#include "node/api/limits.h"
 #include "node/base/version.h"
 #include "node/host/contain.h"
 #include "node/host/daemon/daemon.h"
@@ -59,9 +60,10 @@ public:
         directory_ = std::make_unique<Directory>(*node_);
         leases_ = std::make_unique<Leases>(loop_, *node_);
         routes_ = std::make_unique<Routes>(loop_, *node_, *directory_, *leases_);
+        const http::HttpLimits limits{
+            .message = {.large_prefix = "/v1/jobs/", .large_body_max = api::kJobBodyMax}};
         server_ = std::make_unique<http::HttpServer>(
-            loop_, http::HttpLimits{},
-            [this](const http::Request& request, const Respond& respond) {
+            loop_, limits, [this](const http::Request& request, const Respond& respond) {
                 const auto which = request.method + " " + request.path;
                 const Turn turn{"a request", which};
                 routes_->handle(request, respond);

@@ -1,5 +1,6 @@
 #include "node/host/daemon/containers.h"
 
+#include "node/agent/file_content.h"
 #include "node/catalog/variables.h"
 
 #include <asio/post.hpp>
@@ -112,10 +113,24 @@ void Containers::start(const agent::StartContainer& what) {
     whole.container.environment.insert(world_.environment.begin(), world_.environment.end());
     whole.container.environment.merge(
         catalog::variables_for(agent_->placement().view(), what.id.slot.job));
+    const auto loaded = agent::load_files(whole.container.files, agent_->store(), *world_.signer);
+    if (!loaded) {
+        awaiting_files_.insert_or_assign(what.id, what);
+        return world_.feed(agent::RuntimeReported{{.id = what.id,
+                                                   .state = placement::ContainerState::Pulling,
+                                                   .detail = loaded.error().detail}});
+    }
     runtime_->start(whole);
 }
 
+void Containers::files_changed() {
+    for (const auto& [id, what] : std::exchange(awaiting_files_, {})) {
+        if (agent_->placement().ledger().find(id) != nullptr) start(what);
+    }
+}
+
 void Containers::stop(const agent::StopContainer& what) {
+    awaiting_files_.erase(what.id);
     if (services_) return services_->part(what, [this, what] { runtime_->stop(what); });
     if (runtime_) return runtime_->stop(what);
     if (!missing_.empty()) return unstopped_.push_back(what);

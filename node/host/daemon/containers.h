@@ -29,6 +29,7 @@ public:
         std::function<void(const std::string&)> troubled{};
         // The runtime is there, and has not been asked for anything.
         std::function<void()> ready{};
+        const Signer* signer = nullptr;  // verifies stored files
         std::shared_ptr<Disks> disks{};
         std::map<std::string, std::string> environment{};  // of containers that do not set it
     };
@@ -51,6 +52,9 @@ public:
     // `key` is that of the fact that has changed, if one has.
     void services_changed(const std::string& key = {});
 
+    // A piece of a stored file has changed: containers that waited for it may start.
+    void files_changed();
+
     // Null: there is none, or not yet.
     [[nodiscard]] Runtime* runtime() const { return runtime_.get(); }
 
@@ -68,6 +72,7 @@ private:
     std::unique_ptr<Runtime> runtime_;
     std::string missing_;                          // why there is none yet
     std::vector<agent::StopContainer> unstopped_;  // until there is one
+    std::map<placement::ContainerId, agent::StartContainer> awaiting_files_;
     Alarm again_;
     std::optional<NetworkNews> network_;
     Alarm publishing_;

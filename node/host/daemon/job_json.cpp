@@ -1,5 +1,6 @@
 #include "node/host/daemon/job_json.h"
 
+#include "node/agent/file_content.h"
 #include "node/api/content.h"
 #include "node/api/job_json.h"
 #include "node/api/limits.h"
@@ -21,14 +22,24 @@ void tell_mark(const job::File& file, nlohmann::ordered_json& out) {
     static const std::uint64_t salt = random_u64();
     const auto view = file.content.view();
     const std::string_view bytes{reinterpret_cast<const char*>(view.data()), view.size()};
-    out["size"] = view.size();
-    out["digest"] = file.secret ? api::salted_digest_of(bytes, salt) : api::digest_of(bytes);
+    out["size"] = file.size();
+    out["digest"] = view.size() != file.size() ? std::string{}  // Its content is not here.
+                    : file.secret              ? api::salted_digest_of(bytes, salt)
+                                               : api::digest_of(bytes);
 }
 
 }  // namespace
 
 json to_json(const job::Spec& spec) {
     return api::to_json(spec, tell_mark);
+}
+
+json to_json(job::Spec spec, const store::Store& store) {
+    for (job::File& file : spec.container.files) {
+        if (!file.is_stored()) continue;
+        file.content = agent::stored_content(file.stored, store).value_or(Blob{});
+    }
+    return to_json(spec);
 }
 
 json to_json(const job::Resources& resources) {

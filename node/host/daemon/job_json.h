@@ -3,12 +3,16 @@
 #pragma once
 
 #include "node/job/spec.h"
+#include "store/store.h"
 
 #include <nlohmann/json.hpp>
 
 namespace shoal::host {
 
 [[nodiscard]] nlohmann::json to_json(const job::Spec& spec);
+
+// With the digests of its stored files, as far as their content has arrived.
+[[nodiscard]] nlohmann::json to_json(job::Spec spec, const store::Store& store);
 
 [[nodiscard]] nlohmann::json to_json(const job::Resources& resources);
 

@@ -69,6 +69,8 @@ void permit(Member& member, const job::Spec& spec) {
 // has the image, and who submits the job can still be told what it would lose.
 void submit_pinned(Member& member, agent::ClientJob job, bool trusted, const Respond& respond) {
     auto& spec = job.spec;
+    // From here on the job is compared with the stored one, so it must have the same form.
+    job.pieces = job::store_files(spec, member.sight().signer);
     const auto image = images::told_of(member.agent(), api::digest_in(spec.container.image));
     if (image) job::imply_ports(spec, image->exposed);
     const auto& view = member.agent().placement().view();
@@ -77,6 +79,11 @@ void submit_pinned(Member& member, agent::ClientJob job, bool trusted, const Res
                             .folders = images::folders_to_keep(image, before, spec.container),
                             .submission = job.submission});
     placement::share_ports(spec, before, placement::can_share_ports(view, member.sight().now));
+    // The digest of its image or an implied volume may have made the job too large.
+    if (job.pieces.empty()) job.pieces = job::store_files(spec, member.sight().signer);
+    if (auto refused = job.pieces.empty() ? std::nullopt : refuse_newer(member.sight(), spec)) {
+        return respond(std::move(*refused));
+    }
     auto lost = json::array();
     if (image) lost = images::unkept(image->volumes, spec.container);
     const auto done = [&member, respond, lost, trusted, spec,

@@ -100,6 +100,7 @@ Containers::World Member::containers_world() {
     Containers::World out{.feed = [this](agent::Input input) { machine_->feed(std::move(input)); },
                           .troubled = [this](const std::string& why) { runtime_troubled(why); },
                           .ready = [this] { begin_images(); },
+                          .signer = &signer_,
                           .disks = birth_.disks,
                           .environment = birth_.environment};
     if (!birth_.make_runtime) return out;

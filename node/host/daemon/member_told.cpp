@@ -114,6 +114,8 @@ void Member::carry(const agent::FactChanged& effect) {
 }
 
 void Member::carry(const agent::EntryChanged& effect) {
+    // The key of a piece holds the digest of a file, which may be a secret, so no watcher sees it.
+    if (effect.key.starts_with(job::kPiecePrefix)) return containers_->files_changed();
     if (job::is_key(effect.key)) containers_->services_changed();
     events_.changed(effect.key);
     if (!effect.conflict) return;

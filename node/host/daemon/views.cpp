@@ -286,7 +286,7 @@ json view_slots(const agent::Agent& agent) {
 std::optional<json> view_job(const agent::Agent& agent, const std::string& name) {
     const auto* spec = agent.placement().view().spec(name);
     if (spec == nullptr) return std::nullopt;
-    json out = to_json(*spec);
+    json out = to_json(*spec, agent.store());
     out["generation"] = agent.placement().view().jobs.at(name).gen;
     out["conflict"] = in_conflict(agent, job::key_of(name));
     out["losing"] = losing(agent, job::key_of(name));

@@ -22,6 +22,9 @@ struct MessageLimits {
     std::size_t body_max = 1U << 20U;
     // Of a face (node/host/faces): takes a word of the query more than once, and any kind of body.
     bool lenient = false;
+    // A PUT whose target begins with `large_prefix` may have a body of `large_body_max` instead.
+    std::string_view large_prefix{};
+    std::size_t large_body_max = 0;
 };
 
 enum class MessageKind : std::uint8_t { Request, Answer, AnswerWithoutBody };
@@ -97,6 +100,7 @@ private:
     [[nodiscard]] Parsed read_body();
     std::size_t execute(std::string_view bytes);
     void close_header();
+    [[nodiscard]] std::size_t body_max() const;
     void refuse_body();
     void judge(HeadScanner::Verdict verdict);
     void restart();

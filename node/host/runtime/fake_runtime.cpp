@@ -1,6 +1,7 @@
 #include "node/host/runtime/fake_runtime.h"
 
 #include "node/host/logs/layout.h"
+#include "node/host/oci/image.h"
 #include "node/host/volumes/directories.h"
 
 #include <asio/post.hpp>
@@ -115,6 +116,12 @@ void FakeRuntime::start(const placement::StartContainer& request) {
         const auto name = slot.job + "." + std::to_string(slot.index);
         print(places_.logs, request.id, "stdout", name + " says hello\n" + name + " is up\n");
         print(places_.logs, request.id, "stderr", name + " has something to complain about\n");
+    }
+    if (image == "fake/files") {
+        for (const auto& file : request.container.files) {
+            const auto digest = oci::sha256(to_text(file.content.view()));
+            print(places_.logs, request.id, "stdout", file.target + " " + digest + "\n");
+        }
     }
     if (const auto written = write_to_volumes(request); !written) {
         say({.id = request.id,

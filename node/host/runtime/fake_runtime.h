@@ -6,6 +6,7 @@
 // started, "fake/stubborn" takes its whole grace to stop. "fake/talk" says a few lines when it
 // starts and one when it stops; what exits at once says why. "fake/checked:FILE" has a check of its
 // own. Checks are played, not run: `true`, `false`, `sleep` (never ends) and `test -e FILE`.
+// "fake/files" prints the SHA-256 of each file that it is given.
 #pragma once
 
 #include "node/host/runtime/runtime.h"

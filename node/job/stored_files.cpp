@@ -1,0 +1,88 @@
+#include "node/job/stored_files.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+namespace shoal::job {
+namespace {
+
+std::string hex_of(const Digest& digest) {
+    constexpr std::string_view kHexDigits = "0123456789abcdef";
+    std::string out;
+    for (const unsigned byte : digest.bytes) {
+        out += kHexDigits[byte >> 4U];
+        out += kHexDigits[byte & 15U];
+    }
+    return out;
+}
+
+}  // namespace
+
+std::vector<std::string> piece_keys(const StoredContent& content) {
+    const auto prefix = std::string{kPiecePrefix} + hex_of(content.digest) + "/";
+    // The size may come from another node.
+    const auto size = std::min<std::size_t>(content.size, kFileBytesMax);
+    std::vector<std::string> out;
+    while (out.size() * kPieceBytes < size) {
+        out.push_back(prefix + std::to_string(out.size()));
+    }
+    return out;
+}
+
+std::vector<std::string> piece_keys(const Spec& spec) {
+    std::vector<std::string> out;
+    for (const File& file : spec.container.files) {
+        if (!file.is_stored()) continue;
+        const auto keys = piece_keys(file.stored);
+        out.insert(out.end(), keys.begin(), keys.end());
+    }
+    return out;
+}
+
+bool needs_stored_files(const Spec& spec) {
+    const bool is_too_large = text_size(spec) > kSpecTextMax;
+    const auto& files = spec.container.files;
+    return std::any_of(files.begin(), files.end(), [&](const File& file) {
+        return file.is_stored() || (is_too_large && !file.content.empty());
+    });
+}
+
+Result<void> validate_submitted(const Spec& spec) {
+    if (auto fault = size_fault_of(spec.container.files); !fault.empty()) {
+        return fail(Errc::TooLarge, std::move(fault));
+    }
+    Spec without_content = spec;
+    for (File& file : without_content.container.files) {
+        file.content = {};
+    }
+    return validate(without_content);
+}
+
+std::vector<FilePiece> store_file(File& file, const Signer& signer) {
+    if (file.content.empty()) return {};
+    const Blob content = std::exchange(file.content, {});
+    file.stored = {signer.digest(content.view()), static_cast<std::uint32_t>(content.size())};
+    std::vector<FilePiece> out;
+    auto left = content.view();
+    for (auto& key : piece_keys(file.stored)) {
+        const auto piece = left.first(std::min(left.size(), kPieceBytes));
+        out.push_back({std::move(key), Blob{Bytes{piece.begin(), piece.end()}}});
+        left = left.subspan(piece.size());
+    }
+    return out;
+}
+
+std::vector<FilePiece> store_files(Spec& spec, const Signer& signer) {
+    std::vector<FilePiece> out;
+    if (text_size(spec) <= kSpecTextMax) return out;
+    std::set<std::string> keys;
+    for (File& file : spec.container.files) {
+        for (auto& piece : store_file(file, signer)) {
+            if (keys.insert(piece.key).second) out.push_back(std::move(piece));
+        }
+    }
+    return out;
+}
+
+}  // namespace shoal::job
