@@ -100,6 +100,7 @@ Containers::World Member::containers_world() {
     Containers::World out{.feed = [this](agent::Input input) { machine_->feed(std::move(input)); },
                           .troubled = [this](const std::string& why) { runtime_troubled(why); },
                           .ready = [this] { begin_images(); },
+                          .signer = &signer_,
                           .disks = birth_.disks,
                           .environment = birth_.environment,
                           .node_name = birth_.facts.name};
