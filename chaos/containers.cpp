@@ -39,6 +39,10 @@ void Oracles::effect(const Machine& m, const agent::StartContainer& e) {
     if (const auto rival = rival_for_ports(m, e.id, e.container)) {
         fail("S43", m.facts.name + " starts " + key + " on a port of " + to_string(rival->slot));
     }
+    if (const auto holder = holder_of_chosen_port(m, e.container)) {
+        fail("S43", m.facts.name + " starts " + key + " on a port that it chose for " +
+                        to_string(holder->slot));
+    }
     auto& started = disk_of(m).started[e.id.slot];
     if (!started.empty() && !started.contains(e.id.epoch) && e.id.epoch < *started.rbegin()) {
         fail("S7",

@@ -108,6 +108,7 @@ const std::vector<Case>& cases() {
         {Mutant::NeverBrake, "NeverBrake", {"S22"}, 12},
         {Mutant::BidWhileUnwell, "BidWhileUnwell", {"S24"}, 5},
         {Mutant::ShareWithAnyJob, "ShareWithAnyJob", {"S43"}},
+        {Mutant::KeepChosenPorts, "KeepChosenPorts", {"S43"}},
         {Mutant::OwnSubnetFirst, "OwnSubnetFirst", {"L13"}},
         {Mutant::ForgetSubnetRank, "ForgetSubnetRank", {"S44"}},
         {Mutant::KeepDisputedSubnet, "KeepDisputedSubnet", {"L13"}, 5},

@@ -14,4 +14,8 @@ void add_ports(job::Spec& spec);
 [[nodiscard]] std::optional<placement::ContainerId> rival_for_ports(
     const Machine& machine, const placement::ContainerId& id, const job::Template& container);
 
+// S43: a container that runs on the machine at a chosen port that this template names.
+[[nodiscard]] std::optional<placement::ContainerId> holder_of_chosen_port(
+    const Machine& machine, const job::Template& container);
+
 }  // namespace shoal::chaos

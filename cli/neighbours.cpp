@@ -4,6 +4,7 @@
 #include "cli/port_text.h"
 #include "cli/settling.h"
 #include "cli/text.h"
+#include "node/job/spec.h"
 
 #include <fmt/format.h>
 
@@ -53,14 +54,24 @@ bool holds_its_ports(const Json& slot) {
            state != "lost" && state != "stopped";
 }
 
-// Fixed ports of the host, as "8080" and "53/udp".
-Names fixed_ports(const Json& job) {
-    Names out;
+// The ports whose host ports the job names.
+std::vector<PublishedPort> fixed_ports(const Json& job) {
+    std::map<std::string, PublishedPort> by_host_port;
     for (const auto& text : texts_at(job, "ports")) {
         const auto port = parse_published(text);
-        if (port && port->host_port != 0) out.insert(to_string(*port));
+        if (port && port->host_port != 0) by_host_port.emplace(to_string(*port), *port);
+    }
+    std::vector<PublishedPort> out;
+    out.reserve(by_host_port.size());
+    for (const auto& [text, port] : by_host_port) {
+        out.push_back(port);
     }
     return out;
+}
+
+bool has_port(const std::vector<PublishedPort>& ports, const PublishedPort& port) {
+    return std::any_of(ports.begin(), ports.end(),
+                       [&](const PublishedPort& one) { return overlap(one, port); });
 }
 
 // Whether any number of the job's replicas fit on a node, as placement/publishing.h will decide.
@@ -70,7 +81,8 @@ bool shares_its_ports(const Json& job, const Json& nodes) {
     if (text_at(member(job, "process"), "network") == "host") return false;
     for (const auto& text : texts_at(job, "ports")) {
         const auto port = parse_published(text);
-        if (port && port->host_port != 0 && !port->host_ip.empty()) return false;
+        if (!port || port->host_port == 0) continue;
+        if (!port->host_ip.empty() || port->count > job::kPortsMax) return false;
     }
     return publish == "ingress" || publish == "all" ||
            std::all_of(nodes.begin(), nodes.end(), [](const Json& node) {
@@ -86,20 +98,25 @@ std::uint64_t nodes_needed(const Json& job, const Json& nodes, std::size_t fit) 
 
 using Holders = std::map<std::string, std::string>;  // node -> job
 
-// Which job holds which port on which node. Jobs that are about to be changed or removed are left
-// out.
-std::map<std::string, Holders> holders_of_ports(const Neighbours& around, const Names& moving) {
-    std::map<std::string, Names> ports;
+using PortsByJob = std::map<std::string, std::vector<PublishedPort>>;
+
+// Jobs that are about to be changed or removed are left out.
+PortsByJob ports_that_stay(const Neighbours& around, const Names& moving) {
+    PortsByJob out;
     for (const auto& job : around.jobs) {
-        ports[text_at(job, "name")] = fixed_ports(job);
+        const auto name = text_at(job, "name");
+        if (!moving.contains(name)) out[name] = fixed_ports(job);
     }
-    std::map<std::string, Holders> out;
-    for (const auto& slot : around.slots) {
-        const auto job = text_at(slot, "job");
-        if (moving.contains(job) || !holds_its_ports(slot)) continue;
-        for (const auto& port : ports[job]) {
-            out[port][text_at(slot, "node")] = job;
-        }
+    return out;
+}
+
+// Which job holds the port, or one of the range, on which node.
+Holders holders_of(const PublishedPort& port, const PortsByJob& ports, const Json& slots) {
+    Holders out;
+    for (const auto& slot : slots) {
+        const auto job = ports.find(text_at(slot, "job"));
+        if (job == ports.end() || !holds_its_ports(slot) || !has_port(job->second, port)) continue;
+        out[text_at(slot, "node")] = job->first;
     }
     return out;
 }
@@ -117,16 +134,18 @@ std::string list_of(const Holders& holders) {
     return join(parts, "; ");
 }
 
-// One step's wish for a port.
+// One step's wish for ports.
 struct Wish {
     std::string job{};
     std::uint64_t replicas = 0;
     Names fit{};  // nodes that could run one
+    std::vector<PublishedPort> ports{};
 };
 
 // Why not all who wish for it get it; empty if they do. The others' wishes have been looked at.
-std::string shortage(const Wish& wish, const std::string& port, const std::vector<Wish>& others,
+std::string shortage(const Wish& wish, const PublishedPort& wanted, const std::vector<Wish>& others,
                      Holders holders) {
+    const auto port = (wanted.count > 1 ? "range " : "") + to_string(wanted);
     std::erase_if(holders, [&](const auto& item) { return !wish.fit.contains(item.first); });
     const auto free = wish.fit.size() - holders.size();
     if (!holders.empty() && free == 0) {
@@ -144,7 +163,7 @@ std::string shortage(const Wish& wish, const std::string& port, const std::vecto
     for (const auto& other : others) {
         const bool meet = std::any_of(other.fit.begin(), other.fit.end(),
                                       [&](const auto& node) { return wish.fit.contains(node); });
-        if (!meet) continue;
+        if (!meet || !has_port(other.ports, wanted)) continue;
         rivals.push_back(other.job);
         replicas += other.replicas;
         nodes.insert(other.fit.begin(), other.fit.end());
@@ -173,23 +192,24 @@ std::vector<std::string> collisions(const std::vector<Step>& steps, const Neighb
     for (const auto& step : steps) {
         if (step.kind != Step::Kind::Keep) moving.insert(step.name);
     }
-    const auto holders = holders_of_ports(around, moving);
-    std::map<std::string, std::vector<Wish>> wishes;
+    const auto held = ports_that_stay(around, moving);
+    std::vector<Wish> wishes;
     std::vector<std::string> out;
     for (const auto& step : steps) {
         if (step.kind == Step::Kind::Remove || step.kind == Step::Kind::Keep) continue;
-        Wish wish{.job = step.name};
+        Wish wish{.job = step.name, .ports = fixed_ports(step.job)};
         for (const auto& node : around.nodes) {
             if (could_run(node, step.job)) wish.fit.insert(text_at(node, "name"));
         }
         wish.replicas = nodes_needed(step.job, around.nodes, wish.fit.size());
-        for (const auto& port : fixed_ports(step.job)) {
-            const auto held = holders.find(port);
-            auto text = shortage(wish, port, wishes[port],
-                                 held == holders.end() ? Holders{} : held->second);
+        for (const auto& port : wish.ports) {
+            auto text = shortage(wish, port, wishes, holders_of(port, held, around.slots));
             if (!text.empty()) out.push_back(std::move(text));
-            wishes[port].push_back(wish);
         }
+        for (const auto& text : unshared_ranges(step.job)) {
+            out.push_back(fmt::format("{}: {}", step.name, text));
+        }
+        wishes.push_back(std::move(wish));
     }
     return out;
 }

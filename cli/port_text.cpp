@@ -1,44 +1,84 @@
 #include "cli/port_text.h"
 
-#include "cli/text.h"
+#include "node/job/port_range.h"
+#include "node/job/text.h"
+
+#include <fmt/format.h>
 
 namespace shoal::cli {
 namespace {
 
-constexpr std::string_view kUdp = "/udp";
+job::PortSpan host_span(const PublishedPort& port) {
+    return job::span_of(port.udp ? job::Protocol::Udp : job::Protocol::Tcp, port.host_port,
+                        port.count);
+}
 
-std::optional<std::uint16_t> parse_port(std::string_view text) {
-    const auto number = parse_number(text);
-    if (!number || *number > UINT16_MAX) return std::nullopt;
-    return static_cast<std::uint16_t>(*number);
+std::optional<std::vector<job::PortWish>> parse_ports(const Json& texts) {
+    std::vector<job::PortWish> out;
+    for (const auto& text : texts) {
+        const auto wish =
+            text.is_string() ? job::parse_port(text.get<std::string>()) : std::nullopt;
+        if (!wish) return std::nullopt;
+        out.push_back(*wish);
+    }
+    return out;
 }
 
 }  // namespace
 
 std::optional<PublishedPort> parse_published(std::string_view text) {
-    PublishedPort out;
-    out.udp = text.ends_with(kUdp);
-    text = text.substr(0, text.rfind('/'));
-    const auto last = text.rfind(':');
-    const auto inside = parse_port(text.substr(last == std::string_view::npos ? 0 : last + 1));
-    if (!inside) return std::nullopt;
-    out.container_port = *inside;
-    if (last == std::string_view::npos) return out;
-    text = text.substr(0, last);
-    const auto before = text.rfind(':');
-    const bool bound = before != std::string_view::npos;
-    const auto host = bound ? text.substr(before + 1) : text;
-    const bool chosen = host.empty() || host.find('-') != std::string_view::npos;
-    const auto port = chosen ? std::uint16_t{0} : parse_port(host);
-    if (!port) return std::nullopt;
-    out.host_port = *port;
-    if (bound) out.host_ip = std::string{text.substr(0, before)};
-    if (out.host_ip == "0.0.0.0" || out.host_ip == "[::]") out.host_ip.clear();
+    const auto wish = job::parse_port(text);
+    if (!wish) return std::nullopt;
+    PublishedPort out{.host_port = names_host_port(*wish) ? wish->host_port : std::uint16_t{0},
+                      .container_port = wish->container_port,
+                      .udp = wish->protocol == job::Protocol::Udp,
+                      .count = port_count(*wish)};
+    const auto& ip = wish->host_ip;
+    if (job::is_any_address(ip) || ip == "::") return out;
+    out.host_ip = ip.find(':') == std::string::npos ? ip : "[" + ip + "]";
     return out;
 }
 
 std::string to_string(const PublishedPort& port) {
-    return std::to_string(port.host_port) + (port.udp ? std::string{kUdp} : std::string{});
+    return numbers_of(host_span(port)) + (port.udp ? "/udp" : "");
+}
+
+bool overlap(const PublishedPort& a, const PublishedPort& b) {
+    return a.host_port != 0 && b.host_port != 0 && host_span(a).overlaps(host_span(b));
+}
+
+bool name_same_ports(const Json& a, const Json& b) {
+    const auto first = parse_ports(a);
+    const auto second = parse_ports(b);
+    return first && second && job::are_same_ports(*first, *second);
+}
+
+std::vector<std::string> host_ports_of(const Json& slot) {
+    auto out = texts_at(slot, "port_ranges");
+    if (!out.empty()) return out;
+    for (const auto& port : items_at(slot, "ports")) {
+        out.push_back(port.is_string() ? port.get<std::string>() : dump(port));
+    }
+    return out;
+}
+
+std::vector<std::string> unshared_ranges(const Json& job) {
+    std::vector<std::string> out;
+    const auto publish = text_at(job, "publish");
+    const bool shares = (publish.empty() || publish == "default") &&
+                        text_at(job, "mode") != "global" &&
+                        text_at(member(job, "process"), "network") != "host";
+    if (!shares) return out;
+    for (const auto& text : texts_at(job, "ports")) {
+        const auto port = parse_published(text);
+        if (!port || port->host_port == 0 || !port->host_ip.empty()) continue;
+        if (port->count <= job::kPortsMax) continue;
+        out.push_back(fmt::format(
+            "ports {} answer only on the node of each replica, and a node holds one replica: a "
+            "range of more than 256 ports is not shared among nodes",
+            to_string(*port)));
+    }
+    return out;
 }
 
 }  // namespace shoal::cli

@@ -1,6 +1,7 @@
 #include "cli/project_plan.h"
 
 #include "cli/job.h"
+#include "cli/port_text.h"
 #include "cli/settling.h"
 #include "cli/text.h"
 #include "node/api/content.h"
@@ -92,6 +93,8 @@ std::vector<std::string> differences_of(const Json& wanted, const Json& existing
         const auto& told = member(existing, item.key().c_str());
         // An older node does not tell what it does not know.
         const auto& there = told.is_null() ? usual(item.key().c_str()) : told;
+        const bool lists_ports = item.key() == "ports" || item.key() == "expose";
+        if (lists_ports && name_same_ports(item.value(), there)) continue;
         const auto said = item.key() == "files" ? as_told(item.value(), there) : item.value();
         if (!is_same(said, there)) add_differences(item.key(), said, there, out);
     }

@@ -93,14 +93,14 @@ bool is_among(std::uint16_t port, std::span<const std::uint16_t> ports) {
 
 // "http" or "https"; empty: a browser has no business there, as far as one can tell.
 std::string scheme_of(const PublishedPort& port, const std::string& said) {
-    if (port.udp) return {};
+    if (port.udp || port.count > 1) return {};
     if (!said.empty()) return said == "http" || said == "https" ? said : std::string{};
     if (is_among(port.container_port, kHttpPorts)) return "http";
     return is_among(port.container_port, kHttpsPorts) ? "https" : "";
 }
 
-std::string place_of(const PublishedPort& port, const std::string& said, std::uint64_t host_port,
-                     const std::string& host) {
+std::string place_of(const PublishedPort& port, const std::string& said,
+                     const std::string& host_port, const std::string& host) {
     const auto scheme = scheme_of(port, said);
     return fmt::format("{}{}:{}{}", scheme.empty() ? "" : scheme + "://",
                        port.host_ip.empty() ? host : port.host_ip, host_port,
@@ -152,17 +152,16 @@ std::string list_of_places(const compose::Project& project, const std::vector<Js
         const auto wishes = texts_at(job, "ports");
         auto protocols = protocols_of(project, job);
         for (const auto& slot : items_at(job, "slots")) {
-            const auto& given = items_at(slot, "ports");
+            const auto given = host_ports_of(slot);
             const auto host = hosts.find(text_at(slot, "node"));
             if (host == hosts.end() || host->second.empty()) continue;
             for (std::size_t i = 0; i < wishes.size() && i < given.size(); ++i) {
                 const auto port = parse_published(wishes[i]);
-                if (!port || !given[i].is_number_unsigned() || ++count > kPlacesMax) continue;
-                out +=
-                    printable(fmt::format("{}  {}", slot_name(text_at(job, "name"), slot),
-                                          place_of(*port, protocols[wishes[i]],
-                                                   given[i].get<std::uint64_t>(), host->second))) +
-                    "\n";
+                if (!port || ++count > kPlacesMax) continue;
+                out += printable(fmt::format(
+                           "{}  {}", slot_name(text_at(job, "name"), slot),
+                           place_of(*port, protocols[wishes[i]], given[i], host->second))) +
+                       "\n";
             }
         }
     }

@@ -1,6 +1,7 @@
 #include "cli/replicas.h"
 
 #include "cli/human.h"
+#include "cli/port_text.h"
 #include "cli/settling.h"
 #include "cli/text.h"
 #include "cli/tones.h"
@@ -29,11 +30,7 @@ std::vector<std::string> names_of(const std::vector<Json>& slots) {
 }
 
 std::string ports_of(const Json& item) {
-    std::vector<std::string> out;
-    for (const auto& port : items_at(item, "ports")) {
-        out.push_back(port.is_string() ? port.get<std::string>() : dump(port));
-    }
-    return join(out, ",");
+    return join(host_ports_of(item), ",");
 }
 
 std::string replica_table(const Context& context, const std::vector<Json>& slots) {

@@ -5,6 +5,7 @@
 #include "cli/commands.h"
 #include "cli/host_folders.h"
 #include "cli/job.h"
+#include "cli/port_text.h"
 #include "cli/pull.h"
 #include "cli/run_job.h"
 #include "cli/run_once.h"
@@ -83,6 +84,9 @@ Outcome<Exit> run_job(Context& context, const RunWords& words) {
     const auto job = job_of(words, context.world);
     if (!job) return failed(job.error());
     warn_of_unused_names(context, words, *job);
+    for (const auto& warning : unshared_ranges(*job)) {
+        warn(context, warning);
+    }
     const auto known = know_images(context, {{words.image, words.pull}});
     if (!known) return failed(known.error());
     std::vector<Json> jobs{*job};

@@ -32,6 +32,7 @@ void Executor::listed(Instant now, const std::vector<ContainerReport>& container
     for (const ContainerId& id : over) {
         release(id, out);  // Its successor starts with the other idle promises.
     }
+    move_displaced_ports(out);
     if (may_restart_) {
         may_restart(now, out);
         return;

@@ -316,6 +316,7 @@ void Executor::awarded(Instant now, const Award& award, NodeId from, Effects& ou
 
 void Executor::persisted(Instant now, Token token, Effects& out) {
     if (const auto ending = endings_.extract(token)) ledger_.ended(ending.mapped());
+    move_displaced_ports(out);
     const auto found = pending_.find(token);
     if (found == pending_.end()) return;
     const PendingAward pending = std::move(found->second);
@@ -327,6 +328,7 @@ void Executor::persisted(Instant now, Token token, Effects& out) {
         const Run* run = runs_.find(id);
         if (run == nullptr || run->synced) continue;
         runs_.change(id).synced = true;
+        move_displaced_ports(out);  // Its own may have been named while the disk was writing.
         publish_volumes(*ledger_.find(id), out);
         launch(now, id, out);
         reconsider(now, id, out);  // Something may have changed while the disk was writing.

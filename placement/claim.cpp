@@ -4,6 +4,7 @@
 #include "placement/messages.h"
 #include "placement/types.h"
 
+#include <algorithm>
 #include <charconv>
 
 namespace shoal::placement {
@@ -176,6 +177,38 @@ std::string_view to_string(StopReason reason) {
             return "its check fails";
     }
     return "unknown";
+}
+
+std::vector<job::PortSpan> published_spans(const Claim& claim) {
+    std::vector<job::PortSpan> out;
+    const auto& counts = claim.host_port_counts;
+    for (std::size_t i = 0; i < std::min(claim.host_ports.size(), job::kPortsMax); ++i) {
+        out.push_back(
+            job::span_of(Protocol::Tcp, claim.host_ports[i], i < counts.size() ? counts[i] : 1U));
+    }
+    return out;
+}
+
+bool publishes(const Claim& claim, std::uint16_t host_port) {
+    const auto spans = published_spans(claim);
+    return std::any_of(spans.begin(), spans.end(), [&](const job::PortSpan& span) {
+        return span.first <= host_port && host_port <= span.last;
+    });
+}
+
+std::vector<ServedPort> single_served_ports(const Claim& claim) {
+    std::vector<ServedPort> out;
+    // Only a claim that no valid job leads to reaches the limits.
+    for (std::size_t i = 0; i < std::min(claim.serves.size(), job::kPortsMax); ++i) {
+        const ServedPort& served = claim.serves[i];
+        if (served.count > job::kPortsMax || out.size() >= 2 * job::kListedPortsMax) continue;
+        for (int offset = 0; offset < served.count; ++offset) {
+            out.push_back(
+                {{static_cast<std::uint16_t>(served.port.number + offset), served.port.protocol},
+                 static_cast<std::uint16_t>(served.host_port + offset)});
+        }
+    }
+    return out;
 }
 
 }  // namespace shoal::placement

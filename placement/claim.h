@@ -6,6 +6,7 @@
 #include "node/base/id.h"
 #include "node/base/result.h"
 #include "node/base/time.h"
+#include "node/job/port_range.h"
 #include "placement/job_words.h"
 
 #include <compare>
@@ -102,11 +103,12 @@ enum class ClaimState : std::uint8_t {
 struct ServedPort {
     PlainPort port{};
     std::uint16_t host_port = 0;
+    std::uint16_t count = 1;  // of a range that begins at these two
     friend auto operator<=>(const ServedPort&, const ServedPort&) = default;
 };
 
 auto fields(Is<ServedPort> auto& v) {
-    return std::tie(v.port, v.host_port);
+    return std::tie(v.port, v.host_port, v.count);
 }
 
 struct Claim {
@@ -119,7 +121,7 @@ struct Claim {
     WallTime since{};
     std::uint64_t token = 0;
     Resources need{};
-    std::vector<std::uint16_t> host_ports{};  // one per published PortWish, in its order
+    std::vector<std::uint16_t> host_ports{};  // the first of each published PortWish, in its order
     std::uint32_t restarts = 0;
     std::int32_t exit_code = 0;
     std::string detail{};              // why it is in this state, for a person
@@ -129,14 +131,23 @@ struct Claim {
     std::string check_output{};        // what the last one said
     bool on_trial = false;             // healthy, but too shortly for what it replaces to end
     bool of_node = false;              // it failed because the node could start nothing at all
+    std::vector<std::uint16_t> host_port_counts{};  // for each of host_ports; empty without a range
     friend bool operator==(const Claim&, const Claim&) = default;
 };
 
 auto fields(Is<Claim> auto& v) {
     return std::tie(v.slot, v.epoch, v.template_gen, v.template_hash, v.replaces, v.state, v.since,
                     v.token, v.need, v.host_ports, v.restarts, v.exit_code, v.detail, v.serves,
-                    v.health, v.check_failures, v.check_output, v.on_trial, v.of_node);
+                    v.health, v.check_failures, v.check_output, v.on_trial, v.of_node,
+                    v.host_port_counts);
 }
+
+// Returns the published host ports. A claim does not say their protocols, so all count as TCP.
+[[nodiscard]] std::vector<job::PortSpan> published_spans(const Claim& claim);
+[[nodiscard]] bool publishes(const Claim& claim, std::uint16_t host_port);
+
+// Returns what the replica serves port by port, without large ranges.
+[[nodiscard]] std::vector<ServedPort> single_served_ports(const Claim& claim);
 
 // Runs what the job wants.
 [[nodiscard]] inline bool is_of(const Claim& claim, const job::Spec& spec) {

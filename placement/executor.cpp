@@ -2,6 +2,7 @@
 
 #include "node/base/check.h"
 #include "node/base/mutant.h"
+#include "placement/publishing.h"
 
 #include <algorithm>
 #include <utility>
@@ -64,7 +65,8 @@ Claim Executor::claim_of(const Promise& promise, const Run& run) const {
             .health = run.watch.health(),
             .check_failures = run.watch.failures(),
             .check_output = run.watch.output(),
-            .on_trial = run.trial_ends != kNever};
+            .on_trial = run.trial_ends != kNever,
+            .host_port_counts = published_port_counts(promise)};
 }
 
 void Executor::say(const ContainerId& id, Effects& out) const {

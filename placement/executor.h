@@ -160,6 +160,7 @@ private:
     void release(const ContainerId& id, Effects& out);
     void start_successor(Instant now, const ContainerId& over, Effects& out);
     bool waits_for_another(Instant now, const ContainerId& id, Effects& out);
+    void move_displaced_ports(Effects& out);
     void take_volumes(const Promise& promise, Batch& rows);
     void use_volumes(const ContainerId& id, Effects& out);
     void drop_unused_volumes(const Promise& promise, Batch& rows, Effects& out);

@@ -29,6 +29,7 @@ std::string owner_of(const Promise& promise, const VolumeId& id) {
 void Executor::start(const NodeFacts& facts, const std::vector<VolumeId>& volumes, Effects& out) {
     facts_ = facts;
     ledger_.set_capacity(facts.capacity);
+    ledger_.allow_port_moves(facts.routes);
     Batch rows;
     for (const VolumeId& id : volumes) {
         // A directory without a record. Perhaps the ledger was lost or is older than the directory;
@@ -184,6 +185,20 @@ void Executor::drop_volumes_of(const Promise& over, Effects& out) {
     for (const VolumeId& id : volumes_of(over)) {
         const VolumeRecord* record = volumes_.find(id);
         if (record != nullptr && !record->job.empty()) remove_volume(id, out);
+    }
+}
+
+// ---- ports
+
+// Gives replicas other host ports where a job names one that the node had chosen. They keep
+// running: the node's network follows the ledger, and other nodes follow the claim.
+void Executor::move_displaced_ports(Effects& out) {
+    if (!listed_ || SHOAL_MUTANT(KeepChosenPorts)) return;
+    for (const ContainerId& id : ledger_.displaced()) {
+        if (!is_synced(id) || !ledger_.move_ports(id)) continue;
+        out.push_back(Persist{++last_token_, {ledger_.row(*ledger_.find(id))}});
+        say(id, out);
+        tell(id, "gets another host port", "a job publishes the one that the node had chosen", out);
     }
 }
 

@@ -1,7 +1,6 @@
 #include "placement/ledger.h"
 
 #include "node/base/mutant.h"
-#include "placement/publishing.h"
 
 #include <algorithm>
 #include <limits>
@@ -18,44 +17,11 @@ std::string ended_key(const SlotId& slot) {
     return "ended/" + claim_key(slot, 0);
 }
 
-// For how many of these the node has to choose a port of the host.
-std::uint64_t to_choose(const std::vector<PortWish>& ports, Protocol protocol) {
-    return static_cast<std::uint64_t>(
-        std::count_if(ports.begin(), ports.end(), [&](const PortWish& wish) {
-            return (wish.host_port == 0 || wish.shared) && wish.protocol == protocol;
-        }));
-}
-
 // In GiB with one decimal from there on, in MiB below.
 std::string size_text(std::uint64_t bytes) {
     const std::uint64_t mebi = bytes >> 20U;
     if (mebi < 1024) return std::to_string(mebi) + " MiB";
     return std::to_string(mebi / 1024) + "." + std::to_string(mebi % 1024 * 10 / 1024) + " GiB";
-}
-
-bool holds_port(const Promise& promise, std::uint16_t port, Protocol protocol) {
-    const auto& wishes = promise.spec.container.ports;
-    for (std::size_t i = 0; i < promise.host_ports.size() && i < wishes.size(); ++i) {
-        if (promise.host_ports[i] == port && wishes[i].protocol == protocol) return true;
-    }
-    return shares_port(promise, port, protocol);
-}
-
-bool any_shares(const std::vector<const Promise*>& promises, PlainPort port) {
-    return std::any_of(promises.begin(), promises.end(), [&](const Promise* promise) {
-        return shares_port(*promise, port.number, port.protocol);
-    });
-}
-
-// The ports of the host that a promise has been given so far, and those that it shares.
-std::set<PlainPort> ports_of(const Promise& promise) {
-    std::set<PlainPort> out;
-    const auto& wishes = promise.spec.container.ports;
-    for (std::size_t i = 0; i < wishes.size(); ++i) {
-        if (promise.host_ports[i] != 0) out.insert({promise.host_ports[i], wishes[i].protocol});
-        if (wishes[i].shared) out.insert({wishes[i].host_port, wishes[i].protocol});
-    }
-    return out;
 }
 
 std::set<VolumeId> mounted_by(const Promise& promise) {
@@ -81,29 +47,6 @@ Resources reserved(const job::Spec& spec) {
     need.cpu_milli = std::min(need.cpu_milli, job::kNeedMax.cpu_milli);
     need.memory_bytes = std::min(need.memory_bytes, job::kNeedMax.memory_bytes);
     return need;
-}
-
-std::vector<std::uint16_t> published_ports(const Promise& promise) {
-    std::vector<std::uint16_t> out;
-    const auto& wishes = promise.spec.container.ports;
-    for (std::size_t i = 0; i < std::min(wishes.size(), promise.host_ports.size()); ++i) {
-        if (wishes[i].reach != PortReach::Published) continue;
-        out.push_back(wishes[i].shared ? wishes[i].host_port : promise.host_ports[i]);
-    }
-    return out;
-}
-
-std::vector<ServedPort> served_ports(const Promise& promise) {
-    std::vector<ServedPort> out;
-    const bool has_siblings = !job::project_of(promise.slot.job).empty();
-    const auto& wishes = promise.spec.container.ports;
-    for (std::size_t i = 0; i < std::min(wishes.size(), promise.host_ports.size()); ++i) {
-        if (!has_siblings && !wishes[i].shared) continue;
-        const auto host = promise.host_ports[i];
-        if (host == 0 || !job::is_any_address(wishes[i].host_ip)) continue;
-        out.push_back({{wishes[i].container_port, wishes[i].protocol}, host});
-    }
-    return out;
 }
 
 void Ledger::restore(const Snapshot& rows) {
@@ -154,85 +97,11 @@ std::vector<Reason> Ledger::lacking(Resources need, const std::vector<PortWish>&
                        "needs " + size_text(need.memory_bytes) + ", has " + size_text(memory_free) +
                            " free of " + size_text(capacity_.memory_bytes)});
     }
-    for (const PortWish& wish : ports) {
-        if (wish.host_port == 0) continue;
-        if (wish.host_port_last != 0) {
-            const auto free = free_within(wish, instead);
-            if (free >= count) continue;
-            out.push_back({Filter::Port, count, free,
-                           "host ports " + std::to_string(wish.host_port) + " to " +
-                               std::to_string(wish.host_port_last) + " are taken"});
-            continue;
-        }
-        const bool free = port_free(wish.host_port, wish.protocol) || may_have_too(wish, instead);
-        if (!free || (count > 1 && !wish.shared)) {
-            out.push_back({Filter::Port, wish.host_port, 0,
-                           "host port " + std::to_string(wish.host_port) + " is taken" +
-                               by_whom(wish.host_port, wish.protocol)});
-        }
-    }
-    for (const Protocol protocol : {Protocol::Tcp, Protocol::Udp}) {
-        const std::uint64_t wanted = std::uint64_t{count} * to_choose(ports, protocol);
-        const std::uint64_t free = wanted == 0 ? 0 : ports_to_choose_from(ports, protocol);
-        if (wanted <= free) continue;
-        out.push_back({Filter::Port, wanted, free,
-                       "needs " + std::to_string(wanted) + " host ports, has " +
-                           std::to_string(free) + " free of " + std::to_string(width())});
-    }
+    const auto replaced =
+        instead == nullptr ? ContainerId{} : ContainerId{instead->slot, instead->epoch};
+    const auto of_ports = ports_.lacking(ports, count, replaced);
+    out.insert(out.end(), of_ports.begin(), of_ports.end());
     return out;
-}
-
-// Whether a wish may have its port although that is in use: the replica that it replaces has it, or
-// it is shared. Nobody else may have it in the other way.
-bool Ledger::may_have_too(const PortWish& wish, const Promise* instead) const {
-    const PlainPort port{wish.host_port, wish.protocol};
-    const auto in_the_way = [&](const Promise* other) {
-        return other != instead && shares_port(*other, port.number, port.protocol) != wish.shared;
-    };
-    const bool offered = (instead != nullptr && holds_port(*instead, port.number, port.protocol)) ||
-                         (wish.shared && any_shares(at_port(port), port));
-    const auto all = holders(port);
-    return offered && std::none_of(all.begin(), all.end(), in_the_way);
-}
-
-// How many ports of a range are free, with those of the replica that is replaced.
-std::uint64_t Ledger::free_within(const PortWish& wish, const Promise* instead) const {
-    std::uint64_t out = 0;
-    // Other nodes may ask for anything.
-    const auto last =
-        std::min<std::uint32_t>(wish.host_port_last, wish.host_port + job::kPortRangeMax);
-    for (std::uint32_t port = wish.host_port; port <= last; ++port) {
-        const auto one = static_cast<std::uint16_t>(port);
-        const bool spared = instead != nullptr && holds_port(*instead, one, wish.protocol);
-        if (spared || port_free(one, wish.protocol)) ++out;
-    }
-    return out;
-}
-
-// " by web.0"; empty if it is free, and only one can have it.
-std::string Ledger::by_whom(std::uint16_t port, Protocol protocol) const {
-    const auto all = at_port({port, protocol});
-    return all.empty() ? "" : " by " + to_string(all.front()->slot);
-}
-
-std::uint64_t Ledger::ports_to_choose_from(const std::vector<PortWish>& ports,
-                                           Protocol protocol) const {
-    std::set<std::uint16_t> named;
-    for (const PortWish& wish : ports) {
-        const auto port = wish.host_port;
-        if (wish.protocol == protocol && is_in_range(port) && port_free(port, protocol)) {
-            named.insert(port);
-        }
-    }
-    const auto taken = taken_in_range_.find(protocol);
-    return width() - named.size() - (taken == taken_in_range_.end() ? 0 : taken->second);
-}
-
-void Ledger::set_taken(PlainPort port, bool taken) {
-    const bool changes = taken ? ports_.insert(port).second : ports_.erase(port) > 0;
-    if (!changes || !is_in_range(port.number)) return;
-    auto& count = taken_in_range_[port.protocol];
-    count = taken ? count + 1 : count - 1;
 }
 
 Resources Ledger::used() const {
@@ -246,43 +115,21 @@ Promise& Ledger::add(Promise promise) {
     const auto need = beyond(reserved(promise.spec), partner(promise));
     cpu_used_ += need.cpu_milli;
     memory_used_ += need.memory_bytes;
-    const auto& wishes = promise.spec.container.ports;
-    promise.host_ports.resize(wishes.size());
-    // Ports asked for by number come first, or the node might choose them for another wish of the
-    // job.
-    for (std::size_t i = 0; i < wishes.size(); ++i) {
-        auto& port = promise.host_ports[i];
-        if (port == 0 && wishes[i].host_port_last == 0 && !wishes[i].shared) {
-            port = wishes[i].host_port;
-        }
-    }
-    for (const PlainPort& port : ports_of(promise)) {
-        set_taken(port, true);
-    }
-    for (std::size_t i = 0; i < wishes.size(); ++i) {
-        auto& port = promise.host_ports[i];
-        for (std::uint32_t next = wishes[i].host_port;
-             port == 0 && next <= wishes[i].host_port_last; ++next) {
-            const auto candidate = static_cast<std::uint16_t>(next);
-            if (port_free(candidate, wishes[i].protocol)) port = candidate;
-        }
-        if (port != 0) set_taken({port, wishes[i].protocol}, true);
-    }
-    for (std::size_t i = 0; i < wishes.size(); ++i) {
-        auto& port = promise.host_ports[i];
-        for (std::uint32_t tried = 0; port == 0 && tried < width(); ++tried) {
-            const auto candidate =
-                static_cast<std::uint16_t>(range_.first + (next_port_++ % width()));
-            if (port_free(candidate, wishes[i].protocol)) port = candidate;
-        }
-        if (port != 0) set_taken({port, wishes[i].protocol}, true);
-    }
     const ContainerId id{promise.slot, promise.epoch};
     if (const Promise* before = find(id)) unlist(*before);
-    by_port_.move(id, {}, ports_of(promise));
+    ports_.add(id, promise.spec.container, promise.host_ports, {promise.slot, promise.after});
     by_volume_.move(id, {}, mounted_by(promise));
     changed_jobs_.note(id.slot.job);
     return promises_.insert_or_assign(id, std::move(promise)).first->second;
+}
+
+bool Ledger::move_ports(const ContainerId& id) {
+    Promise* promise = find(id);
+    if (promise == nullptr || !ports_.move(id, promise->spec.container, promise->host_ports)) {
+        return false;
+    }
+    changed_jobs_.note(id.slot.job);
+    return true;
 }
 
 Batch Ledger::end(const ContainerId& id) {
@@ -297,6 +144,7 @@ Batch Ledger::end(const ContainerId& id) {
         rows.push_back({Table::Ledger, ended_key(id.slot), Blob{std::move(value)}});
     }
     changed_jobs_.note(id.slot.job);
+    ports_.end(id);
     if (auto promise = promises_.extract(id)) ending_.insert(std::move(promise));
     return rows;
 }
@@ -369,18 +217,11 @@ void Ledger::give_back(const Promise& promise) {
     cpu_used_ -= std::min<std::uint64_t>(cpu_used_, need.cpu_milli);
     memory_used_ -= std::min(memory_used_, need.memory_bytes);
     unlist(promise);
-    for (const PlainPort& port : ports_of(promise)) {
-        const auto& [number, protocol] = port;
-        const bool shared_on =
-            shares_port(promise, number, protocol) && any_shares(holders(port), port);
-        const bool kept = shared_on || (other != nullptr && holds_port(*other, number, protocol));
-        if (!kept) set_taken(port, false);
-    }
 }
 
 void Ledger::unlist(const Promise& promise) {
     const ContainerId id{promise.slot, promise.epoch};
-    by_port_.move(id, ports_of(promise), {});
+    ports_.remove(id);
     by_volume_.move(id, mounted_by(promise), {});
 }
 
@@ -388,15 +229,6 @@ std::vector<const Promise*> Ledger::among(const std::set<ContainerId>& ids) cons
     std::vector<const Promise*> out;
     for (const ContainerId& id : ids) {
         if (const Promise* promise = find(id)) out.push_back(promise);
-    }
-    return out;
-}
-
-std::vector<const Promise*> Ledger::holders(PlainPort port) const {
-    std::vector<const Promise*> out;
-    for (const ContainerId& id : by_port_.at(port)) {
-        const Promise* promise = find(id);
-        out.push_back(promise != nullptr ? promise : &ending_.at(id));
     }
     return out;
 }
@@ -410,8 +242,8 @@ std::vector<const Promise*> Ledger::of_job(const std::string& job) const {
     return out;
 }
 
-std::vector<const Promise*> Ledger::at_port(PlainPort port) const {
-    return among(by_port_.at(port));
+std::vector<const Promise*> Ledger::at_ports(const job::PortSpan& span) const {
+    return among(ports_.holders(span));
 }
 
 std::vector<const Promise*> Ledger::with_volume(const VolumeId& volume) const {

@@ -10,6 +10,7 @@
 #include "node/base/journal.h"
 #include "node/base/result.h"
 #include "placement/changed_jobs.h"
+#include "placement/port_book.h"
 #include "placement/types.h"
 
 #include <cstdint>
@@ -47,23 +48,14 @@ auto fields(Is<Promise> auto& v) {
 [[nodiscard]] Bytes encode_promise(const Promise& promise);
 [[nodiscard]] Result<Promise> decode_promise(ByteView bytes);
 
-// The host's ports of the published wishes alone.
-[[nodiscard]] std::vector<std::uint16_t> published_ports(const Promise& promise);
-// The ports that other services of the project reach from other nodes; none for a job without a
-// project.
-[[nodiscard]] std::vector<ServedPort> served_ports(const Promise& promise);
-
 // What a spec reserves: undeclared resources count as the defaults.
 [[nodiscard]] Resources reserved(const job::Spec& spec);
 
 class Ledger {
 public:
-    struct PortRange {
-        std::uint16_t first = 20'000;
-        std::uint16_t last = 32'767;
-    };
+    using PortRange = PortPool;
 
-    Ledger(Resources capacity, PortRange range) : capacity_(capacity), range_(range) {}
+    Ledger(Resources capacity, PortPool pool) : capacity_(capacity), ports_(pool) {}
 
     void restore(const Snapshot& rows);
 
@@ -89,6 +81,18 @@ public:
     // Takes back a promise that the journal refused.
     void forget(const ContainerId& id);
 
+    // These let the ports that the node chose give way to named ones: see port_book.h.
+    void allow_port_moves(bool allowed) { ports_.allow_moves(allowed); }
+
+    void reserve_ports(const std::string& job, const std::vector<PortWish>& wishes) {
+        ports_.reserve(job, wishes);
+    }
+
+    [[nodiscard]] std::set<ContainerId> displaced() const { return ports_.displaced(); }
+
+    // Returns true if the promise has other ports now. The caller persists its row.
+    bool move_ports(const ContainerId& id);
+
     [[nodiscard]] Row row(const Promise& promise) const;
 
     [[nodiscard]] Promise* find(const ContainerId& id);
@@ -102,7 +106,7 @@ public:
 
     // These return the promises of all() that are of a job, hold a port or mount a volume, by id.
     [[nodiscard]] std::vector<const Promise*> of_job(const std::string& job) const;
-    [[nodiscard]] std::vector<const Promise*> at_port(PlainPort port) const;
+    [[nodiscard]] std::vector<const Promise*> at_ports(const job::PortSpan& span) const;
     [[nodiscard]] std::vector<const Promise*> with_volume(const VolumeId& volume) const;
 
     // Names the jobs that got or lost a promise of all().
@@ -121,49 +125,21 @@ public:
 private:
     void give_back(const Promise& promise);
     void unlist(const Promise& promise);
-    void set_taken(PlainPort port, bool taken);
     [[nodiscard]] std::vector<const Promise*> among(const std::set<ContainerId>& ids) const;
-    // Returns the promises that hold the port, with those that are ending.
-    [[nodiscard]] std::vector<const Promise*> holders(PlainPort port) const;
-    [[nodiscard]] bool may_have_too(const PortWish& wish, const Promise* instead) const;
     // The promise before or after this one (see Promise::after), if there is one: what both hold
     // counts once.
     [[nodiscard]] const Promise* partner(const Promise& promise) const;
 
-    [[nodiscard]] bool port_free(std::uint16_t port, Protocol protocol) const {
-        return !ports_.contains({port, protocol});
-    }
-
-    [[nodiscard]] std::uint32_t width() const {
-        return std::uint32_t{range_.last} - range_.first + 1U;
-    }
-
-    [[nodiscard]] bool is_in_range(std::uint16_t port) const {
-        return port >= range_.first && port <= range_.last;
-    }
-
-    [[nodiscard]] std::string by_whom(std::uint16_t port, Protocol protocol) const;
-
-    [[nodiscard]] std::uint64_t free_within(const PortWish& wish, const Promise* instead) const;
-
-    // How many ports are free, without those that these wishes ask for by number.
-    [[nodiscard]] std::uint64_t ports_to_choose_from(const std::vector<PortWish>& ports,
-                                                     Protocol protocol) const;
-
     Resources capacity_;
-    PortRange range_;
     std::uint64_t cpu_used_ = 0;  // wider than one node's capacity: what is adopted must not wrap
     std::uint64_t memory_used_ = 0;
     std::map<ContainerId, Promise> promises_;
     std::map<ContainerId, Promise> ending_;
     std::map<SlotId, Epoch> ended_;
-    std::set<PlainPort> ports_;
-    std::map<Protocol, std::uint32_t> taken_in_range_;  // how many of them are in range_
     // These two list promises_ and ending_.
-    Index<PlainPort, ContainerId> by_port_;
+    PortBook ports_;
     Index<VolumeId, ContainerId> by_volume_;
     ChangedJobs changed_jobs_;
-    std::uint16_t next_port_ = 0;
 };
 
 }  // namespace shoal::placement

@@ -26,9 +26,15 @@ void share_ports(job::Spec& spec, const job::Spec* before, bool cluster_can);
 
 [[nodiscard]] bool any_shared(const std::vector<PortWish>& ports);
 
-[[nodiscard]] bool shares_port(const Promise& promise, std::uint16_t port, Protocol protocol);
 // Whether a replica has this number of its host, and is reached by another one.
 [[nodiscard]] bool shares_port(const Claim& claim, std::uint16_t port);
+
+// These return the members of a Claim. The first host port of each published wish,
+[[nodiscard]] std::vector<std::uint16_t> published_ports(const Promise& promise);
+// how many ports each of them has,
+[[nodiscard]] std::vector<std::uint16_t> published_port_counts(const Promise& promise);
+// and the ports that other nodes reach: all of a job with siblings, else the shared ones.
+[[nodiscard]] std::vector<ServedPort> served_ports(const Promise& promise);
 
 // Which of the ports that `job` wants to share are shared by another job on this node.
 // Ledger::lacking() tells all else that keeps a port from a replica.

@@ -127,6 +127,8 @@ void Executor::job_changed(Instant now, const std::string& job, Effects& out) {
         if (!current) out.push_back(PublishClaim{id.slot, id.epoch, std::nullopt});
         at = current ? std::next(at) : given_up_.erase(at);
     }
+    ledger_.reserve_ports(job, spec == nullptr ? std::vector<PortWish>{} : spec->container.ports);
+    move_displaced_ports(out);
     std::vector<ContainerReport> waiting;
     for (const auto& [id, report] : orphans_) {
         if (id.slot.job == job) waiting.push_back(report);

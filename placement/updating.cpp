@@ -12,15 +12,26 @@
 namespace shoal::placement {
 namespace {
 
+// Returns the first port of each overlap between the host ports of a wish and those of a replica.
+std::vector<std::uint16_t> common_ports(const PortWish& wish, const Claim& claim) {
+    std::vector<std::uint16_t> out;
+    if (wish.host_port == 0) return out;
+    const auto wanted = job::span_of(Protocol::Tcp, wish.host_port, port_count(wish));
+    for (const job::PortSpan& span : published_spans(claim)) {
+        if (span.overlaps(wanted)) out.push_back(std::max(span.first, wanted.first));
+    }
+    return out;
+}
+
 // Whether the new replica asks for a port of the host by number that the old one has, unless both
 // share it.
 bool ports_collide(const Claim& old, const job::Spec& spec) {
-    const auto& wishes = spec.container.ports;
-    return std::any_of(wishes.begin(), wishes.end(), [&](const PortWish& wish) {
-        if (wish.shared && shares_port(old, wish.host_port)) return false;
-        return wish.host_port != 0 && std::find(old.host_ports.begin(), old.host_ports.end(),
-                                                wish.host_port) != old.host_ports.end();
-    });
+    for (const PortWish& wish : spec.container.ports) {
+        for (const auto port : common_ports(wish, old)) {
+            if (!wish.shared || !shares_port(old, port)) return true;
+        }
+    }
+    return false;
 }
 
 // Whether the port that the new replica wants for itself would still be shared on the node when the
@@ -29,7 +40,9 @@ bool stays_shared(const View& view, const Held& old, const job::Spec& spec) {
     const auto& wishes = spec.container.ports;
     const auto is_in_the_way = [&](const Claim& claim) {
         return std::any_of(wishes.begin(), wishes.end(), [&](const PortWish& wish) {
-            return !wish.shared && shares_port(claim, wish.host_port);
+            const auto ports = common_ports(wish, claim);
+            return !wish.shared && std::any_of(ports.begin(), ports.end(),
+                                               [&](auto port) { return shares_port(claim, port); });
         });
     };
     if (!is_in_the_way(old.claim)) return false;

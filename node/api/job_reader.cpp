@@ -185,22 +185,24 @@ Result<void> read_each(const Said& said, const std::string& allowed, const auto&
 }
 
 Result<void> read(form::Published /*ports*/, const Said& said, std::vector<job::PortWish>& out) {
-    return read_each(said, "\"[ADDRESS:][PORT:]PORT[/tcp|udp]\"", [&](const std::string& text) {
-        const auto wish = job::parse_port(text);
-        if (wish) out.push_back(*wish);
-        return wish.has_value();
-    });
+    return read_each(
+        said, "\"[ADDRESS:][PORT:]PORT[/tcp|udp]\" or ranges of equal length, as \"90-99:80-89\"",
+        [&](const std::string& text) {
+            const auto wish = job::parse_port(text);
+            if (wish) out.push_back(*wish);
+            return wish.has_value();
+        });
 }
 
 Result<void> read(form::Exposed /*ports*/, const Said& said, std::vector<job::PortWish>& out) {
-    return read_each(said, "\"PORT[/tcp|udp]\"", [&](const std::string& text) {
-        const auto port = job::parse_plain_port(text);
-        if (!port) return false;
-        out.push_back({.container_port = port->number,
-                       .protocol = port->protocol,
-                       .reach = job::PortReach::Exposed});
-        return true;
-    });
+    return read_each(said, "\"PORT[/tcp|udp]\" or a range, as \"80-89\"",
+                     [&](const std::string& text) {
+                         auto wish = job::parse_port(text);
+                         if (!wish || text.find(':') != std::string::npos) return false;
+                         wish->reach = job::PortReach::Exposed;
+                         out.push_back(*wish);
+                         return true;
+                     });
 }
 
 Result<void> read(form::Constraints /*texts*/, const Said& said,

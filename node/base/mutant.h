@@ -85,6 +85,7 @@ enum class Mutant : std::uint8_t {
     KeepGoneJobs,        // placement remembers deleted jobs for ever
     KeepEndedSlots,      // the ledger remembers the replicas of deleted jobs for ever
     ShareWithAnyJob,     // replicas of two jobs share a published port of one node
+    KeepChosenPorts,     // a port that the node chose stays although a job names it
     // subnets
     OwnSubnetFirst,      // of two claims of a subnet every node prefers its own
     ForgetSubnetRank,    // a node that restarts claims its subnet as a newcomer would

@@ -8,12 +8,15 @@
 namespace shoal::catalog {
 namespace {
 
-// One for each port of the container; the published one where there are two.
+// One for each port of the container; the published one where there are two. A large range is
+// represented by its first port.
 std::vector<Door> doors_of(const job::Spec& spec, const placement::Claim& claim) {
     std::map<job::PlainPort, Door> out;
     const auto& open = claim.host_ports;
-    for (const auto& [port, at] : claim.serves) {
-        const bool published = std::find(open.begin(), open.end(), at) != open.end();
+    for (const auto& served : single_served_ports(claim)) {
+        const auto port = served.port;
+        const auto at = served.host_port;
+        const bool published = publishes(claim, at);
         auto& door = out[port];
         if (door.at == 0 || published) door = {port, at, published};
     }
@@ -22,8 +25,13 @@ std::vector<Door> doors_of(const job::Spec& spec, const placement::Claim& claim)
     for (const auto& wish : spec.container.ports) {
         if (wish.reach != job::PortReach::Published || next == open.size()) continue;
         const auto at = open[next++];
-        const job::PlainPort port{wish.container_port, wish.protocol};
-        if (at != 0 && job::is_any_address(wish.host_ip)) out[port] = {port, at, true};
+        if (at == 0 || !job::is_any_address(wish.host_ip)) continue;
+        const auto count = is_large_range(wish) ? 1 : port_count(wish);
+        for (std::uint32_t offset = 0; offset < count; ++offset) {
+            const job::PlainPort port{static_cast<std::uint16_t>(wish.container_port + offset),
+                                      wish.protocol};
+            out[port] = {port, static_cast<std::uint16_t>(at + offset), true};
+        }
     }
     std::vector<Door> doors;
     for (const auto& [port, door] : out) {

@@ -1,6 +1,7 @@
 #include "node/compose/ports.h"
 
 #include "node/api/quantities.h"
+#include "node/job/port_range.h"
 #include "node/job/text.h"
 
 #include <algorithm>
@@ -17,12 +18,7 @@ constexpr std::string_view kForm =
 constexpr std::string_view kIpv4Alone =
     "nodes publish at IPv4 addresses alone, or at all of them without one";
 
-struct Range {
-    std::uint16_t first = 0;
-    std::uint16_t last = 0;
-
-    [[nodiscard]] std::size_t size() const { return std::size_t{last} - first + 1U; }
-};
+using Range = job::PortSpan;
 
 std::optional<Range> parse_range(std::string_view text) {
     const auto dash = text.find('-');
@@ -31,7 +27,7 @@ std::optional<Range> parse_range(std::string_view text) {
                           ? first
                           : api::parse_number<std::uint16_t>(text.substr(dash + 1));
     if (!first || !last || *first == 0 || *last < *first) return std::nullopt;
-    return Range{*first, *last};
+    return Range{.first = *first, .last = *last};
 }
 
 struct Wish {
@@ -129,12 +125,36 @@ std::optional<Wish> read_long(const Value& value, Problems& problems) {
     return wish;
 }
 
-// Whether two wishes want the same port of a node.
-bool clash(const job::PortWish& a, const job::PortWish& b) {
-    return a.host_port != 0 && a.host_port == b.host_port && a.protocol == b.protocol &&
-           a.host_port_last == 0 && b.host_port_last == 0 &&
-           (a.host_ip == b.host_ip || job::is_any_address(a.host_ip) ||
-            job::is_any_address(b.host_ip));
+// Returns the parts of `wish` that `known` does not say already.
+std::vector<job::PortWish> without(const job::PortWish& wish, const job::PortWish& known) {
+    const auto own = job::span_at(wish.container_port, wish);
+    const auto other = job::span_at(known.container_port, known);
+    if (!own.overlaps(other)) return {wish};
+    const std::uint32_t first = std::max(own.first, other.first);
+    if (job::part_of_range(wish, first - own.first, 1) !=
+        job::part_of_range(known, first - other.first, 1)) {
+        return {wish};
+    }
+    std::vector<job::PortWish> out;
+    if (own.first < first) out.push_back(job::part_of_range(wish, 0, first - own.first));
+    if (other.last < own.last) {
+        const std::uint32_t after = other.last + 1U;
+        out.push_back(job::part_of_range(wish, after - own.first, own.last + 1U - after));
+    }
+    return out;
+}
+
+// Compose files of several parts say the same twice, and mean it once.
+std::vector<job::PortWish> new_parts(const job::PortWish& wish,
+                                     const std::vector<job::PortWish>& known) {
+    std::vector<job::PortWish> out{wish};
+    for (const auto& one : known) {
+        for (const auto& part : std::exchange(out, {})) {
+            const auto rest = without(part, one);
+            out.insert(out.end(), rest.begin(), rest.end());
+        }
+    }
+    return out;
 }
 
 void add(std::vector<job::PortWish>& out, const Wish& wish, Mark mark, Problems& problems) {
@@ -146,26 +166,24 @@ void add(std::vector<job::PortWish>& out, const Wish& wish, Mark mark, Problems&
                                " of the container; ranges on both sides are of one length");
         return;
     }
-    if (out.size() + wish.container.size() > job::kPortsMax) {
-        problems.add(mark,
-                     "ports: more than 256 of one service; for a larger range, replace it with "
-                     "'network_mode: host'");
-        return;
-    }
-    for (std::size_t i = 0; i < wish.container.size(); ++i) {
-        const auto nth = [i](const Range& range) {
-            return static_cast<std::uint16_t>(range.first + i);
-        };
-        job::PortWish port{.host_ip = wish.host_ip,
-                           .host_port = wish.host ? nth(*wish.host) : std::uint16_t{0},
-                           .container_port = nth(wish.container),
-                           .protocol = wish.protocol,
-                           .host_port_last = chooses ? wish.host->last : std::uint16_t{0}};
-        // Compose files of several parts say the same twice, and mean it once.
-        if (std::find(out.begin(), out.end(), port) != out.end()) continue;
-        if (std::any_of(out.begin(), out.end(),
-                        [&](const auto& one) { return clash(one, port); })) {
-            problems.add(mark, "ports: host port " + std::to_string(port.host_port) +
+    const job::PortWish first{.host_ip = wish.host_ip,
+                              .host_port = wish.host ? wish.host->first : std::uint16_t{0},
+                              .container_port = wish.container.first,
+                              .protocol = wish.protocol,
+                              .host_port_last = chooses ? wish.host->last : std::uint16_t{0}};
+    for (auto& port : new_parts(job::part_of_range(first, 0, wish.container.size()), out)) {
+        if (out.size() == job::kPortsMax) {
+            problems.add(mark,
+                         "ports: more than 256 entries in one service; write consecutive ports as "
+                         "a range, FIRST-LAST");
+            return;
+        }
+        const auto rival = std::find_if(out.begin(), out.end(), [&](const auto& one) {
+            return job::want_same_host_port(one, port);
+        });
+        if (rival != out.end()) {
+            problems.add(mark, "ports: host port " +
+                                   std::to_string(std::max(port.host_port, rival->host_port)) +
                                    " is published twice, for two ports of the container");
         }
         out.push_back(std::move(port));

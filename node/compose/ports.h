@@ -12,7 +12,7 @@
 namespace shoal::compose {
 
 struct Ports {
-    std::vector<job::PortWish> wishes{};             // a range becomes as many as it spans
+    std::vector<job::PortWish> wishes{};
     std::map<std::string, std::string> protocols{};  // what is spoken there, by `to_string(wish)`
     std::vector<Finding> refused{};                  // by what they say, not by their key
     bool on_host = false;                            // one of them says `mode: host`

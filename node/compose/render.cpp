@@ -3,6 +3,7 @@
 #include "node/api/content.h"
 #include "node/api/job_json.h"
 #include "node/base/no_words.h"
+#include "node/job/port_range.h"
 #include "node/job/text.h"
 
 #include <algorithm>
@@ -50,22 +51,34 @@ Json settings(const std::map<std::string, std::string>& values) {
     return out;
 }
 
+Json long_port(const job::PortWish& port) {
+    Json out = {{"target", port.container_port}};
+    if (is_range(port)) out["target"] = numbers_of(span_at(port.container_port, port));
+    if (port.host_port != 0) out["published"] = numbers_of(span_at(port.host_port, port));
+    if (port.host_port_last != 0) {
+        out["published"] = job::numbers_of({port.protocol, port.host_port, port.host_port_last});
+    }
+    if (!port.host_ip.empty()) out["host_ip"] = port.host_ip;
+    out["protocol"] = port.protocol == job::Protocol::Udp ? "udp" : "tcp";
+    return out;
+}
+
+// Lists the ports of a range one by one, as Compose does, unless the service has too many.
 Json ports(const Service& service) {
+    auto all = service.job.container.ports;
+    const bool one_by_one = job::expand_port_ranges(all);
     auto out = Json::array();
-    for (const auto& port : service.job.container.ports) {
-        if (port.reach != job::PortReach::Published) continue;
-        Json one = {{"target", port.container_port}};
-        if (port.host_port != 0) one["published"] = std::to_string(port.host_port);
-        if (port.host_port_last != 0) {
-            one["published"] =
-                std::to_string(port.host_port) + "-" + std::to_string(port.host_port_last);
+    for (const auto& wish : service.job.container.ports) {
+        if (wish.reach != job::PortReach::Published) continue;
+        std::vector<job::PortWish> parts{wish};
+        if (one_by_one) job::expand_port_ranges(parts);
+        const auto spoken = service.app_protocols.find(job::to_string(wish));
+        for (const auto& port : parts) {
+            Json one = long_port(port);
+            if (service.job.container.publish == job::Publish::Host) one["mode"] = "host";
+            if (spoken != service.app_protocols.end()) one["app_protocol"] = text(spoken->second);
+            out.push_back(std::move(one));
         }
-        if (!port.host_ip.empty()) one["host_ip"] = port.host_ip;
-        one["protocol"] = port.protocol == job::Protocol::Udp ? "udp" : "tcp";
-        if (service.job.container.publish == job::Publish::Host) one["mode"] = "host";
-        const auto spoken = service.app_protocols.find(job::to_string(port));
-        if (spoken != service.app_protocols.end()) one["app_protocol"] = text(spoken->second);
-        out.push_back(std::move(one));
     }
     return out;
 }

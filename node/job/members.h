@@ -161,9 +161,9 @@ void each_member(Is<Spec> auto& spec, auto&& see) {
     see(Member{"labels", "of the containers", "--label", "K=V"}, kPlain, container.labels);
     see(Member{"cpus", "cores it is promised: 2, 0.5, 500m", "--cpus", "CPUS"}, form::Cores{}, container.need.cpu_milli);
     see(Member{"memory", "memory it is promised, and its limit: 64MiB, 2GiB", "-m,--memory", "SIZE"}, form::Size{}, container.need.memory_bytes);
-    see(Member{"ports", "a port of the container at one of the host; without HOST each node chooses, see 'shoal ps'", "-p,--publish", "[[IP:]HOST:]CONTAINER[/udp]"}, form::Published{}, container.ports);
+    see(Member{"ports", "a port of the container at one of the host, or a range as 5000-5099:5000-5099; without HOST each node chooses, see 'shoal ps'", "-p,--publish", "[[IP:]HOST:]CONTAINER[/udp]"}, form::Published{}, container.ports);
     see(Member{"publish", "where a HOST port answers. host: on the node of each replica; ingress: on the other nodes too, at the address that members know; all: at every address of every node; default: ingress where all nodes can, host for a global job", "--publish-on", "WHERE", 3}, form::words<Publish>({{"default", Publish::Usual}, {"host", Publish::Host}, {"ingress", Publish::Ingress}, {"all", Publish::All}}), container.publish);
-    see(Member{"expose", "a port that siblings on other nodes reach", "--expose", "PORT[/udp]"}, form::Exposed{}, container.ports);
+    see(Member{"expose", "a port, or a range as 5000-5099, that siblings on other nodes reach", "--expose", "PORT[/udp]"}, form::Exposed{}, container.ports);
     see(Member{"aliases", "what siblings call it, too", "--network-alias", "NAME"}, kPlain, spec.naming.aliases);
     see(Member{"links", "what it calls another job", "--link", "NAME=JOB"}, kPlain, spec.naming.links);
     see(Member{"networks", "where it and jobs of other projects find one another", "", "", 2}, kPlain, spec.naming.networks);

@@ -1,5 +1,6 @@
 #include "node/job/names.h"
 
+#include "node/job/port_range.h"
 #include "node/job/spec.h"
 #include "node/job/words.h"
 
@@ -12,6 +13,7 @@ constexpr std::size_t kShownMax = 64;  // of what is wrong
 
 // Reaches a port of the container from the other nodes.
 bool is_for_nodes(const PortWish& wish) {
+    if (is_large_range(wish)) return false;
     return wish.reach != PortReach::Published || is_any_address(wish.host_ip);
 }
 
@@ -62,17 +64,24 @@ void imply_ports(Spec& spec, const std::vector<PlainPort>& image) {
     auto& ports = spec.container.ports;
     std::erase_if(ports, [](const PortWish& wish) { return wish.reach == PortReach::Implied; });
     if (project_of(spec.name).empty()) return;
-    auto wanted = image;
-    for (const PortWish& wish : ports)
-        wanted.push_back({wish.container_port, wish.protocol});
-    for (const PlainPort& port : wanted) {
+    std::vector<PortSpan> wanted;
+    wanted.reserve(image.size() + ports.size());
+    for (const PlainPort& port : image) {
+        wanted.push_back(span_of(port.protocol, port.number));
+    }
+    for (const PortWish& wish : ports) {
+        if (!is_large_range(wish)) wanted.push_back(span_at(wish.container_port, wish));
+    }
+    for (const PortSpan& span : wanted) {
         const bool known = std::any_of(ports.begin(), ports.end(), [&](const PortWish& wish) {
-            return is_for_nodes(wish) && PlainPort{wish.container_port, wish.protocol} == port;
+            const auto has = span_at(wish.container_port, wish);
+            return is_for_nodes(wish) && has.protocol == span.protocol && has.first <= span.first &&
+                   span.last <= has.last;
         });
-        if (known || port.number == 0 || ports.size() >= kPortsMax) continue;
-        ports.push_back({.container_port = port.number,
-                         .protocol = port.protocol,
-                         .reach = PortReach::Implied});
+        if (known || span.first == 0 || ports.size() >= kPortsMax) continue;
+        const PortWish first{
+            .container_port = span.first, .protocol = span.protocol, .reach = PortReach::Implied};
+        ports.push_back(part_of_range(first, 0, span.size()));
     }
 }
 

@@ -2,6 +2,9 @@
 
 #include "node/base/trace.h"
 #include "node/job/members.h"
+#include "node/job/port_range.h"
+
+#include <algorithm>
 
 namespace shoal::job {
 namespace {
@@ -42,6 +45,10 @@ std::vector<std::string> members_above(std::uint32_t level, const Spec& spec) {
     std::vector<std::string> out;
     for (std::size_t i = 0; i < said.size(); ++i) {
         if (said[i].level > level && said[i].value != usual[i].value) out.push_back(said[i].name);
+    }
+    const auto& ports = spec.container.ports;
+    if (level < kReservationLevel && std::any_of(ports.begin(), ports.end(), is_range)) {
+        out.emplace_back("port range");
     }
     return out;
 }

@@ -2,6 +2,7 @@
 
 #include "node/base/hash.h"
 #include "node/base/trace.h"
+#include "node/job/port_range.h"
 
 #include <algorithm>
 #include <set>
@@ -125,6 +126,7 @@ Result<void> validate(const Spec& spec) {
             return fail(Errc::Malformed, "ports: a range is FIRST-LAST, of at most 1024 ports");
         }
     }
+    if (auto good = validate_port_ranges(container); !good) return good;
     if (spec.remove_after_ms != 0 && spec.restart == RestartPolicy::Always) {
         return fail(Errc::Malformed,
                     "remove_after_ms: with restart 'always' a job never ends; expected on-failure "

@@ -47,13 +47,17 @@ struct PortWish {
     // All replicas share host_port, and every node answers there. Each replica gets another port
     // for the other nodes. Set by the accepting node, from Template::publish.
     bool shared = false;
+    // The end of a range that begins at container_port (port_range.h); 0: a single port.
+    std::uint16_t container_port_last = 0;
     Rest rest{};
     friend bool operator==(const PortWish&, const PortWish&) = default;
+
+    static constexpr std::size_t kReleasedFields = 7;  // see fields_in_use()
 };
 
 auto fields(Is<PortWish> auto& v) {
     return std::tie(v.host_ip, v.host_port, v.container_port, v.protocol, v.reach, v.host_port_last,
-                    v.shared, v.rest);
+                    v.shared, v.container_port_last, v.rest);
 }
 
 // As a `host_ip`.

@@ -1,5 +1,7 @@
 #include "node/job/text.h"
 
+#include "node/job/port_range.h"
+
 #include <algorithm>
 #include <array>
 #include <charconv>
@@ -14,6 +16,15 @@ std::optional<std::uint16_t> port_number(std::string_view text) {
     const auto [stop, error] = std::from_chars(text.data(), end, number);
     if (error != std::errc{} || stop != end || number == 0) return std::nullopt;
     return number;
+}
+
+// "80" or "80-89"
+std::optional<PortSpan> port_numbers(std::string_view text) {
+    const auto dash = text.find('-');
+    const auto first = port_number(text.substr(0, dash));
+    const auto last = dash == std::string_view::npos ? first : port_number(text.substr(dash + 1));
+    if (!first || !last || *last < *first) return std::nullopt;
+    return PortSpan{.first = *first, .last = *last};
 }
 
 // Takes "/tcp" or "/udp" off the end of `text`.
@@ -58,21 +69,18 @@ std::optional<Protocol> parse_protocol(std::string_view text) {
 std::optional<PortWish> parse_port(std::string_view text) {
     const auto protocol = take_protocol(text);
     const bool is_published = text.find(':') != std::string_view::npos;
-    const auto container = port_number(take_last(text));
+    const auto container = port_numbers(take_last(text));
     if (!protocol || !container) return std::nullopt;
-    PortWish out{.container_port = *container, .protocol = *protocol};
+    auto out = part_of_range({.container_port = container->first, .protocol = *protocol}, 0,
+                             container->size());
     if (!is_published) return out;
     const bool has_address = text.find(':') != std::string_view::npos;
-    const auto host = take_last(text);
-    const auto dash = host.find('-');
-    const auto first = port_number(host.substr(0, dash));
-    const bool has_any = host.empty() && has_address;  // "127.0.0.1::80"
-    if (!first && !has_any) return std::nullopt;
-    out.host_port = first.value_or(0);
-    if (dash != std::string_view::npos) {
-        const auto last = port_number(host.substr(dash + 1));
-        if (!last || *last <= *first) return std::nullopt;
-        out.host_port_last = *last;
+    const auto host_text = take_last(text);
+    if (!host_text.empty() || !has_address) {  // "127.0.0.1::80" leaves the port to the node.
+        const auto host = port_numbers(host_text);
+        if (!host || (is_range(out) && host->size() != container->size())) return std::nullopt;
+        out.host_port = host->first;
+        if (host->size() != container->size()) out.host_port_last = host->last;
     }
     if (text.starts_with('[') && text.ends_with(']')) text = text.substr(1, text.size() - 2);
     if (has_address && text.empty()) return std::nullopt;
@@ -86,10 +94,10 @@ std::string to_string(const PortWish& wish) {
         const bool six = wish.host_ip.find(':') != std::string::npos;
         out = (six ? "[" + wish.host_ip + "]" : wish.host_ip) + ":";
     }
-    if (wish.host_port != 0) out += std::to_string(wish.host_port);
+    if (wish.host_port != 0) out += numbers_of(span_at(wish.host_port, wish));
     if (wish.host_port_last != 0) out += "-" + std::to_string(wish.host_port_last);
     if (wish.host_port != 0 || !wish.host_ip.empty()) out += ":";
-    out += std::to_string(wish.container_port);
+    out += numbers_of(span_at(wish.container_port, wish));
     return wish.protocol == Protocol::Udp ? out + "/udp" : out;
 }
 

@@ -13,7 +13,7 @@ namespace shoal::job {
 // "tcp" or "udp", also in capitals.
 [[nodiscard]] std::optional<Protocol> parse_protocol(std::string_view text);
 
-// "80", "8080:80", "127.0.0.1:9000:90/udp", "[::1]:80:80"
+// "80", "8080:80", "127.0.0.1:9000:90/udp", "[::1]:80:80", "9000-9009:80-89"
 [[nodiscard]] std::optional<PortWish> parse_port(std::string_view text);
 [[nodiscard]] std::string to_string(const PortWish& wish);
 

@@ -76,6 +76,13 @@ TEST(Collisions, AreSaidWhenTooFewNodesHaveThePortFree) {
                             "other/api on a, b"));
 }
 
+TEST(Collisions, AreSaidOnceForARange) {
+    EXPECT_THAT(collisions({creates({"8079-8081:79-81"}, 3)}, town()),
+                ElementsAre(HasSubstr("port range 8079-8081 is free on 1 node")));
+    EXPECT_THAT(collisions({creates({"10000-20000:10000-20000/udp"})}, town()),
+                ElementsAre(HasSubstr("10000-20000/udp answer only on the node of each replica")));
+}
+
 TEST(Collisions, AreNoneWhereReplicasShareTheFreeNode) {
     auto around = town();
     for (auto& node : around.nodes) {

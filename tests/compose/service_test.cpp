@@ -33,11 +33,12 @@ TEST(Ports, HaveManyForms) {
     EXPECT_THAT(ports("22:22"), ElementsAre("22:22"));
     EXPECT_THAT(ports("'53:53/udp', '53:53/tcp'"), ElementsAre("53:53/udp", "53:53"));
     EXPECT_THAT(ports("'53:53/UDP', '80/TCP'"), ElementsAre("53:53/udp", "80"));
-    EXPECT_THAT(ports("'3000-3002'"), ElementsAre("3000", "3001", "3002"));
-    EXPECT_THAT(ports("'9090-9091:8080-8081'"), ElementsAre("9090:8080", "9091:8081"));
+    EXPECT_THAT(ports("'3000-3002'"), ElementsAre("3000-3002"));
+    EXPECT_THAT(ports("'9090-9091:8080-8081'"), ElementsAre("9090-9091:8080-8081"));
+    EXPECT_THAT(ports("'10000-20000:10000-20000/udp', {target: 80-89, published: 90-99}"),
+                ElementsAre("10000-20000:10000-20000/udp", "90-99:80-89"));
     EXPECT_THAT(ports("'127.0.0.1:8001:80'"), ElementsAre("127.0.0.1:8001:80"));
-    EXPECT_THAT(ports("'127.0.0.1:50-51:60-61/udp'"),
-                ElementsAre("127.0.0.1:50:60/udp", "127.0.0.1:51:61/udp"));
+    EXPECT_THAT(ports("'127.0.0.1:50-51:60-61/udp'"), ElementsAre("127.0.0.1:50-51:60-61/udp"));
     EXPECT_THAT(ports("{target: 80, published: '8080', protocol: udp, host_ip: 10.0.0.1}"),
                 ElementsAre("10.0.0.1:8080:80/udp"));
     EXPECT_THAT(ports("{target: 80}, {target: '81', published: 82}"), ElementsAre("80", "82:81"));
@@ -49,7 +50,8 @@ TEST(Ports, HaveManyForms) {
                 ElementsAre("80:80", "81:81"));
     EXPECT_THAT(ports("'0:80', ':81', '::82', '127.0.0.1:0:83', {target: 84, published: 0}"),
                 ElementsAre("80", "81", "82", "127.0.0.1::83", "84"));
-    EXPECT_THAT(ports("'80-82', '81'"), ElementsAre("80", "81", "82")) << "said twice, meant once";
+    EXPECT_THAT(ports("'80-82', '81'"), ElementsAre("80-82")) << "said twice, meant once";
+    EXPECT_THAT(ports("'91:81', '90-94:80-84'"), ElementsAre("91:81", "90:80", "92-94:82-84"));
 }
 
 TEST(Ports, SayWhatIsWrongWithOne) {
@@ -60,9 +62,13 @@ TEST(Ports, SayWhatIsWrongWithOne) {
             << bad;
     }
     EXPECT_THAT(complaint("    ports: ['80-82:80-81']\n"), HasSubstr("3 ports of the host for 2"));
-    EXPECT_THAT(complaint("    ports: ['1-1000:1-1000']\n"), HasSubstr("more than 256"));
-    EXPECT_THAT(complaint("    ports: ['10000-20000:10000-20000/udp']\n"),
-                HasSubstr("'network_mode: host'"));
+    EXPECT_THAT(complaint("    ports: ['1-1000:1-1000', '900-1100:1900-2100']\n"),
+                HasSubstr("host port 900 is published twice"));
+    std::string many = "    ports: [1";
+    for (int port = 2; port <= 257; ++port) {
+        many += ", " + std::to_string(port);
+    }
+    EXPECT_THAT(complaint(many + "]\n"), HasSubstr("more than 256 entries"));
     EXPECT_THAT(complaint("    ports: ['80:80', '127.0.0.1:80:81']\n"),
                 HasSubstr("f:4:22: ports: host port 80 is published twice"));
     EXPECT_THAT(ports("'80:80', '80:80/udp', '127.0.0.1:81:80', '127.0.0.2:81:81'"), SizeIs(4));

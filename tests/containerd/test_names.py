@@ -3,11 +3,13 @@
 In a world of its own (scripts/lab), with the demo's hosts: a network namespace each, on one bridge.
 """
 import os
+import socket
 import subprocess
 
 from callers import address_of
 from harness import main, until
 from two_nodes import TwoNodes, service
+from wired import socket_at
 
 # Answers with the name it has for whoever asks.
 GREETER = ("mkdir /tmp/cgi-bin; cd /tmp/cgi-bin; echo '#!/bin/sh' > who; echo 'echo; a=$${REMOTE_ADDR##*:}; "
@@ -49,6 +51,15 @@ class Names(TwoNodes):
         far = self.second.agent.api("GET", "/v1/jobs/nine%2Fone")[1]["slots"][0]["address"]
         self.assertEqual(address_of(self.pid(self.second, "nine", "one"), "one"), far)
         # The first large datagram is split by its sender, and not lost at the tunnel.
+        one = self.pid(self.second, "nine", "one")
+        with socket_at(f"/proc/{one}/ns/net", socket.SOCK_DGRAM) as there, \
+                socket_at(f"/proc/{web}/ns/net", socket.SOCK_DGRAM) as here:
+            there.bind(("", 7))
+            here.connect((address_of(web, "one"), 7))
+            for _ in range(3):
+                here.send(b"x" * 1432)
+                there.sendto(*there.recvfrom(2048))
+                self.assertEqual(len(here.recv(2048)), 1432)
         for target in (far, address_of(web, "two")):
             sent = self.inside(web, "/bin/busybox", "ping", "-c1", "-s1432", target).stdout
             self.assertIn("1 packets received", sent)

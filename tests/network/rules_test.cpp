@@ -191,6 +191,27 @@ TEST(Differences, NameWhatIsMissingAndWhatIsTooMuch) {
                     "address -> 10.210.4.3:53"));
 }
 
+TEST(PortRanges, AreOneRuleEachThatTheWatchLooksFor) {
+    auto media = mapping("0.0.0.0", 10'000, "10.210.4.2", 10'000, Protocol::Udp);
+    media.port.count = 10'001;
+    auto shifted = mapping("127.0.0.1", 90, "10.210.4.3", 80);
+    shifted.port.count = 2;
+    EXPECT_THAT(table_text(kNames, {kSubnet}, {kWeb}, {}), Not(HasSubstr("ranges")));
+    const auto text = table_text(kNames, {kSubnet}, {media, shifted}, {});
+    EXPECT_THAT(text,
+                HasSubstr("udp dport 10000-20000 fib daddr type local dnat ip to 10.210.4.2 "));
+    EXPECT_THAT(text, HasSubstr("tcp dport 90-91 ip daddr 127.0.0.1 dnat ip to 10.210.4.3 : tcp "
+                                "dport map { 90 : 80, 91 : 81 }"));
+    EXPECT_THAT(text, Not(HasSubstr("elements")));
+    auto comments = expected_comments({media});
+    EXPECT_THAT(differences({comments}, {media}, {}), IsEmpty());
+    comments.erase("published_ranges");
+    EXPECT_THAT(differences({comments}, {media}, {}),
+                ElementsAre("the rules of chain published_ranges were gone"));
+    const Record record{"pbx-0", media.container, {media.port}};
+    EXPECT_EQ(read_record(write_record(record), "").value(), record);
+}
+
 TEST(Record, ReadsWhatItWrites) {
     const Record record{"web-0", *parse_ipv4("10.210.4.3"), {kLocal.port, kDns.port}};
     const auto read = read_record(write_record(record), "/run/x");

@@ -46,6 +46,16 @@ std::string text_of(const Service& service) {
                                          .projects = {{kHere.at("web"), kHere.at("api")}}});
 }
 
+TEST(Translation, OfConsecutivePortsIsOneRule) {
+    Replica far{"", kFar, {{Protocol::Tcp, 83, 20001}}};
+    for (std::uint16_t port = 80; port <= 82; ++port) {
+        far.ports.push_back({Protocol::Tcp, port, port});
+    }
+    EXPECT_THAT(text_of({"api", {far}}),
+                AllOf(HasSubstr("tcp dport 80-82 dnat ip to 192.0.2.7\n"),
+                      HasSubstr("tcp dport 83 dnat ip to 192.0.2.7:20001\n")));
+}
+
 TEST(Translation, SendsKnownPortsEverywhereAndOthersToWhatIsHere) {
     const Service api{"api", {{"api", {}, {kHttp}}, {"", kFar, {kHttp, kFarDns}}}};
     const auto one = translation_of(api, {kHere});

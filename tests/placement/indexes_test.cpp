@@ -45,8 +45,9 @@ std::vector<const Promise*> promises_that(const Ledger& ledger, const Predicate&
 
 std::vector<const Promise*> walk_to_port(const Ledger& ledger, std::uint16_t port) {
     return promises_that(ledger, [&](const Promise& one) {
+        const PortWish& named = one.spec.container.ports[1];
         return std::ranges::count(one.host_ports, port) > 0 ||
-               shares_port(one, port, Protocol::Tcp);
+               (named.shared && named.host_port == port);
     });
 }
 
@@ -58,7 +59,7 @@ TEST(Indexes, OfTheLedgerKnowWhoHasAPortOrAVolume) {
         for (int change = 0; change < 200; ++change) {
             change_ledger(ledger, random);
             const auto port = any_port_near_the_range(random);
-            ASSERT_EQ(ledger.at_port({port}), walk_to_port(ledger, port));
+            ASSERT_EQ(ledger.at_ports({Protocol::Tcp, port, port}), walk_to_port(ledger, port));
             ASSERT_EQ(ledger.with_volume({"1", 0}), promises_that(ledger, [](const Promise& one) {
                           return one.spec.container.mounts[0].source == "1";
                       }));

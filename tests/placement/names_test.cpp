@@ -2,6 +2,7 @@
 #include "node/job/names.h"
 
 #include "placement/ledger.h"
+#include "placement/publishing.h"
 #include "tests/placement/words.h"
 
 #include <gmock/gmock.h>

@@ -34,6 +34,7 @@ Result<std::vector<network::PortRequest>> requests_of(const placement::StartCont
     const auto& wishes = request.container.ports;
     for (std::size_t i = 0; i < wishes.size(); ++i) {
         const auto& wish = wishes[i];
+        if (!needs_host_port(wish)) continue;
         network::PortRequest port;
         if (!wish.host_ip.empty()) {
             const auto address = network::parse_ipv4(wish.host_ip);
@@ -49,9 +50,19 @@ Result<std::vector<network::PortRequest>> requests_of(const placement::StartCont
             wish.protocol == job::Protocol::Udp ? network::Protocol::Udp : network::Protocol::Tcp;
         port.members_only = wish.shared || wish.reach != job::PortReach::Published;
         if (wish.shared) port.shared_port = wish.host_port;
+        port.count = static_cast<std::uint16_t>(port_count(wish));
         out.push_back(port);
     }
     return out;
+}
+
+// A chosen port may have moved since the container was asked to start, during a pull for instance.
+void follow_moves(const ServiceTable& services, const placement::ContainerId& id,
+                  std::vector<network::PortRequest>& ports) {
+    for (const ChosenPort& one : services.chosen) {
+        if (one.container != id || one.index >= ports.size()) continue;
+        ports[one.index].host_port = one.host_port;
+    }
 }
 
 // How long a processor has worked for this thread.
@@ -207,7 +218,18 @@ private:
         apply_services();
     }
 
+    // Comes before the shared ports are bound, which may be among the ports that this frees.
+    void move_chosen_ports() {
+        for (const ChosenPort& one : services_->chosen) {
+            const auto name = name_of(one.container);
+            const auto moved =
+                network_->move_port(name, one.index, one.container_port, one.host_port);
+            if (!moved) tell_("cannot move a host port of " + name + ": " + moved.error().detail);
+        }
+    }
+
     void apply_services() {
+        move_chosen_ports();
         const auto name = [this](const placement::ContainerId& id) { return name_of(id); };
         const auto served = network_->serve(projects_of(*services_, name), members_of(*services_),
                                             surroundings_of(*services_, name));
@@ -266,8 +288,9 @@ private:
         const auto name = name_of(request.id);
         auto attachment = network_->find(name);
         if (!attachment) {
-            const auto ports = requests_of(request);
+            auto ports = requests_of(request);
             if (!ports) return fail(ports.error());
+            if (services_) follow_moves(*services_, request.id, *ports);
             auto attached = network_->attach(name, *ports);
             if (!attached) return fail(attached.error());
             attachment = std::move(*attached);

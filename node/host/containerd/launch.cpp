@@ -36,9 +36,14 @@ std::vector<std::string> node_environment(const placement::StartContainer& reque
     if (!host_network) return out;
     const auto& wishes = request.container.ports;
     for (std::size_t i = 0; i < wishes.size() && i < request.host_ports.size(); ++i) {
-        const auto port = std::to_string(request.host_ports[i]);
-        if (i == 0) out.push_back("PORT=" + port);
-        out.push_back("PORT_" + std::to_string(wishes[i].container_port) + "=" + port);
+        if (!needs_host_port(wishes[i])) continue;
+        const std::uint32_t first = request.host_ports[i];
+        if (i == 0) out.push_back("PORT=" + std::to_string(first));
+        const auto count = is_large_range(wishes[i]) ? 1 : port_count(wishes[i]);
+        for (std::uint32_t offset = 0; offset < count; ++offset) {
+            out.push_back("PORT_" + std::to_string(wishes[i].container_port + offset) + "=" +
+                          std::to_string(first + offset));
+        }
     }
     return out;
 }

@@ -13,6 +13,7 @@
 #include "node/host/daemon/views.h"
 #include "node/host/images/records.h"
 #include "node/host/images/unkept.h"
+#include "node/job/port_range.h"
 #include "placement/implied.h"
 #include "placement/level.h"
 #include "placement/publishing.h"
@@ -70,9 +71,10 @@ void permit(Member& member, const job::Spec& spec) {
 void submit_pinned(Member& member, agent::ClientJob job, bool trusted, const Respond& respond) {
     auto& spec = job.spec;
     const auto image = images::told_of(member.agent(), api::digest_in(spec.container.image));
-    if (image) job::imply_ports(spec, image->exposed);
     const auto& view = member.agent().placement().view();
     const auto* before = view.spec(spec.name);
+    if (before != nullptr) job::keep_port_notation(spec, *before);
+    if (image) job::imply_ports(spec, image->exposed);
     placement::imply(spec, {.before = before,
                             .folders = images::folders_to_keep(image, before, spec.container),
                             .submission = job.submission});
@@ -101,6 +103,7 @@ void submit(Member& member, agent::ClientJob job, bool trusted, const Respond& r
     if (common.level < kOneNetworkLevel && publish == job::Publish::Host) {
         publish = job::Publish::Usual;
     }
+    if (common.level < kReservationLevel) job::expand_port_ranges(job.spec);
     if (auto refused = refuse_newer(member.sight(), job.spec)) {
         return respond(std::move(*refused));
     }

@@ -57,6 +57,18 @@ std::string volume_away(const agent::Agent& agent, const std::string& job, std::
     return {};
 }
 
+// Lists every published host port. If they are too many, a range is represented by its first port.
+json view_ports(const placement::Claim& claim) {
+    auto out = json::array();
+    for (const auto& span : published_spans(claim)) {
+        if (out.size() + span.size() > job::kPortsMax) return claim.host_ports;
+        for (std::uint32_t port = span.first; port <= span.last; ++port) {
+            out.push_back(port);
+        }
+    }
+    return out;
+}
+
 json view_claim(const agent::Agent& agent, const Held& held) {
     const auto& claim = held.claim;
     json out{{"state", std::string{to_string(claim.state)}},
@@ -65,11 +77,16 @@ json view_claim(const agent::Agent& agent, const Held& held) {
              {"restarts", claim.restarts},
              {"since", show_time(claim.since)},
              {"detail", claim.detail},
-             {"ports", claim.host_ports},
+             {"ports", view_ports(claim)},
              {"address", view_address(agent, held)},
              {"health", to_word(claim.health)},
              {"check_failures", claim.check_failures},
              {"check_output", claim.check_output}};
+    if (!claim.host_port_counts.empty()) {
+        for (const auto& span : published_spans(claim)) {
+            out["port_ranges"].push_back(numbers_of(span));
+        }
+    }
     const bool ended = claim.state == ClaimState::Complete || claim.state == ClaimState::Failed;
     if (ended) out["exit_code"] = claim.exit_code;
     return out;

@@ -222,13 +222,15 @@ Result<std::size_t> forget_datagrams_to(const Publication& port) {
     began.fixed(ipv4()).nested(CTA_TUPLE_ORIG, [&](Message& tuple) {
         tuple.nested(CTA_TUPLE_PROTO, [&](Message& protocol) {
             protocol.u8(CTA_PROTO_NUM, static_cast<std::uint8_t>(port.protocol));
-            protocol.u16_network(CTA_PROTO_DST_PORT, port.host_port);
+            if (port.count == 1) protocol.u16_network(CTA_PROTO_DST_PORT, port.host_port);
         });
     });
-    limit(began, kByProtocol | kByDestinationPort, 0);
+    limit(began, port.count == 1 ? kByProtocol | kByDestinationPort : kByProtocol, 0);
     return forget(began, [&](const Attributes& flow) {
         if (has_entered(flow)) return false;  // It is translated, and ends with its replica.
-        const Ipv4 destination = destination_of(flow);
+        const auto to = end_of(flow.nested(CTA_TUPLE_ORIG), CTA_IP_V4_DST, CTA_PROTO_DST_PORT);
+        if (to.port < port.host_port || to.port > port.last_host_port()) return false;
+        const Ipv4 destination = to.address;
         return port.host.is_any() ? std::ranges::count(*local, destination, &Address::address) > 0
                                   : destination == port.host;
     });

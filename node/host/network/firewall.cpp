@@ -37,6 +37,10 @@ Result<std::string> list_services(const Names& names) {
     return nft_list({"list", "table", "ip", names.services});
 }
 
+bool has_range(const std::vector<Mapping>& mappings) {
+    return std::ranges::any_of(mappings, [](const Mapping& one) { return one.port.count > 1; });
+}
+
 }  // namespace
 
 bool has_legacy_filter() {
@@ -76,12 +80,12 @@ Result<void> Firewall::set_policy(bool drop) {
 }
 
 Result<void> Firewall::publish(const std::vector<Mapping>& fresh, const std::vector<Mapping>& all) {
-    if (fresh.empty() || nft_apply(add_text(names_, fresh))) return {};
+    if (fresh.empty() || (!has_range(fresh) && nft_apply(add_text(names_, fresh)))) return {};
     return install(all);
 }
 
 Result<void> Firewall::withdraw(const std::vector<Mapping>& gone, const std::vector<Mapping>& all) {
-    if (gone.empty() || nft_apply(delete_text(names_, gone))) return {};
+    if (gone.empty() || (!has_range(gone) && nft_apply(delete_text(names_, gone)))) return {};
     return install(all);
 }
 

@@ -1,12 +1,16 @@
 #include "node/host/network/host_port.h"
 
 #include <arpa/inet.h>
+#include <array>
 #include <cerrno>
+#include <cstdio>
 #include <netinet/in.h>
 #include <sys/socket.h>
 
 namespace shoal::network {
 namespace {
+
+constexpr int kKeptPortsMax = 256;
 
 // 0, or the errno of the failure.
 int try_bind(const Descriptor& socket, const Publication& port) {
@@ -19,9 +23,7 @@ int try_bind(const Descriptor& socket, const Publication& port) {
     return bound == 0 ? 0 : errno;
 }
 
-}  // namespace
-
-Result<HostPort> HostPort::take(const Publication& port) {
+Result<Descriptor> bound_socket(const Publication& port) {
     const int kind = port.protocol == Protocol::Tcp ? SOCK_STREAM : SOCK_DGRAM;
     Descriptor socket{::socket(AF_INET, kind | SOCK_CLOEXEC, 0)};
     if (!socket.open()) return fail(system_error("opening a socket", errno));
@@ -36,7 +38,7 @@ Result<HostPort> HostPort::take(const Publication& port) {
     }
     switch (wrong) {
         case 0:
-            return HostPort{std::move(socket)};
+            return socket;
         case EADDRINUSE:
             return fail(Errc::Conflict, to_string(port) + " is in use on this host");
         case EADDRNOTAVAIL:
@@ -45,6 +47,40 @@ Result<HostPort> HostPort::take(const Publication& port) {
         default:
             return fail(system_error("binding " + to_string(port), wrong));
     }
+}
+
+// True if the TCP port is only the local end of connections that the host has made. A translation
+// does not disturb those, and a large range among the ephemeral ports nearly always meets one.
+bool is_only_a_client(const Publication& port) {
+    if (port.protocol != Protocol::Tcp) return false;
+    std::array<char, 8> number{};
+    (void)std::snprintf(number.data(), number.size(), ":%04X ", unsigned{port.host_port});
+    const auto listener = [&](std::size_t digits) {
+        return number.data() + std::string(digits, '0') + ":0000 0A";
+    };
+    const auto four = read_file("/proc/thread-self/net/tcp");
+    const auto six = read_file("/proc/thread-self/net/tcp6").value_or("");
+    return four && four->find(listener(8)) == std::string::npos &&
+           six.find(listener(32)) == std::string::npos;
+}
+
+}  // namespace
+
+Result<HostPort> HostPort::take(const Publication& port) {
+    const bool keeps = port.count <= kKeptPortsMax;
+    HostPort out;
+    for (int number = port.host_port; number <= port.last_host_port(); ++number) {
+        Publication one = port;
+        one.host_port = static_cast<std::uint16_t>(number);
+        one.count = 1;
+        auto socket = bound_socket(one);
+        if (socket) {
+            if (keeps) out.sockets_.push_back(std::move(*socket));
+        } else if (keeps || socket.error().code != Errc::Conflict || !is_only_a_client(one)) {
+            return fail(socket.error());
+        }
+    }
+    return out;
 }
 
 }  // namespace shoal::network

@@ -1,11 +1,14 @@
 // A port of the host that is ours: found free by binding it, and kept by staying bound.
 //
 // The socket never receives anything: translation happens before. It makes the port taken for
-// everybody else, so that a program started later is told so instead of waiting in vain.
+// everybody else, so that a program started later is told so instead of waiting in vain. A range
+// of more than 256 ports would use up the descriptors, so it is only checked and not kept.
 #pragma once
 
 #include "node/host/network/files.h"
 #include "node/host/network/publication.h"
+
+#include <vector>
 
 namespace shoal::network {
 
@@ -16,9 +19,9 @@ public:
     static Result<HostPort> take(const Publication& port);
 
 private:
-    explicit HostPort(Descriptor socket) : socket_(std::move(socket)) {}
+    HostPort() = default;
 
-    Descriptor socket_;
+    std::vector<Descriptor> sockets_;
 };
 
 }  // namespace shoal::network

@@ -10,7 +10,8 @@ std::uint32_t size_of(PortRange range) {
 }
 
 bool meet(const Publication& one, const Publication& other) {
-    return one.protocol == other.protocol && one.host_port == other.host_port &&
+    return one.protocol == other.protocol && one.host_port <= other.last_host_port() &&
+           other.host_port <= one.last_host_port() &&
            (one.host == other.host || one.host.is_any() || other.host.is_any());
 }
 
@@ -26,8 +27,8 @@ Result<std::vector<Publication>> HostPorts::take(const std::string& container,
     std::vector<Publication> out;
     Held held;
     for (const PortRequest& request : requests) {
-        const Publication wanted{request.host, request.protocol, request.host_port,
-                                 request.container_port, request.members_only};
+        const Publication wanted{request.host,           request.protocol,     request.host_port,
+                                 request.container_port, request.members_only, request.count};
         if (wanted.container_port == 0) {
             return fail(Errc::Malformed, "a published port lacks the container's port");
         }
@@ -41,12 +42,12 @@ Result<std::vector<Publication>> HostPorts::take(const std::string& container,
 }
 
 Result<Publication> HostPorts::take_one(Publication wanted, Held& held) {
-    auto port = HostPort::take(wanted);
-    if (!port) {
-        const std::string owner = owner_of(wanted);
-        if (port.error().code != Errc::Conflict || owner.empty()) return fail(port.error());
+    // A large range has no sockets, so binding alone would not find it.
+    if (const std::string owner = owner_of(wanted); !owner.empty()) {
         return fail(Errc::Conflict, to_string(wanted) + " is published by container " + owner);
     }
+    auto port = HostPort::take(wanted);
+    if (!port) return fail(port.error());
     held.emplace(wanted, std::move(*port));
     return wanted;
 }
@@ -55,6 +56,7 @@ Result<Publication> HostPorts::take_dynamic(Publication wanted, Held& held) {
     for (std::uint32_t tried = 0; tried < size_of(range_); ++tried) {
         wanted.host_port = static_cast<std::uint16_t>(range_.first + next_);
         next_ = (next_ + 1) % size_of(range_);
+        if (wanted.last_host_port() > range_.last) continue;
         auto taken = take_one(wanted, held);
         if (taken || taken.error().code != Errc::Conflict) return taken;
     }
@@ -75,6 +77,16 @@ std::vector<Publication> HostPorts::adopt(const std::string& container,
         }
     }
     return bound_by_others;
+}
+
+Result<void> HostPorts::add(const std::string& container, const Publication& port) {
+    const auto taken = take_one(port, held_[container]);
+    if (!taken) return fail(taken.error());
+    return {};
+}
+
+void HostPorts::release(const std::string& container, const Publication& port) {
+    held_[container].erase(port);
 }
 
 void HostPorts::release(const std::string& container) {

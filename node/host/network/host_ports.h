@@ -24,7 +24,11 @@ public:
     [[nodiscard]] std::vector<Publication> adopt(const std::string& container,
                                                  const std::vector<Publication>& ports);
 
+    // Takes one more port for a container, with the errors of take().
+    [[nodiscard]] Result<void> add(const std::string& container, const Publication& port);
+
     void release(const std::string& container);
+    void release(const std::string& container, const Publication& port);
 
 private:
     using Held = std::map<Publication, HostPort>;

@@ -94,11 +94,6 @@ bool is_restored_group(const std::vector<json>& rules, const Names& names) {
            rules[2].at("expr").dump().find("\"mark\"") != std::string::npos;
 }
 
-std::string describe(const Mapping& mapping) {
-    return to_string(mapping.port) + " -> " + to_string(mapping.container) + ":" +
-           std::to_string(mapping.port.container_port);
-}
-
 }  // namespace
 
 Result<ChainsListing> read_chains(std::string_view text, const Names& names) {
@@ -194,7 +189,7 @@ std::vector<std::string> differences(const TableListing& found,
                                      const std::vector<Mapping>& mappings,
                                      const std::vector<Ipv4>& members) {
     std::vector<std::string> out;
-    for (const auto& [chain, comments] : expected_comments()) {
+    for (const auto& [chain, comments] : expected_comments(mappings)) {
         const auto there = found.comments.find(chain);
         if (there == found.comments.end()) {
             out.push_back("the rules of chain " + chain + " were gone");
@@ -203,13 +198,13 @@ std::vector<std::string> differences(const TableListing& found,
         }
     }
     for (const Mapping& mapping : mappings) {
-        if (!std::ranges::binary_search(found.mappings, mapping)) {
-            out.push_back("the translation " + describe(mapping) + " was gone");
+        if (mapping.port.count == 1 && !std::ranges::binary_search(found.mappings, mapping)) {
+            out.push_back("the translation " + to_string(mapping) + " was gone");
         }
     }
     for (const Mapping& mapping : found.mappings) {
         if (!std::ranges::binary_search(mappings, mapping)) {
-            out.push_back("a stranger's translation stood in our table: " + describe(mapping));
+            out.push_back("a stranger's translation stood in our table: " + to_string(mapping));
         }
     }
     if (found.members != members) out.emplace_back("the list of members had been changed");

@@ -177,8 +177,11 @@ Result<Record> Network::reserve(const std::string& container,
                                     " has no address left for container " + container);
     }
     for (const PortRequest& port : ports) {
-        const auto held = entrances_.insist({port.protocol, port.shared_port});
-        if (!held) return fail(held.error());
+        for (int offset = 0; port.shared_port != 0 && offset < port.count; ++offset) {
+            const auto number = static_cast<std::uint16_t>(port.shared_port + offset);
+            const auto held = entrances_.insist({port.protocol, number});
+            if (!held) return fail(held.error());
+        }
     }
     auto taken = ports_.take(container, ports);
     if (!taken) return fail(taken.error());
@@ -197,6 +200,29 @@ Result<void> Network::set_up(const Record& record) {
     for (const Publication& port : record.ports)
         (void)forget_datagrams_to(port);
     return {};
+}
+
+Result<void> Network::move_port(const std::string& container, std::size_t index,
+                                std::uint16_t container_port, std::uint16_t host_port) {
+    const std::lock_guard lock{mutex_};
+    const auto found = records_.find(container);
+    if (found == records_.end() || index >= found->second.ports.size()) return {};
+    const Publication old = found->second.ports[index];
+    if (old.container_port != container_port || old.host_port == host_port) return {};
+    Record record = found->second;
+    Publication& fresh = record.ports[index];
+    fresh.host_port = host_port;
+    if (auto taken = ports_.add(container, fresh); !taken) return taken;
+    if (auto kept = run_.keep(record); !kept) {
+        ports_.release(container, fresh);
+        return kept;
+    }
+    ports_.release(container, old);
+    found->second = record;
+    auto installed = firewall_.install(mappings());  // If it fails, the watch tries again.
+    (void)forget_datagrams_to(old);
+    (void)forget_datagrams_to(fresh);
+    return installed;
 }
 
 Result<void> Network::detach(const std::string& container) {

@@ -77,6 +77,11 @@ public:
     [[nodiscard]] Result<Attachment> attach(const std::string& container,
                                             const std::vector<PortRequest>& ports);
 
+    // Gives the port with this index among those of attach() another host port; connections go on.
+    // Does nothing if the container has no such port. Errors are those of attach().
+    [[nodiscard]] Result<void> move_port(const std::string& container, std::size_t index,
+                                         std::uint16_t container_port, std::uint16_t host_port);
+
     // Idempotent. After an error what could be removed is gone, and calling again does the rest.
     [[nodiscard]] Result<void> detach(const std::string& container);
 

@@ -25,6 +25,7 @@ struct PortRequest {
     Protocol protocol = Protocol::Tcp;
     bool members_only = false;      // answers nodes of the cluster alone
     std::uint16_t shared_port = 0;  // leads there as well, and to the other replicas (entrances.h)
+    std::uint16_t count = 1;        // of a range that begins at these ports
 };
 
 // The bit in the marks of a flow that came in by a shared port, and of its packets. Kubernetes,
@@ -38,11 +39,15 @@ struct Publication {
     std::uint16_t host_port = 0;
     std::uint16_t container_port = 0;
     bool members_only = false;
+    std::uint16_t count = 1;  // of a range that begins at these two ports
+
+    [[nodiscard]] int last_host_port() const { return host_port + count - 1; }
 
     friend auto operator<=>(const Publication&, const Publication&) = default;
 };
 
-// A publication together with the container it leads to: one line of the translation maps.
+// A publication together with the container it leads to: one line of the translation maps, or one
+// rule for a range.
 struct Mapping {
     Publication port{};
     Ipv4 container{};
@@ -50,8 +55,14 @@ struct Mapping {
     friend auto operator<=>(const Mapping&, const Mapping&) = default;
 };
 
+// "80" or "10000-20000"
+[[nodiscard]] std::string ports_text(int first, int count);
+
 // "127.0.0.1:9876/tcp", "port 8080/udp on every address", "port 20001/tcp for members".
 [[nodiscard]] std::string to_string(const Publication& port);
+
+// "port 8080/tcp on every address -> 10.200.3.7:80"
+[[nodiscard]] std::string to_string(const Mapping& mapping);
 
 // First and last included.
 struct PortRange {

@@ -1,5 +1,6 @@
 #include "node/host/network/rules.h"
 
+#include <algorithm>
 #include <array>
 #include <string_view>
 
@@ -79,6 +80,64 @@ constexpr std::array<Rule, 22> kRules{{
     {"postrouting", "ip saddr SUBNET oifname != LINKS masquerade", "containers to the outside"},
 }};
 
+// The table has these rules, and the two chains that they name, only while a range is published.
+constexpr std::array<Rule, 5> kRangeRules{{
+    {"prerouting", "jump published_ranges", "published port ranges"},
+    {"prerouting", "ip saddr @members jump exposed_ranges", "port ranges for the other nodes"},
+    {"prerouting", "ip saddr SUBNET jump exposed_ranges", "and, as from these, for containers"},
+    {"output", "jump published_ranges", "published port ranges"},
+    {"output", "jump exposed_ranges", "port ranges for the other nodes: for this one, too"},
+}};
+
+// Sorted, so that a check expects the rules in the order in which they were written.
+std::vector<Mapping> ranges_of(std::vector<Mapping> mappings) {
+    std::erase_if(mappings, [](const Mapping& one) { return one.port.count == 1; });
+    std::ranges::sort(mappings);
+    return mappings;
+}
+
+std::vector<Rule> fixed_rules(bool with_ranges) {
+    std::vector<Rule> out{kRules.begin(), kRules.end()};
+    if (with_ranges) out.insert(out.end(), kRangeRules.begin(), kRangeRules.end());
+    return out;
+}
+
+std::string chain_of_range(const Publication& port) {
+    return port.members_only ? "exposed_ranges" : "published_ranges";
+}
+
+// nft cannot add to a port number, so the rule of a shifted range looks each port up.
+std::string range_rule(const Mapping& range) {
+    const Publication& port = range.port;
+    const std::string dport = std::string{to_string(port.protocol)} + " dport ";
+    const bool anywhere = port.host.is_any() || port.members_only;
+    std::string out = dport + ports_text(port.host_port, port.count) +
+                      (anywhere ? " fib daddr type local" : " ip daddr " + to_string(port.host)) +
+                      " dnat ip to " + to_string(range.container);
+    if (port.host_port == port.container_port) return out;
+    out += " : " + dport + "map { ";
+    for (int offset = 0; offset < port.count; ++offset) {
+        out.append(offset == 0 ? "" : ", ").append(std::to_string(port.host_port + offset));
+        out.append(" : ").append(std::to_string(port.container_port + offset));
+    }
+    return out + " }";
+}
+
+std::string range_chains_text(const std::vector<Mapping>& ranges) {
+    std::string out;
+    if (ranges.empty()) return out;
+    for (const bool members_only : {false, true}) {
+        out += "  chain " + chain_of_range({.members_only = members_only}) + " {\n";
+        for (const Mapping& range : ranges) {
+            if (range.port.members_only != members_only) continue;
+            out.append("    ").append(range_rule(range));
+            out.append(" comment \"").append(to_string(range)).append("\"\n");
+        }
+        out += "  }\n";
+    }
+    return out;
+}
+
 std::string filled(std::string_view text, const Names& names, const Premises& premises) {
     std::string out{text};
     const auto fill = [&](std::string_view word, const std::string& value) {
@@ -105,7 +164,7 @@ std::string key_of(const Publication& port) {
 std::string elements_of(const char* map, const std::vector<Mapping>& mappings, bool with_values) {
     std::string out;
     for (const Mapping& mapping : mappings) {
-        if (std::string_view{map} != map_of(mapping.port)) continue;
+        if (mapping.port.count > 1 || std::string_view{map} != map_of(mapping.port)) continue;
         out += (out.empty() ? "" : ", ") + key_of(mapping.port);
         if (with_values) {
             out += " : " + to_string(mapping.container) + " . " +
@@ -148,10 +207,13 @@ const char* map_of(const Publication& port) {
     return port.host.is_any() ? kMapOfAll : kMapOfOne;
 }
 
-Comments expected_comments() {
+Comments expected_comments(const std::vector<Mapping>& mappings) {
+    const auto ranges = ranges_of(mappings);
     Comments out;
-    for (const Rule& rule : kRules)
+    for (const Rule& rule : fixed_rules(!ranges.empty()))
         out[std::string{rule.chain}].emplace_back(rule.comment);
+    for (const Mapping& range : ranges)
+        out[chain_of_range(range.port)].push_back(to_string(range));
     return out;
 }
 
@@ -165,10 +227,13 @@ std::string table_text(const Names& names, const Premises& premises,
     out += map_text(kMapOfOne, "ipv4_addr . inet_proto . inet_service", mappings);
     for (const char* map : {kMapOfAll, kMapForMembers})
         out += map_text(map, "inet_proto . inet_service", mappings);
+    const auto ranges = ranges_of(mappings);
+    const auto rules = fixed_rules(!ranges.empty());
+    out += range_chains_text(ranges);
     for (const Chain& chain : kChains) {
         out += "  chain " + std::string{chain.name} + " {\n    " + std::string{chain.hook} +
                "; policy accept\n";
-        for (const Rule& rule : kRules) {
+        for (const Rule& rule : rules) {
             if (rule.chain != chain.name) continue;
             out += "    " + filled(rule.text, names, premises) + " comment \"" +
                    std::string{rule.comment} + "\"\n";

@@ -37,7 +37,7 @@ struct Premises {
 
 // chain -> comments of its rules, in order.
 using Comments = std::map<std::string, std::vector<std::string>>;
-[[nodiscard]] Comments expected_comments();
+[[nodiscard]] Comments expected_comments(const std::vector<Mapping>& mappings = {});
 
 // The whole table, in place of whatever was there under its name.
 [[nodiscard]] std::string table_text(const Names& names, const Premises& premises,
@@ -47,6 +47,7 @@ using Comments = std::map<std::string, std::vector<std::string>>;
 // The text that replaces the set of members.
 [[nodiscard]] std::string members_text(const Names& names, const std::vector<Ipv4>& members);
 
+// These two are for single ports. A range is a rule, which only table_text() writes.
 [[nodiscard]] std::string add_text(const Names& names, const std::vector<Mapping>& mappings);
 // Fails as a whole if one of them is not there.
 [[nodiscard]] std::string delete_text(const Names& names, const std::vector<Mapping>& mappings);

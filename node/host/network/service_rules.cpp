@@ -54,8 +54,45 @@ std::string project_set(std::size_t number) {
     return "project_" + std::to_string(number);
 }
 
-std::string at_port(const Port& port) {
-    return std::string{to_string(port.first)} + " dport " + std::to_string(port.second);
+// Consecutive ports that one rule translates.
+struct PortRun {
+    Port first{};
+    int count = 1;
+    std::vector<Target> targets{};
+
+    [[nodiscard]] std::string match() const {
+        return std::string{to_string(first.first)} + " dport " + ports_text(first.second, count);
+    }
+};
+
+// Returns the targets without their port if it is the same as `port` for all; else none.
+std::vector<Target> unshifted(std::vector<Target> targets, int port) {
+    for (Target& target : targets) {
+        if (target.port != 0 && target.port != port) return {};
+        target.port = 0;
+    }
+    return targets;
+}
+
+// Joins consecutive ports that lead to the same ports of the same replicas.
+std::vector<PortRun> runs_of(const Translation& one, const std::set<Port>& everywhere) {
+    std::vector<PortRun> out;
+    for (const auto& [port, targets] : one.ports) {
+        auto addresses = unshifted(targets, port.second);
+        PortRun* run = out.empty() ? nullptr : &out.back();
+        const bool continues = run != nullptr && !addresses.empty() &&
+                               run->first.first == port.first &&
+                               run->first.second + run->count == port.second &&
+                               everywhere.contains(run->first) == everywhere.contains(port) &&
+                               unshifted(run->targets, run->first.second) == addresses;
+        if (continues) {
+            ++run->count;
+            run->targets = std::move(addresses);
+        } else {
+            out.push_back({port, 1, targets});
+        }
+    }
+    return out;
 }
 
 std::string sets_text(const Routing& routing) {
@@ -88,8 +125,8 @@ std::string sets_text(const Routing& routing) {
 
 Lines service_chain(const Translation& one) {
     Lines out{"ip saddr != @" + project_set(one.project) + " return"};
-    for (const auto& [port, targets] : one.ports) {
-        out.push_back(at_port(port) + " dnat ip to " + destination(targets));
+    for (const PortRun& run : runs_of(one, {})) {
+        out.push_back(run.match() + " dnat ip to " + destination(run.targets));
     }
     if (!one.any.empty()) {
         out.push_back("meta l4proto { tcp, udp, icmp } dnat ip to " + destination(one.any));
@@ -103,9 +140,10 @@ Lines service_chain(const Translation& one) {
 
 Lines entrance_chain(const Translation& all, const Routing& routing) {
     Lines out;
-    for (const auto& [port, targets] : all.ports) {
-        std::string rule = at_port(port);
-        if (!routing.everywhere.contains(port)) rule += " ip daddr @known";
+    for (const PortRun& run : runs_of(all, routing.everywhere)) {
+        const auto& targets = run.targets;
+        std::string rule = run.match();
+        if (!routing.everywhere.contains(run.first)) rule += " ip daddr @known";
         // The kernel lets nothing that comes from loopback leave by a link that is not ours.
         const Ipv4 first = targets.front().address;
         const bool direct = routing.subnet.contains(first) || is_within(routing.tunnelled, first);

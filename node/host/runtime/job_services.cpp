@@ -12,15 +12,20 @@ constexpr std::string_view kWhole = "_default";
 
 void add_shared_ports(const job::Spec& spec, std::set<job::PlainPort>& ports) {
     for (const auto& wish : spec.container.ports) {
-        if (wish.shared) ports.insert({wish.host_port, wish.protocol});
+        if (!wish.shared || is_large_range(wish)) continue;
+        const auto span = span_at(wish.host_port, wish);
+        for (std::uint32_t port = span.first; port <= span.last; ++port) {
+            ports.insert({static_cast<std::uint16_t>(port), wish.protocol});
+        }
     }
 }
 
-void add_held_ports(const placement::Promise& promise, std::set<job::PlainPort>& ports) {
-    add_shared_ports(promise.spec, ports);
+void add_held_ports(const placement::Promise& promise, JobRoles& roles) {
+    add_shared_ports(promise.spec, roles.ports);
     const auto& wishes = promise.spec.container.ports;
     for (std::size_t i = 0; i < std::min(wishes.size(), promise.host_ports.size()); ++i) {
-        ports.insert({promise.host_ports[i], wishes[i].protocol});
+        const auto first = promise.host_ports[i];
+        if (first != 0) roles.held.push_back(span_at(first, wishes[i]));
     }
 }
 
@@ -66,7 +71,7 @@ JobRoles JobServices::roles() const {
         for (const auto& [name, other] : naming_of(*promise).links) {
             out.links.insert(other);
         }
-        add_held_ports(*promise, out.ports);
+        add_held_ports(*promise, out);
     }
     if (spec_ == nullptr) return out;
     add_shared_ports(*spec_, out.ports);
@@ -124,10 +129,26 @@ std::vector<ServedReplica> JobServices::guarded() const {
     std::vector<ServedReplica> out;
     if (!from_.view.jobs.contains(job_)) return out;
     for (const auto& one : replicas_.candidates(job_)) {
-        const auto& published = one.claim->host_ports;
-        std::erase_if(out.emplace_back(replicas_.replica_of(one)).ports, [&](const auto& port) {
-            return std::count(published.begin(), published.end(), port.host_port) > 0;
-        });
+        std::erase_if(out.emplace_back(replicas_.replica_of(one)).ports,
+                      [&](const auto& port) { return publishes(*one.claim, port.host_port); });
+    }
+    return out;
+}
+
+std::vector<ChosenPort> JobServices::chosen() const {
+    std::vector<ChosenPort> out;
+    for (const auto* promise : promises_) {
+        const auto& wishes = promise->spec.container.ports;
+        std::size_t index = 0;
+        for (std::size_t i = 0; i < std::min(wishes.size(), promise->host_ports.size()); ++i) {
+            if (uses_port_pool(wishes[i]) && promise->host_ports[i] != 0) {
+                out.push_back({{promise->slot, promise->epoch},
+                               index,
+                               wishes[i].container_port,
+                               promise->host_ports[i]});
+            }
+            if (needs_host_port(wishes[i])) ++index;
+        }
     }
     return out;
 }

@@ -73,8 +73,8 @@ std::vector<catalog::Candidate> ServedReplicas::candidates(const std::string& jo
 }
 
 ServedReplica ServedReplicas::replica_of(const catalog::Candidate& from) const {
-    ServedReplica out{.here = *from.node == from_.view.self, .ports = from.claim->serves};
-    if (out.ports.size() > job::kPortsMax) out.ports.resize(job::kPortsMax);
+    ServedReplica out{.here = *from.node == from_.view.self,
+                      .ports = single_served_ports(*from.claim)};
     if (out.here) {
         out.container = {from.claim->slot, from.claim->epoch};
     } else {

@@ -16,6 +16,19 @@ auto place_of_project(auto& projects, const std::string& name) {
     });
 }
 
+// Adds the shared ports that lie in one of the spans. `shared` is sorted by port.
+void add_ports_within(const std::vector<job::PortSpan>& spans,
+                      const std::vector<SharedPort>& shared, std::set<job::PlainPort>& out) {
+    for (const job::PortSpan& span : spans) {
+        auto at = std::partition_point(shared.begin(), shared.end(), [&](const SharedPort& one) {
+            return one.port.number < span.first;
+        });
+        for (; at != shared.end() && at->port.number <= span.last; ++at) {
+            if (at->port.protocol == span.protocol) out.insert(at->port);
+        }
+    }
+}
+
 template <class Value>
 bool assign_if_other(Value& value, Value fresh) {
     return std::exchange(value, fresh) != fresh;
@@ -97,6 +110,7 @@ void ServiceIndex::update_job(const std::string& job, Pass& pass) {
         projects.insert(of->hosted.begin(), of->hosted.end());
         projects.insert(of->serves.begin(), of->serves.end());
         pass.ports.insert(of->ports.begin(), of->ports.end());
+        add_ports_within(of->held, table_.shared, pass.ports);
     }
     for (const auto& project : projects) {
         if (!projects_.contains(project)) continue;
@@ -104,6 +118,7 @@ void ServiceIndex::update_job(const std::string& job, Pass& pass) {
             replace_part(project, job, services.part_of(project, by_.serves.at(project)));
     }
     pass.changed |= internal_.replace(table_.internal, job, services.internal());
+    pass.changed |= chosen_.replace(table_.chosen, job, services.chosen());
     // Where one job of a project is kept apart, so are the others from it.
     const bool is_guarded = by_.divides.contains(std::string{job::project_of(job)});
     pass.changed |= guarded_.replace(

@@ -74,6 +74,7 @@ private:
     std::map<std::string, ProjectRuns> projects_;  // of those in the table
     Runs<std::string> internal_;
     Runs<std::string> guarded_;
+    Runs<std::string> chosen_;
     Runs<job::PlainPort> shared_;
     // These ports changed in the last update. Their holder may be another job since, and the order
     // of the jobs at a port depends on that.

@@ -60,6 +60,15 @@ struct SharedPort {
     friend bool operator==(const SharedPort&, const SharedPort&) = default;
 };
 
+// A host port that this node chose for a container. It may change while the container runs.
+struct ChosenPort {
+    placement::ContainerId container{};
+    std::size_t index = 0;  // among those ports of the container that have a host port
+    std::uint16_t container_port = 0;
+    std::uint16_t host_port = 0;
+    friend bool operator==(const ChosenPort&, const ChosenPort&) = default;
+};
+
 // Another node that owns its subnet.
 struct NetworkPeer {
     NodeId node{};
@@ -85,6 +94,7 @@ struct ServiceTable {
     std::vector<ServedReplica> guarded{};
     // All claims, if this node has lost its subnet: the next one lies outside of them.
     std::vector<agent::SubnetClaim> to_avoid{};
+    std::vector<ChosenPort> chosen{};
     friend bool operator==(const ServiceTable&, const ServiceTable&) = default;
 };
 

@@ -28,6 +28,14 @@ Doubt doubt_of(const catalog::Candidate& one, catalog::Trust needed) {
     return one.claim->on_trial ? Doubt::OnTrial : Doubt::None;
 }
 
+// Each port of a range lists the replicas. Without this, each list would repeat the whole range.
+void keep_port_of_range(const placement::Claim& claim, job::PlainPort port,
+                        ServedReplica& replica) {
+    if (std::ranges::all_of(claim.serves, [](const auto& one) { return one.count == 1; })) return;
+    std::erase_if(replica.ports, [&](const auto& one) { return one.port != port; });
+    replica.ports.shrink_to_fit();
+}
+
 // What one version of a job wants of a port.
 struct PortUse {
     SharedPort shared{};
@@ -44,9 +52,7 @@ public:
     void add(const placement::Promise& promise) {
         const auto& wishes = promise.spec.container.ports;
         for (std::size_t i = 0; i < std::min(wishes.size(), promise.host_ports.size()); ++i) {
-            if (job::PlainPort{promise.host_ports[i], wishes[i].protocol} == port_) {
-                taken_by_ = promise.slot.job;
-            }
+            if (has_port(promise.host_ports[i], wishes[i])) taken_by_ = promise.slot.job;
             if (!is_shared_by(wishes[i])) continue;
             use_of(promise.spec, wishes[i]).promised.push_back({promise.slot, promise.epoch});
         }
@@ -88,14 +94,22 @@ public:
     }
 
 private:
+    // Whether the port is among the host ports of a wish, if these begin at `first`.
+    [[nodiscard]] bool has_port(std::uint16_t first, const job::PortWish& wish) const {
+        return first != 0 &&
+               span_at(first, wish).overlaps(job::span_of(port_.protocol, port_.number));
+    }
+
     [[nodiscard]] bool is_shared_by(const job::PortWish& wish) const {
-        return wish.shared && job::PlainPort{wish.host_port, wish.protocol} == port_;
+        return wish.shared && has_port(wish.host_port, wish);
     }
 
     PortUse& use_of(const job::Spec& spec, const job::PortWish& wish) {
-        PortUse& use = uses_[{spec.name, wish.container_port}];
+        const auto inside =
+            static_cast<std::uint16_t>(wish.container_port + port_.number - wish.host_port);
+        PortUse& use = uses_[{spec.name, inside}];
         use.shared = {.port = port_,
-                      .container_port = wish.container_port,
+                      .container_port = inside,
                       .ipv6 = spec.container.publish == job::Publish::All,
                       .service = {.name = spec.name}};
         return use;
@@ -108,15 +122,15 @@ private:
         const auto needed = catalog::trust_needed(all);
         std::map<Doubt, std::vector<ServedReplica>> by_doubt;
         for (const auto& one : all) {
-            const auto& serves = one.claim->serves;
-            const bool has_port = std::any_of(serves.begin(), serves.end(), [&](const auto& port) {
-                return port.port == inside;
-            });
-            if (!has_port) {
-                service.staying.push_back(replicas_.replica_of(one));
+            auto replica = replicas_.replica_of(one);
+            keep_port_of_range(*one.claim, inside, replica);
+            const bool serves = std::any_of(replica.ports.begin(), replica.ports.end(),
+                                            [&](const auto& port) { return port.port == inside; });
+            if (!serves) {
+                service.staying.push_back(std::move(replica));
                 continue;
             }
-            by_doubt[doubt_of(one, needed)].push_back(replicas_.replica_of(one));
+            by_doubt[doubt_of(one, needed)].push_back(std::move(replica));
             use.since = std::min(use.since, one.claim->since.ms);
         }
         use.healthy = !by_doubt.empty() && by_doubt.begin()->first < Doubt::Unwell;
@@ -146,10 +160,10 @@ std::vector<SharedPort> shared_port(const ServiceSources& from, const ServedRepl
                                     job::PlainPort port, const std::set<std::string>& jobs,
                                     const std::string& holder) {
     PortUses uses{from, replicas, port};
+    for (const auto* promise : from.ledger.at_ports(job::span_of(port.protocol, port.number))) {
+        uses.add(*promise);
+    }
     for (const auto& job : jobs) {
-        for (const auto* promise : from.ledger.of_job(job)) {
-            uses.add(*promise);
-        }
         if (const auto* spec = from.view.spec(job)) uses.add(*spec);
     }
     return uses.decide(holder);

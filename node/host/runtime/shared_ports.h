@@ -13,7 +13,7 @@
 namespace shoal::host {
 
 // Returns one item for each of the `jobs` that shares the port. Only the first one can be without a
-// `why_not`. `jobs` names all that share or hold the port, and `holder` the one that had it so far.
+// `why_not`. `jobs` names all that share the port, and `holder` the one that had it so far.
 [[nodiscard]] std::vector<SharedPort> shared_port(const ServiceSources& from,
                                                   const ServedReplicas& replicas,
                                                   job::PlainPort port,
