@@ -114,6 +114,7 @@ const std::vector<Case>& cases() {
         {Mutant::NeverSeal, "NeverSeal", {"S49"}, 4, false, true},
         {Mutant::NeverSealLate, "NeverSealLate", {"S49"}, 4, false, true},
         {Mutant::WaitForOlder, "WaitForOlder", {"L19"}, 4, false, true},
+        {Mutant::KeepChosenPorts, "KeepChosenPorts", {"S43"}},
         {Mutant::OwnSubnetFirst, "OwnSubnetFirst", {"L13"}},
         {Mutant::ForgetSubnetRank, "ForgetSubnetRank", {"S44"}},
         {Mutant::KeepDisputedSubnet, "KeepDisputedSubnet", {"L13"}, 5},

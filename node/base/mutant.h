@@ -89,6 +89,7 @@ enum class Mutant : std::uint8_t {
     NeverSeal,           // a job is stored so that older nodes run it without its newer fields
     NeverSealLate,       // a job stays without a seal when a node joins that is too old for it
     WaitForOlder,        // the others leave a job to a coordinator that is too old for it
+    KeepChosenPorts,     // a port that the node chose stays although a job names it
     // subnets
     OwnSubnetFirst,      // of two claims of a subnet every node prefers its own
     ForgetSubnetRank,    // a node that restarts claims its subnet as a newcomer would

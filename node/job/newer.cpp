@@ -2,7 +2,10 @@
 
 #include "node/base/trace.h"
 #include "node/job/members.h"
+#include "node/job/port_range.h"
 #include "node/job/stored_files.h"
+
+#include <algorithm>
 
 namespace shoal::job {
 namespace {
@@ -45,6 +48,10 @@ std::vector<std::string> members_above(std::uint32_t level, const Spec& spec) {
         out.emplace_back("files over 64 KiB");
     for (std::size_t i = 0; i < said.size(); ++i) {
         if (said[i].level > level && said[i].value != usual[i].value) out.push_back(said[i].name);
+    }
+    const auto& ports = spec.container.ports;
+    if (level < kReservationLevel && std::any_of(ports.begin(), ports.end(), is_range)) {
+        out.emplace_back("port range");
     }
     return out;
 }
