@@ -2,8 +2,6 @@
 #include "chaos/oracles.h"
 #include "store/codec.h"
 
-#include <algorithm>
-
 namespace shoal::chaos {
 namespace {
 
@@ -35,18 +33,6 @@ void Oracles::check_contents(const Machine& m) {
         if (winner != nullptr && winner->tombstone) {
             fail("S33", m.facts.name + " has on disk what " + there->key + " was");
         }
-    }
-}
-
-// S50, for a key that had a value until now. A deletion of its own may have been on its way to the
-// disk when the job came.
-void Oracles::check_file_kept(const Machine& m, const agent::EntryChanged& e) {
-    if (!e.winner.tombstone || e.winner.author == m.id) return;
-    for (const auto& [name, known] : m.agent->placement().view().jobs) {
-        if (!known.spec) continue;
-        const auto keys = job::piece_keys(*known.spec);
-        if (std::find(keys.begin(), keys.end(), e.key) == keys.end()) continue;
-        fail("S50", m.facts.name + " gives up a stored file of " + name);
     }
 }
 

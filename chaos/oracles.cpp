@@ -138,6 +138,17 @@ void Oracles::effect(const Machine& m, const agent::Transmit& e) {
 
 namespace {
 
+// A node's own deletion does not count: it may have been on its way to the disk when the job came.
+bool deletes_needed_file(const Machine& m, const agent::EntryChanged& e) {
+    if (!e.winner.tombstone || e.winner.author == m.id) return false;
+    const auto& jobs = m.agent->placement().view().jobs;
+    return std::any_of(jobs.begin(), jobs.end(), [&](const auto& known) {
+        if (!known.second.spec) return false;
+        const auto keys = job::piece_keys(*known.second.spec);
+        return std::find(keys.begin(), keys.end(), e.key) != keys.end();
+    });
+}
+
 // Some job wants to find it, and not to have it made.
 bool is_external(const placement::View& view, const job::VolumeId& id) {
     const auto users = view.users.find(id.name);
@@ -252,7 +263,9 @@ void Oracles::effect(const Machine& m, const agent::EntryChanged& e) {
     if (last.gen != 0 && store::precedence(e.winner, last) < 0) {
         fail("S4", m.facts.name + " reads " + e.key + " in an older version than before");
     }
-    if (!last.body.empty()) check_file_kept(m, e);
+    if (!last.body.empty() && deletes_needed_file(m, e)) {
+        fail("S50", m.facts.name + " gives up " + e.key + ", which one of its jobs needs");
+    }
     last = e.winner;
     process(m).changed.insert(e.key);
     // S39: who removes a job because it has ended runs no replica that nobody has seen end.

@@ -103,7 +103,6 @@ private:
     void check_positions(const Machine& m);
     void check_contents(const Machine& m);
     void check_room(const Machine& m);
-    void check_file_kept(const Machine& m, const agent::EntryChanged& e);
     void check_health(const Machine& m, const agent::FactChanged& e);
     void hear_of_ends(const Machine& m, const agent::Input& input);
     void check_not_over(const Machine& m, const placement::ContainerId& id);

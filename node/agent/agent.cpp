@@ -135,23 +135,21 @@ void Agent::on(Instant now, const Receive& receive, Effects& /*out*/) {
                        errands_.push_back(
                            membership::Input{membership::Receive{receive.from, receive.source, m}});
                    },
-                   [&](const store::Message& m) { receive_for_store(now, receive.from, m); },
+                   [&](const store::Message& m) {
+                       const auto* entry = std::get_if<store::Entry>(&m);
+                       const bool is_lie =
+                           entry != nullptr && is_made_up(entry->version, wall_at(now));
+                       if (is_lie && !SHOAL_MUTANT(BelieveGenerations)) return;
+                       auto instead =
+                           entry == nullptr ? std::nullopt : files_.overrule(*entry, wall_at(now));
+                       errands_.push_back(instead ? store::Input{std::move(*instead)}
+                                                  : store::Input{store::Receive{receive.from, m}});
+                   },
                    [&](const placement::Message& m) {
                        errands_.push_back(placement::Input{placement::Receive{receive.from, m}});
                    },
                },
                receive.message);
-}
-
-void Agent::receive_for_store(Instant now, const NodeId& from, const store::Message& message) {
-    if (const auto* entry = std::get_if<store::Entry>(&message)) {
-        if (is_made_up(entry->version, wall_at(now)) && !SHOAL_MUTANT(BelieveGenerations)) return;
-        if (auto write = files_.overrule(*entry, wall_at(now))) {
-            errands_.push_back(store::Input{std::move(*write)});
-            return;
-        }
-    }
-    errands_.push_back(store::Input{store::Receive{from, message}});
 }
 
 void Agent::on(Instant /*now*/, const SeedsResolved& resolved, Effects& /*out*/) {

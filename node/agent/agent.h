@@ -90,8 +90,6 @@ private:
     void carry(Instant now, const membership::Effect& effect, Effects& out);
     void carry(Instant now, const store::Effect& effect, Effects& out);
     void carry(Instant now, const placement::Effect& effect, Effects& out);
-    void follow_write(Instant now, const WriteDone& done, Effects& out);
-    void receive_for_store(Instant now, const NodeId& from, const store::Message& message);
     void bury(const Grave& grave, const Blob& epitaph);
     void bury_the_long_dead(Instant now);
     void forget_the_gone();
@@ -124,8 +122,13 @@ private:
     Leaving leaving_ = Leaving::No;
     Instant leave_by_ = kNever;  // the next step of leaving begins then at the latest
     Instant graves_looked_for_{};
-    Instant strangers_next_{};
-    Duration strangers_pause_{};
+
+    struct Asking {
+        Instant next{};
+        Duration pause{};
+    };
+
+    Asking strangers_{};
     membership::Membership membership_;
     store::Store store_;
     placement::Placement placement_;

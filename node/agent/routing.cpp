@@ -70,8 +70,8 @@ void Agent::carry(Instant now, const membership::Effect& effect, Effects& out) {
                 if (e.node != self_) {
                     // The new member may know nodes that nobody here knows.
                     if (e.after == Standing::Alive) {
-                        strangers_next_ = std::min(strangers_next_, now);
-                        strangers_pause_ = Duration{};
+                        strangers_.next = std::min(strangers_.next, now);
+                        strangers_.pause = Duration{};
                     }
                     errands_.push_back(store::Input{store::PeerChanged{e.node, e.after}});
                     errands_.push_back(
@@ -87,15 +87,15 @@ void Agent::carry(Instant now, const membership::Effect& effect, Effects& out) {
 // Asks other members about nodes whose logs this node holds but which it has never met. They may
 // have left before it joined; without knowing that, it would wait for them for ever.
 void Agent::ask_for_strangers(Instant now) {
-    if (now < strangers_next_) return;
+    if (now < strangers_.next) return;
     const auto& logs = store_.logs();
     const bool any = std::any_of(logs.begin(), logs.end(), [&](const auto& log) {
         return membership_.endpoint_of(log.first) == nullptr;
     });
-    strangers_pause_ =
-        any ? std::clamp(strangers_pause_ * 2, kStrangersFirst, kStrangersEvery) : Duration{};
+    strangers_.pause =
+        any ? std::clamp(strangers_.pause * 2, kStrangersFirst, kStrangersEvery) : Duration{};
     if (!any) return;
-    strangers_next_ = now + strangers_pause_;
+    strangers_.next = now + strangers_.pause;
     errands_.push_back(membership::Input{membership::Stranger{}});
 }
 
@@ -130,7 +130,21 @@ void Agent::carry(Instant now, const store::Effect& effect, Effects& out) {
                        tell_placement(e);
                        out.push_back(e);
                    },
-                   [&](const store::WriteDone& e) { follow_write(now, e, out); },
+                   // A job with stored files takes several writes; the driver hears of the last.
+                   [&](const store::WriteDone& e) {
+                       auto next = files_.written(e);
+                       if (const auto* job = std::get_if<ClientJob>(&next)) {
+                           Effects refusal;
+                           on(now, *job, refusal);
+                           if (refusal.empty()) return;
+                           next = files_.written(std::get<WriteDone>(refusal.front()));
+                       }
+                       if (auto* piece = std::get_if<store::Write>(&next)) {
+                           errands_.push_back(store::Input{std::move(*piece)});
+                       } else {
+                           out.push_back(std::get<WriteDone>(std::move(next)));
+                       }
+                   },
                    [&](const store::SyncedWith& e) {
                        errands_.push_back(placement::Input{placement::SyncedWith{e.peer}});
                        ask_for_strangers(now);
@@ -142,22 +156,6 @@ void Agent::carry(Instant now, const store::Effect& effect, Effects& out) {
                    [&](const auto& e) { out.push_back(e); },
                },
                effect);
-}
-
-// A job with stored files takes several writes, and the driver hears of the last one.
-void Agent::follow_write(Instant now, const WriteDone& done, Effects& out) {
-    auto next = files_.written(done);
-    if (const auto* job = std::get_if<ClientJob>(&next)) {
-        Effects refusal;
-        on(now, *job, refusal);
-        if (refusal.empty()) return;
-        next = files_.written(std::get<WriteDone>(refusal.front()));
-    }
-    if (auto* piece = std::get_if<store::Write>(&next)) {
-        errands_.push_back(store::Input{std::move(*piece)});
-    } else {
-        out.push_back(std::get<WriteDone>(std::move(next)));
-    }
 }
 
 void Agent::carry(Instant now, const placement::Effect& effect, Effects& out) {

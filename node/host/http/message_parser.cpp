@@ -6,6 +6,16 @@
 #include <utility>
 
 namespace shoal::host::http {
+namespace {
+
+std::size_t body_limit(const MessageLimits& limits, const Head& head) {
+    const bool is_large = limits.large_body_max != 0 && head.method == "PUT" &&
+                          head.target.starts_with(limits.large_prefix);
+    return is_large ? limits.large_body_max : limits.body_max;
+}
+
+}  // namespace
+
 // http_parser and the functions it calls; `data` points at the MessageParser during execute().
 struct MessageParser::Engine {
     explicit Engine(MessageKind kind) {
@@ -78,7 +88,7 @@ struct MessageParser::Engine {
             head.status = from->status_code;
         }
         if (to.kind_ == MessageKind::AnswerWithoutBody) return kNoBody;
-        if (!head.chunked && head.content_length.value_or(0) > to.body_max()) {
+        if (!head.chunked && head.content_length.value_or(0) > body_limit(to.limits_, to.head_)) {
             to.refuse_body();
             return kStop;
         }
@@ -90,7 +100,7 @@ struct MessageParser::Engine {
     }
 
     static int on_body(MessageParser& to, std::string_view bytes) {
-        if (bytes.size() > to.body_max() - to.body_.size()) {
+        if (bytes.size() > body_limit(to.limits_, to.head_) - to.body_.size()) {
             to.refuse_body();
             return 1;
         }
@@ -190,15 +200,11 @@ void MessageParser::close_header() {
     if (!fresh) at->second.append(", ").append(trim(value));
 }
 
-std::size_t MessageParser::body_max() const {
-    const bool is_large = limits_.large_body_max != 0 && head_.method == "PUT" &&
-                          head_.target.starts_with(limits_.large_prefix);
-    return is_large ? limits_.large_body_max : limits_.body_max;
-}
-
 void MessageParser::refuse_body() {
-    refuse(
-        {413, "too-large", "the body is larger than " + std::to_string(body_max()) + " bytes", {}});
+    refuse({413,
+            "too-large",
+            "the body is larger than " + std::to_string(body_limit(limits_, head_)) + " bytes",
+            {}});
 }
 
 void MessageParser::judge(HeadScanner::Verdict verdict) {

@@ -100,7 +100,6 @@ private:
     [[nodiscard]] Parsed read_body();
     std::size_t execute(std::string_view bytes);
     void close_header();
-    [[nodiscard]] std::size_t body_max() const;
     void refuse_body();
     void judge(HeadScanner::Verdict verdict);
     void restart();
