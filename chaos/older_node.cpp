@@ -50,7 +50,7 @@ private:
         if (level_ == kFirstLevel) {
             spec.naming.networks.assign(newer ? 1 : 0, "back");
         } else {
-            spec.container.stop_grace_ms = newer ? 1U : 2U;
+            spec.container.reservation.memory_bytes = newer ? 16ULL << 20U : 0;
         }
     }
 
@@ -83,7 +83,7 @@ private:
         cluster_.run_for(kQuietTime);
         oracles_.check_cluster();
         if (!cluster_.machine(kOlder).containers.empty()) {
-            oracles_.fail("S49", "the older node runs a job with newer fields " + when);
+            oracles_.fail("S46", "the older node runs a job with newer fields " + when);
         }
         std::map<std::string, std::uint32_t> running;
         for (const auto& machine : cluster_.machines()) {
@@ -100,12 +100,12 @@ private:
     void check_job(const std::string& name, std::uint32_t running, std::uint32_t replicas,
                    const std::string& when) {
         const job::Spec* spec = view_of(0).spec(name);
-        if (spec == nullptr) return oracles_.fail("S49", name + " is gone " + when);
+        if (spec == nullptr) return oracles_.fail("S46", name + " is gone " + when);
         job::Spec whole = *spec;
         set_field(whole, true);
-        if (whole != *spec) oracles_.fail("S49", name + " has lost a field " + when);
+        if (whole != *spec) oracles_.fail("S46", name + " has lost a field " + when);
         if (running != (spec->global ? kOlder : replicas)) {
-            oracles_.fail("L19", name + " has " + std::to_string(running) + " replicas " + when);
+            oracles_.fail("L14", name + " has " + std::to_string(running) + " replicas " + when);
         }
     }
 

@@ -1,5 +1,5 @@
 // A cluster with one node of an older level, which returns or joins after jobs with newer fields
-// were written (S49, L19).
+// were written (S46, L14).
 //
 // The older node runs today's code at a lower level, so it cannot open sealed jobs. Like release
 // 0.1.0, it drops the newer fields of a job that it rewrites.

@@ -33,6 +33,13 @@ std::string older_node(const Json& nodes) {
     return {};
 }
 
+// Whether the job got its newer fields while no older node counted. Then it keeps them.
+bool is_sealed(const Json& jobs, const std::string& name) {
+    return std::any_of(jobs.begin(), jobs.end(), [&](const Json& job) {
+        return text_at(job, "name") == name && is_set(job, "sealed");
+    });
+}
+
 // Releases have one number: the limit, or else the reservation.
 template <class Number>
 void merge_into_limit(Number& limit, Number& reservation, std::string_view resource,
@@ -81,9 +88,12 @@ Outcome<void> adapt_to_older_nodes(Context& context, ComposeFile& file) {
     if (!nodes) return failed(nodes.error());
     const auto node = older_node(nodes->body);
     if (node.empty()) return {};
+    const auto jobs = context.client.call({.wanted = "list the jobs", .path = "/v1/jobs"});
+    if (!jobs) return failed(jobs.error());
     std::vector<std::string> warnings;
     std::vector<std::string> refusals;
     for (auto& service : services) {
+        if (is_sealed(jobs->body, compose::job_name(file.project.name, service.name))) continue;
         for (const auto& loss : downgrade(service.job)) {
             warnings.push_back(
                 fmt::format("services.{}: node {} runs an older shoal, so {}; upgrade it and run "

@@ -258,7 +258,7 @@ void Agent::on(Instant now, const ClientJob& job, Effects& out) {
         }
     }
     const auto stored = placement::stored_form(placement_.view(), spec);
-    if (!stored) return refuse("more than 64 KiB in one job, its configs and secrets included");
+    if (!stored) return refuse("more than 64 KiB in one job, counting its encoding");
     const ClientWrite write{.request = job.request,
                             .key = key,
                             .body = Blob{job::encode(*stored)},

@@ -34,8 +34,7 @@ Spec outline_of(const Spec& spec) {
     // A node that has lost its ledger adopts containers under this job, and must not restart them.
     out.container.entrypoint = {std::string{kSealedFile}};
     for (const Mount& mount : spec.container.mounts) {
-        const bool is_plain = mount.source.find('{') == std::string::npos;
-        if (mount.kind == MountKind::Volume && is_plain) out.container.mounts.push_back(mount);
+        if (mount.kind == MountKind::Volume) out.container.mounts.push_back(mount);
     }
     return out;
 }

@@ -7,6 +7,17 @@ from harness import AGENT, ProcessTest, main, until
 
 LEVEL_4 = {"memory_reservation": "16MiB"}
 LEVEL_3 = {"networks": ["back"], "isolated": True}
+PROJECT = """
+name: shop
+services:
+  reserves: {image: example/web, mem_reservation: 16m, volumes: ["data:/data"]}
+  templates: {image: example/web, hostname: "db-{{.Task.Slot}}", deploy: {endpoint_mode: dnsrr}}
+  range: {image: example/web, ports: ["20000-20400:20000-20400"]}
+  large: {image: example/web, configs: [large]}
+  near-the-limit: {image: example/web, mem_reservation: 16m, configs: [near]}
+volumes: {data: {}}
+configs: {large: {file: large}, near: {file: near}}
+"""
 
 
 class Returning:
@@ -36,6 +47,11 @@ class Returning:
     def is_sealed(self, name):
         until(lambda: "a newer shoal" in str((self.job(self.old, name) or {}).get("constraints")),
               f"the released node has the sealed {name}", self.new, self.old)
+
+    def old_joins(self):
+        token = self.token_of(self.new).encode()
+        ran = self.old.start().cli("join", self.new.address, "--token-file", "-", stdin=token)
+        self.assertEqual(ran.code, 0, ran)
 
     def replicas_on_old(self):
         return next(node["replicas"] for node in self.new.api("GET", "/v1/nodes")[1] if node["name"] == "old")
@@ -99,8 +115,7 @@ class Returning:
         new, = self.joined(self.new)
         self.apply(new, name="web", image="example/web", **self.FIELDS)
         self.apply(new, name="logs", image="example/web", mode="global", **self.FIELDS)
-        ran = self.old.start().cli("join", new.address, "--token-file", "-", stdin=self.token_of(new).encode())
-        self.assertEqual(ran.code, 0, ran)
+        self.old_joins()
         self.is_sealed("web")
         self.is_sealed("logs")
         self.change_at_old("web", "scale", {"replicas": 4}, 4)
@@ -121,6 +136,23 @@ class FirstReleaseAndFieldsOfTheSecond(Returning, ProcessTest):
 class SecondRelease(Returning, ProcessTest):
     VERSION = "0.2.0"
     FIELDS = LEVEL_4
+
+    def test_a_project_with_every_newer_field_stays_as_it_is_when_it_joins(self):
+        new, = self.joined(self.new)
+        pathlib.Path(self.root, "large").write_text("x" * 100_000, encoding="utf-8")
+        pathlib.Path(self.root, "near").write_text("x" * 65_200, encoding="utf-8")
+        file = pathlib.Path(self.root, "compose.yaml")
+        file.write_text(PROJECT, encoding="utf-8")
+        ran = new.cli("up", "-y", str(file))
+        self.assertEqual(ran.code, 0, ran)
+        before = new.api("GET", "/v1/jobs")[1]
+        self.old_joins()
+        for job in before:
+            self.is_sealed(job["name"].replace("/", "%2F"))
+        self.shows(new, ("status",), "upgrade old")
+        ran = new.cli("up", "-y", str(file))
+        self.assertEqual(ran.code, 0, ran)
+        self.assertEqual(new.api("GET", "/v1/jobs")[1], before)
 
 
 if __name__ == "__main__":

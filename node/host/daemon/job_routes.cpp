@@ -16,6 +16,7 @@
 #include "node/job/port_range.h"
 #include "placement/implied.h"
 #include "placement/level.h"
+#include "placement/older_nodes.h"
 #include "placement/publishing.h"
 #include "placement/waiting.h"
 
@@ -66,6 +67,14 @@ void permit(Member& member, const job::Spec& spec) {
     }
 }
 
+// The job fits with its files, but its sealed form does not.
+void make_room_for_seal(agent::ClientJob& job, const Signer& signer) {
+    for (job::File& file : job.spec.container.files) {
+        const auto pieces = job::store_file(file, signer);
+        job.pieces.insert(job.pieces.end(), pieces.begin(), pieces.end());
+    }
+}
+
 // While the image is known: the node that runs a replica chooses ports of its host for it before it
 // has the image, and who submits the job can still be told what it would lose.
 void submit_pinned(Member& member, agent::ClientJob job, bool trusted, const Respond& respond) {
@@ -83,6 +92,7 @@ void submit_pinned(Member& member, agent::ClientJob job, bool trusted, const Res
     placement::share_ports(spec, before, placement::can_share_ports(view, member.sight().now));
     // The digest of its image or an implied volume may have made the job too large.
     if (job.pieces.empty()) job.pieces = job::store_files(spec, member.sight().signer);
+    if (!placement::stored_form(view, spec)) make_room_for_seal(job, member.sight().signer);
     if (auto refused = job.pieces.empty() ? std::nullopt : refuse_newer(member.sight(), spec)) {
         return respond(std::move(*refused));
     }

@@ -39,7 +39,7 @@ constexpr auto kShapes = std::to_array<Shape>({
     {"Node", "Link name:text id:text self:flag address:text zone:text labels:{text} version:text incarnation:number draining:flag capacity:Resources committed:Resources replicas:number runtime:flag routes:flag privileged:flag binds:[text] detail:text verdict:Verdict|null"},
     {"NodeSlot", "job:text index:number state:text epoch:number restarts:number detail:text"},
 
-    {"JobLine", "name:text image:text mode:text replicas:number healthy:number pending:number ports:[text] generation:number conflict:flag"},
+    {"JobLine", "name:text image:text mode:text replicas:number healthy:number pending:number ports:[text] generation:number conflict:flag sealed?:flag"},
     {"Losing", "author:text at:text deleted:flag"},
     {"Replica", "state:text node:text epoch:number restarts:number since:text detail:text ports:[number] health:text check_failures:number check_output:text address?:text exit_code?:number"},
     {"Slot", "Replica index:number of?:text outdated?:flag successor?:Replica last_node?:text"},

@@ -289,6 +289,7 @@ json view_jobs(const agent::Agent& agent) {
                        {"ports", to_json(job.spec)["ports"]},
                        {"generation", agent.placement().view().jobs.at(job.name).gen},
                        {"conflict", in_conflict(agent, job::key_of(job.name))}});
+        if (agent.placement().view().jobs.at(job.name).sealed_at != 0) out.back()["sealed"] = true;
     }
     return out;
 }
