@@ -100,18 +100,25 @@ const PortBook::Entry* PortBook::obstacle(const PortWish& wish, const ContainerI
     return nullptr;
 }
 
-// Returns the free ports among those that "8000-8010:80" offers, the lowest first.
+// Returns the free ports among those that "8000-8010:80" offers, the lowest first. A port that
+// would have to give way, or that another job shares, comes after all others.
 std::vector<std::uint16_t> PortBook::free_within(const PortWish& wish,
                                                  const ContainerId& instead) const {
     std::vector<std::uint16_t> out;
+    std::vector<std::uint16_t> last_resort;
     // Other nodes may ask for anything.
     const auto last =
         std::min<std::uint32_t>(wish.host_port_last, wish.host_port + job::kPortRangeMax);
     for (std::uint32_t port = wish.host_port; port <= last; ++port) {
-        auto others = holders(job::span_of(wish.protocol, static_cast<std::uint16_t>(port)));
-        others.erase(instead);
-        if (others.empty()) out.push_back(static_cast<std::uint16_t>(port));
+        const PortWish one{.host_port = static_cast<std::uint16_t>(port),
+                           .protocol = wish.protocol};
+        if (obstacle(one, instead) != nullptr) continue;
+        const auto all = overlapping(span_at(one.host_port, one));
+        const bool is_unused = std::all_of(
+            all.begin(), all.end(), [&](const Entry* other) { return other->id == instead; });
+        (is_unused ? out : last_resort).push_back(one.host_port);
     }
+    out.insert(out.end(), last_resort.begin(), last_resort.end());
     return out;
 }
 

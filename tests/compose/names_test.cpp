@@ -32,7 +32,7 @@ std::string refused(const std::string& services) {
 TEST(Expose, HasPortsOfTheContainerAlone) {
     const auto json = api::to_json(service("    expose: [80, '53/udp', '8000-8002']\n").job,
                                    [](const auto&...) {});
-    EXPECT_EQ(json.at("expose"), (Json{"80", "53/udp", "8000", "8001", "8002"}));
+    EXPECT_EQ(json.at("expose"), (Json{"80", "53/udp", "8000-8002"}));
     for (const auto* bad : {"'80:80'", "'1.2.3.4::80'", "0", "'80/sctp'", "x"}) {
         EXPECT_THAT(name_complaint(std::string{"    expose: ["} + bad + "]\n"),
                     HasSubstr("expose: "))

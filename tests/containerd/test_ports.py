@@ -40,10 +40,10 @@ class Ports(Wired):
         self.datagram_returns(far.place, (far.finds("pbx"), 30500), pbx, 30500)
         rules = self.rules(self.first)
         self.assertEqual(rules.count("udp dport 10000-20000"), 1)
-        self.assertNotIn("15000", rules.replace(" 15000 bytes", ""))
+        self.assertNotRegex(rules, r"(udp \.|dport) 15000\b")
         self.assertIn(" 10000-20000 ", self.first.shoal("ps").out)
         # A restarted agent finds the range in its records, and restores it.
-        self.first.agent.stop()
+        self.first.agent.kill()
         on_host(self.first, "nft", "flush", "ruleset")
         self.first.agent.start()
         self.until(lambda: "udp dport 10000-20000" in self.rules(self.first), "the rule is back")

@@ -110,6 +110,14 @@ TEST_F(HostPorts, ThatWereChosenGiveWayToAReplicaOnThisNode) {
     EXPECT_THAT(ports_of(id), ElementsAre(20'002, 61'001));
 }
 
+TEST_F(HostPorts, ThatWereChosenGiveWayToAChoiceOfPortsOnlyIfNoneIsFree) {
+    const auto id = lone.runs(with_ports("one", {"80"}));
+    const auto two = with_ports("two", {"20000-20001:80"});
+    EXPECT_THAT(ports_of(lone.runs(two, 0)), ElementsAre(20'001));
+    EXPECT_THAT(ports_of(lone.runs(two, 1)), ElementsAre(20'000));
+    EXPECT_THAT(ports_of(id), ElementsAre(20'002));
+}
+
 TEST_F(HostPorts, GiveWayAfterACrashBeforeTheMoveWasWritten) {
     const auto id = lone.runs(with_ports("one", {"80"}));
     (void)lone.runs(with_ports("two", {"20000:9000"}, job::Publish::Host));

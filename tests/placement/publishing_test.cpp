@@ -137,7 +137,7 @@ TEST_F(SharedPorts, BecomeAPortOfTheHostWithTheLastReplica) {
     (void)lone.runs(shared);
     EXPECT_EQ(why_not(own, Instead{0, 1}), "");
     (void)lone.runs(shared, 1);
-    EXPECT_EQ(why_not(own, Instead{0, 1}), taken);
+    EXPECT_EQ(why_not(own, Instead{0, 1}), "host port 80 is taken by web.1");
 }
 
 TEST_F(SharedPorts, AreFreeWhenAllHaveEnded) {

@@ -60,6 +60,16 @@ def port_text(port):
     return ":".join([*parts, str(port["target"])]) + ("/udp" if port.get("protocol") == "udp" else "")
 
 
+def single_ports(text):
+    """Compose lists the ports of a range one by one."""
+    found = re.fullmatch(r"(.*?)(?:(\d+)-\d+:)?(\d+)-(\d+)(/udp)?", text)
+    if not found:
+        return [text]
+    address, host, first, last, protocol = found.groups("")
+    return [address + (f"{int(host) + offset}:" if host else "") + f"{int(first) + offset}{protocol}"
+            for offset in range(int(last) - int(first) + 1)]
+
+
 def device_of(text):
     parts = text.split(":")
     return parts[0], parts[min(1, len(parts) - 1)]
@@ -117,7 +127,7 @@ def of_shoal(job, expected):
         **{key: job.get(key) or [] for key in ("command", "entrypoint")},
         "environment": job.get("environment", {}),
         "labels": {name: value for name, value in job["labels"].items() if not name.startswith("shoal.")},
-        "ports": sorted(job.get("ports", [])),
+        "ports": sorted(port for text in job.get("ports", []) for port in single_ports(text)),
         "after": {one["job"].partition("/")[2]: (one["condition"], one["required"]) for one in job.get("after", [])},
         "replicas": job.get("replicas", 1),
         "restart": job.get("restart", "always"),

@@ -1,4 +1,6 @@
 """Nodes of a released shoal and of this one in one cluster, as while it is upgraded node by node."""
+import subprocess
+
 import releases
 from harness import AGENT, ProcessTest, main, until
 
@@ -119,6 +121,31 @@ class BesideTheSecondRelease(Mixed, ProcessTest):
         self.upgrade(b)
         self.shows(b, ("service", "ls"), "db")
         self.runs(nodes, "web", 2)
+
+    def test_port_ranges_are_single_ports_beside_it_and_the_same_job_after_its_upgrade(self):
+        nodes = a, b = self.mixed(AGENT, self.released)
+        large = {"name": "pbx", "image": "example/web", "ports": ["10000-20000:10000-20000/udp"]}
+        until(lambda: b.name in [node["name"] for node in a.api("GET", "/v1/nodes")[1] if node["level"] == 3],
+              "a knows the level of b", a)
+        status, answer = a.api("PUT", "/v1/jobs/pbx", large)
+        self.assertEqual(status, 409, answer)
+        self.assertIn("port range: node b runs shoal 0.2.0", answer["error"]["message"])
+        self.assertEqual(a.cli("run", "-d", "--name", "small", "-p", "90-91:80-81", "example/web").code, 0)
+        self.assertEqual(self.job(a, "small")["ports"], ["90:80", "91:81"])
+        text = """{name: shop, services: {web: {image: example/web, restart: %s, expose: [7000-7001],
+                   ports: ['9001:8001', '9000-9002:8000-8002', '127.0.0.1:70-71:70-71/udp']}}}"""
+        subprocess.run([self.released, "up", "-y", "-"], input=(text % "always").encode(), check=True,
+                       env={"SHOAL_ADDR": "unix://" + b.socket}, capture_output=True)
+        self.runs(nodes, "shop%2Fweb", 1)
+        before = self.job(a, "shop%2Fweb")
+        self.upgrade(b)
+        until(lambda: a.api("PUT", "/v1/jobs/pbx", large)[0] == 200, "the upgraded node knows ranges", a, b)
+        self.assertEqual(self.job(a, "pbx")["ports"], large["ports"])
+        self.assertIn("project shop is as ", a.cli("up", "-y", "-", stdin=(text % "always").encode()).out)
+        self.assertIn("    changes  restart\n", a.cli("up", "-y", "-", stdin=(text % "on-failure").encode()).err)
+        after = self.job(a, "shop%2Fweb")
+        self.assertEqual((after["ports"], after["expose"]), (before["ports"], before["expose"]))
+        self.assertEqual(after["slots"][0]["epoch"], before["slots"][0]["epoch"])
 
     def test_a_project_comes_up_as_under_the_release_until_that_node_is_upgraded(self):
         nodes = a, b = self.mixed(AGENT, self.released)
