@@ -88,19 +88,17 @@ class LargeFiles(ProcessTest):
         self.is_given(a, "shop/web", self.files)
         self.assertNotEqual(self.replica(a), first)
 
-        # The last node has never run the job, and has nothing but its own disk.
-        last = b if "b" not in (first[0], self.replica(a)[0]) else c
-        for node in (a, b, c):
-            node.kill()
-        last.start()
-        self.assertEqual(last.api("POST", "/v1/jobs/shop%2Fweb/scale", {"replicas": 2})[0], 200)
+        # The node that survives has neither accepted nor run this version.
+        last, other = (c, b) if self.replica(a)[0] == "b" else (b, c)
+        a.kill()
+        other.kill()
         until(lambda: last.name in self.healthy_on(last, "shop/web"), "the last node runs it", last, deadline=90)
         self.is_given(last, "shop/web", self.files)
 
     def test_the_api_and_apply_take_them_up_to_their_limits(self):
         a, = self.cluster("a")
         contents = [content(str(i), MIB) for i in range(8)]
-        ran = a.cli("apply", self.write("job.json", json.dumps(job_with("web", *contents)).encode()))
+        ran = a.cli("job", "apply", self.write("job.json", json.dumps(job_with("web", *contents)).encode()))
         self.assertEqual(ran.code, 0, ran)
         self.is_given(a, "web", {f"/{i}": data for i, data in enumerate(contents)})
         for too_much, message in (([content("", MIB + 1)], "files: '/0' has 1048577 bytes, over the limit of 1 MiB"),
@@ -114,7 +112,10 @@ class LargeFiles(ProcessTest):
         until(lambda: "older shoal" in str(a.api("GET", "/v1/status")[1]["warnings"]), "a knows the level of b", a)
         ran = self.up(a, content("", 100_000))
         self.assertNotEqual(ran.code, 0, ran)
-        self.assertIn("files over 64 KiB: node b runs shoal 0.2.0", ran.err)
+        self.assertIn("files over 64 KiB: node b runs", ran.err)
+        status, answer = a.api("PUT", "/v1/jobs/web", job_with("web", content("", 100_000)))
+        self.assertEqual(status, 409, answer)
+        self.assertIn("files over 64 KiB: node b runs shoal 0.2.0", answer["error"]["message"])
         self.apply(a, **job_with("small", content("", 60_000)), constraints=["node.name == b"])
         until(lambda: self.healthy_on(a, "small") == ["b"], "the released node runs a job that fits", a, b)
 
