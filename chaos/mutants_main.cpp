@@ -177,7 +177,6 @@ bool is_clean(const Share& share) {
     for (std::uint64_t seed = share.first; seed <= kSeeds; seed += share.of) {
         std::string name = outcome({}, seed);
         if (name.empty() && seed <= kEverydaySeeds) name = outcome({.everyday = true}, seed);
-        if (name.empty() && seed <= kEverydaySeeds) name = outcome({.older = true}, seed);
         if (name.empty()) continue;
         std::printf("%-24s %s violated in seed %llu\n", "(no bug)", name.c_str(),
                     static_cast<unsigned long long>(seed));

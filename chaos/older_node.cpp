@@ -4,6 +4,7 @@
 
 #include <map>
 #include <string>
+#include <utility>
 
 namespace shoal::chaos {
 namespace {
@@ -71,7 +72,11 @@ private:
             job::Spec spec = *known;
             spec.replicas = replicas;
             set_field(spec, false);
-            workload_.submit(kOlder, spec);
+            // The workload would move the job's files out of it, which `scale` does not do.
+            cluster_.feed(kOlder,
+                          agent::ClientJob{.spec = std::move(spec),
+                                           .submission = {kOlder, number},
+                                           .wall = cluster_.wall(cluster_.machine(kOlder))});
         }
     }
 

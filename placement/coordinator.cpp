@@ -17,6 +17,14 @@ namespace {
 // How many nodes behind the first one stand in for it if it does not answer.
 constexpr std::uint32_t kStandIns = 2;
 
+// The first coordinator seals a job when a node has joined that is too old for it.
+void seal_late(const View& view, const std::string& name, std::uint32_t rank, Effects& out) {
+    if (rank != 0) return;
+    if (auto sealed = late_seal(view, name)) {
+        out.push_back(WriteJob{name, view.jobs.at(name).gen, std::move(sealed)});
+    }
+}
+
 }  // namespace
 
 Coordinator::Coordinator(const View& view, const CoordinatorConfig& config, Random random)
@@ -178,14 +186,6 @@ bool Coordinator::may_begin(const job::Spec& spec, Job& job, Effects& out) const
     return false;
 }
 
-// Seals a job when a node has joined that is too old for it.
-void Coordinator::seal_late(const std::string& name, const Job& job, Effects& out) const {
-    if (job.rank != 0) return;
-    if (auto sealed = late_seal(view_, name)) {
-        out.push_back(WriteJob{name, view_.jobs.at(name).gen, std::move(sealed)});
-    }
-}
-
 void Coordinator::consider(Instant now, const std::string& name, Job& job, Effects& out) {
     const job::Spec& spec = *view_.spec(name);
     job.look_at = kNever;
@@ -195,7 +195,7 @@ void Coordinator::consider(Instant now, const std::string& name, Job& job, Effec
     // something is missing, it has to take that back once it is no longer true.
     refresh_rank(name, job);
     if (job.rank > kStandIns && job.sentence.empty()) return;
-    seal_late(name, job, out);
+    seal_late(view_, name, job.rank, out);
     // The job has changed, so earlier rounds in vain say nothing of it.
     const std::uint64_t gen = view_.jobs.at(name).gen;
     if (std::exchange(job.gen, gen) != gen) {

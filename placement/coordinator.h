@@ -183,7 +183,6 @@ private:
     bool may_begin(const job::Spec& spec, Job& job, Effects& out) const;
     void say_missing(const job::Spec& spec, Job& job, std::string text, Effects& out) const;
     void refresh_rank(const std::string& name, Job& job) const;
-    void seal_late(const std::string& name, const Job& job, Effects& out) const;
     bool may_act(Instant now, const std::string& name, Job& job, Effects& out);
     std::vector<Need> needs(Instant now, const job::Spec& spec, Job& job, Instant& again) const;
     void note_failure(Instant now, const NodeId& node, const Claim& claim,

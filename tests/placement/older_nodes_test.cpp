@@ -2,6 +2,7 @@
 #include "placement/older_nodes.h"
 
 #include "node/job/sealed.h"
+#include "placement/executor.h"
 #include "placement/slots.h"
 #include "tests/placement/words.h"
 
@@ -58,6 +59,19 @@ TEST_F(OlderNodes, GetNoSlotAndKeepNoReplicaUntilTheyAreUpgraded) {
     EXPECT_EQ(wanted_slots(view, spec).size(), 1U);
     joins(kAnn, kLevel);
     EXPECT_EQ(wanted_slots(view, spec).size(), 2U);
+}
+
+TEST_F(OlderNodes, AwardNothingThatTheyMayHaveReduced) {
+    joins(kAnn, kFirstLevel);
+    joins(kBob, kOneNetworkLevel);
+    view.see(JobChanged{spec.name, 1, spec});
+    Executor executor{view, ExecutorConfig{}, Random{1}, {}};
+    const Award award{.request = 1, .spec = job(), .slots = {{.index = 0, .epoch = 1}}};
+    Effects out;
+    executor.awarded(kMorning, award, kAnn, out);
+    EXPECT_TRUE(out.empty());
+    executor.awarded(kMorning, award, kBob, out);
+    EXPECT_FALSE(out.empty());
 }
 
 }  // namespace

@@ -92,6 +92,8 @@ class Returning:
         self.runs("logs", ["new"])
         until(lambda: not self.replicas_on_old(), f"it runs none of them: {self.replicas_on_old()}", new, old)
 
+        for path in ("status", "jobs", "slots", "nodes", f"jobs/{name}/explain", "jobs/logs"):
+            self.assertEqual(old.api("GET", "/v1/" + path)[0], 200, path)
         self.change_at_old(name, "scale", {"replicas": 3}, 3)
         if self.VERSION != "0.1.0":
             self.change_at_old(name, "stop", {}, 0)
