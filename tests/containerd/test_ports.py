@@ -50,6 +50,8 @@ class Ports(Wired):
         self.datagram_returns(OUTSIDE, (node.address, 12345), pbx, 12345)
         self.first.shoal("scale", "tel/pbx=0")
         self.until(lambda: "10000-20000" not in self.rules(self.first), "the rule is gone")
+        self.assertNotIn("had been changed", self.first.agent.read_log(), "the watch recognises its own rules")
+        self.assertNotIn("published_ranges", self.first.agent.read_log())
 
     def test_shifted_and_shared_ranges(self):
         self.up("shift", web=server(self.first, ports=["7000-7002:8998-9000", "41000-41999:1000-1999/udp",
