@@ -9,7 +9,7 @@ LogJobs::LogJobs(Context& context, const std::vector<LogWish>& wishes, Until unt
     for (const auto& wish : wishes) {
         auto one = wish;
         one.tells_who_is_away = sources_.empty();  // once is enough
-        sources_.push_back({wish.job, LogNodes{context, std::move(one), until}});
+        sources_.push_back({wish, LogNodes{context, std::move(one), until}});
     }
 }
 
@@ -47,9 +47,10 @@ bool LogJobs::misses_a_node() const {
                        [](const Source& source) { return source.nodes.misses_a_node(); });
 }
 
-bool LogJobs::anything_of(const std::string& job) const {
+bool LogJobs::anything_of(const std::string& job, std::optional<std::uint64_t> slot) const {
     return std::any_of(sources_.begin(), sources_.end(), [&](const Source& source) {
-        return source.job == job && source.nodes.anything();
+        const auto& wish = source.wish;
+        return wish.job == job && (!wish.slot || wish.slot == slot) && source.nodes.anything();
     });
 }
 

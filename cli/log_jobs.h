@@ -4,6 +4,7 @@
 #include "cli/log_nodes.h"
 
 #include <chrono>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
@@ -21,12 +22,12 @@ public:
     std::optional<LogLine> take();
     [[nodiscard]] bool misses_a_node() const;
 
-    // True if any node has ever had a container of this job.
-    [[nodiscard]] bool anything_of(const std::string& job) const;
+    // True if any node has ever had a container of this job, or of this replica of it.
+    [[nodiscard]] bool anything_of(const std::string& job, std::optional<std::uint64_t> slot) const;
 
 private:
     struct Source {
-        std::string job;
+        LogWish wish;
         LogNodes nodes;
         std::optional<LogLine> next{};  // taken from there, and later than what others have
     };

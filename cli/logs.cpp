@@ -116,8 +116,10 @@ public:
     Outcome<Exit> show() {
         if (auto found = nodes_.discover(); !found) return failed(found.error());
         nodes_.ask_all();
-        const auto has_logs = [this](const std::string& job) { return nodes_.anything_of(job); };
         for (const auto& target : targets_) {
+            const auto has_logs = [&](const auto& job) {
+                return nodes_.anything_of(job, target.slot);
+            };
             if (std::any_of(target.jobs.begin(), target.jobs.end(), has_logs)) continue;
             if (auto known = exists(target); !known) return failed(known.error());
         }

@@ -54,6 +54,8 @@ class Logs(ProcessTest):
         self.assertEqual({(d["slot"], d["node"]) for d in documents}, {(2, places[2])})
         self.assertEqual([d["at"] for d in documents], sorted(d["at"] for d in documents))
         self.assertEqual(len(a.cli("logs", "web", "-n", "2").out.splitlines()), 8, "two of each replica")
+        self.assertEqual(a.cli("logs", "web.0", "web.1").out.count("\n"), 6)
+        self.assertIn("has 4 replicas", a.cli("logs", "web.0", "web.9").err)
         self.assertEqual(a.cli("logs", "web", "--since", "365d").out.count("\n"), 12)
         self.assertEqual(a.cli("logs", "web", "--since", "2100-01-01T00:00:00Z").out, "")
 
@@ -63,7 +65,7 @@ class Logs(ProcessTest):
         self.apply(a, name="web", image="fake/talk", mode="global")
         until(lambda: set(self.healthy_on(a, "web")) == {"a", "b"}, "one on each", a)
         read = self.follow(a, "web", "-n", "1")
-        until(lambda: read().count("\n") == 1, "it begins with the last line", a)
+        until(lambda: read().count("\n") == 2, "it begins with the last line of each", a)
         (of_b,) = self.files(b, "web")
         self.write(of_b, "before the kill\n")
         until(lambda: "before the kill" in read(), "the line is followed", a)
@@ -80,8 +82,17 @@ class Logs(ProcessTest):
         followed = read()
         for line in ("before the kill", "while it was down", "behind the truncation"):
             self.assertEqual(followed.count(line), 1, followed)
-        self.assertEqual(len([x for x in followed.splitlines() if x.startswith("web")]), 4, followed)
+        self.assertEqual(len([x for x in followed.splitlines() if x.startswith("web")]), 5, followed)
         self.assertEqual(followed.count("b cannot be asked"), 1, followed)
+
+    def test_commands_name_the_node_whose_agent_is_down(self):
+        a, b = self.cluster("a", "b")
+        self.apply(a, name="web", image="fake/talk", constraints=["node.name == b"])
+        until(lambda: self.healthy_on(a, "web"), "it runs", a)
+        b.kill()
+        until(lambda: not self.healthy_on(a, "web"), "its node is missed", a)
+        self.assertIn("web.0 was last on node b, whose agent does not answer", a.cli("exec", "web", "true").err)
+        self.assertIn("b cannot be asked, its lines are missing: its agent does not answer", a.cli("logs", "web").err)
 
     def test_a_replica_that_moves_is_followed_to_its_new_node(self):
         a, b, c = self.cluster("a", "b", "c")

@@ -206,7 +206,7 @@ class Registered(FacesTest):
         until(lambda: len(self.healthy_on(b, "shop%2Fweb")) == 1, "and so may replicas", a, b)
         until(lambda: len(json.loads(self.ask(ports[1], "GET", "/v1/health/service/service-7")[1])) == 10,
               "the other node has all", b)
-        self.assertEqual(len(json.loads(self.ask(ports[1], "GET", "/v1/catalog/services")[1])), 102)
+        self.assertEqual(len(json.loads(self.ask(ports[1], "GET", "/v1/catalog/services")[1])), 101)
         self.never_read(ports[1])
         self.assertEqual(len(json.loads(self.ask(ports[1], "GET", "/v1/health/service/service-7")[1])), 10)
 

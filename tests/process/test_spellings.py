@@ -6,7 +6,7 @@ from harness import main, until
 class Spellings(FacesTest):
     def test_durations_and_booleans(self):
         a, b = self.with_faces("a", "b")
-        self.apply(a, name="web", image="example/web", constraints=["node.name == b"])
+        self.apply(a, name="web", image="fake/talk", constraints=["node.name == b"])
         until(lambda: self.healthy_on(a, "web"), "it runs", a)
         for query, count in (("ending=0", 1), ("ending=no", 1), ("ending=true", 0), ("ending", 0)):
             self.assertEqual(len(a.api("GET", "/v1/slots?" + query)[1]), count, query)
