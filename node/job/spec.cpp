@@ -85,6 +85,11 @@ Result<void> validate_resources(const Template& container) {
 
 Result<void> validate_process(const Spec& spec) {
     const auto& container = spec.container;
+    if (!container.templates && has_fields(container.process.hostname)) {
+        return fail(
+            Errc::Malformed,
+            "process.hostname: a template is filled in only with 'templates' (--templates)");
+    }
     if (!container.templates) return validate(container.process, container.need.memory_bytes);
     auto process = container.process;
     process.hostname.clear();

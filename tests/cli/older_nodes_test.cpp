@@ -21,8 +21,9 @@ protected:
         return "{name: shop, services: {web: {image: web, " + keys + "}}}";
     }
 
-    void other_node_has(const std::string& members) {
-        node_has({});
+    void other_node_has(const std::string& members,
+                        const std::vector<nlohmann::ordered_json>& jobs = {}) {
+        node_has(jobs);
         node_.answers("GET /v1/nodes",
                       R"([{"name": "a", "self": true, "level": 4, "counts_for_level": true},
                           {"name": "b", )" +
@@ -71,8 +72,8 @@ TEST_F(OlderNodes, AreNotLookedForByAProjectThatUsesNothingNew) {
 }
 
 TEST_F(OlderNodes, LeaveJobsThatChangeOnlyWhereAValueIsCorrected) {
-    other_node_has(R"("level": 4, "counts_for_level": true)");
-    node_has(running(jobs_of(file_with("cpus: 1, deploy: {}"))));
+    other_node_has(R"("level": 4, "counts_for_level": true)",
+                   running(jobs_of(file_with("cpus: 1"))));
     EXPECT_EQ(up("cpus: 1, deploy: {resources: {reservations: {cpus: 1}}}").exit, Exit::Ok);
     EXPECT_THAT(writes(), IsEmpty());
     EXPECT_THAT(up("cpus: 1, deploy: {resources: {reservations: {cpus: 0.5}}}").err,

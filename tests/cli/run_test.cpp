@@ -60,6 +60,16 @@ TEST_F(Runs, ConstraintsTakeTheAttributesOfAComposeFile) {
     EXPECT_THAT(ran.err, HasSubstr("no node meets it"));
 }
 
+TEST_F(Runs, ReservationsHaveTheFlagsOfDockerAndOfSwarm) {
+    for (const std::string flag : {"--memory-reservation", "--reserve-memory"}) {
+        const auto job = sent({flag, "64m", "--reserve-cpu", "0.5", "web"});
+        EXPECT_EQ(job["memory_reservation"], 64 << 20);
+        EXPECT_EQ(job["cpu_reservation"], "0.5");
+        EXPECT_FALSE(job.contains("memory"));
+        EXPECT_THAT(run({"run", "-d", flag, "64", "web"}).err, HasSubstr("64MiB"));
+    }
+}
+
 TEST_F(Runs, AnImageAloneIsAJobNamedAfterIt) {
     const auto ran = run({"run", "-d", "example/web:1"});
     EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;

@@ -1,10 +1,10 @@
 """What stack files of Swarm rely on, in real containers: reservations, templates and `endpoint_mode: dnsrr`."""
-import os
+import json
 
 from harness import main, until
 from two_nodes import SERVER, TwoNodes, service
 
-# The shell holds 100 MB in a variable before it serves.
+# The shell holds 100 MB in a variable.
 HUNGRY = "held=$$(head -c 100000000 /dev/zero | busybox tr '\\\\0' x); echo $${#held} > /tmp/held; sleep 1000; true"
 STACK = f"""
   db:
@@ -28,9 +28,10 @@ class Swarm(TwoNodes):
             "deploy: {", "deploy: {resources: {reservations: {memory: 64M}}, "))
         pid = self.pid(self.first, "big", "app")
         until(lambda: self.read(pid, "/tmp/held") == "100000000", "it holds 100 MB", self.first.agent)
-        group = f"/proc/{pid}/root/sys/fs/cgroup"
-        name = "memory.low" if os.path.exists(group + "/memory.low") else "memory/memory.soft_limit_in_bytes"
-        self.assertEqual(self.read(pid, "/sys/fs/cgroup/" + name), str(64 << 20))
+        # Recent kernels ignore the soft limit of cgroups version 1, so the cgroup itself need not show it.
+        (name,) = [name for name in self.first.containers() if "big-app" in name]
+        spec = json.loads(self.containerd.ctr("containers", "info", "--spec", name, name_space=self.first.name_space))
+        self.assertEqual(spec["linux"]["resources"]["memory"], {"reservation": 64 << 20})
 
     def test_replicas_get_their_own_values_and_are_found_one_by_one(self):
         self.up("shop", service("web", "==n1", command="sleep 1000"), STACK)

@@ -125,7 +125,7 @@ TEST(Templates, AreValidated) {
     auto spec = templated("", "db-{{.Task.Slot}}");
     EXPECT_TRUE(validate(spec));
     spec.container.templates = false;
-    EXPECT_FALSE(validate(spec));
+    EXPECT_THAT(validate(spec).error().detail, HasSubstr("--templates"));
     for (const auto* text : {"db {{.Task.Slot}}", "{{.Task.Other}}"}) {
         EXPECT_THAT(validate(templated("", text)).error().detail, HasSubstr("process.hostname"));
     }

@@ -36,7 +36,7 @@ constexpr auto kShapes = std::to_array<Shape>({
     {"LinkTo", "Link id:text calls_from:text"},
     {"Vote", "witness:text found:text"},
     {"Verdict", "accuser:text votes:[Vote]"},
-    {"Node", "Link name:text id:text self:flag address:text zone:text labels:{text} version:text incarnation:number draining:flag capacity:Resources committed:Resources replicas:number runtime:flag routes:flag privileged:flag binds:[text] detail:text verdict:Verdict|null"},
+    {"Node", "Link name:text id:text self:flag address:text zone:text labels:{text} version:text level:number counts_for_level:flag incarnation:number draining:flag capacity:Resources committed:Resources replicas:number runtime:flag routes:flag privileged:flag binds:[text] detail:text verdict:Verdict|null"},
     {"NodeSlot", "job:text index:number state:text epoch:number restarts:number detail:text"},
 
     {"JobLine", "name:text image:text mode:text replicas:number healthy:number pending:number ports:[text] generation:number conflict:flag sealed?:flag"},
