@@ -213,7 +213,10 @@ class Routes(RouteTest):
     def nodes_that_go(self, a, b, c):
         self.ask(a, "GET /v1/nodes")
         self.settles(a, "GET /v1/links", lambda here: [one["calls_from"] for one in here["links"]] == ["127.0.0.1"] * 2)
+        self.apply(a, name="bound", image="x", constraints=["node.name == c"])
+        self.settles(a, "GET /v1/jobs/{name}", lambda job: job["healthy"], name="bound")
         c.kill()
+        self.settles(a, "GET /v1/jobs/{name}", lambda job: job["slots"][0].get("last_node") == "c", name="bound")
         self.settles(a, "GET /v1/nodes/{name}", lambda node: node["verdict"] and node["verdict"]["votes"], name="c")
         self.settles(a, "GET /v1/status", lambda status: status["absent"])
         self.ask(a, "DELETE /v1/nodes/{name}", "c")
