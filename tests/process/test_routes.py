@@ -125,6 +125,7 @@ class Routes(RouteTest):
 
     def jobs(self, a):
         job = {"name": "shop/web", "image": "fake/talk", "replicas": 1, "files": [{"target": "/f", "content": "x"}],
+               "memory_reservation": "16MiB",
                "mounts": [{"type": "volume", "source": "data", "target": "/data"}]}
         self.ask(a, "PUT /v1/jobs/{name}", "shop/web", body=job)
         self.settles(a, "GET /v1/jobs/{name}", lambda job: job["healthy"] == 1, name="shop/web")
