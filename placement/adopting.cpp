@@ -7,6 +7,17 @@
 #include <utility>
 
 namespace shoal::placement {
+namespace {
+
+bool healthy_elsewhere(const View& view, const SlotId& slot) {
+    const auto claims = view.claims_of(slot);
+    return std::any_of(claims.begin(), claims.end(), [&](const Held& held) {
+        return held.node != view.self && held.claim.state == ClaimState::Healthy &&
+               view.is_present(held.node);
+    });
+}
+
+}  // namespace
 
 void Executor::listed(Instant now, const std::vector<ContainerReport>& containers, Effects& out) {
     listed_ = true;
@@ -120,16 +131,6 @@ void Executor::settled(Instant now, Effects& out) {
     may_restart(now, out);
 }
 
-bool Executor::healthy_elsewhere(const SlotId& slot) const {
-    for (const Held& held : view_.claims_of(slot)) {
-        if (held.node != view_.self && held.claim.state == ClaimState::Healthy &&
-            view_.is_present(held.node)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 // Starts all promises whose container does not run, unless the slot is done or runs elsewhere.
 void Executor::may_restart(Instant now, Effects& out) {
     may_restart_ = true;
@@ -144,7 +145,7 @@ void Executor::may_restart(Instant now, Effects& out) {
         const auto& spec = ledger_.find(id)->spec;
         const job::Spec* wanted = view_.spec(id.slot.job);
         const bool done = wanted != nullptr && is_done(id.slot, *wanted);
-        if (done || later_runs(id) || healthy_elsewhere(id.slot) ||
+        if (done || later_runs(id) || healthy_elsewhere(view_, id.slot) ||
             must_not_have(spec, id.slot.index)) {
             set_state(now, id, ClaimState::Lost, done ? "is done" : "runs elsewhere", out);
             release(id, out);

@@ -191,7 +191,6 @@ private:
     [[nodiscard]] std::vector<Reason> reasons_against(Instant now, const BidRequest& request) const;
     [[nodiscard]] const Promise* instead_of(const BidRequest& request) const;
     [[nodiscard]] Claim claim_of(const Promise& promise, const Run& run) const;
-    [[nodiscard]] bool healthy_elsewhere(const SlotId& slot) const;
     [[nodiscard]] bool is_done_better(const Claim& failed) const;
 
     const View& view_;
