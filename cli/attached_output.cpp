@@ -32,6 +32,12 @@ bool may_not_have_started(const Json& slot) {
     return state == "awarded" || state == "pulling" || state == "starting";
 }
 
+AttachedOutput::Progress progress_without_output(const std::string& state) {
+    using Progress = AttachedOutput::Progress;
+    if (state == "open") return Progress::Open;
+    return state == "complete" ? Progress::Complete : Progress::Idle;
+}
+
 // A chunk holds any number of lines.
 std::string tame_chunk(std::string_view chunk) {
     std::vector<std::string> lines;
@@ -109,9 +115,7 @@ AttachedOutput::Progress AttachedOutput::copy_page(const Json& slot) {
     context_.world.out.flush();
     check(page, container);
     expects_more_ = !container.is_null() && (is_set(page, "more") || state == "open");
-    if (!lines.empty()) return Progress::Copied;
-    if (state == "open") return Progress::Open;
-    return state == "complete" ? Progress::Complete : Progress::Idle;
+    return lines.empty() ? progress_without_output(state) : Progress::Copied;
 }
 
 void AttachedOutput::check(const Json& page, const Json& container) {

@@ -76,6 +76,16 @@ std::vector<std::string> downgrade(job::Spec& spec) {
     return losses;
 }
 
+// Adds a line for each field of the service that the node does not know.
+void add_refusals(const compose::Service& service, const std::string& node,
+                  std::vector<std::string>& out) {
+    for (const auto& name : unreleased_members(service.job)) {
+        out.push_back(fmt::format(
+            "services.{}: {}: node {} runs an older shoal, which does not know it", service.name,
+            name == "templates" ? "a template in 'hostname'" : name, node));
+    }
+}
+
 }  // namespace
 
 Outcome<void> adapt_to_older_nodes(Context& context, ComposeFile& file) {
@@ -100,11 +110,7 @@ Outcome<void> adapt_to_older_nodes(Context& context, ComposeFile& file) {
                             "'shoal up' again",
                             service.name, node, loss));
         }
-        for (const auto& name : unreleased_members(service.job)) {
-            refusals.push_back(fmt::format(
-                "services.{}: {}: node {} runs an older shoal, which does not know it",
-                service.name, name == "templates" ? "a template in 'hostname'" : name, node));
-        }
+        add_refusals(service, node, refusals);
     }
     if (!refusals.empty()) {
         return failed({Exit::Conflict, "bring up project '" + file.project.name + "'",

@@ -217,7 +217,7 @@ bool replaces_containers(const Step& step) {
     constexpr auto kOfContainer = std::to_array<std::string_view>(
         {"image", "entrypoint", "command", "environment", "labels", "cpus", "memory", "ports",
          "expose", "stop_grace_ms", "init", "process", "mounts", "files", "health", "templates",
-         "cpu_reservation", "memory_reservation"});
+         "cpu_reservation", "memory_reservation", "publish"});
     return std::any_of(step.differences.begin(), step.differences.end(), [&](const auto& name) {
         const auto key = name.substr(0, name.find('.'));
         return std::find(kOfContainer.begin(), kOfContainer.end(), key) != kOfContainer.end();

@@ -34,27 +34,32 @@ std::vector<Reason> PortBook::lacking(const std::vector<PortWish>& wishes, std::
     std::vector<Reason> out;
     for (const PortWish& wish : wishes) {
         if (wish.host_port == 0) continue;
-        if (wish.host_port_last != 0) {
-            const auto free = free_within(wish, instead).size();
-            if (free >= count) continue;
-            out.push_back({Filter::Port, count, free,
-                           "host ports " + std::to_string(wish.host_port) + " to " +
-                               std::to_string(wish.host_port_last) + " are taken"});
-            continue;
-        }
-        const Entry* other = obstacle(wish, instead);
-        if (other == nullptr && (count <= 1 || wish.shared)) continue;
-        const auto port =
-            other == nullptr ? wish.host_port : std::max(wish.host_port, other->span.first);
-        auto detail = "host port " + std::to_string(port) + " is taken";
-        if (other != nullptr && !ending_.contains(other->id)) {
-            detail += " by " + to_string(other->id.slot);
-        }
-        out.push_back({Filter::Port, port, 0, std::move(detail)});
+        if (auto reason = lacking_for(wish, count, instead)) out.push_back(std::move(*reason));
     }
     const auto more = lacking_in_pool(wishes, count, instead);
     out.insert(out.end(), more.begin(), more.end());
     return out;
+}
+
+// Returns what keeps `count` replicas from the host ports that the wish names or offers.
+std::optional<Reason> PortBook::lacking_for(const PortWish& wish, std::uint32_t count,
+                                            const ContainerId& instead) const {
+    if (wish.host_port_last != 0) {
+        const auto free = free_within(wish, instead).size();
+        if (free >= count) return std::nullopt;
+        return Reason{Filter::Port, count, free,
+                      "host ports " + std::to_string(wish.host_port) + " to " +
+                          std::to_string(wish.host_port_last) + " are taken"};
+    }
+    const Entry* other = obstacle(wish, instead);
+    if (other == nullptr && (count <= 1 || wish.shared)) return std::nullopt;
+    const auto port =
+        other == nullptr ? wish.host_port : std::max(wish.host_port, other->span.first);
+    auto detail = "host port " + std::to_string(port) + " is taken";
+    if (other != nullptr && !ending_.contains(other->id)) {
+        detail += " by " + to_string(other->id.slot);
+    }
+    return Reason{Filter::Port, port, 0, std::move(detail)};
 }
 
 std::vector<Reason> PortBook::lacking_in_pool(const std::vector<PortWish>& wishes,
@@ -165,7 +170,12 @@ void PortBook::add(const ContainerId& id, const Template& container, HostPorts& 
         if (!free.empty()) ports[i] = free.front();
         enter_own(id, container, wishes[i], ports[i]);
     }
-    if (std::find(ports.begin(), ports.end(), 0) == ports.end()) return;
+    if (std::find(ports.begin(), ports.end(), 0) != ports.end()) choose(id, container, ports);
+}
+
+// Fills in the missing ports from the pool.
+void PortBook::choose(const ContainerId& id, const Template& container, HostPorts& ports) {
+    const auto& wishes = container.ports;
     FreePorts free = free_beside(wishes);
     for (std::size_t i = 0; i < wishes.size(); ++i) {
         if (ports[i] != 0 || !needs_host_port(wishes[i])) continue;

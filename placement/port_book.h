@@ -11,6 +11,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -67,6 +68,7 @@ private:
         friend auto operator<=>(const Entry&, const Entry&) = default;
     };
 
+    void choose(const ContainerId& id, const Template& container, HostPorts& ports);
     void enter(const Entry& entry);
     void enter_own(const ContainerId& id, const Template& container, const PortWish& wish,
                    std::uint16_t first);
@@ -77,6 +79,8 @@ private:
                                                          const ContainerId& instead) const;
     [[nodiscard]] std::set<Entry> displaced_by(const std::vector<PortWish>& wishes,
                                                const ContainerId& instead) const;
+    [[nodiscard]] std::optional<Reason> lacking_for(const PortWish& wish, std::uint32_t count,
+                                                    const ContainerId& instead) const;
     [[nodiscard]] std::vector<Reason> lacking_in_pool(const std::vector<PortWish>& wishes,
                                                       std::uint32_t count,
                                                       const ContainerId& instead) const;

@@ -3,6 +3,7 @@
 #include "node/api/quantities.h"
 #include "node/compose/first_release.h"
 #include "node/compose/handing_over.h"
+#include "node/compose/mount_sources.h"
 #include "node/compose/paths.h"
 #include "node/compose/templates.h"
 
@@ -30,10 +31,6 @@ constexpr std::string_view kVolumeTemplate =
 constexpr auto kNoMatter =
     std::to_array<std::string_view>({"z", "Z", "cached", "delegated", "consistent", "private",
                                      "rprivate", "slave", "rslave", "shared", "rshared"});
-
-bool is_path(std::string_view source) {
-    return source.starts_with('/') || source.starts_with('.') || source.starts_with('~');
-}
 
 bool is_socket(std::string_view source) {
     return source == "/var/run/docker.sock" || source == "/run/docker.sock" ||
@@ -71,28 +68,6 @@ std::string bound_folder(const Value& declared) {
     const bool binds =
         words.find(",bind,") != std::string::npos || words.find(",rbind,") != std::string::npos;
     return binds ? at(options, "device").text : std::string{};
-}
-
-std::string plain_path(const std::string& path) {
-    auto out = std::filesystem::path{path}.lexically_normal().string();
-    while (out.size() > 1 && out.ends_with('/')) {
-        out.pop_back();
-    }
-    return out;
-}
-
-// Whether one path is the other, or lies in it.
-bool overlap(const std::string& a, const std::string& b) {
-    const auto& longer = a.size() > b.size() ? a : b;
-    const auto& shorter = a.size() > b.size() ? b : a;
-    return shorter == "." || (longer.starts_with(shorter) &&
-                              (longer.size() == shorter.size() || longer[shorter.size()] == '/'));
-}
-
-// The options of "SOURCE:TARGET:ro,z" as ",ro,z,".
-std::string options_of(const std::string& text) {
-    const auto second = text.find(':', text.find(':') + 1);
-    return second == std::string::npos ? "," : "," + text.substr(second + 1) + ",";
 }
 
 class MountReader {
@@ -376,28 +351,6 @@ private:
 };
 
 }  // namespace
-
-std::set<std::string> written_places(const Value& root, const FileReader& read) {
-    std::set<std::string> out;
-    const auto add = [&](const std::string& source, bool says_so) {
-        if (!is_path(source) || source.starts_with('/')) return;
-        const auto content = read(source);
-        if (says_so || !content || content->empty()) out.insert(plain_path(source));
-    };
-    for (const auto& service : at(root, "services").members) {
-        for (const auto& item : at(service.value, "volumes").items) {
-            if (item.is_scalar()) {
-                const auto options = options_of(item.text);
-                if (options.find(",ro,") != std::string::npos) continue;
-                add(item.text.substr(0, item.text.find(':')),
-                    options.find(",rw,") != std::string::npos);
-            } else if (at(item, "type").text == "bind" && !at(item, "read_only").is_truth(true)) {
-                add(at(item, "source").text, at(item, "read_only").is_truth(false));
-            }
-        }
-    }
-    return out;
-}
 
 std::vector<Finding> judge_volumes(const Value& root) {
     std::vector<Finding> out;

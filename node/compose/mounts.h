@@ -28,10 +28,6 @@ struct MountPlace {
     const std::vector<Path>& as_before;    // see first_release_paths()
 };
 
-// Files and folders of the host that some service of the file may write to, as paths from the
-// file's folder. Who reads there wants to see it.
-[[nodiscard]] std::set<std::string> written_places(const Value& root, const FileReader& read);
-
 struct Mounts {
     std::vector<job::Mount> mounts{};
     std::vector<job::File> files{};  // of this machine, handed over as they are now

@@ -2,6 +2,7 @@
 
 #include "node/compose/first_release.h"
 #include "node/compose/model.h"
+#include "node/compose/mount_sources.h"
 #include "node/compose/mounts.h"
 #include "node/compose/networks.h"
 #include "node/compose/remarks.h"

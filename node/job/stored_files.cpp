@@ -1,5 +1,7 @@
 #include "node/job/stored_files.h"
 
+#include "node/job/sealed.h"
+
 #include <algorithm>
 #include <set>
 #include <utility>
@@ -51,6 +53,12 @@ bool needs_stored_files(const Spec& spec) {
 Result<void> validate_submitted(const Spec& spec) {
     if (auto fault = size_fault_of(spec.container.files); !fault.empty()) {
         return fail(Errc::TooLarge, std::move(fault));
+    }
+    // Nodes would run the job that its file holds, which nobody has checked.
+    if (seal_level(spec) != 0) {
+        return fail(
+            Errc::Malformed,
+            "this is how an older node shows a newer job; read the job at an upgraded node");
     }
     Spec without_content = spec;
     for (File& file : without_content.container.files) {

@@ -42,7 +42,7 @@ struct AwaitedFile : testing::Test {
         containers.files_changed();
     }
 
-    const std::vector<placement::StartContainer>& started() {
+    [[nodiscard]] const std::vector<placement::StartContainer>& started() const {
         return static_cast<RecordingRuntime*>(containers.runtime())->started;
     }
 

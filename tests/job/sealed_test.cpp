@@ -1,6 +1,8 @@
 // The stored form of a job that older nodes must not run.
 #include "node/job/sealed.h"
 
+#include "node/job/stored_files.h"
+
 #include <gtest/gtest.h>
 
 #include <string>
@@ -35,6 +37,11 @@ TEST(Sealed, AnOlderNodeSeesAValidJobWithItsNamesAndPorts) {
     EXPECT_EQ(seen.spec.naming, job_to_seal().naming);
     EXPECT_EQ(seen.spec.container.ports, job_to_seal().container.ports);
     EXPECT_TRUE(seen.spec.container.files.at(0).secret);
+}
+
+TEST(Sealed, AClientCannotSubmitASealedJob) {
+    EXPECT_TRUE(validate_submitted(job_to_seal()));
+    EXPECT_FALSE(validate_submitted(seal(job_to_seal(), kSealLevel).value()));
 }
 
 TEST(Sealed, WhatAnOlderNodeChangesTakesEffect) {

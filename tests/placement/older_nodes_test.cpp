@@ -25,7 +25,9 @@ struct OlderNodes : testing::Test {
         if (node != kSelf) view.see(kMorning, {node, Standing::Alive, false});
     }
 
-    bool is_sealed() { return job::seal_level(stored_form(view, spec).value()) != 0; }
+    [[nodiscard]] bool is_sealed() const {
+        return job::seal_level(stored_form(view, spec).value()) != 0;
+    }
 
     View view;
     job::Spec spec = job();

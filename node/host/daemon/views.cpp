@@ -1,7 +1,6 @@
 #include "node/host/daemon/views.h"
 
 #include "node/agent/facts.h"
-#include "node/api/content.h"
 #include "node/base/rendezvous.h"
 #include "node/host/daemon/job_json.h"
 #include "node/host/daemon/network_views.h"
@@ -210,31 +209,6 @@ json losing(const agent::Agent& agent, const std::string& key) {
     return out;
 }
 
-bool is_text(ByteView bytes) {
-    try {
-        (void)json(to_text(bytes)).dump();  // Throws at what is not UTF-8.
-        return true;
-    } catch (const json::exception&) {
-        return false;
-    }
-}
-
-json describe(const agent::Agent& agent, const std::string& key, const store::Version& version) {
-    return {{"key", key.substr(agent::kKvPrefix.size())},
-            {"generation", version.gen},
-            {"author", display_name(agent, version.author)},
-            {"at", show_time(version.wall)},
-            {"conflict", in_conflict(agent, key)}};
-}
-
-void add_value(const store::Version& version, json& out) {
-    if (is_text(version.body.view())) {
-        out["value"] = to_text(version.body.view());
-    } else {
-        out["value_base64"] = api::to_base64(to_text(version.body.view()));
-    }
-}
-
 }  // namespace
 
 std::string show_time(WallTime time) {
@@ -366,42 +340,6 @@ std::optional<json> view_explain(const agent::Agent& agent, Instant now, const s
                 {"healthy", agent.placement().summary_of(*spec).healthy},
                 {"pending", std::move(pending)},
                 {"nodes", std::move(nodes)}};
-}
-
-json view_values(const agent::Agent& agent, const std::string& prefix) {
-    json out = json::array();
-    const auto& map = agent.store().map();
-    const std::string from = std::string{agent::kKvPrefix} + prefix;
-    for (auto at = map.all().lower_bound(from);
-         at != map.all().end() && at->first.starts_with(from); ++at) {
-        const auto* version = map.find(at->first);
-        if (version == nullptr || version->tombstone) continue;
-        auto one = describe(agent, at->first, *version);
-        one["size"] = version->body.size();
-        out.push_back(std::move(one));
-    }
-    return out;
-}
-
-std::optional<json> view_value(const agent::Agent& agent, const std::string& key) {
-    const std::string full = std::string{agent::kKvPrefix} + key;
-    const auto* version = agent.store().find(full);
-    if (version == nullptr || version->tombstone) return std::nullopt;
-    auto out = describe(agent, full, *version);
-    add_value(*version, out);
-    return out;
-}
-
-json view_version(const agent::Agent& agent, const std::string& key,
-                  const store::Version& version) {
-    json out{{"generation", version.gen},
-             {"author", display_name(agent, version.author)},
-             {"at", show_time(version.wall)},
-             {"deleted", version.tombstone}};
-    const auto* now = agent.store().find(key);
-    out["current"] = now != nullptr && *now == version;
-    if (!version.bare && !version.tombstone) add_value(version, out);
-    return out;
 }
 
 }  // namespace shoal::host
