@@ -30,14 +30,14 @@ bool has_chosen(const placement::Promise& promise, const job::PortWish& wish) {
 void add_ports(job::Spec& spec) {
     // Two jobs want port 80, one of them within a range. The errand has its port now for itself,
     // now shared. It and job-3 name ports that nodes also choose from.
-    static const std::map<std::string, std::string> ports{{"picky-0", "80:8000"},
-                                                          {"picky-1", "79-80:8000-8001"},
-                                                          {"job-1", "81:8000"},
-                                                          {"job-3", "20002-20005:8000-8003"},
-                                                          {"errand-0", "20000:8000"}};
-    const auto port = ports.find(spec.name);
+    static const std::map<std::string, std::string> kPorts{{"picky-0", "80:8000"},
+                                                           {"picky-1", "79-80:8000-8001"},
+                                                           {"job-1", "81:8000"},
+                                                           {"job-3", "20002-20005:8000-8003"},
+                                                           {"errand-0", "20000:8000"}};
+    const auto port = kPorts.find(spec.name);
     // With a port, what must not run twice would count as a server.
-    if (port == ports.end() || spec.restart == job::RestartPolicy::Never) return;
+    if (port == kPorts.end() || spec.restart == job::RestartPolicy::Never) return;
     spec.container.ports = {job::parse_port(port->second).value_or(job::PortWish{})};
     spec.container.publish = spec.remove_after_ms == 0 ? job::Publish::Ingress : job::Publish::Host;
     placement::share_ports(spec, nullptr, true);
