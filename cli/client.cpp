@@ -1,6 +1,7 @@
 #include "cli/client.h"
 
 #include "cli/text.h"
+#include "cli/utf8_check.h"
 
 #include <fmt/format.h>
 
@@ -51,7 +52,11 @@ Outcome<Answer> Client::call_at(const std::string& node, const Request& request)
     HttpRequest http{.method = request.method,
                      .target = target_of(request, node),
                      .timeout = request.timeout.value_or(settings_.timeout)};
-    if (request.body) http.body = dump(*request.body);
+    if (request.body) {
+        if (auto text = check_utf8(*request.body, request.wanted); !text)
+            return failed(text.error());
+        http.body = dump(*request.body);
+    }
     if (request.bytes) {
         http.body = *request.bytes;
         http.content_type = "application/octet-stream";

@@ -186,7 +186,8 @@ Outcome<ProjectName> project_name(Context& context, const ComposeWords& words) {
     const auto named = compose::load_name(*source);
     if (!named) return failed(wrong(*place, named.error()));
     const bool by_folder = named->named_by == compose::NamedBy::Folder;
-    return ProjectName{named->name, by_folder ? full_path(place->folder).string() : std::string{}};
+    return ProjectName{named->name, by_folder ? full_path(place->folder).string() : std::string{},
+                       *source};
 }
 
 }  // namespace shoal::cli

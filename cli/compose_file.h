@@ -5,6 +5,7 @@
 #include "cli/context.h"
 #include "node/compose/project.h"
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -46,7 +47,8 @@ Outcome<void> validate_jobs(const ComposeFile& file);
 
 struct ProjectName {
     std::string name{};
-    std::string folder{};  // absolute, if the name was made from it; else empty
+    std::string folder{};                     // absolute, if the name was made from it; else empty
+    std::optional<compose::Source> source{};  // the files, if they were opened
 };
 
 // The name of the project. With -p the file is not even opened.

@@ -9,6 +9,7 @@
 #include "cli/copy_remote.h"
 #include "cli/exec_call.h"
 #include "cli/text.h"
+#include "cli/utf8_check.h"
 
 #include <fmt/format.h>
 
@@ -49,6 +50,8 @@ public:
     Outcome<Exit> run() {
         const bool leaves = !from_.replica.empty();
         if (auto usable = check_ends(leaves); !usable) return failed(usable.error());
+        const Json remote{{"the path in the container", (leaves ? from_ : to_).path}};
+        if (auto text = check_utf8(remote, shell_.wanted); !text) return failed(text.error());
         auto replica = replica_to_ask(context_, (leaves ? from_ : to_).replica, shell_.wanted);
         if (!replica) return failed(replica.error());
         shell_.replica = std::move(*replica);

@@ -3,6 +3,7 @@
 #include "cli/compose_file.h"
 #include "cli/compose_place.h"
 #include "cli/ending.h"
+#include "cli/project_volumes.h"
 #include "cli/text.h"
 #include "cli/up.h"
 #include "cli/volume.h"
@@ -45,6 +46,27 @@ Outcome<Exit> tell_nothing_runs(Context& context, const std::string& project, bo
     return Exit::Ok;
 }
 
+Outcome<Exit> take_down(Context& context, const std::string& project, bool detach,
+                        const std::vector<Step>& steps, const std::vector<std::string>& volumes) {
+    if (steps.empty() && volumes.empty()) return tell_nothing_runs(context, project, detach);
+    std::vector<std::string> losses;
+    if (!steps.empty()) losses.push_back(consequence(steps));
+    if (!volumes.empty()) {
+        losses.push_back("remove volumes " + join(volumes, ", ") + " and all in them");
+    }
+    const auto sure = confirm(context, "take down project '" + project + "'", join(losses, "; "));
+    if (!sure) return failed(sure.error());
+    const auto done = steps.empty() ? Outcome<Done>{} : carry_out(context, steps);
+    if (!done) return failed(done.error());
+    View view{Json(done->answers), {}, done->text, {}};
+    for (const auto& step : steps) {
+        view.names.push_back(step.name);
+    }
+    print(view, context.flags.shape, context.world.out);
+    context.world.out.flush();
+    return see_off(context, project, detach, volumes);
+}
+
 Outcome<Exit> down(Context& context, const DownArguments& arguments) {
     const auto& files = arguments.words.files;
     if (!files.empty() && is_service_argument(files.front())) {
@@ -62,25 +84,15 @@ Outcome<Exit> down(Context& context, const DownArguments& arguments) {
     }
     const auto steps = plan_project({}, *existing, {}, project->name);
     if (!steps) return failed(steps.error());
-    if (steps->empty()) return tell_nothing_runs(context, project->name, arguments.detach);
     auto ours = *existing;
     std::erase_if(ours, [&](const Json& job) { return !belongs_to(job, project->name); });
-    const auto lost = arguments.volumes ? volumes_of_jobs(ours) : std::vector<std::string>{};
-    const auto sure =
-        confirm(context, "take down project '" + project->name + "'",
-                consequence(*steps) +
-                    (lost.empty() ? std::string{}
-                                  : "; remove volumes " + join(lost, ", ") + " and all in them"));
-    if (!sure) return failed(sure.error());
-    const auto done = carry_out(context, *steps);
-    if (!done) return failed(done.error());
-    View view{Json(done->answers), {}, done->text, {}};
-    for (const auto& step : *steps) {
-        view.names.push_back(step.name);
-    }
-    print(view, context.flags.shape, context.world.out);
-    context.world.out.flush();
-    return see_off(context, project->name, arguments.detach, lost);
+    const auto volumes = arguments.volumes
+                             ? project_volumes(context, arguments.words, *project, ours)
+                             : Outcome<ProjectVolumes>{};
+    if (!volumes) return failed(volumes.error());
+    auto done = take_down(context, project->name, arguments.detach, *steps, volumes->names);
+    if (done && *done == Exit::Ok && volumes->kept) return failed(*volumes->kept);
+    return done;
 }
 
 }  // namespace
@@ -93,8 +105,9 @@ void add_down_command(Program& program) {
         [arguments](Context& context) { return down(context, *arguments); }, {.acks = true});
     add_file_options(command, arguments->words);
     command.add_flag("-d,--detach", arguments->detach, "do not wait until all has stopped");
-    command.add_flag("-v,--volumes", arguments->volumes,
-                     "remove their volumes too, and all that is in them");
+    command.add_flag(
+        "-v,--volumes", arguments->volumes,
+        "also remove the project's volumes and all that is in them; never external ones");
 }
 
 }  // namespace shoal::cli

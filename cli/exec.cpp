@@ -7,6 +7,7 @@
 #include "cli/exec_call.h"
 #include "cli/exec_talk.h"
 #include "cli/text.h"
+#include "cli/utf8_check.h"
 
 #include <fmt/format.h>
 
@@ -91,6 +92,7 @@ Outcome<Exit> run_in_container(Context& context, const ExecWords& words) {
     if (!replica) return failed(replica.error());
     auto body = body_of(context, words);
     if (!body) return failed(body.error());
+    if (auto text = check_utf8(*body, wanted); !text) return failed(text.error());
     // Held before the command can begin: from then on a signal is for it.
     const HeldSignals signals;
     const auto line = call_in(context, *replica, wanted, std::move(*body));
@@ -101,7 +103,8 @@ Outcome<Exit> run_in_container(Context& context, const ExecWords& words) {
                  .out = STDOUT_FILENO,
                  .err = STDERR_FILENO,
                  .signals = signals.descriptor(),
-                 .terminal = words.terminal ? terminal_here() : -1});
+                 .terminal = words.terminal ? terminal_here() : -1},
+                context.flags.timeout);
 }
 
 }  // namespace

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <climits>
+#include <cstdint>
 #include <cstring>
 #include <optional>
 #include <poll.h>
@@ -28,15 +30,23 @@ void wait_until_ready(int descriptor, short what) {
 
 class Talk {
 public:
-    Talk(int socket, const ExecEnds& ends) : socket_(socket), ends_(ends) {}
+    Talk(int socket, const ExecEnds& ends, std::optional<std::chrono::milliseconds> timeout)
+        : socket_(socket), ends_(ends), timeout_(timeout) {}
 
     Outcome<Exit> run(const std::string& first) {
         reader_.push(first);
         while (show_frames() && !end_) {
+            const int left = milliseconds_left();
+            if (left == 0) {
+                return failed(
+                    {Exit::TimedOut, "wait for the command",
+                     "it has not ended within --timeout; it gets SIGHUP, and is killed 5 s later",
+                     "a longer --timeout, or none"});
+            }
             std::array<pollfd, 3> watched{
                 pollfd{socket_, POLLIN, 0}, pollfd{ends_.signals, POLLIN, 0},
                 pollfd{window_ > 0 ? ends_.in : -1, POLLIN, 0}};  // poll passes over a -1
-            if (::poll(watched.data(), watched.size(), -1) < 0 && errno != EINTR) break;
+            if (::poll(watched.data(), watched.size(), left) < 0 && errno != EINTR) break;
             if (watched[1].revents != 0) pass_signal();
             if (watched[2].revents != 0) pass_input();
             if (watched[0].revents != 0 && !hear()) break;
@@ -46,6 +56,14 @@ public:
     }
 
 private:
+    // Returns -1 without a timeout, as poll() takes it.
+    [[nodiscard]] int milliseconds_left() const {
+        if (!timeout_) return -1;
+        const auto passed = std::chrono::duration_cast<std::chrono::milliseconds>(
+            std::chrono::steady_clock::now() - begun_);
+        return static_cast<int>(std::clamp<std::int64_t>((*timeout_ - passed).count(), 0, INT_MAX));
+    }
+
     void send(const ExecFrame& frame) {
         const auto bytes = api::encode(frame);
         std::string_view left{bytes};
@@ -143,6 +161,8 @@ private:
 
     int socket_;
     ExecEnds ends_;
+    std::optional<std::chrono::milliseconds> timeout_;
+    std::chrono::steady_clock::time_point begun_ = std::chrono::steady_clock::now();
     api::ExecReader reader_{api::ExecSender::Node};
     std::size_t window_ = api::kExecWindow;  // bytes that may be sent ahead of the command
     std::optional<Outcome<Exit>> end_{};
@@ -150,8 +170,9 @@ private:
 
 }  // namespace
 
-Outcome<Exit> talk(int socket, const std::string& first, const ExecEnds& ends) {
-    return Talk{socket, ends}.run(first);
+Outcome<Exit> talk(int socket, const std::string& first, const ExecEnds& ends,
+                   std::optional<std::chrono::milliseconds> timeout) {
+    return Talk{socket, ends, timeout}.run(first);
 }
 
 Failure exec_connection_broke() {

@@ -3,7 +3,9 @@
 
 #include "cli/failure.h"
 
+#include <chrono>
 #include <csignal>
+#include <optional>
 #include <string>
 #include <termios.h>
 
@@ -18,8 +20,9 @@ struct ExecEnds {
 };
 
 // Carries bytes and signals until the command has ended; returns its status. `first`: bytes that
-// were read from the socket before.
-Outcome<Exit> talk(int socket, const std::string& first, const ExecEnds& ends);
+// were read from the socket before. Fails if the command has not ended within `timeout`.
+Outcome<Exit> talk(int socket, const std::string& first, const ExecEnds& ends,
+                   std::optional<std::chrono::milliseconds> timeout = {});
 
 // The failure for a connection that broke after the request was sent. A node starts the command
 // before it answers, so this is the same before and after the answer.

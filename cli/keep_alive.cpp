@@ -28,10 +28,12 @@ void KeepAlive::repeat(std::string node, Request request) {
 }
 
 void KeepAlive::run() {
-    // ^C has to interrupt the main thread.
+    // Signals have to interrupt the main thread.
     sigset_t interrupt{};
     sigemptyset(&interrupt);
-    sigaddset(&interrupt, SIGINT);
+    for (const int signal : {SIGINT, SIGTERM, SIGHUP}) {
+        sigaddset(&interrupt, signal);
+    }
     ::pthread_sigmask(SIG_BLOCK, &interrupt, nullptr);
     Client client{settings_};
     std::unique_lock lock{mutex_};

@@ -3,12 +3,18 @@
 #include "cli/compose_file.h"
 #include "cli/job.h"
 #include "cli/named_jobs.h"
+#include "cli/text.h"
 
 #include <algorithm>
 #include <utility>
 
 namespace shoal::cli {
 namespace {
+
+std::vector<std::string> listed_jobs(Context& context) {
+    const auto all = context.client.call({.wanted = "list the jobs", .path = "/v1/jobs"});
+    return all ? texts_of(all->body, "name") : std::vector<std::string>{};
+}
 
 Outcome<LogTarget> log_target(Context& context, const std::string& name) {
     const auto replica = replica_word(name);
@@ -19,8 +25,10 @@ Outcome<LogTarget> log_target(Context& context, const std::string& name) {
         out.slot = count_at(*found, "index");
     }
     if (out.name.find('/') == std::string::npos) {
-        const auto all = context.client.call({.wanted = "list the jobs", .path = "/v1/jobs"});
-        if (all) out.jobs = jobs_meant(texts_of(all->body, "name"), out.name);
+        out.jobs = jobs_meant(context, listed_jobs(context), out.name);
+    }
+    if (const auto several = ambiguity_of(out.jobs); !several.empty()) {
+        warn(context, printable(out.name + ": " + several + "; the logs of all are shown"));
     }
     if (out.jobs.empty()) out.jobs.push_back(out.name);
     return out;
@@ -41,7 +49,11 @@ Outcome<std::vector<LogTarget>> log_targets(Context& context, std::vector<std::s
                                named.error().happened,
                            "shoal logs NAME"});
         }
-        names.push_back(named->name);
+        // The project may have a service of its own name.
+        LogTarget all{.name = job_word(named->name)};
+        all.jobs = jobs_in_project(listed_jobs(context), all.name);
+        if (all.jobs.empty()) all.jobs.push_back(all.name);
+        return std::vector<LogTarget>(1, all);
     }
     std::vector<LogTarget> out;
     for (const auto& name : names) {

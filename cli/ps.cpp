@@ -25,12 +25,13 @@ Outcome<std::vector<Json>> all_slots(Context& context) {
 }
 
 // Of the project that has this name, or of the services that projects call so.
-std::vector<Json> those_of(const std::vector<Json>& slots, const std::string& name) {
+std::vector<Json> those_of(Context& context, const std::vector<Json>& slots,
+                           const std::string& name) {
     std::vector<std::string> jobs;
     for (const auto& slot : slots) {
         jobs.push_back(text_at(slot, "job"));
     }
-    const auto meant = jobs_meant(jobs, name);
+    const auto meant = jobs_meant(context, jobs, name);
     std::vector<Json> out;
     for (const auto& slot : slots) {
         const auto job = text_at(slot, "job");
@@ -48,7 +49,7 @@ Outcome<std::vector<Json>> slots_from(Context& context, const std::string& word)
     if (answer) return slots_of(answer->body);
     if (answer.error().exit == Exit::Failed) {
         const auto all = all_slots(context);
-        auto meant = all ? those_of(*all, job) : std::vector<Json>{};
+        auto meant = all ? those_of(context, *all, job) : std::vector<Json>{};
         if (!meant.empty()) return meant;
     }
     return failed(answer.error());

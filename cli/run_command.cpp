@@ -11,6 +11,7 @@
 #include "cli/run_once.h"
 #include "cli/run_placement.h"
 #include "cli/text.h"
+#include "cli/utf8_check.h"
 #include "cli/wait.h"
 #include "cli/write.h"
 #include "node/api/attached.h"
@@ -69,7 +70,7 @@ void warn_of_unused_names(Context& context, const RunWords& words, const Json& j
          "with --name PROJECT/NAME the job finds that project's services by their names");
 }
 
-Outcome<Exit> run_job(Context& context, const RunWords& words) {
+Outcome<void> check_run_words(const RunWords& words) {
     if (!words.submission.empty() && !is_submission(words.submission)) {
         return failed({Exit::Usage, "run this", "--submission: expected 32 hex digits", {}});
     }
@@ -82,8 +83,19 @@ Outcome<Exit> run_job(Context& context, const RunWords& words) {
              "--rm and --restart " + restart.back() + " exclude one another",
              "--rm alone: it waits for the end, shows what is written, and removes the job"});
     }
+    if (words.remove && !words.detach && parse_number(words.replicas) == 0U) {
+        return failed({Exit::Usage, "run this",
+                       "--rm waits for the command to end, and with --replicas 0 it never starts",
+                       "--replicas 1 or more"});
+    }
+    return {};
+}
+
+Outcome<Exit> run_job(Context& context, const RunWords& words) {
+    if (auto usable = check_run_words(words); !usable) return failed(usable.error());
     auto job = job_of(words, context.world);
     if (!job) return failed(job.error());
+    if (auto text = check_utf8(*job, "run this"); !text) return failed(text.error());
     if (auto done = translate_placement(context, *job); !done) return failed(done.error());
     warn_of_unused_names(context, words, *job);
     for (const auto& warning : unshared_ranges(*job)) {
@@ -101,6 +113,7 @@ Outcome<Exit> run_job(Context& context, const RunWords& words) {
         attached = words.submission.empty() ? context.world.draw_id() : words.submission;
         jobs.front()["labels"][api::kAttachedLabel] = attached;
     }
+    if (words.remove && !words.detach) catch_end_signals(context.world);
     const auto made = create(context, words, jobs.front());
     if (!made) return failed(made.error());
     if (!words.remove) {  // Nobody expects anything to be left of that.

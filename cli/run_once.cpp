@@ -12,10 +12,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <atomic>
 #include <chrono>
 #include <csignal>
 #include <map>
 #include <optional>
+#include <unistd.h>
 #include <utility>
 #include <vector>
 
@@ -29,6 +31,20 @@ constexpr milliseconds kExplainAfter{2'000};
 constexpr milliseconds kHopeless{10'000};       // waiting that long while no node bids
 constexpr milliseconds kRunSilenceMax{10'000};  // an agent that restarts is back by then
 constexpr milliseconds kLastOutputMax{30'000};  // for the log writer to end after its container
+
+std::atomic<int> end_signal{0};
+
+// Only the first signal counts: timeout(1) and a closing terminal each send two, and a second
+// SIGINT would end the process.
+void interrupt_once(int signal) {
+    if (end_signal.exchange(signal) == 0) (void)::kill(::getpid(), SIGINT);
+}
+
+// The status that a shell gives for the signal that ended the wait.
+Exit exit_after_signal() {
+    const int signal = end_signal;
+    return signal == 0 ? Exit::Interrupted : static_cast<Exit>(128 + signal);
+}
 
 class RunToEnd {
 public:
@@ -72,7 +88,8 @@ private:
             if (context_.flags.timeout && now() - begun >= *context_.flags.timeout) {
                 return failed({Exit::TimedOut, wanted(), "it has not ended in time", {}});
             }
-            if (!context_.world.pause(busy ? milliseconds{0} : kRunPoll)) return Exit::Interrupted;
+            if (!context_.world.pause(busy ? milliseconds{0} : kRunPoll))
+                return exit_after_signal();
         }
     }
 
@@ -292,11 +309,24 @@ bool wants_exact_output(const Context& context, const Json& job) {
            (format == Format::Columns || format == Format::WideColumns);
 }
 
+void catch_end_signals(const World& world) {
+    if (!world.heed_interrupt) return;
+    world.heed_interrupt();
+    for (const int signal : {SIGTERM, SIGHUP}) {
+        struct sigaction action {};
+
+        // An ignored signal stays ignored, as under nohup.
+        if (::sigaction(signal, nullptr, &action) != 0 || action.sa_handler == SIG_IGN) continue;
+        action.sa_handler = interrupt_once;
+        action.sa_flags = 0;
+        ::sigaction(signal, &action, nullptr);
+    }
+}
+
 Outcome<Exit> run_to_its_end(Context& context, const std::string& name,
                              const std::string& attached) {
     // The job is removed also when the reader of a pipe goes away.
     (void)std::signal(SIGPIPE, SIG_IGN);
-    if (context.world.heed_interrupt) context.world.heed_interrupt();
     return RunToEnd{context, name, attached}.run();
 }
 

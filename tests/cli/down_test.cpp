@@ -113,5 +113,64 @@ TEST_F(Downs, TheFileMayStandBeforeTheCommand) {
     EXPECT_EQ(run({"-f", file, "ps"}).exit, Exit::Usage) << "that reads no file";
 }
 
+class DownVolumes : public Compose {
+protected:
+    DownVolumes() {
+        auto volumes = json::array();
+        for (const std::string name :
+             {"v_d", "v_old", "fixed", "v_ext", "v_host", "v_2_d", "w_d"}) {
+            const auto id = name + ".0";
+            volumes.push_back({{"name", id}, {"volume", name}, {"node", "a"}, {"holder", true}});
+            if (name == "v_host") volumes.back()["path"] = "/srv";
+            node_.answers("DELETE /v1/volumes/" + id, "{}");
+        }
+        node_.answers("GET /v1/volumes", volumes.dump());
+        node_.answers("GET /v1/slots", "[]");
+    }
+
+    std::string text_ =
+        "name: v\nservices: {web: {image: a}, db: {image: a, volumes: ['d:/data']}}\n"
+        "volumes: {d: , old: , f: {name: fixed}, ext: {external: true, name: v_ext}, host: }\n";
+    std::string file_ = write("v/compose.yaml", text_);
+};
+
+TEST_F(DownVolumes, ThoseOfTheFileAreRemovedAlsoWhenNothingRuns) {
+    node_has({});
+    const auto asked = run({"down", "-v", file_});
+    EXPECT_EQ(asked.exit, Exit::Usage);
+    EXPECT_THAT(asked.err, HasSubstr("remove volumes fixed, v_d, v_old and all in them"));
+    const auto ran = run({"down", "-y", "-v", "-"}, text_);
+    EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
+    EXPECT_THAT(writes(), ElementsAre("DELETE /v1/volumes/v_d.0", "DELETE /v1/volumes/v_old.0",
+                                      "DELETE /v1/volumes/fixed.0"));
+}
+
+TEST_F(DownVolumes, ThatOfAServiceThatWasRemovedEarlierGoesToo) {
+    node_has({jobs_of(text_).front()});
+    node_.answers("DELETE /v1/jobs/v%2Fweb", answer_for("v/web"));
+    EXPECT_THAT(run({"down", "-y", "-v", file_}).out, HasSubstr("volume 'v_d.0' on a removed"));
+}
+
+TEST_F(DownVolumes, ThoseOfOtherProjectsStay) {
+    node_has(
+        jobs_of("name: x\nservices: {db: {image: a, volumes: ['d:/d']}}\n"
+                "volumes: {d: {name: v_old}}\n"));
+    EXPECT_EQ(run({"down", "-y", "-v", "-p", "w", file_}).exit, Exit::Ok);
+    EXPECT_THAT(writes(), ElementsAre("DELETE /v1/volumes/w_d.0"));
+    const auto ran = run({"down", "-y", "-v", file_});
+    EXPECT_EQ(ran.exit, Exit::Conflict);
+    EXPECT_THAT(ran.err, HasSubstr("volume v_old stays, because job 'x/db' mounts it"));
+    EXPECT_THAT(writes(), ElementsAre("DELETE /v1/volumes/w_d.0", "DELETE /v1/volumes/v_d.0",
+                                      "DELETE /v1/volumes/fixed.0"));
+}
+
+TEST_F(DownVolumes, WithoutAFileNoneIsGuessed) {
+    node_has({});
+    const auto ran = run({"down", "-y", "-v", "-p", "w"});
+    EXPECT_EQ(ran.exit, Exit::Failed);
+    EXPECT_THAT(ran.err, HasSubstr("so they stay: w_d"));
+    EXPECT_TRUE(writes().empty());
+}
+
 }  // namespace
 }  // namespace shoal::cli

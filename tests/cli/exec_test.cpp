@@ -115,6 +115,24 @@ TEST_F(Execs, WhatCannotWorkIsRefusedHere) {
     EXPECT_EQ(node_.lines().size(), 1U) << "the job alone was looked at";
 }
 
+TEST_F(Execs, BytesThatAreNotUtf8AreRefusedWithTheirPlace) {
+    runs({"healthy"});
+    const std::vector<std::pair<std::vector<std::string>, std::string>> cases{
+        {{"exec", "shop/web", "echo", "a\xFF"}, "command[1]"},
+        {{"exec", "-e", "A=\xFF", "shop/web", "env"}, "environment[0]"},
+        {{"cp", "shop/web:/\xFF", node_.folder()}, "the path in the container"},
+        {{"run", "img", "echo", "a\xFF"}, "command[1]"},
+        {{"run", "-e", "A=\xFF", "img"}, "environment.A"},
+        {{"run", "--label", "a=\xFF", "img"}, "labels.a"},
+        {{"run", "--label", "\xFF=a", "img"}, "a name in labels"},
+        {{"service", "register", "x", "--tag", "\xFF"}, "tags[0]"}};
+    for (const auto& [words, place] : cases) {
+        const auto ran = run(words);
+        EXPECT_EQ(ran.exit, Exit::Usage) << ran.err;
+        EXPECT_THAT(ran.err, HasSubstr(place + " is not valid UTF-8"));
+    }
+}
+
 // ---- the conversation
 
 // A socket to a command that the test plays, and pipes for what this process writes.
@@ -230,6 +248,12 @@ TEST_F(ExecTalk, NoMoreIsSentAheadThanTheWindowAllows) {
     talking.join();
     typist.join();
     ::close(in[0]);
+}
+
+TEST_F(ExecTalk, ATimeoutEndsTheWait) {
+    const auto ended = talk(line_[0], {}, ends(), std::chrono::milliseconds{1});
+    ASSERT_FALSE(ended);
+    EXPECT_EQ(ended.error().exit, Exit::TimedOut);
 }
 
 TEST_F(ExecTalk, SignalsArePassedOn) {

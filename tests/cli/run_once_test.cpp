@@ -258,5 +258,13 @@ TEST_F(RunsOnce, WhatContradictsItIsRefused) {
     EXPECT_THAT(node_.asked(), ::testing::IsEmpty());
 }
 
+TEST_F(RunsOnce, NoReplicasAreRefused) {
+    stops_after(3);
+    const auto ran = once({"--replicas", "0"});
+    EXPECT_EQ(ran.exit, Exit::Usage);
+    EXPECT_THAT(ran.err, HasSubstr("with --replicas 0 it never starts"));
+    EXPECT_TRUE(node_.lines().empty());
+}
+
 }  // namespace
 }  // namespace shoal::cli

@@ -94,6 +94,24 @@ class Commands(ProcessTest):
         self.assertIn(b"stopped waiting; big goes on", said)
         self.assertIsNotNone(self.job(a, "big"))
 
+    def test_run_rm_removes_its_job_after_a_signal_that_is_not_ignored(self):
+        a = self.alone()
+        environment = dict(os.environ, SHOAL_ADDR="unix://" + a.socket)
+        for name, hangup, signals in (("int", signal.SIG_DFL, [signal.SIGINT]),
+                                      ("term", signal.SIG_DFL, [signal.SIGTERM, signal.SIGTERM]),
+                                      ("hup", signal.SIG_DFL, [signal.SIGHUP]),
+                                      ("nohup", signal.SIG_IGN, [signal.SIGHUP, signal.SIGTERM])):
+            process = subprocess.Popen([SHOAL, "run", "--rm", "--name", name, "example/web"], env=environment,
+                                       stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE,
+                                       preexec_fn=lambda: signal.signal(signal.SIGHUP, hangup))
+            self.addCleanup(process.kill)
+            until(lambda: a.api("GET", f"/v1/jobs/{name}")[0] == 200, "the job exists", a)
+            for one in signals:
+                process.send_signal(one)
+            said = process.communicate(timeout=60)[1]
+            self.assertEqual(process.returncode, 128 + signals[-1], said)
+            self.assertEqual(a.api("GET", f"/v1/jobs/{name}")[0], 404, name)
+
     def test_scale_waits_and_rm_takes_several(self):
         a, b = self.cluster("a", "b")
         for name in ("one", "two"):

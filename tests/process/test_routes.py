@@ -6,7 +6,7 @@ import re
 
 from debian import PASSWORD, PASSWORDS, Registry
 from documents import Image
-from harness import main
+from harness import UnixConnection, main
 from route_list import IN_A_CLUSTER, WITH_CONTAINERS, RouteTest
 
 try:
@@ -88,6 +88,17 @@ class Routes(RouteTest):
                         status, answer = self.any_call(a, operation, f"?{one['name']}=1")
                         self.assertEqual((status, answer["error"]["code"]), (403, "forbidden"))
         self.assertEqual(a.api("GET", "/v1/nothing")[0], 404)
+
+    def test_unknown_parameters_are_named_in_a_header(self):
+        a, _ = self.cluster("a", "b")
+        for name, query, ignored in (("x", "ifabsent=1", "ifabsent"), ("y", "if_absent=1&acks=1&node=a", None),
+                                     ("z", "node=b&p=1&q%0D%0A=2", "p, q??")):
+            connection = UnixConnection(a.socket)
+            self.addCleanup(connection.close)
+            connection.request("PUT", f"/v1/jobs/{name}?{query}", json.dumps({"name": name, "image": "example/web"}),
+                               {"Content-Type": "application/json"})
+            answer = connection.getresponse()
+            self.assertEqual((answer.status, answer.headers["X-Shoal-Ignored"]), (200, ignored), answer.read())
 
     def test_a_job_may_be_called_as_the_end_of_a_route(self):
         a, = self.cluster("a")

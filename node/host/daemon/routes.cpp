@@ -6,15 +6,18 @@
 #include "node/host/daemon/requests.h"
 #include "node/host/daemon/route_table.h"
 #include "node/host/daemon/schema.h"
+#include "node/host/faces/callers.h"
 #include "node/host/http/client.h"
 
 #include <spdlog/spdlog.h>
 
+#include <algorithm>
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace shoal::host {
 namespace {
@@ -60,6 +63,20 @@ std::optional<Response> refuse(const Route& route, const Request& request, Node&
         }
     }
     return std::nullopt;
+}
+
+// Makes the response name the parameters of the query that the route does not have.
+Respond reporting_ignored(const Route& route, const Request& request, const Respond& respond) {
+    if (request.query.empty()) return respond;
+    const auto known = parse_members(route.query);
+    std::vector<std::string> ignored;
+    for (const auto& parameter : request.query) {
+        const auto is_it = [&](const NamedType& one) { return one.name == parameter.first; };
+        if (std::none_of(known.begin(), known.end(), is_it)) ignored.push_back(parameter.first);
+    }
+    return [ignored = std::move(ignored), respond](Response response) {
+        respond(with_ignored(std::move(response), ignored));
+    };
 }
 
 }  // namespace
@@ -149,7 +166,7 @@ void Routes::answer_here(const Request& request, const Respond& respond) {
                      .passed_pulls = passed_pulls_,
                      .directory = directory_,
                      .leases = leases_,
-                     .respond = respond});
+                     .respond = reporting_ignored(route, request, respond)});
 }
 
 }  // namespace shoal::host
