@@ -7,6 +7,7 @@
 #include "cli/commands.h"
 #include "cli/compose_file.h"
 #include "cli/project_selection.h"
+#include "cli/project_warnings.h"
 #include "cli/refused_keys.h"
 #include "cli/table.h"
 #include "cli/text.h"
@@ -52,6 +53,7 @@ Outcome<Exit> config(Context& context, const ConfigArguments& arguments) {
     const auto refused = lines_of_refused(*file);
     tell_what_is_ignored(context, *file);
     warn_of_ignored_keys(context, *file);
+    warn_of_project(context, file->project);
     if (context.talkative()) tell_what_is_built(context, *file);
     for (const auto line : split(refused, '\n')) {
         if (!line.empty()) context.world.err << printable(line) << '\n';

@@ -141,6 +141,9 @@ std::string explained(const Context& context, const Json& explanation) {
     for (const auto& sentence : pending_sentences(explanation)) {
         text += printable(sentence) + "\n";
     }
+    if (const auto remark = text_at(explanation, "remark"); !remark.empty()) {
+        text += printable(remark) + "\n";
+    }
     const auto& nodes = items_at(explanation, "nodes");
     if (nodes.empty()) return text + "no node has been asked yet\n";
     Table table{{"NODE", "BIDS", "PRICE", "HEARD", "REASONS"}};

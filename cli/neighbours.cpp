@@ -43,9 +43,7 @@ bool could_run(const Json& node, const Json& job) {
     if (!is_set(node, "runtime") || is_set(node, "draining")) return false;
     const auto standing = text_at(node, "standing");
     if (standing != "alive" && standing != "suspect") return false;
-    const auto constraints = texts_at(job, "constraints");
-    return std::all_of(constraints.begin(), constraints.end(),
-                       [&](const std::string& one) { return holds(one, node); });
+    return unmet_constraint(job, node).empty();
 }
 
 bool holds_its_ports(const Json& slot) {
@@ -174,7 +172,70 @@ std::string shortage(const Wish& wish, const PublishedPort& wanted, const std::v
                        nodes.size() == 1 ? "is 1 node" : fmt::format("are {} nodes", nodes.size()));
 }
 
+bool is_same_socket(const PublishedPort& a, const PublishedPort& b) {
+    return overlap(a, b) && (a.host_ip.empty() || b.host_ip.empty() || a.host_ip == b.host_ip);
+}
+
+void add_common_ports(const Json& job, const Json& other, std::vector<std::string>& out) {
+    const auto others = fixed_ports(other);
+    if (others.empty()) return;
+    // Ports that are not shared among nodes may be kept apart by constraints.
+    const bool is_shared =
+        shares_its_ports(job, Json::array()) || shares_its_ports(other, Json::array());
+    if (!is_shared && texts_at(job, "constraints") != texts_at(other, "constraints")) return;
+    for (auto port : fixed_ports(job)) {
+        const auto same = std::ranges::find_if(
+            others, [&](const PublishedPort& one) { return is_same_socket(port, one); });
+        if (same == others.end()) continue;
+        const auto end = std::min(port.host_port + port.count, same->host_port + same->count);
+        port.host_port = std::max(port.host_port, same->host_port);
+        port.count = end - port.host_port;
+        out.push_back(fmt::format(
+            "{} and {} both publish port {}, so which of them answers depends on the node; give "
+            "one of them another port",
+            text_at(other, "name"), text_at(job, "name"), to_string(port)));
+    }
+}
+
+bool wants_replicas(const Json& job) {
+    return is_global(job) || count_at(job, "replicas") > 0;
+}
+
 }  // namespace
+
+std::string unmet_constraint(const Json& job, const Json& node) {
+    for (const auto& constraint : texts_at(job, "constraints")) {
+        if (!holds(constraint, node)) return constraint;
+    }
+    return {};
+}
+
+std::vector<std::string> ports_published_twice(const std::vector<Json>& jobs) {
+    std::vector<const Json*> earlier;
+    std::vector<std::string> out;
+    for (const auto& job : jobs) {
+        if (!wants_replicas(job) || fixed_ports(job).empty()) continue;
+        for (const auto* other : earlier) {
+            add_common_ports(job, *other, out);
+        }
+        earlier.push_back(&job);
+    }
+    return out;
+}
+
+std::vector<std::string> ports_shared_with_others(const std::vector<Step>& steps,
+                                                  const Neighbours& around) {
+    std::vector<std::string> out;
+    for (const auto& other : around.jobs) {
+        const auto own = std::ranges::find(steps, text_at(other, "name"), &Step::name);
+        if (own != steps.end() || !wants_replicas(other)) continue;
+        for (const auto& step : steps) {
+            if (step.kind == Step::Kind::Remove || !wants_replicas(step.job)) continue;
+            add_common_ports(step.job, other, out);
+        }
+    }
+    return out;
+}
 
 Neighbours look_around(Context& context) {
     Neighbours out;

@@ -25,6 +25,16 @@ struct Neighbours {
 [[nodiscard]] std::vector<std::string> collisions(const std::vector<Step>& steps,
                                                   const Neighbours& around);
 
+// A warning for each host port that two of the jobs publish.
+[[nodiscard]] std::vector<std::string> ports_published_twice(const std::vector<Json>& jobs);
+
+// A warning for each host port that a step publishes together with a job outside the plan.
+[[nodiscard]] std::vector<std::string> ports_shared_with_others(const std::vector<Step>& steps,
+                                                                const Neighbours& around);
+
+// The first constraint of the job that the node does not satisfy; empty if there is none.
+[[nodiscard]] std::string unmet_constraint(const Json& job, const Json& node);
+
 // Is there a node that runs what reaches beyond its container?
 [[nodiscard]] bool allows_privileges(const Json& nodes);
 

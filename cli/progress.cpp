@@ -100,7 +100,8 @@ Progress::Line progress_line(const std::string& job, const Json& slot, const std
     const auto node = text_at(slot, "node");
     auto text = node.empty() ? state : state + " on " + node;
     const auto detail = text_at(slot, "detail");
-    const auto& reason = detail.empty() && state == "pending" ? why : detail;
+    const auto& reason =
+        detail.empty() && (state == "pending" || state == "outdated") ? why : detail;
     if (state == "waiting" && !reason.empty()) {
         text = reason;  // It says so itself.
     } else if (!reason.empty() && !is_well(slot)) {

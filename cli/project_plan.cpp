@@ -220,6 +220,7 @@ bool replaces_containers(const Step& step) {
          "cpu_reservation", "memory_reservation", "publish"});
     return std::any_of(step.differences.begin(), step.differences.end(), [&](const auto& name) {
         const auto key = name.substr(0, name.find('.'));
+        if (key == "mode") return true;  // The slots get other numbers.
         return std::find(kOfContainer.begin(), kOfContainer.end(), key) != kOfContainer.end();
     });
 }

@@ -4,6 +4,7 @@
 #include "cli/port_text.h"
 #include "cli/settling.h"
 #include "cli/text.h"
+#include "cli/volume_plan.h"
 #include "node/compose/render.h"
 
 #include <fmt/format.h>
@@ -79,6 +80,12 @@ std::vector<std::string> changes_of(const Step& step) {
         out.push_back(fmt::format("and {} more", step.differences.size() - kPlacesMax));
     }
     if (replaces_containers(step)) out.back() += "; its containers are replaced";
+    if (std::ranges::find(step.differences, "constraints") != step.differences.end()) {
+        out.back() += is_global(step.job) ? "; replicas on excluded nodes stop"
+                                          : "; replicas on excluded nodes move";
+        const bool has_volume = !is_global(step.job) && !volume_mounts(step.job).empty();
+        if (has_volume) out.back() += ", unless a volume holds them";
+    }
     return out;
 }
 

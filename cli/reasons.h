@@ -14,7 +14,7 @@ class Reasons {
 public:
     explicit Reasons(Context& context) : context_(context) {}
 
-    // Asks for each of `jobs` (as the API shows them) that has a slot without a node.
+    // Asks for each of `jobs` (as the API shows them) that has a pending or outdated slot.
     void ask(const std::vector<Json>& jobs);
 
     // ask(), unless that was done a moment ago.

@@ -126,4 +126,13 @@ std::optional<milliseconds> Settling::pending_since() const {
     return earliest;
 }
 
+std::optional<milliseconds> Settling::unplaced_since() const {
+    auto earliest = pending_since();
+    for (const auto& [name, slot] : slots_) {
+        if (slot.state == "outdated")
+            earliest = std::min(earliest.value_or(slot.since), slot.since);
+    }
+    return earliest;
+}
+
 }  // namespace shoal::cli

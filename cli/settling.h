@@ -45,6 +45,9 @@ public:
     // Since when some slot has no node; nothing while every one has.
     [[nodiscard]] std::optional<std::chrono::milliseconds> pending_since() const;
 
+    // Since when some slot has no node, or none for the successor of its outdated replica.
+    [[nodiscard]] std::optional<std::chrono::milliseconds> unplaced_since() const;
+
     // The first that crashes, as "web.0".
     [[nodiscard]] const std::string& crashing() const { return crashing_; }
 

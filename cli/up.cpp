@@ -18,6 +18,7 @@
 #include "cli/project_selection.h"
 #include "cli/project_tree.h"
 #include "cli/project_upgrade.h"
+#include "cli/project_warnings.h"
 #include "cli/refused_keys.h"
 #include "cli/settling.h"
 #include "cli/text.h"
@@ -89,17 +90,6 @@ Outcome<Plan> plan(Context& context, const ComposeFile& file, bool is_partial) {
         std::erase_if(*steps, [](const Step& step) { return step.kind == Step::Kind::Remove; });
     }
     return Plan{std::move(*steps), std::move(*folders)};
-}
-
-void preview(Context& context, const ComposeFile& file, const Plan& plan) {
-    const auto& steps = plan.steps;
-    auto& err = context.world.err;
-    err << project_tree(file, steps, plan.folders);
-    err.flush();
-    if (!changes_anything(steps)) return;
-    for (const auto& line : collisions(steps, look_around(context))) {
-        warn(context, line);
-    }
 }
 
 // Before anything is written: whether a node would ever take what reaches beyond its containers.
@@ -275,13 +265,14 @@ Outcome<ComposeFile> load_for_up(Context& context, const UpArguments& arguments)
     if (done) done = adapt_to_older_nodes(context, *file);
     if (!done) return failed(done.error());
     warn_of_ignored_keys(context, *file);
+    warn_of_project(context, file->project);
     return file;
 }
 
 void show_plan(Context& context, const ComposeFile& file, const Plan& planned,
                const std::vector<std::string>& privileges) {
     tell_what_is_ignored(context, file);
-    preview(context, file, planned);
+    context.world.err << project_tree(file, planned.steps, planned.folders) << std::flush;
     for (const auto& line : privileges) {
         context.world.err << printable(line) << '\n';
     }
@@ -319,9 +310,11 @@ Outcome<Exit> up(Context& context, UpArguments arguments) {
     if (!planned) return failed(planned.error());
     const auto& steps = planned->steps;
     if (!changes_anything(steps) && (arguments.detach || is_done(context, steps))) {
+        warn_of_plan(context, steps);
         return tell_nothing_to_do(context, *file, steps, arguments.words, !arguments.detach);
     }
     if (context.talkative()) show_plan(context, *file, *planned, *reaching);
+    warn_of_plan(context, steps);
     if (ends_something(steps)) {
         const auto sure = confirm(context, wanted, consequence(steps));
         if (!sure) return failed(sure.error());

@@ -128,7 +128,7 @@ private:
         silent_since_.reset();
         std::transform(jobs_.begin(), jobs_.end(), ahead_.begin(), looking_ahead);
         settling_.observe(now(), ahead_);
-        if (!settling_.pending_since()) reasons_.forget();
+        if (!settling_.unplaced_since()) reasons_.forget();
         show();
         return {};
     }
@@ -152,7 +152,7 @@ private:
     }
 
     void look_into_pending() {
-        const auto since = settling_.pending_since();
+        const auto since = settling_.unplaced_since();
         if (!since || now() - *since < kExplainAfter) return;
         reasons_.refresh(ahead_);
         show();
@@ -214,10 +214,8 @@ private:
 
     // Was it never placed, does it not get well, or is it only slow?
     Failure too_late() {
-        if (settling_.pending_since()) {
-            reasons_.ask(ahead_);
-            return not_placed();
-        }
+        reasons_.ask(ahead_);
+        if (settling_.pending_since()) return not_placed();
         Failure failure{Exit::TimedOut, wanted(), state_of_things(), hint()};
         for (const auto& job : ahead_) {
             for (const auto& slot : items_at(job, "slots")) {

@@ -9,6 +9,16 @@
 namespace shoal::compose {
 namespace {
 
+// Each field has a word of its own, so that different templates name different volumes.
+std::string word_for_field(const std::string& field) {
+    if (field == ".Task.Slot") return "slot";
+    if (field == ".Task.ID") return "taskid";
+    if (field == ".Task.Name") return "taskname";
+    if (field == ".Node.ID") return "nodeid";
+    if (field == ".Node.Platform.OS") return "os";
+    return field == ".Node.Platform.Architecture" ? "arch" : "node";
+}
+
 // Each replica has a volume of its own, NAME.INDEX, and placement needs NAME before it chooses a
 // node. So a field of the replica or its node becomes a fixed word: "data-slot".
 void name_volumes(Service& service, const std::string& project, std::vector<Problem>& remarks) {
@@ -20,7 +30,7 @@ void name_volumes(Service& service, const std::string& project, std::vector<Prob
         mount.source = job::replace_fields(mount.source, [&](const std::string& field) {
             auto value = job::service_field(job_name(project, service.name), labels, field);
             is_of_replica = is_of_replica || !value;
-            return value.value_or(field.starts_with(".Node.") ? "node" : "slot");
+            return value.value_or(word_for_field(field));
         });
         if (!is_of_replica || !service.replica_volumes.insert(mount.source).second) continue;
         std::string text = "services." + service.name;

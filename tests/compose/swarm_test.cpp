@@ -116,6 +116,17 @@ TEST(Swarm, TemplatesNameVolumes) {
     }
 }
 
+TEST(Swarm, DifferentTemplatesNameDifferentVolumes) {
+    std::set<std::string> names;
+    for (const std::string field : {"Task.Slot", "Task.ID", "Task.Name", "Node.ID", "Node.Hostname",
+                                    "Node.Platform.OS", "Node.Platform.Architecture"}) {
+        const auto project =
+            stack("volumes: ['d:/d']", "volumes: {d: {name: 'x-{{." + field + "}}'}}");
+        names.insert(project.services.at(0).job.container.mounts.at(0).source);
+    }
+    EXPECT_EQ(names.size(), 7U);
+}
+
 TEST(Swarm, AReservationIsNoLimit) {
     const auto project = stack("deploy: {resources: {reservations: {memory: 64M, cpus: '0.5'}}}");
     EXPECT_EQ(project.services.at(0).job.container.need, job::Resources{});

@@ -98,6 +98,24 @@ TEST(ServiceNames, OfTheOnlyReplicaAndOfItsSlotAreItsOwnAddress) {
     EXPECT_THAT(names("shop/web", all), Contains("api=1"));
 }
 
+TEST(ServiceNames, FromATemplateWinOverTheBuiltInNamesOfSlots) {
+    auto all = table();
+    all.projects[0].slots = {
+        {.name = "0.api.shop", .aliases = {"shop-api-0", "shop_api_1", "shop-api-3", "shop-api-1"}},
+        {.name = "1.api.shop", .aliases = {"shop-api-1", "shop_api_2", "shop-api-2"}},
+        {.name = "2.api.shop", .aliases = {"shop-api-2", "shop_api_3", "shop-api-3"}}};
+    const auto of_slot = [](const std::string& /*project*/, const std::string& name) {
+        return network::Ipv4{static_cast<std::uint32_t>(name.front())};
+    };
+    const auto of_container = [](const placement::ContainerId&) { return network::Ipv4{7}; };
+    std::vector<std::string> slots;
+    for (const auto& one : host_names(all, kNamed, {of_slot, of_container}).services) {
+        slots.push_back(one.name + "=" + static_cast<char>(one.address.value));
+    }
+    EXPECT_THAT(slots, IsSupersetOf({"shop-api-1=0", "shop-api-2=1", "shop-api-3=2", "shop-api-0=0",
+                                     "shop_api_3=2"}));
+}
+
 TEST(ServiceNames, BelowTasksHaveEachReplicaThatRuns) {
     auto all = table();
     all.projects[0].services[0].replicas[1].own_address = 8;

@@ -293,6 +293,29 @@ services:
         slot = self.job(a, "shop%2Fweb")["slots"][0]
         self.assertEqual((slot["state"], "outdated" in slot), ("healthy", False))
 
+    def test_a_change_that_cannot_take_effect_is_explained(self):
+        a, _ = self.cluster("a", "b")
+        text = b"""
+name: shop
+volumes: {d: }
+services:
+  db: {image: example/db, restart: always, volumes: ["d:/d"], deploy: {placement: {constraints: [node.hostname==a]}}}
+  web: {image: example/web, restart: always, deploy: {resources: {reservations: {memory: 100M}}}}
+"""
+        self.up(a, text)
+        text = text.replace(b"==a", b"==b")
+        for _ in range(2):
+            self.assertIn("shop/db.0 stays on a because its volume shop_d.0 is there", self.up(a, text, "-d").err)
+        until(lambda: "stays on a, which lacks node.name == b" in a.cli("explain", "shop/db").out, "a remark", a)
+        self.assertNotIn("== a", a.cli("explain", "shop/db").out)
+
+        text = text.replace(b"100M", b"3G")
+        self.up(a, text, "-d")
+        until(lambda: "update: its replica on" in a.cli("explain", "shop/web").out, "an update in place", a)
+        ran = a.cli("up", "-y", "-", "--timeout", "3s", stdin=text)
+        self.assertEqual(ran.code, 5, ran)
+        self.assertRegex(ran.err, "shop/web.0 outdated on .: 1 of 1 not changed yet: .*needs 3")
+
 
 if __name__ == "__main__":
     main()

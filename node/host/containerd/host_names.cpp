@@ -70,11 +70,17 @@ public:
         }
     }
 
-    void add_slots(const NamedProject& project) {
-        const auto own_name = hostname_of(asker_.slot);
+    // A host name from a template follows the built-in aliases, of which slot 0 has one more.
+    void add_templated_names(const NamedProject& project) {
         for (const auto& slot : project.slots) {
-            const bool is_own = !slot.aliases.empty() && slot.aliases.front() == own_name;
-            const auto address = is_own ? own_ : addresses_.of_service(project.name, slot.name);
+            const std::size_t built_in = slot.name.starts_with("0.") ? 3 : 2;
+            if (slot.aliases.size() > built_in) add(slot.aliases.back(), address_of(project, slot));
+        }
+    }
+
+    void add_slots(const NamedProject& project) {
+        for (const auto& slot : project.slots) {
+            const auto address = address_of(project, slot);
             add(slot.name, address);
             for (const auto& alias : slot.aliases) {
                 add(alias, address);
@@ -85,6 +91,12 @@ public:
     [[nodiscard]] HostNames take() { return std::move(out_); }
 
 private:
+    [[nodiscard]] std::optional<network::Ipv4> address_of(const NamedProject& project,
+                                                          const NamedService& slot) const {
+        const bool is_own = !slot.aliases.empty() && slot.aliases.front() == own_name_;
+        return is_own ? own_ : addresses_.of_service(project.name, slot.name);
+    }
+
     void add_alias(const std::string& alias, const NamedProject& project,
                    const std::set<const NamedService*>& services) {
         const NamedService& first = **services.begin();
@@ -141,6 +153,7 @@ private:
     const placement::ContainerId& asker_;
     const LocalAddresses& addresses_;
     std::optional<network::Ipv4> own_;
+    std::string own_name_ = hostname_of(asker_.slot);
     std::set<std::string> taken_{"localhost"};
     HostNames out_;
 };
@@ -161,6 +174,9 @@ HostNames host_names(const ServiceTable& table, const placement::ContainerId& as
     }
     for (const auto* project : projects) {
         names.add_services(*project, "");
+    }
+    for (const auto* project : projects) {
+        names.add_templated_names(*project);
     }
     for (const auto* project : projects) {
         names.add_slots(*project);

@@ -92,7 +92,7 @@ constexpr auto kRoutes = std::to_array<Route>({
     {"GET", "/v1/links", Who::Member, "", "", "node:text id:text links:[LinkTo]", "how this node reaches the others", list_links},
 
     {"GET", "/v1/jobs", Who::Member, "", "", "[JobLine]", "the jobs", list_jobs},
-    {"GET", "/v1/jobs/{name}/explain", Who::Member, "", "", "name:text coordinator:text wanted:number healthy:number pending:[Pending] nodes:[Bid]", "why replicas of a job have no place", explain_job},
+    {"GET", "/v1/jobs/{name}/explain", Who::Member, "", "", "name:text coordinator:text wanted:number healthy:number pending:[Pending] nodes:[Bid] remark?:text", "why replicas of a job have no place", explain_job},
     {"GET", "/v1/jobs/{name}", Who::Member, "", "", "Job generation:number conflict:flag losing:[Losing] healthy:number slots:[Slot]", "one job, and where its replicas are", show_job},
     {"PUT", "/v1/jobs/{name}", Who::Member, kOfNewWrite, "NewJob", "Written name:text unkept:[text]", "submits a job, or changes it", put_job},
     {"DELETE", "/v1/jobs/{name}", Who::Member, kOfWrite, "", "Written name:text", "removes a job", delete_job},

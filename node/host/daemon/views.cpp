@@ -5,6 +5,8 @@
 #include "node/host/daemon/job_json.h"
 #include "node/host/daemon/network_views.h"
 #include "node/host/images/copier.h"
+#include "node/job/text.h"
+#include "placement/executor.h"
 #include "placement/implied.h"
 #include "placement/older_nodes.h"
 #include "placement/slots.h"
@@ -305,6 +307,44 @@ NodeId coordinator_of(const placement::View& view, const std::string& job) {
     return out;
 }
 
+namespace {
+
+// A verdict is as old as the last round of bids, and the constraints may have changed since.
+placement::Verdict with_current_constraints(placement::Verdict verdict, const placement::View& view,
+                                            const job::Spec& spec) {
+    constexpr auto kConstraint = placement::Filter::Constraint;
+    const auto facts = view.facts.find(verdict.node);
+    if (facts == view.facts.end()) return verdict;
+    auto& reasons = verdict.reasons;
+    const auto dropped = std::erase_if(reasons, [](const auto& reason) {
+        return reason.filter == kConstraint && reason.detail.starts_with("lacks node.");
+    });
+    for (const auto& constraint : spec.constraints) {
+        if (placement::holds(constraint, facts->second)) continue;
+        reasons.push_back({kConstraint, 0, 0, "lacks " + job::to_string(constraint)});
+        verdict.bids = false;
+        verdict.price = 0;
+    }
+    if (dropped > 0 && reasons.empty()) {
+        reasons.push_back({kConstraint, 0, 0, "satisfies them now, and has not been asked since"});
+    }
+    return verdict;
+}
+
+json reasons_in(const placement::Verdict& verdict, const job::Spec& spec) {
+    const bool has_volumes = !job::volumes_of(spec.container.mounts, 0).empty();
+    json out = json::array();
+    for (const auto& reason : verdict.reasons) {
+        // An update in place binds a slot to its node as a volume does, with the same filter.
+        const bool is_update = reason.filter == placement::Filter::Volume && !has_volumes;
+        std::string text{is_update ? "update" : to_string(reason.filter)};
+        out.push_back(text.append(": ").append(reason.detail));
+    }
+    return out;
+}
+
+}  // namespace
+
 std::optional<json> view_explain(const agent::Agent& agent, Instant now, const std::string& name) {
     const auto& view = agent.placement().view();
     const auto* spec = view.spec(name);
@@ -323,23 +363,22 @@ std::optional<json> view_explain(const agent::Agent& agent, Instant now, const s
         pending.push_back(std::move(waits));
     }
     json nodes = json::array();
-    for (const auto& verdict : agent.placement().verdicts(name)) {
-        json reasons = json::array();
-        for (const auto& reason : verdict.reasons) {
-            reasons.push_back(std::string{to_string(reason.filter)} + ": " + reason.detail);
-        }
+    for (const auto& last : agent.placement().verdicts(name)) {
+        const auto verdict = with_current_constraints(last, view, *spec);
         nodes.push_back({{"node", display_name(agent, verdict.node)},
                          {"bids", verdict.bids},
                          {"price", verdict.price},
-                         {"reasons", std::move(reasons)},
+                         {"reasons", reasons_in(verdict, *spec)},
                          {"age_s", static_cast<double>((now - verdict.at).count()) / 1e6}});
     }
-    return json{{"name", name},
-                {"coordinator", display_name(agent, coordinator_of(view, name))},
-                {"wanted", slots.size()},
-                {"healthy", agent.placement().summary_of(*spec).healthy},
-                {"pending", std::move(pending)},
-                {"nodes", std::move(nodes)}};
+    json out{{"name", name},
+             {"coordinator", display_name(agent, coordinator_of(view, name))},
+             {"wanted", slots.size()},
+             {"healthy", agent.placement().summary_of(*spec).healthy},
+             {"pending", std::move(pending)},
+             {"nodes", std::move(nodes)}};
+    if (out["pending"].empty() && !sentence.empty()) out["remark"] = sentence;
+    return out;
 }
 
 }  // namespace shoal::host

@@ -29,7 +29,8 @@ auto rank_of(const catalog::Candidate& one) {
 }
 
 // Compose counts containers from 1: "shop_web_1" before version 2, "shop-web-1" since. That is the
-// host name of slot 1 here, so slot 0 takes the number after the last slot.
+// host name of slot 1 here, so slot 0 takes the number after the last slot. A templated host
+// name is the last one; host_names() finds it by its position, and gives it precedence.
 std::vector<std::string> aliases_of_slot(const job::Spec& spec, std::uint32_t index) {
     auto underscored = spec.name + "_" + std::to_string(index + 1);
     std::ranges::replace(underscored, '/', '_');
