@@ -3,6 +3,25 @@
 #include <filesystem>
 
 namespace shoal::compose {
+namespace {
+
+struct WritableSource {
+    std::string source{};  // empty if the mount is read-only, or has no source
+    bool says_so = false;  // it is marked as writable, and not just by default
+};
+
+WritableSource writable_source(const Value& item) {
+    if (item.is_scalar()) {
+        const auto options = options_of(item.text);
+        if (options.find(",ro,") != std::string::npos) return {};
+        return {item.text.substr(0, item.text.find(':')),
+                options.find(",rw,") != std::string::npos};
+    }
+    if (at(item, "type").text != "bind" || at(item, "read_only").is_truth(true)) return {};
+    return {at(item, "source").text, at(item, "read_only").is_truth(false)};
+}
+
+}  // namespace
 
 bool is_path(std::string_view source) {
     return source.starts_with('/') || source.starts_with('.') || source.starts_with('~');
@@ -30,21 +49,12 @@ std::string options_of(const std::string& text) {
 
 std::set<std::string> written_places(const Value& root, const FileReader& read) {
     std::set<std::string> out;
-    const auto add = [&](const std::string& source, bool says_so) {
-        if (!is_path(source) || source.starts_with('/')) return;
-        const auto content = read(source);
-        if (says_so || !content || content->empty()) out.insert(plain_path(source));
-    };
     for (const auto& service : at(root, "services").members) {
         for (const auto& item : at(service.value, "volumes").items) {
-            if (item.is_scalar()) {
-                const auto options = options_of(item.text);
-                if (options.find(",ro,") != std::string::npos) continue;
-                add(item.text.substr(0, item.text.find(':')),
-                    options.find(",rw,") != std::string::npos);
-            } else if (at(item, "type").text == "bind" && !at(item, "read_only").is_truth(true)) {
-                add(at(item, "source").text, at(item, "read_only").is_truth(false));
-            }
+            const auto [source, says_so] = writable_source(item);
+            if (!is_path(source) || source.starts_with('/')) continue;
+            const auto content = read(source);
+            if (says_so || !content || content->empty()) out.insert(plain_path(source));
         }
     }
     return out;

@@ -173,6 +173,11 @@ class Routes(RouteTest):
         self.ask(a, "PUT /v1/jobs/{name}", "large", body=large)
         self.settles(a, "GET /v1/jobs/{name}/explain", lambda why: why["pending"] and why["nodes"], name="large",
                      query="?node=" + self.ask(a, "GET /v1/jobs/{name}/explain", "large")["coordinator"])
+        self.apply(a, name="growing", image="x")
+        self.settles(a, "GET /v1/jobs/{name}", lambda job: job["healthy"], name="growing")
+        self.apply(a, name="growing", image="x", memory="900GiB")
+        self.settles(a, "GET /v1/jobs/{name}/explain", lambda why: why.get("remark"), name="growing",
+                     query="?node=" + self.ask(a, "GET /v1/jobs/{name}/explain", "growing")["coordinator"])
         slow = {"name": "slow", "image": "fake/stubborn", "mode": "global", "stop_grace_ms": 600_000}
         self.ask(a, "PUT /v1/jobs/{name}", "slow", body=slow)
         self.settles(a, "GET /v1/jobs/{name}", lambda job: job["healthy"] == 3, name="slow")
