@@ -91,7 +91,8 @@ Outcome<void> check_run_words(const RunWords& words) {
     return {};
 }
 
-Outcome<Exit> run_job(Context& context, const RunWords& words) {
+// Returns the job as it is to be submitted, once its image is known and its folders are in place.
+Outcome<Json> prepare_job(Context& context, const RunWords& words) {
     if (auto usable = check_run_words(words); !usable) return failed(usable.error());
     auto job = job_of(words, context.world);
     if (!job) return failed(job.error());
@@ -108,32 +109,44 @@ Outcome<Exit> run_job(Context& context, const RunWords& words) {
     if (!folders) return failed(folders.error());
     const auto given = give_folders(context, *folders);
     if (!given) return failed(given.error());
-    std::string attached;
-    if (words.remove && !words.detach && wants_exact_output(context, jobs.front())) {
-        attached = words.submission.empty() ? context.world.draw_id() : words.submission;
-        jobs.front()["labels"][api::kAttachedLabel] = attached;
-    }
-    if (words.remove && !words.detach) catch_end_signals(context.world);
-    const auto made = create(context, words, jobs.front());
-    if (!made) return failed(made.error());
+    return std::move(jobs.front());
+}
+
+// Says that the job was accepted, and waits for it unless it is detached.
+Outcome<Exit> report_accepted(Context& context, const RunWords& words, const Made& made) {
     if (!words.remove) {  // Nobody expects anything to be left of that.
-        warn_of_unkept(context, made->answer, "-v NAME:PATH keeps it");
+        warn_of_unkept(context, made.answer, "-v NAME:PATH keeps it");
     }
-    const auto sentence = fmt::format("job '{}' accepted", printable(made->name));
+    const auto sentence = fmt::format("job '{}' accepted", printable(made.name));
     if (words.detach) {
-        show_written(context, made->answer, made->name, sentence);
+        show_written(context, made.answer, made.name, sentence);
         if (context.talkative()) {
             context.world.out << fmt::format(
-                "next: shoal ps {0} · shoal logs {0} · shoal explain {0}\n", printable(made->name));
+                "next: shoal ps {0} · shoal logs {0} · shoal explain {0}\n", printable(made.name));
         }
         return Exit::Ok;
     }
-    if (context.talkative() && !words.remove) {
-        context.world.err << sentence << ": " << written(made->answer) << std::endl;
+    if (context.talkative()) {
+        context.world.err << sentence << ": " << written(made.answer) << std::endl;
     }
-    if (words.remove) return run_to_its_end(context, made->name, attached);
-    return wait_until_settled(context, {{made->name, count_at(made->answer, "generation")}},
+    return wait_until_settled(context, {{made.name, count_at(made.answer, "generation")}},
                               Ending::One);
+}
+
+Outcome<Exit> run_job(Context& context, const RunWords& words) {
+    auto job = prepare_job(context, words);
+    if (!job) return failed(job.error());
+    const bool waits_for_end = words.remove && !words.detach;
+    std::string attached;
+    if (waits_for_end && wants_exact_output(context, *job)) {
+        attached = words.submission.empty() ? context.world.draw_id() : words.submission;
+        (*job)["labels"][api::kAttachedLabel] = attached;
+    }
+    if (waits_for_end) catch_end_signals(context.world);
+    const auto made = create(context, words, *job);
+    if (!made) return failed(made.error());
+    if (waits_for_end) return run_to_its_end(context, made->name, attached);
+    return report_accepted(context, words, *made);
 }
 
 void add_options(Command& command, RunWords& words) {
