@@ -3,7 +3,7 @@
 find_package(CLI11 REQUIRED)
 find_package(nlohmann_json REQUIRED)
 
-shoal_library(cli TOGETHER COLD EXCLUDE main.cpp agent_command.cpp
+shoal_library(cli TOGETHER COLD FOLDERS text client frame data jobs images nodes deploy EXCLUDE main.cpp agent_command.cpp
     DEPENDS shoal::base shoal::job shoal::api shoal::compose shoal::version CLI11::CLI11 CURL::libcurl external::fmt
     nlohmann_json::nlohmann_json external::yaml
     PRECOMPILE <fmt/format.h> <nlohmann/json.hpp>)
@@ -13,5 +13,5 @@ target_link_libraries(shoal_main PUBLIC shoal::cli shoal::host shoal::containerd
 add_executable(shoal)
 target_link_libraries(shoal PRIVATE shoal_main)
 
-shoal_sanitized_program(shoal-sanitized-daemon host)
+shoal_sanitized_program(shoal-sanitized-daemon adapters host)
 shoal_sanitized_program(shoal-sanitized-containers containerd network registry)

@@ -1,7 +1,7 @@
 // `shoal agent`: the one command that is not a question to a node.
 #pragma once
 
-#include "cli/program.h"
+#include "cli/frame/program.h"
 
 namespace shoal::cli {
 

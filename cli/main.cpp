@@ -1,6 +1,6 @@
 // The one executable: daemon and command line.
 #include "cli/agent_command.h"
-#include "cli/program.h"
+#include "cli/frame/program.h"
 
 int main(int count, char** words) {
     auto world = shoal::cli::real_world();

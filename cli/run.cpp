@@ -1,6 +1,6 @@
 #include "cli/run.h"
 
-#include "cli/program.h"
+#include "cli/frame/program.h"
 
 #include <utility>
 

@@ -1,7 +1,7 @@
 // The command line without the daemon: every command but `agent`.
 #pragma once
 
-#include "cli/world.h"
+#include "cli/frame/world.h"
 
 #include <string>
 #include <vector>

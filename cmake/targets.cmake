@@ -42,13 +42,13 @@ function(shoal_together target)
 endfunction()
 
 # shoal_library(NAME [DEPENDS ...] [PRECOMPILE ...]): all .cpp files directly in this folder become
-# shoal::NAME. PRECOMPILE: more headers that most of them include. TOGETHER: see above. COLD: it runs once
-# for a command, so optimising it fully would cost minutes and save nothing that anybody notices.
+# shoal::NAME. FOLDERS: also all below these. PRECOMPILE: more headers that most of them include. TOGETHER: see
+# above. COLD: it runs once for a command, so optimising it fully would cost minutes and save nothing noticeable.
 function(shoal_library name)
     cmake_parse_arguments(ARG "COLD;TOGETHER" "" "DEPENDS;EXCLUDE;FOLDERS;PRECOMPILE" ${ARGN})
     file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp)
     foreach(folder IN LISTS ARG_FOLDERS)
-        file(GLOB more CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/*.cpp)
+        file(GLOB_RECURSE more CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/*.cpp)
         list(APPEND sources ${more})
     endforeach()
     foreach(file IN LISTS ARG_EXCLUDE)
@@ -77,10 +77,14 @@ add_custom_target(fuzzers)
 
 # shoal_tests(NAME [LABEL unit] [RUNNER ...] [DEPENDS ...]): all *_test.cpp of this folder become
 # NAME_tests: one test of ctest for a program of unit tests, one a case for others. RUNNER: words of a
-# command that runs each case in some surroundings.
+# command that runs each case in some surroundings. RECURSE: the folders below are included.
 function(shoal_tests name)
-    cmake_parse_arguments(ARG "" "LABEL" "DEPENDS;RUNNER" ${ARGN})
-    file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_test.cpp)
+    cmake_parse_arguments(ARG "RECURSE" "LABEL" "DEPENDS;RUNNER" ${ARGN})
+    set(glob GLOB)
+    if(ARG_RECURSE)
+        set(glob GLOB_RECURSE)
+    endif()
+    file(${glob} sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_test.cpp)
     if(NOT sources)
         return()
     endif()

@@ -1,9 +1,9 @@
 // The members of a job, as people write them: each one row.
 //
 // From these tables follow the JSON of the API in both directions (node/api/job_json.h), what
-// `shoal inspect` shows, the flags of `shoal run` (cli/job_flags.h) and the tables of docs/api.md.
-// A new member is written in four places: its field in the struct, its row here, what it does, and
-// its key in Compose files.
+// `shoal inspect` shows, the flags of `shoal run` (cli/deploy/job_flags.h) and the tables of
+// docs/api.md. A new member is written in four places: its field in the struct, its row here, what
+// it does, and its key in Compose files.
 #pragma once
 
 #include "node/base/level.h"

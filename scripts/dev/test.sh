@@ -150,7 +150,7 @@ every_folder_is_registered() {
     listed=$(ctest --test-dir "$root/build/$1" -N)
     for folder in tests/*/; do
         name=$(basename "$folder")
-        compgen -G "$folder*_test.cpp" >/dev/null || compgen -G "${folder}test_*.py" >/dev/null || continue
+        [ -n "$(find "$folder" -maxdepth 2 -name '*_test.cpp')" ] || compgen -G "${folder}test_*.py" >/dev/null || continue
         grep -q ": $name\." <<<"$listed" || die "$folder has tests, and ctest knows none of them"
     done
 }

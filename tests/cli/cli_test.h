@@ -1,9 +1,9 @@
 // Runs real commands against a fake node, in a world where time passes only when a command waits.
 #pragma once
 
-#include "cli/exit.h"
+#include "cli/frame/world.h"
 #include "cli/run.h"
-#include "cli/world.h"
+#include "cli/text/exit.h"
 #include "tests/cli/fake_node.h"
 
 #include <gmock/gmock.h>

@@ -1,5 +1,5 @@
 // The short commands: ls, ps, inspect, scale, rm, explain of one replica, events -w.
-#include "cli/text.h"
+#include "cli/text/text.h"
 #include "tests/cli/cli_test.h"
 #include "tests/cli/job_story.h"
 

@@ -1,7 +1,7 @@
 // A project in a Compose file, and a fake node that has heard of it, or not.
 #pragma once
 
-#include "cli/text.h"
+#include "cli/text/text.h"
 #include "node/compose/render.h"
 #include "tests/cli/cli_test.h"
 #include "tests/cli/job_story.h"

@@ -5,12 +5,12 @@
 #pragma once
 
 #include "node/base/check.h"
-#include "node/host/faces/consul.h"
-#include "node/host/faces/eureka.h"
-#include "node/host/faces/faces.h"
-#include "node/host/faces/prometheus.h"
+#include "node/host/daemon/faces.h"
+#include "node/host/faces/consul/consul.h"
+#include "node/host/faces/eureka/eureka.h"
+#include "node/host/faces/prometheus/prometheus.h"
+#include "node/host/features/services/leases.h"
 #include "node/host/http/target.h"
-#include "node/host/leases/leases.h"
 
 #include <spdlog/spdlog.h>
 

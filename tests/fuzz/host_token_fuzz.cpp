@@ -2,7 +2,7 @@
 #include "node/base/check.h"
 #include "node/host/identity/cluster_file.h"
 #include "node/host/identity/token.h"
-#include "node/host/net/address.h"
+#include "node/host/sys/address.h"
 
 #include <string>
 

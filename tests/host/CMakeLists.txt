@@ -1,1 +1,1 @@
-shoal_tests(host DEPENDS shoal::host rapidcheck)
+shoal_tests(host RECURSE DEPENDS shoal::host rapidcheck)

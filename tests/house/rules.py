@@ -76,11 +76,11 @@ DETERMINISM = {
 
 # The loop of the agent proves it alive, so nothing there may wait for a disk. Only these sources of the host
 # touch files at all, and no others are to come: what is done with a file goes through Disks
-# (node/host/disks.h). Each with where it runs.
+# (node/host/sys/disks.h). Each with where it runs.
 ON_A_THREAD = """
     containerd/blob_files.cpp containerd/name_files.cpp containerd/image_archive.cpp containerd/image_fetch.cpp
     containerd/log_files.cpp containerd/root_files.cpp containerd/root_folder.cpp containerd/root_paths.cpp
-    daemon/member_images.cpp daemon/space_watch.cpp images/blob_file.cpp images/downloads.cpp images/look_up.cpp
+    core/member_images.cpp core/space_watch.cpp oci/blob_file.cpp images/downloads.cpp images/look_up.cpp
     images/puller.cpp images/spool.cpp images/spool.h images/uploads.cpp logs/keeper.cpp logs/layout.cpp
     logs/log_stream.cpp logs/rotation.cpp logs/sweep.cpp logs/time_index.cpp network/files.cpp
     network/namespaces.cpp oci/vendor.cpp registry/endpoints.cpp registry/hosts_file.cpp
@@ -88,8 +88,8 @@ ON_A_THREAD = """
 # Before the loop turns, after it has, or when somebody changes which cluster a node is in.
 AT_A_START = """
     containerd/helper_files.cpp containerd/make_containerd_runtime.cpp containerd/parting.cpp daemon/agent_main.cpp
-    daemon/journal.cpp daemon/node.cpp daemon/options_file.cpp http/unix_socket.cpp identity/data_directory.cpp
-    identity/files.cpp identity/files.h identity/migration.cpp identity/token.cpp identity/unfinished.cpp
+    core/journal.cpp core/node.cpp core/options_file.cpp http/unix_socket.cpp identity/data_directory.cpp
+    sys/files.cpp sys/files.h identity/migration.cpp identity/token.cpp identity/unfinished.cpp
     net/advertise.cpp network/program.cpp network/wire.cpp oci/cgroup_parent.cpp""".split()
 # Files that no disk has: /proc, /sys, /dev, /run. Or a path as a text.
 IN_MEMORY = """
@@ -98,7 +98,7 @@ IN_MEMORY = """
     oci/usage.cpp""".split()
 # On the loop all the same: to be mended, or for tests alone.
 ON_THE_LOOP = """
-    containerd/unpack.cpp daemon/recorder.cpp images/logins.cpp runtime/fake_runtime.cpp
+    containerd/unpack.cpp core/recorder.cpp images/logins.cpp runtime/fake_runtime.cpp
     runtime/fake_runtime.h""".split()
 TOUCHES_FILES = {f"node/host/{name}" for name in ON_A_THREAD + AT_A_START + IN_MEMORY + ON_THE_LOOP}
 _FILE_WORK = re.compile(

@@ -44,14 +44,14 @@ class Plan(Checkout):
         self.assertEqual(set(listed) - met, {"tidy", "consul", "compose"})
 
     def test_stages_are_skipped_if_nothing_that_they_cover_has_changed(self):
-        for path in ("docs/api.md", "store/README.md", "cli/up.cpp", "tests/process/test_api.py"):
+        for path in ("docs/api.md", "store/README.md", "cli/deploy/up.cpp", "tests/process/test_api.py"):
             self.write(path, "changed\n")
         self.assertEqual(self.skipped(), PURE_STAGES)
         self.assertIn("nothing that it covers has changed since", self.plan()["sim"][1])
         self.assertNotIn("daemon", self.plan())
 
     def test_their_time_goes_to_the_sanitized_daemon_if_the_host_has_changed(self):
-        self.write("node/host/faces/consul.cpp", "changed\n")
+        self.write("node/host/faces/consul/consul.cpp", "changed\n")
         self.assertEqual(self.plan()["daemon"][0], "run")
 
     def test_nothing_is_skipped_after_a_change_that_may_concern_them(self):

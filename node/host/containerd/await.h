@@ -8,7 +8,7 @@
 // g++ 12 destroys the temporary twice.
 #pragma once
 
-#include "node/host/turn.h"
+#include "node/host/sys/turn.h"
 
 #include <asio/any_io_executor.hpp>
 #include <asio/associated_executor.hpp>

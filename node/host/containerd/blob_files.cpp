@@ -1,7 +1,7 @@
 #include "node/host/containerd/blob_files.h"
 
 #include "node/host/containerd/on_disk.h"
-#include "node/host/identity/secret.h"
+#include "node/host/sys/secret.h"
 
 #include <fmt/format.h>
 

@@ -1,10 +1,10 @@
 #include "node/host/containerd/bridge_network.h"
 
-#include "node/host/contain.h"
 #include "node/host/containerd/ipv6_doors.h"
 #include "node/host/containerd/labels.h"
 #include "node/host/containerd/name_files.h"
 #include "node/host/containerd/service_names.h"
+#include "node/host/sys/contain.h"
 
 #include <asio/post.hpp>
 #include <asio/steady_timer.hpp>

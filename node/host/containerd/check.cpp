@@ -3,8 +3,8 @@
 #include "node/host/containerd/check_output.h"
 #include "node/host/containerd/labels.h"
 #include "node/host/containerd/process_group.h"
-#include "node/host/identity/secret.h"
 #include "node/host/oci/health.h"
+#include "node/host/sys/secret.h"
 
 #include <fmt/format.h>
 #include <spdlog/spdlog.h>

@@ -3,7 +3,7 @@
 #include "node/host/containerd/guarded.h"
 #include "node/host/containerd/stream.h"
 #include "node/host/containerd/stubs.h"
-#include "node/host/identity/secret.h"
+#include "node/host/sys/secret.h"
 
 #include <asio/co_spawn.hpp>
 #include <asio/this_coro.hpp>

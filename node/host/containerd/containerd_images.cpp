@@ -1,9 +1,9 @@
 #include "node/host/containerd/containerd_images.h"
 
-#include "node/host/contained.h"
 #include "node/host/containerd/blob_files.h"
 #include "node/host/containerd/image_fetch.h"
 #include "node/host/containerd/import.h"
+#include "node/host/sys/contained.h"
 
 #include <asio/co_spawn.hpp>
 #include <asio/detached.hpp>

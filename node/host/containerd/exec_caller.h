@@ -4,7 +4,7 @@
 
 #include "node/api/exec_frame.h"
 #include "node/host/containerd/gate.h"
-#include "node/host/net/pipe.h"
+#include "node/host/sys/pipe.h"
 
 #include <memory>
 #include <optional>

@@ -5,8 +5,8 @@
 #include "node/host/containerd/labels.h"
 #include "node/host/containerd/on_disk.h"
 #include "node/host/containerd/root_files.h"
-#include "node/host/identity/secret.h"
 #include "node/host/oci/exec.h"
+#include "node/host/sys/secret.h"
 
 #include <asio/co_spawn.hpp>
 #include <fmt/format.h>

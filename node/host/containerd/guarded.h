@@ -3,8 +3,8 @@
 #pragma once
 
 #include "node/base/result.h"
-#include "node/host/contain.h"
 #include "node/host/containerd/await.h"
+#include "node/host/sys/contain.h"
 
 #include <exception>
 #include <string>

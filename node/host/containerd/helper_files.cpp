@@ -1,6 +1,6 @@
 #include "node/host/containerd/helper_files.h"
 
-#include "node/host/identity/files.h"
+#include "node/host/sys/files.h"
 
 #include <cerrno>
 #include <cstring>

@@ -6,7 +6,7 @@
 #include "node/host/containerd/guarded.h"
 #include "node/host/containerd/image_documents.h"
 #include "node/host/containerd/on_disk.h"
-#include "node/host/identity/files.h"
+#include "node/host/sys/files.h"
 
 #include <asio/co_spawn.hpp>
 

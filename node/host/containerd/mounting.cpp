@@ -2,7 +2,7 @@
 
 #include "node/host/containerd/on_disk.h"
 #include "node/host/containerd/root_folder.h"
-#include "node/host/identity/files.h"
+#include "node/host/sys/files.h"
 #include "node/host/volumes/directories.h"
 #include "node/host/volumes/host_paths.h"
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "node/host/containerd/await.h"
-#include "node/host/disks.h"
+#include "node/host/sys/disks.h"
 
 #include <memory>
 #include <optional>

@@ -1,7 +1,7 @@
 #include "node/host/containerd/root_folder.h"
 
 #include "node/host/containerd/root_paths.h"
-#include "node/host/identity/files.h"
+#include "node/host/sys/files.h"
 
 #include <algorithm>
 #include <array>

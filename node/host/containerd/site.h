@@ -4,10 +4,10 @@
 #include "node/base/id.h"
 #include "node/host/containerd/client.h"
 #include "node/host/containerd/gate.h"
-#include "node/host/disks.h"
 #include "node/host/oci/spec.h"
 #include "node/host/runtime/container_network.h"
 #include "node/host/runtime/runtime.h"
+#include "node/host/sys/disks.h"
 
 #include <asio/any_io_executor.hpp>
 

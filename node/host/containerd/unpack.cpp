@@ -1,6 +1,6 @@
 #include "node/host/containerd/unpack.h"
 
-#include "node/host/identity/secret.h"
+#include "node/host/sys/secret.h"
 
 #include <fmt/format.h>
 

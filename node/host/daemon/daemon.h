@@ -1,7 +1,7 @@
 // The one daemon: `shoal agent`.
 #pragma once
 
-#include "node/host/daemon/options.h"
+#include "node/host/core/options.h"
 #include "node/host/runtime/make_runtime.h"
 
 namespace shoal::host {

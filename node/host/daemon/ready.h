@@ -1,7 +1,7 @@
 // Tells systemd when the agent is ready and, if asked to, that it still runs (sd_notify(3)).
 #pragma once
 
-#include "node/host/alarm.h"
+#include "node/host/sys/alarm.h"
 
 #include <asio/io_context.hpp>
 

@@ -1,9 +1,9 @@
 #include "node/host/dns/server.h"
 
-#include "node/host/contain.h"
 #include "node/host/dns/door.h"
-#include "node/host/identity/secret.h"
-#include "node/host/net/address.h"
+#include "node/host/sys/address.h"
+#include "node/host/sys/contain.h"
+#include "node/host/sys/secret.h"
 
 #include <asio/executor_work_guard.hpp>
 #include <asio/post.hpp>

@@ -1,9 +1,9 @@
 #include "node/host/faces/callers.h"
 
 #include "node/catalog/answers.h"
-#include "node/host/contain.h"
-#include "node/host/daemon/network_views.h"
-#include "node/host/net/address.h"
+#include "node/host/core/network_views.h"
+#include "node/host/sys/address.h"
+#include "node/host/sys/contain.h"
 
 #include <algorithm>
 #include <variant>

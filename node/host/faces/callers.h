@@ -2,7 +2,7 @@
 #pragma once
 
 #include "node/catalog/registration.h"
-#include "node/host/faces/faces.h"
+#include "node/host/daemon/faces.h"
 
 #include <string>
 #include <vector>

@@ -4,8 +4,8 @@
 // caller still waits in the queue: after any failure a timer comes between.
 #pragma once
 
-#include "node/host/contain.h"
 #include "node/host/http/limits.h"
+#include "node/host/sys/contain.h"
 
 #include <asio/error.hpp>
 #include <asio/io_context.hpp>

@@ -1,7 +1,7 @@
 #include "node/host/http/admission.h"
 
 #include "node/host/http/text.h"
-#include "node/host/net/address.h"
+#include "node/host/sys/address.h"
 
 #include <algorithm>
 

@@ -6,7 +6,7 @@
 #pragma once
 
 #include "node/host/http/parser.h"
-#include "node/host/identity/secret.h"
+#include "node/host/sys/secret.h"
 
 #include <asio/ip/address.hpp>
 

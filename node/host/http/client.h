@@ -3,7 +3,7 @@
 
 #include "node/base/result.h"
 #include "node/host/http/message.h"
-#include "node/host/net/pipe.h"
+#include "node/host/sys/pipe.h"
 
 #include <asio/io_context.hpp>
 

@@ -1,8 +1,8 @@
 #include "node/host/http/connection.h"
 
-#include "node/host/contain.h"
 #include "node/host/http/pieces.h"
 #include "node/host/http/upgrade.h"
+#include "node/host/sys/contain.h"
 
 #include <asio/post.hpp>
 

@@ -11,7 +11,7 @@
 #include "node/host/http/encode.h"
 #include "node/host/http/limits.h"
 #include "node/host/http/parser.h"
-#include "node/host/net/pipe.h"
+#include "node/host/sys/pipe.h"
 
 #include <asio/io_context.hpp>
 #include <asio/steady_timer.hpp>

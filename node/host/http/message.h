@@ -3,7 +3,7 @@
 
 #include "node/base/endpoint.h"
 #include "node/base/id.h"
-#include "node/host/net/pipe.h"
+#include "node/host/sys/pipe.h"
 
 #include <functional>
 #include <map>

@@ -4,7 +4,7 @@
 // connection; and only a writer that hears of progress can tell a slow reader from a dead one.
 #pragma once
 
-#include "node/host/net/pipe.h"
+#include "node/host/sys/pipe.h"
 
 #include <functional>
 #include <memory>

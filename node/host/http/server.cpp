@@ -3,7 +3,7 @@
 #include "node/host/http/acceptor.h"
 #include "node/host/http/socket_pipe.h"
 #include "node/host/http/unix_socket.h"
-#include "node/host/net/address.h"
+#include "node/host/sys/address.h"
 
 #include <asio/ip/tcp.hpp>
 #include <asio/ip/v6_only.hpp>

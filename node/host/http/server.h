@@ -13,7 +13,7 @@
 #include "node/base/endpoint.h"
 #include "node/base/result.h"
 #include "node/host/http/connection.h"
-#include "node/host/net/pipe.h"
+#include "node/host/sys/pipe.h"
 
 #include <asio/io_context.hpp>
 

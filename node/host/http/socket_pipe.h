@@ -4,7 +4,7 @@
 // costs no buffer, and dropping the pipe leaves no operation behind that could touch it.
 #pragma once
 
-#include "node/host/net/pipe.h"
+#include "node/host/sys/pipe.h"
 
 #include <asio/generic/stream_protocol.hpp>
 #include <asio/io_context.hpp>

@@ -1,6 +1,6 @@
 #include "node/host/http/unix_socket.h"
 
-#include "node/host/identity/files.h"
+#include "node/host/sys/files.h"
 
 #include <cerrno>
 #include <grp.h>

@@ -1,7 +1,7 @@
 // Connections that have left HTTP behind.
 #pragma once
 
-#include "node/host/net/pipe.h"
+#include "node/host/sys/pipe.h"
 
 #include <asio/io_context.hpp>
 

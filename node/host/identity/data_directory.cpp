@@ -1,9 +1,9 @@
 #include "node/host/identity/data_directory.h"
 
 #include "node/host/identity/cluster_file.h"
-#include "node/host/identity/files.h"
 #include "node/host/identity/token.h"
 #include "node/host/identity/unfinished.h"
+#include "node/host/sys/files.h"
 
 #include <array>
 #include <cerrno>

@@ -17,8 +17,8 @@
 #include "node/base/id.h"
 #include "node/base/result.h"
 #include "node/host/identity/migration.h"
-#include "node/host/identity/secret.h"
 #include "node/host/identity/sodium_signer.h"
+#include "node/host/sys/secret.h"
 
 #include <optional>
 #include <string>

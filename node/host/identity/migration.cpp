@@ -2,7 +2,7 @@
 
 #include "node/base/version.h"
 #include "node/host/identity/cluster_file.h"
-#include "node/host/identity/files.h"
+#include "node/host/sys/files.h"
 
 #include <algorithm>
 #include <fcntl.h>

@@ -3,7 +3,7 @@
 
 #include "node/base/result.h"
 #include "node/base/signer.h"
-#include "node/host/identity/secret.h"
+#include "node/host/sys/secret.h"
 
 #include <string>
 

@@ -2,7 +2,7 @@
 
 #include "node/base/check.h"
 #include "node/base/version.h"
-#include "node/host/identity/files.h"
+#include "node/host/sys/files.h"
 
 #include <sodium.h>
 

@@ -8,7 +8,7 @@
 
 #include "node/base/id.h"
 #include "node/base/result.h"
-#include "node/host/identity/secret.h"
+#include "node/host/sys/secret.h"
 
 #include <string>
 #include <string_view>

@@ -1,6 +1,6 @@
 #include "node/host/identity/unfinished.h"
 
-#include "node/host/identity/files.h"
+#include "node/host/sys/files.h"
 
 #include <cerrno>
 #include <unistd.h>

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "node/agent/agent.h"
-#include "node/host/alarm.h"
 #include "node/host/runtime/images.h"
+#include "node/host/sys/alarm.h"
 
 #include <asio/io_context.hpp>
 

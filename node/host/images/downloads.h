@@ -1,9 +1,9 @@
 // Keeps track of images on their way to this node: how much of each has arrived, and from where.
 #pragma once
 
-#include "node/host/alarm.h"
-#include "node/host/disks.h"
 #include "node/host/oci/image.h"
+#include "node/host/sys/alarm.h"
+#include "node/host/sys/disks.h"
 
 #include <asio/io_context.hpp>
 

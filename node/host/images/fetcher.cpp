@@ -1,6 +1,6 @@
 #include "node/host/images/fetcher.h"
 
-#include "node/host/images/blob_file.h"
+#include "node/host/oci/blob_file.h"
 
 #include <asio/post.hpp>
 #include <asio/steady_timer.hpp>

@@ -9,10 +9,10 @@
 
 #include "node/base/id.h"
 #include "node/base/result.h"
-#include "node/host/disks.h"
 #include "node/host/http/message.h"
 #include "node/host/images/sources.h"
 #include "node/host/oci/image.h"
+#include "node/host/sys/disks.h"
 
 #include <asio/io_context.hpp>
 

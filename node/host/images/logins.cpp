@@ -1,7 +1,7 @@
 #include "node/host/images/logins.h"
 
 #include "node/base/bytes.h"
-#include "node/host/identity/files.h"
+#include "node/host/sys/files.h"
 
 #include <nlohmann/json.hpp>
 

@@ -1,6 +1,6 @@
 #include "node/host/images/look_up.h"
 
-#include "node/host/identity/files.h"
+#include "node/host/sys/files.h"
 
 #include <cstdlib>
 #include <filesystem>

@@ -1,7 +1,7 @@
 #include "node/host/images/puller.h"
 
-#include "node/host/contained.h"
 #include "node/host/images/look_up.h"
+#include "node/host/sys/contained.h"
 
 #include <asio/post.hpp>
 #include <spdlog/spdlog.h>

@@ -2,11 +2,11 @@
 // loop, and are answered there.
 #pragma once
 
-#include "node/host/alarm.h"
 #include "node/host/images/logins.h"
 #include "node/host/images/records.h"
 #include "node/host/registry/registry.h"
 #include "node/host/runtime/images.h"
+#include "node/host/sys/alarm.h"
 
 #include <asio/io_context.hpp>
 #include <asio/thread_pool.hpp>

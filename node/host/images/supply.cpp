@@ -1,9 +1,9 @@
 #include "node/host/images/supply.h"
 
 #include "node/api/image_name.h"
-#include "node/host/identity/secret.h"
 #include "node/host/images/records.h"
 #include "node/host/images/sources.h"
+#include "node/host/sys/secret.h"
 
 #include <chrono>
 #include <utility>

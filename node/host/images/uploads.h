@@ -3,7 +3,7 @@
 #pragma once
 
 #include "node/base/result.h"
-#include "node/host/disks.h"
+#include "node/host/sys/disks.h"
 
 #include <chrono>
 #include <cstddef>

@@ -1,9 +1,9 @@
 #include "node/host/logs/keeper.h"
 
-#include "node/host/contain.h"
 #include "node/host/logs/attachment.h"
 #include "node/host/logs/layout.h"
 #include "node/host/logs/log_stream.h"
+#include "node/host/sys/contain.h"
 
 #include <asio/post.hpp>
 

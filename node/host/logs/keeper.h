@@ -4,10 +4,10 @@
 // So a slow or full disk delays logs and nothing else of the node.
 #pragma once
 
-#include "node/host/alarm.h"
 #include "node/host/logs/live.h"
 #include "node/host/logs/page.h"
 #include "node/host/logs/sweep.h"
+#include "node/host/sys/alarm.h"
 
 #include <asio/io_context.hpp>
 #include <asio/thread_pool.hpp>

@@ -1,6 +1,6 @@
 #include "node/host/net/advertise.h"
 
-#include "node/host/net/address.h"
+#include "node/host/sys/address.h"
 
 #include <asio/io_context.hpp>
 

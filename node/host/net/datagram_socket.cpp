@@ -1,7 +1,7 @@
 #include "node/host/net/datagram_socket.h"
 
-#include "node/host/contain.h"
-#include "node/host/net/address.h"
+#include "node/host/sys/address.h"
+#include "node/host/sys/contain.h"
 
 #include <asio/buffer.hpp>
 

@@ -5,7 +5,7 @@
 #pragma once
 
 #include "node/base/id.h"
-#include "node/host/identity/secret.h"
+#include "node/host/sys/secret.h"
 
 #include <cstdint>
 #include <span>

@@ -1,6 +1,6 @@
 #include "node/host/net/listen.h"
 
-#include "node/host/net/address.h"
+#include "node/host/sys/address.h"
 
 #include <asio/ip/v6_only.hpp>
 #include <asio/socket_base.hpp>

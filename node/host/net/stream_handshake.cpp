@@ -1,6 +1,6 @@
 // How a connection becomes open: connect, greet, introduce.
-#include "node/host/net/address.h"
 #include "node/host/net/stream.h"
+#include "node/host/sys/address.h"
 
 #include <asio/post.hpp>
 

@@ -1,8 +1,8 @@
 // A Pipe over a Stream.
 #pragma once
 
-#include "node/host/net/pipe.h"
 #include "node/host/net/stream.h"
+#include "node/host/sys/pipe.h"
 
 #include <deque>
 #include <optional>

@@ -16,8 +16,8 @@
 
 #include "node/base/signer.h"
 #include "node/host/net/keyring.h"
-#include "node/host/net/pipe.h"
 #include "node/host/net/transport_types.h"
+#include "node/host/sys/pipe.h"
 
 #include <asio/io_context.hpp>
 

@@ -1,12 +1,12 @@
 // The inside of Transport: who owns which connection, and what becomes of one that ends.
 #pragma once
 
-#include "node/host/contain.h"
 #include "node/host/net/datagram_socket.h"
 #include "node/host/net/listen.h"
 #include "node/host/net/stream.h"
 #include "node/host/net/stream_pipe.h"
 #include "node/host/net/transport.h"
+#include "node/host/sys/contain.h"
 
 #include <asio/steady_timer.hpp>
 

@@ -1,6 +1,6 @@
 // Connections others open to us.
-#include "node/host/net/address.h"
 #include "node/host/net/transport_impl.h"
+#include "node/host/sys/address.h"
 
 #include <asio/buffer.hpp>
 

@@ -1,6 +1,6 @@
 #include "node/host/oci/cgroup_parent.h"
 
-#include "node/host/identity/files.h"
+#include "node/host/sys/files.h"
 
 #include <filesystem>
 #include <string_view>

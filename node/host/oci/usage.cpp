@@ -1,7 +1,7 @@
 #include "node/host/oci/usage.h"
 
 #include "node/api/quantities.h"
-#include "node/host/identity/files.h"
+#include "node/host/sys/files.h"
 
 #include <sstream>
 #include <string_view>

@@ -1,7 +1,7 @@
 // One blob from one server into a file that may hold a part of it.
 #pragma once
 
-#include "node/host/images/blob_file.h"
+#include "node/host/oci/blob_file.h"
 #include "node/host/oci/image.h"
 #include "node/host/registry/conversation.h"
 

@@ -1,6 +1,6 @@
 #include "node/host/registry/registry.h"
 
-#include "node/host/images/blob_file.h"
+#include "node/host/oci/blob_file.h"
 #include "node/host/registry/documents.h"
 #include "node/host/registry/download.h"
 #include "node/host/registry/endpoints.h"

@@ -3,7 +3,7 @@
 
 #include "node/api/exec_frame.h"
 #include "node/base/result.h"
-#include "node/host/net/pipe.h"
+#include "node/host/sys/pipe.h"
 #include "placement/types.h"
 
 #include <functional>

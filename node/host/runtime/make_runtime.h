@@ -4,10 +4,10 @@
 
 #include "node/base/id.h"
 #include "node/base/result.h"
-#include "node/host/disks.h"
 #include "node/host/dns/server.h"
 #include "node/host/identity/sodium_signer.h"
 #include "node/host/runtime/runtime.h"
+#include "node/host/sys/disks.h"
 
 #include <asio/io_context.hpp>
 

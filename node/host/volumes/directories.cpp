@@ -1,7 +1,7 @@
 #include "node/host/volumes/directories.h"
 
 #include "node/api/quantities.h"
-#include "node/host/identity/files.h"
+#include "node/host/sys/files.h"
 
 #include <algorithm>
 #include <atomic>

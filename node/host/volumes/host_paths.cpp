@@ -1,6 +1,6 @@
 #include "node/host/volumes/host_paths.h"
 
-#include "node/host/identity/files.h"
+#include "node/host/sys/files.h"
 
 #include <algorithm>
 #include <fcntl.h>

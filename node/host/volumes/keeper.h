@@ -1,8 +1,8 @@
 // Volumes for callers on the loop: answers that need the disk come later.
 #pragma once
 
-#include "node/host/alarm.h"
-#include "node/host/disks.h"
+#include "node/host/sys/alarm.h"
+#include "node/host/sys/disks.h"
 #include "node/host/volumes/directories.h"
 
 #include <asio/io_context.hpp>

@@ -1,0 +1,125 @@
+#include "cli/data/register.h"
+
+#include "cli/text/duration.h"
+#include "cli/text/text.h"
+#include "node/api/quantities.h"
+
+#include <fmt/format.h>
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <vector>
+
+namespace shoal::cli {
+namespace {
+
+struct Wish {
+    std::string name{};
+    std::string id{};
+    std::string address{};
+    std::string port{};
+    std::vector<std::string> tags{};
+    std::string http{};
+    std::vector<std::string> headers{};
+    bool insecure = false;
+    std::string tcp{};
+    std::string ttl{};
+    std::string every = "10s";
+};
+
+Outcome<Json> check_of(const Wish& wish, const std::string& wanted) {
+    const auto kind = !wish.http.empty()  ? "http"
+                      : !wish.tcp.empty() ? "tcp"
+                      : !wish.ttl.empty() ? "ttl"
+                                          : "none";
+    const auto& text = wish.ttl.empty() ? wish.every : wish.ttl;
+    const auto every = parse_duration(text);
+    if (!every) {
+        return failed({Exit::Usage, wanted, "'" + text + "' is no duration", "as in 10s or 1m"});
+    }
+    if (wish.http.empty() && (wish.insecure || !wish.headers.empty())) {
+        return failed({Exit::Usage, wanted,
+                       "--check-header and --check-insecure are for a check by HTTP",
+                       "add --check-http ADDRESS"});
+    }
+    return Json{{"kind", kind},
+                {"target", wish.http.empty() ? wish.tcp : wish.http},
+                {"every_ms", every->count()},
+                {"headers", wish.headers},
+                {"insecure", wish.insecure}};
+}
+
+Outcome<Exit> register_service(Context& context, const Wish& wish) {
+    const auto wanted = "register service '" + wish.name + "'";
+    const auto check = check_of(wish, wanted);
+    if (!check) return failed(check.error());
+    const auto port = api::parse_number<std::uint16_t>(wish.port.empty() ? "0" : wish.port);
+    if (!port) return failed({Exit::Usage, wanted, "'" + wish.port + "' is no port", {}});
+    const auto id = wish.id.empty() ? wish.name : wish.id;
+    Json body{{"name", wish.name}, {"port", *port}, {"tags", wish.tags}, {"check", *check}};
+    if (!wish.address.empty()) body["address"] = wish.address;
+    const auto answer = context.client.call({.wanted = wanted,
+                                             .method = "PUT",
+                                             .path = "/v1/services/" + url_escaped(id),
+                                             .body = std::move(body),
+                                             .repeatable = true});
+    if (!answer) return failed(answer.error());
+    const auto text = fmt::format("'{}' registered as {}\n", printable(wish.name), printable(id));
+    print(View{answer->body, {id}, text, {}}, context.flags.shape, context.world.out);
+    return Exit::Ok;
+}
+
+// The node that has it; a service of another node can only be forgotten there.
+Outcome<std::string> node_of(Context& context, const std::string& id, const std::string& wanted) {
+    const auto answer = context.client.call({.wanted = wanted, .path = "/v1/services"});
+    if (!answer) return failed(answer.error());
+    for (const auto& service : items_at(answer->body, "services")) {
+        if (!is_set(service, "registered")) continue;
+        for (const auto& one : items_at(service, "instances")) {
+            if (text_at(one, "replica") == id) return text_at(one, "node");
+        }
+    }
+    return failed({Exit::Failed, wanted, "nobody registered it", "shoal service ls"});
+}
+
+Outcome<Exit> deregister(Context& context, const std::string& id) {
+    const auto wanted = "forget service '" + id + "'";
+    const auto node = node_of(context, id, wanted);
+    if (!node) return failed(node.error());
+    const auto answer = context.client.call({.wanted = wanted,
+                                             .method = "DELETE",
+                                             .path = "/v1/services/" + url_escaped(id),
+                                             .query = {{"node", *node}}});
+    if (!answer) return failed(answer.error());
+    print(View{answer->body, {id}, fmt::format("'{}' forgotten\n", printable(id)), {}},
+          context.flags.shape, context.world.out);
+    return Exit::Ok;
+}
+
+}  // namespace
+
+void add_register_commands(Program& program, CLI::App& group) {
+    auto wish = std::make_shared<Wish>();
+    auto registration =
+        program.command(group, "register", "let a service be found that shoal did not start",
+                        [wish](Context& context) { return register_service(context, *wish); });
+    registration.add_option("NAME", wish->name, "what others call it").required();
+    registration.add_option("-p,--port", wish->port, "where it listens");
+    registration.add_option("--address", wish->address, "likewise (default: the node's)");
+    registration.add_option("--id", wish->id, "of this instance (default: the name)");
+    registration.add_option("--tag", wish->tags, "repeatable");
+    registration.add_option("--check-http", wish->http, "an address that answers while it is well");
+    registration.add_option("--check-header", wish->headers, "'Name: value' for it; repeatable");
+    registration.add_flag("--check-insecure", wish->insecure, "any certificate will do for it");
+    registration.add_option("--check-tcp", wish->tcp, "HOST:PORT that is open while it is well");
+    registration.add_option("--ttl", wish->ttl, "it says itself that it is well, this often");
+    registration.add_option("--every", wish->every, "between two looks (default: 10s)");
+
+    auto id = std::make_shared<std::string>();
+    auto removal = program.command(group, "deregister", "forget a service that was registered",
+                                   [id](Context& context) { return deregister(context, *id); });
+    removal.add_option("ID", *id, "as service ls names it under REPLICA").required();
+}
+
+}  // namespace shoal::cli

@@ -1,0 +1,30 @@
+// What `shoal volume` and `shoal down -v` have in common: finding volumes, and having one removed
+// by the node that holds it.
+#pragma once
+
+#include "cli/frame/program.h"
+
+#include <string>
+#include <vector>
+
+namespace shoal::cli {
+
+void add_volume_commands(Program& program);
+
+// All volumes that one node knows of.
+Outcome<std::vector<Json>> all_volumes(Context& context, const std::string& wanted);
+
+// Removes a volume. While a replica that is about to end still has it, the node is asked again, for
+// at most `patience`.
+Outcome<void> remove_volume(Context& context, const Json& volume,
+                            std::chrono::milliseconds patience);
+
+// The names of the volumes these jobs brought with them: not of external ones.
+[[nodiscard]] std::vector<std::string> volumes_of_jobs(const std::vector<Json>& jobs);
+
+// Removes the volumes of these names, of all replicas, and returns a line for each. Of two copies
+// it removes the one that counts: the owner may want the other one back.
+Outcome<std::string> remove_volumes(Context& context, const std::vector<std::string>& names,
+                                    std::chrono::milliseconds patience);
+
+}  // namespace shoal::cli

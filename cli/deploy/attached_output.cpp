@@ -1,0 +1,161 @@
+#include "cli/deploy/attached_output.h"
+
+#include "cli/jobs/log_line.h"
+#include "cli/text/human.h"
+#include "cli/text/text.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+namespace shoal::cli {
+namespace {
+
+constexpr std::chrono::milliseconds kOutputPageTimeout{10'000};
+// A node that does not hold output back rotates its log at this size, and may lose bytes then.
+constexpr std::uint64_t kUnrotatedMax = 16U << 20U;
+constexpr std::string_view kReplacementCharacter = "\xEF\xBF\xBD";
+
+// A node of an older release ignores the parameter "epoch", so its answers are filtered here.
+const Json& container_in(const Json& page, std::uint64_t epoch) {
+    static const Json kNone{};
+    for (const auto& container : items_at(page, "containers")) {
+        if (count_at(container, "epoch") == epoch) return container;
+    }
+    return kNone;
+}
+
+bool may_not_have_started(const Json& slot) {
+    const auto state = text_at(slot, "state");
+    return state == "awarded" || state == "pulling" || state == "starting";
+}
+
+AttachedOutput::Progress progress_without_output(const std::string& state) {
+    using Progress = AttachedOutput::Progress;
+    if (state == "open") return Progress::Open;
+    return state == "complete" ? Progress::Complete : Progress::Idle;
+}
+
+// A chunk holds any number of lines.
+std::string tame_chunk(std::string_view chunk) {
+    std::vector<std::string> lines;
+    for (const auto line : split(chunk, '\n')) {
+        lines.push_back(tame(line));
+    }
+    return join(lines, "\n");
+}
+
+}  // namespace
+
+bool is_runtime_error(const Json& slot, const LogLine& line) {
+    const auto state = text_at(slot, "state");
+    const bool has_run = !may_not_have_started(slot) && state != "pending" &&
+                         (state != "failed" || count_at(slot, "exit_code") != 0);
+    return !has_run && line.stream == "stderr" && line.text.starts_with("runc create failed: ");
+}
+
+AttachedOutput::AttachedOutput(Context& context, std::string job, std::string run,
+                               std::chrono::milliseconds keep_alive)
+    : context_(context),
+      job_(std::move(job)),
+      run_(std::move(run)),
+      keep_alive_(context.client.settings(), keep_alive) {}
+
+void AttachedOutput::report(std::string problem) {
+    if (problem_.empty()) problem_ = std::move(problem);
+}
+
+void AttachedOutput::follow(const Json& slot) {
+    const auto node = text_at(slot, "node");
+    const auto epoch = count_at(slot, "epoch");
+    if (node.empty() || (node == node_ && epoch == epoch_)) return;
+    if (epoch != epoch_) {
+        if (copied_ > 0) report("the command started again on " + node + ", after it had written");
+        cursor_.reset();
+        expects_more_ = false;
+    }
+    node_ = node;
+    epoch_ = epoch;
+}
+
+Request AttachedOutput::next_request() const {
+    Request request{.wanted = "read the output of '" + job_ + "'",
+                    .path = "/v1/logs/" + url_escaped(job_),
+                    .query = {{"epoch", std::to_string(epoch_)}, {"raw", "1"}},
+                    .timeout = std::min(kOutputPageTimeout, context_.client.settings().timeout)};
+    if (cursor_) request.query.emplace_back("cursor", *cursor_);
+    return request;
+}
+
+AttachedOutput::Progress AttachedOutput::copy_page(const Json& slot) {
+    follow(slot);
+    if (node_.empty()) return Progress::Idle;
+    const auto answer = context_.client.call_at(node_, next_request());
+    if (!answer) return Progress::NoAnswer;
+    const auto& page = answer->body;
+    const auto& container = container_in(page, epoch_);
+    const auto& attached = member(container, "attached");
+    const auto state = text_at(attached, "run") == run_ ? text_at(attached, "state") : "";
+    // Until the container starts, its folder may hold the logs of an earlier job of this name.
+    if (state.empty() && !cursor_ && may_not_have_started(slot)) return Progress::Idle;
+
+    const auto& lines = items_at(page, "lines");
+    // The cursor stays, so the line is copied later if the command itself has written it.
+    if (copied_ == 0 && !lines.empty() &&
+        is_runtime_error(slot, read_log_line(job_, node_, lines.front()))) {
+        return Progress::Idle;
+    }
+    cursor_ = text_at(page, "cursor");
+    if (state == "open") keep_alive_.repeat(node_, next_request());
+    for (const auto& line : lines) {
+        if (count_at(line, "epoch") == epoch_) write(line);
+    }
+    context_.world.out.flush();
+    check(page, container);
+    expects_more_ = !container.is_null() && (is_set(page, "more") || state == "open");
+    return lines.empty() ? progress_without_output(state) : Progress::Copied;
+}
+
+void AttachedOutput::check(const Json& page, const Json& container) {
+    for (const auto& gap : items_at(page, "gaps")) {
+        if (count_at(gap, "epoch") != epoch_) continue;
+        const auto dropped =
+            fmt::format("node {} dropped {} of {} before they were read", node_,
+                        human_size(count_at(gap, "bytes")), text_at(gap, "stream"));
+        if (text_at(gap, "stream") == "stdout") {
+            report(dropped);
+        } else {
+            warn(context_, dropped);
+        }
+    }
+    if (expects_more_ && container.is_null()) {
+        report("node " + node_ + " removed the output before it was read");
+    }
+    if (text_at(member(container, "attached"), "state") == "damaged") {
+        report("node " + node_ + " could not write it to its disk, or started the command again");
+    }
+    if (!container.contains("attached") && copied_ > kUnrotatedMax) {
+        report("node " + node_ +
+               " may lose output beyond 16 MiB: it runs an older shoal, or has no log writer");
+    }
+}
+
+void AttachedOutput::write(const Json& line) {
+    auto bytes = read_log_line(job_, node_, line).text;
+    if (!is_set(line, "partial")) bytes += '\n';
+    auto& world = context_.world;
+    if (text_at(line, "stream") == "stderr") {
+        world.err << (world.err_is_terminal ? tame_chunk(bytes) : bytes);
+        return;
+    }
+    if (!line.contains("text_base64") && bytes.find(kReplacementCharacter) != std::string::npos) {
+        report("node " + node_ +
+               " runs an older shoal, which replaces bytes that are not UTF-8; update it");
+    }
+    copied_ += bytes.size();
+    world.out << bytes;
+}
+
+}  // namespace shoal::cli

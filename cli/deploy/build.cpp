@@ -1,0 +1,241 @@
+// `shoal build [SERVICE...]`, and what `up` has built.
+#include "cli/deploy/build.h"
+
+#include "cli/deploy/build_tool.h"
+#include "cli/deploy/errand.h"
+#include "cli/frame/commands.h"
+#include "cli/images/image_load.h"
+#include "cli/text/text.h"
+#include "node/api/image_name.h"
+#include "node/api/nearest.h"
+#include "node/compose/order.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <memory>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace shoal::cli {
+namespace {
+
+using compose::Service;
+
+const std::string& image_of(const Service& service) {
+    return service.job.container.image;
+}
+
+// As nodes list it.
+std::string listed_name(const Service& service) {
+    const auto name = api::parse_image_name(image_of(service));
+    return name ? name->name : image_of(service);
+}
+
+std::string shown_call(const BuildCommands& commands) {
+    return printable(shell_line(commands.build));
+}
+
+class Building {
+public:
+    Building(Context& context, const ComposeFile& file)
+        : context_(context), file_(file), tool_(find_build_tool(context.world)) {}
+
+    // The images as the node took them in; none for a build that was done already.
+    Outcome<Json> build(const Service& service) {
+        const auto name = listed_name(service);
+        const auto wanted = "build " + name;
+        if (tool_.path.empty()) return failed(no_tool(wanted));
+        const auto commands = build_commands(tool_.name, name, *service.build, file_.folder);
+        if (!done_.insert(commands.build).second) return Json::array();
+        auto& err = context_.world.err;
+        for (const auto& sentence : commands.left_out) {
+            warn(context_, name + " is built " + sentence);
+        }
+        err << shown_call(commands) << '\n' << std::flush;
+        auto environment = context_.world.environment;
+        environment.insert(commands.variables.begin(), commands.variables.end());
+        auto errand = Errand::start(tool_.path, commands.build, environment, commands.input,
+                                    Errand::Output::Shown);
+        if (!errand) return failed({Exit::Failed, wanted, errand.error().detail, {}});
+        if (const auto how = errand->wait(); !how.empty()) {
+            return failed({Exit::Failed, wanted,
+                           fmt::format("'{}' {}; what it said stands above", tool_.name, how),
+                           "mend that and repeat it; SHOAL_BUILDER=NAME takes another tool"});
+        }
+        return hand_over(name, commands);
+    }
+
+private:
+    [[nodiscard]] Failure no_tool(const std::string& wanted) const {
+        const bool chosen = !context_.world.variable("SHOAL_BUILDER").empty();
+        return {
+            Exit::Failed, wanted,
+            chosen ? "SHOAL_BUILDER names '" + tool_.name + "', and there is no such program"
+                   : "none of " + tool_.name + " is installed here",
+            "apt-get install buildah; or elsewhere, and 'shoal image load' takes it from there"};
+    }
+
+    // As it is written, so that it needs no room on a disk here.
+    Outcome<Json> hand_over(const std::string& name, const BuildCommands& commands) {
+        const auto wanted = "hand over " + name;
+        auto errand = Errand::start(tool_.path, commands.save, context_.world.environment, {},
+                                    Errand::Output::Read);
+        if (!errand) return failed({Exit::Failed, wanted, errand.error().detail, {}});
+        const auto is_whole = [&]() -> Outcome<void> {
+            const auto how = errand->wait();
+            if (how.empty()) return {};
+            return failed(
+                {Exit::Failed, wanted, fmt::format("'{}' {}", shell_line(commands.save), how), {}});
+        };
+        return send_archive(context_, {.file = name, .name = name}, errand->output(), is_whole);
+    }
+
+    Context& context_;
+    const ComposeFile& file_;
+    BuildTool tool_;
+    std::set<std::vector<std::string>> done_{};
+};
+
+struct BuildArguments {
+    ComposeWords words{};
+    bool no_cache = false;
+    bool pull = false;
+};
+
+Outcome<void> check_names(const ComposeFile& file, const std::vector<std::string>& names) {
+    std::vector<std::string_view> known;
+    for (const auto& service : file.project.services) {
+        if (service.build) known.push_back(service.name);
+    }
+    for (const auto& name : names) {
+        if (std::find(known.begin(), known.end(), name) != known.end()) continue;
+        const auto near = api::nearest(name, known);
+        return failed({Exit::Usage, "build " + name,
+                       file.file + " has no service of that name with a 'build'" +
+                           (near ? "; did you mean '" + std::string{*near} + "'?" : ""),
+                       "shoal config --services"});
+    }
+    return {};
+}
+
+// What of the build is refused; the rest of the file matters to `up`.
+Outcome<void> check_keys(const ComposeFile& file, const Service& service) {
+    for (const auto& finding : file.refused) {
+        if (!compose::lies_within(finding.path, {"services", service.name, "build"})) continue;
+        return failed({Exit::Failed, "build " + service.name,
+                       compose::to_string(finding.path) + ": " + finding.why,
+                       "without it: --allow-ignored " + compose::to_string(finding.path)});
+    }
+    return {};
+}
+
+Outcome<Exit> build(Context& context, const BuildArguments& arguments) {
+    const auto& names = arguments.words.services;
+    for (const auto& name : names) {
+        if (name != "." && name != ".." && name.find('/') == std::string::npos) continue;
+        return failed({Exit::Usage, "build " + name,
+                       "'build' takes a service of a Compose file, not a folder",
+                       shell_line({"docker", "build", "-t", "NAME", name}) +
+                           " && docker save NAME | shoal image load -"});
+    }
+    auto file = load_compose_file(context, arguments.words);
+    if (!file) return failed(file.error());
+    if (auto known = check_names(*file, names); !known) return failed(known.error());
+    Building building{context, *file};
+    auto images = Json::array();
+    for (const auto* in_file : compose::in_order(file->project.services)) {
+        auto service = *in_file;
+        const bool named = std::find(names.begin(), names.end(), service.name) != names.end();
+        if (!service.build || (!names.empty() && !named)) continue;
+        if (auto allowed = check_keys(*file, service); !allowed) return failed(allowed.error());
+        service.build->no_cache |= arguments.no_cache;
+        service.build->pull |= arguments.pull;
+        const auto built = building.build(service);
+        if (!built) return failed(built.error());
+        images.insert(images.end(), built->begin(), built->end());
+    }
+    auto view = view_of_images(images);
+    if (images.empty()) view.text = file->file + " has nothing to build\n";
+    print(view, context.flags.shape, context.world.out);
+    return Exit::Ok;
+}
+
+}  // namespace
+
+std::vector<WantedImage> images_to_pull(const compose::Project& project, bool anew,
+                                        bool build_all) {
+    // One service may run what another one's build makes.
+    std::set<std::string> buildable;
+    std::set<std::string> only_built;
+    for (const auto& service : project.services) {
+        if (!service.build) continue;
+        const auto& policy = service.pull_policy;
+        buildable.insert(listed_name(service));
+        if (build_all || policy == "never" || policy == "build") {
+            only_built.insert(listed_name(service));
+        }
+    }
+    std::vector<WantedImage> out;
+    for (const auto& service : project.services) {
+        const auto name = listed_name(service);
+        if (service.pull_policy == "never" || only_built.contains(name)) continue;
+        out.push_back({.name = image_of(service),
+                       .anew = anew || service.pull_policy == "always",
+                       .buildable = buildable.contains(name)});
+    }
+    return out;
+}
+
+Outcome<void> build_images(Context& context, const ComposeFile& file, bool build_all) {
+    const auto services = compose::in_order(file.project.services);
+    if (std::none_of(services.begin(), services.end(),
+                     [](const Service* service) { return service->build.has_value(); })) {
+        return {};
+    }
+    auto known = known_images(context);
+    if (!known) return failed(known.error());
+    Building building{context, file};
+    for (const auto* service : services) {
+        if (!service->build) continue;
+        const auto name = listed_name(*service);
+        const auto found = known->find(name);
+        // One from a registry may be on its way.
+        const bool there =
+            found != known->end() && (found->second.held || found->second.from_registry);
+        if (there && !build_all && service->pull_policy != "build") continue;
+        const auto built = building.build(*service);
+        if (!built) return failed(built.error());
+        (*known)[name].held = true;
+    }
+    return {};
+}
+
+void tell_what_is_built(Context& context, const ComposeFile& file) {
+    const auto tool = find_build_tool(context.world);
+    for (const auto& service : file.project.services) {
+        if (!service.build) continue;
+        const auto name = listed_name(service);
+        const auto commands = build_commands(tool.path.empty() ? "docker" : tool.name, name,
+                                             *service.build, file.folder);
+        context.world.err << printable("built where no node has it: " + name + ", by ")
+                          << shown_call(commands) << '\n';
+    }
+}
+
+void add_build_command(Program& program) {
+    auto arguments = std::make_shared<BuildArguments>();
+    auto command = program.command(
+        program.root(), "build", "build a Compose file's images, and hand them to the cluster",
+        [arguments](Context& context) { return build(context, *arguments); });
+    command.add_option("SERVICE", arguments->words.services, "default: all that have a 'build'");
+    auto& words = arguments->words;
+    add_file_options(command, words, "-f,--file");  // what stands alone is a service
+    add_key_options(command, words);
+    command.add_flag("--no-cache", arguments->no_cache, "build every step again");
+    command.add_flag("--pull", arguments->pull, "ask registries for what the images are made from");
+}
+
+}  // namespace shoal::cli

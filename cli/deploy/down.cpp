@@ -1,0 +1,113 @@
+// `shoal down [FILE]`: removes all jobs of a project, and waits until they have stopped.
+#include "cli/data/volume.h"
+#include "cli/deploy/project_volumes.h"
+#include "cli/deploy/up.h"
+#include "cli/frame/commands.h"
+#include "cli/jobs/compose_file.h"
+#include "cli/jobs/compose_place.h"
+#include "cli/jobs/ending.h"
+#include "cli/text/text.h"
+
+#include <chrono>
+#include <memory>
+
+namespace shoal::cli {
+namespace {
+
+struct DownArguments {
+    ComposeWords words{};
+    bool detach = false;
+    bool volumes = false;
+};
+
+constexpr std::chrono::milliseconds kLongestGrace{120'000};
+
+// Until what the removed jobs ran has stopped; then what it had in these volumes is free to go.
+Outcome<Exit> see_off(Context& context, const std::string& project, bool detach,
+                      const std::vector<std::string>& volumes) {
+    auto stopped = detach ? Outcome<Exit>{Exit::Ok} : wait_until_stopped(context, project);
+    if (volumes.empty()) return stopped;
+    if (!stopped || *stopped != Exit::Ok) {
+        warn(context, "its volumes stay; later: shoal volume rm " + join(volumes, " "));
+        return stopped;
+    }
+    const auto removed = remove_volumes(context, volumes, kLongestGrace);
+    if (!removed) return failed(removed.error());
+    if (context.talkative()) context.world.out << *removed;
+    return Exit::Ok;
+}
+
+// Says that nothing of the project runs, once all that an earlier `down` removed has stopped.
+Outcome<Exit> tell_nothing_runs(Context& context, const std::string& project, bool detach) {
+    auto stopped = detach ? Outcome<Exit>{Exit::Ok} : wait_until_stopped(context, project);
+    if (!stopped || *stopped != Exit::Ok) return stopped;
+    print(View{Json::array(), {}, "nothing of project '" + printable(project) + "' runs\n", {}},
+          context.flags.shape, context.world.out);
+    return Exit::Ok;
+}
+
+Outcome<Exit> take_down(Context& context, const std::string& project, bool detach,
+                        const std::vector<Step>& steps, const std::vector<std::string>& volumes) {
+    if (steps.empty() && volumes.empty()) return tell_nothing_runs(context, project, detach);
+    std::vector<std::string> losses;
+    if (!steps.empty()) losses.push_back(consequence(steps));
+    if (!volumes.empty()) {
+        losses.push_back("remove volumes " + join(volumes, ", ") + " and all in them");
+    }
+    const auto sure = confirm(context, "take down project '" + project + "'", join(losses, "; "));
+    if (!sure) return failed(sure.error());
+    const auto done = steps.empty() ? Outcome<Done>{} : carry_out(context, steps);
+    if (!done) return failed(done.error());
+    View view{Json(done->answers), {}, done->text, {}};
+    for (const auto& step : steps) {
+        view.names.push_back(step.name);
+    }
+    print(view, context.flags.shape, context.world.out);
+    context.world.out.flush();
+    return see_off(context, project, detach, volumes);
+}
+
+Outcome<Exit> down(Context& context, const DownArguments& arguments) {
+    const auto& files = arguments.words.files;
+    if (!files.empty() && is_service_argument(files.front())) {
+        return failed({Exit::Failed, "take down '" + files.front() + "'",
+                       "no Compose file has that name, and 'down' removes a whole project",
+                       "for one service: shoal rm PROJECT/" + files.front()});
+    }
+    const auto project = project_name(context, arguments.words);
+    if (!project) return failed(project.error());
+    const auto existing = jobs_of_project(context, project->name);
+    if (!existing) return failed(existing.error());
+    if (!project->folder.empty()) {
+        const auto same = check_folder(*existing, project->name, project->folder);
+        if (!same) return failed(same.error());
+    }
+    const auto steps = plan_project({}, *existing, {}, project->name);
+    if (!steps) return failed(steps.error());
+    auto ours = *existing;
+    std::erase_if(ours, [&](const Json& job) { return !belongs_to(job, project->name); });
+    const auto volumes = arguments.volumes
+                             ? project_volumes(context, arguments.words, *project, ours)
+                             : Outcome<ProjectVolumes>{};
+    if (!volumes) return failed(volumes.error());
+    auto done = take_down(context, project->name, arguments.detach, *steps, volumes->names);
+    if (done && *done == Exit::Ok && volumes->kept) return failed(*volumes->kept);
+    return done;
+}
+
+}  // namespace
+
+void add_down_command(Program& program) {
+    auto arguments = std::make_shared<DownArguments>();
+    auto command = program.command(
+        program.root(), "down",
+        "remove all jobs of a Compose file's project, and wait until they stopped",
+        [arguments](Context& context) { return down(context, *arguments); }, {.acks = true});
+    add_file_options(command, arguments->words);
+    command.add_flag("-d,--detach", arguments->detach, "do not wait until all has stopped");
+    command.add_flag(
+        "-v,--volumes", arguments->volumes,
+        "also remove the project's volumes and all that is in them; never external ones");
+}
+
+}  // namespace shoal::cli

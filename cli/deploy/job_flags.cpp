@@ -1,0 +1,288 @@
+#include "cli/deploy/job_flags.h"
+
+#include "cli/text/text.h"
+#include "node/api/quantities.h"
+#include "node/api/values.h"
+#include "node/job/members.h"
+#include "node/job/text.h"
+
+#include <algorithm>
+#include <concepts>
+#include <filesystem>
+#include <system_error>
+#include <utility>
+
+namespace shoal::cli {
+namespace {
+
+namespace form = job::form;
+
+// How the texts behind a flag become JSON for the API, and whether the flag may be given more than
+// once.
+struct Taken {
+    std::function<Result<Json>(const std::vector<std::string>&)> read{};
+    bool repeats = false;
+};
+
+using Texts = std::vector<std::string>;
+
+Taken one(const std::function<Result<Json>(const std::string&)>& read) {
+    return {[read](const Texts& texts) { return read(texts.back()); }, false};
+}
+
+Taken text() {
+    return one([](const std::string& word) -> Result<Json> { return Json(word); });
+}
+
+Taken texts() {
+    return {[](const Texts& words) -> Result<Json> { return Json(words); }, true};
+}
+
+// "KEY=VALUE" of each; `read` takes the value.
+Taken settings(const std::function<Result<Json>(const std::string&)>& read) {
+    return {[read](const Texts& words) -> Result<Json> {
+                Json out = Json::object();
+                for (const auto& word : words) {
+                    const auto equals = word.find('=');
+                    const auto key = word.substr(0, equals);
+                    if (key.empty()) return fail(Errc::Malformed, "'" + word + "' has no name");
+                    auto value =
+                        read(equals == std::string::npos ? std::string{} : word.substr(equals + 1));
+                    if (!value) return value;
+                    out[key] = std::move(*value);
+                }
+                return out;
+            },
+            true};
+}
+
+Result<Json> whole_number(const std::string& word) {
+    const auto number = api::parse_number<std::int64_t>(word);
+    if (!number) return fail(Errc::Malformed, "'" + word + "' is not a whole number");
+    return Json(*number);
+}
+
+// ---- by how a member is written (node/job/members.h)
+
+Taken taken(form::Plain /*as it is*/, const std::string& /*field*/) {
+    return text();
+}
+
+Taken taken(form::Plain /*as it is*/, const Texts& /*field*/) {
+    return texts();
+}
+
+Taken taken(form::Plain /*as it is*/, const std::integral auto& /*field*/) {
+    return one(whole_number);
+}
+
+Taken taken(form::Plain /*as it is*/, const std::map<std::string, std::string>& /*field*/) {
+    return settings([](const std::string& value) -> Result<Json> { return Json(value); });
+}
+
+// "1024", "1024:4096"
+Taken taken(form::Plain /*as it is*/, const std::map<std::string, job::Ulimit>& /*field*/) {
+    return settings([](const std::string& value) -> Result<Json> {
+        const auto colon = value.find(':');
+        const auto soft = whole_number(value.substr(0, colon));
+        if (!soft) return soft;
+        const auto hard = colon == std::string::npos ? soft : whole_number(value.substr(colon + 1));
+        if (!hard) return hard;
+        return Json{{"soft", *soft}, {"hard", *hard}};
+    });
+}
+
+// "./data:/data" with the whole path: the folder is of where the command runs.
+std::string with_whole_path(const std::string& word) {
+    const auto colon = word.find(':');
+    if (colon == std::string::npos || !word.starts_with('.')) return word;
+    std::error_code error;
+    const auto here = std::filesystem::absolute(word.substr(0, colon), error).lexically_normal();
+    auto path = here.string();
+    if (path.size() > 1 && path.ends_with('/')) path.pop_back();
+    return error ? word : path + word.substr(colon);
+}
+
+Taken taken(form::Plain /*as it is*/, const std::vector<job::Mount>& /*field*/) {
+    return {[](const Texts& words) -> Result<Json> {
+                Json out = Json::array();
+                for (const auto& word : words) {
+                    const auto mount = job::parse_mount(with_whole_path(word));
+                    if (!mount || mount->source.empty()) {
+                        return fail(Errc::Malformed,
+                                    "'" + word + "' is not SOURCE:TARGET[:ro], as data:/data");
+                    }
+                    const bool is_bind = mount->kind == job::MountKind::Bind;
+                    Json one{{"type", is_bind ? "bind" : "volume"},
+                             {"source", mount->source},
+                             {"target", mount->target},
+                             {"read_only", mount->read_only}};
+                    if (!is_bind) one["copy"] = mount->copy;
+                    out.push_back(std::move(one));
+                }
+                return out;
+            },
+            true};
+}
+
+Taken taken(form::ProgramWords /*one program, or none*/, const Texts& /*field*/) {
+    return one([](const std::string& word) -> Result<Json> {
+        return word.empty() ? Json("") : Json::array({word});
+    });
+}
+
+template <class T, std::size_t N>
+Taken taken(const form::Words<T, N>& /*words*/, const T& /*field*/) {
+    return text();
+}
+
+Taken taken(form::Cores /*cores*/, const auto& /*field*/) {
+    return text();
+}
+
+Taken taken(form::Size /*bytes*/, const auto& /*field*/) {
+    return one([](const std::string& word) -> Result<Json> {
+        const auto bytes = api::parse_memory(word);
+        if (!bytes) return fail(Errc::Malformed, "'" + word + "' is not a size, as 64MiB or 2g");
+        return Json(*bytes);
+    });
+}
+
+// A number alone counts seconds, as in `docker run --stop-timeout`.
+Taken taken(form::Span /*milliseconds*/, const auto& /*field*/) {
+    return one([](const std::string& word) -> Result<Json> {
+        const bool is_number = word.find_first_not_of("0123456789") == std::string::npos;
+        const auto time = api::parse_duration(is_number ? word + "s" : word);
+        if (!time) return fail(Errc::Malformed, "'" + word + "' is not a duration, as 3s or 1m30s");
+        return Json(time->count());
+    });
+}
+
+Taken taken(form::CheckTest /*a line for the shell*/, const auto& /*field*/) {
+    return one([](const std::string& word) -> Result<Json> {
+        return word == "NONE" ? Json::array({word}) : Json::array({"CMD-SHELL", word});
+    });
+}
+
+Taken taken(form::Published /*ports*/, const auto& /*field*/) {
+    return texts();
+}
+
+Taken taken(form::Exposed /*ports*/, const auto& /*field*/) {
+    return texts();
+}
+
+Taken taken(form::Constraints /*texts*/, const auto& /*field*/) {
+    return texts();
+}
+
+Taken taken(form::Capabilities /*names*/, const auto& /*field*/) {
+    return texts();
+}
+
+// Members without a flag, and flags that take nothing.
+Taken taken(const auto& /*how*/, const auto& /*field*/) {
+    return {};
+}
+
+template <class T, std::size_t N>
+Texts words_of(const form::Words<T, N>& words) {
+    Texts out;
+    for (const auto& [word, meaning] : words.all) {
+        out.emplace_back(word);
+    }
+    return out;
+}
+
+Texts words_of(const auto& /*how*/) {
+    return {};
+}
+
+// -1, bytes or a size.
+Result<Json> swap_limit(const std::string& word) {
+    if (const auto bytes = api::parse_memory(word)) return Json(*bytes);
+    if (auto number = whole_number(word)) return number;
+    return fail(Errc::Malformed, "'" + word + "' is neither -1 nor a size, as 64MiB or 2g");
+}
+
+// Docker's names of restart policies mean what they mean in a Compose file.
+Result<Json> restart_policy(const std::string& word) {
+    return Json(word == "unless-stopped" ? "always" : word == "no" ? "never" : word);
+}
+
+std::string title_of(const std::string& object) {
+    return object == "process"  ? "How the program runs"
+           : object == "health" ? "How one knows that it is well"
+                                : "Options";
+}
+
+}  // namespace
+
+struct JobFlags::Collector {
+    std::list<Flag>& flags;
+    std::string object{};
+
+    template <class T>
+    void operator()(const job::Member& member, form::Sparse /*how*/, const T& field) const {
+        job::each_member(field, Collector{flags, member.name});
+    }
+
+    void operator()(const job::Member& member, const auto& how, const auto& field) const {
+        if (*member.flag == '\0') return;
+        auto [read, repeats] = taken(how, field);
+        flags.push_back({.object = object,
+                         .member = member.name,
+                         .names = member.flag,
+                         .takes = member.takes,
+                         .help = std::string{member.help} + (repeats ? "; repeatable" : ""),
+                         .repeats = repeats,
+                         .words = words_of(how),
+                         .read = std::move(read)});
+        auto& flag = flags.back();
+        if (flag.member == "memswap_limit") flag.read = one(swap_limit).read;
+        if (flag.member == "restart") {
+            flag.read = one(restart_policy).read;
+            flag.words.insert(flag.words.end(), {"unless-stopped", "no"});
+        }
+    }
+};
+
+JobFlags::JobFlags() {
+    const job::Spec any;
+    job::each_member(any, Collector{flags_});
+}
+
+void JobFlags::add_to(Command& command) {
+    for (auto& flag : flags_) {
+        if (flag.takes.empty()) {
+            command.add_flag(flag.names, flag.is_on, flag.help).group(title_of(flag.object));
+            continue;
+        }
+        auto option = command.add_option(flag.names, flag.texts, flag.help);
+        option.type_name(flag.takes).one_value().group(title_of(flag.object));
+        if (!flag.words.empty()) option.one_of(flag.words);
+        if (!flag.repeats) option.last_counts();
+    }
+}
+
+const std::vector<std::string>& JobFlags::given(const std::string& member) const {
+    static const std::vector<std::string> kNone{};
+    const auto found = std::find_if(flags_.begin(), flags_.end(),
+                                    [&](const Flag& flag) { return flag.member == member; });
+    return found == flags_.end() ? kNone : found->texts;
+}
+
+Outcome<void> JobFlags::put_into(Json& job) const {
+    for (const auto& flag : flags_) {
+        if (flag.texts.empty() && !flag.is_on) continue;
+        const auto value = flag.is_on ? Result<Json>{Json(true)} : flag.read(flag.texts);
+        if (!value) {
+            const auto name = flag.names.substr(flag.names.rfind(',') + 1);
+            return failed({Exit::Usage, "run this", name + ": " + value.error().detail, {}});
+        }
+        (flag.object.empty() ? job : job[flag.object])[flag.member] = *value;
+    }
+    return {};
+}
+
+}  // namespace shoal::cli

@@ -1,0 +1,125 @@
+#include "cli/deploy/older_nodes.h"
+
+#include "cli/text/text.h"
+#include "node/base/level.h"
+#include "node/job/newer.h"
+#include "node/job/port_range.h"
+#include "node/job/templates.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace shoal::cli {
+namespace {
+
+std::vector<std::string> unreleased_members(const job::Spec& spec) {
+    return job::members_above(kOneNetworkLevel, spec);
+}
+
+// The name of a node that keeps the cluster below the level of reservations; empty if there is
+// none. A released agent tells no levels, and is such a node itself.
+std::string older_node(const Json& nodes) {
+    for (const auto& node : nodes) {
+        const bool is_older =
+            node.contains("level")
+                ? is_set(node, "counts_for_level") && count_at(node, "level") < kReservationLevel
+                : is_set(node, "self");
+        if (is_older) return text_at(node, "name");
+    }
+    return {};
+}
+
+// Whether the job got its newer fields while no older node counted. Then it keeps them.
+bool is_sealed(const Json& jobs, const std::string& name) {
+    return std::any_of(jobs.begin(), jobs.end(), [&](const Json& job) {
+        return text_at(job, "name") == name && is_set(job, "sealed");
+    });
+}
+
+// Releases have one number: the limit, or else the reservation.
+template <class Number>
+void merge_into_limit(Number& limit, Number& reservation, std::string_view resource,
+                      std::string_view consequence, std::vector<std::string>& losses) {
+    const auto reserved = std::exchange(reservation, Number{0});
+    if (reserved == 0 || reserved == limit) return;
+    if (limit != 0) {
+        losses.push_back(fmt::format("the whole {} limit is reserved", resource));
+        return;
+    }
+    limit = reserved;
+    losses.push_back(
+        fmt::format("the {} reservation is the limit too, above which a container is {}", resource,
+                    consequence));
+}
+
+// Changes the job to what a release made of the same service, as far as it accepted that. Returns
+// what is lost.
+std::vector<std::string> downgrade(job::Spec& spec) {
+    std::vector<std::string> losses;
+    auto& container = spec.container;
+    merge_into_limit(container.need.memory_bytes, container.reservation.memory_bytes, "memory",
+                     "killed", losses);
+    merge_into_limit(container.need.cpu_milli, container.reservation.cpu_milli, "CPU", "throttled",
+                     losses);
+    if (container.templates && !job::has_fields(container.process.hostname)) {
+        container.templates = false;
+        losses.emplace_back("the templates in the environment are not filled in");
+    }
+    if (std::exchange(spec.naming.round_robin, false)) {
+        losses.emplace_back("its name resolves to one virtual address instead of 'dnsrr'");
+    }
+    (void)job::expand_port_ranges(spec);  // If they are too many, they stay and are refused.
+    return losses;
+}
+
+// Adds a line for each field of the service that the node does not know.
+void add_refusals(const compose::Service& service, const std::string& node,
+                  std::vector<std::string>& out) {
+    for (const auto& name : unreleased_members(service.job)) {
+        out.push_back(fmt::format(
+            "services.{}: {}: node {} runs an older shoal, which does not know it", service.name,
+            name == "templates" ? "a template in 'hostname'" : name, node));
+    }
+}
+
+}  // namespace
+
+Outcome<void> adapt_to_older_nodes(Context& context, ComposeFile& file) {
+    auto& services = file.project.services;
+    const auto is_released = [](const compose::Service& service) {
+        return unreleased_members(service.job).empty();
+    };
+    if (std::all_of(services.begin(), services.end(), is_released)) return {};
+    const auto nodes = context.client.call({.wanted = "list the nodes", .path = "/v1/nodes"});
+    if (!nodes) return failed(nodes.error());
+    const auto node = older_node(nodes->body);
+    if (node.empty()) return {};
+    const auto jobs = context.client.call({.wanted = "list the jobs", .path = "/v1/jobs"});
+    if (!jobs) return failed(jobs.error());
+    std::vector<std::string> warnings;
+    std::vector<std::string> refusals;
+    for (auto& service : services) {
+        if (is_sealed(jobs->body, compose::job_name(file.project.name, service.name))) continue;
+        for (const auto& loss : downgrade(service.job)) {
+            warnings.push_back(
+                fmt::format("services.{}: node {} runs an older shoal, so {}; upgrade it and run "
+                            "'shoal up' again",
+                            service.name, node, loss));
+        }
+        add_refusals(service, node, refusals);
+    }
+    if (!refusals.empty()) {
+        return failed({Exit::Conflict, "bring up project '" + file.project.name + "'",
+                       join(refusals, "\n"), "upgrade " + node + " first, or leave it out"});
+    }
+    for (const auto& line : warnings) {
+        warn(context, line);
+    }
+    return {};
+}
+
+}  // namespace shoal::cli

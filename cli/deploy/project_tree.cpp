@@ -1,0 +1,179 @@
+#include "cli/deploy/project_tree.h"
+
+#include "cli/deploy/volume_plan.h"
+#include "cli/jobs/settling.h"
+#include "cli/text/human.h"
+#include "cli/text/port_text.h"
+#include "cli/text/text.h"
+#include "node/compose/render.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <set>
+#include <span>
+#include <string_view>
+
+namespace shoal::cli {
+namespace {
+
+constexpr std::size_t kPlacesMax = 20;  // nobody reads more; `shoal ps` has them all
+
+// Ports at which there is mostly a page for a browser.
+constexpr std::array<std::uint16_t, 14> kHttpPorts = {80,   3000, 4000, 4200, 5000, 5173, 8000,
+                                                      8008, 8080, 8081, 8088, 8888, 9000, 9090};
+constexpr std::array<std::uint16_t, 2> kHttpsPorts = {443, 8443};
+
+std::string service_of(const Step& step) {
+    return text_at(member(step.job, "labels"), compose::kServiceLabel);
+}
+
+// What outlives a container or comes from outside it, "shop_data -> /data:ro"; memory does not.
+std::vector<std::string> mounts_of(const Json& job, const std::vector<HostFolder>& folders) {
+    std::vector<std::string> out;
+    for (const auto& mount : items_at(job, "mounts")) {
+        auto source = text_at(mount, "source");
+        for (const auto& folder : folders) {
+            if (folder.volume != source) continue;
+            source = folder.path + (folder.node.empty() ? " of this node" : " of " + folder.node);
+            break;
+        }
+        if (source.empty()) continue;
+        out.push_back(fmt::format("{} -> {}{}", source, text_at(mount, "target"),
+                                  is_set(mount, "read_only") ? ":ro" : ""));
+    }
+    return out;
+}
+
+std::vector<std::string> nodes_of(const Json& job) {
+    std::set<std::string> out;
+    for (const auto& slot : items_at(job, "slots")) {
+        const auto node = text_at(slot, "node");
+        if (!node.empty()) out.insert(node);
+    }
+    return {out.begin(), out.end()};
+}
+
+// "3 replicas", and "4 -> 1 replica" where that is a change.
+std::string replicas_of(const Step& step) {
+    if (is_global(step.job)) return "one replica on each node";
+    const auto wanted = count_at(step.job, "replicas");
+    const bool same = step.kind != Step::Kind::Change || is_global(step.there) ||
+                      !step.there.contains("replicas") ||
+                      count_at(step.there, "replicas") == wanted;
+    return (same ? "" : fmt::format("{} -> ", count_at(step.there, "replicas"))) +
+           counted(wanted, "replica");
+}
+
+void branch(std::string& out, std::string_view what, const std::vector<std::string>& items) {
+    if (items.empty()) return;
+    out += fmt::format("    {:<8} {}\n", what, printable(join(items, ", ")));
+}
+
+// "restart, environment.MODE; its containers are replaced"
+std::vector<std::string> changes_of(const Step& step) {
+    auto out = step.differences;
+    if (out.size() > kPlacesMax) {
+        out.resize(kPlacesMax);
+        out.push_back(fmt::format("and {} more", step.differences.size() - kPlacesMax));
+    }
+    if (replaces_containers(step)) out.back() += "; its containers are replaced";
+    if (std::ranges::find(step.differences, "constraints") != step.differences.end()) {
+        out.back() += is_global(step.job) ? "; replicas on excluded nodes stop"
+                                          : "; replicas on excluded nodes move";
+        const bool has_volume = !is_global(step.job) && !volume_mounts(step.job).empty();
+        if (has_volume) out.back() += ", unless a volume holds them";
+    }
+    return out;
+}
+
+// "10.0.0.1:7373" -> "10.0.0.1"
+std::string host_of(const std::string& address) {
+    return address.substr(0, address.rfind(':'));
+}
+
+bool is_among(std::uint16_t port, std::span<const std::uint16_t> ports) {
+    return std::find(ports.begin(), ports.end(), port) != ports.end();
+}
+
+// "http" or "https"; empty: a browser has no business there, as far as one can tell.
+std::string scheme_of(const PublishedPort& port, const std::string& said) {
+    if (port.udp || port.count > 1) return {};
+    if (!said.empty()) return said == "http" || said == "https" ? said : std::string{};
+    if (is_among(port.container_port, kHttpPorts)) return "http";
+    return is_among(port.container_port, kHttpsPorts) ? "https" : "";
+}
+
+std::string place_of(const PublishedPort& port, const std::string& said,
+                     const std::string& host_port, const std::string& host) {
+    const auto scheme = scheme_of(port, said);
+    return fmt::format("{}{}:{}{}", scheme.empty() ? "" : scheme + "://",
+                       port.host_ip.empty() ? host : port.host_ip, host_port,
+                       port.udp ? "/udp" : "");
+}
+
+// What the file says is spoken at a port, by the text of the port in the job.
+std::map<std::string, std::string> protocols_of(const compose::Project& project, const Json& job) {
+    std::map<std::string, std::string> out;
+    for (const auto& service : project.services) {
+        if (compose::job_name(project.name, service.name) != text_at(job, "name")) continue;
+        out = service.app_protocols;
+    }
+    return out;
+}
+
+}  // namespace
+
+std::string project_tree(const ComposeFile& file, const std::vector<Step>& steps,
+                         const std::vector<HostFolder>& folders) {
+    auto out = printable(fmt::format("project {}, from {}", file.project.name, file.file)) + "\n";
+    const auto kept = count_kept(steps);
+    const bool too_many = kept > kKeptShownMax;
+    for (const auto& step : steps) {
+        if (too_many && step.kind == Step::Kind::Keep) continue;
+        const auto& job = step.job;
+        out += fmt::format("  {} {}: {} of {}\n", to_string(step.kind), printable(service_of(step)),
+                           replicas_of(step), printable(short_image(text_at(job, "image"))));
+        if (step.kind != Step::Kind::Remove) {
+            branch(out, "ports", texts_at(job, "ports"));
+            branch(out, "volumes", mounts_of(job, folders));
+        }
+        branch(out, "changes", changes_of(step));
+        branch(out, "now on", nodes_of(step.there));
+    }
+    if (too_many) out += fmt::format("  keep {} others as they are\n", kept);
+    return out;
+}
+
+std::string list_of_places(const compose::Project& project, const std::vector<Json>& jobs,
+                           const Json& nodes) {
+    std::map<std::string, std::string> hosts;
+    for (const auto& node : nodes) {
+        hosts[text_at(node, "name")] = host_of(text_at(node, "address"));
+    }
+    std::string out;
+    std::size_t count = 0;
+    for (const auto& job : jobs) {
+        const auto wishes = texts_at(job, "ports");
+        auto protocols = protocols_of(project, job);
+        for (const auto& slot : items_at(job, "slots")) {
+            const auto given = host_ports_of(slot);
+            const auto host = hosts.find(text_at(slot, "node"));
+            if (host == hosts.end() || host->second.empty()) continue;
+            for (std::size_t i = 0; i < wishes.size() && i < given.size(); ++i) {
+                const auto port = parse_published(wishes[i]);
+                if (!port || ++count > kPlacesMax) continue;
+                out += printable(fmt::format(
+                           "{}  {}", slot_name(text_at(job, "name"), slot),
+                           place_of(*port, protocols[wishes[i]], given[i], host->second))) +
+                       "\n";
+            }
+        }
+    }
+    if (count > kPlacesMax) out += fmt::format("and {} more: shoal ps\n", count - kPlacesMax);
+    return out;
+}
+
+}  // namespace shoal::cli

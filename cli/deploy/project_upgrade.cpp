@@ -1,0 +1,47 @@
+#include "cli/deploy/project_upgrade.h"
+
+#include "node/compose/render.h"
+
+#include <algorithm>
+#include <string>
+
+namespace shoal::cli {
+
+Json with_released_modes(Json job, const compose::Project& project,
+                         const std::vector<Json>& existing, const Digests& digests) {
+    const auto service = text_at(member(job, "labels"), compose::kServiceLabel);
+    const auto& keys = compose::at(compose::at(project.root, "services"), service);
+    // The copies come after the configs and secrets, whose modes the Compose file sets.
+    const auto first_copy =
+        compose::at(keys, "configs").items.size() + compose::at(keys, "secrets").items.size();
+    if (items_at(job, "files").size() <= first_copy) return job;
+    auto released = job;
+    auto& files = released["files"];
+    for (auto i = first_copy; i < files.size(); ++i) {
+        const auto mode = std::stoul(text_at(files[i], "mode"), nullptr, 8);
+        if ((mode & 0444U) != 0444U) continue;
+        files[i]["uid"] = 0;
+        files[i]["gid"] = 0;
+        files[i]["mode"] = (mode & 0100U) != 0 ? "0555" : "0444";
+    }
+    const auto steps =
+        plan_project(std::vector<Json>(1, released), existing, digests, project.name);
+    const bool stays =
+        steps && steps->front().kind != Step::Kind::Create && !replaces_containers(steps->front());
+    return stays ? released : job;
+}
+
+Json with_released_cpus(Json job, const std::vector<Json>& existing) {
+    const auto has_limit_alone = [&](const Json& there) {
+        return member(there, "name") == member(job, "name") &&
+               member(there, "cpus") == member(job, "cpus") &&
+               number_at(there, "cpu_reservation") == 0;
+    };
+    if (member(job, "cpu_reservation") == member(job, "cpus") &&
+        std::any_of(existing.begin(), existing.end(), has_limit_alone)) {
+        job["cpu_reservation"] = 0.0;
+    }
+    return job;
+}
+
+}  // namespace shoal::cli

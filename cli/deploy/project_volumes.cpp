@@ -1,0 +1,122 @@
+#include "cli/deploy/project_volumes.h"
+
+#include "cli/data/volume.h"
+#include "cli/jobs/job.h"
+#include "cli/text/text.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+namespace shoal::cli {
+namespace {
+
+using VolumeNames = std::set<std::string>;
+
+VolumeNames declared_volumes(const compose::Project& project) {
+    VolumeNames out;
+    const auto prefix = project.name + "_";
+    for (const auto& volume : compose::at(project.root, "volumes").members) {
+        const auto& external = compose::at(volume.value, "external");
+        if (compose::is_said(external) && !external.is_truth(false)) continue;
+        const auto& name = compose::at(volume.value, "name").text;
+        out.insert(name.empty() ? prefix + volume.key : name);
+    }
+    // The mounts add anonymous volumes, and names whose templates are filled in.
+    for (const auto& service : project.services) {
+        for (const auto& mount : service.job.container.mounts) {
+            if (mount.kind == job::MountKind::Volume && !mount.external) out.insert(mount.source);
+        }
+    }
+    return out;
+}
+
+// Returns nothing if no Compose file can be read.
+std::optional<VolumeNames> volumes_in_files(Context& context, ComposeWords words,
+                                            const ProjectName& project) {
+    words.project.clear();
+    const auto own = project.source ? Outcome<ProjectName>{project} : project_name(context, words);
+    if (!own || !own->source) return std::nullopt;
+    auto source = *own->source;
+    source.project = project.name;
+    const auto loaded = compose::load(source);
+    if (!loaded) return std::nullopt;
+    auto out = declared_volumes(*loaded);
+    if (own->name == project.name) return out;
+    // A volume with a fixed name may hold the data of the project that the file itself names.
+    const auto prefix = project.name + "_";
+    std::erase_if(out, [&](const std::string& name) { return !name.starts_with(prefix); });
+    return out;
+}
+
+// The volumes that exist, without folders of the host and those that go with their job.
+Outcome<VolumeNames> stored_volumes(Context& context) {
+    const auto all = all_volumes(context, "find the volumes of the project");
+    if (!all) return failed(all.error());
+    VolumeNames out;
+    for (const auto& volume : *all) {
+        if (volume.contains("path") || !text_at(volume, "job").empty()) continue;
+        out.insert(text_at(volume, "volume"));
+    }
+    return out;
+}
+
+// Takes the volumes that other jobs mount out of `names`, and returns a line for each.
+Outcome<std::vector<std::string>> spare_shared(Context& context, const std::vector<Json>& own,
+                                               VolumeNames& names) {
+    const auto all = context.client.call({.wanted = "list the jobs", .path = "/v1/jobs"});
+    if (!all) return failed(all.error());
+    const auto own_names = texts_of(Json(own), "name");
+    std::vector<std::string> out;
+    for (const auto& name : texts_of(all->body, "name")) {
+        if (names.empty() || std::count(own_names.begin(), own_names.end(), name) > 0) continue;
+        const auto job = context.client.call({.wanted = "look at " + name, .path = job_path(name)});
+        if (!job && job.error().happened.starts_with("there is no job '")) continue;
+        if (!job) return failed(job.error());
+        for (const auto& mount : items_at(job->body, "mounts")) {
+            const auto volume = text_at(mount, "source");
+            if (names.erase(volume) == 0) continue;
+            out.push_back(fmt::format("volume {} stays, because job '{}' mounts it", volume, name));
+        }
+    }
+    return out;
+}
+
+}  // namespace
+
+Outcome<ProjectVolumes> project_volumes(Context& context, ComposeWords words,
+                                        const ProjectName& project, const std::vector<Json>& jobs) {
+    const auto stored = stored_volumes(context);
+    if (!stored) return failed(stored.error());
+    const auto declared = volumes_in_files(context, std::move(words), project);
+    const auto mounted = volumes_of_jobs(jobs);
+    VolumeNames names{mounted.begin(), mounted.end()};
+    const auto prefix = project.name + "_";
+    std::vector<std::string> unknown;
+    for (const auto& name : *stored) {
+        if (declared && declared->contains(name)) names.insert(name);
+        if (!declared && !names.contains(name) && name.starts_with(prefix)) unknown.push_back(name);
+    }
+    const auto shared = spare_shared(context, jobs, names);
+    if (!shared) return failed(shared.error());
+    ProjectVolumes out{.names = {names.begin(), names.end()}};
+    const auto wanted = "remove all volumes of project '" + project.name + "'";
+    if (!shared->empty()) {
+        out.kept = Failure{Exit::Conflict, wanted, join(*shared, "\n"), "shoal volume ls"};
+    }
+    if (unknown.empty()) return out;
+    const auto why =
+        "no Compose file can be read that says whether these volumes are the "
+        "project's, so they stay: " +
+        join(unknown, ", ");
+    if (jobs.empty()) {
+        return failed({Exit::Failed, wanted, why,
+                       "shoal config shows what is wrong with the file; or shoal volume rm NAME"});
+    }
+    warn(context, printable(why));
+    return out;
+}
+
+}  // namespace shoal::cli

@@ -1,0 +1,45 @@
+#include "cli/deploy/project_warnings.h"
+
+#include "cli/deploy/neighbours.h"
+#include "cli/deploy/volume_plan.h"
+#include "node/compose/render.h"
+
+#include <algorithm>
+
+namespace shoal::cli {
+namespace {
+
+void warn_of_each(Context& context, const std::vector<std::string>& lines) {
+    for (const auto& line : lines) {
+        warn(context, line);
+    }
+}
+
+}  // namespace
+
+void warn_of_project(Context& context, const compose::Project& project) {
+    std::vector<Json> jobs;
+    for (const auto& service : project.services) {
+        if (service.job.container.ports.empty()) continue;
+        jobs.push_back(compose::job_of(project, service, {}));
+    }
+    warn_of_each(context, ports_published_twice(jobs));
+}
+
+void warn_of_plan(Context& context, const std::vector<Step>& steps) {
+    const bool has_volumes = std::ranges::any_of(
+        steps, [](const Step& step) { return !volume_mounts(step.job).empty(); });
+    const bool has_ports = std::ranges::any_of(
+        steps, [](const Step& step) { return !items_at(step.job, "ports").empty(); });
+    if (!has_volumes && !has_ports) return;
+    const auto around = look_around(context);
+    warn_of_each(context, collisions(steps, around));
+    warn_of_each(context, ports_shared_with_others(steps, around));
+    if (!has_volumes) return;
+    const auto answer = context.client.call({.wanted = "list the volumes", .path = "/v1/volumes"});
+    const Json volumes = answer ? answer->body : Json::array();
+    warn_of_each(context, volume_changes(steps, volumes));
+    warn_of_each(context, replicas_held_by_volumes(steps, around, volumes));
+}
+
+}  // namespace shoal::cli

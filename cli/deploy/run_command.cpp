@@ -1,0 +1,190 @@
+// `shoal run IMAGE [CMD...]`: a job from the command line, waited for.
+//
+// It only ever makes a new job: what exists is changed by `job apply` and `scale`. A name not given
+// is made from the image and the submission's id, so that a retry at another node names the same.
+#include "cli/data/host_folders.h"
+#include "cli/deploy/run_job.h"
+#include "cli/deploy/run_once.h"
+#include "cli/deploy/run_placement.h"
+#include "cli/frame/commands.h"
+#include "cli/frame/write.h"
+#include "cli/images/pull.h"
+#include "cli/jobs/job.h"
+#include "cli/jobs/wait.h"
+#include "cli/text/port_text.h"
+#include "cli/text/text.h"
+#include "cli/text/utf8_check.h"
+#include "node/api/attached.h"
+
+#include <fmt/format.h>
+
+#include <memory>
+#include <string>
+#include <utility>
+
+namespace shoal::cli {
+namespace {
+
+constexpr int kNamesMax = 3;  // tries, when a made-up name is taken
+
+struct Made {
+    std::string name{};
+    Json answer{};
+};
+
+Outcome<Json> create(Context& context, Json job, const std::string& name, const std::string& id) {
+    job["name"] = name;
+    return write(context, {.wanted = "run job '" + name + "'",
+                           .method = "PUT",
+                           .path = job_path(name),
+                           .query = {{"if_absent", "1"}, {"submission", id}},
+                           .body = std::move(job)});
+}
+
+Outcome<Made> create(Context& context, const RunWords& words, const Json& job) {
+    for (int left = kNamesMax;; --left) {
+        const auto id = words.submission.empty() ? context.world.draw_id() : words.submission;
+        auto name = words.name.empty() ? derived_name(words.image, id) : words.name;
+        auto answer = create(context, job, name, id);
+        if (answer) return Made{std::move(name), std::move(*answer)};
+        auto failure = answer.error();
+        if (failure.exit != Exit::Conflict) return failed(std::move(failure));
+        const bool try_another = words.name.empty() && words.submission.empty() && left > 1;
+        if (try_another) continue;
+        failure.hint = fmt::format(
+            "another --name; or 'shoal rm {0}' first; 'shoal inspect {0}' shows what is there",
+            name);
+        return failed(std::move(failure));
+    }
+}
+
+bool is_submission(const std::string& text) {
+    return text.size() == 32 && text.find_first_not_of("0123456789abcdef") == std::string::npos;
+}
+
+void warn_of_unused_names(Context& context, const RunWords& words, const Json& job) {
+    if (words.name.find('/') != std::string::npos) return;
+    if (items_at(job, "aliases").empty() && member(job, "links").empty()) return;
+    warn(context,
+         "--link and --network-alias have no effect outside a project; "
+         "with --name PROJECT/NAME the job finds that project's services by their names");
+}
+
+Outcome<void> check_run_words(const RunWords& words) {
+    if (!words.submission.empty() && !is_submission(words.submission)) {
+        return failed({Exit::Usage, "run this", "--submission: expected 32 hex digits", {}});
+    }
+    const auto& restart = words.flags.given("restart");
+    const bool ends = restart.empty() || restart.back() == "never" || restart.back() == "no" ||
+                      (words.detach && restart.back() == "on-failure");
+    if (words.remove && !ends) {
+        return failed(
+            {Exit::Usage, "run this",
+             "--rm and --restart " + restart.back() + " exclude one another",
+             "--rm alone: it waits for the end, shows what is written, and removes the job"});
+    }
+    if (words.remove && !words.detach && parse_number(words.replicas) == 0U) {
+        return failed({Exit::Usage, "run this",
+                       "--rm waits for the command to end, and with --replicas 0 it never starts",
+                       "--replicas 1 or more"});
+    }
+    return {};
+}
+
+// Returns the job as it is to be submitted, once its image is known and its folders are in place.
+Outcome<Json> prepare_job(Context& context, const RunWords& words) {
+    if (auto usable = check_run_words(words); !usable) return failed(usable.error());
+    auto job = job_of(words, context.world);
+    if (!job) return failed(job.error());
+    if (auto text = check_utf8(*job, "run this"); !text) return failed(text.error());
+    if (auto done = translate_placement(context, *job); !done) return failed(done.error());
+    warn_of_unused_names(context, words, *job);
+    for (const auto& warning : unshared_ranges(*job)) {
+        warn(context, warning);
+    }
+    const auto known = know_images(context, {{words.image, words.pull}});
+    if (!known) return failed(known.error());
+    std::vector<Json> jobs{*job};
+    const auto folders = settle_folders(context, jobs, {});
+    if (!folders) return failed(folders.error());
+    const auto given = give_folders(context, *folders);
+    if (!given) return failed(given.error());
+    return std::move(jobs.front());
+}
+
+// Says that the job was accepted, and waits for it unless it is detached.
+Outcome<Exit> report_accepted(Context& context, const RunWords& words, const Made& made) {
+    if (!words.remove) {  // Nobody expects anything to be left of that.
+        warn_of_unkept(context, made.answer, "-v NAME:PATH keeps it");
+    }
+    const auto sentence = fmt::format("job '{}' accepted", printable(made.name));
+    if (words.detach) {
+        show_written(context, made.answer, made.name, sentence);
+        if (context.talkative()) {
+            context.world.out << fmt::format(
+                "next: shoal ps {0} · shoal logs {0} · shoal explain {0}\n", printable(made.name));
+        }
+        return Exit::Ok;
+    }
+    if (context.talkative()) {
+        context.world.err << sentence << ": " << written(made.answer) << std::endl;
+    }
+    return wait_until_settled(context, {{made.name, count_at(made.answer, "generation")}},
+                              Ending::One);
+}
+
+Outcome<Exit> run_job(Context& context, const RunWords& words) {
+    auto job = prepare_job(context, words);
+    if (!job) return failed(job.error());
+    const bool waits_for_end = words.remove && !words.detach;
+    std::string attached;
+    if (waits_for_end && wants_exact_output(context, *job)) {
+        attached = words.submission.empty() ? context.world.draw_id() : words.submission;
+        (*job)["labels"][api::kAttachedLabel] = attached;
+    }
+    if (waits_for_end) catch_end_signals(context.world);
+    const auto made = create(context, words, *job);
+    if (!made) return failed(made.error());
+    if (waits_for_end) return run_to_its_end(context, made->name, attached);
+    return report_accepted(context, words, *made);
+}
+
+void add_options(Command& command, RunWords& words) {
+    // One value a flag, so that the image after it is not taken for another.
+    const auto add = [&command](const char* flag, auto& value, const char* help, const char* type) {
+        return command.add_option(flag, value, help).type_name(type).one_value();
+    };
+    add("--name", words.name, "default: made from the image's", "NAME");
+    auto replicas = add("--replicas", words.replicas, "how many (default: 1)", "N");
+    command.add_flag("--global", words.global, "one on each node, also on those that join later")
+        .not_with(replicas);
+    add("-e,--env", words.environment, "a variable; K alone as it is set here; repeatable", "K=V");
+    add("--env-file", words.environment_files, "variables, one a line; repeatable", "FILE");
+    add("--submission", words.submission, "32 hex digits; sent again, it is the same run", "ID");
+    command.add_flag("--pull", words.pull, "ask the registry what the image's tag means now");
+    command.add_flag("--rm", words.remove,
+                     "run it once: show what it writes, exit as it does, and remove the job; "
+                     "with -d it is removed by itself, a minute after its end");
+    command.add_flag("-d,--detach", words.detach, "do not wait until it is healthy");
+    words.flags.add_to(command);
+}
+
+}  // namespace
+
+void add_run_command(Program& program) {
+    auto words = std::make_shared<RunWords>();
+    auto command = program.command(program.root(), "run",
+                                   "run an image as a new job, and wait until it is healthy",
+                                   [words](Context& context) {
+                                       words->command = context.tail;
+                                       return run_job(context, *words);
+                                   },
+                                   {.acks = true, .tail = true});
+    command.add_option("IMAGE", words->image, "what to run").required();
+    // Named for the help alone: these words are cut off before (cli/frame/tail.h).
+    command.add_option("CMD", words->command,
+                       "its command and arguments, after all flags of shoal");
+    add_options(command, *words);
+}
+
+}  // namespace shoal::cli

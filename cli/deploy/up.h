@@ -1,0 +1,26 @@
+// What `up` and `down` share: carrying out the plan of a project.
+#pragma once
+
+#include "cli/jobs/project_plan.h"
+#include "cli/jobs/settling.h"
+
+#include <string>
+#include <vector>
+
+namespace shoal::cli {
+
+// Says what the steps change, for the question before them: "create a, b; remove c".
+[[nodiscard]] std::string consequence(const std::vector<Step>& steps);
+
+struct Done {
+    std::vector<Json> answers{};
+    std::vector<std::string> names{};
+    std::string text{};
+    std::vector<Awaited> awaited{};
+};
+
+// Writes one job after another. What was written before a failure stays, and the same command goes
+// on from there.
+Outcome<Done> carry_out(Context& context, const std::vector<Step>& steps);
+
+}  // namespace shoal::cli

@@ -1,0 +1,155 @@
+#include "cli/deploy/volume_plan.h"
+
+#include "cli/jobs/settling.h"
+#include "cli/text/text.h"
+#include "node/api/replicas.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <optional>
+
+namespace shoal::cli {
+namespace {
+
+enum class VolumeScope : std::uint8_t { Replica, Node, Shared };
+
+using VolumeNodes = std::map<std::string, std::string>;  // "shop_data.0" -> the node that holds it
+
+// The slots of global jobs, and so their volumes, have numbers above those of all replicas.
+VolumeNodes nodes_of_volume(const Json& volumes, const std::string& name, bool of_global_job) {
+    VolumeNodes out;
+    for (const auto& volume : volumes) {
+        if (text_at(volume, "volume") != name || !is_set(volume, "holder")) continue;
+        if ((count_at(volume, "index") >= api::kReplicasMax) != of_global_job) continue;
+        out[text_at(volume, "name")] = text_at(volume, "node");
+    }
+    return out;
+}
+
+// Nothing if the job does not mount the volume.
+std::optional<VolumeScope> scope_in(const Json& job, const std::string& name) {
+    for (const auto& mount : volume_mounts(job)) {
+        if (text_at(mount, "source") != name) continue;
+        if (is_global(job)) return VolumeScope::Node;
+        return is_set(mount, "shared") ? VolumeScope::Shared : VolumeScope::Replica;
+    }
+    return std::nullopt;
+}
+
+// How the volume has been used. If no replica mounts it, as after `down`, its numbers tell.
+std::optional<VolumeScope> scope_before(const Step& step, const std::string& name,
+                                        const Json& volumes) {
+    if (const auto scope = scope_in(step.there, name)) return scope;
+    const bool is_mounted = std::any_of(volumes.begin(), volumes.end(), [&](const Json& volume) {
+        return text_at(volume, "volume") == name && !items_at(volume, "slots").empty();
+    });
+    if (is_mounted) return std::nullopt;
+    for (const bool global : {is_global(step.job), !is_global(step.job)}) {
+        if (nodes_of_volume(volumes, name, global).empty()) continue;
+        return global ? VolumeScope::Node : VolumeScope::Replica;
+    }
+    return std::nullopt;
+}
+
+// "the data in shop_data.1 on b stays on disk and is no longer used"
+std::string left_behind(const VolumeNodes& stored) {
+    std::vector<std::string> places;
+    for (const auto& [id, node] : stored) {
+        places.push_back(fmt::format("{} on {}", id, node));
+    }
+    return fmt::format("the data {} stays on disk and is no longer used",
+                       places.empty() ? "that it has now" : "in " + join(places, ", "));
+}
+
+// Empty if every replica keeps its data.
+std::string change_of_scope(const Step& step, const std::string& name, VolumeScope before,
+                            const Json& volumes) {
+    auto stored = nodes_of_volume(volumes, name, before == VolumeScope::Node);
+    const auto after = scope_in(step.job, name);
+    if (after == before) return {};
+    if (after == VolumeScope::Node || before == VolumeScope::Node) {
+        return fmt::format(
+            "the service becomes {}, so its replicas mount other volumes, which are "
+            "empty when new; {}",
+            is_global(step.job) ? "global" : "replicated", left_behind(stored));
+    }
+    if (after == VolumeScope::Replica) {
+        if (count_at(step.job, "replicas") < 2) return {};
+        return fmt::format(
+            "it is no longer shared, so only replica 0 keeps the data in {0}.0; "
+            "each other replica mounts its own ({0}.1 and so on), which is empty or "
+            "has the data from before it was shared",
+            name);
+    }
+    stored.erase(name + ".0");
+    if (stored.empty() && count_at(step.there, "replicas") < 2) return {};
+    return fmt::format(
+        "it becomes shared, since it is external or several services name it, so "
+        "all replicas mount {}.0 and run on its node; {}",
+        name, left_behind(stored));
+}
+
+void add_held_replicas(const Step& step, const Json& mount, const Json& nodes, const Json& volumes,
+                       std::vector<std::string>& out) {
+    const auto name = text_at(mount, "source");
+    const auto stored = nodes_of_volume(volumes, name, false);
+    for (std::uint64_t index = 0; index < count_at(step.job, "replicas"); ++index) {
+        const auto held =
+            stored.find(fmt::format("{}.{}", name, is_set(mount, "shared") ? 0 : index));
+        if (held == stored.end()) continue;
+        const auto node = std::find_if(nodes.begin(), nodes.end(), [&](const Json& one) {
+            return text_at(one, "name") == held->second;
+        });
+        const auto unmet = node == nodes.end() ? std::string{} : unmet_constraint(step.job, *node);
+        if (unmet.empty()) continue;
+        out.push_back(fmt::format(
+            "{0}.{1} stays on {2} because its volume {3} is there, although {2} does not satisfy "
+            "'{4}'; it cannot be started or updated until the constraint allows {2} or the volume "
+            "is removed",
+            step.name, index, held->second, held->first, unmet));
+    }
+}
+
+}  // namespace
+
+std::vector<Json> volume_mounts(const Json& job) {
+    std::vector<Json> out;
+    for (const auto& mount : items_at(job, "mounts")) {
+        const bool is_known = std::ranges::any_of(
+            out, [&](const Json& one) { return member(one, "source") == member(mount, "source"); });
+        if (text_at(mount, "type") == "volume" && !is_known) out.push_back(mount);
+    }
+    return out;
+}
+
+std::vector<std::string> volume_changes(const std::vector<Step>& steps, const Json& volumes) {
+    std::vector<std::string> out;
+    for (const auto& step : steps) {
+        if (step.kind != Step::Kind::Create && step.kind != Step::Kind::Change) continue;
+        for (const auto& mount : volume_mounts(step.job)) {
+            const auto name = text_at(mount, "source");
+            const auto before = scope_before(step, name, volumes);
+            const auto text = before ? change_of_scope(step, name, *before, volumes) : "";
+            if (!text.empty())
+                out.push_back(fmt::format("{}: volume {}: {}", step.name, name, text));
+        }
+    }
+    return out;
+}
+
+std::vector<std::string> replicas_held_by_volumes(const std::vector<Step>& steps,
+                                                  const Neighbours& around, const Json& volumes) {
+    std::vector<std::string> out;
+    for (const auto& step : steps) {
+        if (step.kind == Step::Kind::Remove || is_global(step.job)) continue;
+        for (const auto& mount : volume_mounts(step.job)) {
+            add_held_replicas(step, mount, around.nodes, volumes, out);
+        }
+    }
+    return out;
+}
+
+}  // namespace shoal::cli

@@ -1,0 +1,25 @@
+// What a plan means for the data in volumes. `volumes` is the answer to GET /v1/volumes.
+#pragma once
+
+#include "cli/deploy/neighbours.h"
+#include "cli/jobs/project_plan.h"
+
+#include <string>
+#include <vector>
+
+namespace shoal::cli {
+
+// The mounts of a job that are volumes, one for each volume.
+[[nodiscard]] std::vector<Json> volume_mounts(const Json& job);
+
+// A warning for each volume whose replicas will mount other data than before, because it changes
+// between one for each replica, one for each node and one for all.
+[[nodiscard]] std::vector<std::string> volume_changes(const std::vector<Step>& steps,
+                                                      const Json& volumes);
+
+// A warning for each replica whose volume is on a node that its constraints exclude.
+[[nodiscard]] std::vector<std::string> replicas_held_by_volumes(const std::vector<Step>& steps,
+                                                                const Neighbours& around,
+                                                                const Json& volumes);
+
+}  // namespace shoal::cli

@@ -1,0 +1,137 @@
+#include "cli/frame/habits.h"
+
+#include <algorithm>
+#include <array>
+
+namespace shoal::cli {
+namespace {
+
+constexpr std::string_view kImagesCome = "images come from registries, or out of archives";
+constexpr std::string_view kLoad = "docker save web:1 | shoal image load -";
+constexpr std::string_view kImagesAreMade = "images are made elsewhere, and pulled or loaded";
+constexpr std::string_view kStop = "shoal stop web (the job stays), shoal rm web (it goes)";
+constexpr std::string_view kJobs = "shoal ls (jobs), shoal ps (their replicas)";
+constexpr std::string_view kLeaves = "a node that leaves hands its jobs over";
+constexpr std::string_view kLeave = "shoal leave, on that node";
+constexpr std::string_view kForget =
+    "shoal leave, on that node; if it is gone for good: shoal node forget NAME";
+
+constexpr std::array kHabits = {
+    Habit{"apply", {}, "shoal up FILE (of Compose), shoal job apply FILE (of JSON)"},
+    Habit{"attach", {}, "shoal logs -f web"},
+    Habit{"catalog", {}, kJobs},
+    Habit{"commit", kImagesAreMade, kLoad},
+    Habit{"compose", {}, "shoal up, shoal down, shoal config"},
+    Habit{"container", {}, kJobs},
+    Habit{"context", "which node is asked follows from SHOAL_ADDR",
+          "export SHOAL_ADDR=ssh://USER@HOST"},
+    Habit{"create", {}, "shoal run -d IMAGE, shoal up -d FILE"},
+    Habit{"delete", {}, "shoal rm web"},
+    Habit{"deploy", {}, "shoal up FILE"},
+    Habit{"describe", {}, "shoal inspect web, shoal explain web, shoal node inspect NAME"},
+    Habit{"drain", kLeaves, kLeave},
+    Habit{"get", {}, "shoal ls, shoal ps, shoal node ls, shoal inspect web"},
+    Habit{"images", {}, "shoal image ls"},
+    Habit{"import", {}, "shoal image load FILE"},
+    Habit{"info", {}, "shoal status, shoal doctor"},
+    Habit{"kill", {}, kStop},
+    Habit{"list", {}, kJobs},
+    Habit{"load", {}, "shoal image load FILE"},
+    Habit{"members", {}, "shoal node ls"},
+    Habit{"network", "each project has a network of its own, made with it", "shoal up FILE"},
+    Habit{"nodes", {}, "shoal node ls"},
+    Habit{"pause", {}, kStop},
+    Habit{"port", {}, "shoal ps web"},
+    Habit{"push", kImagesCome, kLoad},
+    Habit{"remove", {}, "shoal rm web"},
+    Habit{"rmi", {}, "shoal image rm NAME"},
+    Habit{"save", "an image is saved where it was made", "docker save -o web.tar web:1"},
+    Habit{"search", kImagesCome, "shoal image ls"},
+    Habit{"services", {}, kJobs},
+    Habit{"stack", {}, "shoal up FILE, shoal down FILE"},
+    Habit{"swarm", {}, "shoal init, shoal join, shoal status"},
+    Habit{"system", {}, "shoal status, shoal doctor"},
+    Habit{"tag", kImagesAreMade,
+          "docker tag web:1 web:2 && docker save web:2 | shoal image load -"},
+    Habit{"top", {}, "shoal stats"},
+    Habit{"unpause", {}, "shoal start web"},
+    Habit{"update", {}, "shoal up FILE, shoal scale web=3"},
+    Habit{"wait", "run, up and scale wait by themselves", "shoal run --rm IMAGE CMD (to its end)"},
+
+    Habit{"container prune", {}, "shoal rm web"},
+    Habit{"image build", kImagesAreMade, kLoad},
+    Habit{"image list", {}, "shoal image ls"},
+    Habit{"image pull", {}, "shoal pull IMAGE"},
+    Habit{"job list", {}, kJobs},
+    Habit{"job logs", {}, "shoal logs web"},
+    Habit{"job restart", {}, "shoal restart web"},
+    Habit{"job run", {}, "shoal job apply FILE (of JSON), shoal run IMAGE"},
+    Habit{"job status", {}, "shoal ps web, shoal ls"},
+    Habit{"job stop", {}, kStop},
+    Habit{"node drain", kLeaves, kLeave},
+    Habit{"node list", {}, "shoal node ls"},
+    Habit{"node ps", {}, "shoal node inspect NAME"},
+    Habit{"node remove", {}, kForget},
+    Habit{"node rm", {}, kForget},
+    Habit{"node status", {}, "shoal node ls, shoal node inspect NAME"},
+    Habit{"node update", "labels are settings of a node's agent",
+          "shoal agent --label KEY=VALUE; to drain: shoal leave"},
+    Habit{"service create", {}, "shoal run --name web IMAGE"},
+    Habit{"service logs", {}, "shoal logs web"},
+    Habit{"service ps", {}, "shoal ps web"},
+    Habit{"service rm", {}, "shoal rm web (a job), shoal service deregister ID"},
+    Habit{"service scale", {}, "shoal scale web=3"},
+    Habit{"service update", {}, "shoal up FILE, shoal scale web=3"},
+    Habit{"system df", {}, "shoal image ls, shoal volume ls"},
+    Habit{"system prune", {}, "shoal image prune"},
+    Habit{"volume create", "a volume is made when it is first used",
+          "shoal run -v data:/data IMAGE"},
+    Habit{"volume list", {}, "shoal volume ls"},
+    Habit{"volume prune", {}, "shoal volume ls, then shoal volume rm NAME"},
+};
+
+constexpr std::string_view kNobodyThere = "nobody sits at the terminal of a job";
+constexpr std::string_view kShell =
+    "shoal run -d --name web IMAGE sleep 1d, then shoal exec -it web sh";
+
+constexpr std::string_view kNoInput = "a job cannot read the standard input of this command";
+constexpr std::string_view kPipe =
+    "shoal run -d --name web IMAGE sleep 1d, then shoal exec -i web CMD < FILE (-it for a shell)";
+
+struct FlagHabit {
+    std::string_view command{};
+    Habit habit{};  // `word`: the flag
+};
+
+constexpr std::array kFlagHabits = {
+    FlagHabit{"run", {"-i", kNoInput, kPipe}},
+    FlagHabit{"run", {"-t", kNobodyThere, kShell}},
+    FlagHabit{"run", {"-it", kNobodyThere, kShell}},
+    FlagHabit{"run", {"--interactive", kNoInput, kPipe}},
+    FlagHabit{
+        "run",
+        {"--network", "each project has a network of its own, made with it", "shoal up FILE"}},
+    FlagHabit{"run", {"--gpus", {}, "--device nvidia.com/gpu=all"}},
+    FlagHabit{"ps", {"--format", {}, "-o json, -o name"}},
+    FlagHabit{"ps", {"--filter", {}, "shoal ps web"}},
+};
+
+}  // namespace
+
+std::optional<Habit> habit_of_flag(std::string_view command, std::string_view flag) {
+    // Short flags may be joined, as in "-itd". The longest beginning that is known counts.
+    for (const auto word : {flag, flag.substr(0, 3), flag.substr(0, 2)}) {
+        for (const auto& one : kFlagHabits) {
+            if (one.command == command && one.habit.word == word) return one.habit;
+        }
+    }
+    return std::nullopt;
+}
+
+std::optional<Habit> habit_of(std::string_view word) {
+    const auto found = std::find_if(kHabits.begin(), kHabits.end(),
+                                    [&](const Habit& habit) { return habit.word == word; });
+    return found == kHabits.end() ? std::nullopt : std::optional{*found};
+}
+
+}  // namespace shoal::cli

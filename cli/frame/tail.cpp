@@ -1,0 +1,36 @@
+#include "cli/frame/tail.h"
+
+#include "cli/frame/known_words.h"
+
+#include <CLI/CLI.hpp>
+#include <cstddef>
+
+namespace shoal::cli {
+
+std::vector<std::string> cut_tail(const CLI::App& command, std::vector<std::string>& words) {
+    bool named = false;  // has the command's own name come?
+    bool begun = false;  // has its first argument?
+    for (std::size_t i = 0; i < words.size();) {
+        const auto& word = words[i];
+        const auto length = is_flag(word) ? length_of_flag(command, word) : 0;
+        if (length > 0) {
+            i += length;
+        } else if (!named) {
+            // A flag nobody knows is CLI11's to complain of.
+            if (!is_flag(word) && word != command.get_name()) return {};
+            named = !is_flag(word);
+            ++i;
+        } else if (!begun) {
+            begun = !is_flag(word);
+            ++i;
+        } else {
+            const auto from = words.begin() + static_cast<std::ptrdiff_t>(i);
+            std::vector<std::string> tail(word == "--" ? from + 1 : from, words.end());
+            words.erase(from, words.end());
+            return tail;
+        }
+    }
+    return {};
+}
+
+}  // namespace shoal::cli

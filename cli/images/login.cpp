@@ -1,0 +1,126 @@
+// `shoal login` and `shoal logout`: what nodes keep, so that they can fetch private images by
+// themselves.
+#include "cli/frame/commands.h"
+#include "cli/text/files.h"
+#include "cli/text/text.h"
+#include "node/api/default_registry.h"
+
+#include <fmt/format.h>
+
+#include <memory>
+#include <string>
+
+namespace shoal::cli {
+namespace {
+
+constexpr std::chrono::milliseconds kLoginPatience{90'000};  // with a registry that does not answer
+
+struct LoginWords {
+    std::string registry{api::kDefaultRegistry};
+    std::string user{};
+    bool password_stdin = false;
+    bool insecure = false;
+};
+
+Outcome<std::string> user_of(Context& context, const LoginWords& words, const std::string& wanted) {
+    if (!words.user.empty()) return words.user;
+    if (!context.world.in_is_terminal || words.password_stdin) {
+        return failed({Exit::Usage, wanted, "as whom?", "-u USER"});
+    }
+    context.world.err << "user: " << std::flush;
+    std::string line;
+    std::getline(context.world.in, line);
+    return line;
+}
+
+// Never a word of the command line: others on this machine could read it.
+Outcome<std::string> password_of(Context& context, const LoginWords& words,
+                                 const std::string& wanted) {
+    if (words.password_stdin) {
+        auto text = read_all(context.world.in);
+        if (!text) return failed({Exit::Failed, wanted, text.error().detail, {}});
+        while (text->ends_with('\n') || text->ends_with('\r')) {
+            text->pop_back();
+        }
+        return std::move(*text);
+    }
+    if (!context.world.in_is_terminal) {
+        return failed(
+            {Exit::Usage, wanted, "no terminal to ask for a password", "--password-stdin < FILE"});
+    }
+    context.world.err << "password: " << std::flush;
+    auto line = context.world.read_secret();
+    context.world.err << '\n';
+    return line;
+}
+
+std::string path_of(const LoginWords& words) {
+    return "/v1/logins/" + url_escaped(words.registry);
+}
+
+Outcome<Exit> log_in(Context& context, const LoginWords& words) {
+    const auto wanted = "log in at " + words.registry;
+    const auto user = user_of(context, words, wanted);
+    if (!user) return failed(user.error());
+    const auto password = password_of(context, words, wanted);
+    if (!password) return failed(password.error());
+    if (password->empty()) return failed({Exit::Usage, wanted, "the password is empty", {}});
+    Json body = {{"user", *user}, {"password", *password}};
+    if (words.insecure) body["insecure"] = true;
+    const auto done = context.client.call({.wanted = wanted,
+                                           .method = "PUT",
+                                           .path = path_of(words),
+                                           .body = std::move(body),
+                                           .repeatable = true,
+                                           .timeout = kLoginPatience});
+    if (!done) return failed(done.error());
+    const auto nodes = join(texts_at(done->body, "nodes"), " and ");
+    print(View{done->body,
+               {text_at(done->body, "host")},
+               fmt::format("logged in at {}; kept by {}\n", text_at(done->body, "host"), nodes),
+               {}},
+          context.flags.shape, context.world.out);
+    return Exit::Ok;
+}
+
+Outcome<Exit> log_out(Context& context, const LoginWords& words) {
+    const auto done = context.client.call({.wanted = "log out at " + words.registry,
+                                           .method = "DELETE",
+                                           .path = path_of(words),
+                                           .repeatable = true,
+                                           .timeout = kLoginPatience});
+    if (!done) return failed(done.error());
+    const auto left = texts_at(done->body, "left");
+    if (!left.empty()) {
+        return failed({Exit::Failed, "log out at " + words.registry,
+                       join(left, " and ") + " cannot be reached, and keeps the login",
+                       "again once it is back: shoal logout " + words.registry});
+    }
+    print(View{done->body,
+               {text_at(done->body, "host")},
+               fmt::format("logged out at {}\n", text_at(done->body, "host")),
+               {}},
+          context.flags.shape, context.world.out);
+    return Exit::Ok;
+}
+
+}  // namespace
+
+void add_login_commands(Program& program) {
+    auto words = std::make_shared<LoginWords>();
+    auto login = program.command(program.root(), "login",
+                                 "have two nodes keep a login at a registry, for private images",
+                                 [words](Context& context) { return log_in(context, *words); });
+    login.add_option("REGISTRY", words->registry, "hub.example, host:5000; else Docker Hub");
+    login.add_option("-u,--username", words->user, "who logs in");
+    login.add_flag("--password-stdin", words->password_stdin,
+                   "read the password from standard input");
+    login.add_flag("--insecure", words->insecure,
+                   "accept plain HTTP or any certificate from it, until logout");
+
+    auto logout = program.command(program.root(), "logout", "have all nodes forget such a login",
+                                  [words](Context& context) { return log_out(context, *words); });
+    logout.add_option("REGISTRY", words->registry, "as for login");
+}
+
+}  // namespace shoal::cli

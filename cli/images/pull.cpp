@@ -1,0 +1,185 @@
+#include "cli/images/pull.h"
+
+#include "cli/frame/commands.h"
+#include "cli/images/docker_login.h"
+#include "cli/jobs/progress.h"
+#include "cli/text/human.h"
+#include "cli/text/text.h"
+#include "node/api/image_name.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <memory>
+#include <utility>
+
+namespace shoal::cli {
+namespace {
+
+using std::chrono::milliseconds;
+
+constexpr milliseconds kPollFirst{20};  // a registry nearby has answered by then
+constexpr milliseconds kPollMax{200};
+constexpr milliseconds kPullPatience{60 * 60'000};  // with something very large on a slow link
+constexpr milliseconds kHelperPatience{60'000};     // somebody may have to unlock it
+
+// LoginSent is like Known, but asks nothing if the user has no login of Docker for the image.
+enum class Until : std::uint8_t { LoginSent, Known, Here };
+
+class Pulling {
+public:
+    Pulling(Context& context, const PullWords& words)
+        : context_(context), words_(words), wanted_("pull " + words.image), progress_(context) {}
+
+    Outcome<Json> run(Until until) {
+        const auto name = api::parse_image_name(words_.image);
+        if (!name) return failed({Exit::Usage, wanted_, name.error().detail, {}});
+        auto request = body(name->name);
+        if (until == Until::LoginSent && !request.contains("login")) return Json{};
+        auto begun = ask({.method = "POST", .path = "/v1/pulls", .body = std::move(request)});
+        if (!begun) return failed(begun.error());
+        const auto path = "/v1/pulls/" + url_escaped(text_at(begun->body, "id"));
+        auto pause = kPollFirst;
+        const auto deadline = context_.world.now() + context_.flags.timeout.value_or(kPullPatience);
+        for (;;) {
+            auto answer = ask({.path = path});
+            if (!answer) return failed(explained(answer.error()));
+            const auto state = text_at(answer->body, "state");
+            if (state == "done" || (until != Until::Here && state != "asking")) {
+                return std::move(answer->body);
+            }
+            tell(answer->body);
+            if (context_.world.now() >= deadline) {
+                return failed({Exit::TimedOut, wanted_, "the node is still at it",
+                               "shoal image ls shows it once it is there"});
+            }
+            pause = std::min(pause * 2, kPollMax);
+            if (!context_.world.pause(pause)) {
+                return failed({Exit::Interrupted, wanted_, "stopped waiting; the node goes on",
+                               "shoal image ls shows it once it is there"});
+            }
+        }
+    }
+
+private:
+    Outcome<Answer> ask(Request request) {
+        request.wanted = wanted_;
+        return context_.client.call(request);
+    }
+
+    // Only the agent that began a pull knows its id, and only in memory.
+    static Failure explained(Failure failure) {
+        if (!failure.happened.starts_with("there is no pull ")) return failure;
+        failure.happened = "the pull is lost: the agent has restarted, or another node answers now";
+        failure.hint = "the same again";
+        return failure;
+    }
+
+    [[nodiscard]] Json body(const std::string& name) {
+        Json out = {{"image", words_.image}};
+        if (words_.if_unknown) out["if_unknown"] = true;
+        if (words_.insecure) out["insecure"] = true;
+        std::string warned;
+        const auto patience =
+            std::min(context_.flags.timeout.value_or(kHelperPatience), kHelperPatience);
+        auto login = docker_login(context_.world, api::place_of(name).host, patience, warned);
+        if (!warned.empty()) warn(context_, warned);
+        if (!login.is_null()) out["login"] = std::move(login);
+        return out;
+    }
+
+    void tell(const Json& pull) {
+        if (!context_.talkative()) return;
+        const bool known = text_at(pull, "state") != "asking";
+        auto text = text_at(pull, "progress");
+        if (text.empty() && !known) text = "asking its registry";
+        if (text.empty()) {
+            text = fmt::format("{} of {}", human_size(count_at(pull, "bytes")),
+                               human_size(count_at(pull, "size")));
+        }
+        progress_.show({}, Progress::Summary::Passing,
+                       {{words_.image, known ? "pulling" : "asking", text}});
+    }
+
+    Context& context_;
+    const PullWords& words_;
+    std::string wanted_;
+    Progress progress_;
+};
+
+bool may_have_changed(const WantedImage& image, const std::string& name, const KnownImage& known) {
+    return image.anew || (known.from_registry && name.ends_with(":latest"));
+}
+
+// A digest needs no look-up, but the node needs the user's login to fetch the image. The job may be
+// accepted even if this fails.
+void send_login(Context& context, const std::string& image) {
+    const PullWords words{.image = image, .if_unknown = true};
+    const auto asked = Pulling{context, words}.run(Until::LoginSent);
+    if (!asked) warn(context, asked.error().happened);
+}
+
+}  // namespace
+
+Outcome<Exit> pull(Context& context, const PullWords& words) {
+    if (context.world.heed_interrupt) context.world.heed_interrupt();
+    const auto done = Pulling{context, words}.run(Until::Here);
+    if (!done) return failed(done.error());
+    const auto name = text_at(*done, "name");
+    print(View{*done,
+               {name},
+               fmt::format("{}  {}  {}\n", printable(name), short_image(text_at(*done, "digest")),
+                           human_size(count_at(*done, "size"))),
+               {}},
+          context.flags.shape, context.world.out);
+    return Exit::Ok;
+}
+
+Outcome<std::map<std::string, KnownImage>> known_images(Context& context) {
+    const auto answer = context.client.call({.wanted = "list the images", .path = "/v1/images"});
+    if (!answer) return failed(answer.error());
+    std::map<std::string, KnownImage> out;
+    for (const auto& image : answer->body) {
+        out[text_at(image, "name")] = {text_at(image, "digest"), is_set(image, "from_registry"),
+                                       !items_at(image, "nodes").empty()};
+    }
+    return out;
+}
+
+Outcome<void> know_images(Context& context, const std::vector<WantedImage>& images) {
+    const auto known = known_images(context);
+    if (!known) return {};  // What is wrong with the node, it says of the job as well.
+    for (const auto& image : images) {
+        const auto name = api::parse_image_name(image.name);
+        if (!name) continue;  // The node says what is wrong with it.
+        if (!name->digest.empty()) {
+            send_login(context, image.name);
+            continue;
+        }
+        const auto found = known->find(name->name);
+        const bool there = found != known->end();
+        if (there && !may_have_changed(image, name->name, found->second)) continue;
+        // A node may have what nobody has told of.
+        const PullWords words{.image = image.name, .if_unknown = !there};
+        const auto asked = Pulling{context, words}.run(Until::Known);
+        if (asked) continue;
+        if (!there && image.buildable) continue;
+        if (!there) return failed(asked.error());
+        warn(context, fmt::format("{}; it stays what it was: {}", asked.error().happened,
+                                  short_image(found->second.digest)));
+    }
+    return {};
+}
+
+void add_pull_command(Program& program) {
+    auto words = std::make_shared<PullWords>();
+    auto command = program.command(
+        program.root(), "pull", "have a node fetch an image from its registry; others get it there",
+        [words](Context& context) { return pull(context, *words); }, {.objects = Objects::Images});
+    command.add_option("IMAGE", words->image, "[REGISTRY/]NAME[:TAG]").required();
+    command.add_flag("--insecure", words->insecure,
+                     "the registry speaks plain HTTP, or nobody vouches for its certificate");
+}
+
+}  // namespace shoal::cli

@@ -1,0 +1,94 @@
+// `shoal job apply FILE|-`: hands a job to the cluster; with --wait, watches it until it is
+// healthy.
+#include "cli/jobs/apply.h"
+
+#include "cli/frame/write.h"
+#include "cli/jobs/job.h"
+#include "cli/jobs/wait.h"
+#include "cli/text/files.h"
+#include "cli/text/place_in_file.h"
+#include "cli/text/text.h"
+#include "node/api/encoding.h"
+#include "node/api/limits.h"
+
+#include <fmt/format.h>
+
+#include <memory>
+
+namespace shoal::cli {
+namespace {
+
+struct ApplyArguments {
+    std::string file{};
+    bool wait = false;
+    bool if_absent = false;
+};
+
+struct JobFile {
+    std::string name{};
+    std::string text{};
+    Json job{};
+};
+
+Outcome<JobFile> read_job(Context& context, const std::string& file) {
+    const auto wanted = "apply " + (file == "-" ? "the job on standard input" : file);
+    const auto read = file == "-" ? read_all(context.world.in, api::kJobBodyMax)
+                                  : read_file(file, api::kJobBodyMax);
+    if (!read) return failed({Exit::Failed, wanted, read.error().detail, {}});
+    const auto text = api::plain_text(*read);
+    const std::string name = file == "-" ? "standard input" : file;
+    auto job = parse_json(text);
+    if (!job || !job->is_object()) {
+        return failed({Exit::Failed, wanted, place_of_error(name, text) + ": not a JSON object",
+                       "see docs/api.md, \"Jobs\"; a Compose file: shoal up " + file});
+    }
+    if (text_at(*job, "name").empty()) {
+        return failed(
+            {Exit::Failed, wanted, "the job has no \"name\"", "see docs/api.md, \"Jobs\""});
+    }
+    return JobFile{name, text, std::move(*job)};
+}
+
+Outcome<Exit> apply(Context& context, const ApplyArguments& arguments) {
+    auto file = read_job(context, arguments.file);
+    if (!file) return failed(file.error());
+    const auto name = text_at(file->job, "name");
+    Request request{.wanted = "apply job '" + name + "'",
+                    .method = "PUT",
+                    .path = job_path(name),
+                    .body = std::move(file->job)};
+    if (arguments.if_absent) request.query.emplace_back("if_absent", "1");
+    const auto done = write(context, std::move(request));
+    if (!done) {
+        auto failure = done.error();
+        failure.happened = with_place(file->name, file->text, failure.happened);
+        return failed(std::move(failure));
+    }
+    warn_of_unkept(context, *done, "add a volume under \"mounts\"");
+    show_written(context, *done, name, "job '" + printable(name) + "' accepted");
+    if (arguments.wait) {
+        context.world.out.flush();
+        return wait_until_settled(context, {{name, count_at(*done, "generation")}},
+                                  Ending::Remarks);
+    }
+    if (context.talkative()) {
+        context.world.out << fmt::format(
+            "next: shoal ps {0} · shoal logs {0} · shoal explain {0}\n", printable(name));
+    }
+    return Exit::Ok;
+}
+
+}  // namespace
+
+void add_apply_command(Program& program, CLI::App& group) {
+    auto arguments = std::make_shared<ApplyArguments>();
+    auto command = program.command(
+        group, "apply", "create a job or change it",
+        [arguments](Context& context) { return apply(context, *arguments); }, {.acks = true});
+    command.add_option("FILE", arguments->file, "the job as JSON ('-': standard input)").required();
+    command.add_flag("--wait", arguments->wait,
+                     "until every replica stays healthy, at most --timeout (default: 5m)");
+    command.add_flag("--if-absent", arguments->if_absent, "refuse to change a job that exists");
+}
+
+}  // namespace shoal::cli

@@ -1,0 +1,193 @@
+#include "cli/jobs/compose_file.h"
+
+#include "cli/jobs/compose_place.h"
+#include "cli/jobs/refused_keys.h"
+#include "cli/text/files.h"
+#include "cli/text/text.h"
+#include "node/compose/paths.h"
+#include "node/compose/render.h"
+#include "node/job/stored_files.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <iterator>
+#include <sys/stat.h>
+#include <system_error>
+#include <utility>
+
+namespace shoal::cli {
+namespace {
+
+namespace fs = std::filesystem;
+
+fs::path full_path(const fs::path& folder) {
+    std::error_code error;
+    const auto out = fs::weakly_canonical(fs::absolute(folder, error), error);
+    return error ? folder : out;
+}
+
+// The files in a folder and in those below it. More than one job can have are too many.
+Result<std::vector<std::string>> files_below(const fs::path& folder) {
+    std::vector<std::string> out;
+    std::error_code error;
+    fs::recursive_directory_iterator at{folder, error};
+    for (const fs::recursive_directory_iterator end; !error && at != end; at.increment(error)) {
+        if (at->is_directory(error)) {
+            if (at->is_symlink(error)) return fail(Errc::Refused, "a link to another folder");
+            continue;
+        }
+        if (out.size() == job::kFilesMax) return fail(Errc::TooLarge, "too many files");
+        out.push_back(at->path().lexically_relative(folder).string());
+    }
+    if (error) return fail(Errc::Io, error.message());
+    std::sort(out.begin(), out.end());
+    return out;
+}
+
+std::optional<compose::FileStatus> file_status_of(const fs::path& path) {
+    struct stat facts {};
+
+    if (::stat(path.c_str(), &facts) != 0) return std::nullopt;
+    return compose::FileStatus{facts.st_uid, facts.st_gid, facts.st_mode & 07777U};
+}
+
+Outcome<compose::Source> source_of(Context& context, const ComposeWords& words,
+                                   const ComposePlace& place) {
+    const auto folder = full_path(place.folder);
+    std::vector<compose::NamedText> texts;
+    for (const auto& file : place.files) {
+        auto text = file == "-" ? read_all(context.world.in) : read_file(file);
+        if (!text) {
+            return failed({Exit::Failed, "read " + file, text.error().detail,
+                           "a file, a folder with a compose.yaml in it, or '-'"});
+        }
+        texts.push_back({shown_file(file), std::move(*text)});
+    }
+    auto env_files = words.env_files;  // of the command line, not of the Compose file's folder
+    for (auto& file : env_files) {
+        file = full_path(file).string();
+    }
+    const auto locate = [folder, home = context.world.variable("HOME")](const std::string& path) {
+        return folder / compose::expand_home(path, home);
+    };
+    std::vector<compose::Path> ignored;
+    for (const auto& text : words.allowed) {  // judge_keys() reports a malformed one.
+        if (auto path = compose::parse_path(text)) ignored.push_back(std::move(*path));
+    }
+    return compose::Source{
+        .text = std::move(texts.front().text),
+        .folder = folder.filename().string(),
+        .project = words.project,
+        .environment = context.world.environment,
+        .env_files = std::move(env_files),
+        .profiles = {words.profiles.begin(), words.profiles.end()},
+        .read = [locate](const std::string& path) { return read_file(locate(path).string()); },
+        .status = [locate](const std::string& path) { return file_status_of(locate(path)); },
+        .list = [locate](const std::string& path) { return files_below(locate(path)); },
+        .directory = folder.string(),
+        .name = texts.front().name,
+        .beside = place.folder == "." ? std::string{} : place.folder,
+        .overrides = {std::make_move_iterator(texts.begin() + 1),
+                      std::make_move_iterator(texts.end())},
+        .services = words.services,
+        .ignored = std::move(ignored)};
+}
+
+Failure wrong(const ComposePlace& place, const std::vector<compose::Problem>& problems) {
+    std::vector<std::string> lines;
+    for (const auto& problem : problems) {
+        lines.push_back(compose::to_string(place.files.front(), problem));
+    }
+    return {Exit::Failed, "read " + place.shown(), join(lines, "\n"), {}};
+}
+
+}  // namespace
+
+void add_file_options(Command& command, ComposeWords& words, const char* names) {
+    command
+        .add_option(names, words.files,
+                    "a Compose file, a folder with one, or '-' (default: this folder); -f a -f b "
+                    "merges b into a")
+        .type_name("FILE")
+        .keep_all()
+        .one_value()
+        .when_given([&words] { words.has_file = true; });
+    const auto add = [&command](const char* flag, auto& value, const char* help, const char* type) {
+        command.add_option(flag, value, help).type_name(type).one_value();
+    };
+    add("-p,--project-name", words.project, "default: the file's 'name', or its folder's", "NAME");
+    add("--env-file", words.env_files, "variables instead of those of .env; repeatable", "FILE");
+}
+
+void add_key_options(Command& command, ComposeWords& words) {
+    const auto add = [&command](const char* flag, auto& value, const char* help, const char* type) {
+        command.add_option(flag, value, help).type_name(type).one_value();
+    };
+    add("--profile", words.profiles, "with the services of this profile; repeatable", "NAME");
+    add("--allow-ignored", words.allowed,
+        "go without a key that is refused: services.web.volumes, services.*.expose; repeatable",
+        "PATH");
+    command.add_flag("--strict", words.strict, "refuse the keys that would be ignored, too");
+}
+
+std::string typed_again(const ComposeWords& words) {
+    if (words.files.size() == 1) return words.files.front();
+    if (std::count(words.files.begin(), words.files.end(), "-") > 0) return "-";
+    std::string out;
+    for (const auto& file : words.files) {
+        out += (out.empty() ? "-f " : " -f ") + file;
+    }
+    return out;
+}
+
+Outcome<ComposeFile> load_compose_file(Context& context, const ComposeWords& words) {
+    const auto place = find_compose_files(context, words);
+    if (!place) return failed(place.error());
+    const auto source = source_of(context, words, *place);
+    if (!source) return failed(source.error());
+    auto project = compose::load(*source);
+    if (!project) return failed(wrong(*place, project.error()));
+    for (const auto& file : place->unread) {
+        project->remarks.push_back({{}, "not read: " + place->files.at(1) + " is", file});
+    }
+    ComposeFile out{.file = place->shown(),
+                    .folder = full_path(place->folder).string(),
+                    .project = std::move(*project)};
+    if (auto done = judge_keys(out, words); !done) return failed(done.error());
+    return out;
+}
+
+Outcome<void> validate_jobs(const ComposeFile& file) {
+    std::vector<std::string> lines;
+    for (const auto& service : file.project.services) {
+        auto spec = compose::spec_of(file.project, service, {});
+        for (auto& mount : spec.container.mounts) {
+            // Most folders of the host become volumes before a node sees the job.
+            if (mount.kind == job::MountKind::Bind) mount.source = "/";
+        }
+        const auto valid = job::validate_submitted(spec);
+        if (valid) continue;
+        const auto& name = file.project.files.at(static_cast<std::size_t>(service.mark.file));
+        lines.push_back(fmt::format("{}: services.{}: {}", compose::place(name, service.mark),
+                                    service.name, valid.error().detail));
+    }
+    if (lines.empty()) return {};
+    return failed({Exit::Failed, "read " + file.file, join(lines, "\n"), {}});
+}
+
+Outcome<ProjectName> project_name(Context& context, const ComposeWords& words) {
+    if (!words.project.empty()) return ProjectName{words.project, {}};
+    const auto place = find_compose_files(context, words);
+    if (!place) return failed(place.error());
+    const auto source = source_of(context, words, *place);
+    if (!source) return failed(source.error());
+    const auto named = compose::load_name(*source);
+    if (!named) return failed(wrong(*place, named.error()));
+    const bool by_folder = named->named_by == compose::NamedBy::Folder;
+    return ProjectName{named->name, by_folder ? full_path(place->folder).string() : std::string{},
+                       *source};
+}
+
+}  // namespace shoal::cli

@@ -1,0 +1,73 @@
+// The commands that `shoal cp` runs: tar on this machine, and tar and sh in a container.
+#pragma once
+
+#include "cli/frame/context.h"
+
+#include <cstdint>
+#include <cstdio>
+#include <ostream>
+#include <string>
+#include <vector>
+
+namespace shoal::cli {
+
+// A temporary file without a name. Child processes inherit it.
+class ScratchFile {
+public:
+    ScratchFile() : file_(std::tmpfile()) {}
+
+    ~ScratchFile();
+    ScratchFile(const ScratchFile&) = delete;
+    ScratchFile& operator=(const ScratchFile&) = delete;
+
+    // It is -1 if the file could not be made, and then every write fails.
+    [[nodiscard]] int descriptor() const;
+    void copy_to(std::ostream& out) const;
+    [[nodiscard]] std::string text() const;
+
+private:
+    std::FILE* file_;
+};
+
+// tar on this machine, with one end of its pipe.
+class LocalTar {
+public:
+    LocalTar(const std::vector<std::string>& words, const char* mode);
+
+    ~LocalTar() { (void)finish(); }
+
+    LocalTar(const LocalTar&) = delete;
+    LocalTar& operator=(const LocalTar&) = delete;
+
+    [[nodiscard]] int descriptor() const;
+    // Waits for tar, and returns false if it failed.
+    bool finish();
+
+    [[nodiscard]] std::string errors() const { return errors_.text(); }
+
+private:
+    ScratchFile errors_{};
+    std::FILE* pipe_;
+    bool worked_ = false;
+};
+
+enum class PathKind : std::uint8_t { Missing, Folder, Other };
+
+// Adds the cause and a hint if tar in a container has failed because a file is a mount point.
+void explain_mounted_file(Failure& failure);
+
+// Runs commands in a replica's container, as `user` or, if that is empty, as the container's user.
+struct RemoteShell {
+    Context& context;
+    Json replica{};
+    std::string wanted{};
+    std::string user{};
+
+    // Fails with what the command wrote to standard error, unless its status is 0.
+    Outcome<void> run(const std::vector<std::string>& command, int in, int out) const;
+    // Links are followed.
+    [[nodiscard]] Outcome<std::vector<PathKind>> kinds_of(
+        const std::vector<std::string>& paths) const;
+};
+
+}  // namespace shoal::cli

@@ -1,0 +1,143 @@
+// `shoal exec [-it] NAME[.N] CMD...`: a command in a container that runs already, as if it ran
+// here.
+//
+// The node that runs the container is asked through the one that answers, so nobody needs to reach
+// it.
+#include "cli/frame/commands.h"
+#include "cli/jobs/exec_call.h"
+#include "cli/jobs/exec_talk.h"
+#include "cli/text/text.h"
+#include "cli/text/utf8_check.h"
+
+#include <fmt/format.h>
+
+#include <memory>
+#include <string>
+#include <sys/ioctl.h>
+#include <unistd.h>
+#include <utility>
+#include <vector>
+
+namespace shoal::cli {
+namespace {
+
+struct ExecWords {
+    std::string name{};
+    std::vector<std::string> command{};  // for the help alone
+    std::vector<std::string> environment{};
+    std::string user{};
+    std::string directory{};
+    bool input = false;
+    bool terminal = false;
+    bool piped = false;
+};
+
+Failure misused(const ExecWords& words, std::string happened, std::string hint) {
+    return {Exit::Usage, "run a command in '" + words.name + "'", std::move(happened),
+            std::move(hint)};
+}
+
+Outcome<Json> variables(const ExecWords& words, const World& world) {
+    auto out = Json::array();
+    for (const auto& word : words.environment) {
+        const auto known = world.environment.find(word);
+        if (word.find('=', 1) != std::string::npos) {
+            out.push_back(word);
+        } else if (known != world.environment.end()) {
+            out.push_back(word + "=" + known->second);
+        } else {
+            return failed(misused(words, "--env: " + word + " is not set here", word + "=VALUE"));
+        }
+    }
+    return out;
+}
+
+// That of whichever stream is one; -1: none.
+int terminal_here() {
+    for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) {
+        if (::isatty(stream) == 1) return stream;
+    }
+    return -1;
+}
+
+Outcome<Json> body_of(const Context& context, const ExecWords& words) {
+    auto environment = variables(words, context.world);
+    if (!environment) return environment;
+    Json out{{"command", context.tail}};
+    if (!environment->empty()) out["environment"] = std::move(*environment);
+    if (!words.user.empty()) out["user"] = words.user;
+    if (!words.directory.empty()) out["directory"] = words.directory;
+    if (words.input) out["input"] = true;
+    if (!words.terminal) return out;
+    out["terminal"] = true;
+    winsize size{};
+    if (::ioctl(terminal_here(), TIOCGWINSZ, &size) == 0) {
+        out["rows"] = size.ws_row;
+        out["columns"] = size.ws_col;
+    }
+    return out;
+}
+
+Outcome<Exit> run_in_container(Context& context, const ExecWords& words) {
+    if (context.tail.empty()) {
+        return failed(misused(words, "the command is missing",
+                              fmt::format("shoal exec -it {} sh", words.name)));
+    }
+    if (words.terminal && words.input && !context.world.in_is_terminal) {
+        return failed(misused(words, "-t: the standard input here is no terminal",
+                              "-i alone passes it on as it is"));
+    }
+    const auto wanted = fmt::format("run '{}' in '{}'", context.tail.front(), words.name);
+    const auto replica = replica_to_ask(context, words.name, wanted);
+    if (!replica) return failed(replica.error());
+    auto body = body_of(context, words);
+    if (!body) return failed(body.error());
+    if (auto text = check_utf8(*body, wanted); !text) return failed(text.error());
+    // Held before the command can begin: from then on a signal is for it.
+    const HeldSignals signals;
+    const auto line = call_in(context, *replica, wanted, std::move(*body));
+    if (!line) return failed(line.error());
+    const RawTerminal raw{words.terminal && words.input ? STDIN_FILENO : -1};
+    return talk(line->socket, line->first,
+                {.in = words.input ? STDIN_FILENO : -1,
+                 .out = STDOUT_FILENO,
+                 .err = STDERR_FILENO,
+                 .signals = signals.descriptor(),
+                 .terminal = words.terminal ? terminal_here() : -1},
+                context.flags.timeout);
+}
+
+}  // namespace
+
+void add_exec_command(Program& program) {
+    auto words = std::make_shared<ExecWords>();
+    auto command =
+        program.command(program.root(), "exec", "run a command in a container that runs already",
+                        [words](Context& context) {
+                            // `docker compose exec -T` passes its standard input on.
+                            words->input = words->input || words->piped;
+                            return run_in_container(context, *words);
+                        },
+                        {.tail = true, .objects = Objects::Jobs});
+    command.add_option("NAME", words->name, "a job, or one replica: web, web.2, logs@b").required();
+    // Named for the help alone: these words are cut off before (cli/frame/tail.h).
+    command.add_option("CMD", words->command, "the command and its arguments");
+    command.add_flag("-i,--interactive", words->input, "it reads what is typed or piped in here");
+    const auto terminal =
+        command.add_flag("-t,--tty", words->terminal, "it gets a terminal; -it for a shell");
+    command.add_flag("-T,--no-tty,--no-TTY", words->piped, "the same as -i, as in docker compose")
+        .not_with(terminal);
+    command.add_option("-u,--user", words->user, "who runs it (default: as the container)")
+        .type_name("USER[:GROUP]")
+        .one_value();
+    command.add_option("-w,--workdir", words->directory, "where (default: as the container)")
+        .type_name("PATH")
+        .one_value();
+    command
+        .add_option("-e,--env", words->environment,
+                    "a variable; K alone as it is set here; repeatable")
+        .type_name("K=V")
+        .one_value();
+}
+
+}  // namespace shoal::cli

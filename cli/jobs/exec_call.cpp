@@ -1,0 +1,104 @@
+#include "cli/jobs/exec_call.h"
+
+#include "cli/jobs/exec_talk.h"
+#include "cli/jobs/job.h"
+#include "cli/jobs/named_jobs.h"
+#include "cli/jobs/replicas.h"
+#include "cli/jobs/settling.h"
+#include "cli/text/text.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+namespace shoal::cli {
+namespace {
+
+// The best first: what is not well may still be looked at.
+constexpr std::array kRunning{"healthy", "unhealthy", "starting"};
+
+// Says why no node can be asked about this replica.
+Failure without_node(const Json& replica, const std::string& wanted) {
+    const auto job = text_at(replica, "job");
+    const auto name = slot_name(job, replica);
+    const auto node = text_at(replica, "last_node");
+    if (node.empty()) {
+        const auto detail = text_at(replica, "detail");
+        return {Exit::Failed, wanted,
+                name + " runs on no node" + (detail.empty() ? "" : ": " + detail),
+                "shoal ps " + job};
+    }
+    return {Exit::Failed, wanted,
+            fmt::format("{} was last on node {}, whose agent does not answer; the container may "
+                        "still run there",
+                        name, node),
+            fmt::format("start the agent on {0}; shoal node inspect {0}", node)};
+}
+
+Outcome<Json> replica_that_runs(Context& context, const std::string& job,
+                                const std::string& wanted) {
+    const auto answer = ask_of_job(context, job, [&](const std::string& name) {
+        return context.client.call({.wanted = wanted, .path = job_path(name)});
+    });
+    if (!answer) return failed(answer.error());
+    const auto slots = slots_of(answer->body);
+    for (const std::string state : kRunning) {
+        const auto found = std::find_if(slots.begin(), slots.end(), [&](const Json& slot) {
+            return text_at(slot, "state") == state;
+        });
+        if (found == slots.end()) continue;
+        if (slots.size() > 1 && context.talkative()) {
+            context.world.err << printable(fmt::format("{} on {}",
+                                                       slot_name(text_at(*found, "job"), *found),
+                                                       text_at(*found, "node")))
+                              << std::endl;
+        }
+        return *found;
+    }
+    for (const auto& slot : slots) {
+        if (slot.contains("last_node")) return failed(without_node(slot, wanted));
+    }
+    return failed({Exit::Failed, wanted, "no replica of it runs", "shoal ps " + job});
+}
+
+// Nodes answer so for a path they do not know; this one is known since `shoal exec` is.
+bool is_unknown_path(const Failure& failure) {
+    return failure.happened.starts_with("there is nothing at /v1/slots/");
+}
+
+// A relaying node answers so if it passed the request on, and lost the connection to `node` then.
+bool is_broken_relay(const Failure& failure, const std::string& node) {
+    return failure.exit == Exit::Unreachable && failure.happened.starts_with("node " + node + ": ");
+}
+
+}  // namespace
+
+Outcome<Json> replica_to_ask(Context& context, const std::string& name, const std::string& wanted) {
+    const auto word = replica_word(name);
+    if (!word.is_one()) return replica_that_runs(context, word.job, wanted);
+    auto replica = find_replica(context, word, wanted);
+    if (replica && text_at(*replica, "node").empty()) return failed(without_node(*replica, wanted));
+    return replica;
+}
+
+Outcome<ExecLine> call_in(Context& context, const Json& replica, const std::string& wanted,
+                          Json body) {
+    const auto node = text_at(replica, "node");
+    const auto slot = fmt::format("{}.{}", text_at(replica, "job"), count_at(replica, "index"));
+    body["epoch"] = count_at(replica, "epoch");
+    const Request request{.wanted = wanted,
+                          .path = "/v1/slots/" + url_escaped(slot) + "/exec",
+                          .query = {{"node", node}},
+                          .body = std::move(body)};
+    auto line = open_exec_line(context.client.settings(), request);
+    if (!line && is_broken_relay(line.error(), node)) return failed(exec_connection_broke());
+    if (line || !is_unknown_path(line.error())) return line;
+    auto failure = line.error();
+    failure.happened = "node " + node + " runs an older shoal, which has no exec";
+    failure.hint = "update shoal there";
+    return failed(std::move(failure));
+}
+
+}  // namespace shoal::cli

@@ -1,0 +1,14 @@
+// What a replica wrote before it ended: most often the reason, which its exit status alone is not.
+#pragma once
+
+#include "cli/frame/context.h"
+
+#include <string>
+
+namespace shoal::cli {
+
+// "\n  | text" for each line, '!' for those of its standard error; empty if there are none to be
+// had.
+[[nodiscard]] std::string last_words(Context& context, const std::string& job, const Json& slot);
+
+}  // namespace shoal::cli

@@ -1,0 +1,273 @@
+// `shoal logs NAME[.N]...`: what replicas have written, wherever they run or ran, in the order of
+// time. NAME is a job, or a project and all its jobs.
+//
+// Nodes that cannot be asked are named on standard error and do not end it: their lines come when
+// they are back. A job that is no more has logs as long as some node keeps them.
+#include "cli/frame/commands.h"
+#include "cli/jobs/job.h"
+#include "cli/jobs/log_jobs.h"
+#include "cli/jobs/log_line.h"
+#include "cli/jobs/log_nodes.h"
+#include "cli/jobs/log_targets.h"
+#include "cli/text/text.h"
+#include "node/api/quantities.h"
+#include "node/api/values.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <ctime>
+#include <deque>
+#include <list>
+#include <map>
+#include <memory>
+#include <optional>
+#include <utility>
+
+namespace shoal::cli {
+namespace {
+
+using std::chrono::milliseconds;
+
+constexpr milliseconds kLogsPoll{400};  // while several nodes are followed
+// How often to look for nodes that came or went. It is also how long a single node may wait for
+// something new.
+constexpr milliseconds kLookAroundEvery{2'000};
+constexpr std::uint64_t kTailMax = 10'000;
+
+struct Words {
+    std::vector<std::string> names{};
+    std::string project{};
+    std::string tail{};
+    std::string since{};
+    std::string until{};
+    bool follow = false;
+    bool timestamps = false;
+};
+
+Failure usage(const std::string& happened, const std::string& hint) {
+    return {Exit::Usage, "read logs", happened, hint};
+}
+
+// "2026-01-31" and "2026-01-31T10:00:00" are in this machine's time zone, as with Docker.
+std::optional<WallTime> parse_local_time(const std::string& text) {
+    const bool has_clock = text.find('T') != std::string::npos;
+    const auto as_utc = api::parse_time(text + (has_clock ? "Z" : "T00:00:00Z"));
+    if (!as_utc) return std::nullopt;
+    const std::time_t seconds = as_utc->ms / 1000;
+    std::tm fields{};
+    ::gmtime_r(&seconds, &fields);
+    fields.tm_isdst = -1;
+    return WallTime{as_utc->ms + (std::mktime(&fields) - seconds) * 1000};
+}
+
+// Returns milliseconds since 1970 for a duration before now or a time, and nothing for no text.
+Outcome<std::optional<std::int64_t>> moment_of(const std::string& flag, const std::string& text,
+                                               WallTime now) {
+    if (text.empty()) return std::nullopt;
+    if (const auto ago = api::parse_duration(text)) {
+        return std::max<std::int64_t>(0, now.ms - ago->count());
+    }
+    // A smaller number is more likely a duration without its unit than a Unix time.
+    constexpr std::uint32_t kUnixTimeMin = 1'000'000'000;
+    const auto seconds = api::parse_number<std::uint32_t>(text).value_or(0);
+    if (seconds >= kUnixTimeMin) return std::int64_t{seconds} * 1000;
+    auto time = api::parse_time(text);
+    if (!time) time = parse_local_time(text);
+    if (time && time->ms >= 0) return time->ms;
+    return failed(usage(flag + " " + text + ": neither a duration nor a time",
+                        flag + " 1h30m, or " + flag + " 2026-01-31T10:00:00Z"));
+}
+
+Outcome<LogWish> wish_of(const Words& words, const Context& context) {
+    LogWish wish;
+    if (!words.tail.empty() && words.tail != "all") {
+        wish.tail = parse_number(words.tail);
+        if (!wish.tail || *wish.tail > kTailMax) {
+            return failed(usage("--tail " + words.tail + ": not a number of lines",
+                                "--tail 100; at most 10000, or all"));
+        }
+    }
+    const auto since = moment_of("--since", words.since, context.world.wall());
+    if (!since) return failed(since.error());
+    wish.since_ms = *since;
+    return wish;
+}
+
+// A node's last lines may all be after `until_ms`, so then the last ones are picked here alone.
+LogWish asked_of_nodes(LogWish wish, std::optional<std::int64_t> until_ms) {
+    if (until_ms) wish.tail.reset();
+    return wish;
+}
+
+class Logs {
+public:
+    Logs(Context& context, std::vector<LogTarget> targets, const LogWish& wish, const Words& words,
+         std::optional<std::int64_t> until_ms)
+        : context_(context),
+          targets_(std::move(targets)),
+          tail_(wish.tail),
+          until_ms_(until_ms),
+          nodes_(context, wishes_for(targets_, asked_of_nodes(wish, until_ms)),
+                 words.follow ? Until::Stopped : Until::Now),
+          printer_(context, words.timestamps ? LogPrinter::Times::On : LogPrinter::Times::Off) {}
+
+    Outcome<Exit> show() {
+        if (auto found = nodes_.discover(); !found) return failed(found.error());
+        nodes_.ask_all();
+        for (const auto& target : targets_) {
+            const auto has_logs = [&](const auto& job) {
+                return nodes_.anything_of(job, target.slot);
+            };
+            if (std::any_of(target.jobs.begin(), target.jobs.end(), has_logs)) continue;
+            if (auto known = exists(target); !known) return failed(known.error());
+        }
+        print_last();
+        return Exit::Ok;
+    }
+
+    // Until somebody stops it, or the time of --until has passed. Whatever goes away meanwhile may
+    // come back.
+    Exit follow() {
+        auto look_around_at = context_.world.now() + kLookAroundEvery;
+        bool quiet = false;
+        while (context_.world.pause(nodes_.has_waited() ? milliseconds{0} : kLogsPoll)) {
+            const auto now = context_.world.now();
+            // Waiting in vain at one node is as good as time that has passed.
+            if (now >= look_around_at || (quiet && nodes_.has_waited())) {
+                look_around();
+                look_around_at = now + kLookAroundEvery;
+            }
+            if (!reachable_) continue;
+            const bool is_last = until_ms_ && context_.world.wall().ms >= *until_ms_;
+            nodes_.ask_all(is_last ? milliseconds{0} : kLookAroundEvery);
+            quiet = !print_all();
+            if (is_last || !context_.world.out) break;
+        }
+        return Exit::Ok;
+    }
+
+private:
+    // Called if no node has logs: fails if that is because there is no such job.
+    Outcome<void> exists(const LogTarget& target) {
+        const auto job = context_.client.call({.wanted = "read the logs of '" + target.name + "'",
+                                               .path = job_path(target.jobs.front())});
+        if (job) {
+            if (target.slot) {
+                const auto replica =
+                    find_replica(context_, {target.jobs.front(), target.slot, {}}, "read logs");
+                if (!replica) return failed(replica.error());
+            }
+            if (context_.talkative()) {
+                context_.world.err
+                    << printable(target.name)
+                    << (nodes_.misses_a_node() ? " has no output on the nodes that answer\n"
+                                               : " has not written anything yet\n");
+            }
+            return {};
+        }
+        auto failure = job.error();
+        if (failure.exit == Exit::Failed) {
+            failure.hint = "shoal ls lists the jobs; of one that was removed, logs stay 7 days";
+            if (target.name.find('/') == std::string::npos) {
+                failure.hint += ": of a project's, shoal logs " + target.name + "/SERVICE";
+            }
+        }
+        return failed(std::move(failure));
+    }
+
+    void look_around() {
+        const auto found = nodes_.discover();
+        if (!found && reachable_) cli::print(found.error(), context_.world.err);
+        reachable_ = found.has_value();
+    }
+
+    // Lines come in the order of time, so none follows one that is too late.
+    std::optional<LogLine> take() {
+        auto line = nodes_.take();
+        if (!line || !until_ms_) return line;
+        const auto at = api::parse_time(line->at);
+        if (at && at->ms > *until_ms_) return std::nullopt;
+        return line;
+    }
+
+    // False: there was nothing.
+    bool print_all() {
+        bool any = false;
+        while (const auto line = take()) {
+            printer_.print(*line);
+            any = true;
+        }
+        context_.world.out.flush();
+        return any;
+    }
+
+    // Prints the last lines of each replica, which may have run on several nodes.
+    void print_last() {
+        if (!tail_) {
+            print_all();
+            return;
+        }
+        std::list<LogLine> last;
+        std::map<std::pair<std::string, std::uint64_t>, std::deque<std::list<LogLine>::iterator>>
+            by_replica;
+        while (auto line = take()) {
+            auto& own = by_replica[{line->job, line->slot}];
+            own.push_back(last.insert(last.end(), std::move(*line)));
+            if (own.size() <= *tail_) continue;
+            last.erase(own.front());
+            own.pop_front();
+        }
+        for (const auto& line : last) {
+            printer_.print(line);
+        }
+        context_.world.out.flush();
+    }
+
+    Context& context_;
+    std::vector<LogTarget> targets_;
+    std::optional<std::uint64_t> tail_;
+    std::optional<std::int64_t> until_ms_;
+    LogJobs nodes_;
+    LogPrinter printer_;
+    bool reachable_ = true;  // somebody answers at all
+};
+
+Outcome<Exit> show_logs(Context& context, const Words& words) {
+    const auto wish = wish_of(words, context);
+    if (!wish) return failed(wish.error());
+    const auto until = moment_of("--until", words.until, context.world.wall());
+    if (!until) return failed(until.error());
+    auto targets = log_targets(context, words.names, words.project);
+    if (!targets) return failed(targets.error());
+    Logs logs{context, std::move(*targets), *wish, words, *until};
+    auto shown = logs.show();
+    if (!shown || !words.follow) return shown;
+    return logs.follow();
+}
+
+}  // namespace
+
+void add_logs_command(Program& program) {
+    auto words = std::make_shared<Words>();
+    auto command =
+        program.command(program.root(), "logs",
+                        "what replicas have written, on all nodes, also those that are gone",
+                        [words](Context& context) { return show_logs(context, *words); },
+                        {.objects = Objects::Jobs});
+    command.add_option("NAME[.N]", words->names,
+                       "jobs, single replicas or projects (default: the project of this folder)");
+    command.add_option("-p,--project-name", words->project, "the project whose services are meant")
+        .type_name("NAME");
+    command.add_flag("-f,--follow", words->follow, "go on with what is written next");
+    command.add_option("-n,--tail", words->tail, "the last lines of each replica (default: all)")
+        .type_name("N");
+    command.add_option("--since", words->since, "only what is newer: 1h30m, 2026-01-31T10:00:00Z")
+        .type_name("TIME");
+    command.add_option("--until", words->until, "only what is older; it ends --follow")
+        .type_name("TIME");
+    command.add_flag("-t,--timestamps", words->timestamps, "say when, right to about a second");
+}
+
+}  // namespace shoal::cli

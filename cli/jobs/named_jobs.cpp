@@ -1,0 +1,83 @@
+#include "cli/jobs/named_jobs.h"
+
+#include "cli/jobs/folder_project.h"
+#include "cli/jobs/job.h"
+#include "cli/text/text.h"
+#include "node/api/nearest.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace shoal::cli {
+
+std::vector<std::string> jobs_in_project(const std::vector<std::string>& jobs,
+                                         const std::string& project) {
+    auto out = jobs;
+    const auto prefix = project + "/";
+    std::erase_if(out, [&](const std::string& job) { return !job.starts_with(prefix); });
+    return out;
+}
+
+std::string ambiguity_of(const std::vector<std::string>& meant) {
+    if (meant.size() < 2) return {};
+    const auto project = meant.front().substr(0, meant.front().find('/'));
+    if (jobs_in_project(meant, project).size() == meant.size()) return {};
+    return "several are called so: " + join(meant, ", ");
+}
+
+std::vector<std::string> jobs_meant(Context& context, const std::vector<std::string>& jobs,
+                                    const std::string& name) {
+    if (std::find(jobs.begin(), jobs.end(), name) != jobs.end()) return {name};
+    if (name.find('/') != std::string::npos) return {};
+    if (auto own = jobs_in_folder_project(context, jobs, name); !own.empty()) return own;
+    if (auto all = jobs_in_project(jobs, name); !all.empty()) return all;
+    auto out = jobs;
+    const auto suffix = "/" + name;
+    std::erase_if(out, [&](const std::string& job) { return !job.ends_with(suffix); });
+    return out;
+}
+
+Outcome<std::vector<std::string>> jobs_to_change(Context& context,
+                                                 const std::vector<std::string>& words,
+                                                 const std::string& verb) {
+    const auto answer = context.client.call({.wanted = verb + " jobs", .path = "/v1/jobs"});
+    if (!answer) return failed(answer.error());
+    const auto jobs = texts_of(answer->body, "name");
+    std::vector<std::string> out;
+    for (const auto& word : words) {
+        const auto wanted = verb + " '" + word + "'";
+        const auto meant = jobs_meant(context, jobs, job_word(word));
+        if (meant.empty()) {
+            const auto near = api::nearest(word, {jobs.begin(), jobs.end()});
+            return failed({Exit::Failed, wanted,
+                           "there is no such job" +
+                               (near ? "; did you mean '" + std::string{*near} + "'?" : ""),
+                           "shoal ls"});
+        }
+        if (auto several = ambiguity_of(meant); !several.empty()) {
+            return failed({Exit::Usage, wanted, std::move(several), "the whole name of one"});
+        }
+        if (std::find(jobs.begin(), jobs.end(), meant.front()) == jobs.end()) {
+            return failed(
+                {Exit::Failed, wanted, "there is no job '" + meant.front() + "'", "shoal ls"});
+        }
+        for (const auto& job : meant) {
+            if (std::find(out.begin(), out.end(), job) == out.end()) out.push_back(job);
+        }
+    }
+    return out;
+}
+
+Outcome<std::string> whole_name(Context& context, const std::string& name, const Failure& why) {
+    if (!why.happened.starts_with("there is no job '")) return failed(why);
+    const auto answer = context.client.call({.wanted = why.wanted, .path = "/v1/jobs"});
+    if (!answer) return failed(why);
+    auto meant = jobs_meant(context, texts_of(answer->body, "name"), name);
+    if (auto several = ambiguity_of(meant); !several.empty()) {
+        return failed({Exit::Failed, why.wanted, std::move(several), "the whole name of one"});
+    }
+    if (meant.size() != 1 || meant.front() == name) return failed(why);
+    return std::move(meant.front());
+}
+
+}  // namespace shoal::cli

@@ -1,0 +1,44 @@
+// Which jobs a person means by a name.
+#pragma once
+
+#include "cli/frame/context.h"
+
+#include <string>
+#include <vector>
+
+namespace shoal::cli {
+
+// The job of that name; else that service of this folder's project, even if it has no job; else all
+// of the project of that name; else the services that projects call so: "front" is "app/front".
+// None: nobody has such a name.
+[[nodiscard]] std::vector<std::string> jobs_meant(Context& context,
+                                                  const std::vector<std::string>& jobs,
+                                                  const std::string& name);
+
+[[nodiscard]] std::vector<std::string> jobs_in_project(const std::vector<std::string>& jobs,
+                                                       const std::string& project);
+
+// Says that a name fits the services of several projects, and lists them. Empty if it does not.
+[[nodiscard]] std::string ambiguity_of(const std::vector<std::string>& meant);
+
+// The jobs that a command is to change, each once. Fails for a name that nobody has, and for one
+// that services of several projects have.
+Outcome<std::vector<std::string>> jobs_to_change(Context& context,
+                                                 const std::vector<std::string>& words,
+                                                 const std::string& verb);
+
+// The whole name of the one service that a name means: "app/front" for "front". Fails with `why` a
+// request failed if that is another reason or there is no such service, and with a list if there
+// are several.
+Outcome<std::string> whole_name(Context& context, const std::string& name, const Failure& why);
+
+// Asks with a job's name as it was typed, and if no job has it, with its whole name.
+template <class Ask>
+auto ask_of_job(Context& context, const std::string& name, const Ask& ask) {
+    auto out = ask(name);
+    if (out) return out;
+    const auto whole = whole_name(context, name, out.error());
+    return whole ? ask(*whole) : decltype(out){failed(whole.error())};
+}
+
+}  // namespace shoal::cli

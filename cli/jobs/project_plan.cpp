@@ -1,0 +1,239 @@
+#include "cli/jobs/project_plan.h"
+
+#include "cli/jobs/job.h"
+#include "cli/jobs/settling.h"
+#include "cli/text/port_text.h"
+#include "cli/text/text.h"
+#include "node/api/content.h"
+#include "node/api/stopped.h"
+#include "node/compose/render.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+namespace shoal::cli {
+namespace {
+
+std::string label_of(const Json& job, const char* label) {
+    return text_at(member(job, "labels"), label);
+}
+
+const Json* find_job(const std::vector<Json>& jobs, const std::string& name) {
+    const auto found = std::find_if(jobs.begin(), jobs.end(),
+                                    [&](const Json& job) { return text_at(job, "name") == name; });
+    return found == jobs.end() ? nullptr : &*found;
+}
+
+// "web" as it was written and "web:latest@sha256:..." as a node answers, while web is still that.
+// Taken for another where in doubt: writing the same again changes nothing.
+bool is_same_image(const std::string& wanted, const std::string& existing, const Digests& digests) {
+    if (wanted == existing) return true;
+    const auto at = existing.find('@');
+    if (at == std::string::npos || wanted.find('@') != std::string::npos) return false;
+    const auto name = existing.substr(0, at);
+    if (name != wanted && name != wanted + ":latest") return false;
+    const auto now = digests.find(name);
+    return now == digests.end() || now->second == existing.substr(at + 1);
+}
+
+// No node tells what is in a file, only a digest, and of a secret each node another one.
+Json as_told(Json files, const Json& there) {
+    for (std::size_t i = 0; i < files.size(); ++i) {
+        const auto content = api::from_base64(text_at(files[i], "content_base64"));
+        files[i].erase("content_base64");
+        if (!there.is_array() || i >= there.size()) continue;
+        const auto told = text_at(there[i], "digest");
+        if (content && api::is_digest_of(told, *content)) files[i]["digest"] = told;
+    }
+    return files;
+}
+
+// Members in whatever order.
+bool is_same(const Json& a, const Json& b) {
+    return nlohmann::json(a) == nlohmann::json(b);
+}
+
+// The entries of a member by name, where it has names: variables, labels, files by their targets.
+nlohmann::json entries_by_name(const std::string& key, const Json& value) {
+    if (key != "files") return value.is_object() ? nlohmann::json(value) : nlohmann::json::object();
+    auto out = nlohmann::json::object();
+    for (const auto& file : value) {
+        out[text_at(file, "target")] = nlohmann::json(file);
+    }
+    return out;
+}
+
+// Names what differs in a member. Values are never shown, since they may be passwords.
+void add_differences(const std::string& key, const Json& wanted, const Json& there,
+                     std::vector<std::string>& out) {
+    const auto a = entries_by_name(key, wanted);
+    const auto b = entries_by_name(key, there);
+    auto all = a;
+    all.update(b);
+    const auto before = out.size();
+    for (const auto& entry : all.items()) {
+        const auto& name = entry.key();
+        if (a.contains(name) && b.contains(name) && a[name] == b[name]) continue;
+        out.push_back(key);
+        out.back() += "." + name;
+    }
+    if (out.size() == before) out.push_back(key);
+}
+
+// Only the members we say are compared; what else a node knows of the job is its own.
+std::vector<std::string> differences_of(const Json& wanted, const Json& existing,
+                                        const Digests& digests) {
+    std::vector<std::string> out;
+    if (!is_same_image(text_at(wanted, "image"), text_at(existing, "image"), digests)) {
+        out.emplace_back("image");
+    }
+    for (const auto& item : wanted.items()) {
+        if (item.key() == "image") continue;
+        const auto& told = member(existing, item.key().c_str());
+        // An older node does not tell what it does not know.
+        const auto& there = told.is_null() ? usual(item.key().c_str()) : told;
+        const bool lists_ports = item.key() == "ports" || item.key() == "expose";
+        if (lists_ports && name_same_ports(item.value(), there)) continue;
+        const auto said = item.key() == "files" ? as_told(item.value(), there) : item.value();
+        if (!is_same(said, there)) add_differences(item.key(), said, there, out);
+    }
+    return out;
+}
+
+// Keeps the folder that a project was first brought up from. Another folder in its label would be
+// another template, and replace all that runs for nothing.
+Json with_folder_of(Json wanted, const Json& existing) {
+    const auto folder = label_of(existing, compose::kFolderLabel);
+    auto& labels = wanted["labels"];
+    labels.erase(compose::kFolderLabel);
+    if (!folder.empty()) labels[compose::kFolderLabel] = folder;
+    return wanted;
+}
+
+}  // namespace
+
+std::string_view to_string(Step::Kind kind) {
+    switch (kind) {
+        case Step::Kind::Create:
+            return "create";
+        case Step::Kind::Change:
+            return "change";
+        case Step::Kind::Keep:
+            return "keep";
+        case Step::Kind::Remove:
+            return "remove";
+    }
+    return "keep";
+}
+
+bool belongs_to(const Json& job, const std::string& project) {
+    return label_of(job, compose::kProjectLabel) == project;
+}
+
+Outcome<std::vector<Json>> jobs_of_project(Context& context, const std::string& project) {
+    const auto wanted = "look at project '" + project + "'";
+    const auto all = context.client.call({.wanted = wanted, .path = "/v1/jobs"});
+    if (!all) return failed(all.error());
+    std::vector<Json> out;
+    for (const auto& name : texts_of(all->body, "name")) {
+        if (!name.starts_with(project + "/")) continue;
+        auto job = context.client.call({.wanted = wanted, .path = job_path(name)});
+        if (!job) return failed(job.error());
+        out.push_back(std::move(job->body));
+    }
+    return out;
+}
+
+Outcome<Digests> digests_for(Context& context, const std::vector<Json>& jobs) {
+    Digests out;
+    const bool pinned = std::any_of(jobs.begin(), jobs.end(), [](const Json& job) {
+        return text_at(job, "image").find('@') != std::string::npos;
+    });
+    if (!pinned) return out;
+    const auto images = context.client.call({.wanted = "list the images", .path = "/v1/images"});
+    if (!images) return failed(images.error());
+    for (const auto& image : images->body) {
+        out[text_at(image, "name")] = text_at(image, "digest");
+    }
+    return out;
+}
+
+Outcome<void> check_folder(const std::vector<Json>& existing, const std::string& project,
+                           const std::string& folder) {
+    for (const auto& job : existing) {
+        const auto other = label_of(job, compose::kFolderLabel);
+        if (!belongs_to(job, project) || other.empty() || other == folder) continue;
+        return failed(
+            {Exit::Conflict, "touch project '" + project + "'",
+             "it was brought up from another folder of that name, " + other,
+             "-p NAME for a project of its own; -p " + project + " if they are the same"});
+    }
+    return {};
+}
+
+Json as_scaled(Json wanted, const std::vector<Json>& existing, const std::string& project) {
+    const auto* there = find_job(existing, text_at(wanted, "name"));
+    if (there == nullptr || !belongs_to(*there, project) || is_global(*there)) return wanted;
+    const auto stopped = parse_number(label_of(*there, api::kStoppedLabel));
+    const auto replicas = stopped.value_or(count_at(*there, "replicas"));
+    if (replicas > 0 && wanted.contains("replicas")) wanted["replicas"] = replicas;
+    return wanted;
+}
+
+Outcome<std::vector<Step>> plan_project(const std::vector<Json>& wanted,
+                                        const std::vector<Json>& existing, const Digests& digests,
+                                        const std::string& project) {
+    std::vector<Step> out;
+    for (const auto& job : wanted) {
+        const auto name = text_at(job, "name");
+        const auto* there = find_job(existing, name);
+        if (there == nullptr) {
+            out.push_back({.kind = Step::Kind::Create, .name = name, .job = job});
+            continue;
+        }
+        if (!belongs_to(*there, project)) {
+            return failed(
+                {Exit::Conflict, "bring up project '" + project + "'",
+                 "job '" + name + "' exists and is not of this project",
+                 "shoal inspect " + name + "; shoal rm " + name + ", or another -p NAME"});
+        }
+        auto next = with_folder_of(job, *there);
+        auto differences = differences_of(next, *there, digests);
+        const bool same = differences.empty() && !is_set(*there, "conflict");
+        out.push_back({same ? Step::Kind::Keep : Step::Kind::Change, name, std::move(next),
+                       count_at(*there, "generation"), *there, std::move(differences)});
+    }
+    for (const auto& job : existing) {
+        const auto name = text_at(job, "name");
+        if (find_job(wanted, name) != nullptr || !belongs_to(job, project)) continue;
+        out.push_back({Step::Kind::Remove, name, job, count_at(job, "generation"), job});
+    }
+    return out;
+}
+
+bool replaces_containers(const Step& step) {
+    // The members of job::Template, as the API calls them.
+    constexpr auto kOfContainer = std::to_array<std::string_view>(
+        {"image", "entrypoint", "command", "environment", "labels", "cpus", "memory", "ports",
+         "expose", "stop_grace_ms", "init", "process", "mounts", "files", "health", "templates",
+         "cpu_reservation", "memory_reservation", "publish"});
+    return std::any_of(step.differences.begin(), step.differences.end(), [&](const auto& name) {
+        const auto key = name.substr(0, name.find('.'));
+        if (key == "mode") return true;  // The slots get other numbers.
+        return std::find(kOfContainer.begin(), kOfContainer.end(), key) != kOfContainer.end();
+    });
+}
+
+std::size_t count_kept(const std::vector<Step>& steps) {
+    return static_cast<std::size_t>(std::count_if(steps.begin(), steps.end(), [](const Step& step) {
+        return step.kind == Step::Kind::Keep;
+    }));
+}
+
+bool changes_anything(const std::vector<Step>& steps) {
+    return std::any_of(steps.begin(), steps.end(),
+                       [](const Step& step) { return step.kind != Step::Kind::Keep; });
+}
+
+}  // namespace shoal::cli

@@ -1,0 +1,145 @@
+#include "cli/jobs/refused_keys.h"
+
+#include "cli/deploy/build_tool.h"
+#include "cli/text/text.h"
+#include "node/compose/first_release.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <map>
+#include <utility>
+#include <vector>
+
+namespace shoal::cli {
+namespace {
+
+std::string line_of(const ComposeFile& file, const compose::Finding& finding,
+                    const std::string& verdict) {
+    return fmt::format(
+        "{}: {}: {}: {}",
+        compose::place(finding.file.empty() ? file.file : finding.file, finding.mark), verdict,
+        compose::to_string(finding.path), finding.why);
+}
+
+// A key of several services is "services.*.KEY".
+compose::Path for_all_services(compose::Path path) {
+    if (path.size() > 2 && path.front() == "services") path[1] = "*";
+    return path;
+}
+
+// Keys that an earlier release refused or ignored: scripts still name them.
+bool was_once_needed(const compose::Path& area) {
+    return compose::lies_within(area, {"services", "*", "networks"}) ||
+           compose::lies_within(area, {"services", "*", "ports", "*", "mode"}) ||
+           compose::lies_within(area, {"networks"});
+}
+
+// Who names these keys goes without them, as under 0.1.0. Beside a node of that release, nothing
+// else would be taken.
+void ignore_networks(const compose::Path& area, compose::Project& project) {
+    if (area.size() != 3) return;
+    const bool as_one = compose::lies_within(area, {"services", "*", "networks"});
+    for (auto& service : project.services) {
+        auto& naming = service.job.naming;
+        if (compose::lies_within(area, {"networks", "*", "internal"})) naming.internal = false;
+        if (!as_one) continue;
+        naming.isolated = false;
+        for (const auto& own : compose::at(project.root, "networks").members) {
+            if (own.value.find("name") == nullptr)
+                std::erase(naming.networks, project.name + "_" + own.key);
+        }
+    }
+}
+
+}  // namespace
+
+Outcome<void> judge_keys(ComposeFile& file, const ComposeWords& words) {
+    std::vector<std::pair<compose::Path, bool>> allowed;  // and whether it was of any use
+    for (const auto& text : words.allowed) {
+        auto path = compose::parse_path(text);
+        if (!path) {
+            return failed({Exit::Usage,
+                           {},
+                           "--allow-ignored '" + text + "': no path of a key",
+                           "--allow-ignored services.web.volumes"});
+        }
+        allowed.emplace_back(*path, was_once_needed(*path));
+        ignore_networks(*path, file.project);
+    }
+    for (auto& finding : file.project.findings) {
+        if (finding.why == compose::kLeftOutAsBefore) ignore_networks(finding.path, file.project);
+        bool is_allowed = false;
+        for (auto& [area, used] : allowed) {
+            if (compose::lies_within(finding.path, area)) is_allowed = used = true;
+        }
+        const bool refused = (is_refused(finding) || words.strict) && !is_allowed;
+        (refused ? file.refused : file.ignored).push_back(finding);
+    }
+    // An image may also be there already.
+    for (auto& service : file.project.services) {
+        for (auto& [area, used] : allowed) {
+            if (!service.build || area.size() != 3) continue;
+            if (!compose::lies_within({"services", service.name, "build"}, area)) continue;
+            service.build.reset();
+            used = true;
+        }
+    }
+    for (std::size_t i = 0; i < allowed.size(); ++i) {
+        if (allowed[i].second) continue;
+        return failed(
+            {Exit::Usage,
+             {},
+             "--allow-ignored " + words.allowed[i] + ": nothing there is refused or ignored",
+             "shoal config " + typed_again(words) + " shows what is"});
+    }
+    return {};
+}
+
+void tell_what_is_ignored(Context& context, const ComposeFile& file) {
+    std::vector<std::string> lines;
+    for (const auto& remark : file.project.remarks) {
+        lines.push_back(compose::to_string(file.file, remark));
+    }
+    for (const auto& finding : file.ignored) {
+        if (finding.treatment == compose::Treatment::Warned) continue;
+        lines.push_back(line_of(file, finding, "ignored"));
+    }
+    for (const auto& line : lines) {
+        context.world.err << printable(line) << '\n';
+    }
+}
+
+void warn_of_ignored_keys(Context& context, const ComposeFile& file) {
+    for (const auto& finding : file.ignored) {
+        if (finding.treatment != compose::Treatment::Warned) continue;
+        warn(context, line_of(file, finding, "ignored"));
+    }
+}
+
+std::string lines_of_refused(const ComposeFile& file) {
+    std::vector<std::string> lines;
+    for (const auto& finding : file.refused) {
+        const bool later = finding.treatment == compose::Treatment::NotYet;
+        lines.push_back(line_of(file, finding, later ? "refused: not yet" : "refused"));
+    }
+    return join(lines, "\n");
+}
+
+std::string flags_without_refused(const ComposeFile& file) {
+    std::map<compose::Path, std::size_t> having;
+    for (const auto& finding : file.refused) {
+        ++having[for_all_services(finding.path)];
+    }
+    std::vector<std::string> words;
+    for (const auto& finding : file.refused) {
+        const auto common = for_all_services(finding.path);
+        const auto path = compose::to_string(having[common] > 1 ? common : finding.path);
+        if (std::find(words.begin(), words.end(), path) != words.end()) continue;
+        words.insert(words.end(), {"--allow-ignored", path});
+    }
+    return shell_line(words);
+}
+
+}  // namespace shoal::cli

@@ -1,0 +1,184 @@
+// `shoal scale NAME=N...`, `stop`, `start`, `restart` and `rm NAME...`: how much of jobs runs, for
+// several at once, and waiting.
+#include "cli/frame/commands.h"
+#include "cli/frame/write.h"
+#include "cli/jobs/ending.h"
+#include "cli/jobs/job.h"
+#include "cli/jobs/named_jobs.h"
+#include "cli/jobs/wait.h"
+#include "cli/text/human.h"
+#include "cli/text/text.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <functional>
+#include <iterator>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace shoal::cli {
+namespace {
+
+struct ScaleArguments {
+    std::vector<std::string> words{};
+    bool detach = false;
+    bool force = false;
+};
+
+// Several writes, one after another. One that fails does not keep the others from being tried: each
+// is a wish of its own.
+struct Written {
+    std::vector<Json> answers{};
+    std::vector<std::string> names{};
+    std::string text{};
+    std::optional<Failure> failure{};  // the first; later ones are on standard error already
+};
+
+// `request`: of a job by its name. `what` became of it: "stopped".
+void write_one(Context& context, const std::string& word, const std::string& what,
+               const std::function<Request(const std::string&)>& request, Written& out) {
+    std::string name;
+    auto answer = ask_of_job(context, word, [&](const std::string& job) {
+        name = job;
+        return send(context, request(job));
+    });
+    if (answer) {
+        out.text += fmt::format("job '{}' {}: {}\n", printable(name), what, written(*answer));
+        out.names.push_back(name);
+        out.answers.push_back(std::move(*answer));
+    } else if (out.failure) {
+        print(answer.error(), context.world.err);
+    } else {
+        out.failure = answer.error();
+    }
+}
+
+Outcome<Exit> answered(Context& context, const Written& done) {
+    print(View{Json(done.answers), done.names, done.text, {}}, context.flags.shape,
+          context.world.out);
+    if (done.failure) return failed(*done.failure);
+    return Exit::Ok;
+}
+
+// Until all that was written runs as it is wanted.
+Outcome<Exit> await_written(Context& context, const Written& done, bool detach) {
+    warn_of(context, done.answers);
+    if (detach || done.failure) return answered(context, done);
+    if (context.talkative()) context.world.err << done.text << std::flush;
+    std::vector<Awaited> awaited;
+    for (std::size_t i = 0; i < done.names.size(); ++i) {
+        awaited.push_back({done.names[i], count_at(done.answers[i], "generation")});
+    }
+    return wait_until_settled(context, awaited, Ending::List);
+}
+
+Outcome<Exit> scale(Context& context, const ScaleArguments& arguments) {
+    auto texts = arguments.words;
+    // "web 3" says it as well.
+    if (texts.size() == 2 && texts[0].find('=') == std::string::npos && parse_number(texts[1])) {
+        texts = {texts[0] + "=" + texts[1]};
+    }
+    std::vector<ScaleWord> words;
+    for (const auto& text : texts) {
+        auto word = parse_scale(text);
+        if (!word) return failed(word.error());
+        words.push_back(std::move(*word));
+    }
+    Written done;
+    for (const auto& word : words) {
+        write_one(
+            context, word.name, fmt::format("scaled to {}", word.replicas),
+            [&](const std::string& job) {
+                return scale_request({job, word.replicas});
+            },
+            done);
+    }
+    return await_written(context, done, arguments.detach);
+}
+
+struct Verb {
+    const char* word;
+    const char* done;
+    const char* help;
+};
+
+constexpr Verb kStop{"stop", "stopped",
+                     "end all replicas of jobs, which stay; start brings them back"};
+constexpr Verb kStart{"start", "started", "bring back the replicas of jobs that were stopped"};
+constexpr Verb kRestart{"restart", "begins anew",
+                        "replace the replicas of jobs, one after another"};
+
+// `stop`, `start` and `restart`.
+Outcome<Exit> turn(Context& context, const Verb& verb, const ScaleArguments& arguments) {
+    const auto jobs = jobs_to_change(context, arguments.words, verb.word);
+    if (!jobs) return failed(jobs.error());
+    Written done;
+    for (const auto& job : *jobs) {
+        const auto request = [&](const std::string& name) {
+            return Request{.wanted = fmt::format("{} job '{}'", verb.word, name),
+                           .method = "POST",
+                           .path = job_path(name) + "/" + verb.word,
+                           .body = Json::object()};
+        };
+        write_one(context, job, verb.done, request, done);
+    }
+    if (&verb != &kStop) return await_written(context, done, arguments.detach);
+    warn_of(context, done.answers);
+    auto told = answered(context, done);
+    if (arguments.detach || !told) return told;
+    context.world.out.flush();
+    return wait_until_stopped(context, join(done.names, ", "), [&](const std::string& job) {
+        return std::find(done.names.begin(), done.names.end(), job) != done.names.end();
+    });
+}
+
+Outcome<Exit> remove_job(Context& context, const ScaleArguments& arguments) {
+    std::vector<std::string> names;
+    std::transform(arguments.words.begin(), arguments.words.end(), std::back_inserter(names),
+                   job_word);
+    const auto wanted =
+        (names.size() == 1 ? "delete job '" : "delete the jobs '") + join(names, "', '") + "'";
+    context.flags.yes = context.flags.yes || arguments.force;
+    const auto sure = confirm(context, wanted, "all their replicas stop");
+    if (!sure) return failed(sure.error());
+    Written done;
+    for (const auto& name : names) {
+        write_one(context, name, "deleted", removal_request, done);
+    }
+    warn_of(context, done.answers);
+    return answered(context, done);
+}
+
+}  // namespace
+
+void add_scale_commands(Program& program) {
+    auto arguments = std::make_shared<ScaleArguments>();
+    auto scaling = program.command(
+        program.root(), "scale", "change how many replicas jobs have, and wait for them",
+        [arguments](Context& context) { return scale(context, *arguments); },
+        {.acks = true, .objects = Objects::Jobs});
+    scaling.add_option("NAME=N", arguments->words, "a job, and how many replicas it shall have")
+        .required();
+    scaling.add_flag("-d,--detach", arguments->detach, "do not wait");
+
+    for (const auto* verb : {&kStop, &kStart, &kRestart}) {
+        auto turning = program.command(
+            program.root(), verb->word, verb->help,
+            [arguments, verb](Context& context) { return turn(context, *verb, *arguments); },
+            {.acks = true, .objects = Objects::Jobs});
+        turning.add_option("NAME", arguments->words, "a job, or a project").required();
+        turning.add_flag("-d,--detach", arguments->detach, "do not wait");
+    }
+
+    auto removal =
+        program.command(program.root(), "rm", "delete jobs and stop their replicas",
+                        [arguments](Context& context) { return remove_job(context, *arguments); },
+                        {.acks = true, .objects = Objects::Jobs});
+    removal.add_option("NAME", arguments->words, "a job").required();
+    removal.add_flag("-f,--force", arguments->force, "do not ask, as -y");
+}
+
+}  // namespace shoal::cli

@@ -1,0 +1,146 @@
+// `shoal events [-f]`: what happened lately, as the answering node saw it.
+#include "cli/frame/commands.h"
+#include "cli/text/text.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <deque>
+#include <memory>
+
+namespace shoal::cli {
+namespace {
+
+using std::chrono::milliseconds;
+
+// Long enough to be quiet, short enough that a dead connection is noticed.
+constexpr milliseconds kEventsWait{20'000};
+constexpr milliseconds kGrace{10'000};
+constexpr milliseconds kRetryEvery{2'000};
+constexpr std::size_t kEventsRemembered = 3'000;  // An agent keeps 1000.
+
+Outcome<Answer> ask(Context& context, std::uint64_t since, bool wait) {
+    Request request{.wanted = "read the events", .path = "/v1/events"};
+    request.query.emplace_back("since", std::to_string(since));
+    if (wait) {
+        request.query.emplace_back("wait_ms", std::to_string(kEventsWait.count()));
+        request.timeout = kEventsWait + kGrace;
+    }
+    return context.client.call(request);
+}
+
+// One event as one line, so that followers can be read line by line in every format.
+void print_line(Context& context, const Json& event) {
+    auto& out = context.world.out;
+    switch (context.flags.shape.format) {
+        case Format::JsonText:
+            out << dump(event) << '\n';
+            return;
+        case Format::YamlText:
+            out << "---\n" << to_yaml(event) << '\n';
+            return;
+        case Format::Names:
+            out << printable(text_at(event, "subject")) << '\n';
+            return;
+        case Format::Columns:
+        case Format::WideColumns:
+            out << fmt::format("{}  {:<7} {}\n", printable(text_at(event, "at")),
+                               printable(text_at(event, "kind")),
+                               printable(text_at(event, "text")));
+            return;
+    }
+}
+
+Outcome<View> events_view(Context& context) {
+    auto answer = ask(context, 0, false);
+    if (!answer) return failed(answer.error());
+    const auto& events = items_at(answer->body, "events");
+    Table table{{"AT", "KIND", "SUBJECT", "WHAT"}};
+    table.wrap_last_column(context.width());
+    for (const auto& event : events) {
+        table.row({{text_at(event, "at")},
+                   {text_at(event, "kind")},
+                   {text_at(event, "subject")},
+                   {text_at(event, "text")}});
+    }
+    return View{answer->body, texts_of(events, "subject"), context.printed(table), {}};
+}
+
+// Each agent numbers its own events, from 1 after each start, and any request may be answered by
+// another agent than the one before. So a number is trusted only while it names the same event.
+class EventFollower {
+public:
+    explicit EventFollower(Context& context) : context_(context) {}
+
+    Outcome<Exit> run() {
+        if (auto first = show_new(); !first) return failed(first.error());
+        // The node does the waiting; the pause is only a chance to stop.
+        for (bool lost = false; context_.world.pause(lost ? kRetryEvery : milliseconds{0});) {
+            const auto done = lost ? show_new() : wait_and_show();
+            lost = !done;
+            if (done) continue;
+            if (done.error().exit == Exit::Failed) return failed(done.error());
+            print(done.error(), context_.world.err);
+        }
+        return Exit::Ok;
+    }
+
+private:
+    Outcome<void> wait_and_show() {
+        const auto news = ask(context_, count_at(last_, "sequence"), true);
+        if (!news) return failed(news.error());
+        return show_new();
+    }
+
+    Outcome<void> show_new() {
+        const auto sequence = count_at(last_, "sequence");
+        auto answer = ask(context_, sequence == 0 ? 0 : sequence - 1, false);
+        if (answer && sequence > 0 && !begins_with_last(answer->body)) {
+            if (sequence > 1) answer = ask(context_, 0, false);
+            if (answer) {
+                warn(context_,
+                     "events may be missing: another node answers, the agent has "
+                     "restarted, or it has dropped events before they were read");
+                last_ = {};
+            }
+        }
+        if (!answer) return failed(answer.error());
+        for (const auto& event : items_at(answer->body, "events")) {
+            last_ = event;
+            if (std::find(shown_.begin(), shown_.end(), event) != shown_.end()) continue;
+            print_line(context_, event);
+            shown_.push_back(event);
+            if (shown_.size() > kEventsRemembered) shown_.pop_front();
+        }
+        context_.world.out.flush();
+        return {};
+    }
+
+    [[nodiscard]] bool begins_with_last(const Json& answer) const {
+        const auto& events = items_at(answer, "events");
+        return !events.empty() && events.front() == last_;
+    }
+
+    Context& context_;
+    Json last_{};
+    std::deque<Json> shown_{};  // so that a return to an earlier node repeats nothing
+};
+
+}  // namespace
+
+void add_events_command(Program& program) {
+    auto following = std::make_shared<bool>(false);
+    auto command =
+        program.command(program.root(), "events", "what happened lately on this node",
+                        [following](Context& context) {
+                            // Watching what happens is following it.
+                            const bool on = *following || context.flags.watch;
+                            return on ? EventFollower{context}.run() : show(context, events_view);
+                        },
+                        {.watch = true});
+    command.add_flag("-f,--follow", *following, "go on with what happens next");
+}
+
+}  // namespace shoal::cli

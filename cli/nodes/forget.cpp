@@ -1,0 +1,38 @@
+// `shoal node forget NAME`: gives up a node that will not come back.
+#include "cli/frame/context.h"
+#include "cli/frame/write.h"
+#include "cli/nodes/node.h"
+#include "cli/text/text.h"
+
+#include <fmt/format.h>
+
+#include <memory>
+#include <string>
+
+namespace shoal::cli {
+namespace {
+
+Outcome<Exit> forget(Context& context, const std::string& name) {
+    Request request{.wanted = "forget node '" + name + "'",
+                    .method = "DELETE",
+                    .path = "/v1/nodes/" + url_escaped(name)};
+    const auto sure =
+        confirm(context, request.wanted,
+                "its replicas are placed elsewhere at once, its volumes count as lost");
+    if (!sure) return failed(sure.error());
+    return send_write(context, std::move(request), name,
+                      fmt::format("node '{}' forgotten", printable(name)));
+}
+
+}  // namespace
+
+void add_forget_command(Program& program, CLI::App& group) {
+    auto name = std::make_shared<std::string>();
+    auto command = program.command(group, "forget",
+                                   "give up one that will not come back, with all it had published",
+                                   [name](Context& context) { return forget(context, *name); },
+                                   {.acks = true, .objects = Objects::Nodes});
+    command.add_option("NAME", *name, "name, id, or the start of an id").required();
+}
+
+}  // namespace shoal::cli

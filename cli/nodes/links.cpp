@@ -1,0 +1,146 @@
+#include "cli/nodes/links.h"
+
+#include "cli/text/text.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace shoal::cli {
+namespace {
+
+using Node = Links::Node;
+using Trouble = Links::Trouble;
+
+// "10.0.0.1:7373" -> "7373"
+std::string port_of(const Node& node) {
+    return node.address.substr(node.address.rfind(':') + 1);
+}
+
+// How the last probe ended. One never probed yet is no trouble.
+bool reaches(const Node& from, const Node& to) {
+    const auto answer = text_at(link_between(from, to), "answer");
+    return answer.empty() || answer == "answered";
+}
+
+Trouble one_way(const Node& from, const Node& to) {
+    const bool refused = text_at(link_between(from, to), "answer") == "refused";
+    const auto hint = refused ? "the host of {0} refuses port {1} to it"
+                              : "open port {1}, UDP and TCP, on the host of {0}";
+    return {"one-way", from.name, to.name,
+            fmt::format("{0} does not reach {1}, {1} reaches {0}: one-way; ", from.name, to.name) +
+                fmt::format(fmt::runtime(hint), to.name, port_of(to))};
+}
+
+// Either end may have noticed.
+bool loses_udp(const Node& from, const Node& to) {
+    return text_at(link_between(from, to), "udp_blocked") == "out" ||
+           text_at(link_between(to, from), "udp_blocked") == "in";
+}
+
+// Only who calls can notice.
+bool loses_tcp(const Node& from, const Node& to) {
+    return text_at(link_between(from, to), "tcp_blocked") == "out";
+}
+
+// `lost`, `passes`: UDP and TCP, or the other way round.
+Trouble half_open(const Node& from, const Node& to, const char* kind, const char* lost,
+                  const char* passes) {
+    return {kind, from.name, to.name,
+            fmt::format("{} from {} does not arrive at {}, {} does; open port {}/{} on the host "
+                        "of {}",
+                        lost, from.name, to.name, passes, port_of(to), kind, to.name)};
+}
+
+Trouble no_udp(const Node& from, const Node& to) {
+    return half_open(from, to, "udp", "UDP", "TCP");
+}
+
+Trouble no_tcp(const Node& from, const Node& to) {
+    return half_open(from, to, "tcp", "TCP", "UDP");
+}
+
+void judge_pair(const Node& one, const Node& other, std::vector<Trouble>& out) {
+    const bool there = reaches(one, other);
+    const bool back = reaches(other, one);
+    if (!there && !back) {
+        out.push_back({"cut", one.name, other.name,
+                       fmt::format("{} and {} do not reach each other, though both run: is there a "
+                                   "firewall between them?",
+                                   one.name, other.name)});
+    } else if (!there) {
+        out.push_back(one_way(one, other));
+    } else if (!back) {
+        out.push_back(one_way(other, one));
+    } else {
+        if (loses_udp(one, other)) out.push_back(no_udp(one, other));
+        if (loses_udp(other, one)) out.push_back(no_udp(other, one));
+        if (loses_tcp(one, other)) out.push_back(no_tcp(one, other));
+        if (loses_tcp(other, one)) out.push_back(no_tcp(other, one));
+    }
+}
+
+}  // namespace
+
+const Json& link_between(const Links::Node& from, const Links::Node& to) {
+    static const Json kNothing;
+    const auto found = from.to.find(to.id);
+    return found == from.to.end() ? kNothing : found->second;
+}
+
+void Links::answered(const Json& node, const Json& links) {
+    Node one{text_at(node, "id"), text_at(node, "name"), text_at(node, "address"), {}, {}};
+    for (const auto& link : items_at(links, "links")) {
+        one.to.emplace(text_at(link, "id"), link);
+    }
+    nodes_.push_back(std::move(one));
+}
+
+void Links::silent(const Json& node, const std::string& why) {
+    nodes_.push_back(
+        {text_at(node, "id"), text_at(node, "name"), text_at(node, "address"), why, {}});
+}
+
+std::size_t Links::pairs() const {
+    const auto asked = static_cast<std::size_t>(std::count_if(
+        nodes_.begin(), nodes_.end(), [](const Node& node) { return node.silence.empty(); }));
+    return asked < 2 ? 0 : asked * (asked - 1) / 2;
+}
+
+Trouble Links::judge(const Node& silent) const {
+    std::vector<std::string> reached_by;
+    std::vector<std::string> lost_to;
+    for (const auto& node : nodes_) {
+        if (!node.silence.empty()) continue;
+        (reaches(node, silent) ? reached_by : lost_to).push_back(node.name);
+    }
+    std::string others = "nobody reaches it";
+    if (!reached_by.empty()) {
+        others = "reached by " + join(reached_by, ", ");
+        if (!lost_to.empty()) others += ", not by " + join(lost_to, ", ");
+    }
+    return {"no-answer",
+            {},
+            silent.name,
+            fmt::format("{} cannot be asked: {}; {}", silent.name, silent.silence, others)};
+}
+
+std::vector<Trouble> Links::troubles() const {
+    std::vector<Trouble> out;
+    for (auto one = nodes_.begin(); one != nodes_.end(); ++one) {
+        if (!one->silence.empty()) {
+            out.push_back(judge(*one));
+            for (const Node& node : nodes_) {
+                if (loses_tcp(node, *one)) out.push_back(no_tcp(node, *one));
+            }
+            continue;
+        }
+        for (auto other = std::next(one); other != nodes_.end(); ++other) {
+            if (other->silence.empty()) judge_pair(*one, *other, out);
+        }
+    }
+    return out;
+}
+
+}  // namespace shoal::cli

@@ -1,0 +1,22 @@
+// What `status`, `doctor` and `node reachability` say of the network of the containers.
+#pragma once
+
+#include "cli/nodes/checks.h"
+#include "cli/nodes/links.h"
+#include "cli/text/json.h"
+
+#include <string>
+#include <vector>
+
+namespace shoal::cli {
+
+// "10.200.3.0/24, tunnel at 7374/udp". `network`: that member of GET /v1/status.
+[[nodiscard]] std::string network_line(const Json& network);
+
+// From where each shared port of the cluster can be reached on this node.
+[[nodiscard]] std::vector<Check> published_checks(const Json& status);
+
+// A line for each way that does not go through the tunnel, and one for all that do.
+[[nodiscard]] std::string lines_of_ways(const Links& links);
+
+}  // namespace shoal::cli

@@ -1,0 +1,130 @@
+// `shoal node reachability`: every node is asked how it reaches the others, which finds links that
+// work one way, and firewalls. Not for doctor, which looks at one machine.
+#include "cli/nodes/links.h"
+#include "cli/nodes/network_words.h"
+#include "cli/nodes/node.h"
+#include "cli/text/human.h"
+#include "cli/text/text.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace shoal::cli {
+namespace {
+
+constexpr std::chrono::milliseconds kReachPatience{5'000};  // with one node
+
+Outcome<Links> ask_everybody(Context& context) {
+    const auto nodes = context.client.call({.wanted = "ask the nodes", .path = "/v1/nodes"});
+    if (!nodes) return failed(nodes.error());
+    Links out;
+    for (const auto& node : nodes->body) {
+        const auto standing = text_at(node, "standing");
+        if (standing == "left") continue;
+        if (standing != "alive" && standing != "suspect") {
+            const auto age = standing_age(node);
+            out.silent(node, "it is " + standing + (age.empty() ? "" : " for " + age));
+            continue;
+        }
+        Request request{.wanted = "ask " + text_at(node, "name"), .path = "/v1/links"};
+        request.timeout = std::min(kReachPatience, context.client.settings().timeout);
+        const auto links = context.client.call_at(text_at(node, "id"), request);
+        if (links) {
+            out.answered(node, links->body);
+        } else {
+            out.silent(node, links.error().happened);
+        }
+    }
+    return out;
+}
+
+Cell cell_of(const Links::Node& from, const Links::Node& to) {
+    const auto& link = link_between(from, to);
+    const auto answer = text_at(link, "answer");
+    if (answer != "answered") return {answer, answer.empty() ? Tone::Plain : Tone::Bad};
+    if (text_at(link, "udp_blocked") == "out") return {"no UDP", Tone::Warning};
+    if (text_at(link, "tcp_blocked") == "out") return {"no TCP", Tone::Warning};
+    return {round_trip(link), Tone::Plain};
+}
+
+// A table with the asking nodes in the first column, the answering ones in the first row, and the
+// round trip of each pair that has one.
+std::string matrix(const Context& context, const Links& links) {
+    std::vector<std::string> header = {"FROM"};
+    for (const auto& node : links.nodes()) {
+        header.push_back(node.name);
+    }
+    Table table{header};
+    for (const auto& from : links.nodes()) {
+        std::vector<Cell> row = {{from.name}};
+        for (const auto& to : links.nodes()) {
+            row.push_back(cell_of(from, to));
+        }
+        table.row(std::move(row));
+    }
+    return context.printed(table) + "\n";
+}
+
+View view_of(const Context& context, const Links& links) {
+    const auto troubles = links.troubles();
+    View view{{{"links", links.pairs()}, {"troubles", Json::array()}, {"nodes", Json::array()}},
+              {},
+              {},
+              std::string{}};
+    for (const auto& node : links.nodes()) {
+        auto to = Json::object();
+        for (const auto& other : links.nodes()) {
+            const auto& link = link_between(node, other);
+            if (!link.is_null()) to[other.name] = link;
+        }
+        view.document["nodes"].push_back(
+            {{"name", node.name}, {"silence", node.silence}, {"links", std::move(to)}});
+    }
+    std::string lines;
+    for (const auto& trouble : troubles) {
+        view.document["troubles"].push_back({{"kind", trouble.kind},
+                                             {"from", trouble.from},
+                                             {"to", trouble.to},
+                                             {"text", trouble.text}});
+        view.names.push_back(trouble.to);
+        lines += printable(trouble.text) + "\n";
+    }
+    view.quiet = lines;
+    view.names.erase(std::unique(view.names.begin(), view.names.end()), view.names.end());
+    if (context.wide()) view.text = matrix(context, links);
+    if (!lines.empty()) {
+        view.text += lines;
+    } else if (links.pairs() == 0) {
+        view.text += "this node is alone\n";
+    } else {
+        const auto count = links.pairs();
+        view.text += count == 1 ? "the only link answers both ways\n"
+                                : fmt::format("all {} links answer both ways\n", count);
+    }
+    view.text += lines_of_ways(links);
+    return view;
+}
+
+Outcome<Exit> reachability(Context& context) {
+    const auto links = ask_everybody(context);
+    if (!links) return failed(links.error());
+    const auto view = view_of(context, *links);
+    print(view, context.flags.shape, context.world.out);
+    return view.names.empty() ? Exit::Ok : Exit::Failed;
+}
+
+}  // namespace
+
+void add_reachability_command(Program& program, CLI::App& group) {
+    program.command(group, "reachability",
+                    "ask every node which others it reaches; exit 1 if a link does not work both "
+                    "ways; -o wide: round trips",
+                    reachability);
+}
+
+}  // namespace shoal::cli

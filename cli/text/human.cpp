@@ -1,0 +1,51 @@
+#include "cli/text/human.h"
+
+#include "cli/text/duration.h"
+#include "node/api/values.h"
+
+#include <fmt/format.h>
+
+#include <array>
+#include <chrono>
+
+namespace shoal::cli {
+
+std::string human_size(std::uint64_t bytes) {
+    if (bytes < 1024) return fmt::format("{} B", bytes);
+    constexpr std::array kUnits = {"KiB", "MiB", "GiB", "TiB", "PiB", "EiB"};
+    double value = static_cast<double>(bytes) / 1024;
+    std::size_t unit = 0;
+    while (value >= 1023.5 && unit + 1 < kUnits.size()) {
+        value /= 1024;
+        ++unit;
+    }
+    return value < 9.95 ? fmt::format("{:.1f} {}", value, kUnits[unit])
+                        : fmt::format("{:.0f} {}", value, kUnits[unit]);
+}
+
+std::string human_cpus(double cpus) {
+    return fmt::format("{:.6g}", cpus);
+}
+
+std::string counted(std::uint64_t count, std::string_view noun) {
+    return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
+}
+
+std::string age_of(std::string_view time, WallTime now) {
+    const auto then = api::parse_time(time);
+    return then ? short_age(std::chrono::milliseconds{now.ms - then->ms}) : "-";
+}
+
+std::string short_image(std::string_view image) {
+    constexpr std::string_view kAlgorithm = "sha256:";
+    if (image.starts_with(kAlgorithm)) {
+        return std::string{image.substr(kAlgorithm.size(), 12)};
+    }
+    return std::string{image.substr(0, image.find('@'))};
+}
+
+std::string short_id(std::string_view id) {
+    return std::string{id.substr(0, 8)};
+}
+
+}  // namespace shoal::cli

@@ -1,0 +1,178 @@
+#include "node/host/core/containers.h"
+
+#include "node/agent/file_content.h"
+#include "node/catalog/variables.h"
+#include "node/job/templates.h"
+
+#include <asio/post.hpp>
+
+#include <chrono>
+#include <sys/utsname.h>
+#include <utility>
+
+namespace shoal::host {
+namespace {
+
+constexpr std::chrono::seconds kRuntimeAgain{5};
+constexpr std::chrono::milliseconds kPublishSoon{200};
+constexpr std::chrono::seconds kPublishAgain{10};
+
+job::ReplicaIdentity identity_of_replica(const agent::Agent& agent, const std::string& node_name,
+                                         const placement::ContainerId& id) {
+    const auto* promise = agent.placement().ledger().find(id);
+    utsname kernel{};
+    (void)::uname(&kernel);
+    return {.job = id.slot.job,
+            .global = promise != nullptr && promise->spec.global,
+            .index = id.slot.index,
+            .epoch = id.epoch,
+            .node_id = to_hex(agent.self()),
+            .node_name = node_name,
+            .architecture = kernel.machine};
+}
+
+}  // namespace
+
+Containers::Containers(asio::io_context& loop, World world)
+    : loop_(loop),
+      world_(std::move(world)),
+      again_(loop),
+      publishing_(loop),
+      alive_(std::make_shared<Containers*>(this)) {}
+
+Containers::~Containers() {
+    alive_.reset();
+    devices_.reset();
+    services_.reset();
+    runtime_.reset();
+}
+
+Result<void> Containers::open() {
+    if (!world_.make_runtime) return {};
+    auto runtime = world_.make_runtime([this](const placement::ContainerReport& report) {
+        world_.feed(agent::RuntimeReported{report});
+    });
+    if (!runtime) return fail(runtime.error());
+    runtime_ = std::move(*runtime);
+    runtime_->on_trouble([this](const std::string& why) { world_.troubled(why); });
+    return {};
+}
+
+void Containers::begin(const agent::Agent& agent, const Result<void>& opened) {
+    agent_ = &agent;
+    if (!opened) return try_again(opened.error().detail);
+    go();
+}
+
+void Containers::go() {
+    if (!runtime_) return world_.feed(agent::RuntimeListed{});
+    world_.ready();
+    services_ = std::make_unique<ServiceWatch>(
+        loop_, *agent_, [this](const ServiceTable& services) { runtime_->serve(services); });
+    runtime_->on_network([weak = std::weak_ptr{alive_}](NetworkNews news) {
+        const auto self = weak.lock();
+        if (!self) return;
+        (*self)->network_ = std::move(news);
+        (*self)->publish_network();
+    });
+    runtime_->list([weak = std::weak_ptr{alive_}](std::vector<placement::ContainerReport> all) {
+        const auto self = weak.lock();
+        if (!self) return;
+        (*self)->world_.feed(agent::RuntimeListed{std::move(all)});
+        (*self)->services_->begin();
+    });
+    if (runtime_->images() != nullptr) {  // else containers are only pretended, and devices too
+        devices_ = std::make_unique<DeviceWatch>(
+            loop_, world_.disks, [this](const placement::HostDevices& devices) {
+                world_.feed(agent::HostFacts{.devices = devices});
+            });
+        devices_->look();
+    }
+    for (const auto& what : std::exchange(unstopped_, {})) {
+        runtime_->stop(what);
+    }
+}
+
+// A subnet is claimed only after the first sync, so that the claims of others are the older ones.
+// The log is compared again later: it shows a fact once that is on disk, and may have refused one.
+void Containers::publish_network() {
+    const bool settled = agent_->placement().settled();
+    agent::HostFacts news;
+    if (settled) {
+        news.facts = agent::network_facts(agent_->store(), agent_->self(), network_->claim,
+                                          network_->addresses);
+    }
+    publishing_.set_in(settled && news.facts.empty() ? kPublishAgain : kPublishSoon,
+                       [this] { publish_network(); });
+    if (!news.facts.empty()) world_.feed(std::move(news));
+}
+
+// What runs here is not known until then, so nothing is said of it.
+void Containers::try_again(const std::string& why) {
+    if (why != missing_) {
+        missing_ = why;
+        world_.troubled("no container can be started here: " + why +
+                        "; this node tries again every few seconds");
+    }
+    again_.set_in(kRuntimeAgain, [this] {
+        if (const auto opened = open(); !opened) return try_again(opened.error().detail);
+        missing_.clear();
+        world_.troubled("");
+        go();
+    });
+}
+
+void Containers::start(const agent::StartContainer& what) {
+    if (!runtime_) return;
+    if (services_) services_->look();
+    auto whole = what;
+    if (whole.container.templates) {
+        job::fill_in_templates(whole.container,
+                               identity_of_replica(*agent_, world_.node_name, what.id));
+    }
+    whole.container.environment.insert(world_.environment.begin(), world_.environment.end());
+    whole.container.environment.merge(
+        catalog::variables_for(agent_->placement().view(), what.id.slot.job));
+    const auto loaded = agent::load_files(whole.container.files, agent_->store(), *world_.signer);
+    if (!loaded) {
+        awaiting_files_.insert_or_assign(what.id, what);
+        return world_.feed(agent::RuntimeReported{{.id = what.id,
+                                                   .state = placement::ContainerState::Pulling,
+                                                   .detail = loaded.error().detail}});
+    }
+    runtime_->start(whole);
+}
+
+void Containers::files_changed() {
+    for (const auto& [id, what] : std::exchange(awaiting_files_, {})) {
+        if (agent_->placement().ledger().find(id) != nullptr) start(what);
+    }
+}
+
+void Containers::stop(const agent::StopContainer& what) {
+    awaiting_files_.erase(what.id);
+    if (services_) return services_->part(what, [this, what] { runtime_->stop(what); });
+    if (runtime_) return runtime_->stop(what);
+    if (!missing_.empty()) return unstopped_.push_back(what);
+    asio::post(loop_, [weak = std::weak_ptr{alive_}, id = what.id] {
+        if (const auto self = weak.lock()) {
+            (*self)->world_.feed(
+                agent::RuntimeReported{{.id = id, .state = placement::ContainerState::Gone}});
+        }
+    });
+}
+
+void Containers::check(const agent::CheckContainer& what) {
+    if (!runtime_) return;
+    runtime_->check(what, [weak = std::weak_ptr{alive_}](placement::CheckReport report) {
+        if (const auto self = weak.lock()) {
+            (*self)->world_.feed(agent::CheckReported{std::move(report)});
+        }
+    });
+}
+
+void Containers::services_changed(const std::string& key) {
+    if (services_) services_->changed(key);
+}
+
+}  // namespace shoal::host

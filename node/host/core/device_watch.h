@@ -1,0 +1,33 @@
+// Tells the agent which devices this host has, at the start and whenever one comes or goes.
+#pragma once
+
+#include "node/host/sys/alarm.h"
+#include "node/host/sys/disks.h"
+#include "placement/devices.h"
+
+#include <asio/io_context.hpp>
+
+#include <functional>
+#include <memory>
+#include <optional>
+
+namespace shoal::host {
+
+class DeviceWatch {
+public:
+    using Tell = std::function<void(const placement::HostDevices&)>;
+
+    DeviceWatch(asio::io_context& loop, std::shared_ptr<Disks> disks, Tell tell);
+
+    // Looks now, and again every few seconds.
+    void look();
+
+private:
+    std::shared_ptr<Disks> disks_;
+    Tell tell_;
+    Alarm alarm_;
+    std::optional<placement::HostDevices> told_;
+    std::shared_ptr<DeviceWatch*> alive_;
+};
+
+}  // namespace shoal::host

@@ -1,0 +1,220 @@
+// The part of Member that tells people: the log, the events and the warnings of the status.
+#include "node/agent/facts.h"
+#include "node/host/core/member.h"
+#include "node/host/core/network_views.h"
+#include "node/host/features/jobs/newer_job.h"
+#include "node/host/features/jobs/views.h"
+#include "node/host/features/nodes/link_views.h"
+#include "placement/level.h"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace shoal::host {
+namespace {
+
+// How long the warning of a twin (another process with this identity) stays after it was last seen.
+// One that runs is seen more often than that.
+constexpr std::chrono::minutes kTwinWarned{2};
+
+std::string no_tcp_to(const std::string& name, const Endpoint& at) {
+    return "TCP from here does not arrive at " + name + ", UDP does; open port " +
+           std::to_string(at.port) + "/tcp on its host";
+}
+
+}  // namespace
+
+std::vector<std::string> Member::warnings() const {
+    auto out = warnings_.at(clock_.now());
+    for (const auto& member : agent().membership().members()) {
+        if (!member.streams_blocked || !present(member.standing)) continue;
+        out.push_back(no_tcp_to(display_name(agent(), member.claim.about), member.claim.endpoint));
+    }
+    for (auto& clash : name_clashes(agent())) {
+        out.push_back(std::move(clash));
+    }
+    for (auto& warning : network_warnings(sight())) {
+        out.push_back(std::move(warning));
+    }
+    for (auto& warning : upgrade_warnings(sight())) {
+        out.push_back(std::move(warning));
+    }
+    const auto level = placement::common_level(agent().placement().view(), clock_.now());
+    if (level.held_by) {
+        out.push_back(display_name(agent(), *level.held_by) +
+                      " runs an older shoal: until it is upgraded, jobs cannot say what only newer "
+                      "ones know");
+    }
+    const auto& trouble = agent().store().journal_trouble();
+    if (!trouble.empty()) out.push_back("the journal refuses writes: " + trouble);
+    const auto& store = agent().store();
+    if (store.bytes() > store.bytes_max() / 8 * 7) {
+        out.push_back("the registry is nearly full: " + std::to_string(store.bytes() >> 20U) +
+                      " of " + std::to_string(store.bytes_max() >> 20U) +
+                      " MiB; new values are refused soon, delete some: shoal kv rm");
+    }
+    return out;
+}
+
+void Member::warn(const std::string& about, const std::string& text) {
+    warnings_.set(about, text);
+    tell("notice", "", text);
+}
+
+void Member::runtime_troubled(const std::string& why) {
+    if (why.empty()) {
+        if (warnings_.erase("runtime")) tell("notice", "", "containers can be started again");
+    } else {
+        warn("runtime", why);
+    }
+    machine_->feed(agent::RuntimeTroubled{why});
+}
+
+void Member::tell(const std::string& kind, const std::string& subject, const std::string& text) {
+    log_.add(clock_.wall(), kind, subject, text);
+    spdlog::log(kind == "notice" ? spdlog::level::warn : spdlog::level::info, "{}", text);
+}
+
+void Member::carry(const agent::MemberChanged& effect) {
+    containers_->services_changed();
+    events_.changed("node/" + to_hex(effect.node));
+    if (effect.node == signer_.id()) return;
+    if (remembering_) {
+        news_.remembers(effect);
+        return;
+    }
+    if (effect.after == Standing::Left) flows(effect.node);
+    const auto member = agent().membership().find(effect.node);
+    const auto name = display_name(agent(), effect.node);
+    tell_member(name, news_.changed(effect, {.name = name,
+                                             .named = is_named(agent(), effect.node),
+                                             .joins_us = agent().placement().settled(),
+                                             .detail = member ? detail_of(sight(), *member) : ""}));
+}
+
+void Member::tell_member(const std::string& name, const std::string& text) {
+    if (!text.empty()) tell("member", name, text);
+}
+
+void Member::flows(const NodeId& node) {
+    warnings_.erase("udp " + to_hex(node));
+    blocked_.erase(node);
+}
+
+void Member::carry(const agent::FactChanged& effect) {
+    if (effect.key.starts_with(agent::kClaimPrefix) ||
+        effect.key.starts_with(agent::kNetworkPrefix)) {
+        containers_->services_changed(effect.key);
+    }
+    events_.changed(effect.key);
+    if (effect.key != agent::kSelfFact) return;
+    const auto name = display_name(agent(), effect.origin);
+    tell_member(name, news_.named(effect.origin, name));
+    for (const auto& text : news_.new_clashes(name_clashes(agent()))) {
+        tell("notice", "", text);
+    }
+}
+
+void Member::carry(const agent::EntryChanged& effect) {
+    // The key of a piece holds the digest of a file, which may be a secret, so no watcher sees it.
+    if (effect.key.starts_with(job::kPiecePrefix)) return containers_->files_changed();
+    if (job::is_key(effect.key)) containers_->services_changed();
+    events_.changed(effect.key);
+    if (!effect.conflict) return;
+    const auto whose = [&](const store::Version& version) {
+        return std::string{version.tombstone ? "its deletion at " : "the change at "} +
+               display_name(agent(), version.author) + " (" + show_time(version.wall) + ")";
+    };
+    std::string text =
+        effect.key + " was changed on two sides: " + whose(effect.winner) + " stands";
+    const auto losing = agent().store().map().losing(effect.key);
+    if (!losing.empty()) text += ", " + whose(losing.front()) + " does not";
+    tell("conflict", effect.key, text);
+}
+
+void Member::carry(const agent::SlotDecided& effect) {
+    using What = placement::SlotDecided::What;
+    if (effect.what == What::Satisfied) return;
+    const auto subject = effect.what == What::Pending ? effect.slot.job : to_string(effect.slot);
+    tell("slot", subject, subject + ": " + effect.sentence);
+}
+
+void Member::carry(const membership::Notice& effect) {
+    const auto name =
+        effect.node.is_zero() ? to_string(effect.endpoint) : display_name(agent(), effect.node);
+    std::string text;
+    switch (effect.kind) {
+        case membership::NoticeKind::DatagramsInBlocked:
+            blocked_[effect.node] = Blocked::In;
+            text = "UDP from " + name + " does not arrive here, TCP does; open port " +
+                   std::to_string(birth_.advertised.port) + "/udp on this host";
+            break;
+        case membership::NoticeKind::DatagramsOutBlocked:
+            blocked_[effect.node] = Blocked::Out;
+            text = "UDP from here does not arrive at " + name + ", TCP does; open port " +
+                   std::to_string(effect.endpoint.port) + "/udp on its host";
+            break;
+        case membership::NoticeKind::DatagramsFlow:
+            flows(effect.node);
+            tell("notice", name, "UDP to and from " + name + " works again");
+            return;
+        case membership::NoticeKind::StreamsBlocked:
+            tell("notice", name, no_tcp_to(name, effect.endpoint));
+            return;
+        case membership::NoticeKind::StreamsFlow:
+            tell("notice", name, "TCP from here to " + name + " works again");
+            return;
+        case membership::NoticeKind::TwinSeen:
+            twin_seen(effect.endpoint);
+            return;
+        case membership::NoticeKind::SeedsSilent:
+            tell("notice", name, "no seed has answered yet; still trying");
+            return;
+    }
+    warnings_.set("udp " + to_hex(effect.node), text);
+    tell("notice", name, text);
+}
+
+// Another process speaks as this node, or did before this disk was as it is now.
+void Member::twin_seen(const Endpoint& at) {
+    const auto name = display_name(agent(), signer_.id());
+    if (at == birth_.advertised) {
+        tell("notice", name,
+             "others know a start of this node that its disk has forgotten; it goes on "
+             "above that. Was its data directory restored from an old copy, or lost?");
+        return;
+    }
+    const auto text = "this node's identity is known at " + to_string(at) +
+                      ", too: a cloned disk? Then delete identity.key on one of the two and join "
+                      "again. After a restore from a backup there is nothing to do";
+    warnings_.set("twin", text, clock_.now() + kTwinWarned);
+    tell("notice", name, text);
+}
+
+void Member::carry(const store::Notice& effect) {
+    const auto name = display_name(agent(), effect.node);
+    switch (effect.kind) {
+        case store::NoticeKind::LogRaised:
+            tell("notice", name,
+                 "this node's journal is older than what others hold of it; "
+                 "publishing everything anew");
+            break;
+        case store::NoticeKind::BadHead:
+        case store::NoticeKind::Equivocation:
+            limited_.say(clock_.now(), "head " + name, "the log of " + name + ": " + effect.detail);
+            break;
+        case store::NoticeKind::OverBudget:
+            limited_.say(clock_.now(), "budget",
+                         "too many facts on this node; not published: " + effect.detail);
+            break;
+        case store::NoticeKind::NotHandedOver:
+            tell("notice", name,
+                 "leaves although no other node could be told for " + effect.detail +
+                     " what was written here: what only this node held is lost");
+            break;
+    }
+}
+
+}  // namespace shoal::host

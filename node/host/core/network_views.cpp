@@ -1,0 +1,97 @@
+#include "node/host/core/network_views.h"
+
+#include "node/host/runtime/network_news.h"
+
+#include <asio/ip/address_v4.hpp>
+
+namespace shoal::host {
+namespace {
+
+std::string subnet_text(const agent::SubnetClaim& claim) {
+    return asio::ip::address_v4{claim.base}.to_string() + "/" + std::to_string(claim.prefix);
+}
+
+std::string lost_subnet_text(const std::string& whose, const agent::SubnetClaim& claim) {
+    return whose + " subnet " + subnet_text(claim) +
+           " belongs to another node; it takes a free one once it runs no containers, unless "
+           "--bridge-subnet names this one";
+}
+
+// Why a node with containers is no peer of the tunnel.
+std::string why_no_peer(const agent::Agent& agent, const NodeId& node,
+                        const placement::NodeFacts& facts) {
+    if (facts.level < kOneNetworkLevel) return "it runs an older shoal, which has no tunnel";
+    if (!facts.routes) return "its containers have the network of their host";
+    const auto& view = agent.placement().view();
+    const auto claims = agent::subnet_claims(agent.store(), agent.self());
+    if (agent::has_lost_subnet(view, claims))
+        return lost_subnet_text("this node's", claims.at(view.self));
+    if (claims.contains(node) && !agent::subnet_owners(view, claims).contains(node)) {
+        return lost_subnet_text("its", claims.at(node));
+    }
+    return "the two nodes have not told one another their subnets yet";
+}
+
+}  // namespace
+
+nlohmann::json view_network(const Sight& sight) {
+    if (sight.network == nullptr) return nullptr;
+    auto ports = nlohmann::json::array();
+    for (const PortNews& one : sight.network->ports) {
+        const char* open = one.everywhere ? "all" : "cluster";
+        ports.push_back({{"port", job::to_string(one.port)},
+                         {"job", one.job},
+                         {"reach", one.trouble.empty() ? open : "none"},
+                         {"detail", one.trouble}});
+    }
+    return {{"subnet", subnet_text(sight.network->claim)},
+            {"tunnel", sight.network->tunnel},
+            {"tunnel_port", sight.network->claim.port},
+            {"ports", std::move(ports)}};
+}
+
+nlohmann::json view_way(const Sight& sight, const NodeId& node) {
+    const auto& view = sight.agent.placement().view();
+    const auto facts = view.facts.find(node);
+    if (sight.network == nullptr || node == view.self || !view.is_present(node) ||
+        facts == view.facts.end() || !facts->second.runtime) {
+        return {{"way", ""}, {"way_detail", ""}};
+    }
+    const auto known = sight.network->detours.find(node);
+    const auto why = known == sight.network->detours.end()
+                         ? why_no_peer(sight.agent, node, facts->second)
+                         : known->second;
+    return {{"way", why.empty() ? "tunnel" : "host-ports"}, {"way_detail", why}};
+}
+
+std::string view_address(const agent::Agent& agent, const placement::Held& held) {
+    const auto address = agent::container_address(agent.store(), agent.self(), held.node,
+                                                  {held.claim.slot, held.claim.epoch});
+    return address == 0 ? "" : asio::ip::address_v4{address}.to_string();
+}
+
+std::vector<std::string> network_warnings(const Sight& sight) {
+    std::vector<std::string> out;
+    if (sight.network == nullptr) return out;
+    const auto& view = sight.agent.placement().view();
+    if (agent::has_lost_subnet(view, agent::subnet_claims(sight.agent.store(), view.self))) {
+        out.push_back(lost_subnet_text("this node's", sight.network->claim));
+    }
+    std::size_t detours = 0;
+    for (const auto& [node, why] : sight.network->detours) {
+        if (!why.empty() && view.is_present(node)) ++detours;
+    }
+    if (detours > 0 && sight.network->claim.port != 0) {
+        out.push_back("the tunnel does not reach " + std::to_string(detours) +
+                      " of the other nodes: only declared ports answer there, unencrypted; "
+                      "'shoal node reachability' says why");
+    }
+    for (const PortNews& one : sight.network->ports) {
+        if (one.trouble.empty()) continue;
+        out.push_back("port " + job::to_string(one.port) + " of " + one.job +
+                      " does not answer here: " + one.trouble);
+    }
+    return out;
+}
+
+}  // namespace shoal::host

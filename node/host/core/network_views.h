@@ -1,0 +1,23 @@
+// The network of containers, as the API shows it.
+#pragma once
+
+#include "node/host/core/sight.h"
+
+#include <nlohmann/json.hpp>
+#include <string>
+#include <vector>
+
+namespace shoal::host {
+
+// For the status; null where containers have no network of their own.
+[[nodiscard]] nlohmann::json view_network(const Sight& sight);
+
+// "way" and "way_detail": how containers here reach those of that node, and why not by the tunnel.
+[[nodiscard]] nlohmann::json view_way(const Sight& sight, const NodeId& node);
+
+// Empty: it has none, or its node has not told.
+[[nodiscard]] std::string view_address(const agent::Agent& agent, const placement::Held& held);
+
+[[nodiscard]] std::vector<std::string> network_warnings(const Sight& sight);
+
+}  // namespace shoal::host

@@ -1,0 +1,78 @@
+#include "node/host/core/service_watch.h"
+
+#include "node/agent/facts.h"
+
+#include <chrono>
+#include <utility>
+
+namespace shoal::host {
+namespace {
+
+constexpr std::chrono::milliseconds kCrowd{20};
+// How long a replica still serves after its end was announced. Usually all nodes have heard of it,
+// and changed their rules, in a fifth of that; busy nodes need longer.
+constexpr std::chrono::milliseconds kParting{1000};
+
+ServiceSources sources_of(const agent::Agent& agent) {
+    ServiceSources out{.view = agent.placement().view(), .ledger = agent.placement().ledger()};
+    for (const auto& member : agent.membership().members()) {
+        const auto& node = member.claim.about;
+        if (node == agent.self()) out.self = member.claim.endpoint.ip;
+        if (node == agent.self() || member.standing == Standing::Left) continue;
+        out.addresses[node] = member.claim.endpoint.ip;
+    }
+    out.subnets = agent::subnet_claims(agent.store(), agent.self());
+    out.address_of = [&agent](const NodeId& node, const placement::ContainerId& id) {
+        return agent::container_address(agent.store(), agent.self(), node, id);
+    };
+    return out;
+}
+
+}  // namespace
+
+void ServiceWatch::part(const agent::StopContainer& what, std::function<void()> stop) {
+    // If the whole job ends, no other replica takes over, and a container that is to be killed at
+    // once does not wait.
+    const bool whole = what.reason == placement::StopReason::JobDeleted;
+    const bool missed = !whole && what.grace_ms > 0 && index_.has_successors(what.id);
+    if (!missed) return stop();
+    parting_.emplace_back(std::chrono::steady_clock::now() + kParting, std::move(stop));
+    if (parting_.size() == 1) await_partings();
+}
+
+void ServiceWatch::await_partings() {
+    partings_.set_at(parting_.front().first, [this] {
+        if (parting_.empty()) return;  // Called again because the last one threw.
+        const auto stop = std::move(parting_.front().second);
+        parting_.pop_front();
+        if (!parting_.empty()) await_partings();
+        stop();
+    });
+}
+
+void ServiceWatch::begin() {
+    begun_ = true;
+    look();
+}
+
+void ServiceWatch::changed(const std::string& key) {
+    if (begun_ && key.starts_with(agent::kNetworkPrefix)) {
+        const auto of = placement::parse_claim_key(key.substr(agent::kNetworkPrefix.size()));
+        if (of) readdressed_.insert(of->slot.job);
+    }
+    if (!begun_ || std::exchange(waiting_, true)) return;
+    alarm_.set_in(kCrowd, [this] {
+        waiting_ = false;
+        look();
+    });
+}
+
+void ServiceWatch::look() {
+    if (!begun_) return;
+    if (index_.update(sources_of(agent_), std::exchange(readdressed_, {}))) told_ = false;
+    if (told_) return;
+    tell_(index_.table());
+    told_ = true;
+}
+
+}  // namespace shoal::host

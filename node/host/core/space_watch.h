@@ -1,0 +1,92 @@
+// Watches the disks of this node: that of its data directory and that of containerd. While one is
+// full or does not answer, the node takes no further work.
+#pragma once
+
+#include "node/host/sys/alarm.h"
+#include "node/host/sys/disks.h"
+
+#include <asio/io_context.hpp>
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace shoal::host {
+
+// Free space in per cent of what an ordinary user may fill; nothing if the folder cannot be asked.
+struct Space {
+    std::string folder{};
+    double free_percent = 100;
+};
+
+struct WatchedFolder {
+    std::string path{};
+    std::string file{};  // in it, to be read from the disk itself; may be empty
+};
+
+class SpaceWatch {
+public:
+    using Moment = std::chrono::steady_clock::time_point;
+
+    struct World {
+        std::function<std::vector<WatchedFolder>()> folders{};
+        // Told on a change: what is wrong with which folder, in words; empty once nothing is.
+        std::function<void(const std::string& wrong)> changed{};
+        // Since when the journal has waited for its disk; may be empty.
+        std::function<std::optional<Moment>()> oldest_write{};
+    };
+
+    static constexpr std::chrono::seconds kEvery{1};
+    // How long a disk may take to answer. With the time between two looks, the node gets no further
+    // work 5 s after its disk has died.
+    static constexpr std::chrono::seconds kPatience{2};
+    static constexpr double kLowPercent = 5;
+    static constexpr double kEnoughPercent = 6;  // higher, so that the state does not flutter
+    static constexpr double kShortPercent = 10;  // unused images may be removed
+    static constexpr double kRoomyPercent = 20;  // there is room for more than this node needs
+
+    SpaceWatch(asio::io_context& loop, std::shared_ptr<Disks> disks, World world);
+
+    // Looks at once, and every second.
+    void begin();
+
+    // Judges what is known at this moment.
+    void judge(Moment now);
+
+    [[nodiscard]] bool is_short() const { return short_; }
+
+    [[nodiscard]] bool is_roomy() const { return roomy_; }
+
+private:
+    enum class State : std::uint8_t { Well, Full, Silent };
+
+    struct Known {
+        std::optional<Moment> asked{};  // and not answered yet
+        std::optional<Space> space{};
+    };
+
+    void ask(const WatchedFolder& folder, Moment now);
+    [[nodiscard]] std::string silence(Moment now) const;
+
+    std::shared_ptr<Disks> disks_;
+    World world_;
+    Alarm alarm_;
+    std::map<std::string, Known> known_;  // by path
+    State state_ = State::Well;           // as last told
+    bool low_ = false;
+    bool short_ = false;
+    bool roomy_ = false;
+};
+
+// The sentence for the fullest of these, or nothing. `was_low`: it takes more to be well again.
+[[nodiscard]] std::string low_sentence(const std::vector<Space>& spaces, bool was_low);
+
+// Each of these has room for more than is used here: for spare copies of images, say.
+[[nodiscard]] bool are_roomy(const std::vector<Space>& spaces);
+
+}  // namespace shoal::host

@@ -1,0 +1,108 @@
+#include "node/host/faces/consul/consul_nodes.h"
+
+#include "node/base/version.h"
+#include "node/host/faces/consul/consul_words.h"
+#include "node/host/features/nodes/node_views.h"
+
+#include <string>
+
+namespace shoal::host::consul {
+namespace {
+
+using nlohmann::json;
+
+// Clients compare it with Consul's own versions to decide what they may ask.
+constexpr const char* kConsulVersion = "1.20.0";
+
+// An id in the form that clients take for one.
+std::string uuid_of(const NodeId& id) {
+    auto out = to_hex(id);
+    for (const std::size_t at : {20U, 16U, 12U, 8U}) {
+        out.insert(at, 1, '-');
+    }
+    return out;
+}
+
+// The node's labels, and its zone.
+json meta_of(const agent::Agent& agent, const NodeId& id) {
+    const auto& facts = agent.placement().view().facts;
+    const auto known = facts.find(id);
+    if (known == facts.end()) return json::object();
+    json out = known->second.labels;
+    if (!known->second.zone.empty()) out["zone"] = known->second.zone;
+    return out;
+}
+
+// As serf numbers them.
+int status_of(Standing standing) {
+    constexpr int kAlive = 1;
+    constexpr int kLeft = 3;
+    constexpr int kFailed = 4;
+    if (standing == Standing::Left) return kLeft;
+    return present(standing) ? kAlive : kFailed;
+}
+
+// `consul members` ends in a panic without the tags.
+json member_json(const std::string& name, const Endpoint& at, Standing standing) {
+    return {{"Name", name},
+            {"Addr", at.ip},
+            {"Port", at.port},
+            {"Status", status_of(standing)},
+            {"Tags", {{"role", "consul"}, {"dc", kDatacenter}, {"vsn", "2"}}}};
+}
+
+}  // namespace
+
+json self_of(const agent::Agent& agent) {
+    const auto name = display_name(agent, agent.self());
+    const auto self = agent.membership().find(agent.self());
+    const auto revision = "shoal " + build_version();
+    return {
+        {"Config",
+         {{"Datacenter", kDatacenter},
+          {"PrimaryDatacenter", kDatacenter},
+          {"NodeName", name},
+          {"NodeID", uuid_of(agent.self())},
+          {"Server", true},
+          {"Revision", revision},
+          {"Version", kConsulVersion}}},
+        {"Member", member_json(name, self ? self->claim.endpoint : Endpoint{}, Standing::Alive)},
+        {"Stats", {{"build", {{"version", kConsulVersion}, {"revision", revision}}}}},
+        {"Meta", meta_of(agent, agent.self())}};
+}
+
+json version_json() {
+    return {{"HumanVersion", kConsulVersion}, {"SHA", "shoal " + build_version()}};
+}
+
+json members_of(const agent::Agent& agent) {
+    json out = json::array();
+    for (const auto& member : agent.membership().members()) {
+        out.push_back(member_json(display_name(agent, member.claim.about), member.claim.endpoint,
+                                  member.standing));
+    }
+    return out;
+}
+
+json node_of(const agent::Agent& agent, const NodeId& id) {
+    const auto member = agent.membership().find(id);
+    const auto address = member ? member->claim.endpoint.ip : std::string{};
+    return {{"ID", uuid_of(id)},
+            {"Node", display_name(agent, id)},
+            {"Address", address},
+            {"Datacenter", kDatacenter},
+            {"TaggedAddresses", {{"lan", address}, {"wan", address}}},
+            {"Meta", meta_of(agent, id)},
+            {"CreateIndex", 1},
+            {"ModifyIndex", 1}};
+}
+
+json nodes_of(const agent::Agent& agent) {
+    json out = json::array();
+    for (const auto& member : agent.membership().members()) {
+        if (present(member.standing)) out.push_back(node_of(agent, member.claim.about));
+    }
+    return out;
+}
+
+}  // namespace shoal::host::consul

@@ -1,0 +1,183 @@
+#include "node/host/faces/consul/consul_values.h"
+
+#include "node/agent/facts.h"
+#include "node/api/content.h"
+#include "node/host/faces/consul/consul_parameters.h"
+#include "node/host/faces/consul/consul_words.h"
+#include "node/host/features/values/value_routes.h"
+#include "node/host/sys/secret.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+#include <vector>
+
+namespace shoal::host::consul {
+namespace {
+
+using nlohmann::json;
+
+struct Value {
+    std::string key{};
+    std::uint64_t index = 0;
+    Blob body{};
+};
+
+// The same on all nodes, and higher for a later write to any key, as far as clocks agree. It is
+// never 1, with which clients begin to watch.
+std::uint64_t modify_index_of(const store::Version& version) {
+    constexpr std::uint64_t kPerMs = 16;
+    return static_cast<std::uint64_t>(version.wall.ms) * kPerMs + version.gen % kPerMs;
+}
+
+// That one, or all that begin like it. `newest` gets the highest index, also of deleted ones.
+std::vector<Value> values_of(const agent::Agent& agent, const std::string& key, bool all,
+                             std::uint64_t* newest = nullptr) {
+    std::vector<Value> out;
+    const std::string from = std::string{agent::kKvPrefix} + key;
+    const auto& map = agent.store().map();
+    for (auto at = map.all().lower_bound(from);
+         at != map.all().end() && at->first.starts_with(from); ++at) {
+        if (!all && at->first != from) break;
+        const auto* version = map.find(at->first);
+        if (version == nullptr) continue;
+        const auto index = modify_index_of(*version);
+        if (newest != nullptr) *newest = std::max(*newest, index);
+        if (version->tombstone) continue;
+        out.push_back({at->first.substr(agent::kKvPrefix.size()), index, version->body});
+    }
+    return out;
+}
+
+json shown(const Value& value) {
+    const auto body = to_text(value.body.view());
+    return {
+        {"Key", value.key}, {"Value", body.empty() ? json(nullptr) : json(api::to_base64(body))},
+        {"Flags", 0},       {"LockIndex", 0},
+        {"CreateIndex", 1}, {"ModifyIndex", value.index}};
+}
+
+// Names as a list of a folder has them: up to the separator behind the prefix.
+json keys_of(const std::vector<Value>& values, const std::string& prefix,
+             const std::string& separator) {
+    json out = json::array();
+    for (const auto& value : values) {
+        auto name = value.key;
+        const auto end =
+            separator.empty() ? std::string::npos : name.find(separator, prefix.size());
+        if (end != std::string::npos) name.resize(end + separator.size());
+        if (out.empty() || out.back() != name) out.push_back(std::move(name));
+    }
+    return out;
+}
+
+// Go's clients put "/app/cfg" behind "/v1/kv/", and Consul drops that slash. A stored key that
+// begins with one is still found.
+std::string key_meant(const FaceCall& call, const std::string& key, bool all) {
+    if (!key.starts_with('/') || !values_of(call.agent(), key, all).empty()) return key;
+    return key.substr(std::min(key.find_first_not_of('/'), key.size()));
+}
+
+void read(const FaceCall& call, const std::string& sent) {
+    const bool names = is_on(call, "keys");
+    const bool all = names || is_on(call, "recurse");
+    auto key = key_meant(call, sent, all);
+    // Consul also takes "a//b" for "a/b". Writes do not: they would change another key.
+    if (key.find("//") != std::string::npos && values_of(call.agent(), key, all).empty() &&
+        !values_of(call.agent(), single_slashes(key), all).empty()) {
+        key = single_slashes(key);
+    }
+    if (key.empty() && !all) return call.respond(plain(400, "Missing key name"));
+    const auto make = [&node = call.node, key, all, names, raw = !all && is_on(call, "raw"),
+                       separator = call.word("separator")]() -> http::Response {
+        const auto values = values_of(node.member()->agent(), key, all);
+        if (values.empty()) return plain(404, "");
+        if (names) return to_response(keys_of(values, key, separator));
+        if (raw) {
+            return {.content_type = "application/octet-stream",
+                    .body = to_text(values.front().body.view())};
+        }
+        json out = json::array();
+        for (const auto& value : values) {
+            out.push_back(shown(value));
+        }
+        return to_response(out);
+    };
+    std::uint64_t newest = 0;
+    if (call.has("index")) values_of(call.agent(), key, all, &newest);
+    answer_when_new(call, {std::string{agent::kKvPrefix} + key}, make, newest);
+}
+
+// Each write, then what became of the last.
+void write(const FaceCall& call, std::vector<std::string> keys, std::optional<Blob> body) {
+    if (keys.empty()) return call.respond(to_response(true));
+    const auto left = std::make_shared<std::size_t>(keys.size());
+    const auto wrong = std::make_shared<std::string>();
+    for (const auto& key : keys) {
+        call.node.member()->write(
+            {.key = std::string{agent::kKvPrefix} + key,
+             .body = body,
+             .submission = {random_u64(), random_u64()},
+             .wall = call.node.clock().wall()},
+            [left, wrong, respond = call.respond](const store::WriteDone& done) {
+                if (done.outcome != store::WriteOutcome::Done) *wrong = done.why;
+                if (--*left > 0) return;
+                respond(wrong->empty() ? to_response(true) : plain(500, *wrong));
+            });
+    }
+}
+
+void put(const FaceCall& call, const std::string& sent) {
+    if (call.has("flags") && call.word("flags") != "0") {
+        return call.respond(plain(400, "flags: values have none here; put it into the value"));
+    }
+    const auto key = key_meant(call, sent, false);
+    if (key.empty() || key.size() > kKeyMax) {
+        return call.respond(plain(400, "a key of 1 to " + std::to_string(kKeyMax) + " bytes"));
+    }
+    const auto& body = call.request.body;
+    if (body.size() > kValueMax) {
+        return call.respond(
+            plain(413, "Value exceeds " + std::to_string(kValueMax) + " byte limit"));
+    }
+    write(call, {key}, Blob{to_bytes(body)});
+}
+
+void erase_values(const FaceCall& call, const std::string& sent) {
+    const bool all = is_on(call, "recurse");
+    const auto key = key_meant(call, sent, all);
+    // "//" comes of a variable that is empty, and must not delete everything.
+    if (key.empty() && (!all || !sent.empty())) return call.respond(plain(400, "Missing key name"));
+    std::vector<std::string> keys;
+    for (auto& value : values_of(call.agent(), key, all)) {
+        keys.push_back(std::move(value.key));
+    }
+    write(call, std::move(keys), std::nullopt);
+}
+
+}  // namespace
+
+void answer_values(const FaceCall& call, const std::string& key) {
+    const auto& method = call.request.method;
+    if (method == "GET" || method == "HEAD") {
+        return read(
+            with_parameters(call, std::string{kReadParameters} + "recurse raw keys separator"),
+            key);
+    }
+    if (method != "PUT" && method != "DELETE") return call.respond(plain(405, "GET, PUT, DELETE"));
+    for (const auto* word : {"cas", "acquire", "release"}) {
+        if (!call.has(word)) continue;
+        return call.respond(plain(
+            501, std::string{word} +
+                     ": this registry has no leader that could decide who was first, so a lock "
+                     "might be held by two. Use a program with a quorum for it"));
+    }
+    if (!call.writes) {
+        return call.respond(
+            plain(403, "Permission denied: this face only reads; --face consul=ADDRESS,write"));
+    }
+    if (method == "PUT") return put(with_parameters(call, "flags"), key);
+    erase_values(with_parameters(call, "recurse"), key);
+}
+
+}  // namespace shoal::host::consul

@@ -1,0 +1,53 @@
+// Keeps the zone of this node's name server up to date. It sends only the parts that have changed.
+#pragma once
+
+#include "node/host/core/node.h"
+#include "node/host/dns/server.h"
+#include "node/host/sys/alarm.h"
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+
+namespace shoal::host {
+
+class Names {
+public:
+    // All but the loop must outlive it.
+    Names(asio::io_context& loop, Node& node, dns::Server& server);
+
+private:
+    // What the zone depends on besides jobs, claims and registrations.
+    struct Nodes {
+        NodeId self{};
+        std::map<NodeId, std::string> addresses{};
+        std::map<NodeId, std::string> names{};
+        std::map<NodeId, Standing> standings{};
+        friend bool operator==(const Nodes&, const Nodes&) = default;
+    };
+
+    [[nodiscard]] static Nodes nodes_of(const agent::Agent& agent);
+
+    void update_and_wait();
+    void update(const agent::Agent& agent);
+    // Returns the part of the registered services. `jobs` gets those whose replicas have changed
+    // their own registrations.
+    [[nodiscard]] catalog::Zone read_registrations(const agent::Agent& agent,
+                                                   std::set<std::string>& jobs);
+    // Starts a zone that has the nodes alone.
+    [[nodiscard]] dns::Known begin_zone();
+
+    Node& node_;
+    dns::Server& server_;
+    Alarm pause_;
+    catalog::ZoneOptions options_;
+    Nodes nodes_;
+    catalog::SelfRegistered self_registered_;
+    std::uint64_t jobs_read_ = 0;         // the position in the view's changed jobs
+    std::uint64_t registered_as_of_ = 0;  // the last change that the registered part follows
+    std::shared_ptr<Names*> alive_ = std::make_shared<Names*>(this);
+};
+
+}  // namespace shoal::host

@@ -1,0 +1,135 @@
+#include "node/host/faces/eureka/eureka.h"
+
+#include "node/host/faces/callers.h"
+#include "node/host/faces/eureka/eureka_shapes.h"
+#include "node/host/faces/eureka/eureka_writes.h"
+#include "node/host/http/text.h"
+
+#include <algorithm>
+#include <string_view>
+#include <utility>
+
+namespace shoal::host {
+namespace {
+
+using nlohmann::json;
+
+bool wants_json(const FaceCall& call) {
+    const auto accept = call.request.headers.find("accept");
+    return accept != call.request.headers.end() && accept->second.find("json") != std::string::npos;
+}
+
+http::Response in_wanted_type(const FaceCall& call, std::string body) {
+    if (wants_json(call)) return {.body = std::move(body)};
+    return {.content_type = "application/xml", .body = std::move(body)};
+}
+
+http::Response shown(const FaceCall& call, const json& document) {
+    return in_wanted_type(call, wants_json(call)
+                                    ? document.dump(-1, ' ', false, json::error_handler_t::replace)
+                                    : eureka::to_xml(document));
+}
+
+// Every client reads all applications twice a minute.
+http::Response all_shown(const FaceCall& call, const Services& services) {
+    const auto make = [&] {
+        return shown(call, eureka::applications_json(eureka::applications_of(services))).body;
+    };
+    return in_wanted_type(call,
+                          call.directory.text(wants_json(call) ? "apps.json" : "apps.xml", make));
+}
+
+// Removes the first segment from the path, and returns it.
+std::string next_segment(std::string_view& path) {
+    path.remove_prefix(std::min(path.find_first_not_of('/'), path.size()));
+    std::string out{path.substr(0, path.find('/'))};
+    path.remove_prefix(out.size());
+    path.remove_prefix(std::min(path.find_first_not_of('/'), path.size()));
+    return out;
+}
+
+// An instance may have several virtual addresses, separated by commas.
+bool has_vip(const json& instance, const char* field, const std::string& vip) {
+    auto list = "," + http::lower(eureka::text_field(instance, field, "")) + ",";
+    std::erase(list, ' ');
+    auto wanted = "," + http::lower(vip) + ",";
+    std::erase(wanted, ' ');
+    return list.find(wanted) != std::string::npos;
+}
+
+http::Response by_vip(const FaceCall& call, const Services& services, const char* field,
+                      const std::string& vip) {
+    const auto make = [&] {
+        auto all = eureka::applications_of(services);
+        for (auto& application : all) {
+            std::erase_if(application.second,
+                          [&](const json& instance) { return !has_vip(instance, field, vip); });
+        }
+        return shown(call, eureka::applications_json(std::move(all))).body;
+    };
+    const auto key = std::string{field} + (wants_json(call) ? ".json " : ".xml ") + vip;
+    return in_wanted_type(call, call.directory.text(key, make));
+}
+
+// In any application, if `app` is empty.
+http::Response by_id(const FaceCall& call, const Services& services, const std::string& app,
+                     const std::string& id) {
+    for (const auto& service : services) {
+        if (!app.empty() && http::lower(plain_name(service)) != http::lower(app)) continue;
+        for (const auto* instance : listed_instances(service)) {
+            if (listed_id(service, *instance) != id) continue;
+            return shown(call, {{"instance", eureka::instance_json(service, *instance)}});
+        }
+    }
+    return {.status = 404};
+}
+
+http::Response read_eureka(const FaceCall& call, const std::string& root, std::string_view rest) {
+    const auto known = call.directory.services();
+    if (rest.empty())
+        return root == "apps" ? all_shown(call, *known) : http::Response{.status = 404};
+    if (root == "instances") return by_id(call, *known, "", std::string{rest});
+    if (root == "vips") return by_vip(call, *known, "vipAddress", std::string{rest});
+    if (root == "svips") return by_vip(call, *known, "secureVipAddress", std::string{rest});
+    // A client that gets no list of changes takes the whole.
+    if (rest == "delta") return {.status = 404};
+    const auto app = next_segment(rest);
+    if (!rest.empty()) return by_id(call, *known, app, std::string{rest});
+    const auto found = eureka::applications_of(*known, app);
+    if (found.empty()) return {.status = 404};
+    const auto& [name, instances] = *found.begin();
+    return shown(call, {{"application", {{"name", name}, {"instance", instances}}}});
+}
+
+}  // namespace
+
+void answer_eureka(const FaceCall& call) {
+    std::string_view rest = call.request.path;
+    while (rest.ends_with('/')) {
+        rest.remove_suffix(1);
+    }
+    auto root = next_segment(rest);
+    if (root == "eureka") root = next_segment(rest);
+    if (root == "v2") root = next_segment(rest);
+    if (root == "asg" || root == "peerreplication") {
+        return call.respond(http::json_error(
+            501, "unsupported", "shoal has no auto scaling groups, and no Eureka servers as peers",
+            "set the status of each instance; register with a node"));
+    }
+    if (root != "apps" && root != "vips" && root != "svips" && root != "instances") {
+        return call.respond({.status = 404});
+    }
+    if (call.request.method == "GET" || call.request.method == "HEAD") {
+        return call.respond(
+            with_ignored(read_eureka(call, root, rest), unknown_parameters(call, "")));
+    }
+    if (!call.writes) {
+        return call.respond(http::json_error(403, "forbidden", "this face only reads",
+                                             "--face eureka=ADDRESS,write"));
+    }
+    if (root != "apps" || rest.empty()) return call.respond({.status = 405});
+    const auto app = next_segment(rest);
+    eureka::answer_write(call, app, std::string{rest});
+}
+
+}  // namespace shoal::host

@@ -1,0 +1,11 @@
+// The face for clients of Eureka: they register, say that they live, and read who else does, in
+// JSON or XML. Lists of changes alone are not given: clients then take the whole.
+#pragma once
+
+#include "node/host/daemon/faces.h"
+
+namespace shoal::host {
+
+void answer_eureka(const FaceCall& call);
+
+}  // namespace shoal::host

@@ -1,0 +1,116 @@
+#include "node/host/faces/prometheus/prometheus.h"
+
+#include "node/base/ascii.h"
+#include "node/host/faces/prometheus/metrics.h"
+#include "node/host/features/nodes/node_views.h"
+#include "node/host/features/services/known_services.h"
+#include "node/host/router/answers.h"
+
+#include <algorithm>
+#include <cctype>
+#include <utility>
+
+namespace shoal::host {
+namespace {
+
+using nlohmann::json;
+
+// "prometheus.port" is "prometheus_port" in names of labels.
+std::string label_name(std::string text) {
+    std::transform(text.begin(), text.end(), text.begin(), [](unsigned char c) {
+        return std::isalnum(c) != 0 ? static_cast<char>(c) : '_';
+    });
+    return text;
+}
+
+json target_of(const catalog::Service& service, const catalog::Instance& instance,
+               const catalog::Door& door) {
+    const std::string project{job::project_of(service.name)};
+    json labels{{"project", project},
+                {"service", std::string{job::service_of(service.name)}},
+                {"replica", instance.slot},
+                {"node", instance.node_name},
+                {"__meta_shoal_zone", instance.zone},
+                {"__meta_shoal_port", std::to_string(door.port.number)},
+                {"__meta_shoal_protocol", door.port.protocol == job::Protocol::Udp ? "udp" : "tcp"},
+                {"__meta_shoal_published", door.published ? "true" : "false"}};
+    for (const auto& [name, value] : service.labels) {
+        labels["__meta_shoal_label_" + label_name(name)] = value;
+    }
+    if (const auto path = label_of(service, "prometheus.path"); !path.empty()) {
+        labels["__metrics_path__"] = path;
+    }
+    if (const auto scheme = label_of(service, "prometheus.scheme"); !scheme.empty()) {
+        labels["__scheme__"] = scheme;
+    }
+    return {{"targets", {to_string(Endpoint{instance.address, door.at})}},
+            {"labels", std::move(labels)}};
+}
+
+// Whether the service says that its instances are scraped at this port.
+bool is_scraped(const catalog::Service& service, const catalog::Instance& instance,
+                const catalog::Door& door) {
+    const auto port = label_of(service, "prometheus.port");
+    if (!port.empty()) return port == std::to_string(door.port.number);
+    return parse_bool(label_of(service, "prometheus.scrape")) == true &&
+           main_door(instance) == &door;
+}
+
+json service_targets(const Services& services, bool all) {
+    json out = json::array();
+    for (const auto& service : services) {
+        for (const auto& instance : service.instances) {
+            if (!instance.answers) continue;
+            for (const auto& door : instance.doors) {
+                if (all || is_scraped(service, instance, door)) {
+                    out.push_back(target_of(service, instance, door));
+                }
+            }
+        }
+    }
+    return out;
+}
+
+// Also those that are away: Prometheus is to notice, too.
+json node_targets(const agent::Agent& agent, std::uint16_t port) {
+    json out = json::array();
+    for (const auto& member : agent.membership().members()) {
+        if (member.standing == Standing::Left) continue;
+        out.push_back({{"targets", {to_string(Endpoint{member.claim.endpoint.ip, port})}},
+                       {"labels", {{"node", display_name(agent, member.claim.about)}}}});
+    }
+    return out;
+}
+
+// Where the other nodes have this face: at the port of this one.
+std::uint16_t own_port(const Node& node) {
+    for (const auto& text : node.options().faces) {
+        const auto face = parse_face(text);
+        if (face && face->name == "prometheus") return face->at.port;
+    }
+    return 0;
+}
+
+}  // namespace
+
+void answer_prometheus(const FaceCall& call) {
+    const auto& path = call.request.path;
+    if (call.request.method != "GET" && call.request.method != "HEAD") {
+        return call.respond(http::json_error(405, "method-not-allowed", "this only reads"));
+    }
+    if (path == "/metrics") {
+        return call.respond({.content_type = "text/plain; version=0.0.4; charset=utf-8",
+                             .body = metrics_of(*call.node.member(), call.node.clock().wall())});
+    }
+    if (path == "/targets")
+        return call.respond(answer(service_targets(*call.directory.services(), false)));
+    if (path == "/targets/all")
+        return call.respond(answer(service_targets(*call.directory.services(), true)));
+    if (path == "/targets/nodes") {
+        return call.respond(answer(node_targets(call.agent(), own_port(call.node))));
+    }
+    call.respond(http::json_error(404, "not-found", "there is no " + path,
+                                  "/metrics, /targets, /targets/all or /targets/nodes"));
+}
+
+}  // namespace shoal::host

@@ -1,0 +1,10 @@
+// The face for Prometheus: numbers to scrape, and lists of what else to scrape (http_sd).
+#pragma once
+
+#include "node/host/daemon/faces.h"
+
+namespace shoal::host {
+
+void answer_prometheus(const FaceCall& call);
+
+}  // namespace shoal::host

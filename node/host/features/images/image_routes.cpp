@@ -1,0 +1,175 @@
+#include "node/host/features/images/image_routes.h"
+
+#include "node/api/image_name.h"
+#include "node/host/features/images/passed_pulls.h"
+#include "node/host/features/images/pulls.h"
+#include "node/host/features/jobs/views.h"
+#include "node/host/images/fetcher.h"
+#include "node/host/images/records.h"
+#include "node/host/router/answers.h"
+#include "node/host/router/requests.h"
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace shoal::host {
+namespace {
+
+using http::Response;
+using nlohmann::json;
+
+json view_image(const agent::Agent& agent, const std::string& name,
+                const images::ImageRecord& record) {
+    json nodes = json::array();
+    auto total = record.total;
+    for (const auto& holder : images::holders_of(agent, record.digest)) {
+        nodes.push_back(display_name(agent, holder.node));
+        total = std::max(total, holder.record.total);
+    }
+    return {{"name", name},
+            {"digest", record.digest},
+            {"size", total},
+            {"nodes", std::move(nodes)},
+            {"jobs", images::jobs_using(agent, record.digest)}};
+}
+
+// All images: first those with a name, then those that are held without one.
+json view_images(const agent::Agent& agent) {
+    json out = json::array();
+    std::map<std::string, images::ImageRecord> nameless;
+    for (auto& holder : images::all_held(agent)) {
+        nameless[holder.record.digest] = std::move(holder.record);
+    }
+    for (const auto& image : images::all_named(agent)) {
+        nameless.erase(image.record.digest);
+        auto one = view_image(agent, image.name, image.record);
+        one["at"] = show_time(image.at);
+        one["from_registry"] = image.record.pulled;
+        out.push_back(std::move(one));
+    }
+    for (const auto& [digest, record] : nameless) {
+        out.push_back(view_image(agent, "", record));
+    }
+    return out;
+}
+
+json view_disk(const agent::Agent& agent) {
+    json out = json::array();
+    for (const auto& [node, bytes] : images::disk_use(agent)) {
+        out.push_back({{"node", display_name(agent, node)}, {"bytes", bytes}});
+    }
+    return out;
+}
+
+// Why this node gets no image for who asks for a blob of it.
+std::optional<Response> refuse_to_pull(const Member& member, const std::string& image) {
+    if (api::digest_in(image).empty() || !images::is_from_registry(member.agent(), image)) {
+        return not_found("no registry is known to have an image '" + image + "'");
+    }
+    if (!member.has_room()) return error(Errc::Full, "this node is short of space");
+    return std::nullopt;
+}
+
+}  // namespace
+
+void list_images(const Call& call) {
+    call.respond(answer(view_images(call.member().agent())));
+}
+
+void show_image_disk(const Call& call) {
+    call.respond(answer(view_disk(call.member().agent())));
+}
+
+void prune_images(const Call& call) {
+    auto* keeper = call.member().image_keeper();
+    if (keeper == nullptr) {
+        return call.respond(answer({{"removed", json::array()}, {"bytes", 0}}));
+    }
+    if (call.member().uploads().is_loading()) {
+        return call.respond(
+            error(Errc::Unavailable, "an image is being loaded here; ask again when it is done"));
+    }
+    keeper->prune([respond = call.respond](const Result<images::Keeper::Pruned>& gone) {
+        respond(gone ? answer({{"removed", gone->digests}, {"bytes", gone->bytes}})
+                     : error(gone.error()));
+    });
+}
+
+// Only the name: what runs runs on, and the blobs go when nothing needs them.
+void forget_image(const Call& call) {
+    const auto wishes = wishes_of(call.request);
+    if (!wishes) return call.respond(error(wishes.error()));
+    const auto reference = api::parse_image_name(call.name);
+    if (!reference) return call.respond(error(reference.error()));
+    const auto& name = reference->name;
+    Member& member = call.member();
+    const auto key = images::key_of_name(member.agent(), name);
+    const auto meant = images::named(member.agent(), name);
+    if (!meant && !was_written(member.agent(), key, wishes->submission)) {
+        return call.respond(
+            not_found("there is no image '" + name + "'", "shoal image ls lists them"));
+    }
+    const auto jobs =
+        meant ? images::jobs_using(member.agent(), meant->digest) : std::vector<std::string>{};
+    if (!jobs.empty()) {
+        return call.respond(http::json_error(409, "conflict",
+                                             "image '" + name + "' is used by job " + jobs.front() +
+                                                 (jobs.size() > 1 ? " and others" : ""),
+                                             "shoal rm " + jobs.front() + " first"));
+    }
+    member.write({.key = key,
+                  .submission = wishes->submission,
+                  .wall = call.clock().wall(),
+                  .acks = wishes->acks},
+                 [&member, respond = call.respond, name,
+                  submission = wishes->submission](const store::WriteDone& done) {
+                     respond(answer_write(member, submission, done, "name", name));
+                 });
+}
+
+// By another node if this one runs no containers.
+void begin_pull(const Call& call) {
+    const auto here = [&pulls = call.pulls, &member = call.member(), body = call.body,
+                       respond = call.respond] { pulls.begin(member, body, respond); };
+    if (!call.passed_pulls.begin(call, here)) here();
+}
+
+void show_pull(const Call& call) {
+    if (!call.passed_pulls.tell(call)) call.pulls.tell(call);
+}
+
+void show_blob(const Call& call) {
+    const auto& digest = call.name;
+    const auto offset = number_of(call.request, "offset");
+    const auto length = number_of(call.request, "length");
+    if (!api::is_digest(digest) || !offset || !length || *length > images::kPieceMax) {
+        return call.respond(
+            error(Errc::Malformed, "expected /v1/blobs/sha256:HEX?offset=N&length=N, at most " +
+                                       std::to_string(images::kPieceMax) + " bytes"));
+    }
+    const auto send = [respond = call.respond](Result<BlobPiece> piece) {
+        if (!piece) return respond(error(piece.error()));
+        respond({.content_type = "application/octet-stream",
+                 .body = std::move(piece->bytes),
+                 .until_sent = std::move(piece->place)});
+    };
+    Member& member = call.member();
+    const auto image = call.request.query.find("image");
+    if (image == call.request.query.end()) {
+        return member.images()->read_blob(digest, *offset, *length, send);
+    }
+    if (const auto refused = refuse_to_pull(member, image->second)) return call.respond(*refused);
+    member.image_supply().on_demand()->read(
+        image->second, digest, *offset, *length,
+        [send, respond = call.respond](Result<BlobPiece> piece) {
+            const bool comes = !piece && piece.error().code == Errc::Unavailable;
+            if (!comes) return send(std::move(piece));
+            respond(answer({{"message", piece.error().detail}}, images::kOnItsWay));
+        });
+}
+
+}  // namespace shoal::host

@@ -1,0 +1,53 @@
+#include "node/host/features/images/naming.h"
+
+#include "node/host/sys/secret.h"
+
+#include <memory>
+#include <utility>
+
+namespace shoal::host {
+namespace {
+
+class Naming : public std::enable_shared_from_this<Naming> {
+public:
+    using Done = std::function<void(Result<void>)>;
+
+    Naming(Member& member, WallTime wall, std::vector<ImageMeaning> names, Done done)
+        : member_(member), wall_(wall), names_(std::move(names)), done_(std::move(done)) {}
+
+    void next() {
+        if (names_.empty()) return done_({});
+        const auto& one = names_.back();
+        member_.write({.key = images::key_of_name(member_.agent(), one.name),
+                       .body = images::encode_record(one.record),
+                       .submission = {random_u64(), random_u64()},
+                       .wall = wall_},
+                      [self = shared_from_this()](const store::WriteDone& written) {
+                          self->written(written);
+                      });
+    }
+
+private:
+    void written(const store::WriteDone& done) {
+        if (done.outcome != store::WriteOutcome::Done) {
+            return done_(fail(Errc::Full, "the image is here, and its name '" + names_.back().name +
+                                              "' could not be written: " + done.why));
+        }
+        names_.pop_back();
+        next();
+    }
+
+    Member& member_;
+    WallTime wall_;
+    std::vector<ImageMeaning> names_;
+    Done done_;
+};
+
+}  // namespace
+
+void write_names(Member& member, WallTime wall, std::vector<ImageMeaning> names,
+                 std::function<void(Result<void>)> done) {
+    std::make_shared<Naming>(member, wall, std::move(names), std::move(done))->next();
+}
+
+}  // namespace shoal::host

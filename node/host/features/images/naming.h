@@ -1,0 +1,22 @@
+// Writing what names of images mean, one after the other.
+#pragma once
+
+#include "node/host/core/member.h"
+#include "node/host/images/records.h"
+
+#include <functional>
+#include <string>
+#include <vector>
+
+namespace shoal::host {
+
+struct ImageMeaning {
+    std::string name{};
+    images::ImageRecord record{};
+};
+
+// `done`: all are written here, or the first that could not be, and why. `member` must outlive it.
+void write_names(Member& member, WallTime wall, std::vector<ImageMeaning> names,
+                 std::function<void(Result<void>)> done);
+
+}  // namespace shoal::host

@@ -1,0 +1,96 @@
+#include "node/host/features/images/passed_pulls.h"
+
+#include "node/api/image_name.h"
+#include "node/base/rendezvous.h"
+#include "node/host/features/images/pulls.h"
+#include "node/host/features/jobs/views.h"
+#include "node/host/router/answers.h"
+#include "node/host/router/requests.h"
+
+#include <utility>
+
+namespace shoal::host {
+namespace {
+
+using http::Response;
+using nlohmann::json;
+using std::chrono::steady_clock;
+
+// Longer than any client pauses between two questions.
+constexpr std::chrono::minutes kPassedKept{15};
+
+// The node that gets the image in place of this one, which runs no containers. It is the same for
+// every name; none if no node runs containers.
+std::optional<NodeId> stand_in(const agent::Agent& agent, const std::string& image) {
+    const auto& view = agent.placement().view();
+    std::optional<NodeId> out;
+    for (const auto& [node, facts] : view.facts) {
+        const bool able = facts.runtime && !facts.draining && view.is_present(node);
+        if (!able || node == agent.self()) continue;
+        if (!out || rendezvous_score(image, node) > rendezvous_score(image, *out)) out = node;
+    }
+    return out;
+}
+
+Response passed_on(const agent::Agent& agent, const NodeId& node, Result<Response> got) {
+    if (got) return std::move(*got);
+    return error(got.error().code, "node " + display_name(agent, node) +
+                                       ", which pulls it for this one: " + got.error().detail);
+}
+
+// Empty: there is none.
+std::string text_of(const json& body, const char* key) {
+    const auto found = body.is_object() ? body.find(key) : body.end();
+    return found != body.end() && found->is_string() ? found->get<std::string>() : std::string{};
+}
+
+}  // namespace
+
+bool PassedPulls::begin(const Call& call, const std::function<void()>& here) {
+    Member& member = call.member();
+    const auto* keeper = member.image_keeper();
+    const bool able = keeper != nullptr && !keeper->is_blind();
+    // What another node has passed on is not passed on again.
+    const bool from_node = std::holds_alternative<http::RelayPeer>(call.request.peer);
+    if (able || from_node || member.pretends()) return false;
+    const auto image = api::parse_image_name(text_of(call.body, "image"));
+    if (!image) return false;
+    const auto name = kept_name(*image);
+    const auto node = stand_in(member.agent(), name);
+    if (!node) return false;
+    const auto now = steady_clock::now();
+    std::erase_if(all_, [&](const auto& one) { return now - one.second.touched > kPassedKept; });
+    const Pull pull{*node, name, images::named(member.agent(), name), now};
+    member.ask(*node, call.request,
+               [this, &member, pull, respond = call.respond, here](Result<Response> got) {
+                   // It is gone, or older and knows nothing of pulls.
+                   if (!got || got->status == 404) return here();
+                   const auto id = text_of(json::parse(got->body, nullptr, false), "id");
+                   if (!id.empty()) all_[id] = pull;
+                   respond(passed_on(member.agent(), pull.at, std::move(got)));
+               });
+    return true;
+}
+
+bool PassedPulls::tell(const Call& call) {
+    const auto found = all_.find(call.name);
+    if (found == all_.end()) return false;
+    found->second.touched = steady_clock::now();
+    Member& member = call.member();
+    member.ask(found->second.at, call.request,
+               [&member, pull = found->second, respond = call.respond](Result<Response> got) {
+                   auto body = got ? json::parse(got->body, nullptr, false) : json{};
+                   if (const auto digest = text_of(body, "digest"); !digest.empty()) {
+                       // A job that is submitted here next has to find what the name means.
+                       const auto meant = images::named(member.agent(), pull.name);
+                       const bool heard =
+                           meant && (meant->digest == digest || meant != pull.before);
+                       if (!heard) body["state"] = "asking";
+                       got->body = body.dump();
+                   }
+                   respond(passed_on(member.agent(), pull.at, std::move(got)));
+               });
+    return true;
+}
+
+}  // namespace shoal::host

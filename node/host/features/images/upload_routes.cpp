@@ -1,0 +1,120 @@
+#include "node/host/features/images/upload_routes.h"
+
+#include "node/api/image_name.h"
+#include "node/host/features/images/naming.h"
+#include "node/host/images/records.h"
+#include "node/host/router/answers.h"
+#include "node/host/router/requests.h"
+#include "node/host/sys/secret.h"
+
+#include <spdlog/spdlog.h>
+
+#include <chrono>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace shoal::host {
+namespace {
+
+using nlohmann::json;
+using std::chrono::steady_clock;
+using State = images::Uploads::State;
+
+// Empty: the images have the names that the archive gives them.
+Result<std::string> name_in(const json& body) {
+    const auto wished = body.find("name");
+    if (wished == body.end()) return std::string{};
+    if (!wished->is_string()) return fail(Errc::Malformed, "name: a text");
+    const auto reference = api::parse_image_name(wished->get<std::string>());
+    if (!reference) return fail(reference.error());
+    if (!reference->digest.empty()) return fail(Errc::Malformed, "name: without a digest");
+    return reference->name;
+}
+
+void name_loaded(Member& member, const Clock& clock, const std::string& id,
+                 const std::vector<HeldImage>& images) {
+    std::vector<ImageMeaning> names;
+    json loaded = json::array();
+    for (const auto& image : images) {
+        const auto record = images::record_of(image);
+        for (const auto& name : image.names) {
+            loaded.push_back({{"name", name}, {"digest", record.digest}, {"size", record.total}});
+            names.push_back({name, record});
+        }
+    }
+    // Told in the log before the name is, so that nobody looks for a holder in vain.
+    member.image_keeper()->look(
+        [&member, &clock, id, names = std::move(names),
+         told = loaded.dump(-1, ' ', false, json::error_handler_t::replace)]() mutable {
+            write_names(member, clock.wall(), std::move(names),
+                        [&member, id, told = std::move(told)](const Result<void>& named) {
+                            member.uploads().loaded(
+                                id, named ? Result<std::string>{told} : fail(named.error()),
+                                steady_clock::now());
+                        });
+        });
+}
+
+}  // namespace
+
+void begin_upload(const Call& call) {
+    const auto id = to_hex(SubmissionId{random_u64(), random_u64()});
+    call.member().uploads().begin(
+        id, steady_clock::now(), [id, respond = call.respond](const Result<void>& begun) {
+            respond(begun ? answer({{"id", id}}, 201) : error(begun.error()));
+        });
+}
+
+void take_upload(const Call& call) {
+    const auto offset = number_of(call.request, "offset");
+    if (!offset) return call.respond(error(Errc::Malformed, "offset: a whole number of bytes"));
+    call.member().uploads().write(
+        call.name, *offset, call.request.body, steady_clock::now(),
+        [respond = call.respond](const Result<std::uint64_t>& size) {
+            respond(size ? answer({{"size", *size}}) : error(size.error()));
+        });
+}
+
+void load_upload(const Call& call) {
+    const auto& id = call.name;
+    const auto name = name_in(call.body);
+    if (!name) return call.respond(error(name.error()));
+    Member& member = call.member();
+    auto* found = member.uploads().find(id);
+    if (found == nullptr) return call.respond(not_found("there is no upload " + id));
+    if (found->state != State::Receiving) {
+        return call.respond(error(Errc::Conflict, "upload " + id + " is being loaded already"));
+    }
+    if (found->writing) {
+        return call.respond(error(Errc::Unavailable, "upload " + id + " is still being written"));
+    }
+    found->state = State::Loading;
+    // Told from the loop, and only while the member lives.
+    member.images()->load(
+        found->path, *name,
+        [&member, &clock = call.clock(), id](const Result<std::vector<HeldImage>>& loaded) {
+            if (loaded) return name_loaded(member, clock, id, *loaded);
+            spdlog::warn("an image cannot be loaded: {}", loaded.error().detail);
+            member.uploads().loaded(id, fail(loaded.error()), steady_clock::now());
+        });
+    call.respond(answer({{"state", "loading"}}, 202));
+}
+
+void show_upload(const Call& call) {
+    const auto* upload = call.member().uploads().find(call.name);
+    if (upload == nullptr) return call.respond(not_found("there is no upload " + call.name));
+    if (upload->state == State::Failed) return call.respond(error(upload->error));
+    if (upload->state == State::Done) {
+        return call.respond(answer({{"state", "done"}, {"images", json::parse(upload->answer)}}));
+    }
+    const bool loading = upload->state == State::Loading;
+    call.respond(answer({{"state", loading ? "loading" : "receiving"}, {"size", upload->size}}));
+}
+
+void drop_upload(const Call& call) {
+    call.member().uploads().drop(call.name);
+    call.respond(answer(json::object()));
+}
+
+}  // namespace shoal::host

@@ -1,0 +1,64 @@
+#include "node/host/features/jobs/job_json.h"
+
+#include "node/agent/file_content.h"
+#include "node/api/content.h"
+#include "node/api/job_json.h"
+#include "node/api/limits.h"
+#include "node/api/replicas.h"
+#include "node/host/sys/secret.h"
+
+#include <string_view>
+
+namespace shoal::host {
+namespace {
+
+using nlohmann::json;
+
+static_assert(api::kReplicasMax == job::kReplicasMax);
+static_assert(api::kJobTextMax == job::kSpecTextMax);
+
+// A mark to know a content by. That of a secret has this node's salt in it.
+void tell_mark(const job::File& file, nlohmann::ordered_json& out) {
+    static const std::uint64_t salt = random_u64();
+    const auto view = file.content.view();
+    const std::string_view bytes{reinterpret_cast<const char*>(view.data()), view.size()};
+    out["size"] = file.size();
+    out["digest"] = view.size() != file.size() ? std::string{}  // Its content is not here.
+                    : file.secret              ? api::salted_digest_of(bytes, salt)
+                                               : api::digest_of(bytes);
+}
+
+}  // namespace
+
+json to_json(const job::Spec& spec) {
+    return api::to_json(spec, tell_mark);
+}
+
+json to_json(job::Spec spec, const store::Store& store) {
+    for (job::File& file : spec.container.files) {
+        if (!file.is_stored()) continue;
+        file.content = agent::stored_content(file.stored, store).value_or(Blob{});
+    }
+    return to_json(spec);
+}
+
+json to_json(const job::Resources& resources) {
+    return {{"cpus", static_cast<double>(resources.cpu_milli) / 1000.0},
+            {"memory", resources.memory_bytes}};
+}
+
+const char* to_word(job::Health health) {
+    switch (health) {
+        case job::Health::None:
+            return "none";
+        case job::Health::Starting:
+            return "starting";
+        case job::Health::Healthy:
+            return "healthy";
+        case job::Health::Unhealthy:
+            return "unhealthy";
+    }
+    return "none";
+}
+
+}  // namespace shoal::host

@@ -1,0 +1,20 @@
+// The part of the API about jobs: which there are, where their replicas run, and changing them.
+#pragma once
+
+#include "node/host/router/call.h"
+
+namespace shoal::host {
+
+void list_jobs(const Call& call);
+void list_slots(const Call& call);
+void explain_job(const Call& call);
+void show_job(const Call& call);
+
+void put_job(const Call& call);
+void scale_job(const Call& call);
+void stop_job(const Call& call);
+void start_job(const Call& call);
+void restart_job(const Call& call);
+void delete_job(const Call& call);
+
+}  // namespace shoal::host

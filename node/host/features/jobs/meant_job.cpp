@@ -1,0 +1,38 @@
+#include "node/host/features/jobs/meant_job.h"
+
+#include "node/api/nearest.h"
+
+#include <algorithm>
+#include <string_view>
+#include <vector>
+
+namespace shoal::host {
+namespace {
+
+// The name of a service as its job has it.
+std::string without_capitals(std::string name) {
+    std::transform(name.begin(), name.end(), name.begin(), [](char c) {
+        return c == '.' ? '-' : c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+    });
+    return name;
+}
+
+}  // namespace
+
+std::optional<std::string> meant_job(const agent::Agent& agent, const std::string& name,
+                                     Guess guess) {
+    const auto plain = without_capitals(name);
+    std::vector<std::string_view> all;
+    std::vector<std::string_view> of_projects;
+    for (const auto& [job, known] : agent.placement().view().jobs) {
+        if (!known.spec) continue;
+        if (job == plain) return job;
+        all.push_back(job);
+        if (job.ends_with("/" + plain)) of_projects.push_back(job);
+    }
+    if (of_projects.size() == 1) return std::string{of_projects.front()};
+    const auto near = guess == Guess::Near ? api::nearest(plain, all) : std::nullopt;
+    return near ? std::optional{std::string{*near}} : std::nullopt;
+}
+
+}  // namespace shoal::host

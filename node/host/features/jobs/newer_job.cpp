@@ -1,0 +1,53 @@
+#include "node/host/features/jobs/newer_job.h"
+
+#include "node/host/features/jobs/views.h"
+#include "node/job/newer.h"
+#include "placement/level.h"
+#include "placement/older_nodes.h"
+
+#include <fmt/format.h>
+
+#include <string>
+
+namespace shoal::host {
+
+std::string version_of(const placement::NodeFacts& facts) {
+    return facts.version == "0.1.0" && facts.level > kFirstLevel ? "0.2.0" : facts.version;
+}
+
+std::optional<http::Response> refuse_newer(const Sight& sight, const job::Spec& spec) {
+    const auto& view = sight.agent.placement().view();
+    const auto common = placement::common_level(view, sight.now);
+    if (!common.held_by) return std::nullopt;
+    const auto known = view.jobs.find(spec.name);
+    if (known != view.jobs.end() && known->second.sealed_at != 0) return std::nullopt;
+    const auto newer = job::members_above(common.level, spec);
+    if (newer.empty()) return std::nullopt;
+    const auto name = display_name(sight.agent, *common.held_by);
+    const auto facts = view.facts.find(*common.held_by);
+    const auto version = facts == view.facts.end() ? std::string{} : version_of(facts->second);
+    return http::json_error(
+        409, "conflict",
+        newer.front() + ": node " + name + " runs shoal " + version + ", which does not know it",
+        "upgrade " + name + " first, or leave it out");
+}
+
+std::vector<std::string> upgrade_warnings(const Sight& sight) {
+    const auto& view = sight.agent.placement().view();
+    std::vector<std::string> out;
+    for (const auto& [node, level] : view.older) {
+        if (!view.is_present(node)) continue;
+        std::vector<std::string> jobs;
+        for (const auto& [name, job] : view.jobs) {
+            if (placement::is_too_old(view, node, name)) jobs.push_back(name);
+        }
+        if (jobs.empty()) continue;
+        const auto more = jobs.size() > 1 ? fmt::format(" and {} more", jobs.size() - 1) : "";
+        out.push_back(fmt::format(
+            "{0} runs shoal {1} and gets no replicas of job {2}{3}: upgrade {0}",
+            display_name(sight.agent, node), version_of(view.facts.at(node)), jobs.front(), more));
+    }
+    return out;
+}
+
+}  // namespace shoal::host

@@ -1,0 +1,25 @@
+// A job that says what not every node of the cluster understands.
+#pragma once
+
+#include "node/host/core/sight.h"
+#include "node/host/http/message.h"
+#include "node/job/spec.h"
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace shoal::host {
+
+// The version that a node runs. The program of release 0.2.0 calls itself 0.1.0, but has a higher
+// level.
+[[nodiscard]] std::string version_of(const placement::NodeFacts& facts);
+
+// Refuses it and names the node to upgrade. A job that was accepted while that node was away can
+// still be changed.
+[[nodiscard]] std::optional<http::Response> refuse_newer(const Sight& sight, const job::Spec& spec);
+
+// One warning for each present node that is too old for some jobs.
+[[nodiscard]] std::vector<std::string> upgrade_warnings(const Sight& sight);
+
+}  // namespace shoal::host

@@ -1,0 +1,384 @@
+#include "node/host/features/jobs/views.h"
+
+#include "node/agent/facts.h"
+#include "node/base/rendezvous.h"
+#include "node/host/core/network_views.h"
+#include "node/host/features/jobs/job_json.h"
+#include "node/host/images/copier.h"
+#include "node/job/text.h"
+#include "placement/executor.h"
+#include "placement/implied.h"
+#include "placement/older_nodes.h"
+#include "placement/slots.h"
+#include "placement/waiting.h"
+
+#include <algorithm>
+#include <array>
+#include <ctime>
+#include <map>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+namespace shoal::host {
+namespace {
+
+using nlohmann::json;
+using placement::ClaimState;
+using placement::Held;
+
+// The claim that says most about a slot: a healthy one, else a live one, else what went wrong; on
+// present nodes first.
+const Held* speaking_claim(const agent::Agent& agent, const std::vector<Held>& claims) {
+    const auto weight = [&](const Held& held) {
+        const bool here = agent.placement().view().is_present(held.node);
+        const bool healthy = held.claim.state == ClaimState::Healthy;
+        return std::make_tuple(here && healthy, here && is_live(held.claim.state), here,
+                               held.claim.epoch);
+    };
+    const Held* best = nullptr;
+    for (const Held& held : claims) {
+        if (best == nullptr || weight(held) > weight(*best)) best = &held;
+    }
+    return best;
+}
+
+// Why a slot cannot start anywhere else than on a node that is away; empty if it can.
+std::string volume_away(const agent::Agent& agent, const std::string& job, std::uint32_t index) {
+    const auto& view = agent.placement().view();
+    const auto* spec = view.spec(job);
+    if (spec == nullptr || spec->on_volume_loss == job::OnVolumeLoss::Recreate) return {};
+    for (const auto& id : job::volumes_of(spec->container.mounts, index)) {
+        const auto holder = view.holder(id);
+        if (!holder || view.is_present(*holder)) continue;
+        return "waiting for " + display_name(agent, *holder) + ", which holds volume " +
+               to_string(id) + " and is " + std::string{to_string(standing_of(agent, *holder))} +
+               "; if it is gone for good, 'shoal node forget " + display_name(agent, *holder) +
+               "' lets it start elsewhere, with an empty one";
+    }
+    return {};
+}
+
+// Lists every published host port. If they are too many, a range is represented by its first port.
+json view_ports(const placement::Claim& claim) {
+    auto out = json::array();
+    for (const auto& span : published_spans(claim)) {
+        if (out.size() + span.size() > job::kPortsMax) return claim.host_ports;
+        for (std::uint32_t port = span.first; port <= span.last; ++port) {
+            out.push_back(port);
+        }
+    }
+    return out;
+}
+
+json view_claim(const agent::Agent& agent, const Held& held) {
+    const auto& claim = held.claim;
+    json out{{"state", std::string{to_string(claim.state)}},
+             {"node", display_name(agent, held.node)},
+             {"epoch", claim.epoch},
+             {"restarts", claim.restarts},
+             {"since", show_time(claim.since)},
+             {"detail", claim.detail},
+             {"ports", view_ports(claim)},
+             {"address", view_address(agent, held)},
+             {"health", to_word(claim.health)},
+             {"check_failures", claim.check_failures},
+             {"check_output", claim.check_output}};
+    if (!claim.host_port_counts.empty()) {
+        for (const auto& span : published_spans(claim)) {
+            out["port_ranges"].push_back(numbers_of(span));
+        }
+    }
+    const bool ended = claim.state == ClaimState::Complete || claim.state == ClaimState::Failed;
+    if (ended) out["exit_code"] = claim.exit_code;
+    return out;
+}
+
+// If the running replica is outdated, says so, and how far its successor is.
+void tell_successor(const agent::Agent& agent, std::vector<Held> claims, json& slot) {
+    slot["outdated"] = true;
+    std::string detail = "runs as the job was before it changed";
+    const auto& view = agent.placement().view();
+    std::erase_if(claims, [&](const Held& held) { return view.is_outdated(held.claim); });
+    const Held* next = speaking_claim(agent, claims);
+    if (next != nullptr && view.is_present(next->node)) {
+        slot["successor"] = view_claim(agent, *next);
+        detail += "; its successor is " + std::string{to_string(next->claim.state)} + " on " +
+                  display_name(agent, next->node);
+        if (next->claim.on_trial) detail += " and has to stay so for a moment";
+        if (!next->claim.detail.empty()) detail += ": " + next->claim.detail;
+    }
+    if (slot["detail"] == "") slot["detail"] = detail;
+}
+
+// Whether a volume that does not go along keeps a replica where it is.
+bool has_to_stay(const placement::View& view, const job::Spec& spec, const Held& held) {
+    const auto& mounts = spec.container.mounts;
+    return std::any_of(mounts.begin(), mounts.end(), [&](const job::Mount& mount) {
+        if (mount.kind != job::MountKind::Volume) return false;
+        const auto index = mount.shared ? 0 : held.claim.slot.index;
+        return view.holder({mount.source, index}) == held.node &&
+               !placement::may_leave_behind(view, spec, held.node, mount.implied);
+    });
+}
+
+// How many replicas of a job each node has, of those looked at so far.
+using Beside = std::map<NodeId, std::uint32_t>;
+
+// Why its job does not want a replica where it runs; empty if it does, or if it has to stay there.
+std::string out_of_place(const agent::Agent& agent, const job::Spec& spec, const Held& held,
+                         Beside& beside) {
+    if (!is_live(held.claim.state)) return {};
+    const auto& view = agent.placement().view();
+    auto wrong = placement::out_of_place_at(view, spec, held.node, beside[held.node]++);
+    if (!wrong.empty() && has_to_stay(view, spec, held)) wrong.clear();
+    return wrong;
+}
+
+json view_slot(const agent::Agent& agent, const std::string& job, std::uint32_t index,
+               Beside& beside) {
+    json out{{"index", index},      {"state", "pending"},     {"node", ""},
+             {"epoch", 0},          {"restarts", 0},          {"since", ""},
+             {"detail", ""},        {"ports", json::array()}, {"health", "none"},
+             {"check_failures", 0}, {"check_output", ""},     {"address", ""}};
+    const auto& view = agent.placement().view();
+    const auto* spec = view.spec(job);
+    const auto claims = view.claims_of({job, index});
+    const Held* held = speaking_claim(agent, claims);
+    if (held == nullptr) {
+        const auto reason = spec == nullptr ? std::nullopt : placement::waits_for(view, *spec);
+        if (reason) {
+            out["state"] = "waiting";
+            out["detail"] = *reason;
+        } else {
+            out["detail"] = volume_away(agent, job, index);
+        }
+        return out;
+    }
+    const auto& claim = held->claim;
+    const bool over = spec != nullptr && placement::is_over(claim, *spec);
+    if (!over && !view.is_present(held->node)) {
+        out["epoch"] = claim.epoch;
+        out["restarts"] = claim.restarts;
+        out["since"] = show_time(claim.since);
+        if (standing_of(agent, held->node) != Standing::Left) {
+            out["last_node"] = display_name(agent, held->node);
+        }
+        const auto waits = volume_away(agent, job, index);
+        out["detail"] = !waits.empty()
+                            ? waits
+                            : "was on " + display_name(agent, held->node) + ", which is " +
+                                  std::string{to_string(standing_of(agent, held->node))};
+        return out;
+    }
+    out.update(view_claim(agent, *held));
+    if (view.is_outdated(claim)) tell_successor(agent, claims, out);
+    const auto wrong = spec == nullptr ? std::string{} : out_of_place(agent, *spec, *held, beside);
+    if (!wrong.empty()) {
+        out["outdated"] = true;
+        out["detail"] = "is to run elsewhere: " + out["node"].get<std::string>() + " " + wrong;
+    }
+    return out;
+}
+
+json slots_of(const agent::Agent& agent, const std::string& name, const job::Spec& spec) {
+    json out = json::array();
+    Beside beside;
+    for (const auto& [index, node] : placement::wanted_slots(agent.placement().view(), spec)) {
+        auto slot = view_slot(agent, name, index, beside);
+        if (node) slot["of"] = display_name(agent, *node);
+        out.push_back(std::move(slot));
+    }
+    return out;
+}
+
+bool is_unplaced(const json& slot) {
+    return slot["state"] == "pending" || slot["state"] == "waiting";
+}
+
+bool in_conflict(const agent::Agent& agent, const std::string& key) {
+    return agent.store().map().conflict(key);
+}
+
+// The versions of a key that lost against the winner: who wrote each, and when.
+json losing(const agent::Agent& agent, const std::string& key) {
+    json out = json::array();
+    for (const auto& version : agent.store().map().losing(key)) {
+        out.push_back({{"author", display_name(agent, version.author)},
+                       {"at", show_time(version.wall)},
+                       {"deleted", version.tombstone}});
+    }
+    return out;
+}
+
+}  // namespace
+
+std::string show_time(WallTime time) {
+    if (time.ms <= 0) return "";
+    const auto seconds = static_cast<std::time_t>(time.ms / 1000);
+    std::tm parts{};
+    if (gmtime_r(&seconds, &parts) == nullptr) return "";
+    std::array<char, 32> text{};
+    const auto length = std::strftime(text.data(), text.size(), "%Y-%m-%dT%H:%M:%S", &parts);
+    const auto ms = std::to_string(1000 + time.ms % 1000).substr(1);
+    return std::string{text.data(), length} + "." + ms + "Z";
+}
+
+json view_lone_images(const agent::Agent& agent) {
+    json out = json::array();
+    for (const auto& [image, node] : images::lone_images(agent)) {
+        out.push_back(
+            {{"image", image.substr(0, image.find('@'))}, {"node", display_name(agent, node)}});
+    }
+    return out;
+}
+
+void add_totals(const agent::Agent& agent, json& status) {
+    std::uint64_t wanted = 0;
+    std::uint64_t healthy = 0;
+    const auto jobs = agent.placement().jobs();
+    for (const auto& job : jobs) {
+        wanted += job.wanted;
+        healthy += job.healthy;
+    }
+    status["jobs"] = jobs.size();
+    status["replicas_wanted"] = wanted;
+    status["replicas_healthy"] = healthy;
+    const auto& ledger = agent.placement().ledger();
+    status["capacity"] = to_json(ledger.capacity());
+    status["committed"] = to_json(ledger.used());
+}
+
+json view_jobs(const agent::Agent& agent) {
+    json out = json::array();
+    for (const auto& job : agent.placement().jobs()) {
+        std::uint32_t pending = 0;
+        for (const auto& slot : slots_of(agent, job.name, job.spec)) {
+            if (is_unplaced(slot)) ++pending;
+        }
+        out.push_back({{"name", job.name},
+                       {"image", job.spec.container.image},
+                       {"mode", to_json(job.spec)["mode"]},
+                       {"replicas", job.wanted},
+                       {"healthy", job.healthy},
+                       {"pending", pending},
+                       {"ports", to_json(job.spec)["ports"]},
+                       {"generation", agent.placement().view().jobs.at(job.name).gen},
+                       {"conflict", in_conflict(agent, job::key_of(job.name))}});
+        if (agent.placement().view().jobs.at(job.name).sealed_at != 0) out.back()["sealed"] = true;
+    }
+    return out;
+}
+
+json view_slots(const agent::Agent& agent) {
+    json out = json::array();
+    for (const auto& job : agent.placement().jobs()) {
+        for (auto& slot : slots_of(agent, job.name, job.spec)) {
+            slot["job"] = job.name;
+            out.push_back(std::move(slot));
+        }
+    }
+    return out;
+}
+
+std::optional<json> view_job(const agent::Agent& agent, const std::string& name) {
+    const auto* spec = agent.placement().view().spec(name);
+    if (spec == nullptr) return std::nullopt;
+    json out = to_json(*spec, agent.store());
+    out["generation"] = agent.placement().view().jobs.at(name).gen;
+    out["conflict"] = in_conflict(agent, job::key_of(name));
+    out["losing"] = losing(agent, job::key_of(name));
+    out["healthy"] = agent.placement().summary_of(*spec).healthy;
+    out["slots"] = slots_of(agent, name, *spec);
+    out["replicas"] = out["slots"].size();
+    return out;
+}
+
+NodeId coordinator_of(const placement::View& view, const std::string& job) {
+    const auto key = view.order_key(job);
+    const auto score = [&](const NodeId& id) {
+        return std::make_tuple(rendezvous_score(key, id), id);
+    };
+    NodeId out = view.self;
+    for (const auto& [node, peer] : view.peers) {
+        if (!present(peer.standing) || placement::is_too_old(view, node, job)) continue;
+        if (score(node) > score(out)) out = node;
+    }
+    return out;
+}
+
+namespace {
+
+// A verdict is as old as the last round of bids, and the constraints may have changed since.
+placement::Verdict with_current_constraints(placement::Verdict verdict, const placement::View& view,
+                                            const job::Spec& spec) {
+    constexpr auto kConstraint = placement::Filter::Constraint;
+    const auto facts = view.facts.find(verdict.node);
+    if (facts == view.facts.end()) return verdict;
+    auto& reasons = verdict.reasons;
+    const auto dropped = std::erase_if(reasons, [](const auto& reason) {
+        return reason.filter == kConstraint && reason.detail.starts_with("lacks node.");
+    });
+    for (const auto& constraint : spec.constraints) {
+        if (placement::holds(constraint, facts->second)) continue;
+        reasons.push_back({kConstraint, 0, 0, "lacks " + job::to_string(constraint)});
+        verdict.bids = false;
+        verdict.price = 0;
+    }
+    if (dropped > 0 && reasons.empty()) {
+        reasons.push_back({kConstraint, 0, 0, "satisfies them now, and has not been asked since"});
+    }
+    return verdict;
+}
+
+json reasons_in(const placement::Verdict& verdict, const job::Spec& spec) {
+    const bool has_volumes = !job::volumes_of(spec.container.mounts, 0).empty();
+    json out = json::array();
+    for (const auto& reason : verdict.reasons) {
+        // An update in place binds a slot to its node as a volume does, with the same filter.
+        const bool is_update = reason.filter == placement::Filter::Volume && !has_volumes;
+        std::string text{is_update ? "update" : to_string(reason.filter)};
+        out.push_back(text.append(": ").append(reason.detail));
+    }
+    return out;
+}
+
+}  // namespace
+
+std::optional<json> view_explain(const agent::Agent& agent, Instant now, const std::string& name) {
+    const auto& view = agent.placement().view();
+    const auto* spec = view.spec(name);
+    if (spec == nullptr) return std::nullopt;
+    json pending = json::array();
+    const auto sentence = agent.placement().sentence(name);
+    const auto slots = slots_of(agent, name, *spec);
+    for (const auto& slot : slots) {
+        if (!is_unplaced(slot)) continue;
+        // Why the slot has no replica says more than where the last one was.
+        const bool says_why =
+            slot["state"] == "waiting" || !volume_away(agent, name, slot["index"]).empty();
+        json waits{{"index", slot["index"]},
+                   {"sentence", says_why || sentence.empty() ? slot["detail"] : json(sentence)}};
+        if (slot.contains("of")) waits["of"] = slot["of"];
+        pending.push_back(std::move(waits));
+    }
+    json nodes = json::array();
+    for (const auto& last : agent.placement().verdicts(name)) {
+        const auto verdict = with_current_constraints(last, view, *spec);
+        nodes.push_back({{"node", display_name(agent, verdict.node)},
+                         {"bids", verdict.bids},
+                         {"price", verdict.price},
+                         {"reasons", reasons_in(verdict, *spec)},
+                         {"age_s", static_cast<double>((now - verdict.at).count()) / 1e6}});
+    }
+    json out{{"name", name},
+             {"coordinator", display_name(agent, coordinator_of(view, name))},
+             {"wanted", slots.size()},
+             {"healthy", agent.placement().summary_of(*spec).healthy},
+             {"pending", std::move(pending)},
+             {"nodes", std::move(nodes)}};
+    if (out["pending"].empty() && !sentence.empty()) out["remark"] = sentence;
+    return out;
+}
+
+}  // namespace shoal::host

@@ -1,0 +1,143 @@
+#include "node/host/features/nodes/cluster_routes.h"
+
+#include "node/host/features/nodes/link_views.h"
+#include "node/host/features/nodes/node_views.h"
+#include "node/host/router/answers.h"
+#include "node/host/router/field_reader.h"
+#include "node/host/router/openapi.h"
+#include "node/host/router/requests.h"
+
+#include <asio/steady_timer.hpp>
+
+#include <chrono>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <unistd.h>
+#include <vector>
+
+namespace shoal::host {
+
+using nlohmann::json;
+
+void show_openapi(const Call& call) {
+    call.respond(answer(view_openapi()));
+}
+
+void show_version(const Call& call) {
+    call.respond(answer(view_version()));
+}
+
+void show_status(const Call& call) {
+    call.respond(answer(view_status(call.node)));
+}
+
+void show_events(const Call& call) {
+    const auto since = number_of(call.request, "since");
+    const auto wait = milliseconds_of(call.request, "wait_ms");
+    if (!since || !wait || *wait > 30'000) {
+        return call.respond(
+            error(Errc::Malformed, "since: a number; wait_ms: at most 30000, or 30s"));
+    }
+    auto& log = call.node.events();
+    auto known = view_events(log, *since);
+    if (*wait == 0 || !known["events"].empty()) return call.respond(answer(known));
+    // Answers with the first event, or when the wait is over.
+    auto timer = std::make_shared<asio::steady_timer>(call.loop, std::chrono::milliseconds{*wait});
+    const auto follower = log.follow([timer](const Event&) { timer->cancel(); });
+    timer->async_wait(
+        [&log, timer, follower, respond = call.respond, since = *since](const std::error_code&) {
+            log.unfollow(follower);
+            respond(answer(view_events(log, since)));
+        });
+}
+
+// ---- which cluster the node is in
+
+// Only for callers that may see it: the token contains the cluster's key, which allows everything,
+// for ever.
+void show_token(const Call& call) {
+    const auto uid = std::get<http::UnixPeer>(call.request.peer).uid;
+    const bool is_owner = uid == 0 || uid == ::geteuid();
+    if (!is_owner && !call.node.options().token_to_group) {
+        return call.respond(http::json_error(
+            403, "forbidden", "the token is told to root only: it is the cluster's key",
+            "sudo shoal token; or start the agent with --token-to-group"));
+    }
+    const auto token = call.node.token();
+    if (!token) {
+        return call.respond(
+            http::json_error(409, "not-member", token.error().detail, "shoal init"));
+    }
+    call.respond(answer({{"token", *token}, {"address", to_string(call.node.advertised())}}));
+}
+
+void found_cluster(const Call& call) {
+    const auto entered = call.node.init();
+    if (!entered) return call.respond(error(entered.error()));
+    call.respond(answer({{"cluster", to_hex(entered->cluster)},
+                         {"created", entered->changed},
+                         {"address", to_string(call.node.advertised())}}));
+}
+
+void join_cluster(const Call& call) {
+    const auto seeds = call.body.find("seeds");
+    const auto token = call.body.find("token");
+    const bool good = seeds != call.body.end() && seeds->is_array() && token != call.body.end() &&
+                      token->is_string();
+    std::vector<std::string> addresses;
+    if (good) {
+        for (const auto& seed : *seeds) {
+            if (seed.is_string()) addresses.push_back(seed.get<std::string>());
+        }
+    }
+    if (!good || addresses.size() != seeds->size() || addresses.size() > 64) {
+        return call.respond(
+            error(Errc::Malformed,
+                  "expected {\"seeds\": [\"HOST:PORT\"], \"token\": TEXT}, up to 64 seeds"));
+    }
+    const auto entered = call.node.join(addresses, token->get<std::string>());
+    if (!entered) return call.respond(error(entered.error()));
+    call.respond(answer({{"cluster", to_hex(entered->cluster)},
+                         {"joined", entered->changed},
+                         {"state", view_status(call.node)["state"]}},
+                        entered->changed ? 202 : 200));
+}
+
+void leave_cluster(const Call& call) {
+    const auto now = call.body.value("now", json(false));
+    const auto deadline = milliseconds_in(call.body.value("deadline_ms", json(30'000U)));
+    if (!now.is_boolean() || !deadline || *deadline > 86'400'000) {
+        return call.respond(error(
+            Errc::Malformed, "expected {\"now\": true or false, \"deadline_ms\": up to a day}"));
+    }
+    const auto left = call.node.leave(now.get<bool>(), std::chrono::milliseconds{*deadline});
+    call.respond(left ? answer({{"state", "leaving"}}, 202) : error(left.error()));
+}
+
+void reset_node(const Call& call) {
+    const auto gone = call.node.reset();
+    call.respond(gone ? answer({{"deleted", *gone}}) : error(gone.error()));
+}
+
+// ---- the nodes of the cluster
+
+void list_nodes(const Call& call) {
+    call.respond(answer(view_nodes(call.member().sight())));
+}
+
+void show_node(const Call& call) {
+    const auto node = find_node(call.member().agent(), call.name);
+    call.respond(node ? answer(view_node(call.member().sight(), *node)) : error(node.error()));
+}
+
+void list_links(const Call& call) {
+    auto out = view_links(call.member().sight());
+    for (auto& link : out["links"]) {
+        const auto node = parse_id<NodeTag>(link["id"].get<std::string>());
+        link["calls_from"] = call.member().calls_from(node.value_or(NodeId{}));
+    }
+    call.respond(answer(out));
+}
+
+}  // namespace shoal::host

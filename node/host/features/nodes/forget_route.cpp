@@ -1,0 +1,43 @@
+#include "node/host/features/nodes/forget_route.h"
+
+#include "node/agent/epitaph.h"
+#include "node/agent/undertaker.h"
+#include "node/host/features/jobs/views.h"
+#include "node/host/features/nodes/node_views.h"
+#include "node/host/router/answers.h"
+#include "node/host/router/requests.h"
+
+#include <utility>
+
+namespace shoal::host {
+
+void forget_node(const Call& call) {
+    const auto& agent = call.member().agent();
+    const auto node = find_node(agent, call.name);
+    const auto wishes = wishes_of(call.request);
+    if (!node || !wishes) {
+        const auto& wrong = !node ? node.error() : wishes.error();
+        return call.respond(error(wrong));
+    }
+    const auto known = agent.membership().find(*node);
+    const auto shown = display_name(agent, *node);
+    if (*node == agent.self() || !known || present(known->standing)) {
+        return call.respond(http::json_error(
+            409, "conflict",
+            *node == agent.self() ? "a node does not forget itself" : "node " + shown + " is here",
+            "to take it out of the cluster: shoal leave, on that node"));
+    }
+    auto burial =
+        agent::burial_of(agent::grave_of(*known, agent.store()), agent.placement().view());
+    call.member().write({.key = std::move(burial.key),
+                         .body = std::move(burial.epitaph),
+                         .submission = wishes->submission,
+                         .wall = call.clock().wall(),
+                         .acks = wishes->acks},
+                        [&member = call.member(), shown, respond = call.respond,
+                         submission = wishes->submission](const store::WriteDone& written) {
+                            respond(answer_write(member, submission, written, "name", shown));
+                        });
+}
+
+}  // namespace shoal::host

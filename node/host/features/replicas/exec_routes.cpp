@@ -1,0 +1,177 @@
+#include "node/host/features/replicas/exec_routes.h"
+
+#include "node/api/quantities.h"
+#include "node/host/features/nodes/node_views.h"
+#include "node/host/router/answers.h"
+#include "node/host/runtime/exec.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <limits>
+#include <memory>
+#include <nlohmann/json.hpp>
+#include <optional>
+#include <string>
+#include <utility>
+#include <variant>
+#include <vector>
+
+namespace shoal::host {
+namespace {
+
+using nlohmann::json;
+
+tl::unexpected<Error> malformed(const std::string& what) {
+    return fail(Errc::Malformed, what);
+}
+
+// No program can be given a NUL.
+bool is_word(const json& value) {
+    return value.is_string() && value.get_ref<const std::string&>().find('\0') == std::string::npos;
+}
+
+Result<std::vector<std::string>> words_in(const json& body, const char* name) {
+    const auto found = body.find(name);
+    if (found == body.end()) return std::vector<std::string>{};
+    const bool good = found->is_array() && std::all_of(found->begin(), found->end(), is_word);
+    if (!good) return malformed(std::string{name} + ": a list of texts");
+    return found->get<std::vector<std::string>>();
+}
+
+Result<std::string> word_in(const json& body, const char* name) {
+    const auto found = body.find(name);
+    if (found == body.end()) return std::string{};
+    if (!is_word(*found)) return malformed(std::string{name} + ": a text");
+    return found->get<std::string>();
+}
+
+Result<bool> flag_in(const json& body, const char* name) {
+    const auto found = body.find(name);
+    if (found == body.end()) return false;
+    if (!found->is_boolean()) return malformed(std::string{name} + ": true or false");
+    return found->get<bool>();
+}
+
+Result<std::optional<std::uint64_t>> number_in(const json& body, const char* name,
+                                               std::uint64_t max) {
+    const auto found = body.find(name);
+    if (found == body.end()) return std::nullopt;
+    if (!found->is_number_unsigned() || found->get<std::uint64_t>() > max) {
+        return malformed(std::string{name} + ": a whole number up to " + std::to_string(max));
+    }
+    return found->get<std::uint64_t>();
+}
+
+Result<std::optional<api::TerminalSize>> terminal_in(const json& body) {
+    constexpr std::uint64_t kMost = 65'535;
+    const auto wished = flag_in(body, "terminal");
+    if (!wished) return fail(wished.error());
+    const auto rows = number_in(body, "rows", kMost);
+    if (!rows) return fail(rows.error());
+    const auto columns = number_in(body, "columns", kMost);
+    if (!columns) return fail(columns.error());
+    if (!*wished) return std::nullopt;
+    return api::TerminalSize{static_cast<std::uint16_t>(rows->value_or(0)),
+                             static_cast<std::uint16_t>(columns->value_or(0))};
+}
+
+// Of all that this node has promised to run in the slot, the latest.
+std::optional<placement::ContainerId> find_container(const Member& member, const std::string& name,
+                                                     std::optional<std::uint64_t> epoch) {
+    const auto dot = name.rfind('.');
+    if (dot == std::string::npos) return std::nullopt;
+    const auto index = api::parse_number<std::uint32_t>(name.substr(dot + 1));
+    std::optional<placement::ContainerId> out;
+    for (const auto& [id, promise] : member.agent().placement().ledger().all()) {
+        const bool same = id.slot.job == name.substr(0, dot) && id.slot.index == index;
+        if (same && (!epoch || id.epoch == *epoch) && (!out || out->epoch < id.epoch)) out = id;
+    }
+    return out;
+}
+
+Result<ExecWish> read_wish(const json& body) {
+    auto command = words_in(body, "command");
+    if (!command) return fail(command.error());
+    if (command->empty() || command->front().empty()) {
+        return malformed("command: a program and its arguments");
+    }
+    auto environment = words_in(body, "environment");
+    if (!environment) return fail(environment.error());
+    for (const auto& line : *environment) {
+        const auto equals = line.find('=');
+        if (equals == 0 || equals == std::string::npos) return malformed("environment: NAME=value");
+    }
+    auto user = word_in(body, "user");
+    if (!user) return fail(user.error());
+    auto directory = word_in(body, "directory");
+    if (!directory) return fail(directory.error());
+    if (!directory->empty() && directory->front() != '/') {
+        return malformed("directory: a path that begins with '/'");
+    }
+    const auto input = flag_in(body, "input");
+    if (!input) return fail(input.error());
+    const auto terminal = terminal_in(body);
+    if (!terminal) return fail(terminal.error());
+    return ExecWish{.command = std::move(*command),
+                    .user = std::move(*user),
+                    .directory = std::move(*directory),
+                    .environment = std::move(*environment),
+                    .input = *input,
+                    .terminal = *terminal};
+}
+
+http::Response refusal(const Error& why, const std::string& slot) {
+    switch (why.code) {
+        case Errc::NotFound:
+            return http::json_error(422, "no-program", why.detail);
+        case Errc::Refused:
+            return http::json_error(422, "not-started", why.detail);
+        case Errc::Conflict:
+            return http::json_error(409, "not-running", slot + ": " + why.detail);
+        case Errc::Full:
+            return http::json_error(429, "overloaded", why.detail);
+        default:
+            return error(why);
+    }
+}
+
+// A node that is older than this route passes the request on, and leaves the offer out.
+http::Response not_offered(const Call& call) {
+    const auto* node = std::get_if<http::RelayPeer>(&call.request.peer);
+    if (node == nullptr) {
+        return http::json_error(426, "unsupported",
+                                "this goes on in another protocol, which the request has to offer",
+                                "Connection: Upgrade, Upgrade: shoal-exec");
+    }
+    const auto name = display_name(call.member().agent(), node->node);
+    return http::json_error(426, "unsupported",
+                            "node " + name + " is older than this and cannot pass it on",
+                            "update shoal there, or ask another node");
+}
+
+}  // namespace
+
+void run_command(const Call& call) {
+    const auto protocol = http::offered_upgrade(call.request);
+    if (protocol.empty()) return call.respond(not_offered(call));
+    auto wish = read_wish(call.body);
+    if (!wish) return call.respond(error(wish.error()));
+    const auto epoch = number_in(call.body, "epoch", std::numeric_limits<std::uint64_t>::max());
+    if (!epoch) return call.respond(error(epoch.error()));
+    const auto id = find_container(call.member(), call.name, *epoch);
+    if (!id) {
+        return call.respond(refusal({Errc::Conflict, "it does not run on this node"}, call.name));
+    }
+    wish->id = *id;
+    call.member().exec(
+        *wish, [protocol, slot = call.name, respond = call.respond](Result<ExecBegun> begun) {
+            if (!begun) return respond(refusal(begun.error(), slot));
+            http::Response out{};
+            out.status = 101;
+            out.upgrade =
+                std::make_shared<const http::Upgrade>(http::Upgrade{protocol, std::move(*begun)});
+            respond(std::move(out));
+        });
+}
+
+}  // namespace shoal::host

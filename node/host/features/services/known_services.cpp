@@ -1,0 +1,119 @@
+#include "node/host/features/services/known_services.h"
+
+#include "node/agent/all_logs.h"
+#include "node/agent/facts.h"
+#include "node/catalog/revocations.h"
+#include "node/host/http/text.h"
+#include "node/job/plain_name.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
+namespace shoal::host {
+
+namespace {
+
+Services services_at(const agent::Agent& agent) {
+    catalog::Sources sources{.view = agent.placement().view()};
+    for (const auto& member : agent.membership().members()) {
+        if (member.standing == Standing::Left) continue;
+        sources.addresses[member.claim.about] = member.claim.endpoint.ip;
+    }
+    sources.leases = leases_in_force(agent);
+    auto out = catalog::services(sources);
+    drop_hidden_by_jobs(agent, out);
+    return out;
+}
+
+}  // namespace
+
+std::vector<catalog::Lease> leases_in(const agent::Agent& agent, const std::string& id) {
+    return catalog::leases_in(
+        agent::facts_below(agent.store(), agent.self(), std::string{agent::kServicePrefix} + id));
+}
+
+std::vector<catalog::Lease> leases_in_force(const agent::Agent& agent) {
+    return catalog::leases_in_force(
+        agent.placement().view(),
+        agent::facts_below(agent.store(), agent.self(), std::string{agent::kServicePrefix}));
+}
+
+void drop_hidden_by_jobs(const agent::Agent& agent, Services& services) {
+    std::erase_if(services, [&](const catalog::Service& service) {
+        return service.registered && !jobs_named(agent, service.name).empty();
+    });
+}
+
+std::set<std::string> jobs_named(const agent::Agent& agent, const std::string& name) {
+    const auto& view = agent.placement().view();
+    std::set<std::string> out;
+    for (const auto& spelling : {name, http::lower(name)}) {
+        if (view.spec(spelling) != nullptr) out.insert(spelling);
+        const auto found = view.plain_names.find(spelling);
+        if (found != view.plain_names.end()) out.insert(found->second.begin(), found->second.end());
+    }
+    return out;
+}
+
+std::shared_ptr<const Services> Directory::services() {
+    const auto* member = node_.member();
+    const auto number = node_.changes().last(service_prefixes());
+    if (!known_ || member != member_ || number != number_) {
+        known_ = std::make_shared<const Services>(services_at(member->agent()));
+        member_ = member;
+        number_ = number;
+        texts_.clear();
+        texts_bytes_ = 0;
+    }
+    return known_;
+}
+
+const std::string& Directory::text(const std::string& question,
+                                   const std::function<std::string()>& make) {
+    const auto services = this->services();
+    const auto known = texts_.find(question);
+    if (known != texts_.end()) return known->second;
+    auto fresh = make();
+    texts_bytes_ += question.size() + fresh.size();
+    if (texts_bytes_ > kTextsMost) {
+        texts_.clear();
+        texts_bytes_ = question.size() + fresh.size();
+    }
+    return texts_[question] = std::move(fresh);
+}
+
+std::vector<std::string> service_prefixes() {
+    return {std::string{agent::kClaimPrefix}, std::string{agent::kJobPrefix},
+            std::string{agent::kServicePrefix}, "node/"};
+}
+
+std::string plain_name(const catalog::Service& service) {
+    return service.registered ? service.name : job::plain_name_of(service.name, service.labels);
+}
+
+std::vector<const catalog::Instance*> listed_instances(const catalog::Service& service) {
+    const bool of_job = !service.registered && service.self_registered.empty();
+    std::vector<const catalog::Instance*> out;
+    for (const auto& instance :
+         service.self_registered.empty() ? service.instances : service.self_registered) {
+        if (!of_job || !instance.doors.empty()) out.push_back(&instance);
+    }
+    return out;
+}
+
+bool is_registered(const catalog::Instance& instance) {
+    return !instance.registration->id.empty();
+}
+
+std::string listed_id(const catalog::Service& service, const catalog::Instance& instance) {
+    return is_registered(instance) ? instance.slot : plain_name(service) + "-" + instance.slot;
+}
+
+std::string label_of(const catalog::Service& service, const std::string& name) {
+    const auto found = service.labels.find(name);
+    return found == service.labels.end() ? std::string{} : found->second;
+}
+
+}  // namespace shoal::host

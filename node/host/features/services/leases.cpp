@@ -1,0 +1,287 @@
+#include "node/host/features/services/leases.h"
+
+#include "node/agent/all_logs.h"
+#include "node/agent/facts.h"
+#include "node/catalog/revocations.h"
+#include "node/host/features/services/check_targets.h"
+#include "node/host/features/services/known_services.h"
+#include "node/host/sys/secret.h"
+
+#include <algorithm>
+#include <optional>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace shoal::host {
+namespace {
+
+using catalog::Check;
+using std::chrono::milliseconds;
+
+constexpr std::string_view kNodes = "node/";
+// So long after the last change nothing is left to take over: longer than another node waits.
+constexpr std::chrono::seconds kQuiet{60};
+
+// Not all at one moment, for thousands may have been registered at one.
+milliseconds some_of(std::uint32_t every_ms) {
+    return milliseconds{random_u64() % std::max<std::uint32_t>(every_ms, 1)};
+}
+
+std::string key_of(const std::string& id) {
+    return std::string{agent::kServicePrefix} + id;
+}
+
+catalog::ServiceFacts service_facts(const agent::Agent& agent, const std::string& id = "") {
+    return agent::facts_below(agent.store(), agent.self(), key_of(id));
+}
+
+// Replicas need their room in this node's log, however many services it has ended.
+bool has_room_to_revoke(const agent::Agent& agent) {
+    constexpr std::size_t kRevokedBytesMost = std::size_t{128} * 1024;
+    const std::string prefix{agent::kServicePrefix};
+    const auto& records = agent.store().own_log().records();
+    std::size_t bytes = 0;
+    for (auto at = records.lower_bound(prefix);
+         at != records.end() && at->first.starts_with(prefix); ++at) {
+        const bool revokes = at->first.find('/', prefix.size()) != std::string::npos;
+        if (revokes) bytes += store::weight(at->first, at->second.record.value);
+    }
+    return bytes < kRevokedBytesMost;
+}
+
+// The newest record of a Eureka instance whose client comes from another node. Null: there is none.
+const catalog::Registration* last_word_on(const catalog::Registration& what,
+                                          const std::vector<catalog::Lease>& all) {
+    const catalog::Registration* out = nullptr;
+    for (const auto& lease : all) {
+        if (lease.what.eureka.empty() || !catalog::is_same_instance(lease.what, what)) continue;
+        if (out == nullptr || out->moves < lease.what.moves) out = &lease.what;
+    }
+    return out;
+}
+
+void keep_maintenance(catalog::Registration& wish, const catalog::Registration* last) {
+    if (last == nullptr || !wish.reason.empty()) return;
+    wish.maintenance = last->maintenance;
+    wish.reason = last->reason;
+}
+
+}  // namespace
+
+Leases::Leases(asio::io_context& loop, Node& node) : node_(node), checker_(loop), alarm_(loop) {
+    tend();
+}
+
+Result<std::string> Leases::take(catalog::Registration wish) {
+    resume();
+    if (node_.member() == nullptr) return fail(Errc::Unavailable, "this node is in no cluster");
+    if (wish.id.empty()) wish.id = wish.name;
+    if (const auto good = validate(wish); !good) return fail(good.error());
+    if (const auto good = validate_targets(wish); !good) return fail(good.error());
+    const auto& agent = node_.member()->agent();
+    const auto jobs = jobs_named(agent, wish.name);
+    if (!jobs.empty() && !jobs.contains(wish.job)) {
+        return fail(Errc::Conflict, "a job has the name '" + wish.name + "'; choose another");
+    }
+    const auto known = all_.find(wish.id);
+    if (!has_room(wish)) {
+        return fail(Errc::TooLarge, "this node looks after as many services as it can, " +
+                                        std::to_string(kMost) + " or " +
+                                        std::to_string(kBytesMost / 1024) +
+                                        " KiB of them; register with another node");
+    }
+    const auto others = leases_in(agent, wish.id);
+    const auto* before = known == all_.end() ? nullptr : &known->second.what;
+    if (wish.check.kind == Check::Kind::None) wish.set_checks({}, {});
+    // Clients register again whenever they are unsure: what is known of its health stays.
+    if (before != nullptr) keep_results(wish, *before);
+    const bool same = before != nullptr && before->health == wish.health;
+    wish.since = same ? before->since : node_.clock().wall();
+    keep_maintenance(wish, before != nullptr ? before : last_word_on(wish, others));
+    wish.moves = catalog::moves_of(agent.self(), others, wish);
+    wish.is_complete = true;
+    if (before == nullptr || *before != wish) keep(wish);
+    return wish.id;
+}
+
+bool Leases::has_room(const catalog::Registration& what) const {
+    std::size_t count = 1;
+    auto bytes = catalog::encode_registration(what).size();
+    for (const auto& [id, lease] : all_) {
+        if (id == what.id) continue;
+        ++count;
+        bytes += lease.bytes;
+    }
+    return count <= kMost && bytes <= kBytesMost;
+}
+
+void Leases::keep(catalog::Registration what) {
+    const auto now = std::chrono::steady_clock::now();
+    const auto id = what.id;
+    Lease lease{.what = std::move(what), .ill_since = now};
+    lease.probes = probes_of(lease.what);
+    for (Probe& probe : lease.probes) {
+        probe.next = probe.is_looked_at() ? now : now + probe.every();
+    }
+    publish(lease);
+    all_.insert_or_assign(id, std::move(lease));
+}
+
+bool Leases::set_maintenance(const std::string& id, bool on, const std::string& reason) {
+    resume();
+    const auto found = all_.find(id);
+    if (found == all_.end()) return false;
+    auto& what = found->second.what;
+    if (what.maintenance == on && what.reason == reason) return true;
+    what.maintenance = on;
+    what.reason = reason;
+    publish(found->second);
+    return true;
+}
+
+bool Leases::drop(const std::string& id) {
+    resume();
+    const auto gone = all_.extract(id);
+    if (!gone) return false;
+    if (node_.member() == nullptr) return true;
+    revoke(gone.mapped().what);
+    node_.member()->publish({{{key_of(id), std::nullopt}}});
+    return true;
+}
+
+bool Leases::revoke(const catalog::Registration& ended) {
+    auto& member = *node_.member();
+    const auto& agent = member.agent();
+    for (const auto& one : catalog::revocations_for(agent.placement().view(),
+                                                    service_facts(agent, ended.id), ended)) {
+        if (!has_room_to_revoke(agent)) return false;
+        member.publish({{{key_of(catalog::name_of(one)), Blob{catalog::encode_revocation(one)}}}});
+    }
+    return true;
+}
+
+const catalog::Registration* Leases::find(const std::string& id) {
+    resume();
+    const auto found = all_.find(id);
+    return found == all_.end() ? nullptr : &found->second.what;
+}
+
+std::vector<const catalog::Registration*> Leases::with_client_id(const std::string& id) {
+    resume();
+    const auto prefix = catalog::portable_prefix(id);
+    std::vector<const catalog::Registration*> out;
+    for (auto at = all_.lower_bound(prefix); at != all_.end() && at->first.starts_with(prefix);
+         ++at) {
+        if (at->second.what.client_id() == id) out.push_back(&at->second.what);
+    }
+    return out;
+}
+
+std::vector<catalog::Lease> Leases::elsewhere(const std::string& client_id) const {
+    const auto& agent = node_.member()->agent();
+    const auto& view = agent.placement().view();
+    const auto all =
+        catalog::leases_in_force(view, service_facts(agent, catalog::portable_prefix(client_id)));
+    std::vector<catalog::Lease> out;
+    for (const auto* lease : catalog::current(view, all)) {
+        if (lease->node != view.self && lease->what.client_id() == client_id) out.push_back(*lease);
+    }
+    return out;
+}
+
+std::vector<Leases::CheckOf> Leases::with_check(const std::string& check_id) {
+    resume();
+    std::vector<CheckOf> out;
+    for (const auto& [id, lease] : all_) {
+        for (std::size_t i = 0; i < lease.probes.size(); ++i) {
+            if (lease.what.check_id(i) == check_id) out.push_back({id, i});
+        }
+    }
+    return out;
+}
+
+// What stands in this node's log since an earlier start is its own still.
+void Leases::resume() {
+    const auto* member = node_.member();
+    if (member == std::exchange(resumed_, member)) return;
+    all_.clear();
+    const auto* log =
+        member == nullptr ? nullptr : member->agent().store().log(member->agent().self());
+    if (log == nullptr) return;
+    const auto now = std::chrono::steady_clock::now();
+    const std::string prefix{agent::kServicePrefix};
+    const auto& records = log->records();
+    for (auto at = records.lower_bound(prefix);
+         at != records.end() && at->first.starts_with(prefix); ++at) {
+        if (at->second.record.tombstone) continue;
+        auto what = catalog::decode_registration(at->second.record.value.view());
+        if (!what) continue;
+        Lease lease{.what = std::move(*what), .ill_since = now};
+        lease.probes = probes_of(lease.what);
+        for (Probe& probe : lease.probes) {
+            // Whoever has to say that he lives could not while this agent was away.
+            probe.next =
+                now + (probe.is_looked_at() ? some_of(probe.check.every_ms) : 2 * probe.every());
+        }
+        lease.bytes = at->second.record.value.size();
+        const auto id = lease.what.id;
+        all_.emplace(id, std::move(lease));
+    }
+}
+
+// Takes over what lost nodes had, and gives up what others went on with while this one was away.
+void Leases::share() {
+    const auto* member = node_.member();
+    if (member == nullptr) return;
+    // Whoever has just started may have heard of nobody yet.
+    const bool settled = member->agent().placement().settled();
+    const auto now = std::chrono::steady_clock::now();
+    const auto number =
+        node_.changes().last({std::string{agent::kServicePrefix}, std::string{kNodes}});
+    if (std::exchange(number_, number) != number || !settled) changed_ = now;
+    if (now - changed_ > kQuiet) return;
+    const auto& view = member->agent().placement().view();
+    const auto facts = service_facts(member->agent());
+    const auto all = catalog::leases_in_force(view, facts);
+    for (const auto& id : catalog::taken_over(view, all)) {
+        give_up(id, all);
+    }
+    if (!settled) return;
+    for (const auto& one : catalog::spent_revocations(node_.clock().now(), view, facts)) {
+        node_.member()->publish({{{key_of(catalog::name_of(one)), std::nullopt}}});
+    }
+    for (auto& what : catalog::orphans(node_.clock().now(), view, all)) {
+        if (all_.contains(what.id) || !has_room(what) || checks_loopback(what)) continue;
+        forbid_loopback(what);
+        keep(std::move(what));
+    }
+}
+
+// Takes the service back instead, if an older node has gone on with only a part of it.
+void Leases::give_up(const std::string& id, const std::vector<catalog::Lease>& all) {
+    const auto* own = find(id);
+    if (own == nullptr) return;
+    const auto self = node_.member()->agent().self();
+    const auto moves = catalog::moves_of(self, all, *own);
+    const auto is_reduced = [&](const catalog::Lease& other) {
+        return other.node != self && other.what.moves + 1 == moves &&
+               catalog::is_reduced_copy(other.what, *own);
+    };
+    if ((catalog::has_details(*own) || checks_loopback(*own)) &&
+        std::any_of(all.begin(), all.end(), is_reduced)) {
+        auto again = *own;
+        again.moves = moves;
+        return keep(std::move(again));
+    }
+    drop(id);
+}
+
+void Leases::publish(Lease& lease) {
+    auto bytes = catalog::encode_registration(lease.what);
+    lease.bytes = bytes.size();
+    auto* member = node_.member();
+    if (member != nullptr) member->publish({{{key_of(lease.what.id), Blob{std::move(bytes)}}}});
+}
+
+}  // namespace shoal::host

@@ -1,0 +1,98 @@
+// Services that shoal did not start and that were registered with this node. It checks them, says
+// in its log how they are, and forgets those that were ill for too long.
+#pragma once
+
+#include "node/catalog/leases.h"
+#include "node/host/core/node.h"
+#include "node/host/features/services/checker.h"
+#include "node/host/sys/alarm.h"
+
+#include <asio/io_context.hpp>
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+namespace shoal::host {
+
+class Leases {
+public:
+    // They share this node's log with its replicas, which need their room.
+    static constexpr std::size_t kMost = 1'000;
+    static constexpr std::size_t kBytesMost = std::size_t{384} * 1024;
+
+    // `node` must outlive it.
+    Leases(asio::io_context& loop, Node& node);
+
+    // Registers a service, or changes one, and returns its id. Checks that stay the same keep their
+    // results, and so does maintenance unless `wish` has a reason. Malformed: says what is wrong;
+    // Conflict: a job has the name; TooLarge: there are too many; Unavailable: this node is in no
+    // cluster.
+    [[nodiscard]] Result<std::string> take(catalog::Registration wish);
+
+    // A service's own word of its health, for the check at that place among its checks. False:
+    // nobody registered that here.
+    bool hear(const std::string& id, catalog::Health health, const std::string& output,
+              std::size_t check = 0);
+
+    // Takes it out of service without forgetting it, or back in. False: nobody registered it here.
+    bool set_maintenance(const std::string& id, bool on, const std::string& reason = "");
+
+    // False: nobody had registered it here.
+    bool drop(const std::string& id);
+
+    // Ends a service that a silent node holds, for as long as that node is silent. False: there is
+    // no room for that in this node's log.
+    bool revoke(const catalog::Registration& ended);
+
+    [[nodiscard]] const catalog::Registration* find(const std::string& id);
+
+    // What was registered with this node under an ID as its client sent it, in any service.
+    [[nodiscard]] std::vector<const catalog::Registration*> with_client_id(const std::string& id);
+
+    // The same for the other nodes.
+    [[nodiscard]] std::vector<catalog::Lease> elsewhere(const std::string& client_id) const;
+
+    struct CheckOf {
+        std::string id{};
+        std::size_t check = 0;
+    };
+
+    // The checks with this ID. Clients may give the same one to checks of several services.
+    [[nodiscard]] std::vector<CheckOf> with_check(const std::string& check_id);
+
+private:
+    using Time = std::chrono::steady_clock::time_point;
+
+    struct Lease {
+        catalog::Registration what{};
+        std::vector<Probe> probes{};
+        Time ill_since{};  // critical without a break
+        std::size_t bytes = 0;
+        Time outputs_paid{};  // limits how often new output alone is published
+    };
+
+    void tend();
+    void tend(Lease& lease, std::size_t check, Time now);
+    void keep(catalog::Registration what);
+    [[nodiscard]] bool has_room(const catalog::Registration& what) const;
+    void share();
+    void give_up(const std::string& id, const std::vector<catalog::Lease>& all);
+    void resume();
+    void judge(Lease& lease, std::size_t check, Finding finding);
+    void publish(Lease& lease);
+
+    Node& node_;
+    Checker checker_;
+    Alarm alarm_;
+    Time next_share_{};
+    Time changed_{};            // when anything was registered anywhere, or a node came or went
+    std::uint64_t number_ = 0;  // of that change
+    const Member* resumed_ = nullptr;  // the member whose log was read
+    std::map<std::string, Lease> all_;
+};
+
+}  // namespace shoal::host

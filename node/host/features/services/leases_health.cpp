@@ -1,0 +1,100 @@
+// The part of Leases that runs the checks and takes their results.
+#include "node/host/features/services/leases.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+namespace shoal::host {
+namespace {
+
+using catalog::Check;
+using catalog::Health;
+
+constexpr std::chrono::seconds kTendEvery{1};
+constexpr std::chrono::seconds kShareEvery{3};  // looks at all that anybody has registered
+
+}  // namespace
+
+bool Leases::hear(const std::string& id, Health health, const std::string& output,
+                  std::size_t check) {
+    resume();
+    const auto found = all_.find(id);
+    if (found == all_.end() || check >= found->second.probes.size()) return false;
+    Probe& probe = found->second.probes[check];
+    probe.next = std::chrono::steady_clock::now() + probe.every();
+    // Eureka keeps an instance that is not up for as long as it sends heartbeats.
+    if (!found->second.what.eureka.empty()) found->second.ill_since = probe.next - probe.every();
+    judge(found->second, check, {health, output});
+    return true;
+}
+
+void Leases::tend() {
+    resume();
+    const auto now = std::chrono::steady_clock::now();
+    if (now >= next_share_) {
+        share();
+        next_share_ = now + kShareEvery;
+    }
+    std::vector<std::string> gone;
+    for (auto& [id, lease] : all_) {
+        for (std::size_t check = 0; check < lease.probes.size(); ++check) {
+            tend(lease, check, now);
+        }
+        const bool is_ill = lease.what.health == Health::Critical;
+        if (is_ill && now - lease.ill_since > patience_of(lease.probes)) gone.push_back(id);
+    }
+    for (const auto& id : gone) {
+        drop(id);
+    }
+    alarm_.set_in(kTendEvery, [this] { tend(); });
+}
+
+void Leases::tend(Lease& lease, std::size_t check, Time now) {
+    Probe& probe = lease.probes[check];
+    if (probe.check.kind == Check::Kind::None || probe.next > now || probe.asking) return;
+    if (!probe.is_looked_at()) {
+        if (probe.found.health != Health::Critical) {
+            judge(lease, check, {Health::Critical, "it has not said for too long that it is well"});
+        }
+        return;
+    }
+    probe.asking = checker_.look(
+        probe.check, [this, id = lease.what.id, check, asked = probe.check](Finding finding) {
+            const auto found = all_.find(id);
+            if (found == all_.end()) return;
+            // It may have been registered anew meanwhile.
+            auto& probes = found->second.probes;
+            if (check >= probes.size() || probes[check].check != asked) return;
+            probes[check].asking = false;
+            judge(found->second, check, std::move(finding));
+        });
+    if (probe.asking) probe.next = now + probe.every();
+}
+
+// Others hear of every change of health. New output alone wakes every watcher of the cluster, so
+// after a burst it is published once a minute.
+void Leases::judge(Lease& lease, std::size_t check, Finding finding) {
+    constexpr std::chrono::minutes kOutputEvery{1};
+    constexpr int kOutputBurst = 10;
+    const auto now = std::chrono::steady_clock::now();
+    auto& what = lease.what;
+    auto results = what.check_results();
+    Probe& probe = lease.probes[check];
+    record(probe, std::move(finding));
+    if (results[check] == probe.found) return;
+    if (results[check].health == probe.found.health) {
+        if (lease.outputs_paid > now + kOutputBurst * kOutputEvery) return;
+        lease.outputs_paid = std::max(lease.outputs_paid, now) + kOutputEvery;
+    }
+    results[check] = probe.found;
+    const auto before = what.health;
+    what.set_checks(what.checks(), std::move(results));
+    if (what.health != before) {
+        what.since = node_.clock().wall();
+        if (what.health == Health::Critical) lease.ill_since = now;
+    }
+    publish(lease);
+}
+
+}  // namespace shoal::host

@@ -1,0 +1,212 @@
+#include "node/host/features/services/service_routes.h"
+
+#include "node/api/quantities.h"
+#include "node/host/core/changes.h"
+#include "node/host/faces/eureka/eureka_changes.h"
+#include "node/host/features/jobs/views.h"
+#include "node/host/features/services/kept.h"
+#include "node/host/features/services/known_services.h"
+#include "node/host/features/services/leases.h"
+#include "node/host/router/answers.h"
+#include "node/host/router/as_of.h"
+#include "node/host/router/field_reader.h"
+#include "node/host/router/requests.h"
+
+#include <chrono>
+#include <map>
+#include <optional>
+#include <string_view>
+#include <utility>
+
+namespace shoal::host {
+namespace {
+
+using nlohmann::json;
+
+constexpr std::uint64_t kWatchWaitMost = 30'000;
+
+json view_door(const catalog::Door& door) {
+    return {{"port", door.port.number},
+            {"protocol", door.port.protocol == job::Protocol::Udp ? "udp" : "tcp"},
+            {"at", door.at},
+            {"published", door.published}};
+}
+
+json view_instance(const catalog::Instance& instance) {
+    json doors = json::array();
+    for (const auto& door : instance.doors) {
+        doors.push_back(view_door(door));
+    }
+    return {{"replica", instance.slot},  {"node", instance.node_name},
+            {"zone", instance.zone},     {"address", instance.address},
+            {"ports", std::move(doors)}, {"answers", instance.answers},
+            {"state", instance.state},   {"since", show_time(instance.since)},
+            {"tags", instance.tags},     {"labels", instance.labels},
+            {"weight", instance.weight}, {"detail", instance.detail}};
+}
+
+catalog::Check check_in(FieldReader from) {
+    using Kind = catalog::Check::Kind;
+    const std::map<std::string, Kind> kinds{
+        {"none", Kind::None}, {"ttl", Kind::Ttl}, {"http", Kind::Http}, {"tcp", Kind::Tcp}};
+    catalog::Check out;
+    if (const auto kind = kinds.find(from.text("kind")); kind != kinds.end()) {
+        out.kind = kind->second;
+    } else {
+        from.refuse("kind", "expected none, ttl, http or tcp");
+    }
+    out.target = from.text("target");
+    out.every_ms = from.milliseconds("every_ms", out.every_ms);
+    out.timeout_ms = from.milliseconds("timeout_ms", out.timeout_ms);
+    out.drop_after_ms = from.milliseconds("drop_after_ms");
+    out.headers = from.texts("headers");
+    out.insecure = from.flag("insecure");
+    from.refuse_unread();
+    return out;
+}
+
+Result<catalog::Registration> registration_in(const json& body, const std::string& id) {
+    std::string wrong;
+    FieldReader from{body, wrong};
+    catalog::Registration out{.id = id,
+                              .name = from.text("name"),
+                              .address = from.text("address"),
+                              .port = static_cast<std::uint16_t>(from.number("port", UINT16_MAX)),
+                              .tags = from.texts("tags"),
+                              .labels = from.text_map("labels"),
+                              .weight = from.number("weight", UINT16_MAX, 1)};
+    if (!from.value("check").is_null()) out.check = check_in(from.nested("check"));
+    if (const auto own = from.text("id"); !own.empty() && own != id) {
+        from.refuse("id", "expected the one in the path");
+    }
+    from.refuse_unread();
+    if (!wrong.empty()) return fail(Errc::Malformed, wrong);
+    return out;
+}
+
+http::Response not_registered(const Call& call) {
+    return not_found("nobody registered '" + call.name + "' with this node",
+                     "shoal service ls says with which; ask that one: --node NAME");
+}
+
+// The catalog's ID for the one in the path, which may be as a client of a face sent it.
+std::string service_id(const Call& call) {
+    if (call.leases.find(call.name) != nullptr) return call.name;
+    const auto found = call.leases.with_client_id(call.name);
+    return found.empty() ? call.name : found.front()->id;
+}
+
+void confirm_service(const Call& call, const std::string& id) {
+    answer_when_kept(call.node, id, answer({{"id", call.name}}), call.respond);
+}
+
+json view_service(const catalog::Service& service) {
+    json instances = json::array();
+    for (const auto& instance : service.instances) {
+        instances.push_back(view_instance(instance));
+    }
+    return {{"name", service.name},
+            {"plain_name", plain_name(service)},
+            {"registered", service.registered},
+            {"labels", service.labels},
+            {"instances", std::move(instances)}};
+}
+
+// What has changed since the number that the token has; without one, that all has to be read anew.
+// A number says nothing to another node, so it stands behind the node's id.
+json view_changes(const NodeId& self, const Changes& changes, const Changes::Prefixes& prefixes,
+                  std::optional<std::uint64_t> since) {
+    const auto keys = since ? changes.after(prefixes, *since) : std::nullopt;
+    return {{"next", to_short(self) + "-" + std::to_string(changes.now())},
+            {"reset", !keys},
+            {"changed", keys.value_or(std::vector<std::string>{})}};
+}
+
+std::optional<std::uint64_t> number_in(const std::string& token, const NodeId& self) {
+    const auto own = to_short(self) + "-";
+    if (!token.starts_with(own)) return std::nullopt;
+    return api::parse_number<std::uint64_t>(std::string_view{token}.substr(own.size()));
+}
+
+}  // namespace
+
+void list_services(const Call& call) {
+    json services = json::array();
+    const auto known = call.directory.services();
+    for (const auto& service : *known) {
+        services.push_back(view_service(service));
+        if (service.self_registered.empty()) continue;
+        services.push_back(view_service({.name = plain_name(service),
+                                         .registered = true,
+                                         .instances = service.self_registered}));
+    }
+    call.respond(answer(dated(call.node, {{"services", std::move(services)}})));
+}
+
+void register_service(const Call& call) {
+    auto wish = registration_in(call.body, call.name);
+    if (!wish) return call.respond(error(wish.error()));
+    const auto& agent = call.member().agent();
+    if (wish->address.empty()) {
+        const auto self = agent.membership().find(agent.self());
+        if (self) wish->address = self->claim.endpoint.ip;
+    }
+    const auto taken = call.leases.take(std::move(*wish));
+    if (!taken) return call.respond(error(taken.error()));
+    confirm_service(call, *taken);
+}
+
+void tell_health(const Call& call) {
+    const auto health = call.body.value("health", json{});
+    const auto output = call.body.value("output", json(""));
+    for (const auto one :
+         {catalog::Health::Passing, catalog::Health::Warning, catalog::Health::Critical}) {
+        if (health != std::string{to_string(one)} || !output.is_string()) continue;
+        const auto id = service_id(call);
+        const bool known = call.leases.hear(id, one, output.get<std::string>());
+        return known ? confirm_service(call, id) : call.respond(not_registered(call));
+    }
+    call.respond(error(Errc::Malformed, "health: passing, warning or critical"));
+}
+
+void deregister_service(const Call& call) {
+    const auto id = service_id(call);
+    if (!call.leases.drop(id)) return call.respond(not_registered(call));
+    confirm_service(call, id);
+}
+
+void change_eureka_instance(const Call& call) {
+    std::string wrong;
+    FieldReader from{call.body, wrong};
+    const eureka::InstanceChange change{from.text("change"), from.text_map("parameters")};
+    if (!wrong.empty()) return call.respond(error(Errc::Malformed, wrong));
+    const auto id = service_id(call);
+    const auto changed = eureka::apply_change(call.leases, id, change);
+    if (!changed) return call.respond(error(changed.error()));
+    confirm_service(call, id);
+}
+
+void watch_registry(const Call& call) {
+    const auto wait = milliseconds_of(call.request, "wait_ms");
+    if (!wait || *wait > kWatchWaitMost) {
+        return call.respond(error(Errc::Malformed, "wait_ms: at most 30000, or 30s"));
+    }
+    const auto word = [&](const char* name) {
+        const auto found = call.request.query.find(name);
+        return found == call.request.query.end() ? std::string{} : found->second;
+    };
+    auto& changes = call.node.changes();
+    const Changes::Prefixes prefixes{word("prefix")};
+    const auto self = call.member().agent().self();
+    const auto since = number_in(word("since"), self);
+    const auto known = view_changes(self, changes, prefixes, since);
+    if (*wait == 0 || known["reset"] == true || !known["changed"].empty()) {
+        return call.respond(answer(dated(call.node, known)));
+    }
+    changes.await(prefixes, *since, std::chrono::milliseconds{*wait},
+                  [self, &node = call.node, &changes, prefixes, since, respond = call.respond] {
+                      respond(answer(dated(node, view_changes(self, changes, prefixes, since))));
+                  });
+}
+
+}  // namespace shoal::host

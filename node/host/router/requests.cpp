@@ -1,0 +1,156 @@
+#include "node/host/router/requests.h"
+
+#include "node/api/quantities.h"
+#include "node/api/values.h"
+#include "node/host/features/jobs/views.h"
+#include "node/host/router/answers.h"
+
+#include <string_view>
+#include <utility>
+
+namespace shoal::host {
+
+using http::Request;
+using http::Response;
+using nlohmann::json;
+
+std::optional<std::uint64_t> number_of(const Request& request, const std::string& name) {
+    const auto found = request.query.find(name);
+    if (found == request.query.end()) return 0;
+    return api::parse_number<std::uint64_t>(found->second);
+}
+
+std::optional<std::uint64_t> milliseconds_of(const Request& request, const std::string& name) {
+    if (const auto number = number_of(request, name)) return number;
+    const auto duration = api::parse_duration(request.query.at(name));
+    if (!duration) return std::nullopt;
+    return static_cast<std::uint64_t>(duration->count());
+}
+
+Result<bool> flag_of(const Request& request, const std::string& name, bool bare) {
+    const auto found = request.query.find(name);
+    if (found == request.query.end()) return false;
+    if (found->second.empty()) return bare;
+    if (const auto flag = parse_bool(found->second)) return *flag;
+    return fail(Errc::Malformed, name + ": true or false");
+}
+
+Result<Wishes> wishes_of(const Request& request) {
+    Wishes out;
+    const auto acks = number_of(request, "acks");
+    if (!acks || *acks > 1000) return fail(Errc::Malformed, "acks: a whole number up to 1000");
+    out.acks = static_cast<std::uint32_t>(*acks);
+    const auto absent = flag_of(request, "if_absent", false);
+    if (!absent) return fail(absent.error());
+    out.if_absent = *absent;
+    const auto submission = request.query.find("submission");
+    if (submission == request.query.end()) {
+        out.submission = {random_u64(), random_u64()};
+        return out;
+    }
+    const auto id = parse_id<SubmissionTag>(submission->second);
+    if (!id) return fail(Errc::Malformed, "submission: 32 hex digits");
+    out.submission = *id;
+    return out;
+}
+
+namespace {
+
+constexpr std::size_t kLevelsMax = 32;
+
+// True if the JSON is nested so deeply that functions which call themselves for each level could
+// use up the stack.
+bool is_too_deep(std::string_view text) {
+    std::size_t level = 0;
+    bool in_text = false;
+    for (std::size_t i = 0; i < text.size(); ++i) {
+        const char c = text[i];
+        if (in_text && c == '\\') {
+            ++i;
+        } else if (c == '"') {
+            in_text = !in_text;
+        } else if (!in_text && (c == '[' || c == '{')) {
+            if (++level > kLevelsMax) return true;
+        } else if (!in_text && (c == ']' || c == '}')) {
+            --level;
+        }
+    }
+    return false;
+}
+
+}  // namespace
+
+Result<json> body_of(const Request& request) {
+    auto body = json::parse(request.body, nullptr, false);
+    if (body.is_discarded()) return fail(Errc::Malformed, "the body is not JSON");
+    if (is_too_deep(request.body)) {
+        return fail(Errc::Malformed, "the body has more than 32 levels of lists and objects");
+    }
+    if (!body.is_object()) return fail(Errc::Malformed, "the body is not a JSON object");
+    return body;
+}
+
+Response not_found(const std::string& what, const std::string& hint) {
+    return http::json_error(404, "not-found", what, hint);
+}
+
+Response nothing_at(const std::string& path) {
+    return not_found("there is nothing at " + path, "docs/api.md lists what there is");
+}
+
+Response bad_method(const Request& request) {
+    return http::json_error(405, "bad-method",
+                            request.method + " is not possible on " + request.path);
+}
+
+bool was_written(const agent::Agent& agent, const std::string& key,
+                 const SubmissionId& submission) {
+    return agent.store().map().made_by(submission, key) != nullptr;
+}
+
+Response answer_write(const Member& member, const SubmissionId& submission,
+                      const store::WriteDone& done, const std::string& label,
+                      const std::string& name, const json& more) {
+    json missing = json::array();
+    for (const auto& node : done.missing) {
+        missing.push_back(display_name(member.agent(), node));
+    }
+    switch (done.outcome) {
+        case store::WriteOutcome::Done: {
+            json out{{label, name},
+                     {"generation", done.gen},
+                     {"acked", done.acked},
+                     {"wanted", done.wanted},
+                     {"missing", std::move(missing)},
+                     {"submission", to_hex(submission)}};
+            out.update(more);
+            return answer(out);
+        }
+        case store::WriteOutcome::Exists:
+            return http::json_error(409, "conflict", label + " '" + name + "' " + done.why);
+        case store::WriteOutcome::NotEnough:
+            return http::json_error(
+                504, "timeout",
+                "only " + std::to_string(done.acked) + " of " + std::to_string(done.wanted) +
+                    " nodes have it on disk, missing " +
+                    missing.dump(-1, ' ', false, json::error_handler_t::replace),
+                "the write stands and keeps spreading");
+        case store::WriteOutcome::Failed:
+            return http::json_error(507, "disk", "the disk refused the write: " + done.why,
+                                    "nothing was accepted; free space on this node or ask another");
+        case store::WriteOutcome::TooLarge:
+            return http::json_error(413, "too-large", done.why);
+    }
+    return http::json_error(500, "disk", "unknown outcome");
+}
+
+std::function<void(const store::WriteDone&)> told_of_write(const Call& call,
+                                                           const SubmissionId& submission,
+                                                           const std::string& label) {
+    return [&member = call.member(), respond = call.respond, name = call.name, submission,
+            label](const store::WriteDone& done) {
+        respond(answer_write(member, submission, done, label, name));
+    };
+}
+
+}  // namespace shoal::host

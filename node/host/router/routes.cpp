@@ -1,0 +1,172 @@
+#include "node/host/router/routes.h"
+
+#include "node/host/faces/callers.h"
+#include "node/host/features/nodes/node_views.h"
+#include "node/host/http/client.h"
+#include "node/host/router/answers.h"
+#include "node/host/router/as_of.h"
+#include "node/host/router/requests.h"
+#include "node/host/router/route_table.h"
+#include "node/host/router/schema.h"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <memory>
+#include <nlohmann/json.hpp>
+#include <optional>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace shoal::host {
+namespace {
+
+using http::Request;
+using http::Response;
+using nlohmann::json;
+
+// One line, whatever a caller put into it.
+std::string in_log(const std::string& path) {
+    const auto quoted = json(path).dump(-1, ' ', true, json::error_handler_t::replace);
+    return quoted.substr(1, quoted.size() - 2);
+}
+
+bool is_from_node(const Request& request) {
+    return std::holds_alternative<http::RelayPeer>(request.peer);
+}
+
+bool is_for_members(const Route* route) {
+    return route == nullptr || route->who == Who::Member || route->who == Who::Holder;
+}
+
+// Why whoever asks gets no answer from this node, by the row of the route.
+std::optional<Response> refuse(const Route& route, const Request& request, Node& node) {
+    if (route.who == Who::NoNode && is_from_node(request)) {
+        return http::json_error(403, "forbidden", request.path + " is not taken from another node");
+    }
+    if (route.who == Who::Socket && !std::holds_alternative<http::UnixPeer>(request.peer)) {
+        return http::json_error(403, "forbidden",
+                                request.path + " is answered on the UNIX socket only");
+    }
+    if (route.who == Who::Holder && node.member()->images() == nullptr) {
+        return http::json_error(409, "no-runtime",
+                                "this node runs no containers and holds no images",
+                                "ask one that does: --node NAME; shoal node ls lists them");
+    }
+    // Few routes have words for nodes alone, and reading the list is dear.
+    if (std::string_view{route.query}.find('!') == std::string_view::npos) return std::nullopt;
+    for (const auto& asked : parse_members(route.query)) {
+        if (asked.for_nodes && request.query.contains(asked.name) && !is_from_node(request)) {
+            return http::json_error(403, "forbidden",
+                                    asked.name + ": only for other nodes of the cluster");
+        }
+    }
+    return std::nullopt;
+}
+
+// Makes the response name the parameters of the query that the route does not have.
+Respond reporting_ignored(const Route& route, const Request& request, const Respond& respond) {
+    if (request.query.empty()) return respond;
+    const auto known = parse_members(route.query);
+    std::vector<std::string> ignored;
+    for (const auto& parameter : request.query) {
+        const auto is_it = [&](const NamedType& one) { return one.name == parameter.first; };
+        if (std::none_of(known.begin(), known.end(), is_it)) ignored.push_back(parameter.first);
+    }
+    return [ignored = std::move(ignored), respond](Response response) {
+        respond(with_ignored(std::move(response), ignored));
+    };
+}
+
+}  // namespace
+
+void Routes::handle(const Request& request, const Respond& respond) {
+    if (request.method != "GET" || request.path == "/v1/token") {
+        spdlog::info("{} {} by {}", request.method, in_log(request.path),
+                     http::to_string(request.peer));
+    }
+    const auto node = request.query.find("node");
+    if (node != request.query.end()) {
+        Request without = request;
+        without.query.erase("node");
+        relay(std::move(without), node->second, respond);
+        return;
+    }
+    answer_here(request, stamping(respond));
+}
+
+Respond Routes::stamping(const Respond& respond) const {
+    return [weak = std::weak_ptr{alive_}, respond](Response response) {
+        const auto node = weak.lock();
+        respond(node ? stamped(**node, std::move(response)) : std::move(response));
+    };
+}
+
+// The answer of another node keeps that node's stamp.
+void Routes::relay(Request request, const std::string& name, const Respond& pass_on) {
+    const auto respond = stamping(pass_on);
+    Member* member = node_.member();
+    if (member == nullptr) {
+        respond(
+            error(Errc::Unavailable, "this node is in no cluster, so it knows no '" + name + "'"));
+        return;
+    }
+    const auto to = find_node(member->agent(), name);
+    if (!to) {
+        respond(error(to.error()));
+        return;
+    }
+    if (*to == member->agent().self()) {
+        answer_here(request, respond);
+        return;
+    }
+    if (is_from_node(request)) {
+        respond(http::json_error(403, "forbidden", "a relayed request is not relayed again"));
+        return;
+    }
+    member->open_relay(*to, [this, request = std::move(request), name, pass_on, respond,
+                             shown = display_name(member->agent(), *to)](
+                                Result<std::shared_ptr<Pipe>> pipe) {
+        if (!pipe) {
+            respond(error(Errc::Unavailable, "node " + shown + " cannot be reached from here: " +
+                                                 pipe.error().detail));
+            return;
+        }
+        http::forward(
+            loop_, std::move(*pipe), request, {}, [name, pass_on, respond](Result<Response> got) {
+                if (got) return pass_on(std::move(*got));
+                respond(error(got.error().code, "node " + name + ": " + got.error().detail));
+            });
+    });
+}
+
+void Routes::answer_here(const Request& request, const Respond& respond) {
+    auto found = find_route(request.method, request.path);
+    if (node_.member() == nullptr && is_for_members(found.route)) {
+        return respond(http::json_error(409, "not-member", "this node is in no cluster",
+                                        "shoal init, or shoal join ADDR"));
+    }
+    if (found.route == nullptr) return respond(nothing_at(request.path));
+    if (!found.has_method) return respond(bad_method(request));
+    const Route& route = *found.route;
+    if (const auto refused = refuse(route, request, node_)) return respond(*refused);
+    json body;
+    if (takes_json(route.body)) {
+        auto read = body_of(request);
+        if (!read) return respond(error(read.error()));
+        body = std::move(*read);
+    }
+    route.answer_it({.request = request,
+                     .name = std::move(found.name),
+                     .body = std::move(body),
+                     .node = node_,
+                     .loop = loop_,
+                     .pulls = pulls_,
+                     .passed_pulls = passed_pulls_,
+                     .directory = directory_,
+                     .leases = leases_,
+                     .respond = reporting_ignored(route, request, respond)});
+}
+
+}  // namespace shoal::host

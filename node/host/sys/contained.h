@@ -1,0 +1,24 @@
+// For work on a thread of its own. An exception there would end the process, so it becomes an error
+// that the waiting caller gets.
+#pragma once
+
+#include "node/base/result.h"
+#include "node/host/sys/contain.h"
+
+#include <string>
+#include <type_traits>
+
+namespace shoal::host {
+
+// Calls `what` and returns what it returns. If it throws, that is logged, and the result says so.
+template <class What>
+std::invoke_result_t<What> contained(std::string_view work, What&& what) {
+    try {
+        return what();
+    } catch (...) {
+        log_exception(work);
+        return fail(Errc::Io, std::string{work} + " failed: the log of this node says why");
+    }
+}
+
+}  // namespace shoal::host
