@@ -17,6 +17,8 @@ endif()
 add_library(shoal_flags INTERFACE)
 target_include_directories(shoal_flags INTERFACE ${PROJECT_SOURCE_DIR})
 target_compile_definitions(shoal_flags INTERFACE MSGPACK_NO_BOOST)
+# Without it `__FILE__` is absolute in unity sources, and the compiler cache misses in another clone.
+target_compile_options(shoal_flags INTERFACE -fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)
 target_compile_options(shoal_flags INTERFACE -Wall -Wextra -Wpedantic -Wshadow -Wconversion
     -Wsign-conversion -Wold-style-cast -Wnon-virtual-dtor -Woverloaded-virtual -Wimplicit-fallthrough
     # g++ 12 cries wolf about std::variant and std::string at -O2 (GCC bug 105329 and its kin).
