@@ -1,1 +1,2 @@
-shoal_library(placement DEPENDS shoal::job shoal::base PRECOMPILE <placement/view.h>)
+# Each directory below this one is a controller.
+shoal_library(placement DEPENDS shoal::job shoal::base FOLDERS * PRECOMPILE <placement/view.h>)

@@ -1,25 +1,20 @@
 #include "placement/coordinator.h"
 
 #include "node/base/mutant.h"
-#include "node/base/rendezvous.h"
 #include "placement/executor.h"
 #include "placement/older_nodes.h"
 #include "placement/slots.h"
 #include "placement/waiting.h"
 
 #include <algorithm>
-#include <tuple>
 #include <utility>
 
 namespace shoal::placement {
 namespace {
 
-// How many nodes behind the first one stand in for it if it does not answer.
-constexpr std::uint32_t kStandIns = 2;
-
 // The first coordinator seals a job when a node has joined that is too old for it.
-void seal_late(const View& view, const std::string& name, std::uint32_t rank, Effects& out) {
-    if (rank != 0) return;
+void seal_late(const View& view, const std::string& name, const Rank& rank, Effects& out) {
+    if (!rank.is_first()) return;
     if (auto sealed = late_seal(view, name)) {
         out.push_back(WriteJob{name, view.jobs.at(name).gen, std::move(sealed)});
     }
@@ -105,29 +100,11 @@ void Coordinator::drop(const std::string& name) {
 
 // ---- who acts
 
-void Coordinator::refresh_rank(const std::string& name, Job& job) const {
-    auto key = view_.order_key(name);
-    const auto level = level_needed(view_, name);
-    if (job.rank_version == view_.roster_version + 1 && job.key == key && job.level == level)
-        return;
-    job.level = level;
-    job.rank_version = view_.roster_version + 1;
-    job.key = std::move(key);
-    job.above.clear();
-    const auto mine = std::make_tuple(rendezvous_score(job.key, view_.self), view_.self);
-    for (const auto& [node, peer] : view_.peers) {
-        if (!present(peer.standing)) continue;
-        if (std::make_tuple(rendezvous_score(job.key, node), node) <= mine) continue;
-        if (!view_.is_below(node, level) || SHOAL_MUTANT(WaitForOlder)) job.above.push_back(node);
-    }
-    job.rank = static_cast<std::uint32_t>(job.above.size());
-}
-
 // The first acts. The second and third ask those above and act if none of them answers.
 bool Coordinator::may_act(Instant now, const std::string& name, Job& job, Effects& out) {
-    refresh_rank(name, job);
-    if (job.rank == 0) return true;
-    if (job.rank > kStandIns) {
+    job.rank.refresh(view_, name);
+    if (job.rank.is_first()) return true;
+    if (!job.rank.is_first_or_stand_in()) {
         job.look_at = kNever;
         return false;
     }
@@ -139,7 +116,7 @@ bool Coordinator::may_act(Instant now, const std::string& name, Job& job, Effect
     if (job.status_request == 0) {
         job.status_request = ++last_request_;
         job.status_deadline = now + config_.rank_answer;
-        for (const NodeId& above : job.above) {
+        for (const NodeId& above : job.rank.above()) {
             out.push_back(Send{above, StatusRequest{job.status_request, name}});
         }
     }
@@ -157,7 +134,8 @@ void Coordinator::hear(Instant now, NodeId from, const Status& answer) {
     if (!answer.settled || jobs_.find(answer.job) == nullptr) return;
     Job& job = jobs_.change(answer.job);
     if (job.status_request == 0 || job.status_request != answer.request) return;
-    if (std::find(job.above.begin(), job.above.end(), from) == job.above.end()) return;
+    const auto& above = job.rank.above();
+    if (std::find(above.begin(), above.end(), from) == above.end()) return;
     job.status_request = 0;
     job.stood_down_at = now;
     ++job.stood_down;
@@ -181,8 +159,8 @@ bool Coordinator::may_begin(const job::Spec& spec, Job& job, Effects& out) const
     auto reason = waits_for(view_, spec);
     job.waits = reason.has_value();
     if (!reason || SHOAL_MUTANT(IgnoreOrder)) return true;
-    refresh_rank(spec.name, job);
-    if (job.rank == 0) say_missing(spec, job, std::move(*reason), out);
+    job.rank.refresh(view_, spec.name);
+    if (job.rank.is_first()) say_missing(spec, job, std::move(*reason), out);
     return false;
 }
 
@@ -193,8 +171,8 @@ void Coordinator::consider(Instant now, const std::string& name, Job& job, Effec
     // Enough nodes rank higher than this one, so one of them will act; any change of the roster
     // wakes the job again. The exception: if this node coordinated the job before and said that
     // something is missing, it has to take that back once it is no longer true.
-    refresh_rank(name, job);
-    if (job.rank > kStandIns && job.sentence.empty()) return;
+    job.rank.refresh(view_, name);
+    if (!job.rank.is_first_or_stand_in() && job.sentence.empty()) return;
     seal_late(view_, name, job.rank, out);
     // The job has changed, so earlier rounds in vain say nothing of it.
     const std::uint64_t gen = view_.jobs.at(name).gen;
@@ -212,10 +190,6 @@ void Coordinator::consider(Instant now, const std::string& name, Job& job, Effec
         job.failures = 0;
         job.status_request = 0;
         tell_waiting(name, spec, job, out);
-        const Instant gone = removal_at(now, spec, job.ended_at);
-        // Should the first coordinator leave, the next one looks at all jobs again.
-        if (gone <= now && job.rank == 0) out.push_back(WriteJob{.job = name, .after = gen});
-        job.look_at = std::min(job.look_at, gone <= now ? now + config_.retry_max : gone);
         return;
     }
     if (!may_begin(spec, job, out)) return;

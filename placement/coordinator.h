@@ -14,6 +14,7 @@
 #include "placement/coordinator_config.h"
 #include "placement/flaps.h"
 #include "placement/pins.h"
+#include "placement/rank.h"
 #include "placement/rollout.h"
 #include "placement/room_news.h"
 #include "placement/slots.h"
@@ -91,7 +92,6 @@ private:
         std::vector<Need> missing{};
         std::vector<Due> due{};
         bool under_way = false;  // a replica starts, or has failed for good
-        std::size_t ended = 0;   // slots that need no more replicas
         bool slowed = false;     // a slot waits for its turn (brake.h)
         std::size_t on_trial = 0;
         std::map<NodeId, std::uint32_t> beside{};  // replicas on each node so far
@@ -156,13 +156,8 @@ private:
         std::string not_changed{};                       // why replicas are not replaced yet
         std::map<std::uint32_t, std::string> waiting{};  // slots, and for what
         std::map<std::uint32_t, std::string> staying{};  // slots, and why they stay as they are
-        std::string key{};                               // see View::order_key
         bool waits = false;                              // for other jobs
-        std::optional<Instant> ended_at{};               // when all its replicas were seen to have
-        std::uint32_t level = 0;                         // see level_needed()
-        std::uint64_t rank_version = 0;                  // roster_version the next three belong to
-        std::uint32_t rank = 0;
-        std::vector<NodeId> above{};
+        Rank rank{};
         std::optional<Rest> rest{};
         Request status_request = 0;
         Instant status_deadline = kNever;
@@ -182,7 +177,6 @@ private:
     void consider(Instant now, const std::string& name, Job& job, Effects& out);
     bool may_begin(const job::Spec& spec, Job& job, Effects& out) const;
     void say_missing(const job::Spec& spec, Job& job, std::string text, Effects& out) const;
-    void refresh_rank(const std::string& name, Job& job) const;
     bool may_act(Instant now, const std::string& name, Job& job, Effects& out);
     std::vector<Need> needs(Instant now, const job::Spec& spec, Job& job, Instant& again) const;
     void note_failure(Instant now, const NodeId& node, const Claim& claim,

@@ -110,8 +110,8 @@ void Coordinator::tell_waiting(const std::string& name, const job::Spec& spec, J
                                Effects& out) {
     std::string text;
     const bool any = !job.waiting.empty() || !job.staying.empty();
-    if (any) refresh_rank(name, job);
-    if (any && job.rank == 0) text = all_that_lacks(spec, job);
+    if (any) job.rank.refresh(view_, name);
+    if (any && job.rank.is_first()) text = all_that_lacks(spec, job);
     if (text == job.sentence) return;
     job.sentence = text;
     const auto what = text.empty() ? SlotDecided::What::Satisfied : SlotDecided::What::Pending;

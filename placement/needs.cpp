@@ -185,7 +185,6 @@ void Coordinator::look_at(const WantedSlot& slot, Survey& survey) const {
     }
     const Holding holding = holding_of(survey.now, spec, slot.index, survey.again);
     if (holding.end) {
-        if (!holding.is_held) ++survey.ended;
         // If an updated replica failed for good, the update stops: the others go on as they are.
         survey.under_way = survey.under_way || holding.end == ClaimState::Failed;
     } else if (holding.is_held) {
@@ -222,8 +221,6 @@ std::vector<Need> Coordinator::needs(Instant now, const job::Spec& spec, Job& jo
     for (const WantedSlot& slot : wanted) {
         if (!open.contains(slot.index)) look_at(slot, survey);
     }
-    const bool has_ended = !wanted.empty() && survey.ended == wanted.size();
-    job.ended_at = has_ended ? std::optional{job.ended_at.value_or(now)} : std::nullopt;
     if (survey.missing.empty()) job.not_placed.clear();
     if (survey.due.empty()) job.not_changed.clear();
     auto changes = changes_of(survey, wanted.size());

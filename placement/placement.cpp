@@ -1,9 +1,11 @@
 #include "placement/placement.h"
 
 #include "node/base/overloaded.h"
+#include "placement/removal/removal.h"
 #include "placement/slots.h"
 
 #include <algorithm>
+#include <memory>
 #include <set>
 #include <utility>
 
@@ -13,7 +15,9 @@ Placement::Placement(NodeId self, const Config& config, Random random, const Sna
     : view_{.self = self},
       executor_(view_, config.executor, random.fork(), rows),
       coordinator_(view_, config.coordinator, random.fork()),
-      config_(config) {}
+      config_(config) {
+    controllers_.push_back(std::make_unique<RemovalController>(view_, config.coordinator));
+}
 
 Placement::~Placement() = default;
 
@@ -28,6 +32,7 @@ Effects Placement::step(Instant now, const Input& input) {
                },
                input);
     coordinator_.run(now, out);
+    step_controllers(now, out);
     // Messages to this node itself are delivered at once. They may lead to further ones.
     for (std::size_t i = 0; i < out.size();) {
         const auto* send = std::get_if<Send>(&out[i]);
@@ -43,8 +48,20 @@ Effects Placement::step(Instant now, const Input& input) {
     return out;
 }
 
+void Placement::step_controllers(Instant now, Effects& out) {
+    if (!settled()) return;
+    for (const auto& controller : controllers_) {
+        controller->step(now, wall_, changes_, out);
+    }
+    changes_ = {};
+}
+
 Instant Placement::wakeup() const {
-    return std::min({executor_.wakeup(), coordinator_.wakeup(), settle_by_, restart_at_});
+    Instant next = std::min({executor_.wakeup(), coordinator_.wakeup(), settle_by_, restart_at_});
+    for (const auto& controller : controllers_) {
+        next = std::min(next, controller->wakeup());
+    }
+    return next;
 }
 
 void Placement::on(Instant now, const Start& start, Effects& out) {
@@ -93,6 +110,7 @@ void Placement::on(Instant now, const JobChanged& changed, Effects& out) {
     view_.see(changed);
     executor_.job_changed(now, changed.job, out);
     coordinator_.wake(changed.job);
+    changes_.jobs.insert(changed.job);
 }
 
 void Placement::on(Instant now, const ClaimsSeen& seen, Effects& out) {
@@ -108,6 +126,7 @@ void Placement::on(Instant now, const ClaimsSeen& seen, Effects& out) {
     for (const SlotId& slot : slots) {
         executor_.claims_changed(now, slot, out);
         coordinator_.wake(slot.job);
+        changes_.jobs.insert(slot.job);
     }
 }
 
@@ -150,6 +169,7 @@ void Placement::on(Instant now, const FactsSeen& seen, Effects& /*out*/) {
     if (same) return;
     view_.see(seen);
     coordinator_.facts_changed(now, seen.node);
+    changes_.nodes = true;
 }
 
 void Placement::on(Instant now, const PeerChanged& changed, Effects& out) {
@@ -161,6 +181,7 @@ void Placement::on(Instant now, const PeerChanged& changed, Effects& out) {
     executor_.roster_changed(now, out);
     restart_alone(now, out);
     coordinator_.wake_all();
+    changes_.nodes = true;
 }
 
 void Placement::on(Instant now, const SyncedWith& /*synced*/, Effects& out) {
@@ -194,6 +215,7 @@ void Placement::on(Instant now, const PersistFailed& failed, Effects& out) {
 }
 
 void Placement::on(Instant now, const Tick& tick, Effects& out) {
+    wall_ = tick.wall;
     executor_.set_wall(tick.wall);
     if (settle_by_ <= now) settle(now, out);
     if (restart_at_ <= now) {

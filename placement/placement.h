@@ -1,13 +1,14 @@
 // Who runs what: the market of one node, as one machine.
 //
-// A facade over two parts that share a view and never call each other: the executor (this node's
-// promises and containers) and the coordinator (the slots this node looks after). Messages to
-// ourselves never leave the machine. It also decides when a node that has just started is settled:
-// when it knows enough to coordinate jobs and to bid.
+// A facade over parts that share a view and never call each other: the executor (this node's
+// promises and containers), the coordinator (the slots this node looks after) and the controllers
+// (controller.h). Messages to ourselves never leave the machine. It also decides when a node that
+// has just started is settled: when it knows enough to coordinate jobs and to bid.
 #pragma once
 
 #include "node/base/random.h"
 #include "node/base/time.h"
+#include "placement/controller.h"
 #include "placement/coordinator.h"
 #include "placement/executor.h"
 #include "placement/types.h"
@@ -15,6 +16,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <memory>
 #include <set>
 #include <string>
 #include <vector>
@@ -111,10 +113,14 @@ private:
     void hear(Instant now, NodeId from, const Message& message, Effects& out);
     void settle(Instant now, Effects& out);
     void restart_alone(Instant now, Effects& out);
+    void step_controllers(Instant now, Effects& out);
 
     View view_;
     Executor executor_;
     Coordinator coordinator_;
+    std::vector<std::unique_ptr<Controller>> controllers_;
+    ViewChanges changes_;  // since the controllers were last stepped
+    WallTime wall_{};
     Config config_;
     Instant settle_by_ = kNever;
     Instant restart_at_ = kNever;

@@ -1,9 +1,6 @@
 #include "placement/rollout.h"
 
-#include "node/base/mutant.h"
-
 #include <algorithm>
-#include <chrono>
 #include <utility>
 
 namespace shoal::placement {
@@ -40,12 +37,6 @@ std::vector<Need> next_changes(const Progress& progress, std::vector<Due> due,
         out.push_back(*need);
     }
     return out;
-}
-
-Instant removal_at(Instant now, const job::Spec& spec, std::optional<Instant> ended_at) {
-    if (spec.remove_after_ms == 0 || SHOAL_MUTANT(KeepEndedJobs)) return kNever;
-    if (SHOAL_MUTANT(RemoveTooSoon)) return now;
-    return ended_at ? *ended_at + std::chrono::milliseconds{spec.remove_after_ms} : kNever;
 }
 
 }  // namespace shoal::placement

@@ -5,7 +5,6 @@
 #pragma once
 
 #include "node/base/id.h"
-#include "node/base/time.h"
 #include "placement/claim.h"
 
 #include <cstddef>
@@ -47,10 +46,5 @@ using Successor = std::function<std::optional<Need>(const Due&)>;
 // The replicas that are replaced next.
 [[nodiscard]] std::vector<Need> next_changes(const Progress& progress, std::vector<Due> due,
                                              const Successor& successor);
-
-// When a job that all replicas of have ended is to be removed, because it says so; kNever if it
-// stays. `ended_at`: when that was seen.
-[[nodiscard]] Instant removal_at(Instant now, const job::Spec& spec,
-                                 std::optional<Instant> ended_at);
 
 }  // namespace shoal::placement

@@ -12,7 +12,7 @@ LARGER = {
     "membership/membership.h:Membership": (93, 56),
     "store/store.h:Store": (51, 32),
     "placement/executor.h:Executor": (49, 33),
-    "placement/coordinator.h:Coordinator": (48, 15),
+    "placement/coordinator.h:Coordinator": (47, 15),
     "node/agent/agent.h:Agent": (41, 17),
     "chaos/oracles.h:Oracles": (38, 14),
     "node/host/core/member.h:Member": (36, 28),

@@ -1,1 +1,1 @@
-shoal_tests(placement DEPENDS shoal::placement rapidcheck)
+shoal_tests(placement RECURSE DEPENDS shoal::placement rapidcheck)

@@ -1,0 +1,42 @@
+// The controller that deletes a job `remove_after_ms` after all its replicas have ended.
+#pragma once
+
+#include "placement/agenda.h"
+#include "placement/controller.h"
+#include "placement/coordinator_config.h"
+#include "placement/rank.h"
+#include "placement/view.h"
+
+#include <optional>
+#include <string>
+
+namespace shoal::placement {
+
+class RemovalController final : public Controller {
+public:
+    // `view` must outlive the controller.
+    RemovalController(const View& view, const CoordinatorConfig& config)
+        : view_(view), delays_(config.delays), retry_after_(config.retry_max) {}
+
+    void step(Instant now, WallTime wall, const ViewChanges& changes, Effects& out) override;
+
+    [[nodiscard]] Instant wakeup() const override { return jobs_.next(); }
+
+private:
+    struct Job {
+        [[nodiscard]] Instant due() const { return check_at; }
+
+        Instant check_at{};
+        std::optional<Instant> ended_at{};  // when this node saw that all replicas had ended
+        Rank rank{};
+    };
+
+    void check(Instant now, const job::Spec& spec, Job& job, Effects& out) const;
+
+    const View& view_;
+    Delays delays_;
+    Duration retry_after_;
+    Agenda<std::string, Job> jobs_;  // only the jobs that set remove_after_ms
+};
+
+}  // namespace shoal::placement
