@@ -1,6 +1,7 @@
 #include "chaos/cluster.h"
 
 #include "chaos/narrator.h"
+#include "node/agent/facts.h"
 #include "node/base/overloaded.h"
 
 #include <algorithm>
@@ -260,47 +261,51 @@ void Cluster::arm(Machine& m) {
 
 void Cluster::carry_out(Machine& m, const agent::Effects& effects) {
     for (const auto& effect : effects) {
-        std::visit(Overloaded{
-                       [&](const agent::Transmit& e) { transmit(m, e); },
-                       [&](const agent::Persist& e) { persist(m, e); },
-                       [&](const agent::ResolveSeeds&) {
-                           agent::SeedsResolved seeds;
-                           seeds.seeds.push_back(machines_[0]->endpoint);
-                           if (machines_.size() > 1) seeds.seeds.push_back(machines_[1]->endpoint);
-                           schedule(now_ + milliseconds{1}, ForNode{m.host, m.instance, seeds});
-                       },
-                       [&](const agent::ProbeStream& e) { probe(m, e); },
-                       [&](const agent::StartContainer& e) {
-                           ++counters_.placements;
-                           const auto wait =
-                               milliseconds{20 + static_cast<int>(random_.below(100))};
-                           Instant& last = m.runtime_busy_until[e.id];
-                           last = std::max(now_ + wait, last + Duration{1});
-                           schedule(last, Started{m.host, e});
-                           if (random_.below(4) != 0) return;
-                           const agent::RuntimeReported pulls{
-                               {.id = e.id, .state = placement::ContainerState::Pulling}};
-                           schedule(now_ + wait / 2, ForNode{m.host, m.instance, pulls});
-                       },
-                       [&](const agent::StopContainer& e) { stop(m, e); },
-                       [&](const agent::CheckContainer& e) {
-                           const auto wait = milliseconds{5 + static_cast<int>(random_.below(50))};
-                           schedule(now_ + wait, Checked{m.host, m.instance, e});
-                       },
-                       [&](const agent::SlotDecided& e) {
-                           if (e.what == agent::SlotDecided::What::Replacing)
-                               ++counters_.replacements;
-                       },
-                       [&](const agent::DeleteVolume& e) { m.volumes.erase(e.volume); },
-                       [&](const agent::MustStop&) {
-                           at(now_, [this, host = m.host] {
-                               machine(host).left = true;
-                               kill_agent(host);
-                           });
-                       },
-                       [](const auto&) {},
-                   },
-                   effect);
+        std::visit(
+            Overloaded{
+                [&](const agent::Transmit& e) { transmit(m, e); },
+                [&](const agent::Persist& e) { persist(m, e); },
+                [&](const agent::ResolveSeeds&) {
+                    agent::SeedsResolved seeds;
+                    seeds.seeds.push_back(machines_[0]->endpoint);
+                    if (machines_.size() > 1) seeds.seeds.push_back(machines_[1]->endpoint);
+                    schedule(now_ + milliseconds{1}, ForNode{m.host, m.instance, seeds});
+                },
+                [&](const agent::ProbeStream& e) { probe(m, e); },
+                [&](const agent::StartContainer& e) {
+                    ++counters_.placements;
+                    const auto wait = milliseconds{20 + static_cast<int>(random_.below(100))};
+                    Instant& last = m.runtime_busy_until[e.id];
+                    last = std::max(now_ + wait, last + Duration{1});
+                    schedule(last, Started{m.host, e});
+                    if (random_.below(4) != 0) return;
+                    const agent::RuntimeReported pulls{
+                        {.id = e.id, .state = placement::ContainerState::Pulling}};
+                    schedule(now_ + wait / 2, ForNode{m.host, m.instance, pulls});
+                },
+                [&](const agent::StopContainer& e) { stop(m, e); },
+                [&](const agent::CheckContainer& e) {
+                    const auto wait = milliseconds{5 + static_cast<int>(random_.below(50))};
+                    schedule(now_ + wait, Checked{m.host, m.instance, e});
+                },
+                [&](const agent::SlotDecided& e) {
+                    if (e.what == agent::SlotDecided::What::Replacing) ++counters_.replacements;
+                },
+                [&](const agent::MemberChanged&) { ++m.catalog_changes; },
+                [&](const agent::FactChanged& e) {
+                    if (e.key == agent::kSelfFact || e.key.starts_with(agent::kServicePrefix))
+                        ++m.catalog_changes;
+                },
+                [&](const agent::DeleteVolume& e) { m.volumes.erase(e.volume); },
+                [&](const agent::MustStop&) {
+                    at(now_, [this, host = m.host] {
+                        machine(host).left = true;
+                        kill_agent(host);
+                    });
+                },
+                [](const auto&) {},
+            },
+            effect);
     }
 }
 

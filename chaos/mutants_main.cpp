@@ -77,6 +77,7 @@ const std::vector<Case>& cases() {
         {Mutant::AnswerForTheDead, "AnswerForTheDead", {"S42"}},
         {Mutant::LeaveOrphans, "LeaveOrphans", {"L12"}},
         {Mutant::KeepTakenOver, "KeepTakenOver", {"L12"}},
+        {Mutant::ReclaimTakenOver, "ReclaimTakenOver", {"L12"}},
         {Mutant::BidWithoutDevice, "BidWithoutDevice", {"S41"}},
         {Mutant::StartBeside, "StartBeside", {"S19", "S1"}},
         {Mutant::HealthyOnStart, "HealthyOnStart", {"S21"}},

@@ -4,6 +4,7 @@
 #include "node/agent/facts.h"
 #include "node/catalog/leases.h"
 
+#include <algorithm>
 #include <map>
 #include <utility>
 
@@ -15,9 +16,12 @@ using catalog::Registration;
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
+catalog::ServiceFacts service_facts_at(const Machine& m) {
+    return agent::facts_below(m.agent->store(), m.id, std::string{agent::kServicePrefix});
+}
+
 std::vector<Lease> leases_at(const Machine& m) {
-    return catalog::leases_in(
-        agent::facts_below(m.agent->store(), m.id, std::string{agent::kServicePrefix}));
+    return catalog::leases_in_force(m.agent->placement().view(), service_facts_at(m));
 }
 
 agent::HostFacts said(const std::string& id, std::optional<Blob> what) {
@@ -62,7 +66,7 @@ void Registrations::enter(Machine& m) {
                       .address = "192.0.2.1",
                       .port = 9000,
                       .check = {.kind = catalog::Check::Kind::Tcp, .target = "192.0.2.1:9000"}};
-    what.moves = catalog::moves_of(m.id, leases_at(m), what);
+    what.moves = catalog::moves_of(m.id, catalog::leases_in(service_facts_at(m)), what);
     cluster_.feed(m.host, said(what.id, Blob{catalog::encode_registration(what)}));
 }
 
@@ -70,20 +74,40 @@ void Registrations::tend() {
     for (const auto& m : cluster_.machines()) {
         if (m->runs() && !m->paused) tend(*m);
     }
-    cluster_.at(cluster_.now() + seconds{3}, [this] { tend(); });
+    cluster_.at(cluster_.now() + seconds{1}, [this] { tend(); });
 }
 
-// As Leases::share() of the daemon.
+// Applies the plan that the daemon would make. The node's log holds its registrations.
 void Registrations::tend(Machine& m) {
     const auto& placement = m.agent->placement();
-    const auto all = leases_at(m);
-    const auto gone = catalog::taken_over(placement.view(), all);
-    const auto taken = placement.settled() ? catalog::orphans(cluster_.now(), placement.view(), all)
-                                           : std::vector<Registration>{};
-    for (const auto& id : gone) {
+    auto& schedule = schedules_[{m.host, m.instance}];
+    if (!schedule.is_due(cluster_.now(), placement.settled(), m.catalog_changes)) return;
+    const auto facts = service_facts_at(m);
+    const auto all = catalog::leases_in(facts);
+    const auto find = [&](const std::string& id) -> const Registration* {
+        const auto own = std::find_if(all.begin(), all.end(), [&](const Lease& lease) {
+            return lease.node == m.id && lease.what.id == id;
+        });
+        return own == all.end() ? nullptr : &own->what;
+    };
+    const auto plan = catalog::plan_takeover(
+        cluster_.now(), placement.view(), facts,
+        {.settled = placement.settled(), .find = find, .is_host_bound = [](const Registration&) {
+             return false;
+         }});
+    for (const auto& what : plan.reclaim) {
+        cluster_.feed(m.host, said(what.id, Blob{catalog::encode_registration(what)}));
+    }
+    for (const auto& one : plan.revoke) {
+        cluster_.feed(m.host, said(catalog::name_of(one), Blob{catalog::encode_revocation(one)}));
+    }
+    for (const auto& id : plan.release) {
         cluster_.feed(m.host, said(id, std::nullopt));
     }
-    for (const auto& what : taken) {
+    for (const auto& one : plan.withdraw) {
+        cluster_.feed(m.host, said(catalog::name_of(one), std::nullopt));
+    }
+    for (const auto& what : plan.adopt) {
         cluster_.feed(m.host, said(what.id, Blob{catalog::encode_registration(what)}));
     }
 }

@@ -2,9 +2,13 @@
 #pragma once
 
 #include "chaos/cluster.h"
+#include "node/catalog/takeover.h"
 
+#include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
+#include <utility>
 
 namespace shoal::chaos {
 
@@ -27,6 +31,8 @@ private:
 
     Cluster& cluster_;
     Random random_;
+    // One for each process of an agent, by its host and Machine::instance.
+    std::map<std::pair<Host, std::uint64_t>, catalog::TakeoverSchedule> schedules_;
 };
 
 }  // namespace shoal::chaos

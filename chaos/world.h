@@ -57,6 +57,8 @@ struct Machine {
     std::unique_ptr<agent::Agent> agent{};
     Instant armed_for = kNever;
     std::deque<agent::Input> backlog{};  // while paused
+    // Counts the changes of members and registrations that its agent has reported.
+    std::uint64_t catalog_changes = 0;
 
     std::string
         runtime_trouble{};   // why the runtime starts, stops and lists nothing; empty: it does

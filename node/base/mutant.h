@@ -60,6 +60,7 @@ enum class Mutant : std::uint8_t {
     AnswerForTheDead,    // a service is still looked for on a node that is certified dead
     LeaveOrphans,        // what was registered with a lost node is looked after by nobody
     KeepTakenOver,       // who comes back keeps what another node has taken over
+    ReclaimTakenOver,    // a node takes back every registration that another node has taken over
     MakeMissing,         // a volume that has to be there already is made anew where it is not
     StartBeside,         // a replacement does not wait for the one whose volume it takes over
     HealthyOnStart,      // what runs is taken for healthy, whatever its check says

@@ -60,8 +60,14 @@ std::vector<Lease> leases_in_force(const placement::View& view, const ServiceFac
 
 std::vector<Revocation> revocations_for(const placement::View& view, const ServiceFacts& facts,
                                         const Registration& ended) {
+    return revocations_for(view, leases_in_force(view, facts), ended);
+}
+
+std::vector<Revocation> revocations_for(const placement::View& view,
+                                        const std::vector<Lease>& in_force,
+                                        const Registration& ended) {
     std::vector<Revocation> out;
-    for (const Lease& lease : leases_in_force(view, facts)) {
+    for (const Lease& lease : in_force) {
         if (is_same_instance(lease.what, ended) && is_silent(view, lease)) {
             out.push_back(revocation_of(lease));
         }

@@ -44,6 +44,10 @@ using ServiceFacts = std::vector<std::pair<NodeId, Blob>>;
 [[nodiscard]] std::vector<Revocation> revocations_for(const placement::View& view,
                                                       const ServiceFacts& facts,
                                                       const Registration& ended);
+// The same, from the leases that are in force.
+[[nodiscard]] std::vector<Revocation> revocations_for(const placement::View& view,
+                                                      const std::vector<Lease>& in_force,
+                                                      const Registration& ended);
 
 // Those of this node whose lease is gone, or whose holder has been back for a while.
 [[nodiscard]] std::set<Revocation> spent_revocations(Instant now, const placement::View& view,

@@ -20,8 +20,6 @@ using catalog::Check;
 using std::chrono::milliseconds;
 
 constexpr std::string_view kNodes = "node/";
-// So long after the last change nothing is left to take over: longer than another node waits.
-constexpr std::chrono::seconds kQuiet{60};
 
 // Not all at one moment, for thousands may have been registered at one.
 milliseconds some_of(std::uint32_t every_ms) {
@@ -151,11 +149,15 @@ bool Leases::drop(const std::string& id) {
 }
 
 bool Leases::revoke(const catalog::Registration& ended) {
+    const auto& agent = node_.member()->agent();
+    return publish_revocations(
+        catalog::revocations_for(agent.placement().view(), service_facts(agent, ended.id), ended));
+}
+
+bool Leases::publish_revocations(const std::vector<catalog::Revocation>& revocations) {
     auto& member = *node_.member();
-    const auto& agent = member.agent();
-    for (const auto& one : catalog::revocations_for(agent.placement().view(),
-                                                    service_facts(agent, ended.id), ended)) {
-        if (!has_room_to_revoke(agent)) return false;
+    for (const auto& one : revocations) {
+        if (!has_room_to_revoke(member.agent())) return false;
         member.publish({{{key_of(catalog::name_of(one)), Blob{catalog::encode_revocation(one)}}}});
     }
     return true;
@@ -232,49 +234,34 @@ void Leases::resume() {
 
 // Takes over what lost nodes had, and gives up what others went on with while this one was away.
 void Leases::share() {
-    const auto* member = node_.member();
+    auto* member = node_.member();
     if (member == nullptr) return;
-    // Whoever has just started may have heard of nobody yet.
     const bool settled = member->agent().placement().settled();
-    const auto now = std::chrono::steady_clock::now();
+    const auto now = node_.clock().now();
     const auto number =
         node_.changes().last({std::string{agent::kServicePrefix}, std::string{kNodes}});
-    if (std::exchange(number_, number) != number || !settled) changed_ = now;
-    if (now - changed_ > kQuiet) return;
-    const auto& view = member->agent().placement().view();
-    const auto facts = service_facts(member->agent());
-    const auto all = catalog::leases_in_force(view, facts);
-    for (const auto& id : catalog::taken_over(view, all)) {
-        give_up(id, all);
+    if (!takeover_.is_due(now, settled, number)) return;
+    auto plan = catalog::plan_takeover(now, member->agent().placement().view(),
+                                       service_facts(member->agent()),
+                                       {.settled = settled,
+                                        .find = [this](const std::string& id) { return find(id); },
+                                        .is_host_bound = checks_loopback});
+    for (auto& what : plan.reclaim) {
+        keep(std::move(what));
     }
-    if (!settled) return;
-    for (const auto& one : catalog::spent_revocations(node_.clock().now(), view, facts)) {
-        node_.member()->publish({{{key_of(catalog::name_of(one)), std::nullopt}}});
+    publish_revocations(plan.revoke);
+    for (const auto& id : plan.release) {
+        all_.erase(id);
+        member->publish({{{key_of(id), std::nullopt}}});
     }
-    for (auto& what : catalog::orphans(node_.clock().now(), view, all)) {
-        if (all_.contains(what.id) || !has_room(what) || checks_loopback(what)) continue;
+    for (const auto& one : plan.withdraw) {
+        member->publish({{{key_of(catalog::name_of(one)), std::nullopt}}});
+    }
+    for (auto& what : plan.adopt) {
+        if (!has_room(what)) continue;
         forbid_loopback(what);
         keep(std::move(what));
     }
-}
-
-// Takes the service back instead, if an older node has gone on with only a part of it.
-void Leases::give_up(const std::string& id, const std::vector<catalog::Lease>& all) {
-    const auto* own = find(id);
-    if (own == nullptr) return;
-    const auto self = node_.member()->agent().self();
-    const auto moves = catalog::moves_of(self, all, *own);
-    const auto is_reduced = [&](const catalog::Lease& other) {
-        return other.node != self && other.what.moves + 1 == moves &&
-               catalog::is_reduced_copy(other.what, *own);
-    };
-    if ((catalog::has_details(*own) || checks_loopback(*own)) &&
-        std::any_of(all.begin(), all.end(), is_reduced)) {
-        auto again = *own;
-        again.moves = moves;
-        return keep(std::move(again));
-    }
-    drop(id);
 }
 
 void Leases::publish(Lease& lease) {

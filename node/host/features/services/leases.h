@@ -3,6 +3,7 @@
 #pragma once
 
 #include "node/catalog/leases.h"
+#include "node/catalog/takeover.h"
 #include "node/host/core/node.h"
 #include "node/host/features/services/checker.h"
 #include "node/host/sys/alarm.h"
@@ -80,7 +81,7 @@ private:
     void keep(catalog::Registration what);
     [[nodiscard]] bool has_room(const catalog::Registration& what) const;
     void share();
-    void give_up(const std::string& id, const std::vector<catalog::Lease>& all);
+    bool publish_revocations(const std::vector<catalog::Revocation>& revocations);
     void resume();
     void judge(Lease& lease, std::size_t check, Finding finding);
     void publish(Lease& lease);
@@ -88,9 +89,7 @@ private:
     Node& node_;
     Checker checker_;
     Alarm alarm_;
-    Time next_share_{};
-    Time changed_{};            // when anything was registered anywhere, or a node came or went
-    std::uint64_t number_ = 0;  // of that change
+    catalog::TakeoverSchedule takeover_;
     const Member* resumed_ = nullptr;  // the member whose log was read
     std::map<std::string, Lease> all_;
 };

@@ -12,7 +12,6 @@ using catalog::Check;
 using catalog::Health;
 
 constexpr std::chrono::seconds kTendEvery{1};
-constexpr std::chrono::seconds kShareEvery{3};  // looks at all that anybody has registered
 
 }  // namespace
 
@@ -32,10 +31,7 @@ bool Leases::hear(const std::string& id, Health health, const std::string& outpu
 void Leases::tend() {
     resume();
     const auto now = std::chrono::steady_clock::now();
-    if (now >= next_share_) {
-        share();
-        next_share_ = now + kShareEvery;
-    }
+    share();
     std::vector<std::string> gone;
     for (auto& [id, lease] : all_) {
         for (std::size_t check = 0; check < lease.probes.size(); ++check) {

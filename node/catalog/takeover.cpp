@@ -1,0 +1,71 @@
+#include "node/catalog/takeover.h"
+
+#include "node/base/mutant.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace shoal::catalog {
+namespace {
+
+// Whether the node that took `own` over is of an older release, and has lost a part of it.
+bool has_lost_details(const NodeId& self, const std::vector<Lease>& all, const Registration& own,
+                      const TakeoverNode& node) {
+    if (!has_details(own) && !node.is_host_bound(own)) return false;
+    const auto moves = moves_of(self, all, own);
+    return std::any_of(all.begin(), all.end(), [&](const Lease& other) {
+        return other.node != self && other.what.moves + 1 == moves &&
+               is_reduced_copy(other.what, own);
+    });
+}
+
+void plan_releases(const placement::View& view, const std::vector<Lease>& all,
+                   const TakeoverNode& node, TakeoverPlan& plan) {
+    for (const auto& id : taken_over(view, all)) {
+        const Registration* own = node.find(id);
+        if (own == nullptr) continue;
+        if (has_lost_details(view.self, all, *own, node) || SHOAL_MUTANT(ReclaimTakenOver)) {
+            plan.reclaim.push_back(*own);
+            plan.reclaim.back().moves = moves_of(view.self, all, *own);
+            continue;
+        }
+        plan.release.push_back(id);
+        for (auto& revocation : revocations_for(view, all, *own)) {
+            plan.revoke.push_back(std::move(revocation));
+        }
+    }
+}
+
+// A node holds one registration for each ID.
+void plan_adoptions(std::vector<Registration> candidates, const TakeoverNode& node,
+                    TakeoverPlan& plan) {
+    const std::set<std::string> released{plan.release.begin(), plan.release.end()};
+    std::set<std::string> adopted;
+    for (auto& what : candidates) {
+        const bool is_held = node.find(what.id) != nullptr && !released.contains(what.id);
+        if (is_held || node.is_host_bound(what) || !adopted.insert(what.id).second) continue;
+        plan.adopt.push_back(std::move(what));
+    }
+}
+
+}  // namespace
+
+bool TakeoverSchedule::is_due(Instant now, bool settled, std::uint64_t last_change) {
+    if (now < next_) return false;
+    next_ = now + kInterval;
+    if (std::exchange(last_change_, last_change) != last_change || !settled) changed_at_ = now;
+    return now - changed_at_ <= kQuietAfter;
+}
+
+TakeoverPlan plan_takeover(Instant now, const placement::View& view, const ServiceFacts& facts,
+                           const TakeoverNode& node) {
+    TakeoverPlan plan;
+    const auto all = leases_in_force(view, facts);
+    plan_releases(view, all, node, plan);
+    if (!node.settled) return plan;
+    plan.withdraw = spent_revocations(now, view, facts);
+    plan_adoptions(orphans(now, view, all), node, plan);
+    return plan;
+}
+
+}  // namespace shoal::catalog
