@@ -3,6 +3,7 @@
 #include "node/base/mutant.h"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 namespace shoal::catalog {
@@ -31,6 +32,9 @@ void plan_releases(const placement::View& view, const std::vector<Lease>& all,
         }
         plan.release.push_back(id);
         for (auto& revocation : revocations_for(view, all, *own)) {
+            // A later lease continues the service, even if its node is silent at the moment.
+            if (std::tie(revocation.moves, revocation.node) > std::tie(own->moves, view.self))
+                continue;
             plan.revoke.push_back(std::move(revocation));
         }
     }

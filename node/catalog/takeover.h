@@ -43,7 +43,7 @@ struct TakeoverNode {
 // The steps are applied in the order of the fields.
 struct TakeoverPlan {
     std::vector<Registration> reclaim{};  // to publish again: an older node kept only a part
-    std::vector<Revocation> revoke{};     // to publish: silent nodes' copies of what is released
+    std::vector<Revocation> revoke{};     // to publish: earlier leases of what is released
     std::vector<std::string> release{};   // IDs to delete: another node has taken them over
     std::set<Revocation> withdraw{};      // to delete: they are no longer needed
     std::vector<Registration> adopt{};    // to publish, as far as there is room: their node is lost

@@ -77,6 +77,14 @@ TEST_F(Takeover, ReleasesToALaterHolderAndRevokesEarlierCopies) {
     EXPECT_THAT(planned.reclaim, testing::IsEmpty());
 }
 
+// Otherwise no node would adopt the service if the suspicion turns out to be true.
+TEST_F(Takeover, DoesNotRevokeTheSuspectedNodeThatItReleasesTo) {
+    holds(billing(0));
+    other_holds(ann, Standing::Suspect, billing(1));
+    EXPECT_THAT(plan().release, testing::ElementsAre("b1"));
+    EXPECT_THAT(plan().revoke, testing::IsEmpty());
+}
+
 TEST_F(Takeover, ReclaimsWhatAnOlderNodeKeptOnlyAPartOf) {
     auto whole = billing(0);
     whole.is_complete = true;
