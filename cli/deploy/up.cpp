@@ -157,7 +157,7 @@ Exit tell_nothing_to_do(Context& context, const ComposeFile& file, const std::ve
     for (const auto& step : steps) {
         if (with_jobs) view.document.push_back(step.there);
         view.names.push_back(step.name);
-        well += count_well(looking_ahead(step.there));
+        well += count_well(step.there);
         all += count_at(step.there, "replicas");
     }
     const auto subject = words.services.empty() ? "project " + file.project.name + " is"

@@ -1,7 +1,7 @@
 #include "cli/jobs/settling.h"
 
+#include "node/api/release_status.h"
 #include "node/api/replicas.h"
-#include "node/api/values.h"
 
 #include <algorithm>
 
@@ -20,13 +20,11 @@ bool is_global(const Json& job) {
 }
 
 bool is_well(const Json& slot) {
-    const auto state = text_at(slot, "state");
-    return state == "healthy" || state == "complete";
+    return api::is_healthy_or_complete(text_at(slot, "state"));
 }
 
 std::uint64_t count_well(const Json& job) {
-    const auto& slots = items_at(job, "slots");
-    return static_cast<std::uint64_t>(std::count_if(slots.begin(), slots.end(), is_well));
+    return api::read_release(job, WallTime{}).healthy;  // The counts do not depend on the time.
 }
 
 Json looking_ahead(Json job) {
@@ -46,14 +44,7 @@ Json looking_ahead(Json job) {
 }
 
 bool is_settled(const Json& job, WallTime now) {
-    const auto& slots = items_at(job, "slots");
-    return slots.size() >= count_at(job, "replicas") &&
-           std::all_of(slots.begin(), slots.end(), [&](const Json& slot) {
-               if (!is_well(slot) || is_set(slot, "outdated")) return false;
-               const auto since = api::parse_time(text_at(slot, "since"));
-               return text_at(slot, "state") == "complete" ||
-                      (since && now.ms - since->ms >= Settling::kSteady.count());
-           });
+    return api::read_release(job, now).steady;
 }
 
 bool Settling::note(milliseconds now, const std::string& name, const Json& slot) {
@@ -78,8 +69,7 @@ bool Settling::note(milliseconds now, const std::string& name, const Json& slot)
 
 bool Settling::crashes(milliseconds now, const Slot& slot) const {
     if (slot.state == "failed" && now - slot.since >= kGivenUp) return true;
-    const bool well = slot.state == "healthy" || slot.state == "complete";
-    return !well && slot.crashes >= kCrashesMax;
+    return !api::is_healthy_or_complete(slot.state) && slot.crashes >= kCrashesMax;
 }
 
 void Settling::observe(milliseconds now, const std::vector<Json>& jobs) {
@@ -89,16 +79,15 @@ void Settling::observe(milliseconds now, const std::vector<Json>& jobs) {
     std::map<std::string, Slot> gone = slots_;
     for (std::size_t i = 0; i < awaited_.size(); ++i) {
         const Json& job = i < jobs.size() ? jobs[i] : Json{};
-        const auto& slots = items_at(job, "slots");
+        const auto release = api::read_release(job, WallTime{});
         if (!job.is_object() || count_at(job, "generation") < awaited_[i].generation ||
-            slots.size() < count_at(job, "replicas")) {
+            release.healthy < release.wanted) {
             all_well = false;
         }
-        for (const auto& slot : slots) {
+        for (const auto& slot : items_at(job, "slots")) {
             const auto name = slot_name(awaited_[i].name, slot);
             same = note(now, name, slot) && same;
             gone.erase(name);
-            all_well = all_well && is_well(slot);
             lasting = lasting || text_at(slot, "state") == "healthy";
         }
     }
@@ -107,7 +96,8 @@ void Settling::observe(milliseconds now, const std::vector<Json>& jobs) {
     }
     if (!all_well || !same) steady_since_.reset();
     if (all_well && !steady_since_) steady_since_ = now;
-    const bool long_enough = steady_since_ && (!lasting || now - *steady_since_ >= kSteady);
+    const bool long_enough =
+        steady_since_ && (!lasting || now - *steady_since_ >= api::kSteadyAfter);
     stage_ = long_enough ? Stage::Settled : steady_since_ ? Stage::Steady : Stage::Going;
     for (const auto& [name, slot] : slots_) {
         if (!crashes(now, slot)) continue;

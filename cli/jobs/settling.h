@@ -2,7 +2,7 @@
 // API says of them, whenever somebody has asked; asks and shows nothing itself.
 //
 // All replicas healthy is not enough: what crashes after a second was healthy for that second. Only
-// when nothing changed for a while (kSteady) are they settled.
+// when nothing changed for a while (api::kSteadyAfter) are they settled.
 #pragma once
 
 #include "cli/text/json.h"
@@ -24,7 +24,6 @@ struct Awaited {
 
 class Settling {
 public:
-    static constexpr std::chrono::milliseconds kSteady{5'000};
     static constexpr std::chrono::milliseconds kGivenUp{2'000};  // a failed slot nobody takes over
     static constexpr std::uint64_t kCrashesMax = 5;  // as many as a node takes before it gives up
 
@@ -80,6 +79,7 @@ private:
 // Healthy, or done with what it was for.
 [[nodiscard]] bool is_well(const Json& slot);
 
+// How many replicas of the job's current version are healthy or complete.
 [[nodiscard]] std::uint64_t count_well(const Json& job);
 
 // The job with each slot as it is to become: where a replica still runs as the job was before it
@@ -88,6 +88,7 @@ private:
 [[nodiscard]] Json looking_ahead(Json job);
 
 // True if all of it runs as it is wanted, and has for so long that waiting would show nothing new.
+// `now` is used only for the answer of an older agent, which does not report this itself.
 [[nodiscard]] bool is_settled(const Json& job, WallTime now);
 
 }  // namespace shoal::cli

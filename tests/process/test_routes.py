@@ -166,9 +166,12 @@ class Routes(RouteTest):
         self.settles(a, "GET /v1/jobs/{name}", lambda job: job["healthy"] == 1, name="api")
         self.ask(a, "PUT /v1/jobs/{name}", "api", body={"name": "api", "image": "fake/exit:3"})
         self.settles(a, "GET /v1/slots", lambda slots: any("successor" in slot for slot in slots))
+        failing = {"wanted": 1, "updated": 1, "healthy": 0, "steady": False}
+        self.settles(a, "GET /v1/jobs/{name}", lambda job: job["release"] == failing, name="api")
 
         self.ask(a, "PUT /v1/jobs/{name}", "once", body={"name": "once", "image": "fake/exit:0", "restart": "never"})
         self.settles(a, "GET /v1/slots", lambda slots: any("exit_code" in slot for slot in slots))
+        self.settles(a, "GET /v1/jobs/{name}", lambda job: job["release"]["steady"], name="once")
         large = {"name": "large", "image": "x", "mode": "global", "cpus": 1000}
         self.ask(a, "PUT /v1/jobs/{name}", "large", body=large)
         self.settles(a, "GET /v1/jobs/{name}/explain", lambda why: why["pending"] and why["nodes"], name="large",

@@ -41,6 +41,7 @@ constexpr auto kShapes = std::to_array<Shape>({
 
     {"JobLine", "name:text image:text mode:text replicas:number healthy:number pending:number ports:[text] generation:number conflict:flag sealed?:flag"},
     {"Losing", "author:text at:text deleted:flag"},
+    {"Release", "wanted:number updated:number healthy:number steady:flag"},
     {"Replica", "state:text node:text epoch:number restarts:number since:text detail:text ports:[number] health:text check_failures:number check_output:text address?:text exit_code?:number"},
     {"Slot", "Replica index:number of?:text outdated?:flag successor?:Replica last_node?:text"},
     {"JobSlot", "Slot job:text"},
@@ -93,7 +94,7 @@ constexpr auto kRoutes = std::to_array<Route>({
 
     {"GET", "/v1/jobs", Who::Member, "", "", "[JobLine]", "the jobs", list_jobs},
     {"GET", "/v1/jobs/{name}/explain", Who::Member, "", "", "name:text coordinator:text wanted:number healthy:number pending:[Pending] nodes:[Bid] remark?:text", "why replicas of a job have no place", explain_job},
-    {"GET", "/v1/jobs/{name}", Who::Member, "", "", "Job generation:number conflict:flag losing:[Losing] healthy:number slots:[Slot]", "one job, and where its replicas are", show_job},
+    {"GET", "/v1/jobs/{name}", Who::Member, "", "", "Job generation:number conflict:flag losing:[Losing] healthy:number release:Release slots:[Slot]", "one job, and where its replicas are", show_job},
     {"PUT", "/v1/jobs/{name}", Who::Member, kOfNewWrite, "NewJob", "Written name:text unkept:[text]", "submits a job, or changes it", put_job},
     {"DELETE", "/v1/jobs/{name}", Who::Member, kOfWrite, "", "Written name:text", "removes a job", delete_job},
     {"POST", "/v1/jobs/{name}/scale", Who::Member, kOfNewWrite, "replicas:number", "Written name:text", "changes how many replicas a job has", scale_job},

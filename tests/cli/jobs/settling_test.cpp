@@ -112,7 +112,7 @@ TEST(Ahead, AnOldReplicaStandsForItsSuccessor) {
     job["slots"][0]["detail"] = "runs as the job was before it changed";
     job["slots"][1]["outdated"] = true;
     job["slots"][1]["successor"] = {{"state", "backoff"}, {"node", "b"}, {"restarts", 2U}};
-    EXPECT_EQ(count_well(job), 3U);
+    EXPECT_EQ(count_well(job), 1U);
     const auto ahead = looking_ahead(job);
     EXPECT_EQ(count_well(ahead), 1U);
     EXPECT_EQ(ahead["slots"][0]["state"], "outdated");
@@ -141,6 +141,15 @@ TEST(Settled, IsWhatHasBeenAsWantedForAWhile) {
     job["replicas"] = 1U;
     job["slots"][0]["outdated"] = true;
     EXPECT_FALSE(is_settled(job, later));
+}
+
+// The clock of the machine that runs the command may differ from the cluster's.
+TEST(Settled, IsWhatTheAgentReportsIfItDoes) {
+    auto job = job_now("web", {{.state = "healthy"}});
+    job["release"] = Json::parse(R"({"wanted": 1, "updated": 1, "healthy": 1, "steady": true})");
+    EXPECT_TRUE(is_settled(job, WallTime{}));
+    job["release"]["steady"] = false;
+    EXPECT_FALSE(is_settled(job, WallTime{1'769'853'690'000}));
 }
 
 }  // namespace

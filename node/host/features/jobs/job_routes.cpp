@@ -183,7 +183,7 @@ void explain_job(const Call& call) {
 }
 
 void show_job(const Call& call) {
-    const auto found = view_job(call.member().agent(), call.name);
+    const auto found = view_job(call.member().agent(), call.name, call.clock().wall());
     call.respond(found ? answer(*found) : no_job(call, Guess::Near));
 }
 

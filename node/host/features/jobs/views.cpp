@@ -1,6 +1,7 @@
 #include "node/host/features/jobs/views.h"
 
 #include "node/agent/facts.h"
+#include "node/api/release_status.h"
 #include "node/base/rendezvous.h"
 #include "node/host/core/network_views.h"
 #include "node/host/features/jobs/job_json.h"
@@ -281,7 +282,7 @@ json view_slots(const agent::Agent& agent) {
     return out;
 }
 
-std::optional<json> view_job(const agent::Agent& agent, const std::string& name) {
+std::optional<json> view_job(const agent::Agent& agent, const std::string& name, WallTime now) {
     const auto* spec = agent.placement().view().spec(name);
     if (spec == nullptr) return std::nullopt;
     json out = to_json(*spec, agent.store());
@@ -291,6 +292,7 @@ std::optional<json> view_job(const agent::Agent& agent, const std::string& name)
     out["healthy"] = agent.placement().summary_of(*spec).healthy;
     out["slots"] = slots_of(agent, name, *spec);
     out["replicas"] = out["slots"].size();
+    out["release"] = api::release_json(api::release_status(out, now));
     return out;
 }
 

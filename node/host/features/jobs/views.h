@@ -22,7 +22,7 @@ void add_totals(const agent::Agent& agent, nlohmann::json& status);
 [[nodiscard]] nlohmann::json view_slots(const agent::Agent& agent);
 // Nothing: there is no such job.
 [[nodiscard]] std::optional<nlohmann::json> view_job(const agent::Agent& agent,
-                                                     const std::string& name);
+                                                     const std::string& name, WallTime now);
 // Who finds places for the job's replicas now, as this node sees it.
 [[nodiscard]] NodeId coordinator_of(const placement::View& view, const std::string& job);
 [[nodiscard]] std::optional<nlohmann::json> view_explain(const agent::Agent& agent, Instant now,

@@ -50,7 +50,7 @@ struct JobView : testing::Test {
     // Which slots are to be others, or elsewhere.
     std::vector<std::uint32_t> outdated() {
         std::vector<std::uint32_t> out;
-        const auto job = view_job(lone.agent(), "web").value();
+        const auto job = view_job(lone.agent(), "web", WallTime{}).value();
         for (const auto& slot : job["slots"]) {
             EXPECT_EQ(slot["state"], "healthy") << slot;
             if (slot.contains("outdated")) out.push_back(slot["index"]);
@@ -67,6 +67,14 @@ TEST_F(JobView, ShowsWhichReplicasAreTooManyForTheirNode) {
     spec.per_node_max = 2;
     runs_at_anns(spec);
     EXPECT_EQ(outdated(), (std::vector<std::uint32_t>{2, 3}));
+}
+
+TEST_F(JobView, CountsNoReplicaThatHasToMoveAsUpdated) {
+    auto spec = agent::job(3);
+    spec.per_node_max = 2;
+    runs_at_anns(spec);
+    const auto view = view_job(lone.agent(), "web", WallTime{}).value();
+    EXPECT_EQ(view.at("release").dump(), R"({"healthy":2,"steady":false,"updated":2,"wanted":3})");
 }
 
 // Whoever waits for the job to be as it is written would wait for ever.
