@@ -120,9 +120,6 @@ public:
 
     void forget_losses() { views_.forget_losses(); }
 
-    // Those who can know anything: processes that run and are not stopped.
-    [[nodiscard]] std::uint32_t minds() const { return minds_; }
-
     // All see all that run as ALIVE, and nobody else as present.
     [[nodiscard]] bool views_are_true() const { return !untruth(); }
 
@@ -189,7 +186,7 @@ private:
     std::vector<std::pair<NodeId, Host>> by_id_;
     Views views_;
     Instant now_{};
-    std::uint32_t minds_ = 0;
+    std::uint32_t minds_ = 0;  // how many processes run and are not paused
     std::map<Host, Vigil> vigils_;
     std::size_t false_deaths_ = 0;
     // Processes under an incarnation that somebody took for dead.

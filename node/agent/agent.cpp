@@ -153,17 +153,16 @@ void Agent::on(Instant now, const Receive& receive, Effects& /*out*/) {
 }
 
 void Agent::on(Instant /*now*/, const SeedsResolved& resolved, Effects& /*out*/) {
-    errands_.push_back(membership::Input{membership::SeedsResolved{resolved.seeds}});
+    errands_.push_back(membership::Input{resolved});
 }
 
 void Agent::on(Instant /*now*/, const StreamBroken& broken, Effects& /*out*/) {
-    errands_.push_back(membership::Input{membership::StreamBroken{broken.peer}});
+    errands_.push_back(membership::Input{broken});
     errands_.push_back(store::Input{store::PeerReset{broken.peer}});
 }
 
 void Agent::on(Instant /*now*/, const StreamProbed& probed, Effects& /*out*/) {
-    errands_.push_back(membership::Input{membership::StreamProbed{
-        probed.peer, probed.question, probed.reach, probed.heard_our_datagrams}});
+    errands_.push_back(membership::Input{probed});
 }
 
 void Agent::on(Instant /*now*/, const Persisted& persisted, Effects& /*out*/) {
@@ -197,19 +196,19 @@ void Agent::on(Instant /*now*/, const PersistFailed& failed, Effects& /*out*/) {
 }
 
 void Agent::on(Instant /*now*/, const RuntimeListed& listed, Effects& /*out*/) {
-    errands_.push_back(placement::Input{placement::RuntimeListed{listed.containers}});
+    errands_.push_back(placement::Input{listed});
 }
 
 void Agent::on(Instant /*now*/, const RuntimeReported& reported, Effects& /*out*/) {
-    errands_.push_back(placement::Input{placement::RuntimeReported{reported.report}});
+    errands_.push_back(placement::Input{reported});
 }
 
 void Agent::on(Instant /*now*/, const SetVolume& wish, Effects& /*out*/) {
-    errands_.push_back(placement::Input{placement::SetVolume{wish.volume, wish.folder}});
+    errands_.push_back(placement::Input{wish});
 }
 
 void Agent::on(Instant /*now*/, const RuntimeTroubled& troubled, Effects& /*out*/) {
-    errands_.push_back(placement::Input{placement::RuntimeTroubled{troubled.why}});
+    errands_.push_back(placement::Input{troubled});
 }
 
 void Agent::on(Instant /*now*/, const CheckReported& reported, Effects& /*out*/) {
@@ -379,7 +378,7 @@ void Agent::on(Instant /*now*/, const HostFacts& told, Effects& /*out*/) {
 }
 
 void Agent::on(Instant /*now*/, const DiskSpace& space, Effects& /*out*/) {
-    errands_.push_back(placement::Input{placement::DiskSpace{space.low}});
+    errands_.push_back(placement::Input{space});
 }
 
 }  // namespace shoal::agent

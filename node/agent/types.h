@@ -36,6 +36,18 @@ enum class Channel : std::uint8_t {
 
 // ---- inputs
 
+// The inputs that the agent passes on unchanged have the types of their machines.
+using membership::Restarting;
+using membership::SeedsResolved;
+using membership::Seek;
+using membership::StreamBroken;
+using membership::StreamProbed;
+using placement::DiskSpace;
+using placement::RuntimeListed;
+using placement::RuntimeReported;
+using placement::RuntimeTroubled;
+using placement::SetVolume;
+
 // First input of a boot; a node that is not in a cluster has no agent.
 struct Start {
     Endpoint advertised{};
@@ -60,33 +72,6 @@ auto fields(Is<Receive> auto& v) {
     return std::tie(v.from, v.source, v.channel, v.message);
 }
 
-struct SeedsResolved {
-    std::vector<Endpoint> seeds{};
-};
-
-auto fields(Is<SeedsResolved> auto& v) {
-    return std::tie(v.seeds);
-}
-
-struct StreamBroken {
-    NodeId peer{};
-};
-
-auto fields(Is<StreamBroken> auto& v) {
-    return std::tie(v.peer);
-}
-
-struct StreamProbed {
-    NodeId peer{};
-    std::uint64_t question = 0;
-    membership::Reach reach = membership::Reach::Silent;
-    bool heard_our_datagrams = false;
-};
-
-auto fields(Is<StreamProbed> auto& v) {
-    return std::tie(v.peer, v.question, v.reach, v.heard_our_datagrams);
-}
-
 struct Persisted {
     Token token = 0;
 };
@@ -102,31 +87,6 @@ struct PersistFailed {
 
 auto fields(Is<PersistFailed> auto& v) {
     return std::tie(v.token, v.why);
-}
-
-struct RuntimeListed {
-    std::vector<placement::ContainerReport> containers{};
-};
-
-auto fields(Is<RuntimeListed> auto& v) {
-    return std::tie(v.containers);
-}
-
-// Why the runtime starts nothing at the moment; empty: it starts containers again.
-struct RuntimeTroubled {
-    std::string why{};
-};
-
-auto fields(Is<RuntimeTroubled> auto& v) {
-    return std::tie(v.why);
-}
-
-struct RuntimeReported {
-    placement::ContainerReport report{};
-};
-
-auto fields(Is<RuntimeReported> auto& v) {
-    return std::tie(v.report);
 }
 
 struct CheckReported {
@@ -180,12 +140,6 @@ auto fields(Is<Leave> auto& v) {
     return std::tie(v.now, v.deadline);
 }
 
-struct Restarting {};  // The process stops and will be back: tell the others.
-
-auto fields(Is<Restarting> auto& /*v*/) {
-    return std::tie();
-}
-
 struct Tick {
     WallTime wall{};
 };
@@ -204,32 +158,6 @@ struct HostFacts {
 
 auto fields(Is<HostFacts> auto& v) {
     return std::tie(v.facts, v.devices);
-}
-
-// The node's disks: which is short of space, in words for a person; empty while all have enough.
-struct DiskSpace {
-    std::string low{};
-};
-
-auto fields(Is<DiskSpace> auto& v) {
-    return std::tie(v.low);
-}
-
-// Of a volume of this node: it is this folder of the host from now on, which is linked already.
-// Without a folder: delete it with all that is in it, unless a replica uses it.
-struct SetVolume {
-    job::VolumeId volume{};
-    std::string folder{};
-};
-
-auto fields(Is<SetVolume> auto& v) {
-    return std::tie(v.volume, v.folder);
-}
-
-struct Seek {};  // A person has named other seeds: see membership::Seek.
-
-auto fields(Is<Seek> auto& /*v*/) {
-    return std::tie();
 }
 
 // A new kind of input is added last: recordings name them by their place.
