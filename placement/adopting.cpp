@@ -122,7 +122,7 @@ void Executor::adopt_orphan(Instant now, const ContainerReport& report, Effects&
     out.push_back(Persist{++last_token_, std::move(rows)});
     publish_volumes(promise, out);
     use_volumes(report.id, out);
-    runs_now(now, report, "adopted without a ledger entry", out);
+    runs_now(now, report, "adopted; the node had no record of it", out);
     reconsider(now, report.id, out);
 }
 
@@ -147,7 +147,8 @@ void Executor::may_restart(Instant now, Effects& out) {
         const bool done = wanted != nullptr && is_done(id.slot, *wanted);
         if (done || later_runs(id) || healthy_elsewhere(view_, id.slot) ||
             must_not_have(spec, id.slot.index)) {
-            set_state(now, id, ClaimState::Lost, done ? "is done" : "runs elsewhere", out);
+            set_state(now, id, ClaimState::Lost, done ? "has already completed" : "runs elsewhere",
+                      out);
             release(id, out);
         } else {
             launch(now, id, out);

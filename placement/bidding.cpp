@@ -96,12 +96,12 @@ std::vector<Reason> Executor::reasons_against(Instant now, const BidRequest& req
     }
     if (!low_disk_.empty() && !ignored) out.push_back({Filter::Disk, 0, 0, low_disk_});
     if (!unheard_.empty()) {
-        out.push_back({Filter::Disk, 0, 0, "has no room left to tell others what it runs"});
+        out.push_back({Filter::Disk, 0, 0, "has no room in the cluster state for more replicas"});
     }
     // A node that hears the others badly may be wrong about them, and they may not hear what it
     // runs.
     if (unwell_ && !view_.is_alone() && !SHOAL_MUTANT(BidWhileUnwell)) {
-        out.push_back({Filter::Unwell, 0, 0, "hears the other nodes badly"});
+        out.push_back({Filter::Unwell, 0, 0, "has a poor connection to the other nodes"});
     }
     for (const Constraint& constraint : request.constraints) {
         if (!holds(constraint, facts_)) {
@@ -133,7 +133,7 @@ std::vector<Reason> Executor::reasons_against(Instant now, const BidRequest& req
     // There may be room as soon as this is on disk, and nobody would be told.
     const bool writes = !pending_.empty() || !endings_.empty() || !unsaved_ends_.empty();
     if (!lacking.empty() && writes) {
-        out.push_back({Filter::Disk, 0, 0, "still writes down what began or ended"});
+        out.push_back({Filter::Disk, 0, 0, "is still writing earlier changes to its database"});
     }
     return out;
 }

@@ -84,7 +84,7 @@ void Executor::became(Instant now, const ContainerId& id, Health health, Effects
     std::string why = "its check failed " + std::to_string(run.watch.failures()) + " times";
     if (!run.watch.output().empty()) why += ": " + run.watch.output();
     const bool stays = ledger_.find(id)->spec.restart == RestartPolicy::Never;
-    if (stays) why = "runs on, for its restart is never; " + why;
+    if (stays) why = "keeps running because its restart policy is never; " + why;
     set_state(now, id, ClaimState::Unhealthy, std::move(why), out);
     if (!stays && !SHOAL_MUTANT(IgnoreUnhealthy)) restart_unwell(now, id, out);
 }

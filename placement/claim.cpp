@@ -140,17 +140,17 @@ std::string_view to_string(Refusal refusal) {
         case Refusal::Draining:
             return "draining";
         case Refusal::Taken:
-            return "slot taken";
+            return "replica already placed";
         case Refusal::Deleted:
             return "job deleted";
         case Refusal::Disk:
-            return "ledger not written";
+            return "database write failed";
         case Refusal::Privilege:
             return "privileges not allowed here";
         case Refusal::Volume:
             return "volume held elsewhere";
         case Refusal::Bind:
-            return "folder of the host not allowed";
+            return "host directory not allowed";
     }
     return "unknown";
 }
@@ -164,13 +164,13 @@ std::string_view to_string(StopReason reason) {
         case StopReason::Superseded:
             return "superseded";
         case StopReason::LostToWinner:
-            return "another replica holds the slot";
+            return "duplicate of another replica";
         case StopReason::Draining:
-            return "node drains";
+            return "node is draining";
         case StopReason::ConstraintBroken:
             return "constraint no longer holds";
         case StopReason::NoLedgerEntry:
-            return "not in the ledger";
+            return "the node has no record of it";
         case StopReason::Replaced:
             return "gives way to its replacement";
         case StopReason::Unhealthy:

@@ -276,7 +276,7 @@ void Executor::give_up(const ContainerId& id, ClaimState state, bool of_node, Ef
     const Promise& promise = *ledger_.find(id);
     std::optional<Claim> claim = claim_of(promise, run);
     claim->of_node = of_node;
-    tell(id, state == ClaimState::Complete ? "has run to its end" : "has failed", run.detail, out);
+    tell(id, state == ClaimState::Complete ? "has completed" : "has failed", run.detail, out);
     // How it went with what the job is no more interests nobody.
     if (view_.is_deleted(promise.spec) || view_.is_outdated(*claim)) claim.reset();
     if (claim) keep_record(id, *claim, out);

@@ -228,7 +228,7 @@ bool Executor::waits_for_another(Instant now, const ContainerId& id, Effects& ou
     const Run* other = runs_.find(before);
     if (promise->after == 0 || other == nullptr) return false;
     if (SHOAL_MUTANT(StartBeside)) return false;
-    set_state(now, id, ClaimState::Awarded, "waits for the one before it to end", out);
+    set_state(now, id, ClaimState::Awarded, "waits for the previous replica to stop", out);
     if (!other->stopping) stop(now, before, StopReason::Replaced, out);
     return true;
 }

@@ -49,7 +49,7 @@ std::vector<Reason> Coordinator::unfit(Instant now, const NodeId& node,
     }
     const auto known = view_.facts.find(node);
     if (known == view_.facts.end()) {
-        out.push_back({Filter::NotSettled, 0, 0, "has not told what it offers yet"});
+        out.push_back({Filter::NotSettled, 0, 0, "has not reported its capacity yet"});
         return out;
     }
     const NodeFacts& facts = known->second;
@@ -96,7 +96,8 @@ std::vector<NodeId> Coordinator::candidates(Instant now, const job::Spec& spec, 
     const auto weigh = [&](const NodeId& node) {
         auto reasons = unfit(now, node, spec);
         if (spec.global && !wanted.contains(node)) {
-            if (reasons.empty()) reasons.push_back({Filter::PerNodeMax, 1, 1, "has its own"});
+            if (reasons.empty())
+                reasons.push_back({Filter::PerNodeMax, 1, 1, "already has its replica"});
         } else if (!others_too && !wanted.contains(node)) {
             reasons.push_back({Filter::Volume, 0, 0, only_there(now, spec, missing.front())});
         }
@@ -185,7 +186,8 @@ void Coordinator::hear(Instant now, NodeId from, const Bid& bid) {
     const std::uint32_t price = bid.prices.empty() ? 0 : bid.prices.front();
     Verdict& verdict = job->verdicts[from] = {from, true, price, {}, now};
     if (bid.lacks_image) {
-        verdict.reasons.push_back({Filter::Image, 0, 0, "has to fetch it first; dearer for that"});
+        verdict.reasons.push_back(
+            {Filter::Image, 0, 0, "has to fetch the image, which raises its price"});
     }
     Bid& kept = job->round->bids[from];
     kept = bid;

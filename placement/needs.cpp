@@ -155,8 +155,8 @@ void Coordinator::tell_unseen(const Holding& holding, Survey& survey) const {
     }
     survey.job.staying[holding.claim->slot.index] =
         " may still run on " + view_.name_of(*holding.node) +
-        ", whose agent does not, and no second one begins yet: start that agent, or give the node "
-        "up (shoal node forget)";
+        ", whose agent is down, so no replacement starts yet: start that agent, or forget the node "
+        "(shoal node forget)";
 }
 
 // The slot has a replica on a node that is there, or may be. Does it run the job's present

@@ -97,8 +97,8 @@ std::string out_of_place_at(const View& view, const job::Spec& spec, const NodeI
         if (!holds(constraint, facts->second)) return "lacks " + to_string(constraint);
     }
     if (spec.per_node_max == 0 || beside < spec.per_node_max) return {};
-    return "has " + std::to_string(beside) + " of at most " + std::to_string(spec.per_node_max) +
-           " besides";
+    return "already has " + std::to_string(beside) + " of at most " +
+           std::to_string(spec.per_node_max) + " replicas";
 }
 
 bool runs_once(const View& view, const job::Spec& spec) {

@@ -102,7 +102,7 @@ std::optional<std::string> waits_for(const View& view, const After& after) {
     if (!after.required && given_up > 0) return std::nullopt;
     auto text = "waiting for " + after.job + std::string{aim_of(after.condition)};
     if (after.condition == After::Condition::Complete && spec->restart == RestartPolicy::Always) {
-        return text + ": it never does, its restart is always";
+        return text + ": it never will, because its restart policy is always";
     }
     if (wanted > 1) {
         text += ": " + std::to_string(met) + " of " + std::to_string(wanted) + " " +

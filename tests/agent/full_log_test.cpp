@@ -24,7 +24,7 @@ TEST(FullLog, HidesAReplicaOnlyUntilThereIsRoom) {
     (void)lone.waits(minutes{1});
     EXPECT_FALSE(heard());
     const auto sentence = lone.agent().placement().sentence("web");
-    EXPECT_NE(sentence.find("no room left to tell others"), std::string::npos) << sentence;
+    EXPECT_NE(sentence.find("no room in the cluster state"), std::string::npos) << sentence;
     fill(std::nullopt);
     (void)lone.waits(minutes{20});  // Deletions are remembered for a while.
     EXPECT_TRUE(heard());

@@ -76,7 +76,8 @@ TEST_F(Ordered, SayWhenTheyWaitForWhatNeverComes) {
     EXPECT_EQ(pending(missing), "waiting for cache to start: there is no such job");
     (void)lone.learns(db());
     const auto endless = lone.learns(web({{"db", Condition::Complete}}), 2);
-    EXPECT_EQ(pending(endless), "waiting for db to complete: it never does, its restart is always");
+    EXPECT_EQ(pending(endless),
+              "waiting for db to complete: it never will, because its restart policy is always");
 }
 
 TEST_F(Ordered, DoNotWaitForWhatIsNotRequiredAndNotThere) {

@@ -67,7 +67,7 @@ class Health(ProcessTest):
         self.comes_to(a, "web", state="unhealthy", health="unhealthy", restarts=0)
         inspected = a.cli("inspect", "web").out
         self.assertIn("took longer than 100 ms", inspected)
-        self.assertIn("its restart is never", inspected)
+        self.assertIn("its restart policy is never", inspected)
 
     def test_an_image_may_bring_a_check_and_a_job_may_refuse_it(self):
         (a,) = self.cluster("a")

@@ -94,7 +94,7 @@ class Work(ProcessTest):
         self.apply(a, name="once", image="example/migrate", restart="never", constraints=["node.name == b"])
         self.healthy(a, "once", 1, where=["b"])
         b.kill()
-        self.shows(a, ["explain", "once"], "once.0 may still run on b, whose agent does not", "shoal node forget")
+        self.shows(a, ["explain", "once"], "once.0 may still run on b, whose agent is down", "shoal node forget")
 
     def test_what_was_acknowledged_survives_the_death_of_who_accepted_it(self):
         a, b, c = self.cluster("a", "b", "c")
