@@ -1,5 +1,7 @@
 #include "cli/deploy/errand.h"
 
+#include "node/os/descriptor.h"
+
 #include <array>
 #include <cerrno>
 #include <csignal>
@@ -13,23 +15,6 @@
 
 namespace shoal::cli {
 namespace {
-
-class Descriptor {
-public:
-    explicit Descriptor(int file) : file_(file) {}
-
-    ~Descriptor() {
-        if (file_ >= 0) ::close(file_);
-    }
-
-    Descriptor(const Descriptor&) = delete;
-    Descriptor& operator=(const Descriptor&) = delete;
-
-    [[nodiscard]] int get() const { return file_; }
-
-private:
-    int file_;
-};
 
 // The text as a file without a name, at its begin; -1 with errno set.
 int file_of(const std::string& text) {
@@ -91,14 +76,14 @@ Errand::~Errand() {
 Result<Errand> Errand::start(const std::string& path, const std::vector<std::string>& words,
                              const Environment& environment, const std::string& input,
                              Output output) {
-    const Descriptor in{file_of(input)};
+    const os::Descriptor in{file_of(input)};
     std::array<int, 2> ends{-1, -1};
     const bool read = output == Output::Read;
     if (in.get() < 0 || (read && ::pipe2(ends.data(), O_CLOEXEC) != 0)) {
         return fail(Errc::Io, std::strerror(errno));
     }
-    const Descriptor out{ends[0]};
-    const Descriptor its_end{ends[1]};
+    const os::Descriptor out{ends[0]};
+    const os::Descriptor its_end{ends[1]};
     pid_t pid = -1;
     const int error =
         spawn(pid, path, words, environment, in.get(), read ? its_end.get() : STDERR_FILENO);

@@ -187,11 +187,10 @@ HeldSignals::HeldSignals() {
         sigaddset(&held, signal);
     }
     ::sigprocmask(SIG_BLOCK, &held, &before_);
-    descriptor_ = ::signalfd(-1, &held, SFD_CLOEXEC | SFD_NONBLOCK);
+    descriptor_ = os::Descriptor{::signalfd(-1, &held, SFD_CLOEXEC | SFD_NONBLOCK)};
 }
 
 HeldSignals::~HeldSignals() {
-    ::close(descriptor_);
     ::sigprocmask(SIG_SETMASK, &before_, nullptr);
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "cli/text/failure.h"
+#include "node/os/descriptor.h"
 
 #include <chrono>
 #include <csignal>
@@ -36,11 +37,11 @@ public:
     HeldSignals(const HeldSignals&) = delete;
     HeldSignals& operator=(const HeldSignals&) = delete;
 
-    [[nodiscard]] int descriptor() const { return descriptor_; }
+    [[nodiscard]] int descriptor() const { return descriptor_.get(); }
 
 private:
     sigset_t before_{};
-    int descriptor_ = -1;
+    os::Descriptor descriptor_{};
 };
 
 // While this lives, a terminal passes on every key as it is typed: ^C, too.

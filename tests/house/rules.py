@@ -16,6 +16,7 @@ SKIPPED = {".git", ".cache", "build", "__pycache__"}
 # Each folder and the folders of ours it may include; the longest match counts.
 LAYERS = {
     "node/base/": ("node/base/",),
+    "node/os/": ("node/os/", "node/base/"),
     "membership/": ("membership/", "node/base/"),
     "store/": ("store/", "node/base/"),
     "node/job/": ("node/job/", "node/base/"),
@@ -27,7 +28,7 @@ LAYERS = {
     "node/host/": ("node/", "membership/", "store/", "placement/"),
     "chaos/": ("chaos/", "node/agent/", "node/catalog/", "membership/", "store/", "placement/", "node/job/",
                "node/base/"),
-    "cli/": ("cli/", "node/api/", "node/compose/", "node/job/", "node/base/"),
+    "cli/": ("cli/", "node/api/", "node/compose/", "node/job/", "node/os/", "node/base/"),
     # The one command that starts the daemon; it knows no more of the host than that door, and hands
     # it the runtime the host does not link.
     "cli/agent_command": ("cli/", "node/base/", "node/host/daemon/", "node/host/containerd/make_"),

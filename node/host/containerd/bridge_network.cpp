@@ -4,6 +4,7 @@
 #include "node/host/containerd/labels.h"
 #include "node/host/containerd/name_files.h"
 #include "node/host/containerd/service_names.h"
+#include "node/host/network/files.h"
 #include "node/host/sys/contain.h"
 
 #include <asio/post.hpp>

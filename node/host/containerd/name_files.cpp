@@ -3,6 +3,7 @@
 #include "node/base/ascii.h"
 #include "node/host/containerd/host_names.h"
 #include "node/host/containerd/own_files.h"
+#include "node/host/network/files.h"
 #include "node/host/network/hosts_file.h"
 #include "node/host/network/name_sockets.h"
 #include "node/host/runtime/host_name.h"

@@ -119,24 +119,6 @@ Result<DataDirectory> DataDirectory::open(const std::string& path) {
     return out;
 }
 
-DataDirectory::DataDirectory(DataDirectory&& other) noexcept
-    : path_(std::move(other.path_)),
-      lock_(std::exchange(other.lock_, -1)),
-      migrated_(std::move(other.migrated_)),
-      finished_(std::move(other.finished_)) {}
-
-DataDirectory& DataDirectory::operator=(DataDirectory&& other) noexcept {
-    std::swap(path_, other.path_);
-    std::swap(lock_, other.lock_);
-    std::swap(migrated_, other.migrated_);
-    std::swap(finished_, other.finished_);
-    return *this;
-}
-
-DataDirectory::~DataDirectory() {
-    if (lock_ >= 0) (void)::close(lock_);
-}
-
 bool DataDirectory::has_identity() const {
     return exists(file(kIdentity));
 }

@@ -19,6 +19,7 @@
 #include "node/host/identity/migration.h"
 #include "node/host/identity/sodium_signer.h"
 #include "node/host/sys/secret.h"
+#include "node/os/descriptor.h"
 
 #include <optional>
 #include <string>
@@ -41,12 +42,6 @@ public:
     // the object lives, and brings it to this format. Conflict: another agent holds the lock (named
     // by its process id). Refused: written by a newer shoal.
     static Result<DataDirectory> open(const std::string& path);
-
-    DataDirectory(DataDirectory&& other) noexcept;
-    DataDirectory& operator=(DataDirectory&& other) noexcept;
-    DataDirectory(const DataDirectory&) = delete;
-    DataDirectory& operator=(const DataDirectory&) = delete;
-    ~DataDirectory();
 
     [[nodiscard]] const std::string& path() const { return path_; }
 
@@ -108,7 +103,7 @@ private:
     [[nodiscard]] std::string file(const char* name) const { return path_ + "/" + name; }
 
     std::string path_;
-    int lock_ = -1;
+    os::Descriptor lock_;
     std::optional<Migrated> migrated_{};
     std::string finished_{};
 };

@@ -2,6 +2,7 @@
 #include "node/host/logs/log_stream.h"
 
 #include "node/api/quantities.h"
+#include "node/os/descriptor.h"
 
 #include <algorithm>
 #include <fcntl.h>
@@ -16,8 +17,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-Descriptor open_for_reading(const std::string& path) {
-    return Descriptor{::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK)};
+os::Descriptor open_for_reading(const std::string& path) {
+    return os::Descriptor{::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK)};
 }
 
 }  // namespace
@@ -63,7 +64,8 @@ void LogStream::look() {
 
     struct stat facts {};
 
-    const bool there = current_ && ::fstat(current_.get(), &facts) == 0 && S_ISREG(facts.st_mode);
+    const bool there =
+        current_.open() && ::fstat(current_.get(), &facts) == 0 && S_ISREG(facts.st_mode);
     if (!there) current_ = {};
     current_size_ = there ? static_cast<std::uint64_t>(facts.st_size) : 0;
     written_ms_ = there ? facts.st_mtim.tv_sec * 1000 + facts.st_mtim.tv_nsec / 1'000'000 : 0;
@@ -94,7 +96,8 @@ std::string LogStream::read(std::uint64_t offset, std::size_t size) const {
     const auto& file = in_older ? older_file_ : current_;
     const auto at = offset - (in_older ? older_->begin : current_begin_);
     std::string out(static_cast<std::size_t>(std::min<std::uint64_t>(size, left)), '\0');
-    const auto got = file ? ::pread(file.get(), out.data(), out.size(), static_cast<off_t>(at)) : 0;
+    const auto got =
+        file.open() ? ::pread(file.get(), out.data(), out.size(), static_cast<off_t>(at)) : 0;
     out.resize(got > 0 ? static_cast<std::size_t>(got) : 0);
     return out;
 }

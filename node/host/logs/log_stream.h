@@ -8,8 +8,8 @@
 // writer locks the file for each write, so nothing is written between the copy and the truncation.
 #pragma once
 
-#include "node/host/logs/descriptor.h"
 #include "node/host/logs/time_index.h"
+#include "node/os/descriptor.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -72,8 +72,8 @@ private:
     std::string path_;
     TimeIndex times_;
     std::optional<Generation> older_{};
-    Descriptor older_file_{};
-    Descriptor current_{};
+    os::Descriptor older_file_{};
+    os::Descriptor current_{};
     std::uint64_t current_begin_ = 0;
     std::uint64_t current_size_ = 0;
     std::int64_t written_ms_ = 0;

@@ -4,6 +4,7 @@
 // the generation before. Whoever finds a ".copied" tells by its content whether the truncation was
 // still to come.
 #include "node/host/logs/log_stream.h"
+#include "node/os/descriptor.h"
 
 #include <algorithm>
 #include <array>
@@ -18,7 +19,7 @@ namespace {
 constexpr const char* kCopied = ".copied";
 constexpr std::size_t kBlock = 64U << 10U;
 
-bool write_all(const Descriptor& file, std::string_view bytes) {
+bool write_all(const os::Descriptor& file, std::string_view bytes) {
     while (!bytes.empty()) {
         const auto written = ::write(file.get(), bytes.data(), bytes.size());
         if (written <= 0) return false;
@@ -27,7 +28,7 @@ bool write_all(const Descriptor& file, std::string_view bytes) {
     return true;
 }
 
-std::string read_at(const Descriptor& file, std::uint64_t at) {
+std::string read_at(const os::Descriptor& file, std::uint64_t at) {
     std::string out(kBlock, '\0');
     const auto got = ::pread(file.get(), out.data(), out.size(), static_cast<off_t>(at));
     out.resize(got > 0 ? static_cast<std::size_t>(got) : 0);
@@ -37,7 +38,7 @@ std::string read_at(const Descriptor& file, std::uint64_t at) {
 }  // namespace
 
 void LogStream::note() {
-    if (!current_) return;
+    if (!current_.open()) return;
     finish_rotation();
     notice_truncation();
     import_marks();
@@ -76,8 +77,8 @@ void LogStream::finish_rotation() {
 
 // Is what the copy was made of still there?
 bool LogStream::still_has(const Generation& copy) const {
-    const Descriptor file{::open(copy.path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW)};
-    if (!file || copy.begin < current_begin_) return false;
+    const os::Descriptor file{::open(copy.path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW)};
+    if (!file.open() || copy.begin < current_begin_) return false;
     const auto theirs = read_at(file, 0);
     const auto ours = read_at(current_, copy.begin - current_begin_);
     return ours.size() >= theirs.size() && std::equal(theirs.begin(), theirs.end(), ours.begin());
@@ -99,8 +100,8 @@ void LogStream::notice_truncation() {
 // the size of this file in ".marks", as two 64-bit numbers. They put the streams in order.
 void LogStream::import_marks() {
     const auto path = path_ + ".marks";
-    const Descriptor file{::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK)};
-    if (!file) return;
+    const os::Descriptor file{::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK)};
+    if (!file.open()) return;
     ::unlink(path.c_str());
     look();
     std::array<std::uint64_t, 2> mark{};
@@ -125,7 +126,7 @@ void LogStream::rotate_keeping(std::uint64_t unread) {
 
 bool LogStream::make_empty(const std::string& path) const {
     return static_cast<bool>(
-        Descriptor{::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600)});
+        os::Descriptor{::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600)});
 }
 
 void LogStream::rotate(std::uint64_t generation_max) {
@@ -147,9 +148,9 @@ void LogStream::rotate(std::uint64_t generation_max) {
 // Copies to the end of the file. The log writer is locked out for the last part only, and stays
 // locked out until look() closes the file.
 bool LogStream::copy_from(std::uint64_t from, const std::string& path) const {
-    const Descriptor copy{
+    const os::Descriptor copy{
         ::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600)};
-    if (!copy) return false;
+    if (!copy.open()) return false;
     auto at = from;
     const auto copy_until = [&](std::uint64_t limit) {
         while (at < limit) {
@@ -173,8 +174,8 @@ bool LogStream::copy_from(std::uint64_t from, const std::string& path) const {
 void LogStream::replace_by(const std::string& path, std::uint64_t begin) {
     const auto copied = name(begin) + kCopied;
     if (std::rename(path.c_str(), copied.c_str()) != 0) return;
-    const Descriptor file{::open(path_.c_str(), O_WRONLY | O_CLOEXEC | O_NOFOLLOW)};
-    if (!file || ::ftruncate(file.get(), 0) != 0) {
+    const os::Descriptor file{::open(path_.c_str(), O_WRONLY | O_CLOEXEC | O_NOFOLLOW)};
+    if (!file.open() || ::ftruncate(file.get(), 0) != 0) {
         ::unlink(copied.c_str());
         return;
     }

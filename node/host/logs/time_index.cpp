@@ -1,5 +1,7 @@
 #include "node/host/logs/time_index.h"
 
+#include "node/os/descriptor.h"
+
 #include <array>
 #include <cstdio>
 #include <fcntl.h>
@@ -58,7 +60,7 @@ TimeIndex::TimeIndex(std::string path)
 std::uint64_t TimeIndex::count() const {
     struct stat facts {};
 
-    if (!file_ || ::fstat(file_.get(), &facts) != 0) return 0;
+    if (!file_.open() || ::fstat(file_.get(), &facts) != 0) return 0;
     return static_cast<std::uint64_t>(facts.st_size) / kMarkBytes;  // a torn mark is none
 }
 
@@ -79,9 +81,10 @@ std::optional<Mark> TimeIndex::last() const {
 void TimeIndex::add(Mark mark) {
     const auto all = count();
     if (all > 0 && at(all - 1).end >= mark.end) return;
-    if (!file_) {
-        file_ = Descriptor{::open(path_.c_str(), O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600)};
-        if (!file_) return;
+    if (!file_.open()) {
+        file_ =
+            os::Descriptor{::open(path_.c_str(), O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600)};
+        if (!file_.open()) return;
     }
     found_.reset();
     // Over what a torn write may have left there.
@@ -114,10 +117,10 @@ void TimeIndex::keep(const std::vector<Mark>& marks) {
         bytes.append(one.begin(), one.end());
     }
     const auto fresh = path_ + ".new";
-    Descriptor file{
+    os::Descriptor file{
         ::open(fresh.c_str(), O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600)};
-    const bool written = file && ::write(file.get(), bytes.data(), bytes.size()) ==
-                                     static_cast<ssize_t>(bytes.size());
+    const bool written = file.open() && ::write(file.get(), bytes.data(), bytes.size()) ==
+                                            static_cast<ssize_t>(bytes.size());
     if (!written || std::rename(fresh.c_str(), path_.c_str()) != 0) {
         ::unlink(fresh.c_str());
         return;

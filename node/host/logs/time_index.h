@@ -6,7 +6,7 @@
 // Losing marks (a full disk, a torn write) makes times coarser too, and harms nothing else.
 #pragma once
 
-#include "node/host/logs/descriptor.h"
+#include "node/os/descriptor.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -52,7 +52,7 @@ private:
     void keep(const std::vector<Mark>& marks);
 
     std::string path_;
-    Descriptor file_;
+    os::Descriptor file_;
     mutable std::optional<Range> found_{};
 };
 

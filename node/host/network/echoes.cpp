@@ -1,5 +1,8 @@
 #include "node/host/network/echoes.h"
 
+#include "node/host/network/files.h"
+#include "node/os/descriptor.h"
+
 #include <algorithm>
 #include <arpa/inet.h>
 #include <array>
@@ -27,7 +30,7 @@ sockaddr_in socket_address(Ipv4 address) {
 }  // namespace
 
 Result<Echoes> Echoes::open(Ipv4 from) {
-    Descriptor socket{::socket(AF_INET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, IPPROTO_ICMP)};
+    os::Descriptor socket{::socket(AF_INET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, IPPROTO_ICMP)};
     const auto own = socket_address(from);
     if (!socket.open() ||
         ::bind(socket.get(), reinterpret_cast<const sockaddr*>(&own), sizeof own) != 0) {

@@ -1,10 +1,12 @@
 // Pings of full size. The other host's kernel answers them, also while its agent is away.
 #pragma once
 
-#include "node/host/network/files.h"
+#include "node/base/result.h"
 #include "node/host/network/ipv4.h"
+#include "node/os/descriptor.h"
 
 #include <set>
+#include <utility>
 
 namespace shoal::network {
 
@@ -20,9 +22,9 @@ public:
     [[nodiscard]] std::set<Ipv4> answered() const;
 
 private:
-    explicit Echoes(Descriptor socket) : socket_(std::move(socket)) {}
+    explicit Echoes(os::Descriptor socket) : socket_(std::move(socket)) {}
 
-    Descriptor socket_;
+    os::Descriptor socket_;
 };
 
 }  // namespace shoal::network

@@ -1,5 +1,7 @@
 #include "node/host/network/files.h"
 
+#include "node/os/descriptor.h"
+
 #include <algorithm>
 #include <array>
 #include <cerrno>
@@ -30,18 +32,6 @@ struct CloseFolder {
 
 }  // namespace
 
-Descriptor& Descriptor::operator=(Descriptor&& other) noexcept {
-    if (this != &other) {
-        if (fd_ >= 0) (void)::close(fd_);
-        fd_ = std::exchange(other.fd_, -1);
-    }
-    return *this;
-}
-
-Descriptor::~Descriptor() {
-    if (fd_ >= 0) (void)::close(fd_);
-}
-
 Error system_error(const std::string& doing, int number) {
     Errc code = Errc::Io;
     switch (number) {
@@ -69,7 +59,7 @@ Error system_error(const std::string& doing, int number) {
 }
 
 Result<std::string> read_file(const std::string& path) {
-    const Descriptor file{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
+    const os::Descriptor file{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
     if (!file.open()) return fail(system_error("reading " + path, errno));
     std::string out;
     std::array<char, 4096> piece{};
@@ -83,13 +73,13 @@ Result<std::string> read_file(const std::string& path) {
 }
 
 Result<void> overwrite(const std::string& path, std::string_view content) {
-    const Descriptor file{::open(path.c_str(), O_WRONLY | O_CLOEXEC)};
+    const os::Descriptor file{::open(path.c_str(), O_WRONLY | O_CLOEXEC)};
     if (!file.open()) return fail(system_error("writing " + path, errno));
     return write_all(file.get(), content, path);
 }
 
 Result<void> write_over(const std::string& path, const std::string& text) {
-    const Descriptor file{::open(path.c_str(), O_WRONLY | O_CLOEXEC | O_NOFOLLOW)};
+    const os::Descriptor file{::open(path.c_str(), O_WRONLY | O_CLOEXEC | O_NOFOLLOW)};
     if (!file.open()) return fail(system_error("writing " + path, errno));
     const auto put = ::pwrite(file.get(), text.data(), text.size(), 0);
     if (put != static_cast<ssize_t>(text.size())) {
@@ -102,7 +92,7 @@ Result<void> write_over(const std::string& path, const std::string& text) {
 Result<void> replace_file(const std::string& path, std::string_view content) {
     const std::string fresh = path + ".new";
     {
-        const Descriptor file{
+        const os::Descriptor file{
             ::open(fresh.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600)};
         if (!file.open()) return fail(system_error("writing " + fresh, errno));
         if (auto written = write_all(file.get(), content, fresh); !written) return written;

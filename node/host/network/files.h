@@ -1,39 +1,13 @@
-// The few things done with files here: whole small ones, and who owns a descriptor.
+// Reads and writes small files as a whole.
 #pragma once
 
 #include "node/base/result.h"
 
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 namespace shoal::network {
-
-// Closes on destruction; -1: none.
-class Descriptor {
-public:
-    Descriptor() = default;
-
-    explicit Descriptor(int fd) : fd_(fd) {}
-
-    Descriptor(Descriptor&& other) noexcept : fd_(std::exchange(other.fd_, -1)) {}
-
-    Descriptor& operator=(Descriptor&& other) noexcept;
-    Descriptor(const Descriptor&) = delete;
-    Descriptor& operator=(const Descriptor&) = delete;
-    ~Descriptor();
-
-    [[nodiscard]] int get() const { return fd_; }
-
-    // Somebody else closes it.
-    [[nodiscard]] int release() { return std::exchange(fd_, -1); }
-
-    [[nodiscard]] bool open() const { return fd_ >= 0; }
-
-private:
-    int fd_ = -1;
-};
 
 // "doing: No such file or directory", with the code that fits `number` (an errno).
 [[nodiscard]] Error system_error(const std::string& doing, int number);

@@ -1,5 +1,8 @@
 #include "node/host/network/host_port.h"
 
+#include "node/host/network/files.h"
+#include "node/os/descriptor.h"
+
 #include <arpa/inet.h>
 #include <array>
 #include <cerrno>
@@ -13,7 +16,7 @@ namespace {
 constexpr int kKeptPortsMax = 256;
 
 // 0, or the errno of the failure.
-int try_bind(const Descriptor& socket, const Publication& port) {
+int try_bind(const os::Descriptor& socket, const Publication& port) {
     sockaddr_in address{};
     address.sin_family = AF_INET;
     address.sin_port = htons(port.host_port);
@@ -23,9 +26,9 @@ int try_bind(const Descriptor& socket, const Publication& port) {
     return bound == 0 ? 0 : errno;
 }
 
-Result<Descriptor> bound_socket(const Publication& port) {
+Result<os::Descriptor> bound_socket(const Publication& port) {
     const int kind = port.protocol == Protocol::Tcp ? SOCK_STREAM : SOCK_DGRAM;
-    Descriptor socket{::socket(AF_INET, kind | SOCK_CLOEXEC, 0)};
+    os::Descriptor socket{::socket(AF_INET, kind | SOCK_CLOEXEC, 0)};
     if (!socket.open()) return fail(system_error("opening a socket", errno));
     int wrong = try_bind(socket, port);
     if (wrong == EADDRINUSE && port.protocol == Protocol::Tcp) {

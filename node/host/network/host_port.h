@@ -5,8 +5,9 @@
 // of more than 256 ports would use up the descriptors, so it is only checked and not kept.
 #pragma once
 
-#include "node/host/network/files.h"
+#include "node/base/result.h"
 #include "node/host/network/publication.h"
+#include "node/os/descriptor.h"
 
 #include <vector>
 
@@ -21,7 +22,7 @@ public:
 private:
     HostPort() = default;
 
-    std::vector<Descriptor> sockets_;
+    std::vector<os::Descriptor> sockets_;
 };
 
 }  // namespace shoal::network

@@ -1,8 +1,10 @@
 #include "node/host/network/name_sockets.h"
 
+#include "node/host/network/files.h"
 #include "node/host/network/ipv4.h"
 #include "node/host/network/namespaces.h"
 #include "node/host/network/nft.h"
+#include "node/os/descriptor.h"
 
 #include <arpa/inet.h>
 #include <cerrno>
@@ -24,8 +26,8 @@ std::string rules() {
            address + " udp " + to + "ip daddr " + address + " tcp " + to + "}\n}\n";
 }
 
-Result<Descriptor> bound(int type) {
-    Descriptor out{::socket(AF_INET, type | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)};
+Result<os::Descriptor> bound(int type) {
+    os::Descriptor out{::socket(AF_INET, type | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)};
     if (!out.open()) return fail(system_error("a socket for names", errno));
     const int yes = 1;
     (void)::setsockopt(out.get(), SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);

@@ -6,7 +6,7 @@
 #pragma once
 
 #include "node/base/result.h"
-#include "node/host/network/files.h"
+#include "node/os/descriptor.h"
 
 #include <string>
 
@@ -15,8 +15,8 @@ namespace shoal::network {
 inline constexpr const char* kNameServer = "127.0.0.11";
 
 struct NameSockets {
-    Descriptor udp{};
-    Descriptor tcp{};  // listens
+    os::Descriptor udp{};
+    os::Descriptor tcp{};  // listens
 };
 
 // In the namespace at `path`. Takes some milliseconds.

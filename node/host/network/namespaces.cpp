@@ -1,6 +1,8 @@
 #include "node/host/network/namespaces.h"
 
+#include "node/host/network/files.h"
 #include "node/host/network/links.h"
+#include "node/os/descriptor.h"
 
 #include <cerrno>
 #include <fcntl.h>
@@ -46,7 +48,8 @@ Result<void> unshare_and_mount(const std::string& path) {
 
 Result<void> make_namespace(const std::string& path) {
     {
-        const Descriptor file{::open(path.c_str(), O_RDONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0400)};
+        const os::Descriptor file{
+            ::open(path.c_str(), O_RDONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0400)};
         if (!file.open()) return fail(system_error("making " + path, errno));
     }
     auto made = in_a_thread([&] { return unshare_and_mount(path); });
@@ -69,7 +72,7 @@ bool is_namespace(const std::string& path) {
 }
 
 Result<void> run_inside(const std::string& path, const std::function<Result<void>()>& what) {
-    const Descriptor file{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
+    const os::Descriptor file{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
     if (!file.open()) return fail(system_error("opening namespace " + path, errno));
     return in_a_thread([&]() -> Result<void> {
         if (::setns(file.get(), CLONE_NEWNET) != 0) {

@@ -1,5 +1,8 @@
 #include "node/host/network/netlink.h"
 
+#include "node/host/network/files.h"
+#include "node/os/descriptor.h"
+
 #include <cerrno>
 #include <linux/netlink.h>
 #include <sys/socket.h>
@@ -31,7 +34,7 @@ Result<void> verdict(const nlmsghdr& head, ByteView payload, const std::string& 
 }  // namespace
 
 Result<Netlink> Netlink::open(int protocol) {
-    Descriptor socket{::socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, protocol)};
+    os::Descriptor socket{::socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, protocol)};
     if (!socket.open()) return fail(system_error("opening a netlink socket", errno));
     // Both only improve error messages: the explanation, and no copy of the question before it.
     const int on = 1;

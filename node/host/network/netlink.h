@@ -3,9 +3,11 @@
 // Belongs to the network namespace its opening thread was in. Not for two threads at once.
 #pragma once
 
-#include "node/host/network/files.h"
+#include "node/base/result.h"
 #include "node/host/network/netlink_message.h"
+#include "node/os/descriptor.h"
 
+#include <utility>
 #include <vector>
 
 namespace shoal::network {
@@ -29,7 +31,7 @@ public:
     [[nodiscard]] Result<void> tell(Message message, const std::string& doing);
 
 private:
-    explicit Netlink(Descriptor socket) : socket_(std::move(socket)) {}
+    explicit Netlink(os::Descriptor socket) : socket_(std::move(socket)) {}
 
     // The answer to one question, which may take several datagrams.
     struct Answer {
@@ -43,7 +45,7 @@ private:
     Result<void> receive(const std::string& doing, Answer& answer);
     Result<void> read_datagram(ByteView datagram, const std::string& doing, Answer& answer) const;
 
-    Descriptor socket_;
+    os::Descriptor socket_;
     std::uint32_t sequence_ = 0;
 };
 

@@ -1,6 +1,7 @@
 #include "node/host/network/program.h"
 
 #include "node/host/network/files.h"
+#include "node/os/descriptor.h"
 
 #include <array>
 #include <cerrno>
@@ -19,8 +20,8 @@ constexpr int kPatienceMs = 30'000;  // nft waits for its lock on a busy host, b
 
 // Input and output are memory, not pipes: nothing to poll, no order of reading to get wrong, and a
 // program that does not read its input costs nobody a SIGPIPE.
-Result<Descriptor> memory(std::string_view content) {
-    Descriptor out{::memfd_create("shoal", MFD_CLOEXEC)};
+Result<os::Descriptor> memory(std::string_view content) {
+    os::Descriptor out{::memfd_create("shoal", MFD_CLOEXEC)};
     if (!out.open()) return fail(system_error("making a file in memory", errno));
     while (!content.empty()) {
         const auto put = ::write(out.get(), content.data(), content.size());
@@ -31,7 +32,7 @@ Result<Descriptor> memory(std::string_view content) {
     return out;
 }
 
-std::string content_of(const Descriptor& file) {
+std::string content_of(const os::Descriptor& file) {
     std::string out;
     std::array<char, 16384> piece{};
     (void)::lseek(file.get(), 0, SEEK_SET);
@@ -87,7 +88,7 @@ Result<pid_t> spawn(const std::string& path, const std::vector<std::string>& wor
 
 // False: it had to be killed.
 bool ends_in_time(pid_t child) {
-    const Descriptor handle{static_cast<int>(::syscall(SYS_pidfd_open, child, 0))};
+    const os::Descriptor handle{static_cast<int>(::syscall(SYS_pidfd_open, child, 0))};
     if (!handle.open()) return true;  // waitpid waits as well, only without a limit
     pollfd waiting{handle.get(), POLLIN, 0};
     int ready = 0;

@@ -1,5 +1,6 @@
 #include "node/host/network/subnet_file.h"
 
+#include "node/host/network/files.h"
 #include "node/host/network/routes.h"
 #include "node/host/network/subnet_choice.h"
 

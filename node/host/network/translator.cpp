@@ -1,6 +1,7 @@
 #include "node/host/network/translator.h"
 
 #include "node/host/network/conntrack.h"
+#include "node/host/network/files.h"
 #include "node/host/network/sockets.h"
 
 #include <algorithm>

@@ -1,6 +1,7 @@
 #include "node/host/network/tunnel.h"
 
 #include "node/host/network/bridge.h"
+#include "node/host/network/files.h"
 #include "node/host/network/subnet_choice.h"
 
 #include <algorithm>

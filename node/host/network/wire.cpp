@@ -1,9 +1,11 @@
 #include "node/host/network/wire.h"
 
 #include "node/host/network/conntrack.h"
+#include "node/host/network/files.h"
 #include "node/host/network/names.h"
 #include "node/host/network/namespaces.h"
 #include "node/host/network/routes.h"
+#include "node/os/descriptor.h"
 
 #include <algorithm>
 #include <fcntl.h>
@@ -95,7 +97,7 @@ Result<std::string> repair_one(Netlink& kernel, const BridgePlan& plan, const Wi
 }  // namespace
 
 Result<void> connect(Netlink& kernel, const BridgePlan& plan, const Wire& wire) {
-    const Descriptor inside{::open(wire.namespace_path.c_str(), O_RDONLY | O_CLOEXEC)};
+    const os::Descriptor inside{::open(wire.namespace_path.c_str(), O_RDONLY | O_CLOEXEC)};
     if (!inside.open()) return fail(system_error("opening " + wire.namespace_path, errno));
     const VethPlan veth{.name = wire.link,
                         .peer = kInside,

@@ -58,36 +58,31 @@ private:
 };
 
 Result<BlobFile> BlobFile::open(const std::string& path) {
-    const int file = ::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
-    if (file < 0) return fail(failed(path, errno));
+    os::Descriptor file{::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600)};
+    if (!file.open()) return fail(failed(path, errno));
 
     struct stat facts {};
 
-    if (::fstat(file, &facts) != 0 || !S_ISREG(facts.st_mode)) {
-        ::close(file);
+    if (::fstat(file.get(), &facts) != 0 || !S_ISREG(facts.st_mode)) {
         return fail(Errc::Io, path + ": not a plain file");
     }
-    return BlobFile{file, path, static_cast<std::uint64_t>(facts.st_size)};
+    return BlobFile{std::move(file), path, static_cast<std::uint64_t>(facts.st_size)};
 }
 
-BlobFile::BlobFile(int file, std::string path, std::uint64_t size)
-    : file_(file), path_(std::move(path)), size_(size), hash_(std::make_unique<Sha256>()) {}
+BlobFile::BlobFile(os::Descriptor file, std::string path, std::uint64_t size)
+    : file_(std::move(file)),
+      path_(std::move(path)),
+      size_(size),
+      hash_(std::make_unique<Sha256>()) {}
 
-BlobFile::BlobFile(BlobFile&& other) noexcept
-    : file_(std::exchange(other.file_, -1)),
-      path_(std::move(other.path_)),
-      size_(other.size_),
-      hashed_(other.hashed_),
-      hash_(std::move(other.hash_)) {}
+BlobFile::BlobFile(BlobFile&& other) noexcept = default;
 
-BlobFile::~BlobFile() {
-    if (file_ >= 0) ::close(file_);
-}
+BlobFile::~BlobFile() = default;
 
 Result<bool> BlobFile::hash_some(std::size_t bytes) {
     if (hashed_ >= size_) return false;
     std::vector<unsigned char> piece(bytes);
-    const auto got = ::pread(file_, piece.data(), piece.size(), static_cast<off_t>(hashed_));
+    const auto got = ::pread(file_.get(), piece.data(), piece.size(), static_cast<off_t>(hashed_));
     if (got < 0) return fail(failed(path_, errno));
     if (got == 0) return fail(Errc::Io, path_ + ": became shorter");
     hash_->add(piece.data(), static_cast<std::size_t>(got));
@@ -97,12 +92,13 @@ Result<bool> BlobFile::hash_some(std::size_t bytes) {
 
 Result<void> BlobFile::append(std::string_view bytes) {
     for (std::size_t done = 0; done < bytes.size();) {
-        const auto put = ::pwrite(file_, bytes.data() + done, bytes.size() - done,
+        const auto put = ::pwrite(file_.get(), bytes.data() + done, bytes.size() - done,
                                   static_cast<off_t>(size_ + done));
         if (put < 0 && errno == EINTR) continue;
         if (put <= 0) {
             const int error = put < 0 ? errno : ENOSPC;
-            (void)::ftruncate(file_, static_cast<off_t>(size_));  // Its tail was never hashed.
+            (void)::ftruncate(file_.get(),
+                              static_cast<off_t>(size_));  // Its tail was never hashed.
             return fail(failed(path_, error));
         }
         done += static_cast<std::size_t>(put);
@@ -114,7 +110,7 @@ Result<void> BlobFile::append(std::string_view bytes) {
 }
 
 Result<void> BlobFile::restart() {
-    if (::ftruncate(file_, 0) != 0) return fail(failed(path_, errno));
+    if (::ftruncate(file_.get(), 0) != 0) return fail(failed(path_, errno));
     size_ = 0;
     hashed_ = 0;
     hash_->restart();

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "node/base/result.h"
+#include "node/os/descriptor.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -36,9 +37,9 @@ public:
 private:
     class Sha256;
 
-    BlobFile(int file, std::string path, std::uint64_t size);
+    BlobFile(os::Descriptor file, std::string path, std::uint64_t size);
 
-    int file_;
+    os::Descriptor file_;
     std::string path_;
     std::uint64_t size_;
     std::uint64_t hashed_ = 0;

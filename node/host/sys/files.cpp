@@ -1,6 +1,7 @@
 #include "node/host/sys/files.h"
 
 #include "node/host/sys/secret.h"
+#include "node/os/descriptor.h"
 
 #include <cerrno>
 #include <cstdio>
@@ -12,25 +13,6 @@
 
 namespace shoal::host {
 namespace {
-
-class Descriptor {
-public:
-    explicit Descriptor(int fd) : fd_(fd) {}
-
-    Descriptor(const Descriptor&) = delete;
-    Descriptor& operator=(const Descriptor&) = delete;
-
-    ~Descriptor() {
-        if (fd_ > STDIN_FILENO) (void)::close(fd_);
-    }
-
-    [[nodiscard]] int get() const { return fd_; }
-
-    [[nodiscard]] bool open() const { return fd_ >= 0; }
-
-private:
-    int fd_;
-};
 
 Result<SmallFile> read_all(int fd, const std::string& path, std::size_t limit) {
     struct stat facts {};
@@ -110,13 +92,13 @@ Result<void> check_private(const std::string& path, const FileFacts& facts, uid_
 
 Result<SmallFile> read_small_file(const std::string& path, std::size_t limit) {
     if (path == "-") return read_all(STDIN_FILENO, "standard input", limit);
-    const Descriptor file{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
+    const os::Descriptor file{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
     if (!file.open()) return fail(io_error("reading", path));
     return read_all(file.get(), path, limit);
 }
 
 Result<std::string> read_private_file(const std::string& path, std::size_t limit) {
-    const Descriptor file{::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW)};
+    const os::Descriptor file{::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW)};
     if (!file.open()) return fail(io_error("reading", path));
 
     struct stat facts {};
@@ -137,7 +119,7 @@ Result<void> write_private_file(const std::string& path, ByteView content) {
         return fail(io_error("removing", temporary));
     }
     {
-        const Descriptor file{
+        const os::Descriptor file{
             ::open(temporary.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600)};
         if (!file.open()) return fail(io_error("creating", temporary));
         if (auto written = write_all(file.get(), temporary, content); !written) {
@@ -151,7 +133,7 @@ Result<void> write_private_file(const std::string& path, ByteView content) {
 }
 
 Result<void> sync_directory(const std::string& path) {
-    const Descriptor directory{::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
+    const os::Descriptor directory{::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
     if (!directory.open()) return fail(io_error("opening", path));
     if (::fsync(directory.get()) != 0) return fail(io_error("syncing", path));
     return {};

@@ -1,10 +1,10 @@
 // A host with two networks, and who may pass between them.
 //
 //     neighbour 192.0.2.2 ---- 192.0.2.1 "host" 198.51.100.1 ---- far 198.51.100.2
-#include "node/host/network/files.h"
 #include "node/host/network/links.h"
 #include "node/host/network/names.h"
 #include "node/host/network/namespaces.h"
+#include "node/os/descriptor.h"
 #include "tests/network/world/world.h"
 
 #include <fcntl.h>
@@ -31,7 +31,7 @@ protected:
         ASSERT_TRUE(make_namespace(kFar));
         auto kernel = Netlink::routing();
         ASSERT_TRUE(kernel);
-        const Descriptor far{::open(kFar.c_str(), O_RDONLY | O_CLOEXEC)};
+        const os::Descriptor far{::open(kFar.c_str(), O_RDONLY | O_CLOEXEC)};
         ASSERT_TRUE(make_veth(
             *kernel, {"second", "eth0", far.get(), hardware_address(ip(kFarAddress)), 1400}));
         run(kHost, "ip address add 198.51.100.1/24 dev second");

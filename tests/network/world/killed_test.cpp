@@ -1,5 +1,6 @@
 // Runs that were killed: what lives is adopted, what is half made is removed.
 #include "node/host/network/namespaces.h"
+#include "node/os/descriptor.h"
 #include "tests/network/world/world.h"
 #include "tests/support/seeds.h"
 
@@ -189,9 +190,9 @@ TEST_F(KilledRun, MayBeKilledInTheMiddleOfAnything) {
         SCOPED_TRACE(shoal::tests::replay(seed));
         std::array<int, 2> progress{};
         ASSERT_EQ(::pipe(progress.data()), 0);
-        const Descriptor reading{progress[0]};
+        const os::Descriptor reading{progress[0]};
         const pid_t child = [&] {
-            const Descriptor writing{progress[1]};
+            const os::Descriptor writing{progress[1]};
             return busy_run(settings(), writing.get());
         }();
         ASSERT_GT(child, 0);

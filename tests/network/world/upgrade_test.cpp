@@ -1,5 +1,6 @@
 // Containers that shoal 0.1.0 has put on the bridge go on, on routes.
 #include "node/host/network/namespaces.h"
+#include "node/os/descriptor.h"
 #include "tests/network/world/world.h"
 
 #include <arpa/inet.h>
@@ -9,10 +10,10 @@ namespace shoal::network::tests {
 namespace {
 
 // Listens at `address`, or connects there.
-Descriptor socket_in(const std::string& space, const char* address, bool listens) {
-    Descriptor out;
+os::Descriptor socket_in(const std::string& space, const char* address, bool listens) {
+    os::Descriptor out;
     EXPECT_TRUE(run_inside(space, [&] {
-        out = Descriptor{::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)};
+        out = os::Descriptor{::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)};
         return Result<void>{};
     }));
     const timeval patience{kPatienceSeconds, 0};
@@ -24,7 +25,7 @@ Descriptor socket_in(const std::string& space, const char* address, bool listens
     return out;
 }
 
-bool arrives(const Descriptor& from, const Descriptor& to) {
+bool arrives(const os::Descriptor& from, const os::Descriptor& to) {
     char byte = 'x';
     return ::send(from.get(), &byte, 1, MSG_NOSIGNAL) == 1 && ::recv(to.get(), &byte, 1, 0) == 1;
 }
@@ -57,7 +58,7 @@ TEST_F(Upgrade, MovesContainersOffTheBridgeWithTheirConnections) {
         }
     )");
     const auto server = socket_in(db.namespace_path, "0.0.0.0", true);
-    std::vector<std::pair<Descriptor, Descriptor>> connections;
+    std::vector<std::pair<os::Descriptor, os::Descriptor>> connections;
     for (const char* address : {"10.208.0.2", "10.192.1.3"}) {
         auto caller = socket_in(app.namespace_path, address, false);
         connections.emplace_back(std::move(caller), ::accept(server.get(), nullptr, nullptr));

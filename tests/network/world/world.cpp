@@ -3,6 +3,7 @@
 #include "node/host/network/files.h"
 #include "node/host/network/namespaces.h"
 #include "node/host/network/program.h"
+#include "node/os/descriptor.h"
 
 #include <arpa/inet.h>
 #include <array>
@@ -33,9 +34,9 @@ void in(const std::string& space, const std::function<void()>& what) {
     }));
 }
 
-Descriptor open_socket(const std::string& space, int kind) {
-    Descriptor out;
-    in(space, [&] { out = Descriptor{::socket(AF_INET, kind | SOCK_CLOEXEC, 0)}; });
+os::Descriptor open_socket(const std::string& space, int kind) {
+    os::Descriptor out;
+    in(space, [&] { out = os::Descriptor{::socket(AF_INET, kind | SOCK_CLOEXEC, 0)}; });
     return out;
 }
 
@@ -55,14 +56,14 @@ sockaddr* generic(sockaddr_in& address) {
     return reinterpret_cast<sockaddr*>(&address);
 }
 
-int bind_to(const Descriptor& socket, const std::string& address, std::uint16_t port) {
+int bind_to(const os::Descriptor& socket, const std::string& address, std::uint16_t port) {
     const int on = 1;
     (void)::setsockopt(socket.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
     const auto where = socket_address(address, port);
     return ::bind(socket.get(), generic(where), sizeof where) == 0 ? 0 : errno;
 }
 
-void set_patience(const Descriptor& socket, int seconds) {
+void set_patience(const os::Descriptor& socket, int seconds) {
     const timeval patience{seconds, 0};
     (void)::setsockopt(socket.get(), SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience);
     (void)::setsockopt(socket.get(), SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof patience);
@@ -121,7 +122,7 @@ void Server::serve() const {
     for (;;) {
         sockaddr_in asker{};
         socklen_t size = sizeof asker;
-        const Descriptor peer{::accept4(socket_.get(), generic(asker), &size, SOCK_CLOEXEC)};
+        const os::Descriptor peer{::accept4(socket_.get(), generic(asker), &size, SOCK_CLOEXEC)};
         if (!peer.open() && errno != EINTR && errno != ECONNABORTED) return;
         const std::string answer = greeting(name_, asker);
         if (peer.open()) (void)::send(peer.get(), answer.data(), answer.size(), MSG_NOSIGNAL);
@@ -175,7 +176,7 @@ std::string DatagramClient::ask(const std::string& address, std::uint16_t port, 
 
 std::string fetch(const std::string& space, const std::string& address, std::uint16_t port,
                   int seconds) {
-    const Descriptor socket = open_socket(space, SOCK_STREAM);
+    const os::Descriptor socket = open_socket(space, SOCK_STREAM);
     set_patience(socket, seconds);
     const auto where = socket_address(address, port);
     if (::connect(socket.get(), generic(where), sizeof where) != 0) {
@@ -199,7 +200,7 @@ bool reaches(const std::string& space, const std::string& address, std::uint16_t
 }
 
 int listening_fails_with(const std::string& address, std::uint16_t port) {
-    const Descriptor socket = open_socket(kHost, SOCK_STREAM);
+    const os::Descriptor socket = open_socket(kHost, SOCK_STREAM);
     const int wrong = bind_to(socket, address, port);
     if (wrong != 0) return wrong;
     return ::listen(socket.get(), 1) == 0 ? 0 : errno;
@@ -219,7 +220,7 @@ void World::SetUp() {
     run(kHost, "ip link set lo up");
     auto kernel = Netlink::routing();
     ASSERT_TRUE(kernel) << kernel.error().detail;
-    const Descriptor neighbour{::open(kNeighbour.c_str(), O_RDONLY | O_CLOEXEC)};
+    const os::Descriptor neighbour{::open(kNeighbour.c_str(), O_RDONLY | O_CLOEXEC)};
     must(make_veth(*kernel,
                    {"uplink", "eth0", neighbour.get(), hardware_address(ip("192.0.2.2")), 1400}));
     run(kHost, "ip address add 192.0.2.1/24 dev uplink");

@@ -8,6 +8,7 @@
 #pragma once
 
 #include "node/host/network/network.h"
+#include "node/os/descriptor.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -54,7 +55,7 @@ public:
 private:
     void serve() const;
 
-    Descriptor socket_;
+    os::Descriptor socket_;
     std::string name_;
     std::thread thread_;
 };
@@ -65,7 +66,7 @@ public:
     Mute(const std::string& space, std::uint16_t port);
 
 private:
-    Descriptor socket_;
+    os::Descriptor socket_;
 };
 
 // The same as a server for datagrams; the one who asks keeps its port.
@@ -79,7 +80,7 @@ public:
 private:
     void serve() const;
 
-    Descriptor socket_;
+    os::Descriptor socket_;
     std::string name_;
     std::atomic<bool> over_ = false;
     std::thread thread_;
@@ -92,7 +93,7 @@ public:
     std::string ask(const std::string& address, std::uint16_t port, int seconds);
 
 private:
-    Descriptor socket_;
+    os::Descriptor socket_;
 };
 
 // What the server there answers; "refused", "no answer" or another reason if it does not.
