@@ -6,37 +6,20 @@
 #pragma once
 
 #include "node/base/result.h"
+#include "node/os/process.h"
 
 #include <string>
-#include <sys/types.h>
 #include <vector>
 
 namespace shoal::cli {
 
-class Child {
-public:
-    // Listens on the abstract socket `name` and starts `command` (looked up in PATH) once this
-    // process has connected. Its standard error stays ours: ssh asks and complains there.
-    static Result<Child> start(const std::vector<std::string>& command, const std::string& name);
+// Listens on the abstract socket `name` and starts `command` (looked up in PATH) once this process
+// has connected. Its standard error stays ours: ssh asks and complains there.
+[[nodiscard]] Result<os::Process> start_on_socket(const std::vector<std::string>& command,
+                                                  const std::string& name);
 
-    Child(Child&& other) noexcept;
-    Child& operator=(Child&& other) noexcept;
-    Child(const Child&) = delete;
-    Child& operator=(const Child&) = delete;
-
-    // Ends the program and waits for it.
-    ~Child();
-
-    // How it ended: "exited with status 255". For a program whose connection has closed; one that
-    // lingers for a second is ended.
-    [[nodiscard]] std::string wait();
-
-private:
-    explicit Child(pid_t pid) : pid_(pid) {}
-
-    void end() noexcept;
-
-    pid_t pid_ = -1;
-};
+// Describes how a program whose connection has closed has ended: "exited with status 255". If it
+// still runs after a second, it is terminated.
+[[nodiscard]] std::string wait_after_disconnect(os::Process& process);
 
 }  // namespace shoal::cli

@@ -45,14 +45,14 @@ std::vector<std::string> ssh_command(const SshAddress& address) {
 struct Tunnel {
     SshAddress address{};
     std::string socket{};  // abstract name libcurl connects to
-    std::optional<Child> child{};
+    std::optional<os::Process> child{};
     std::string refusal{};  // why there is no child
 };
 
 // Called when libcurl is about to connect: what it connects to must be there now.
 curl_socket_t open_tunnel(void* tunnel_pointer, curlsocktype /*purpose*/, curl_sockaddr* /*to*/) {
     auto& tunnel = *static_cast<Tunnel*>(tunnel_pointer);
-    auto child = Child::start(ssh_command(tunnel.address), tunnel.socket);
+    auto child = start_on_socket(ssh_command(tunnel.address), tunnel.socket);
     if (!child) {
         tunnel.refusal = child.error().detail;
         return CURL_SOCKET_BAD;
@@ -225,7 +225,7 @@ Silence Connection::silence(int code_number, int system_error, bool sent) {
     if (tunnel && !tunnel->child) {
         out.reason = "ssh cannot be started: " + tunnel->refusal;
     } else if (tunnel) {
-        out.reason = "ssh " + tunnel->child->wait();
+        out.reason = "ssh " + wait_after_disconnect(*tunnel->child);
         out.hint = fmt::format("ssh {} shoal version", tunnel->address.destination);
         tunnel->child.reset();
     } else if (!sent && system_error != 0) {

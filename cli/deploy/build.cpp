@@ -2,21 +2,24 @@
 #include "cli/deploy/build.h"
 
 #include "cli/deploy/build_tool.h"
-#include "cli/deploy/errand.h"
 #include "cli/frame/commands.h"
 #include "cli/images/image_load.h"
 #include "cli/text/text.h"
 #include "node/api/image_name.h"
 #include "node/api/nearest.h"
 #include "node/compose/order.h"
+#include "node/os/process.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cerrno>
+#include <cstring>
 #include <memory>
 #include <set>
 #include <string>
 #include <string_view>
+#include <unistd.h>
 #include <utility>
 
 namespace shoal::cli {
@@ -38,6 +41,22 @@ std::string shown_call(const BuildCommands& commands) {
     return printable(shell_line(commands.build));
 }
 
+// The tool's standard error is ours, so that its messages reach the user as they come.
+Result<os::Process> start_build_tool(const std::string& path,
+                                     const std::vector<std::string>& arguments,
+                                     const Environment& environment, const std::string& input,
+                                     int output) {
+    const os::MemoryFile in;
+    if (!in.fill(input)) return fail(Errc::Io, std::strerror(errno));
+    auto process = os::Process::start({.arguments = arguments,
+                                       .path = path,
+                                       .environment = environment,
+                                       .input = in.get(),
+                                       .output = output});
+    if (!process) return fail(Errc::Io, path + ": " + std::strerror(process.error()));
+    return std::move(*process);
+}
+
 class Building {
 public:
     Building(Context& context, const ComposeFile& file)
@@ -57,10 +76,12 @@ public:
         err << shown_call(commands) << '\n' << std::flush;
         auto environment = context_.world.environment;
         environment.insert(commands.variables.begin(), commands.variables.end());
-        auto errand = Errand::start(tool_.path, commands.build, environment, commands.input,
-                                    Errand::Output::Shown);
-        if (!errand) return failed({Exit::Failed, wanted, errand.error().detail, {}});
-        if (const auto how = errand->wait(); !how.empty()) {
+        // Standard output is reserved for the result of the command.
+        auto process = start_build_tool(tool_.path, commands.build, environment, commands.input,
+                                        STDERR_FILENO);
+        if (!process) return failed({Exit::Failed, wanted, process.error().detail, {}});
+        if (const auto status = process->wait(); status.failed()) {
+            const auto how = os::describe(status);
             return failed({Exit::Failed, wanted,
                            fmt::format("'{}' {}; what it said stands above", tool_.name, how),
                            "mend that and repeat it; SHOAL_BUILDER=NAME takes another tool"});
@@ -81,16 +102,19 @@ private:
     // As it is written, so that it needs no room on a disk here.
     Outcome<Json> hand_over(const std::string& name, const BuildCommands& commands) {
         const auto wanted = "hand over " + name;
-        auto errand = Errand::start(tool_.path, commands.save, context_.world.environment, {},
-                                    Errand::Output::Read);
-        if (!errand) return failed({Exit::Failed, wanted, errand.error().detail, {}});
+        auto process =
+            start_build_tool(tool_.path, commands.save, context_.world.environment, {}, os::kPipe);
+        if (!process) return failed({Exit::Failed, wanted, process.error().detail, {}});
+        auto archive = process->read_pipe();
         const auto is_whole = [&]() -> Outcome<void> {
-            const auto how = errand->wait();
-            if (how.empty()) return {};
+            archive.close();
+            const auto status = process->wait();
+            if (!status.failed()) return {};
+            const auto how = os::describe(status);
             return failed(
                 {Exit::Failed, wanted, fmt::format("'{}' {}", shell_line(commands.save), how), {}});
         };
-        return send_archive(context_, {.file = name, .name = name}, errand->output(), is_whole);
+        return send_archive(context_, {.file = name, .name = name}, archive, is_whole);
     }
 
     Context& context_;

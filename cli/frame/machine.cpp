@@ -1,16 +1,15 @@
 #include "cli/frame/machine.h"
 
 #include "cli/text/text.h"
+#include "node/os/process.h"
 
 #include <array>
 #include <cerrno>
 #include <chrono>
-#include <cstdio>
 #include <ctime>
 #include <filesystem>
 #include <fstream>
 #include <grp.h>
-#include <memory>
 #include <netinet/in.h>
 #include <pwd.h>
 #include <sstream>
@@ -145,16 +144,12 @@ bool can_bind(int type, std::uint16_t port) {
 std::string containerd_version() {
     const auto program = program_at("containerd");
     if (program.empty()) return {};
-
-    struct Close {
-        void operator()(std::FILE* file) const { (void)::pclose(file); }
-    };
-
-    const std::unique_ptr<std::FILE, Close> pipe{
-        ::popen((program + " --version 2>/dev/null").c_str(), "re")};
-    if (!pipe) return {};
+    auto process = os::Process::start(
+        {.arguments = {program, "--version"}, .output = os::kPipe, .errors = os::kDiscard});
+    if (!process) return {};
     std::array<char, 256> line{};
-    if (std::fgets(line.data(), static_cast<int>(line.size()), pipe.get()) == nullptr) return {};
+    process->read_pipe().getline(line.data(), static_cast<std::streamsize>(line.size()));
+    process->wait();
     const auto words = split(line.data(), ' ');
     if (words.size() < 3) return {};
     auto version = trimmed(words[2]);

@@ -96,7 +96,7 @@ private:
 
     [[nodiscard]] Outcome<void> both_tars(Outcome<void> remote, LocalTar& local) const {
         const bool worked = local.finish();
-        if (!remote) return remote;
+        if (!remote && local.started()) return remote;
         const auto said = trimmed(local.errors());
         if (!worked) return refuse("tar failed on this machine\n" + said);
         if (!said.empty()) warn(context_, said);
@@ -129,7 +129,7 @@ private:
         // Only what was asked for is unpacked, whatever the container sends.
         LocalTar tar{
             {"tar", "-xf", "-", "--no-same-owner", "-C", unpacked.string(), "--", packed.name},
-            "w"};
+            LocalTar::Direction::Unpack};
         if (auto done = both_tars(shell_.run(pack, -1, tar.descriptor()), tar); !done) return done;
         const auto copy = packed.name == "." ? unpacked : unpacked / packed.name;
         const bool is_folder = fs::is_directory(fs::symlink_status(copy, error));
@@ -277,7 +277,7 @@ private:
         if (!transform.empty()) pack.push_back(transform);
         pack.insert(pack.end(), {"--no-unquote", "-C", folder, "--null", "-T",
                                  fmt::format("/dev/fd/{}", list.descriptor())});
-        LocalTar tar{pack, "r"};
+        LocalTar tar{pack, LocalTar::Direction::Pack};
         auto unpacked =
             shell_.run({"tar", "-xpf", "-", "-C", into}, tar.descriptor(), STDERR_FILENO);
         if (!unpacked) explain_mounted_file(unpacked.error());

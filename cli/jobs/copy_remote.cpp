@@ -1,6 +1,5 @@
 #include "cli/jobs/copy_remote.h"
 
-#include "cli/deploy/build_tool.h"
 #include "cli/jobs/exec_call.h"
 #include "cli/jobs/exec_talk.h"
 #include "cli/text/text.h"
@@ -8,6 +7,7 @@
 #include <fmt/format.h>
 
 #include <array>
+#include <cstring>
 #include <sstream>
 #include <unistd.h>
 #include <utility>
@@ -55,18 +55,21 @@ std::string ScratchFile::text() const {
     return out.str();
 }
 
-LocalTar::LocalTar(const std::vector<std::string>& words, const char* mode)
-    : pipe_(::popen(
-          fmt::format("exec {} 2>/dev/fd/{}", shell_line(words), errors_.descriptor()).c_str(),
-          mode)) {}
-
-int LocalTar::descriptor() const {
-    return pipe_ == nullptr ? -1 : ::fileno(pipe_);
-}
+LocalTar::LocalTar(const std::vector<std::string>& words, Direction direction)
+    : process_(
+          os::Process::start({.arguments = words,
+                              .input = direction == Direction::Unpack ? os::kPipe : os::kInherit,
+                              .output = direction == Direction::Pack ? os::kPipe : os::kInherit,
+                              .errors = errors_.descriptor()})) {}
 
 bool LocalTar::finish() {
-    if (pipe_ != nullptr) worked_ = ::pclose(std::exchange(pipe_, nullptr)) == 0;
-    return worked_;
+    if (!process_) return false;
+    const auto status = process_->wait();
+    return !status.failed() && status.wait_error == 0;
+}
+
+std::string LocalTar::errors() const {
+    return process_ ? errors_.text() : fmt::format("tar: {}", std::strerror(process_.error()));
 }
 
 void explain_mounted_file(Failure& failure) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "cli/frame/context.h"
+#include "node/os/process.h"
 
 #include <cstdint>
 #include <cstdio>
@@ -32,23 +33,26 @@ private:
 // tar on this machine, with one end of its pipe.
 class LocalTar {
 public:
-    LocalTar(const std::vector<std::string>& words, const char* mode);
+    enum class Direction : std::uint8_t { Pack, Unpack };
 
-    ~LocalTar() { (void)finish(); }
+    LocalTar(const std::vector<std::string>& words, Direction direction);
 
-    LocalTar(const LocalTar&) = delete;
-    LocalTar& operator=(const LocalTar&) = delete;
+    [[nodiscard]] bool started() const { return process_.has_value(); }
 
-    [[nodiscard]] int descriptor() const;
+    // It is -1 if tar could not be started.
+    [[nodiscard]] int descriptor() const { return process_ ? process_->pipe() : -1; }
+
     // Waits for tar, and returns false if it failed.
     bool finish();
-
-    [[nodiscard]] std::string errors() const { return errors_.text(); }
+    [[nodiscard]] std::string errors() const;
 
 private:
     ScratchFile errors_{};
-    std::FILE* pipe_;
-    bool worked_ = false;
+    os::Process::Started process_;
+};
+
+std::FILE* pipe_;
+bool worked_ = false;
 };
 
 enum class PathKind : std::uint8_t { Missing, Folder, Other };

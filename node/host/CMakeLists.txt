@@ -5,7 +5,7 @@ find_path(SHOAL_ASIO_INCLUDE asio.hpp REQUIRED)
 set(precompiled <asio/io_context.hpp> <asio/ip/tcp.hpp> <asio/steady_timer.hpp> <nlohmann/json.hpp>)
 
 shoal_library(adapters TOGETHER FOLDERS sys identity net http dns logs volumes oci
-    DEPENDS shoal::base shoal::agent shoal::catalog shoal::api shoal::version external::sodium
+    DEPENDS shoal::base shoal::os shoal::agent shoal::catalog shoal::api shoal::version external::sodium
     nlohmann_json::nlohmann_json external::spdlog external::yaml external::http_parser external::ldns Threads::Threads
     PRECOMPILE ${precompiled})
 target_include_directories(shoal_adapters SYSTEM PUBLIC ${SHOAL_ASIO_INCLUDE})

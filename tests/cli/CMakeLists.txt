@@ -1,5 +1,7 @@
 shoal_tests(cli RECURSE DEPENDS shoal::cli)
 if(TARGET cli_tests)
+    # A program of their own would cost more to compile than these tests.
+    target_sources(cli_tests PRIVATE ${PROJECT_SOURCE_DIR}/tests/os/process_test.cpp)
     # compose_test reads the files of tests/fixtures/compose.
     target_compile_definitions(cli_tests PRIVATE SHOAL_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 endif()

@@ -1,47 +1,18 @@
 #include "node/host/network/program.h"
 
 #include "node/host/network/files.h"
-#include "node/os/descriptor.h"
+#include "node/os/process.h"
 
-#include <array>
 #include <cerrno>
+#include <chrono>
 #include <csignal>
-#include <poll.h>
-#include <spawn.h>
-#include <sys/mman.h>
-#include <sys/syscall.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 namespace shoal::network {
 namespace {
 
-constexpr int kPatienceMs = 30'000;  // nft waits for its lock on a busy host, but not that long
-
-// Input and output are memory, not pipes: nothing to poll, no order of reading to get wrong, and a
-// program that does not read its input costs nobody a SIGPIPE.
-Result<os::Descriptor> memory(std::string_view content) {
-    os::Descriptor out{::memfd_create("shoal", MFD_CLOEXEC)};
-    if (!out.open()) return fail(system_error("making a file in memory", errno));
-    while (!content.empty()) {
-        const auto put = ::write(out.get(), content.data(), content.size());
-        if (put < 0) return fail(system_error("writing a file in memory", errno));
-        content.remove_prefix(static_cast<std::size_t>(put));
-    }
-    (void)::lseek(out.get(), 0, SEEK_SET);
-    return out;
-}
-
-std::string content_of(const os::Descriptor& file) {
-    std::string out;
-    std::array<char, 16384> piece{};
-    (void)::lseek(file.get(), 0, SEEK_SET);
-    for (;;) {
-        const auto got = ::read(file.get(), piece.data(), piece.size());
-        if (got <= 0) return out;
-        out.append(piece.data(), static_cast<std::size_t>(got));
-    }
-}
+// nft waits for its lock on a busy host, but not that long.
+constexpr std::chrono::seconds kProgramTimeout{30};
 
 std::string where_is(const std::string& name) {
     for (const char* folder : {"/usr/sbin/", "/sbin/", "/usr/bin/", "/bin/", "/usr/local/sbin/"}) {
@@ -51,54 +22,6 @@ std::string where_is(const std::string& name) {
     return {};
 }
 
-Result<pid_t> spawn(const std::string& path, const std::vector<std::string>& words,
-                    const std::array<int, 3>& files) {
-    std::vector<char*> arguments;
-    for (const std::string& word : words)
-        arguments.push_back(const_cast<char*>(word.c_str()));
-    arguments.push_back(nullptr);
-    std::string language = "LC_ALL=C";
-    const std::array<char*, 2> environment{language.data(), nullptr};
-
-    posix_spawn_file_actions_t actions;
-    posix_spawn_file_actions_init(&actions);
-    for (int to = 0; to < 3; ++to) {
-        posix_spawn_file_actions_adddup2(&actions, files.at(static_cast<std::size_t>(to)), to);
-    }
-    // wireguard-go runs on, and would keep the sockets of the agent.
-    posix_spawn_file_actions_addclosefrom_np(&actions, 3);
-    // The agent may block or ignore signals; a program expects to start with none of that.
-    posix_spawnattr_t attributes;
-    posix_spawnattr_init(&attributes);
-    sigset_t none;
-    sigset_t all;
-    sigemptyset(&none);
-    sigfillset(&all);
-    posix_spawnattr_setsigmask(&attributes, &none);
-    posix_spawnattr_setsigdefault(&attributes, &all);
-    posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF);
-    pid_t child = 0;
-    const int wrong = ::posix_spawn(&child, path.c_str(), &actions, &attributes, arguments.data(),
-                                    environment.data());
-    posix_spawnattr_destroy(&attributes);
-    posix_spawn_file_actions_destroy(&actions);
-    if (wrong != 0) return fail(system_error("starting " + path, wrong));
-    return child;
-}
-
-// False: it had to be killed.
-bool ends_in_time(pid_t child) {
-    const os::Descriptor handle{static_cast<int>(::syscall(SYS_pidfd_open, child, 0))};
-    if (!handle.open()) return true;  // waitpid waits as well, only without a limit
-    pollfd waiting{handle.get(), POLLIN, 0};
-    int ready = 0;
-    do {
-        ready = ::poll(&waiting, 1, kPatienceMs);
-    } while (ready < 0 && errno == EINTR);
-    if (ready == 0) (void)::kill(child, SIGKILL);
-    return ready != 0;
-}
-
 }  // namespace
 
 Result<Ran> run_program(const std::vector<std::string>& words, std::string_view input) {
@@ -106,25 +29,28 @@ Result<Ran> run_program(const std::vector<std::string>& words, std::string_view 
     if (path.empty()) {
         return fail(Errc::NotFound, "the program '" + words.front() + "' is not installed");
     }
-    const auto in = memory(input);
-    const auto out = memory({});
-    const auto err = memory({});
-    if (!in) return fail(in.error());
-    if (!out) return fail(out.error());
-    if (!err) return fail(err.error());
-    const auto child = spawn(path, words, {in->get(), out->get(), err->get()});
-    if (!child) return fail(child.error());
-    const bool in_time = ends_in_time(*child);
-    int status = 0;
-    while (::waitpid(*child, &status, 0) < 0) {
-        if (errno != EINTR) return fail(system_error("waiting for " + path, errno));
-    }
+    const os::MemoryFile in;
+    const os::MemoryFile out;
+    const os::MemoryFile err;
+    if (!in.open() || !out.open() || !err.open())
+        return fail(system_error("making a file in memory", errno));
+    if (!in.fill(input)) return fail(system_error("writing a file in memory", errno));
+    // wireguard-go runs on, and would keep the sockets of the agent if it were not isolated.
+    auto process = os::Process::start({.arguments = words,
+                                       .path = path,
+                                       .environment = os::Environment{{"LC_ALL", "C"}},
+                                       .input = in.get(),
+                                       .output = out.get(),
+                                       .errors = err.get(),
+                                       .isolated = true});
+    if (!process) return fail(system_error("starting " + path, process.error()));
+    const bool in_time = process->exits_within(kProgramTimeout);
+    if (!in_time) process->send_signal(SIGKILL);
+    const auto status = process->wait();
+    if (status.wait_error != 0) return fail(system_error("waiting for " + path, status.wait_error));
     if (!in_time) return fail(Errc::TimedOut, path + " did not end and was killed");
-    Ran ran;
-    ran.status = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
-    ran.out = content_of(*out);
-    ran.err = content_of(*err);
-    return ran;
+    return Ran{status.signal != 0 ? 128 + status.signal : status.code, out.content(),
+               err.content()};
 }
 
 }  // namespace shoal::network
