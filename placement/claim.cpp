@@ -1,25 +1,16 @@
 #include "placement/claim.h"
 
+#include "node/base/ascii.h"
 #include "node/base/hash.h"
 #include "placement/messages.h"
 #include "placement/types.h"
 
 #include <algorithm>
-#include <charconv>
 
 namespace shoal::placement {
 namespace {
 
 constexpr std::string_view kPrefix = "alloc/";
-
-template <class Number>
-std::optional<Number> number(std::string_view text) {
-    Number out{};
-    const auto* end = text.data() + text.size();
-    const auto [stop, error] = std::from_chars(text.data(), end, out);
-    if (error != std::errc{} || stop != end || text.empty()) return std::nullopt;
-    return out;
-}
 
 }  // namespace
 
@@ -42,8 +33,8 @@ std::optional<ClaimKey> parse_claim_key(std::string_view key) {
     if (last == std::string_view::npos || last == 0) return std::nullopt;
     const auto middle = key.rfind('/', last - 1);
     if (middle == std::string_view::npos || middle == 0) return std::nullopt;
-    const auto epoch = number<Epoch>(key.substr(last + 1));
-    const auto index = number<std::uint32_t>(key.substr(middle + 1, last - middle - 1));
+    const auto epoch = parse_number<Epoch>(key.substr(last + 1));
+    const auto index = parse_number<std::uint32_t>(key.substr(middle + 1, last - middle - 1));
     if (!epoch || !index) return std::nullopt;
     ClaimKey out{{std::string{key.substr(0, middle)}, *index}, *epoch};
     // Written in one way only ("007" is not), or two keys would speak of one claim.

@@ -3,6 +3,7 @@
 #include "cli/jobs/exec_talk.h"
 #include "cli/text/text.h"
 #include "node/api/exec_frame.h"
+#include "node/base/ascii.h"
 
 #include <fmt/format.h>
 
@@ -76,10 +77,8 @@ private:
         return static_cast<long>(parse_number(head.substr(kVersion.size(), 3)).value_or(0));
     }
 
-    static std::size_t length_in(std::string head) {
-        std::transform(head.begin(), head.end(), head.begin(), [](char c) {
-            return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-        });
+    static std::size_t length_in(std::string_view original) {
+        const auto head = lower(original);
         constexpr std::string_view kName = "\r\ncontent-length:";
         const auto at = head.find(kName);
         if (at == std::string::npos) return 0;

@@ -11,6 +11,7 @@
 #include "cli/text/text.h"
 #include "cli/text/tones.h"
 #include "node/api/job_json.h"
+#include "node/base/ascii.h"
 #include "node/job/members.h"
 
 #include <fmt/format.h>
@@ -172,11 +173,8 @@ bool is_silent_node(Context& context, const std::string& name) {
 }  // namespace
 
 std::string job_word(std::string word) {
-    for (auto& c : word) {
-        if (c == '.') c = '-';
-        if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-    }
-    return word;
+    std::replace(word.begin(), word.end(), '.', '-');
+    return lower(word);
 }
 
 const Json& usual(const char* name) {

@@ -1,6 +1,7 @@
 #include "cli/text/output.h"
 
 #include "cli/text/text.h"
+#include "node/base/ascii.h"
 #include "node/base/utf8.h"
 
 #include <algorithm>
@@ -14,13 +15,10 @@ namespace {
 bool needs_quotes(const std::string& text) {
     if (text.empty()) return true;
     if (std::string_view{"+-.0123456789"}.find(text.front()) != std::string_view::npos) return true;
-    std::string lower;
-    for (const char c : text) {
-        lower.push_back(c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c);
-    }
+    const auto lowered = lower(text);
     for (const auto* word :
          {"y", "n", "yes", "no", "on", "off", "true", "false", "null", "~", "<<"}) {
-        if (lower == word) return true;
+        if (lowered == word) return true;
     }
     return !is_utf8(text) || printable(text) != text;
 }

@@ -1,6 +1,8 @@
 // Small things done to text on its way to and from a person.
 #pragma once
 
+#include "node/base/ascii.h"
+
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -9,12 +11,7 @@
 
 namespace shoal::cli {
 
-// "a,b" -> {"a", "b"}; "" -> {""}. The views point into `text`.
-[[nodiscard]] std::vector<std::string_view> split(std::string_view text, char separator);
-
-[[nodiscard]] std::string join(const std::vector<std::string>& parts, std::string_view separator);
-
-// The text without white space at both ends.
+// A copy of the text without white space at both ends.
 [[nodiscard]] std::string trimmed(std::string_view text);
 
 // Tabs become blanks and other control characters '?': names and messages come from other machines,
@@ -30,11 +27,5 @@ namespace shoal::cli {
 
 // How many columns the text takes on a terminal, one for each code point.
 [[nodiscard]] std::size_t columns(std::string_view text);
-
-// For one part of a URL: everything but letters, digits and -._~ is escaped.
-[[nodiscard]] std::string url_escaped(std::string_view text);
-
-// A number that fits and nothing else.
-[[nodiscard]] std::optional<std::uint64_t> parse_number(std::string_view text);
 
 }  // namespace shoal::cli

@@ -1,9 +1,9 @@
 #include "node/api/content.h"
 
+#include "node/base/ascii.h"
 #include "node/base/hash.h"
 #include "node/base/id.h"
 
-#include <charconv>
 #include <cstdint>
 #include <system_error>
 
@@ -64,10 +64,8 @@ std::string salted_digest_of(std::string_view bytes, std::uint64_t salt) {
 
 bool is_digest_of(std::string_view digest, std::string_view bytes) {
     if (digest.find('-') != kSaltDigits) return digest == digest_of(bytes);
-    std::uint64_t salt = 0;
-    const auto* end = digest.data() + kSaltDigits;
-    const auto [stopped, error] = std::from_chars(digest.data(), end, salt, 16);
-    return error == std::errc{} && stopped == end && digest == salted_digest_of(bytes, salt);
+    const auto salt = parse_number(digest.substr(0, kSaltDigits), 16);
+    return salt && digest == salted_digest_of(bytes, *salt);
 }
 
 }  // namespace shoal::api

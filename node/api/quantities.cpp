@@ -1,7 +1,8 @@
 #include "node/api/quantities.h"
 
+#include "node/base/ascii.h"
+
 #include <algorithm>
-#include <cctype>
 
 namespace shoal::api {
 namespace {
@@ -11,15 +12,13 @@ constexpr std::uint64_t kFraction = 1000;
 
 // Of a unit, as a power of two.
 std::optional<unsigned> shift_of(std::string_view unit) {
-    std::string upper{unit};
-    std::transform(upper.begin(), upper.end(), upper.begin(),
-                   [](unsigned char c) { return static_cast<char>(std::toupper(c)); });
-    if (upper.empty() || upper == "B") return 0U;
+    const auto capitals = upper(unit);
+    if (capitals.empty() || capitals == "B") return 0U;
     unsigned shift = 10;
     for (const char letter : {'K', 'M', 'G', 'T'}) {
         const std::string name{letter};
         for (const char* suffix : {"", "B", "I", "IB"}) {
-            if (upper == name + suffix) return shift;
+            if (capitals == name + suffix) return shift;
         }
         shift += 10;
     }

@@ -1,24 +1,16 @@
 // Cores and bytes as people write them.
 #pragma once
 
-#include <charconv>
+#include "node/base/ascii.h"
+
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <system_error>
 
 namespace shoal::api {
 
-// The whole text is one number, and it fits.
-template <class Number>
-[[nodiscard]] std::optional<Number> parse_number(std::string_view text) {
-    Number number{};
-    const auto* end = text.data() + text.size();
-    const auto [stop, error] = std::from_chars(text.data(), end, number);
-    if (error != std::errc{} || stop != end) return std::nullopt;
-    return number;
-}
+using shoal::parse_number;
 
 // "2", "1.5" or "1500m" cores, in thousandths of a core.
 [[nodiscard]] std::optional<std::uint32_t> parse_cpus(std::string_view text);

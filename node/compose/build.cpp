@@ -1,6 +1,7 @@
 #include "node/compose/build.h"
 
 #include "node/api/quantities.h"
+#include "node/base/ascii.h"
 #include "node/compose/paths.h"
 
 #include <algorithm>
@@ -169,11 +170,7 @@ Build read_build(const Value& build, const Value& root, const Variables& variabl
 }
 
 std::string image_of_build(const std::string& project, const std::string& service) {
-    auto out = project + "-" + service;
-    std::transform(out.begin(), out.end(), out.begin(), [](char c) {
-        return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-    });
-    return out;
+    return lower(project + "-" + service);
 }
 
 bool is_remote_context(std::string_view context) {

@@ -1,6 +1,7 @@
 #include "node/compose/env_file.h"
 
 #include "node/api/encoding.h"
+#include "node/base/ascii.h"
 #include "node/base/utf8.h"
 
 #include <algorithm>
@@ -14,12 +15,6 @@ constexpr std::string_view kBlank = " \t";
 
 bool is_blank(char c) {
     return kBlank.find(c) != std::string_view::npos;
-}
-
-std::string_view trimmed(std::string_view text) {
-    const auto first = text.find_first_not_of(kBlank);
-    if (first == std::string_view::npos) return {};
-    return text.substr(first, text.find_last_not_of(kBlank) - first + 1);
 }
 
 bool is_name(std::string_view name) {
@@ -64,11 +59,11 @@ private:
         line.remove_prefix(std::min(line.find_first_not_of(kBlank), line.size()));
         if (line.empty() || line.starts_with('#')) return {};
         if (format_ == EnvFormat::Quoted && line.starts_with("export ")) {
-            line = trimmed(line.substr(7));
+            line = trim(line.substr(7));
         }
         // "NAME: VALUE" is a line of such files, too.
         const auto equals = line.find_first_of(format_ == EnvFormat::Quoted ? "=:" : "=");
-        const auto name = trimmed(line.substr(0, equals));
+        const auto name = trim(line.substr(0, equals));
         if (!is_name(name)) {
             return refuse({line_, 1}, shown(line.substr(0, equals)) +
                                           " is no name of a variable; expected NAME=VALUE");
@@ -88,7 +83,7 @@ private:
     }
 
     Checked<std::string> value_of(std::string_view rest) {
-        const auto text = trimmed(rest);
+        const auto text = trim(rest);
         if (text.starts_with('\'') || text.starts_with('"')) return quoted_value(text);
         for (std::size_t i = 1; i < rest.size(); ++i) {
             if (rest[i] == '#' && is_blank(rest[i - 1])) {
@@ -96,7 +91,7 @@ private:
                 break;
             }
         }
-        return resolved(trimmed(rest), line_);
+        return resolved(trim(rest), line_);
     }
 
     Checked<std::string> quoted_value(std::string_view rest) {
@@ -152,7 +147,7 @@ private:
 
     Checked<std::string> finish(const std::string& value, char quote, std::string_view rest,
                                 int first) {
-        rest = trimmed(rest);
+        rest = trim(rest);
         if (!rest.empty() && !rest.starts_with('#')) {
             return refuse({line_, 1}, "text after the closing quote; only a comment may follow");
         }

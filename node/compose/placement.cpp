@@ -15,7 +15,7 @@ constexpr std::uint64_t kPerNodeMax = 10'000;
 }  // namespace
 
 std::optional<std::string> node_attribute(const std::string& text) {
-    const auto name = shoal::lower(text);
+    const auto name = lower(text);
     if (name == "node.hostname" || name == "node.name" || name == "node.id") return "node.name";
     if (name == "node.zone") return "node.zone";
     for (const std::string_view prefix : {"node.labels.", "engine.labels."}) {
@@ -28,8 +28,8 @@ std::optional<std::string> node_attribute(const std::string& text) {
 
 std::optional<ConstraintVerdict> judge_constraint(const job::Constraint& constraint) {
     if (constraint.op == job::Constraint::Op::Exists) return std::nullopt;
-    const auto name = shoal::lower(constraint.attribute);
-    const auto value = shoal::lower(constraint.value);
+    const auto name = lower(constraint.attribute);
+    const auto value = lower(constraint.value);
     if (name == "node.role") {
         return ConstraintVerdict{
             Treatment::Warned, "nodes have no roles, so any node may run it; use node.labels.KEY"};
@@ -74,7 +74,7 @@ void read_constraint(const Value& item, std::size_t index, Service& out, Problem
                        "with '== VALUE' or '!= VALUE'");
         return;
     }
-    const auto name = shoal::lower(constraint->attribute);
+    const auto name = lower(constraint->attribute);
     if (name == "node.id") {
         out.constraints_by_id.push_back(out.job.constraints.size());
         remarks.push_back({item.mark,

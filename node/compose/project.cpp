@@ -1,5 +1,6 @@
 #include "node/compose/project.h"
 
+#include "node/base/ascii.h"
 #include "node/compose/first_release.h"
 #include "node/compose/model.h"
 #include "node/compose/mount_sources.h"
@@ -27,10 +28,6 @@ bool is_alphanumeric(char c) {
     return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9');
 }
 
-char lower(char c) {
-    return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-}
-
 bool is_project_name(const std::string& name) {
     return !name.empty() && name.size() <= kNameMax && is_alphanumeric(name.front()) &&
            std::all_of(name.begin(), name.end(),
@@ -40,8 +37,7 @@ bool is_project_name(const std::string& name) {
 // What Docker Compose makes of a folder's name, or of the file's `name`.
 std::string normalized_name(const std::string& name) {
     std::string out;
-    for (const char c : name) {
-        const char low = lower(c);
+    for (const char low : lower(name)) {
         const bool fits = is_alphanumeric(low) || (!out.empty() && (low == '_' || low == '-'));
         if (fits) out += low;
     }
@@ -394,9 +390,8 @@ tl::expected<Named, std::vector<Problem>> load_name(const Source& source) {
 }
 
 std::string job_name(const std::string& project, const std::string& service) {
-    auto out = project + "/" + service;
-    std::transform(out.begin(), out.end(), out.begin(),
-                   [](char c) { return c == '.' ? '-' : lower(c); });
+    auto out = lower(project + "/" + service);
+    std::replace(out.begin(), out.end(), '.', '-');
     return out;
 }
 

@@ -1,5 +1,6 @@
 #include "node/job/stored_files.h"
 
+#include "node/base/ascii.h"
 #include "node/job/sealed.h"
 
 #include <algorithm>
@@ -7,22 +8,9 @@
 #include <utility>
 
 namespace shoal::job {
-namespace {
-
-std::string hex_of(const Digest& digest) {
-    constexpr std::string_view kHexDigits = "0123456789abcdef";
-    std::string out;
-    for (const unsigned byte : digest.bytes) {
-        out += kHexDigits[byte >> 4U];
-        out += kHexDigits[byte & 15U];
-    }
-    return out;
-}
-
-}  // namespace
 
 std::vector<std::string> piece_keys(const StoredContent& content) {
-    const auto prefix = std::string{kPiecePrefix} + hex_of(content.digest) + "/";
+    const auto prefix = std::string{kPiecePrefix} + hex_encode(content.digest.bytes) + "/";
     // The size may come from another node.
     const auto size = std::min<std::size_t>(content.size, kFileBytesMax);
     std::vector<std::string> out;

@@ -1,5 +1,6 @@
 #include "node/job/templates.h"
 
+#include "node/base/ascii.h"
 #include "node/base/hash.h"
 #include "node/job/words.h"
 
@@ -15,21 +16,16 @@ constexpr auto kPlainFields = std::to_array<std::string_view>(
     {".Service.ID", ".Service.Name", ".Node.ID", ".Node.Hostname", ".Node.Platform.Architecture",
      ".Node.Platform.OS", ".Task.ID", ".Task.Name", ".Task.Slot"});
 
-std::string_view without_blanks(std::string_view text) {
-    text.remove_prefix(std::min(text.find_first_not_of(kBlanks), text.size()));
-    return text.substr(0, text.find_last_not_of(kBlanks) + 1);
-}
-
 // Takes a word and the blanks behind it off the text, if the text begins with it.
 bool skip_word(std::string_view& text, std::string_view word) {
     if (!text.starts_with(word)) return false;
-    text = without_blanks(text.substr(word.size()));
+    text = trim(text.substr(word.size()), kBlanks);
     return true;
 }
 
 // The field that the text between two pairs of braces names; empty if it is anything else.
 std::string field_in(std::string_view action) {
-    action = without_blanks(action);
+    action = trim(action, kBlanks);
     if (skip_word(action, "index")) {  // index .Service.Labels "KEY"
         const bool is_label = skip_word(action, ".Service.Labels") && action.starts_with('"') &&
                               action.find_first_of("\"\\", 1) == action.size() - 1 &&

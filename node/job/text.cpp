@@ -1,20 +1,18 @@
 #include "node/job/text.h"
 
+#include "node/base/ascii.h"
 #include "node/job/port_range.h"
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <utility>
 
 namespace shoal::job {
 namespace {
 
 std::optional<std::uint16_t> port_number(std::string_view text) {
-    std::uint16_t number = 0;
-    const auto* end = text.data() + text.size();
-    const auto [stop, error] = std::from_chars(text.data(), end, number);
-    if (error != std::errc{} || stop != end || number == 0) return std::nullopt;
+    const auto number = parse_number<std::uint16_t>(text);
+    if (!number || *number == 0) return std::nullopt;
     return number;
 }
 
@@ -42,16 +40,6 @@ std::string_view take_last(std::string_view& text) {
     const auto out = colon == std::string_view::npos ? text : text.substr(colon + 1);
     text = colon == std::string_view::npos ? std::string_view{} : text.substr(0, colon);
     return out;
-}
-
-std::string_view trimmed(std::string_view text) {
-    while (text.starts_with(' ')) {
-        text.remove_prefix(1);
-    }
-    while (text.ends_with(' ')) {
-        text.remove_suffix(1);
-    }
-    return text;
 }
 
 }  // namespace
@@ -113,11 +101,11 @@ std::optional<Constraint> parse_constraint(std::string_view text) {
          {std::pair{"==", Constraint::Op::Equals}, std::pair{"!=", Constraint::Op::NotEquals}}) {
         const auto at = text.find(sign);
         if (at == std::string_view::npos) continue;
-        return Constraint{std::string{trimmed(text.substr(0, at))}, op,
-                          std::string{trimmed(text.substr(at + 2))}};
+        return Constraint{std::string{trim(text.substr(0, at), " ")}, op,
+                          std::string{trim(text.substr(at + 2), " ")}};
     }
     if (text.find('=') != std::string_view::npos) return std::nullopt;  // in no label's name
-    return Constraint{std::string{trimmed(text)}, Constraint::Op::Exists, ""};
+    return Constraint{std::string{trim(text, " ")}, Constraint::Op::Exists, ""};
 }
 
 std::string to_string(const Constraint& constraint) {

@@ -1,8 +1,9 @@
 #include "node/job/words.h"
 
+#include "node/base/ascii.h"
+
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <utility>
 
 namespace shoal::job {
@@ -107,19 +108,11 @@ bool each_part(std::string_view text, char by, const See& see) {
     }
 }
 
-template <class Number>
-std::optional<Number> number(std::string_view text, int base = 10) {
-    Number out{};
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), out, base);
-    if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-    return out;
-}
-
 bool is_ipv4(std::string_view text) {
     int parts = 0;
     const bool good = each_part(text, '.', [&](std::string_view part) {
         ++parts;
-        return part.size() <= 3 && number<std::uint8_t>(part).has_value();
+        return part.size() <= 3 && parse_number<std::uint8_t>(part).has_value();
     });
     return good && parts == 4;
 }
@@ -130,7 +123,7 @@ bool is_ipv6(std::string_view text) {
     const auto count = [&](std::string_view half) {
         return half.empty() || each_part(half, ':', [&](std::string_view part) {
                    ++parts;
-                   return part.size() <= 4 && number<std::uint16_t>(part, 16).has_value();
+                   return part.size() <= 4 && parse_number<std::uint16_t>(part, 16).has_value();
                });
     };
     if (gap == std::string_view::npos) return count(text) && parts == 8;
@@ -142,7 +135,7 @@ bool is_amount(std::string_view text) {
     if (!text.empty() && std::string_view{"kKmMgG%"}.find(text.back()) != std::string_view::npos) {
         text.remove_suffix(1);
     }
-    return number<std::uint64_t>(text).has_value();
+    return parse_number<std::uint64_t>(text).has_value();
 }
 
 bool is_mount_option(std::string_view option) {
@@ -153,8 +146,8 @@ bool is_mount_option(std::string_view option) {
     const auto name = option.substr(0, equals);
     const auto value = option.substr(equals + 1);
     if (name == "size" || name == "nr_inodes") return is_amount(value);
-    if (name == "mode") return number<std::uint16_t>(value, 8).value_or(0xffff) <= 07777;
-    return (name == "uid" || name == "gid") && number<std::uint32_t>(value).has_value();
+    if (name == "mode") return parse_number<std::uint16_t>(value, 8).value_or(0xffff) <= 07777;
+    return (name == "uid" || name == "gid") && parse_number<std::uint32_t>(value).has_value();
 }
 
 // Paths that the runtime mounts itself, and those that lead into the kernel.
@@ -169,10 +162,7 @@ bool is_runtimes_own(std::string_view path) {
 }  // namespace
 
 std::optional<std::string> capability_name(std::string_view text) {
-    std::string out{text};
-    std::transform(out.begin(), out.end(), out.begin(), [](char c) {
-        return c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
-    });
+    auto out = upper(text);
     if (out.starts_with("CAP_")) out.erase(0, 4);
     if (out != "ALL" && !contains(kAll, out)) return std::nullopt;
     return out;
@@ -203,7 +193,7 @@ int signal_number(std::string_view text) {
     }
     constexpr std::string_view kRealTime = "RTMIN+";
     const bool relative = text.starts_with(kRealTime);
-    const auto given = number<int>(relative ? text.substr(kRealTime.size()) : text);
+    const auto given = parse_number<int>(relative ? text.substr(kRealTime.size()) : text);
     if (!given || *given < 0 || *given > kLastSignal) return 0;
     const int signal = relative ? kFirstRealTime + *given : *given;
     return signal <= kLastSignal ? signal : 0;

@@ -1,4 +1,5 @@
 // Words of registries and of those who set them up: headers, challenges, tokens, addresses.
+#include "node/base/ascii.h"
 #include "node/host/registry/challenge.h"
 #include "node/host/registry/documents.h"
 #include "node/host/registry/headers.h"
@@ -86,7 +87,7 @@ TEST(TokenAnswers, HaveOneOfTwoNamesAndLastAMinute) {
 
 TEST(TokenAnswers, PasswordsAreEncoded) {
     EXPECT_EQ(basic({"aladdin", "open sesame", ""}), "YWxhZGRpbjpvcGVuIHNlc2FtZQ==");
-    EXPECT_EQ(escaped("a b&c=d/\xc3\xa9"), "a%20b%26c%3Dd%2F%C3%A9");
+    EXPECT_EQ(url_escaped("a b&c=d/\xc3\xa9"), "a%20b%26c%3Dd%2F%C3%A9");
 }
 
 TEST(Servers, AreFoundInAddresses) {

@@ -1,5 +1,6 @@
 #include "node/host/containerd/helper_files.h"
 
+#include "node/base/ascii.h"
 #include "node/host/sys/files.h"
 
 #include <cerrno>
@@ -78,13 +79,12 @@ Result<std::string> place_init(const std::string& folder) {
 }
 
 Result<std::string> place_log_writer(const std::vector<std::string>& folders) {
-    std::string all;
     for (const auto& folder : folders) {
         if (runs_programs(folder)) {
             return place(folder, "shoal-log", {shoal_log_begin, shoal_log_end});
         }
-        all += (all.empty() ? "" : ", ") + folder;
     }
+    const auto all = join(folders, ", ");
     return fail(Errc::Denied, "no program may run from any of " + all + " (noexec)");
 }
 

@@ -1,5 +1,6 @@
 #include "node/host/containerd/image_archive.h"
 
+#include "node/base/ascii.h"
 #include "node/host/containerd/archive.h"
 #include "node/host/containerd/image_documents.h"
 
@@ -77,9 +78,7 @@ Result<File> read_file(Archive& archive, const Archive::Entry& entry) {
     }
     std::array<unsigned char, crypto_hash_sha256_BYTES> digest{};
     crypto_hash_sha256_final(&hash, digest.data());
-    std::array<char, crypto_hash_sha256_BYTES * 2 + 1> hex{};
-    sodium_bin2hex(hex.data(), hex.size(), digest.data(), digest.size());
-    out.digest = std::string{"sha256:"} + hex.data();
+    out.digest = "sha256:" + hex_encode(digest);
     return out;
 }
 

@@ -1,10 +1,10 @@
 #include "node/host/containerd/labels.h"
 
+#include "node/base/ascii.h"
 #include "node/host/oci/image.h"
 #include "node/host/runtime/host_name.h"
 
 #include <algorithm>
-#include <charconv>
 #include <string_view>
 
 namespace shoal::host::ctrd {
@@ -23,11 +23,7 @@ template <class Number>
 std::optional<Number> number(const Labels& labels, const char* key) {
     const auto found = labels.find(key);
     if (found == labels.end()) return std::nullopt;
-    const auto& text = found->second;
-    Number out{};
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), out);
-    if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-    return out;
+    return parse_number<Number>(found->second);
 }
 
 }  // namespace

@@ -1,10 +1,10 @@
 #include "node/host/containerd/log_files.h"
 
 #include "node/api/attached.h"
+#include "node/base/ascii.h"
 #include "node/host/logs/attachment.h"
 #include "node/host/logs/layout.h"
 
-#include <cctype>
 #include <cerrno>
 #include <cstring>
 #include <fcntl.h>
@@ -23,17 +23,7 @@ Error log_failed(const std::string& path, int error) {
 
 // A path as a URI has it.
 std::string escaped(const std::string& path) {
-    std::string out;
-    for (const char one : path) {
-        const auto byte = static_cast<unsigned char>(one);
-        if (std::isalnum(byte) != 0 || std::string_view{"/-._"}.find(one) != std::string::npos) {
-            out += one;
-        } else {
-            constexpr const char* kDigits = "0123456789ABCDEF";
-            out += {'%', kDigits[byte >> 4U], kDigits[byte & 15U]};
-        }
-    }
-    return out;
+    return url_escaped(path, "/-._");
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 
 #include "node/api/quantities.h"
 #include "node/api/values.h"
+#include "node/base/ascii.h"
 #include "node/base/utf8.h"
 #include "node/host/faces/face.h"
 #include "node/job/words.h"
@@ -272,11 +273,8 @@ const std::vector<OptionWord>& option_words() {
 }
 
 std::string environment_name(const std::string& word) {
-    std::string out = "SHOAL_";
-    for (const char c : word) {
-        out.push_back(c == '-' ? '_'
-                               : static_cast<char>(std::toupper(static_cast<unsigned char>(c))));
-    }
+    auto out = "SHOAL_" + upper(word);
+    std::replace(out.begin(), out.end(), '-', '_');
     return out;
 }
 

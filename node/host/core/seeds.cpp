@@ -1,12 +1,12 @@
 #include "node/host/core/seeds.h"
 
+#include "node/base/ascii.h"
 #include "node/host/sys/address.h"
 #include "node/host/sys/contain.h"
 
 #include <asio/ip/udp.hpp>
 #include <asio/post.hpp>
 
-#include <charconv>
 #include <future>
 #include <mutex>
 #include <system_error>
@@ -35,9 +35,8 @@ Result<HostPort> parse_host_port(const std::string& text, std::uint16_t default_
     const bool one_colon = colon != std::string::npos && text.find(':') == colon;
     const bool has_port = bracketed ? colon > close && colon != std::string::npos : one_colon;
     if (has_port) {
-        const auto* end = text.data() + text.size();
-        const auto [stop, error] = std::from_chars(text.data() + colon + 1, end, out.port);
-        if (error != std::errc{} || stop != end || out.port == 0) {
+        out.port = parse_number<std::uint16_t>(text.substr(colon + 1)).value_or(0);
+        if (out.port == 0) {
             return fail(Errc::Malformed, valid + "; a port is 1 to 65535");
         }
         out.host = text.substr(0, colon);

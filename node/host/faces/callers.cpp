@@ -1,5 +1,6 @@
 #include "node/host/faces/callers.h"
 
+#include "node/base/ascii.h"
 #include "node/catalog/answers.h"
 #include "node/host/core/network_views.h"
 #include "node/host/sys/address.h"
@@ -52,10 +53,7 @@ void attribute_to_job(const FaceCall& call, catalog::Registration& wish) {
 }
 
 http::Response with_ignored(http::Response response, const std::vector<std::string>& names) {
-    std::string list;
-    for (const auto& name : names) {
-        list.append(list.empty() ? "" : ", ").append(name);
-    }
+    const auto list = join(names, ", ");
     if (!list.empty()) response.headers["X-Shoal-Ignored"] = in_one_line(list);
     return response;
 }

@@ -1,5 +1,6 @@
 #include "node/host/http/target.h"
 
+#include "node/base/ascii.h"
 #include "node/base/utf8.h"
 #include "node/host/http/text.h"
 
@@ -59,25 +60,6 @@ Result<Fields> parse_query(std::string_view text, Repeated repeated) {
     return out;
 }
 
-// RFC 3986 section 2.3, and '/' where it separates.
-void encode(std::string_view text, std::string_view also, std::string& out) {
-    constexpr std::string_view kHex = "0123456789ABCDEF";
-    constexpr std::string_view kPlain = "-._~";
-    for (const char c : text) {
-        const bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
-                           (c >= '0' && c <= '9') || kPlain.find(c) != std::string_view::npos ||
-                           also.find(c) != std::string_view::npos;
-        if (plain) {
-            out.push_back(c);
-            continue;
-        }
-        const auto byte = static_cast<std::uint8_t>(c);
-        out.push_back('%');
-        out.push_back(kHex[byte >> 4U]);
-        out.push_back(kHex[byte & 15U]);
-    }
-}
-
 }  // namespace
 
 Result<Target> parse_target(std::string_view text, Repeated repeated) {
@@ -97,14 +79,13 @@ Result<Target> parse_target(std::string_view text, Repeated repeated) {
 }
 
 std::string encode_target(const std::string& path, const Fields& query) {
-    std::string out;
-    encode(path, "/", out);
+    auto out = url_escaped(path, "-._~/");
     char separator = '?';
     for (const auto& [name, value] : query) {
         out.push_back(separator);
-        encode(name, {}, out);
+        out += url_escaped(name);
         out.push_back('=');
-        encode(value, {}, out);
+        out += url_escaped(value);
         separator = '&';
     }
     return out;

@@ -10,9 +10,6 @@ namespace shoal::host::http {
 
 using shoal::lower;
 
-// Without spaces and tabs at both ends.
-[[nodiscard]] std::string_view trim(std::string_view text);
-
 // The name of a method or header, in lower case: RFC 9110 section 5.6.2.
 [[nodiscard]] bool is_lower_token(std::string_view text);
 

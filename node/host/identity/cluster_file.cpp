@@ -1,20 +1,13 @@
 #include "node/host/identity/cluster_file.h"
 
+#include "node/base/ascii.h"
 #include "node/base/version.h"
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 
 namespace shoal::host {
 namespace {
-
-std::optional<unsigned> number(std::string_view text) {
-    unsigned out = 0;
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), out);
-    if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-    return out;
-}
 
 // A name goes on one line; anything that would break out of it is replaced.
 std::string one_line(std::string_view text) {
@@ -47,7 +40,7 @@ Result<ClusterFile> read_cluster_file(std::string_view text, unsigned newest,
         const auto word = line.substr(0, colon);
         auto value = line.substr(colon + 1);
         value.remove_prefix(std::min(value.size(), value.find_first_not_of(' ')));
-        if (word == "format") out.format = number(value).value_or(0);
+        if (word == "format") out.format = parse_number<unsigned>(value).value_or(0);
         if (word == "needs") out.needs = value;
         if (word == "name") out.name = value;
         if (word == "cluster") {

@@ -1,5 +1,6 @@
 #include "node/host/identity/token.h"
 
+#include "node/base/ascii.h"
 #include "node/base/check.h"
 #include "node/base/version.h"
 #include "node/host/sys/files.h"
@@ -30,13 +31,6 @@ std::array<std::uint8_t, kChecksumBytes> checksum(ByteView body) {
     std::array<std::uint8_t, kChecksumBytes> out{};
     std::copy_n(hash.begin(), out.size(), out.begin());
     return out;
-}
-
-std::string_view without_blanks(std::string_view text) {
-    constexpr std::string_view kSpace = " \t\r\n";
-    const auto first = text.find_first_not_of(kSpace);
-    if (first == std::string_view::npos) return {};
-    return text.substr(first, text.find_last_not_of(kSpace) - first + 1);
 }
 
 // The part after "shoal1-".
@@ -102,7 +96,7 @@ std::string make_token(const JoinToken& token) {
 }
 
 Result<JoinToken> parse_token(std::string_view text) {
-    const auto body = after_prefix(without_blanks(text));
+    const auto body = after_prefix(trim(text, " \t\r\n"));
     if (!body) return fail(body.error());
     if (const auto spelled = check_spelling(*body); !spelled) return fail(spelled.error());
     Secret bytes{kTokenBytes};

@@ -1,8 +1,9 @@
 #include "node/host/network/ipv4.h"
 
+#include "node/base/ascii.h"
+
 #include <algorithm>
 #include <array>
-#include <charconv>
 
 namespace shoal::network {
 namespace {
@@ -19,14 +20,6 @@ constexpr std::array<Special, 4> kSpecial{{
     {{{0xa9fe0000}, 16}, "link-local addresses"},
     {{{0xe0000000}, 3}, "multicast and reserved addresses"},
 }};
-
-template <class Number>
-std::optional<Number> parse_number(std::string_view text) {
-    Number out{};
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), out);
-    if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-    return out;
-}
 
 }  // namespace
 

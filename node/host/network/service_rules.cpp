@@ -1,5 +1,6 @@
 #include "node/host/network/service_rules.h"
 
+#include "node/base/ascii.h"
 #include "node/host/network/rules.h"
 
 #include <algorithm>
@@ -33,10 +34,7 @@ std::string block(const std::string& head, const Lines& lines) {
 }
 
 std::string set_block(const std::string& head, const std::string& type, const Lines& elements) {
-    std::string all;
-    for (const std::string& element : elements) {
-        all.append(all.empty() ? "" : ", ").append(element);
-    }
+    const auto all = join(elements, ", ");
     Lines lines{"type " + type};
     if (!all.empty()) lines.push_back("elements = { " + all + " }");
     return block(head, lines);

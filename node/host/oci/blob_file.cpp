@@ -1,5 +1,7 @@
 #include "node/host/oci/blob_file.h"
 
+#include "node/base/ascii.h"
+
 #include <array>
 #include <cerrno>
 #include <cstring>
@@ -38,13 +40,7 @@ public:
         std::array<unsigned char, 32> digest{};
         ::EVP_MD_CTX_copy_ex(copy.get(), context_.get());
         ::EVP_DigestFinal_ex(copy.get(), digest.data(), nullptr);
-        std::string out;
-        for (const auto byte : digest) {
-            constexpr std::string_view kDigits = "0123456789abcdef";
-            out += kDigits[byte >> 4U];
-            out += kDigits[byte & 15U];
-        }
-        return out;
+        return hex_encode(digest);
     }
 
 private:

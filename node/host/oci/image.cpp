@@ -1,5 +1,6 @@
 #include "node/host/oci/image.h"
 
+#include "node/base/ascii.h"
 #include "node/host/oci/health.h"
 #include "node/job/spec.h"
 #include "node/job/text.h"
@@ -9,7 +10,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <iterator>
 #include <nlohmann/json.hpp>
 #include <tuple>
@@ -114,9 +114,7 @@ std::string sha256(std::string_view bytes) {
     std::array<unsigned char, crypto_hash_sha256_BYTES> hash{};
     crypto_hash_sha256(hash.data(), reinterpret_cast<const unsigned char*>(bytes.data()),
                        bytes.size());
-    std::array<char, crypto_hash_sha256_BYTES * 2 + 1> hex{};
-    sodium_bin2hex(hex.data(), hex.size(), hash.data(), hash.size());
-    return std::string{"sha256:"} + hex.data();
+    return "sha256:" + hex_encode(hash);
 }
 
 bool is_index(std::string_view document) {

@@ -1,5 +1,6 @@
 #include "node/host/oci/process.h"
 
+#include "node/base/ascii.h"
 #include "node/job/words.h"
 
 #include <algorithm>
@@ -63,10 +64,7 @@ std::vector<std::string> capabilities(const SpecWish& wish) {
 }
 
 Json bound(const std::string& name, std::uint64_t soft, std::uint64_t hard) {
-    std::string type = "RLIMIT_" + name;
-    std::transform(type.begin(), type.end(), type.begin(), [](char c) {
-        return c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
-    });
+    std::string type = "RLIMIT_" + upper(name);
     return {{"type", std::move(type)}, {"hard", hard}, {"soft", soft}};
 }
 

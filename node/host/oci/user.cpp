@@ -1,28 +1,12 @@
 #include "node/host/oci/user.h"
 
+#include "node/base/ascii.h"
+
 #include <algorithm>
-#include <charconv>
 #include <optional>
 
 namespace shoal::host::oci {
 namespace {
-
-std::optional<std::uint32_t> number(std::string_view text) {
-    std::uint32_t out = 0;
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), out);
-    if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-    return out;
-}
-
-std::vector<std::string_view> split(std::string_view text, char by) {
-    std::vector<std::string_view> out;
-    for (;;) {
-        const auto end = text.find(by);
-        out.push_back(text.substr(0, end));
-        if (end == std::string_view::npos) return out;
-        text.remove_prefix(end + 1);
-    }
-}
 
 struct Line {
     std::string_view name{};
@@ -32,11 +16,11 @@ struct Line {
 
 // The first line of /etc/passwd or /etc/group that has this name or, for a number, this id.
 std::optional<Line> find(std::string_view file, std::string_view wanted) {
-    const auto id = number(wanted);
+    const auto id = parse_number<std::uint32_t>(wanted);
     for (const auto text : split(file, '\n')) {
         auto fields = split(text, ':');
         if (fields.size() < 4) continue;
-        const auto own = number(fields[2]);
+        const auto own = parse_number<std::uint32_t>(fields[2]);
         if (!own || (fields[0] != wanted && own != id)) continue;
         const auto name = fields[0];
         return Line{name, *own, std::move(fields)};
@@ -49,7 +33,7 @@ std::vector<std::uint32_t> groups_of(std::string_view file, std::string_view use
     for (const auto text : split(file, '\n')) {
         const auto fields = split(text, ':');
         if (fields.size() < 4) continue;
-        const auto id = number(fields[2]);
+        const auto id = parse_number<std::uint32_t>(fields[2]);
         for (const auto member : split(fields[3], ',')) {
             if (id && member == user) out.push_back(*id);
         }
@@ -59,7 +43,7 @@ std::vector<std::uint32_t> groups_of(std::string_view file, std::string_view use
 
 Result<std::uint32_t> group_id(std::string_view file, std::string_view wanted) {
     if (const auto named = find(file, wanted)) return named->id;
-    if (const auto id = number(wanted)) return *id;
+    if (const auto id = parse_number<std::uint32_t>(wanted)) return *id;
     return fail(Errc::NotFound,
                 "the image's /etc/group has no group '" + std::string{wanted} + "'");
 }
@@ -69,12 +53,13 @@ Result<std::uint32_t> group_id(std::string_view file, std::string_view wanted) {
 bool needs_files(std::string_view text) {
     if (text.empty()) return false;
     const auto parts = split(text, ':');
-    return parts.size() != 2 || !number(parts[0]) || !number(parts[1]);
+    return parts.size() != 2 || !parse_number<std::uint32_t>(parts[0]) ||
+           !parse_number<std::uint32_t>(parts[1]);
 }
 
 bool needs_files(const std::vector<std::string>& groups) {
     return std::any_of(groups.begin(), groups.end(),
-                       [](const std::string& one) { return !number(one); });
+                       [](const std::string& one) { return !parse_number<std::uint32_t>(one); });
 }
 
 Result<User> find_user(std::string_view text, std::string_view passwd, std::string_view group) {
@@ -85,8 +70,8 @@ Result<User> find_user(std::string_view text, std::string_view passwd, std::stri
     const auto line = find(passwd, parts[0]);
     if (line) {
         out.uid = line->id;
-        out.gid = number(line->fields[3]).value_or(0);
-    } else if (const auto id = number(parts[0])) {
+        out.gid = parse_number<std::uint32_t>(line->fields[3]).value_or(0);
+    } else if (const auto id = parse_number<std::uint32_t>(parts[0])) {
         out.uid = *id;
     } else {
         return fail(Errc::NotFound,

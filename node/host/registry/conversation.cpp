@@ -1,5 +1,6 @@
 #include "node/host/registry/conversation.h"
 
+#include "node/base/ascii.h"
 #include "node/host/http/text.h"
 #include "node/host/registry/challenge.h"
 #include "node/host/registry/refusal.h"
@@ -16,7 +17,7 @@ namespace {
 std::string url_of(const Visit& visit, const std::string& path) {
     if (visit.image.repository.empty()) return visit.endpoint.url() + "/";
     const auto url = visit.endpoint.url() + "/" + visit.image.repository + "/" + path;
-    return visit.endpoint.registry ? url : url + "?ns=" + escaped(visit.image.host);
+    return visit.endpoint.registry ? url : url + "?ns=" + url_escaped(visit.image.host);
 }
 
 bool is_authorization(const std::string& header) {

@@ -1,5 +1,6 @@
 #include "node/host/registry/documents.h"
 
+#include "node/base/ascii.h"
 #include "node/host/registry/refusal.h"
 
 #include <algorithm>

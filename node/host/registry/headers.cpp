@@ -1,8 +1,7 @@
 #include "node/host/registry/headers.h"
 
+#include "node/base/ascii.h"
 #include "node/host/http/text.h"
-
-#include <charconv>
 
 namespace shoal::host::registry {
 
@@ -18,8 +17,7 @@ bool Headers::add(std::string_view line) {
     }
     const auto colon = line.find(':');
     if (colon == std::string_view::npos) return true;
-    lines_.emplace_back(http::lower(http::trim(line.substr(0, colon))),
-                        http::trim(line.substr(colon + 1)));
+    lines_.emplace_back(http::lower(trim(line.substr(0, colon))), trim(line.substr(colon + 1)));
     return true;
 }
 
@@ -38,25 +36,17 @@ std::vector<std::string_view> Headers::all(std::string_view name) const {
     return out;
 }
 
-std::optional<std::uint64_t> parse_number(std::string_view text) {
-    std::uint64_t out = 0;
-    const auto* end = text.data() + text.size();
-    const auto [stopped, error] = std::from_chars(text.data(), end, out);
-    if (error != std::errc{} || stopped != end || text.empty()) return std::nullopt;
-    return out;
-}
-
 std::optional<std::uint64_t> part_begin(std::string_view content_range) {
     constexpr std::string_view kUnit = "bytes ";
     if (!http::lower(content_range).starts_with(kUnit)) return std::nullopt;
-    const auto range = http::trim(content_range.substr(kUnit.size()));
+    const auto range = trim(content_range.substr(kUnit.size()));
     const auto dash = range.find('-');
     if (dash == std::string_view::npos) return std::nullopt;
     return parse_number(range.substr(0, dash));
 }
 
 std::string media_type(std::string_view content_type) {
-    return http::lower(http::trim(content_type.substr(0, content_type.find(';'))));
+    return http::lower(trim(content_type.substr(0, content_type.find(';'))));
 }
 
 std::string presentable(std::string_view text) {

@@ -29,8 +29,6 @@ private:
     std::size_t bytes_ = 0;
 };
 
-[[nodiscard]] std::optional<std::uint64_t> parse_number(std::string_view text);
-
 // Where a part begins, out of "bytes 100-199/200".
 [[nodiscard]] std::optional<std::uint64_t> part_begin(std::string_view content_range);
 

@@ -1,5 +1,6 @@
 #include "node/host/registry/token_request.h"
 
+#include "node/base/ascii.h"
 #include "node/host/registry/curl_words.h"
 #include "node/host/registry/refusal.h"
 
@@ -28,7 +29,7 @@ std::string scope_of(const Visit& visit, const Challenge& challenge) {
 }
 
 std::string in_query(const std::string& scope) {
-    return scope.empty() ? std::string{} : "&scope=" + escaped(scope);
+    return scope.empty() ? std::string{} : "&scope=" + url_escaped(scope);
 }
 
 Outcome<Token> token_in(const Outcome<Answer>& answer, const Visit& visit) {
@@ -51,10 +52,10 @@ Question by_get(const Visit& visit, const Challenge& challenge) {
     auto out = visit.question();
     out.body_max = kAnswerMax;
     out.url = realm + (realm.find('?') == std::string::npos ? "?" : "&") +
-              "service=" + escaped(challenge.word("service")) +
+              "service=" + url_escaped(challenge.word("service")) +
               in_query(scope_of(visit, challenge));
     if (!visit.login) return out;
-    out.url += "&account=" + escaped(visit.login->user);
+    out.url += "&account=" + url_escaped(visit.login->user);
     out.secrets = {"Authorization: Basic " + basic(*visit.login)};
     return out;
 }
@@ -65,7 +66,7 @@ Question by_post(const Visit& visit, const Challenge& challenge, const std::stri
     out.body_max = kAnswerMax;
     out.method = Question::Method::Post;
     out.url = challenge.word("realm");
-    out.form = grant + "&client_id=shoal&service=" + escaped(challenge.word("service")) +
+    out.form = grant + "&client_id=shoal&service=" + url_escaped(challenge.word("service")) +
                in_query(scope_of(visit, challenge));
     return out;
 }
@@ -83,15 +84,15 @@ Outcome<Token> ask_for_token(Transfer& transfer, const Visit& visit, const Chall
     const auto& login = *visit.login;
     if (!login.identity_token.empty()) {
         const auto grant =
-            "grant_type=refresh_token&refresh_token=" + escaped(login.identity_token);
+            "grant_type=refresh_token&refresh_token=" + url_escaped(login.identity_token);
         auto token = token_in(ask(by_post(visit, challenge, grant)), visit);
         if (token || login.user.empty()) return token;
     }
     auto answer = ask(by_get(visit, challenge));
     if (answer && (answer->status == 404 || answer->status == 405)) {
         answer = ask(by_post(visit, challenge,
-                             "grant_type=password&username=" + escaped(login.user) +
-                                 "&password=" + escaped(login.password)));
+                             "grant_type=password&username=" + url_escaped(login.user) +
+                                 "&password=" + url_escaped(login.password)));
     }
     return token_in(answer, visit);
 }

@@ -58,7 +58,4 @@ private:
     std::unique_ptr<Handles> handles_;
 };
 
-// For the query or the form of an address.
-[[nodiscard]] std::string escaped(std::string_view text);
-
 }  // namespace shoal::host::registry

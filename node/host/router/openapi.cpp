@@ -1,6 +1,7 @@
 #include "node/host/router/openapi.h"
 
 #include "node/api/exec_frame.h"
+#include "node/base/ascii.h"
 #include "node/base/version.h"
 #include "node/host/router/job_schema.h"
 #include "node/host/router/route_table.h"
@@ -78,9 +79,7 @@ json describe_route(const Route& route, const std::string& method) {
 json view_openapi() {
     json paths = json::object();
     for (const auto& route : all_routes()) {
-        std::string method = route.method;
-        std::transform(method.begin(), method.end(), method.begin(),
-                       [](char c) { return static_cast<char>(c - 'A' + 'a'); });
+        const auto method = lower(route.method);
         paths[route.path][method] = describe_route(route, method);
     }
     json schemas = job_schemas();

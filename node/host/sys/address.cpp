@@ -1,21 +1,20 @@
 #include "node/host/sys/address.h"
 
+#include "node/base/ascii.h"
+
 #include <asio/ip/network_v6.hpp>
 
 #include <algorithm>
-#include <charconv>
 
 namespace shoal::host {
 namespace {
 
 Result<std::uint16_t> parse_port(std::string_view text, std::string_view whole) {
-    unsigned port = 0;
-    const auto* end = text.data() + text.size();
-    const auto parsed = std::from_chars(text.data(), end, port);
-    if (parsed.ec != std::errc{} || parsed.ptr != end || port == 0 || port > 65535) {
+    const auto port = parse_number<std::uint16_t>(text);
+    if (!port || *port == 0) {
         return fail(Errc::Malformed, "\"" + std::string{whole} + "\": no port between 1 and 65535");
     }
-    return static_cast<std::uint16_t>(port);
+    return *port;
 }
 
 }  // namespace

@@ -14,7 +14,6 @@ namespace shoal::cli {
 namespace {
 
 using std::chrono::milliseconds;
-using ::testing::ElementsAre;
 
 TEST(Durations, AreANumberAndAUnit) {
     const std::pair<const char*, std::int64_t> rows[] = {
@@ -84,18 +83,9 @@ TEST(Text, FromElsewhereCannotDriveTheTerminal) {
         << "the one-character form of ESC [";
 }
 
-TEST(Text, IsSplitAndJoined) {
-    EXPECT_THAT(split("a,,b", ','), ElementsAre("a", "", "b"));
-    EXPECT_THAT(split("", ','), ElementsAre(""));
-    EXPECT_EQ(join({"a", "b"}, ", "), "a, b");
+TEST(Text, IsTrimmed) {
     EXPECT_EQ(trimmed(" \t a b\r\n"), "a b");
     EXPECT_EQ(trimmed("\n"), "");
-}
-
-TEST(Urls, EscapeWhatWouldMeanSomething) {
-    EXPECT_EQ(url_escaped("a-Z_0.9~"), "a-Z_0.9~");
-    EXPECT_EQ(url_escaped("a/b?c=d&e f%#"), "a%2Fb%3Fc%3Dd%26e%20f%25%23");
-    EXPECT_EQ(url_escaped("\xC3\xA9"), "%C3%A9");
 }
 
 }  // namespace

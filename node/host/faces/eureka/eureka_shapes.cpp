@@ -1,5 +1,6 @@
 #include "node/host/faces/eureka/eureka_shapes.h"
 
+#include "node/base/ascii.h"
 #include "node/host/features/services/known_services.h"
 #include "node/host/router/field_reader.h"
 
@@ -12,12 +13,6 @@ namespace shoal::host::eureka {
 namespace {
 
 using nlohmann::json;
-
-std::string upper(std::string text) {
-    std::transform(text.begin(), text.end(), text.begin(),
-                   [](unsigned char c) { return static_cast<char>(std::toupper(c)); });
-    return text;
-}
 
 std::string escaped(const std::string& text) {
     std::string out;

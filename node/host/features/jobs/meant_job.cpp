@@ -1,6 +1,7 @@
 #include "node/host/features/jobs/meant_job.h"
 
 #include "node/api/nearest.h"
+#include "node/base/ascii.h"
 
 #include <algorithm>
 #include <string_view>
@@ -11,10 +12,8 @@ namespace {
 
 // The name of a service as its job has it.
 std::string without_capitals(std::string name) {
-    std::transform(name.begin(), name.end(), name.begin(), [](char c) {
-        return c == '.' ? '-' : c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-    });
-    return name;
+    std::replace(name.begin(), name.end(), '.', '-');
+    return lower(name);
 }
 
 }  // namespace
