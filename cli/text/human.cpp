@@ -44,8 +44,4 @@ std::string short_image(std::string_view image) {
     return std::string{image.substr(0, image.find('@'))};
 }
 
-std::string short_id(std::string_view id) {
-    return std::string{id.substr(0, 8)};
-}
-
 }  // namespace shoal::cli
