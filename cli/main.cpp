@@ -1,6 +1,7 @@
 // The one executable: daemon and command line.
 #include "cli/agent_command.h"
 #include "cli/frame/program.h"
+#include "cli/run.h"
 
 int main(int count, char** words) {
     auto world = shoal::cli::real_world();

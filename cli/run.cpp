@@ -1,10 +1,44 @@
 #include "cli/run.h"
 
-#include "cli/frame/program.h"
+#include "cli/frame/commands.h"
 
 #include <utility>
 
 namespace shoal::cli {
+
+void add_commands(Program& program) {
+    add_cluster_commands(program);
+    add_join_command(program);
+    add_status_command(program);
+    add_node_commands(program);
+    add_config_command(program);
+    add_build_command(program);
+    add_up_command(program);
+    add_down_command(program);
+    add_run_command(program);
+    add_services_command(program);
+    add_service_commands(program);
+    add_ps_command(program);
+    add_stats_command(program);
+    add_inspect_command(program);
+    add_scale_commands(program);
+    add_job_commands(program);
+    add_explain_command(program);
+    add_image_commands(program);
+    add_pull_command(program);
+    add_login_commands(program);
+    add_volume_commands(program);
+    add_logs_command(program);
+    add_exec_command(program);
+    add_copy_command(program);
+    add_kv_commands(program);
+    add_events_command(program);
+    add_doctor_command(program);
+    add_version_command(program);
+    add_completion_commands(program);
+    add_manual_command(program);
+    add_dial_stdio_command(program);
+}
 
 int run(World& world, std::vector<std::string> arguments) {
     Program program{world};

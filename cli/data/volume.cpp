@@ -1,6 +1,7 @@
 // `shoal volume ls|inspect|rm`: what containers keep, and where it is.
 #include "cli/data/volume.h"
 
+#include "cli/frame/commands.h"
 #include "cli/text/human.h"
 #include "cli/text/text.h"
 #include "cli/text/tones.h"

@@ -9,8 +9,6 @@
 
 namespace shoal::cli {
 
-void add_volume_commands(Program& program);
-
 // All volumes that one node knows of.
 Outcome<std::vector<Json>> all_volumes(Context& context, const std::string& wanted);
 

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <filesystem>
 #include <string_view>
 #include <unistd.h>
@@ -133,20 +132,6 @@ private:
     BuildCommands out_{};
 };
 
-bool is_plain(char c) {
-    return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
-           std::string_view{"@%+=:,./_-"}.find(c) != std::string_view::npos;
-}
-
-std::string quoted(const std::string& word) {
-    if (!word.empty() && std::all_of(word.begin(), word.end(), is_plain)) return word;
-    std::string out = "'";
-    for (const char c : word) {
-        out += c == '\'' ? std::string{"'\\''"} : std::string{c};
-    }
-    return out + "'";
-}
-
 }  // namespace
 
 BuildTool find_build_tool(const World& world) {
@@ -162,15 +147,6 @@ BuildTool find_build_tool(const World& world) {
 BuildCommands build_commands(const std::string& tool, const std::string& image,
                              const compose::Build& build, const std::string& folder) {
     return Writer{tool, build, folder}.write(image);
-}
-
-std::string shell_line(const std::vector<std::string>& words) {
-    std::vector<std::string> out;
-    out.reserve(words.size());
-    for (const auto& word : words) {
-        out.push_back(quoted(word));
-    }
-    return join(out, " ");
 }
 
 }  // namespace shoal::cli

@@ -30,7 +30,4 @@ struct BuildCommands {
 [[nodiscard]] BuildCommands build_commands(const std::string& tool, const std::string& image,
                                            const compose::Build& build, const std::string& folder);
 
-// As a shell takes it.
-[[nodiscard]] std::string shell_line(const std::vector<std::string>& words);
-
 }  // namespace shoal::cli

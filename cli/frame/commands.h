@@ -1,4 +1,4 @@
-// Each file of commands adds its own.
+// Each file of commands defines one of these functions, and cli/run.cpp calls them all.
 #pragma once
 
 #include "cli/frame/program.h"
@@ -25,6 +25,7 @@ void add_explain_command(Program& program);
 void add_image_commands(Program& program);
 void add_pull_command(Program& program);
 void add_login_commands(Program& program);  // login, logout
+void add_volume_commands(Program& program);
 void add_logs_command(Program& program);
 void add_exec_command(Program& program);
 void add_copy_command(Program& program);

@@ -73,7 +73,4 @@ private:
     std::map<const CLI::App*, Entry> commands_;
 };
 
-// Everything but `agent`, which needs the daemon.
-void add_commands(Program& program);
-
 }  // namespace shoal::cli

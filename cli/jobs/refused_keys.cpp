@@ -1,6 +1,5 @@
 #include "cli/jobs/refused_keys.h"
 
-#include "cli/deploy/build_tool.h"
 #include "cli/text/text.h"
 #include "node/compose/first_release.h"
 

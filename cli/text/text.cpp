@@ -1,12 +1,27 @@
 #include "cli/text/text.h"
 
 #include <algorithm>
+#include <cctype>
 
 namespace shoal::cli {
 namespace {
 
 constexpr bool is_continuation(unsigned char c) {
     return (c & 0xC0U) == 0x80U;
+}
+
+bool needs_no_quotes(char c) {
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
+           std::string_view{"@%+=:,./_-"}.find(c) != std::string_view::npos;
+}
+
+std::string shell_word(const std::string& word) {
+    if (!word.empty() && std::all_of(word.begin(), word.end(), needs_no_quotes)) return word;
+    std::string out = "'";
+    for (const char c : word) {
+        out += c == '\'' ? std::string{"'\\''"} : std::string{c};
+    }
+    return out + "'";
 }
 
 }  // namespace
@@ -59,6 +74,15 @@ std::string shortened(std::string_view text, std::size_t width) {
         out.push_back(c);
     }
     return out + "…";
+}
+
+std::string shell_line(const std::vector<std::string>& words) {
+    std::vector<std::string> out;
+    out.reserve(words.size());
+    for (const auto& word : words) {
+        out.push_back(shell_word(word));
+    }
+    return join(out, " ");
 }
 
 }  // namespace shoal::cli

@@ -28,4 +28,7 @@ namespace shoal::cli {
 // How many columns the text takes on a terminal, one for each code point.
 [[nodiscard]] std::size_t columns(std::string_view text);
 
+// The words as one command line, quoted where a shell requires it.
+[[nodiscard]] std::string shell_line(const std::vector<std::string>& words);
+
 }  // namespace shoal::cli

@@ -1,6 +1,7 @@
 // Images that a Compose file says how to build: what each tool is told, and what `up` and `build`
 // do with what comes of it. A script stands for the tool.
 #include "cli/deploy/build_tool.h"
+#include "cli/text/text.h"
 #include "tests/cli/shop.h"
 
 #include <sys/stat.h>
