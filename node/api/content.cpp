@@ -5,7 +5,6 @@
 #include "node/base/id.h"
 
 #include <cstdint>
-#include <system_error>
 
 namespace shoal::api {
 namespace {

@@ -2,8 +2,6 @@
 
 #include "node/base/ascii.h"
 
-#include <algorithm>
-
 namespace shoal::api {
 namespace {
 

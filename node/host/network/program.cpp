@@ -32,8 +32,9 @@ Result<Ran> run_program(const std::vector<std::string>& words, std::string_view 
     const os::MemoryFile in;
     const os::MemoryFile out;
     const os::MemoryFile err;
-    if (!in.open() || !out.open() || !err.open())
+    if (!in.open() || !out.open() || !err.open()) {
         return fail(system_error("making a file in memory", errno));
+    }
     if (!in.fill(input)) return fail(system_error("writing a file in memory", errno));
     // wireguard-go runs on, and would keep the sockets of the agent if it were not isolated.
     auto process = os::Process::start({.arguments = words,

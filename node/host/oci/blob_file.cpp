@@ -93,8 +93,8 @@ Result<void> BlobFile::append(std::string_view bytes) {
         if (put < 0 && errno == EINTR) continue;
         if (put <= 0) {
             const int error = put < 0 ? errno : ENOSPC;
-            (void)::ftruncate(file_.get(),
-                              static_cast<off_t>(size_));  // Its tail was never hashed.
+            // Its tail was never hashed.
+            (void)::ftruncate(file_.get(), static_cast<off_t>(size_));
             return fail(failed(path_, error));
         }
         done += static_cast<std::size_t>(put);

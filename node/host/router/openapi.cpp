@@ -7,7 +7,6 @@
 #include "node/host/router/route_table.h"
 #include "node/host/router/schema.h"
 
-#include <algorithm>
 #include <string>
 #include <string_view>
 #include <utility>
