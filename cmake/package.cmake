@@ -93,11 +93,11 @@ set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 set(CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA ${parts}/postinst ${parts}/prerm ${parts}/postrm ${made}/conffiles)
 set(CPACK_DEBIAN_PACKAGE_DESCRIPTION "container scheduler and service registry with no master
 Every node of a cluster runs the same daemon. Nodes find each other from
-one seed address, agree on who is alive, keep a replicated registry, and
-place work by asking each other for bids. There is no leader, no quorum
-and no external database: any node accepts a job, answers a query, and
-survives the loss of all the others.
+one seed address, track which nodes are alive, replicate the cluster state,
+and place jobs by asking each other for bids. There is no leader, no
+quorum and no external database: any node accepts jobs, answers queries,
+and survives the loss of all other nodes.
 .
 Jobs come from the command line, from Compose files or over HTTP, and run
-as containers of containerd.")
+as containerd containers.")
 include(CPack)

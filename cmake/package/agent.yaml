@@ -1,21 +1,21 @@
-# Settings of `shoal agent`, in the words of its flags: shoal agent --help. What they come to, together
-# with the environment, shows: shoal agent --print-config. After a change: systemctl restart shoal
-# (containers run on).
+# Configuration of `shoal agent`. The keys are the names of its flags; see `shoal agent --help`.
+# `shoal agent --print-config` prints the effective configuration, including the environment.
+# After a change, run `systemctl restart shoal`. Containers keep running during the restart.
 
 runtime: containerd
 
-# name: node-1                      # default: the host's name
-# zone: rack-1                      # failure domain this node stands in
+# name: node-1                      # default: the hostname
+# zone: rack-1                      # failure domain of this node
 # label:
 #   - disk=ssd
-# capacity: cpus=2,memory=4GiB      # default: the host, less 10 %
-# port: 7373                        # UDP and TCP, between nodes
-# tunnel-port: 7374                 # UDP, between nodes, for what containers send; 0: no tunnel
-# advertise: 192.0.2.1              # where other nodes reach this one, if it cannot be found out
+# capacity: cpus=2,memory=4GiB      # default: the host's resources minus 10%
+# port: 7373                        # UDP and TCP port for traffic between nodes
+# tunnel-port: 7374                 # UDP port for container traffic between nodes; 0 disables the tunnel
+# advertise: 192.0.2.1              # address at which other nodes reach this node, if it cannot be detected
 # bind: 192.0.2.1                   # default: all addresses
-# http: 127.0.0.1:7380              # the API on TCP too, with the token in /var/lib/shoal/api-token
-# network: bridge                   # or host: no network of their own for containers
-# bridge-subnet: 10.210.4.0/24      # default: one that no route uses
-# allow-forwarding: true            # the host may route for others than containers, too
-# allow-privileged: true           # take jobs that ask for more than a container gets
+# http: 127.0.0.1:7380              # also serve the API on TCP, with the token in /var/lib/shoal/api-token
+# network: bridge                   # or host: all containers use the host's network
+# bridge-subnet: 10.210.4.0/24      # default: a subnet that no route uses
+# allow-forwarding: true            # let the host also forward traffic that is not from or to containers
+# allow-privileged: true            # accept jobs that request host privileges, such as capabilities or devices
 # log-level: info
