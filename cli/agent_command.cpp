@@ -65,7 +65,8 @@ Outcome<host::AgentOptions> options_from(const Arguments& arguments, const World
 Outcome<Exit> end_containers(Context& context, Arguments arguments) {
     auto options = options_from(arguments, context.world);
     if (!options && options.error().exit == Exit::Failed) {
-        warn(context, options.error().happened + "; looking for containers where they usually are");
+        warn(context,
+             options.error().happened + "; looking for containers with the default settings");
         arguments.config = "/dev/null";
         options = options_from(arguments, context.world);
     }
@@ -79,8 +80,9 @@ Outcome<Exit> end_containers(Context& context, Arguments arguments) {
         [&](const std::string& line) { context.world.err << line << std::endl; });
     if (ended) return Exit::Ok;
     const bool runs = ended.error().code == Errc::Conflict;
-    return failed({Exit::Failed, "end the containers of this node", ended.error().detail,
-                   runs ? "systemctl stop shoal-containers ends both" : ""});
+    return failed(
+        {Exit::Failed, "stop the containers of this node", ended.error().detail,
+         runs ? "systemctl stop shoal-containers (stops the agent and its containers)" : ""});
 }
 
 Outcome<Exit> run(Context& context, const Arguments& arguments) {
@@ -100,7 +102,7 @@ Outcome<Exit> run(Context& context, const Arguments& arguments) {
 void add_agent_command(Program& program) {
     auto arguments = std::make_shared<Arguments>();
     auto command = program.command(
-        program.root(), "agent", "run the daemon",
+        program.root(), "agent", "run the node agent (the daemon)",
         [arguments](Context& context) { return run(context, *arguments); }, {.local = true});
     for (const auto& word : host::option_words()) {
         const auto flag = "--" + word.name;
@@ -114,14 +116,16 @@ void add_agent_command(Program& program) {
             .keep_all()
             .one_value();  // one value a flag, and "[::1]" is not a list
     }
-    command.add_option("--config", arguments->config, "settings, in the words of these flags")
+    command
+        .add_option("--config", arguments->config,
+                    "configuration file; its keys are the names of these flags")
         .type_name("FILE")
         .shown_default(kConfigFile);
     command.add_flag("--print-config", arguments->print_config,
-                     "print file, environment and flags together, and end");
-    command.add_flag(
-        "--end-containers", arguments->end_containers,
-        "end what runs here, as before a shutdown, and end; the next agent starts it again");
+                     "print the effective configuration (file, environment and flags) and exit");
+    command.add_flag("--end-containers", arguments->end_containers,
+                     "stop all containers on this node, as before a shutdown, and exit; the next "
+                     "agent restarts them");
 }
 
 }  // namespace shoal::cli

@@ -40,7 +40,7 @@ Result<Address> parse_unix(std::string_view path) {
     if (!path.starts_with('/')) {
         return fail(
             Errc::Malformed,
-            fmt::format("'unix://{}' needs a whole path: unix:///run/shoal/shoal.sock", path));
+            fmt::format("'unix://{}' needs an absolute path: unix:///run/shoal/shoal.sock", path));
     }
     if (path.size() > kSocketPathMax) {
         return fail(Errc::TooLarge, fmt::format("the path '{}' is longer than the {} bytes a UNIX "

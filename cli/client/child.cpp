@@ -126,7 +126,7 @@ std::string Child::wait() {
     const int status = wait_for(std::exchange(pid_, -1));
     if (WIFSIGNALED(status)) return "was killed by signal " + std::to_string(WTERMSIG(status));
     const int code = WEXITSTATUS(status);
-    return code == kNotStarted ? "could not be started, here or there"
+    return code == kNotStarted ? "could not be started, or the remote host has no shoal command"
                                : "exited with status " + std::to_string(code);
 }
 

@@ -80,12 +80,12 @@ Outcome<Answer> Client::call_at(const std::string& node, const Request& request)
         refusals.add(connection.address(), silence);
         if (silence.kind == Silence::Kind::TimedOut) {
             return failed({Exit::TimedOut, request.wanted, refusals.lines.back(),
-                           repeatable ? "again, with a longer --timeout"
-                                      : "shoal status: it may have happened all the same"});
+                           repeatable ? "run the command again with a longer --timeout"
+                                      : "shoal status (the request may have taken effect anyway)"});
         }
         if (silence.kind == Silence::Kind::Broken && !repeatable) {
             return failed({Exit::Unreachable, request.wanted, refusals.lines.back(),
-                           "shoal status: it may have happened all the same"});
+                           "shoal status (the request may have taken effect anyway)"});
         }
     }
     return failed({Exit::Unreachable, request.wanted, join(refusals.lines, "\n"), refusals.hint});
@@ -99,9 +99,9 @@ Outcome<Answer> Client::understand(const Request& request, const HttpResponse& r
     const Json error = body ? member(*body, "error") : Json{};
     if (!error.is_object()) {
         return failed({Exit::Failed, request.wanted,
-                       fmt::format("{} answered with status {} and something that is not shoal's",
+                       fmt::format("{} answered with status {}, but not with a shoal API response",
                                    to_string(connections_[first_].address()), response.status),
-                       "SHOAL_ADDR must lead to a shoal agent"});
+                       "check that SHOAL_ADDR points to a shoal agent"});
     }
     return failed({exit_of(text_at(error, "code")), request.wanted, text_at(error, "message"),
                    text_at(error, "hint")});

@@ -86,7 +86,7 @@ Silence refused_by_socket(const UnixAddress& address, int error) {
             "log in again";
     } else if (error == ENOENT || error == ECONNREFUSED) {
         out.reason = error == ENOENT ? "no such socket; the agent is not running"
-                                     : "the socket is there, the agent is not running";
+                                     : "the socket exists, but the agent is not running";
         out.hint = "start it with 'shoal agent'";
         if (to_string(Address{address}) == kDefaultAddress) out.hint += ", or set SHOAL_ADDR";
     }
@@ -109,7 +109,7 @@ std::string_view plainly(CURLcode code) {
         case CURLE_UNSUPPORTED_PROTOCOL:
         case CURLE_WEIRD_SERVER_REPLY:
         case CURLE_HTTP2:
-            return "what answers there is not a node";
+            return "the server at this address is not a shoal agent";
         default:
             return curl_easy_strerror(code);
     }
@@ -155,7 +155,8 @@ Connection::~Connection() = default;
 tl::expected<HttpResponse, Silence> Connection::exchange(const HttpRequest& request) {
     auto* handle = curl_->handle.get();
     if (handle == nullptr) {
-        return tl::unexpected{Silence{Silence::Kind::NotConnected, "libcurl does not start", {}}};
+        return tl::unexpected{
+            Silence{Silence::Kind::NotConnected, "libcurl could not be initialized", {}}};
     }
     const auto* http = std::get_if<HttpAddress>(&address_);
     // Whatever is connected already, curl wants a name and an address that needs no resolver.
@@ -195,7 +196,8 @@ tl::expected<HttpResponse, Silence> Connection::exchange(const HttpRequest& requ
 tl::expected<int, Silence> Connection::dial() {
     auto* handle = curl_->handle.get();
     if (handle == nullptr) {
-        return tl::unexpected{Silence{Silence::Kind::NotConnected, "libcurl does not start", {}}};
+        return tl::unexpected{
+            Silence{Silence::Kind::NotConnected, "libcurl could not be initialized", {}}};
     }
     const auto* http = std::get_if<HttpAddress>(&address_);
     const std::string url = "http://" + (http != nullptr ? http->authority : "127.0.0.1");

@@ -114,7 +114,7 @@ std::string folder_volume(const FolderOwner& owner, const std::string& path) {
 Outcome<void> keep_written_files(Context& context, const std::vector<job::Mount>& travelling,
                                  const FolderOwner& owner, Json& job) {
     if (travelling.empty()) return {};
-    const auto volumes = all_volumes(context, "look for the folders of the host");
+    const auto volumes = all_volumes(context, "look up the host directories");
     if (!volumes) return failed(volumes.error());
     for (const auto& file : travelling) {
         const auto volume = folder_volume(owner, file.source);
@@ -148,7 +148,7 @@ Outcome<std::vector<HostFolder>> settle_folders(Context& context, std::vector<Js
     if (nodes->body.empty() || !nodes->body.front().contains("binds")) {
         return std::vector<HostFolder>{};
     }
-    const auto volumes = all_volumes(context, "look for the folders of the host");
+    const auto volumes = all_volumes(context, "look up the host directories");
     if (!volumes) return failed(volumes.error());
     if (owner.project.empty()) owner.project = text_at(nodes->body.front(), "name") + ".";
     const auto base = owner.base;
@@ -164,9 +164,9 @@ Outcome<std::vector<HostFolder>> settle_folders(Context& context, std::vector<Js
         if (!std::filesystem::exists(folder.path, ignored)) continue;
         // An empty one would be made on that node instead.
         return failed({Exit::Failed, "mount " + folder.path,
-                       "it is on this machine, and the node that was asked is another one",
-                       "run this where the node is; or take a volume, or ':ro' for what is small "
-                       "and only read"});
+                       "the directory is on this machine, but the request goes to another node",
+                       "run this command on that node, use a named volume, or add ':ro' if the "
+                       "directory is small and read-only"});
     }
     return folders;
 }

@@ -29,7 +29,7 @@ Outcome<std::string> bytes_of(const Json& value, const std::string& wanted) {
     const auto base64 = text_at(value, "value_base64");
     if (base64.empty()) return text_at(value, "value");
     auto bytes = api::from_base64(base64);
-    if (!bytes) return failed({Exit::Failed, wanted, "the node sent it garbled", {}});
+    if (!bytes) return failed({Exit::Failed, wanted, "the node returned invalid base64", {}});
     return std::move(*bytes);
 }
 
@@ -77,15 +77,16 @@ Outcome<Exit> get(Context& context, const KvArguments& arguments) {
         });
         if (one == all.end()) {
             return failed({Exit::Failed, wanted,
-                           fmt::format("its generation {} is not remembered", arguments.past),
-                           "shoal kv history KEY lists those that are"});
+                           fmt::format("generation {} is not in its history", arguments.past),
+                           "shoal kv history KEY (lists the available generations)"});
         }
         found = *one;
     }
     auto value = bytes_of(found, wanted);
     if (!value) return failed(value.error());
     if (is_set(found, "conflict")) {
-        warn(context, "CONFLICT: another version of '" + arguments.key + "' was written beside it");
+        warn(context,
+             "CONFLICT: another version of '" + arguments.key + "' was written concurrently");
     }
     // Exactly the bytes that were put, so that a file comes back as it went; only a person at a
     // terminal gets a line end.
@@ -147,33 +148,37 @@ Outcome<Exit> remove_key(Context& context, const KvArguments& arguments) {
 }  // namespace
 
 void add_kv_commands(Program& program) {
-    auto& group = program.group("kv", "small values, replicated everywhere");
+    auto& group =
+        program.group("kv", "manage the key-value store, which is replicated to all nodes");
     auto arguments = std::make_shared<KvArguments>();
     auto putting =
-        program.command(group, "put", "write a value",
+        program.command(group, "put", "set the value of a key",
                         [arguments](Context& context) { return put(context, *arguments); },
                         {.acks = true, .objects = Objects::Keys});
-    putting.add_option("KEY", arguments->key, "at most 509 bytes").required();
-    putting.add_option("VALUE", arguments->value, "at most 64 KiB ('-': standard input)")
+    putting.add_option("KEY", arguments->key, "key (at most 509 bytes)").required();
+    putting
+        .add_option("VALUE", arguments->value,
+                    "value (at most 64 KiB), or '-' to read it from standard input")
         .required();
     putting.add_option("--if-version", arguments->version,
-                       "only if kv ls still says this GENERATION; 0: only if there is no such key");
+                       "write only if the key is still at this GENERATION (see 'kv ls'); 0 writes "
+                       "only if the key does not exist");
 
     auto getting =
-        program.command(group, "get", "print a value, byte for byte",
+        program.command(group, "get", "print the value of a key, byte for byte",
                         [arguments](Context& context) { return get(context, *arguments); },
                         {.objects = Objects::Keys});
-    getting.add_option("KEY", arguments->key, "the key").required();
+    getting.add_option("KEY", arguments->key, "key to read").required();
     getting.add_option("--at-version", arguments->past,
-                       "as it was in this GENERATION of kv history, if that is remembered");
+                       "print the value at this GENERATION, if 'kv history' still has it");
 
     auto looking_back = program.command(
-        group, "history", "what a value is and was; the last five are remembered",
+        group, "history", "show the current and previous values of a key (the last five are kept)",
         [arguments](Context& context) {
             return show(context, [&](Context& c) { return history(c, arguments->key); });
         },
         {.objects = Objects::Keys});
-    looking_back.add_option("KEY", arguments->key, "the key").required();
+    looking_back.add_option("KEY", arguments->key, "key to show").required();
 
     auto listing = program.command(
         group, "ls", "list keys",
@@ -181,19 +186,19 @@ void add_kv_commands(Program& program) {
             return show(context, [&](Context& c) { return kv_list(c, arguments->prefix); });
         },
         {.watch = true, .objects = Objects::Keys});
-    listing.add_option("PREFIX", arguments->prefix, "only keys that start with this");
+    listing.add_option("PREFIX", arguments->prefix, "list only keys with this prefix");
 
     auto watching = program.command(
-        group, "watch", "print values as they are, and as they change",
+        group, "watch", "print the current values, then each change",
         [arguments](Context& context) { return watch_values(context, arguments->prefix); },
         {.objects = Objects::Keys});
-    watching.add_option("PREFIX", arguments->prefix, "only keys that start with this");
+    watching.add_option("PREFIX", arguments->prefix, "watch only keys with this prefix");
 
     auto removal =
-        program.command(group, "rm", "delete a value",
+        program.command(group, "rm", "delete a key",
                         [arguments](Context& context) { return remove_key(context, *arguments); },
                         {.acks = true, .objects = Objects::Keys});
-    removal.add_option("KEY", arguments->key, "the key").required();
+    removal.add_option("KEY", arguments->key, "key to delete").required();
 }
 
 }  // namespace shoal::cli

@@ -36,11 +36,12 @@ Outcome<Json> check_of(const Wish& wish, const std::string& wanted) {
     const auto& text = wish.ttl.empty() ? wish.every : wish.ttl;
     const auto every = parse_duration(text);
     if (!every) {
-        return failed({Exit::Usage, wanted, "'" + text + "' is no duration", "as in 10s or 1m"});
+        return failed({Exit::Usage, wanted, "'" + text + "' is not a duration",
+                       "a duration such as 10s or 1m"});
     }
     if (wish.http.empty() && (wish.insecure || !wish.headers.empty())) {
         return failed({Exit::Usage, wanted,
-                       "--check-header and --check-insecure are for a check by HTTP",
+                       "--check-header and --check-insecure require an HTTP check",
                        "add --check-http ADDRESS"});
     }
     return Json{{"kind", kind},
@@ -55,7 +56,7 @@ Outcome<Exit> register_service(Context& context, const Wish& wish) {
     const auto check = check_of(wish, wanted);
     if (!check) return failed(check.error());
     const auto port = api::parse_number<std::uint16_t>(wish.port.empty() ? "0" : wish.port);
-    if (!port) return failed({Exit::Usage, wanted, "'" + wish.port + "' is no port", {}});
+    if (!port) return failed({Exit::Usage, wanted, "'" + wish.port + "' is not a port number", {}});
     const auto id = wish.id.empty() ? wish.name : wish.id;
     Json body{{"name", wish.name}, {"port", *port}, {"tags", wish.tags}, {"check", *check}};
     if (!wish.address.empty()) body["address"] = wish.address;
@@ -80,11 +81,12 @@ Outcome<std::string> node_of(Context& context, const std::string& id, const std:
             if (text_at(one, "replica") == id) return text_at(one, "node");
         }
     }
-    return failed({Exit::Failed, wanted, "nobody registered it", "shoal service ls"});
+    return failed({Exit::Failed, wanted, "no service instance is registered with this ID",
+                   "shoal service ls"});
 }
 
 Outcome<Exit> deregister(Context& context, const std::string& id) {
-    const auto wanted = "forget service '" + id + "'";
+    const auto wanted = "deregister service '" + id + "'";
     const auto node = node_of(context, id, wanted);
     if (!node) return failed(node.error());
     const auto answer = context.client.call({.wanted = wanted,
@@ -101,25 +103,32 @@ Outcome<Exit> deregister(Context& context, const std::string& id) {
 
 void add_register_commands(Program& program, CLI::App& group) {
     auto wish = std::make_shared<Wish>();
-    auto registration =
-        program.command(group, "register", "let a service be found that shoal did not start",
-                        [wish](Context& context) { return register_service(context, *wish); });
-    registration.add_option("NAME", wish->name, "what others call it").required();
-    registration.add_option("-p,--port", wish->port, "where it listens");
-    registration.add_option("--address", wish->address, "likewise (default: the node's)");
-    registration.add_option("--id", wish->id, "of this instance (default: the name)");
-    registration.add_option("--tag", wish->tags, "repeatable");
-    registration.add_option("--check-http", wish->http, "an address that answers while it is well");
-    registration.add_option("--check-header", wish->headers, "'Name: value' for it; repeatable");
-    registration.add_flag("--check-insecure", wish->insecure, "any certificate will do for it");
-    registration.add_option("--check-tcp", wish->tcp, "HOST:PORT that is open while it is well");
-    registration.add_option("--ttl", wish->ttl, "it says itself that it is well, this often");
-    registration.add_option("--every", wish->every, "between two looks (default: 10s)");
+    auto registration = program.command(
+        group, "register",
+        "register an external service (one that shoal did not start) for service discovery",
+        [wish](Context& context) { return register_service(context, *wish); });
+    registration.add_option("NAME", wish->name, "name of the service").required();
+    registration.add_option("-p,--port", wish->port, "port that the service listens on");
+    registration.add_option("--address", wish->address,
+                            "address of the service (default: the node's address)");
+    registration.add_option("--id", wish->id, "ID of this instance (default: the service name)");
+    registration.add_option("--tag", wish->tags, "tag of the service; repeatable");
+    registration.add_option("--check-http", wish->http, "URL for an HTTP health check");
+    registration.add_option("--check-header", wish->headers,
+                            "header of the HTTP health check, as 'Name: value'; repeatable");
+    registration.add_flag("--check-insecure", wish->insecure,
+                          "skip TLS certificate verification in the HTTP health check");
+    registration.add_option("--check-tcp", wish->tcp, "HOST:PORT for a TCP health check");
+    registration.add_option(
+        "--ttl", wish->ttl,
+        "time within which the service must report itself healthy again (TTL check)");
+    registration.add_option("--every", wish->every, "interval between health checks (default 10s)");
 
     auto id = std::make_shared<std::string>();
-    auto removal = program.command(group, "deregister", "forget a service that was registered",
+    auto removal = program.command(group, "deregister", "remove a registered service instance",
                                    [id](Context& context) { return deregister(context, *id); });
-    removal.add_option("ID", *id, "as service ls names it under REPLICA").required();
+    removal.add_option("ID", *id, "instance ID, as shown in the REPLICA column of 'service ls'")
+        .required();
 }
 
 }  // namespace shoal::cli

@@ -67,16 +67,15 @@ Outcome<View> list(Context& context, const std::string& only) {
 }  // namespace
 
 void add_service_commands(Program& program) {
-    auto& group = program.group(
-        "service", "who answers for a service, and where; also what shoal did not start");
+    auto& group = program.group("service", "list service endpoints and register external services");
     auto only = std::make_shared<std::string>();
     auto listing =
-        program.command(group, "ls", "the services with all that answer for them",
+        program.command(group, "ls", "list services and their endpoints",
                         [only](Context& context) {
                             return show(context, [&](Context& c) { return list(c, *only); });
                         },
                         {.watch = true});
-    listing.add_option("NAME", *only, "only this one");
+    listing.add_option("NAME", *only, "show only this service");
     add_register_commands(program, group);
 }
 

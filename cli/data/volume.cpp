@@ -54,8 +54,9 @@ void add_sizes(Context& context, std::vector<Json>& volumes) {
 std::string note_of(const Json& volume) {
     if (!is_set(volume, "holder")) return "stale: another node holds it";
     if (!is_present(volume)) return "its node is " + text_at(volume, "standing");
-    if (!text_at(volume, "job").empty()) return "the image asked for it; goes with its job";
-    if (volume.contains("path")) return "the folder " + text_at(volume, "path");
+    if (!text_at(volume, "job").empty())
+        return "anonymous volume of the image; removed with its job";
+    if (volume.contains("path")) return "host directory " + text_at(volume, "path");
     return is_set(volume, "used") ? "" : "not used yet";
 }
 
@@ -92,7 +93,7 @@ Outcome<std::vector<Json>> volumes_named(Context& context, const std::string& wa
 }
 
 Outcome<View> inspect_view(Context& context, const std::string& name) {
-    auto volumes = volumes_named(context, "look at volume '" + name + "'", name);
+    auto volumes = volumes_named(context, "inspect volume '" + name + "'", name);
     if (!volumes) return failed(volumes.error());
     add_sizes(context, *volumes);
     return View{Json(*volumes), {}, dump(Json(*volumes), 2) + "\n", {}};
@@ -100,10 +101,10 @@ Outcome<View> inspect_view(Context& context, const std::string& name) {
 
 std::string copy_line(const Json& volume) {
     auto out = fmt::format("{} on {}: {}", text_at(volume, "name"), text_at(volume, "node"),
-                           is_set(volume, "holder") ? "the one that counts" : "stale");
+                           is_set(volume, "holder") ? "current" : "stale");
     if (volume.contains("size")) out += ", " + human_size(count_at(volume, "size"));
     const auto since = text_at(volume, "since");
-    return since.empty() ? out : out + ", of " + since;
+    return since.empty() ? out : out + ", since " + since;
 }
 
 // One volume, two nodes: the first was given up with its copy, and came back. Which of them holds
@@ -122,9 +123,10 @@ Outcome<void> check_single(Context& context, const std::string& wanted, std::vec
     }
     const auto& name = text_at(volumes.front(), "name");
     return failed({Exit::Usage, wanted,
-                   "there is more than one copy, and a stale one may have what the other lacks\n" +
+                   "there is more than one copy, and a stale copy may hold data that the current "
+                   "one lacks\n" +
                        join(lines, "\n"),
-                   fmt::format("say which: shoal volume rm {} --node {}", name,
+                   fmt::format("choose a copy: shoal volume rm {} --node {}", name,
                                join(nodes[name], ", or --node "))});
 }
 
@@ -162,8 +164,10 @@ std::string loss_of(const std::vector<Json>& volumes) {
             .push_back((stays ? text_at(volume, "path") : text_at(volume, "name")) + " on " + node);
     }
     std::vector<std::string> out;
-    if (!lost.empty()) out.push_back("all that is in " + join(lost, ", ") + " is lost");
-    if (!kept.empty()) out.push_back(join(kept, ", ") + " stays, and ties no replica any more");
+    if (!lost.empty()) out.push_back("all data in " + join(lost, ", ") + " is lost");
+    if (!kept.empty())
+        out.push_back(join(kept, ", ") +
+                      " stays on disk, and replicas are no longer pinned to its node");
     return join(out, "; ");
 }
 
@@ -235,8 +239,8 @@ Outcome<std::string> remove_volumes(Context& context, const std::vector<std::str
         if (std::find(names.begin(), names.end(), of) == names.end()) continue;
         if (!is_set(volume, "holder")) {
             text += fmt::format(
-                "volume '{0}' on {1} stays, a stale copy; to remove it too: "
-                "shoal volume rm {0} --node {1}\n",
+                "volume '{0}' on {1} is a stale copy and was kept; to remove it too: shoal volume "
+                "rm {0} --node {1}\n",
                 printable(text_at(volume, "name")), printable(text_at(volume, "node")));
             continue;
         }
@@ -249,22 +253,26 @@ Outcome<std::string> remove_volumes(Context& context, const std::vector<std::str
 }
 
 void add_volume_commands(Program& program) {
-    auto& group = program.group("volume", "what containers keep, and which node has it");
-    program.command(group, "ls", "list volumes, their nodes and who uses them",
+    auto& group = program.group("volume", "manage volumes");
+    program.command(group, "ls", "list volumes, their nodes and the replicas that use them",
                     [](Context& context) { return show(context, volume_list); }, {.watch = true});
 
     auto name = std::make_shared<std::string>();
     auto inspection = program.command(
-        group, "inspect", "all that is known of a volume", [name](Context& context) {
+        group, "inspect", "show detailed information about a volume", [name](Context& context) {
             return show(context, [&](Context& c) { return inspect_view(c, *name); });
         });
-    inspection.add_option("VOLUME", *name, "its name: shop_data, or shop_data.0").required();
+    inspection.add_option("VOLUME", *name, "volume name, such as shop_data or shop_data.0")
+        .required();
 
     auto names = std::make_shared<std::vector<std::string>>();
     auto removal =
-        program.command(group, "rm", "remove volumes and all that is in them; refused while in use",
+        program.command(group, "rm", "remove volumes and their data; fails if a volume is in use",
                         [names](Context& context) { return remove_named(context, *names); });
-    removal.add_option("VOLUME", *names, "shop_data for those of all replicas, or shop_data.0")
+    removal
+        .add_option(
+            "VOLUME", *names,
+            "volume name: shop_data for the volumes of all replicas, or shop_data.0 for one")
         .required();
 }
 

@@ -72,7 +72,8 @@ void AttachedOutput::follow(const Json& slot) {
     const auto epoch = count_at(slot, "epoch");
     if (node.empty() || (node == node_ && epoch == epoch_)) return;
     if (epoch != epoch_) {
-        if (copied_ > 0) report("the command started again on " + node + ", after it had written");
+        if (copied_ > 0)
+            report("the command restarted on " + node + " after it had written output");
         cursor_.reset();
         expects_more_ = false;
     }
@@ -134,7 +135,8 @@ void AttachedOutput::check(const Json& page, const Json& container) {
         report("node " + node_ + " removed the output before it was read");
     }
     if (text_at(member(container, "attached"), "state") == "damaged") {
-        report("node " + node_ + " could not write it to its disk, or started the command again");
+        report("node " + node_ +
+               " could not write the output to its disk, or restarted the command");
     }
     if (!container.contains("attached") && copied_ > kUnrotatedMax) {
         report("node " + node_ +

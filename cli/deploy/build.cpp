@@ -62,8 +62,9 @@ public:
         if (!errand) return failed({Exit::Failed, wanted, errand.error().detail, {}});
         if (const auto how = errand->wait(); !how.empty()) {
             return failed({Exit::Failed, wanted,
-                           fmt::format("'{}' {}; what it said stands above", tool_.name, how),
-                           "mend that and repeat it; SHOAL_BUILDER=NAME takes another tool"});
+                           fmt::format("'{}' {}; see its output above", tool_.name, how),
+                           "fix the error and run the command again; SHOAL_BUILDER=NAME selects "
+                           "another build tool"});
         }
         return hand_over(name, commands);
     }
@@ -71,16 +72,16 @@ public:
 private:
     [[nodiscard]] Failure no_tool(const std::string& wanted) const {
         const bool chosen = !context_.world.variable("SHOAL_BUILDER").empty();
-        return {
-            Exit::Failed, wanted,
-            chosen ? "SHOAL_BUILDER names '" + tool_.name + "', and there is no such program"
-                   : "none of " + tool_.name + " is installed here",
-            "apt-get install buildah; or elsewhere, and 'shoal image load' takes it from there"};
+        return {Exit::Failed, wanted,
+                chosen ? "SHOAL_BUILDER names '" + tool_.name + "', and there is no such program"
+                       : "none of " + tool_.name + " is installed here",
+                "apt-get install buildah; or build the image elsewhere and import it with 'shoal "
+                "image load'"};
     }
 
     // As it is written, so that it needs no room on a disk here.
     Outcome<Json> hand_over(const std::string& name, const BuildCommands& commands) {
-        const auto wanted = "hand over " + name;
+        const auto wanted = "upload " + name;
         auto errand = Errand::start(tool_.path, commands.save, context_.world.environment, {},
                                     Errand::Output::Read);
         if (!errand) return failed({Exit::Failed, wanted, errand.error().detail, {}});
@@ -127,7 +128,7 @@ Outcome<void> check_keys(const ComposeFile& file, const Service& service) {
         if (!compose::lies_within(finding.path, {"services", service.name, "build"})) continue;
         return failed({Exit::Failed, "build " + service.name,
                        compose::to_string(finding.path) + ": " + finding.why,
-                       "without it: --allow-ignored " + compose::to_string(finding.path)});
+                       "to ignore this key: --allow-ignored " + compose::to_string(finding.path)});
     }
     return {};
 }
@@ -137,7 +138,7 @@ Outcome<Exit> build(Context& context, const BuildArguments& arguments) {
     for (const auto& name : names) {
         if (name != "." && name != ".." && name.find('/') == std::string::npos) continue;
         return failed({Exit::Usage, "build " + name,
-                       "'build' takes a service of a Compose file, not a folder",
+                       "'build' takes a service of a Compose file, not a directory",
                        shell_line({"docker", "build", "-t", "NAME", name}) +
                            " && docker save NAME | shoal image load -"});
     }
@@ -220,22 +221,24 @@ void tell_what_is_built(Context& context, const ComposeFile& file) {
         const auto name = listed_name(service);
         const auto commands = build_commands(tool.path.empty() ? "docker" : tool.name, name,
                                              *service.build, file.folder);
-        context.world.err << printable("built where no node has it: " + name + ", by ")
+        context.world.err << printable("built if no node has it: " + name + ", with ")
                           << shown_call(commands) << '\n';
     }
 }
 
 void add_build_command(Program& program) {
     auto arguments = std::make_shared<BuildArguments>();
-    auto command = program.command(
-        program.root(), "build", "build a Compose file's images, and hand them to the cluster",
-        [arguments](Context& context) { return build(context, *arguments); });
-    command.add_option("SERVICE", arguments->words.services, "default: all that have a 'build'");
+    auto command =
+        program.command(program.root(), "build",
+                        "build the images of a Compose file and load them into the cluster",
+                        [arguments](Context& context) { return build(context, *arguments); });
+    command.add_option("SERVICE", arguments->words.services,
+                       "services to build (default: all services with a 'build' section)");
     auto& words = arguments->words;
     add_file_options(command, words, "-f,--file");  // what stands alone is a service
     add_key_options(command, words);
-    command.add_flag("--no-cache", arguments->no_cache, "build every step again");
-    command.add_flag("--pull", arguments->pull, "ask registries for what the images are made from");
+    command.add_flag("--no-cache", arguments->no_cache, "do not use the build cache");
+    command.add_flag("--pull", arguments->pull, "always pull newer versions of the base images");
 }
 
 }  // namespace shoal::cli

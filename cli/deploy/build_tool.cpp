@@ -73,7 +73,8 @@ public:
         if (!buildah && !podman) {
             each("--cache-from", build_.cache_from);
         } else if (!build_.cache_from.empty()) {
-            out_.left_out.push_back("without cache_from, which " + name_ + " takes otherwise");
+            out_.left_out.push_back("without cache_from, which " + name_ +
+                                    " interprets differently");
         }
         add({placed(folder_, build_.context)});
         const auto& tool = out_.build.front();

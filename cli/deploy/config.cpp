@@ -59,7 +59,8 @@ Outcome<Exit> config(Context& context, const ConfigArguments& arguments) {
         if (!line.empty()) context.world.err << printable(line) << '\n';
     }
     if (!refused.empty()) {
-        context.world.err << "to go without: " << printable(flags_without_refused(*file)) << '\n';
+        context.world.err << "to ignore these keys: " << printable(flags_without_refused(*file))
+                          << '\n';
     }
     View view{.document = compose::resolved(file->project), .quiet = ""};
     for (const auto& service : file->project.services) {
@@ -76,13 +77,15 @@ Outcome<Exit> config(Context& context, const ConfigArguments& arguments) {
 void add_config_command(Program& program) {
     auto arguments = std::make_shared<ConfigArguments>();
     auto command = program.command(
-        program.root(), "config", "what a Compose file comes to, and what of it is not honoured",
+        program.root(), "config",
+        "validate and print the resolved Compose file, and report ignored and unsupported keys",
         [arguments](Context& context) { return config(context, *arguments); }, {.local = true});
     add_file_options(command, arguments->words);
     add_service_arguments(command, arguments->words);
     add_key_options(command, arguments->words);
-    command.add_flag("--services", arguments->services, "the names of the services alone");
-    command.add_flag("--origin", arguments->origin, "which file and line each value came from");
+    command.add_flag("--services", arguments->services, "print only the service names");
+    command.add_flag("--origin", arguments->origin,
+                     "print the file and line that each value comes from");
 }
 
 }  // namespace shoal::cli

@@ -28,7 +28,9 @@ Outcome<Exit> see_off(Context& context, const std::string& project, bool detach,
     auto stopped = detach ? Outcome<Exit>{Exit::Ok} : wait_until_stopped(context, project);
     if (volumes.empty()) return stopped;
     if (!stopped || *stopped != Exit::Ok) {
-        warn(context, "its volumes stay; later: shoal volume rm " + join(volumes, " "));
+        warn(context,
+             "the project's volumes were not removed; to remove them later: shoal volume rm " +
+                 join(volumes, " "));
         return stopped;
     }
     const auto removed = remove_volumes(context, volumes, kLongestGrace);
@@ -52,7 +54,7 @@ Outcome<Exit> take_down(Context& context, const std::string& project, bool detac
     std::vector<std::string> losses;
     if (!steps.empty()) losses.push_back(consequence(steps));
     if (!volumes.empty()) {
-        losses.push_back("remove volumes " + join(volumes, ", ") + " and all in them");
+        losses.push_back("remove volumes " + join(volumes, ", ") + " and all their data");
     }
     const auto sure = confirm(context, "take down project '" + project + "'", join(losses, "; "));
     if (!sure) return failed(sure.error());
@@ -101,13 +103,13 @@ void add_down_command(Program& program) {
     auto arguments = std::make_shared<DownArguments>();
     auto command = program.command(
         program.root(), "down",
-        "remove all jobs of a Compose file's project, and wait until they stopped",
+        "remove all jobs of a Compose project and wait until they have stopped",
         [arguments](Context& context) { return down(context, *arguments); }, {.acks = true});
     add_file_options(command, arguments->words);
-    command.add_flag("-d,--detach", arguments->detach, "do not wait until all has stopped");
-    command.add_flag(
-        "-v,--volumes", arguments->volumes,
-        "also remove the project's volumes and all that is in them; never external ones");
+    command.add_flag("-d,--detach", arguments->detach,
+                     "do not wait until the containers have stopped");
+    command.add_flag("-v,--volumes", arguments->volumes,
+                     "also remove the project's volumes and their data, except external volumes");
 }
 
 }  // namespace shoal::cli

@@ -110,7 +110,7 @@ Taken taken(form::Plain /*as it is*/, const std::vector<job::Mount>& /*field*/) 
                     const auto mount = job::parse_mount(with_whole_path(word));
                     if (!mount || mount->source.empty()) {
                         return fail(Errc::Malformed,
-                                    "'" + word + "' is not SOURCE:TARGET[:ro], as data:/data");
+                                    "'" + word + "' is not SOURCE:TARGET[:ro], such as data:/data");
                     }
                     const bool is_bind = mount->kind == job::MountKind::Bind;
                     Json one{{"type", is_bind ? "bind" : "volume"},
@@ -143,7 +143,8 @@ Taken taken(form::Cores /*cores*/, const auto& /*field*/) {
 Taken taken(form::Size /*bytes*/, const auto& /*field*/) {
     return one([](const std::string& word) -> Result<Json> {
         const auto bytes = api::parse_memory(word);
-        if (!bytes) return fail(Errc::Malformed, "'" + word + "' is not a size, as 64MiB or 2g");
+        if (!bytes)
+            return fail(Errc::Malformed, "'" + word + "' is not a size, such as 64MiB or 2g");
         return Json(*bytes);
     });
 }
@@ -153,7 +154,8 @@ Taken taken(form::Span /*milliseconds*/, const auto& /*field*/) {
     return one([](const std::string& word) -> Result<Json> {
         const bool is_number = word.find_first_not_of("0123456789") == std::string::npos;
         const auto time = api::parse_duration(is_number ? word + "s" : word);
-        if (!time) return fail(Errc::Malformed, "'" + word + "' is not a duration, as 3s or 1m30s");
+        if (!time)
+            return fail(Errc::Malformed, "'" + word + "' is not a duration, such as 3s or 1m30s");
         return Json(time->count());
     });
 }
@@ -202,7 +204,7 @@ Texts words_of(const auto& /*how*/) {
 Result<Json> swap_limit(const std::string& word) {
     if (const auto bytes = api::parse_memory(word)) return Json(*bytes);
     if (auto number = whole_number(word)) return number;
-    return fail(Errc::Malformed, "'" + word + "' is neither -1 nor a size, as 64MiB or 2g");
+    return fail(Errc::Malformed, "'" + word + "' is neither -1 nor a size, such as 64MiB or 2g");
 }
 
 // Docker's names of restart policies mean what they mean in a Compose file.
@@ -211,8 +213,8 @@ Result<Json> restart_policy(const std::string& word) {
 }
 
 std::string title_of(const std::string& object) {
-    return object == "process"  ? "How the program runs"
-           : object == "health" ? "How one knows that it is well"
+    return object == "process"  ? "Container options"
+           : object == "health" ? "Health check options"
                                 : "Options";
 }
 
@@ -278,7 +280,7 @@ Outcome<void> JobFlags::put_into(Json& job) const {
         const auto value = flag.is_on ? Result<Json>{Json(true)} : flag.read(flag.texts);
         if (!value) {
             const auto name = flag.names.substr(flag.names.rfind(',') + 1);
-            return failed({Exit::Usage, "run this", name + ": " + value.error().detail, {}});
+            return failed({Exit::Usage, "run the job", name + ": " + value.error().detail, {}});
         }
         (flag.object.empty() ? job : job[flag.object])[flag.member] = *value;
     }

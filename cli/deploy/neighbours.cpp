@@ -151,8 +151,8 @@ std::string shortage(const Wish& wish, const PublishedPort& wanted, const std::v
                            port, list_of(holders));
     }
     if (!holders.empty() && free < wish.replicas) {
-        return fmt::format("{}: port {} is free on {}, and {} want it; it is taken by {}", wish.job,
-                           port, counted(free, "node"), counted(wish.replicas, "replica"),
+        return fmt::format("{}: port {} is free on {}, but is needed by {}; it is taken by {}",
+                           wish.job, port, counted(free, "node"), counted(wish.replicas, "replica"),
                            list_of(holders));
     }
     auto replicas = wish.replicas;
@@ -167,9 +167,10 @@ std::string shortage(const Wish& wish, const PublishedPort& wanted, const std::v
         nodes.insert(other.fit.begin(), other.fit.end());
     }
     if (rivals.empty() || replicas <= nodes.size()) return {};
-    return fmt::format("{}: port {} is wanted by {} too, by {} in all, and there {} for them",
-                       wish.job, port, join(rivals, ", "), counted(replicas, "replica"),
-                       nodes.size() == 1 ? "is 1 node" : fmt::format("are {} nodes", nodes.size()));
+    return fmt::format(
+        "{}: port {} is also published by {}; it is needed by {} in total, and there {} for them",
+        wish.job, port, join(rivals, ", "), counted(replicas, "replica"),
+        nodes.size() == 1 ? "is 1 node" : fmt::format("are {} nodes", nodes.size()));
 }
 
 bool is_same_socket(const PublishedPort& a, const PublishedPort& b) {
@@ -242,7 +243,7 @@ Neighbours look_around(Context& context) {
     for (const auto& [path, into] :
          {std::pair{"/v1/nodes", &out.nodes}, std::pair{"/v1/jobs", &out.jobs},
           std::pair{"/v1/slots", &out.slots}}) {
-        auto answer = context.client.call({.wanted = "look around", .path = path});
+        auto answer = context.client.call({.wanted = "read the cluster state", .path = path});
         if (answer && answer->body.is_array()) *into = std::move(answer->body);
     }
     return out;

@@ -81,7 +81,7 @@ void add_refusals(const compose::Service& service, const std::string& node,
                   std::vector<std::string>& out) {
     for (const auto& name : unreleased_members(service.job)) {
         out.push_back(fmt::format(
-            "services.{}: {}: node {} runs an older shoal, which does not know it", service.name,
+            "services.{}: {}: node {} runs an older shoal, which does not support it", service.name,
             name == "templates" ? "a template in 'hostname'" : name, node));
     }
 }
@@ -114,7 +114,7 @@ Outcome<void> adapt_to_older_nodes(Context& context, ComposeFile& file) {
     }
     if (!refusals.empty()) {
         return failed({Exit::Conflict, "bring up project '" + file.project.name + "'",
-                       join(refusals, "\n"), "upgrade " + node + " first, or leave it out"});
+                       join(refusals, "\n"), "upgrade " + node + " first, or remove the setting"});
     }
     for (const auto& line : warnings) {
         warn(context, line);

@@ -44,7 +44,7 @@ void deactivate_others(ComposeFile& file, const std::set<std::string>& selected)
 
 void add_service_arguments(Command& command, ComposeWords& words) {
     command.add_option("SERVICE", words.services,
-                       "only these services and those they depend on (default: all)");
+                       "select only these services and their dependencies (default: all services)");
 }
 
 ComposeWords with_service_arguments(ComposeWords words) {
@@ -65,12 +65,13 @@ Outcome<ComposeFile> load_selected_services(Context& context, const ComposeWords
         if (!selected.insert(name).second) continue;
         const auto* service = service_named(file->project, name);
         if (service == nullptr) {
-            return failed({Exit::Failed, "find '" + name + "'",
-                           "it is no service of " + file->file +
-                               (is_service_argument(name) ? ", and no Compose file has that name"
-                                                          : "; each further file needs its -f") +
-                               similar_service(file->project, name),
-                           "shoal config --services"});
+            return failed(
+                {Exit::Failed, "find '" + name + "'",
+                 "it is not a service of " + file->file +
+                     (is_service_argument(name) ? ", and no Compose file has that name"
+                                                : "; each additional file needs its own -f") +
+                     similar_service(file->project, name),
+                 "shoal config --services"});
         }
         for (const auto& dependency : service->after) {
             pending.push_back(dependency.service);
@@ -93,8 +94,7 @@ Outcome<void> scale_services(ComposeFile& file, const std::vector<std::string>& 
         }
         auto* service = service_named(file.project, parts[0]);
         if (service == nullptr) {
-            return invalid("this command brings up no such service" +
-                           similar_service(file.project, parts[0]));
+            return invalid("no such service is selected" + similar_service(file.project, parts[0]));
         }
         if (service->job.global) return invalid("a global service has one replica on each node");
         service->job.replicas = static_cast<std::uint32_t>(*replicas);

@@ -37,7 +37,7 @@ std::vector<std::string> mounts_of(const Json& job, const std::vector<HostFolder
         auto source = text_at(mount, "source");
         for (const auto& folder : folders) {
             if (folder.volume != source) continue;
-            source = folder.path + (folder.node.empty() ? " of this node" : " of " + folder.node);
+            source = folder.path + (folder.node.empty() ? " on this node" : " on " + folder.node);
             break;
         }
         if (source.empty()) continue;
@@ -143,7 +143,7 @@ std::string project_tree(const ComposeFile& file, const std::vector<Step>& steps
         branch(out, "changes", changes_of(step));
         branch(out, "now on", nodes_of(step.there));
     }
-    if (too_many) out += fmt::format("  keep {} others as they are\n", kept);
+    if (too_many) out += fmt::format("  keep {} others unchanged\n", kept);
     return out;
 }
 

@@ -72,7 +72,7 @@ Outcome<std::vector<std::string>> spare_shared(Context& context, const std::vect
     std::vector<std::string> out;
     for (const auto& name : texts_of(all->body, "name")) {
         if (names.empty() || std::count(own_names.begin(), own_names.end(), name) > 0) continue;
-        const auto job = context.client.call({.wanted = "look at " + name, .path = job_path(name)});
+        const auto job = context.client.call({.wanted = "inspect " + name, .path = job_path(name)});
         if (!job && job.error().happened.starts_with("there is no job '")) continue;
         if (!job) return failed(job.error());
         for (const auto& mount : items_at(job->body, "mounts")) {
@@ -108,8 +108,8 @@ Outcome<ProjectVolumes> project_volumes(Context& context, ComposeWords words,
     }
     if (unknown.empty()) return out;
     const auto why =
-        "no Compose file can be read that says whether these volumes are the "
-        "project's, so they stay: " +
+        "these volumes were kept, because no readable Compose file shows that they belong to the "
+        "project: " +
         join(unknown, ", ");
     if (jobs.empty()) {
         return failed({Exit::Failed, wanted, why,

@@ -52,7 +52,8 @@ Outcome<Made> create(Context& context, const RunWords& words, const Json& job) {
         const bool try_another = words.name.empty() && words.submission.empty() && left > 1;
         if (try_another) continue;
         failure.hint = fmt::format(
-            "another --name; or 'shoal rm {0}' first; 'shoal inspect {0}' shows what is there",
+            "choose another --name, or run 'shoal rm {0}' first; 'shoal inspect {0}' shows the "
+            "existing job",
             name);
         return failed(std::move(failure));
     }
@@ -72,20 +73,20 @@ void warn_of_unused_names(Context& context, const RunWords& words, const Json& j
 
 Outcome<void> check_run_words(const RunWords& words) {
     if (!words.submission.empty() && !is_submission(words.submission)) {
-        return failed({Exit::Usage, "run this", "--submission: expected 32 hex digits", {}});
+        return failed({Exit::Usage, "run the job", "--submission: expected 32 hex digits", {}});
     }
     const auto& restart = words.flags.given("restart");
     const bool ends = restart.empty() || restart.back() == "never" || restart.back() == "no" ||
                       (words.detach && restart.back() == "on-failure");
     if (words.remove && !ends) {
-        return failed(
-            {Exit::Usage, "run this",
-             "--rm and --restart " + restart.back() + " exclude one another",
-             "--rm alone: it waits for the end, shows what is written, and removes the job"});
+        return failed({Exit::Usage, "run the job",
+                       "--rm and --restart " + restart.back() + " cannot be used together",
+                       "--rm without --restart: it waits for the command to exit, prints its "
+                       "output and removes the job"});
     }
     if (words.remove && !words.detach && parse_number(words.replicas) == 0U) {
-        return failed({Exit::Usage, "run this",
-                       "--rm waits for the command to end, and with --replicas 0 it never starts",
+        return failed({Exit::Usage, "run the job",
+                       "--rm waits for the command to exit, but with --replicas 0 it never starts",
                        "--replicas 1 or more"});
     }
     return {};
@@ -96,7 +97,7 @@ Outcome<Json> prepare_job(Context& context, const RunWords& words) {
     if (auto usable = check_run_words(words); !usable) return failed(usable.error());
     auto job = job_of(words, context.world);
     if (!job) return failed(job.error());
-    if (auto text = check_utf8(*job, "run this"); !text) return failed(text.error());
+    if (auto text = check_utf8(*job, "run the job"); !text) return failed(text.error());
     if (auto done = translate_placement(context, *job); !done) return failed(done.error());
     warn_of_unused_names(context, words, *job);
     for (const auto& warning : unshared_ranges(*job)) {
@@ -115,7 +116,7 @@ Outcome<Json> prepare_job(Context& context, const RunWords& words) {
 // Says that the job was accepted, and waits for it unless it is detached.
 Outcome<Exit> report_accepted(Context& context, const RunWords& words, const Made& made) {
     if (!words.remove) {  // Nobody expects anything to be left of that.
-        warn_of_unkept(context, made.answer, "-v NAME:PATH keeps it");
+        warn_of_unkept(context, made.answer, "use -v NAME:PATH to keep the data");
     }
     const auto sentence = fmt::format("job '{}' accepted", printable(made.name));
     if (words.detach) {
@@ -154,18 +155,26 @@ void add_options(Command& command, RunWords& words) {
     const auto add = [&command](const char* flag, auto& value, const char* help, const char* type) {
         return command.add_option(flag, value, help).type_name(type).one_value();
     };
-    add("--name", words.name, "default: made from the image's", "NAME");
-    auto replicas = add("--replicas", words.replicas, "how many (default: 1)", "N");
-    command.add_flag("--global", words.global, "one on each node, also on those that join later")
+    add("--name", words.name, "name of the job (default: generated from the image name)", "NAME");
+    auto replicas = add("--replicas", words.replicas, "number of replicas (default 1)", "N");
+    command
+        .add_flag("--global", words.global,
+                  "run one replica on every node, including nodes that join later")
         .not_with(replicas);
-    add("-e,--env", words.environment, "a variable; K alone as it is set here; repeatable", "K=V");
-    add("--env-file", words.environment_files, "variables, one a line; repeatable", "FILE");
-    add("--submission", words.submission, "32 hex digits; sent again, it is the same run", "ID");
-    command.add_flag("--pull", words.pull, "ask the registry what the image's tag means now");
+    add("-e,--env", words.environment,
+        "set an environment variable; K alone copies it from the current environment; repeatable",
+        "K=V");
+    add("--env-file", words.environment_files,
+        "read environment variables from a file, one per line; repeatable", "FILE");
+    add("--submission", words.submission,
+        "idempotency key (32 hex digits); repeating a run with the same ID does not create a "
+        "second job",
+        "ID");
+    command.add_flag("--pull", words.pull, "check the registry for a newer image with this tag");
     command.add_flag("--rm", words.remove,
-                     "run it once: show what it writes, exit as it does, and remove the job; "
-                     "with -d it is removed by itself, a minute after its end");
-    command.add_flag("-d,--detach", words.detach, "do not wait until it is healthy");
+                     "run the job once: print its output, exit with its exit code and remove it; "
+                     "with -d, the job is removed automatically one minute after it exits");
+    command.add_flag("-d,--detach", words.detach, "do not wait until the job is healthy");
     words.flags.add_to(command);
 }
 
@@ -174,16 +183,16 @@ void add_options(Command& command, RunWords& words) {
 void add_run_command(Program& program) {
     auto words = std::make_shared<RunWords>();
     auto command = program.command(program.root(), "run",
-                                   "run an image as a new job, and wait until it is healthy",
+                                   "run an image as a new job and wait until it is healthy",
                                    [words](Context& context) {
                                        words->command = context.tail;
                                        return run_job(context, *words);
                                    },
                                    {.acks = true, .tail = true});
-    command.add_option("IMAGE", words->image, "what to run").required();
+    command.add_option("IMAGE", words->image, "image to run").required();
     // Named for the help alone: these words are cut off before (cli/frame/tail.h).
     command.add_option("CMD", words->command,
-                       "its command and arguments, after all flags of shoal");
+                       "command and arguments for the container, after all shoal flags");
     add_options(command, *words);
 }
 

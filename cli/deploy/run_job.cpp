@@ -19,7 +19,7 @@ constexpr std::size_t kNameMax = 40;  // of an image's part in a name
 constexpr int kLogsKeptMs = 60'000;
 
 Failure usage(std::string happened, std::string hint) {
-    return {Exit::Usage, "run this", std::move(happened), std::move(hint)};
+    return {Exit::Usage, "run the job", std::move(happened), std::move(hint)};
 }
 
 // `where` names the file and line, or the flag.
@@ -37,7 +37,8 @@ Outcome<void> set_variable(Json& environment, const std::string& text, const std
     const auto found = world.environment.find(key);
     if (found == world.environment.end()) {
         // A container that silently lacks a variable is found out late.
-        return failed(usage(where + ": " + key + " is not set here", key + "=VALUE"));
+        return failed(
+            usage(where + ": " + key + " is not set in the current environment", key + "=VALUE"));
     }
     environment[key] = found->second;
     return {};
@@ -66,7 +67,7 @@ void warn_if_compose_differs(std::string_view variable, const std::string& where
 // KEY=VALUE lines, taken as they are; blank ones and those with '#' first are skipped.
 Outcome<void> read_variables(Json& environment, const std::string& path, const World& world) {
     const auto text = path == "-" ? read_all(world.in) : read_file(path);
-    if (!text) return failed({Exit::Failed, "run this", text.error().detail, {}});
+    if (!text) return failed({Exit::Failed, "run the job", text.error().detail, {}});
     std::size_t number = 0;
     const auto plain = api::plain_text(*text);
     for (const auto line : split(plain, '\n')) {
@@ -79,7 +80,8 @@ Outcome<void> read_variables(Json& environment, const std::string& path, const W
         const auto name = variable.substr(0, variable.find('='));
         if (const auto blank = name.find_first_of(" \t"); blank != std::string::npos) {
             // As "export A=b" and "A = b", which other readers of such files take.
-            return failed(usage(where + ": '" + name + "' is no name of a variable", "KEY=VALUE"));
+            return failed(
+                usage(where + ": '" + name + "' is not a valid variable name", "KEY=VALUE"));
         }
         warn_if_compose_differs(variable, where, world);
         if (auto done = set_variable(environment, variable, where, world); !done) return done;
@@ -107,8 +109,9 @@ Outcome<void> check_memory(const JobFlags& flags, const std::string& name,
     for (const auto& memory : flags.given(name)) {
         const auto bytes = api::parse_memory(memory).value_or(0);
         if (bytes == 0 || bytes >= api::kLeastMemory) continue;
-        return failed(usage(fmt::format("{0} {1}: {1} bytes are no container's", flag, memory),
-                            fmt::format("{} {}MiB", flag, memory)));
+        return failed(usage(
+            fmt::format("{0} {1}: {1} bytes is too little memory for a container", flag, memory),
+            fmt::format("{} {}MiB", flag, memory)));
     }
     return {};
 }

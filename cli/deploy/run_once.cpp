@@ -71,7 +71,7 @@ public:
 private:
     [[nodiscard]] milliseconds now() const { return context_.world.now(); }
 
-    [[nodiscard]] std::string wanted() const { return "run '" + name_ + "' to its end"; }
+    [[nodiscard]] std::string wanted() const { return "run '" + name_ + "' to completion"; }
 
     Outcome<Exit> wait_for_end() {
         const auto begun = now();
@@ -82,11 +82,14 @@ private:
             if (!context_.world.out) return Exit::Ok;  // The caller reports that it cannot write.
             if (is_over()) return verdict();
             if (is_hopeless(begun)) {
-                return failed(
-                    {Exit::NotPlaced, wanted(), "no node takes it\n" + reasons_.tables(), {}});
+                return failed({Exit::NotPlaced,
+                               wanted(),
+                               "no node can run the job\n" + reasons_.tables(),
+                               {}});
             }
             if (context_.flags.timeout && now() - begun >= *context_.flags.timeout) {
-                return failed({Exit::TimedOut, wanted(), "it has not ended in time", {}});
+                return failed(
+                    {Exit::TimedOut, wanted(), "the command did not exit within the timeout", {}});
             }
             if (!context_.world.pause(busy ? milliseconds{0} : kRunPoll))
                 return exit_after_signal();
@@ -154,7 +157,7 @@ private:
             }
             if (context_.talkative()) {
                 context_.world.err
-                    << fmt::format("{} ended on {}: {}\n", slot_name(name_, slot),
+                    << fmt::format("{} exited on {}: {}\n", slot_name(name_, slot),
                                    printable(text_at(slot, "node")), printable(detail));
             }
         }
@@ -282,8 +285,9 @@ private:
         if (gone) {
             warn_of(context_, std::vector<Json>(1, gone->body));
         } else {
-            warn(context_, fmt::format("job '{0}' is not removed: {1}; later: shoal rm {0}",
-                                       printable(name_), gone.error().happened));
+            warn(context_,
+                 fmt::format("job '{0}' was not removed: {1}; to remove it later: shoal rm {0}",
+                             printable(name_), gone.error().happened));
         }
     }
 

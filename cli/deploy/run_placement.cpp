@@ -18,7 +18,7 @@ Outcome<void> translate_constraint(Context& context, const std::string& text, Js
         if (verdict->treatment == compose::Treatment::Harmless) return {};
         const auto said = "--constraint '" + text + "': " + verdict->why;
         if (verdict->treatment != compose::Treatment::Warned) {
-            return failed({Exit::Failed, "run this", said, {}});
+            return failed({Exit::Failed, "run the job", said, {}});
         }
         warn(context, said);
         return {};

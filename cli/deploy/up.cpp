@@ -108,14 +108,15 @@ Outcome<std::vector<std::string>> check_privileges(Context& context, const Compo
     if (allows_privileges(nodes->body)) return std::vector<std::string>{};
     if (asks_this_machine(context)) {
         for (auto& line : lines) {
-            line += "; so it runs on this node alone";
+            line += "; so it runs only on this node";
         }
         return lines;
     }
-    return failed({Exit::Failed, wanted,
-                   "no node allows what reaches beyond a container\n" + join(lines, "\n"),
-                   "leave it out, ask on the node that shall run it, or let a node take such jobs: "
-                   "shoal agent --allow-privileged"});
+    return failed(
+        {Exit::Failed, wanted,
+         "no node allows the host privileges that the project requests\n" + join(lines, "\n"),
+         "remove these settings, run the command on the node that should run the job, or allow "
+         "such jobs on a node: shoal agent --allow-privileged"});
 }
 
 // The `down` that fits this `up`, made of what the person typed.
@@ -130,7 +131,7 @@ void tell_where_it_is(Context& context, const ComposeFile& file, const ComposeWo
                       const std::vector<std::string>& names) {
     std::vector<Json> jobs;
     for (const auto& name : names) {
-        auto job = context.client.call({.wanted = "look at " + name, .path = job_path(name)});
+        auto job = context.client.call({.wanted = "inspect " + name, .path = job_path(name)});
         if (job) jobs.push_back(std::move(job->body));
     }
     const auto nodes = context.client.call({.wanted = "list the nodes", .path = "/v1/nodes"});
@@ -163,8 +164,8 @@ Exit tell_nothing_to_do(Context& context, const ComposeFile& file, const std::ve
     const auto subject = words.services.empty() ? "project " + file.project.name + " is"
                          : steps.size() == 1    ? view.names.front() + " is"
                                                 : join(view.names, ", ") + " are";
-    view.text = printable(fmt::format("{} as {} says: {} of {} healthy", subject, file.file, well,
-                                      counted(all, "replica"))) +
+    view.text = printable(fmt::format("{} up to date with {}: {} of {} healthy", subject, file.file,
+                                      well, counted(all, "replica"))) +
                 "\n";
     print(view, context.flags.shape, context.world.out);
     return Exit::Ok;
@@ -211,7 +212,7 @@ std::string_view past_of(Step::Kind kind) {
     return kind == Step::Kind::Create   ? "created"
            : kind == Step::Kind::Change ? "changed"
            : kind == Step::Kind::Remove ? "removed"
-                                        : "as it should be";
+                                        : "unchanged";
 }
 
 }  // namespace
@@ -227,7 +228,7 @@ Outcome<Done> carry_out(Context& context, const std::vector<Step>& steps) {
             if (!answer) {
                 warn_of(context, done.answers);
                 auto failure = answer.error();
-                if (failure.hint.empty()) failure.hint = "the same again goes on from here";
+                if (failure.hint.empty()) failure.hint = "run the same command again to continue";
                 return failed(std::move(failure));
             }
             warn_of_unkept(context, *answer, "add a volume under volumes:");
@@ -240,7 +241,7 @@ Outcome<Done> carry_out(Context& context, const std::vector<Step>& steps) {
         done.names.push_back(step.name);
         done.awaited.push_back({step.name, generation});
     }
-    if (kept > kKeptShownMax) done.text += fmt::format("{} others as they should be\n", kept);
+    if (kept > kKeptShownMax) done.text += fmt::format("{} others unchanged\n", kept);
     warn_of(context, done.answers);
     return done;
 }
@@ -331,7 +332,8 @@ Outcome<Exit> up(Context& context, UpArguments arguments) {
 void add_up_command(Program& program) {
     auto arguments = std::make_shared<UpArguments>();
     auto raising = program.command(
-        program.root(), "up", "run a Compose file's services, and wait until they are healthy",
+        program.root(), "up",
+        "create or update the services of a Compose file and wait until they are healthy",
         [arguments](Context& context) { return up(context, *arguments); }, {.acks = true});
     add_file_options(raising, arguments->words);
     add_service_arguments(raising, arguments->words);
@@ -339,9 +341,11 @@ void add_up_command(Program& program) {
     raising.add_option("--scale", arguments->scale, "run N replicas of a service; repeatable")
         .type_name("SERVICE=N")
         .one_value();
-    raising.add_flag("-d,--detach", arguments->detach, "do not wait until they are healthy");
-    raising.add_flag("--build", arguments->build, "build images again that a node has already");
-    raising.add_flag("--pull", arguments->pull, "ask registries what the images' tags mean now");
+    raising.add_flag("-d,--detach", arguments->detach,
+                     "do not wait until the services are healthy");
+    raising.add_flag("--build", arguments->build, "rebuild images even if a node already has them");
+    raising.add_flag("--pull", arguments->pull,
+                     "check the registries for newer images with the same tags");
 }
 
 }  // namespace shoal::cli

@@ -51,7 +51,7 @@ Outcome<Exit> print_script(Context& context, const std::string& shell) {
                          : shell == "fish" ? kFish
                                            : nullptr;
     if (script == nullptr) {
-        return failed({Exit::Usage, "complete for '" + shell + "'", "no such shell is known",
+        return failed({Exit::Usage, "complete for '" + shell + "'", "this shell is not supported",
                        "shoal completion bash, zsh or fish"});
     }
     context.world.out << script;
@@ -121,16 +121,17 @@ Outcome<Exit> complete(Program& program, Context& context, const std::vector<std
 void add_completion_commands(Program& program) {
     auto shell = std::make_shared<std::string>();
     auto command = program.command(
-        program.root(), "completion", "print a script that completes words in a shell",
+        program.root(), "completion", "print a shell completion script",
         [shell](Context& context) { return print_script(context, *shell); }, {.local = true});
-    command.add_option("SHELL", *shell, "bash, zsh or fish").required();
+    command.add_option("SHELL", *shell, "shell to generate the script for: bash, zsh or fish")
+        .required();
 
     auto words = std::make_shared<std::vector<std::string>>();
     auto hidden = program.command(
-        program.root(), "__complete", "the words that fit next",
+        program.root(), "__complete", "list the completions of a command line",
         [&program, words](Context& context) { return complete(program, context, *words); });
     hidden.hide();
-    hidden.add_option("WORD", *words, "the words so far, the last one unfinished");
+    hidden.add_option("WORD", *words, "words typed so far; the last one may be incomplete");
 }
 
 }  // namespace shoal::cli

@@ -16,7 +16,7 @@ constexpr std::string_view kClearScreen = "\x1b[H\x1b[2J\x1b[3J";
 // Until something changes on any node, or two seconds are over: some columns are times. False: a
 // person has stopped it.
 bool await_news(Context& context, std::string& seen) {
-    Request request{.wanted = "wait for news", .path = "/v1/watch", .timeout = 3 * kRedrawEvery};
+    Request request{.wanted = "wait for changes", .path = "/v1/watch", .timeout = 3 * kRedrawEvery};
     request.query = {{"since", seen}, {"wait_ms", std::to_string(kRedrawEvery.count() * 1000)}};
     const auto news = context.client.call(request);
     const bool has_waited = news && !seen.empty();
@@ -65,11 +65,13 @@ Outcome<Exit> show(Context& context, const Query& query) {
 Outcome<void> confirm(Context& context, const std::string& wanted, const std::string& consequence) {
     if (context.flags.yes) return {};
     if (!context.world.in_is_terminal) {
-        return failed({Exit::Usage, wanted,
-                       consequence + "; that needs a yes, and there is no terminal to ask",
-                       "the same with -y"});
+        return failed(
+            {Exit::Usage, wanted,
+             consequence + "; this needs confirmation, and standard input is not a terminal",
+             "add -y to confirm"});
     }
-    context.world.err << "To " << wanted << ": " << consequence << ".\nGo on? [y/N] " << std::flush;
+    context.world.err << "To " << wanted << ": " << consequence << ".\nContinue? [y/N] "
+                      << std::flush;
     std::string line;
     std::getline(context.world.in, line);
     const auto answer = trimmed(line);

@@ -102,7 +102,8 @@ bool pump(int in, int out, int socket) {
 
 void add_dial_stdio_command(Program& program) {
     program
-        .command(program.root(), "dial-stdio", "carry standard input and output to the agent", dial)
+        .command(program.root(), "dial-stdio", "forward standard input and output to the agent",
+                 dial)
         .hide();
 }
 

@@ -6,24 +6,26 @@
 namespace shoal::cli {
 namespace {
 
-constexpr std::string_view kImagesCome = "images come from registries, or out of archives";
+constexpr std::string_view kImagesCome =
+    "images are pulled from registries or loaded from archives";
 constexpr std::string_view kLoad = "docker save web:1 | shoal image load -";
-constexpr std::string_view kImagesAreMade = "images are made elsewhere, and pulled or loaded";
-constexpr std::string_view kStop = "shoal stop web (the job stays), shoal rm web (it goes)";
+constexpr std::string_view kImagesAreMade =
+    "build the image with another tool, then pull or load it";
+constexpr std::string_view kStop = "shoal stop web (keeps the job), shoal rm web (deletes it)";
 constexpr std::string_view kJobs = "shoal ls (jobs), shoal ps (their replicas)";
-constexpr std::string_view kLeaves = "a node that leaves hands its jobs over";
+constexpr std::string_view kLeaves = "when a node leaves, its jobs move to other nodes";
 constexpr std::string_view kLeave = "shoal leave, on that node";
 constexpr std::string_view kForget =
-    "shoal leave, on that node; if it is gone for good: shoal node forget NAME";
+    "shoal leave, on that node; if it is permanently down: shoal node forget NAME";
 
 constexpr std::array kHabits = {
-    Habit{"apply", {}, "shoal up FILE (of Compose), shoal job apply FILE (of JSON)"},
+    Habit{"apply", {}, "shoal up FILE (Compose), shoal job apply FILE (JSON)"},
     Habit{"attach", {}, "shoal logs -f web"},
     Habit{"catalog", {}, kJobs},
     Habit{"commit", kImagesAreMade, kLoad},
     Habit{"compose", {}, "shoal up, shoal down, shoal config"},
     Habit{"container", {}, kJobs},
-    Habit{"context", "which node is asked follows from SHOAL_ADDR",
+    Habit{"context", "SHOAL_ADDR selects the node to connect to",
           "export SHOAL_ADDR=ssh://USER@HOST"},
     Habit{"create", {}, "shoal run -d IMAGE, shoal up -d FILE"},
     Habit{"delete", {}, "shoal rm web"},
@@ -38,14 +40,14 @@ constexpr std::array kHabits = {
     Habit{"list", {}, kJobs},
     Habit{"load", {}, "shoal image load FILE"},
     Habit{"members", {}, "shoal node ls"},
-    Habit{"network", "each project has a network of its own, made with it", "shoal up FILE"},
+    Habit{"network", "each project gets its own network automatically", "shoal up FILE"},
     Habit{"nodes", {}, "shoal node ls"},
     Habit{"pause", {}, kStop},
     Habit{"port", {}, "shoal ps web"},
     Habit{"push", kImagesCome, kLoad},
     Habit{"remove", {}, "shoal rm web"},
     Habit{"rmi", {}, "shoal image rm NAME"},
-    Habit{"save", "an image is saved where it was made", "docker save -o web.tar web:1"},
+    Habit{"save", "save an image with the tool that built it", "docker save -o web.tar web:1"},
     Habit{"search", kImagesCome, "shoal image ls"},
     Habit{"services", {}, kJobs},
     Habit{"stack", {}, "shoal up FILE, shoal down FILE"},
@@ -56,7 +58,8 @@ constexpr std::array kHabits = {
     Habit{"top", {}, "shoal stats"},
     Habit{"unpause", {}, "shoal start web"},
     Habit{"update", {}, "shoal up FILE, shoal scale web=3"},
-    Habit{"wait", "run, up and scale wait by themselves", "shoal run --rm IMAGE CMD (to its end)"},
+    Habit{"wait", "run, up and scale already wait for the job",
+          "shoal run --rm IMAGE CMD (waits until it exits)"},
 
     Habit{"container prune", {}, "shoal rm web"},
     Habit{"image build", kImagesAreMade, kLoad},
@@ -65,7 +68,7 @@ constexpr std::array kHabits = {
     Habit{"job list", {}, kJobs},
     Habit{"job logs", {}, "shoal logs web"},
     Habit{"job restart", {}, "shoal restart web"},
-    Habit{"job run", {}, "shoal job apply FILE (of JSON), shoal run IMAGE"},
+    Habit{"job run", {}, "shoal job apply FILE (JSON), shoal run IMAGE"},
     Habit{"job status", {}, "shoal ps web, shoal ls"},
     Habit{"job stop", {}, kStop},
     Habit{"node drain", kLeaves, kLeave},
@@ -84,13 +87,13 @@ constexpr std::array kHabits = {
     Habit{"service update", {}, "shoal up FILE, shoal scale web=3"},
     Habit{"system df", {}, "shoal image ls, shoal volume ls"},
     Habit{"system prune", {}, "shoal image prune"},
-    Habit{"volume create", "a volume is made when it is first used",
+    Habit{"volume create", "a volume is created when it is first used",
           "shoal run -v data:/data IMAGE"},
     Habit{"volume list", {}, "shoal volume ls"},
     Habit{"volume prune", {}, "shoal volume ls, then shoal volume rm NAME"},
 };
 
-constexpr std::string_view kNobodyThere = "nobody sits at the terminal of a job";
+constexpr std::string_view kNobodyThere = "a job cannot be attached to a terminal";
 constexpr std::string_view kShell =
     "shoal run -d --name web IMAGE sleep 1d, then shoal exec -it web sh";
 
@@ -108,9 +111,8 @@ constexpr std::array kFlagHabits = {
     FlagHabit{"run", {"-t", kNobodyThere, kShell}},
     FlagHabit{"run", {"-it", kNobodyThere, kShell}},
     FlagHabit{"run", {"--interactive", kNoInput, kPipe}},
-    FlagHabit{
-        "run",
-        {"--network", "each project has a network of its own, made with it", "shoal up FILE"}},
+    FlagHabit{"run",
+              {"--network", "each project gets its own network automatically", "shoal up FILE"}},
     FlagHabit{"run", {"--gpus", {}, "--device nvidia.com/gpu=all"}},
     FlagHabit{"ps", {"--format", {}, "-o json, -o name"}},
     FlagHabit{"ps", {"--filter", {}, "shoal ps web"}},

@@ -44,7 +44,7 @@ void answer_with(const Habit& habit, Failure& out) {
 std::string said_plainly(const std::string& error) {
     const auto end = error.find(": At Most 1 required but received");
     if (end == std::string::npos) return error;
-    return error.substr(0, end) + " is there more than once";
+    return error.substr(0, end) + " is given more than once";
 }
 
 }  // namespace

@@ -15,25 +15,24 @@ constexpr const char* kAbout = R"(.SH DESCRIPTION
 Every node of a cluster runs the same daemon,
 .BR "shoal agent" ;
 there is no master.
-Any node accepts a job, answers a query, and survives the loss of all the others.
-All other commands ask the agent of this machine, or the nodes that
-.B SHOAL_ADDR
-names.
+Any node accepts jobs, answers queries, and survives the loss of all other nodes.
+All other commands connect to the local agent, or to the nodes listed in
+.BR SHOAL_ADDR .
 )";
 
 constexpr const char* kRest = R"(.SH FILES
 .TP
 .I /etc/shoal/agent.yaml
-settings of the agent, in the words of its flags;
+Configuration file of the agent. Its keys are the names of the agent's flags.
 .B shoal agent \-\-print\-config
-shows what they come to
+prints the effective configuration.
 .TP
 .I /var/lib/shoal
-identity, keys and data of this node
+Identity, keys and data of this node.
 .TP
 .I /run/shoal/shoal.sock
-where the agent answers root and members of the group
-.B shoal
+API socket of the agent, accessible to root and to members of the group
+.BR shoal .
 .SH SEE ALSO
 .BR containerd (1),
 .BR nft (8),
@@ -90,9 +89,9 @@ void add_commands_of(const CLI::App& app, const std::string& line, std::string& 
 std::string manual(const CLI::App& root) {
     std::string out = ".TH SHOAL 1 \"\" \"shoal " + build_version() + "\" \"User Commands\"\n";
     out += ".SH NAME\nshoal \\- container scheduler and service registry with no master\n";
-    out += ".SH SYNOPSIS\n.B shoal\n.RI [ options ]\n.I command\n.RI [ words ]\n";
+    out += ".SH SYNOPSIS\n.B shoal\n.RI [ options ]\n.I command\n.RI [ arguments ]\n";
     out += kAbout;
-    out += ".SH OPTIONS\nFlags of every command, before or after it.\n.PP\n";
+    out += ".SH OPTIONS\nGlobal flags can be given before or after the command.\n.PP\n";
     auto global = help_of(root, root.get_name());
     global.erase(std::min(global.size(), global.find("\nSubcommands:")));
     out += as_it_is(global);
@@ -105,12 +104,13 @@ std::string manual(const CLI::App& root) {
 }  // namespace
 
 void add_manual_command(Program& program) {
-    auto hidden = program.command(program.root(), "__manual", "the manual page, for man",
-                                  [&program](Context& context) -> Outcome<Exit> {
-                                      context.world.out << manual(program.root());
-                                      return Exit::Ok;
-                                  },
-                                  {.local = true});
+    auto hidden =
+        program.command(program.root(), "__manual", "print the manual page in roff format",
+                        [&program](Context& context) -> Outcome<Exit> {
+                            context.world.out << manual(program.root());
+                            return Exit::Ok;
+                        },
+                        {.local = true});
     hidden.hide();
 }
 

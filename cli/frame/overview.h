@@ -8,33 +8,34 @@ namespace shoal::cli {
 inline constexpr std::string_view kOverview =
     R"(A container scheduler with no master.
 
-  shoal run -p 8080:80 nginx       an image of a registry, as a job
-  shoal up                         the Compose file of this folder
-  shoal ps                         what runs, and where
+  shoal run -p 8080:80 nginx       run an image from a registry as a job
+  shoal up                         deploy the Compose file in this directory
+  shoal ps                         list the replicas and their nodes
 
-Start and end
-  run                              an image as a new job, until it is healthy
-  up, down, build, config          the services of a Compose file
-  scale, stop, start, restart, rm  jobs that there are
-  exec, cp                         a command in a container that runs; its files
-  job                              jobs as JSON
-See
-  ls, ps, logs, stats              jobs, their replicas, what they write and use
-  service                          who answers for a service, and where
-  inspect, explain                 all of one; why it runs there, or not
-  status, events                   the cluster, and what happened lately
-Keep
-  pull, image, login, logout       images, and logins at their registries
-  volume, kv                       what containers keep; values on all nodes
-Nodes
-  init, token, join, leave, reset  found a cluster, enter and leave it
-  node, doctor, agent              the others, this machine, the daemon
-More: version, completion
+Run and manage jobs
+  run                              run an image and wait until it is healthy
+  up, down, build, config          manage the services of a Compose file
+  scale, stop, start, restart, rm  change or remove existing jobs
+  exec, cp                         run a command in a container; copy files
+  job                              manage jobs that are defined in JSON
+Monitor
+  ls, ps, logs, stats              show jobs, replicas, logs and resource usage
+  service                          list and register service endpoints
+  inspect, explain                 show details; explain placement decisions
+  status, events                   show the cluster status and recent events
+Images and data
+  pull, image, login, logout       manage images and registry credentials
+  volume, kv                       manage volumes and the key-value store
+Cluster
+  init, token, join, leave, reset  create, join or leave a cluster
+  node, doctor, agent              manage nodes; check this host; run the agent
+Other commands: version, completion
 
-shoal help COMMAND says what one does and takes, man shoal all of it.
-All take -o table|wide|json|yaml|name, -q (names only), -y (do not ask),
---timeout 3s, --node NAME (ask that one); some -w (every 2 s again), --acks N.
-SHOAL_ADDR: where nodes answer, unix:///PATH, http://HOST:PORT, ssh://USER@HOST.
+Run 'shoal help COMMAND' for one command, or 'man shoal' for the full reference.
+Global flags: -o table|wide|json|yaml|name, -q (names only), -y (do not prompt),
+--timeout 3s, --node NAME (query that node). Some commands take -w (watch) or
+--acks N (required copies of a write). SHOAL_ADDR lists the agent addresses:
+unix:///PATH, http://HOST:PORT or ssh://USER@HOST.
 )";
 
 }  // namespace shoal::cli

@@ -20,11 +20,10 @@ namespace shoal::cli {
 namespace {
 
 constexpr const char* kFooter =
-    "SHOAL_ADDR lists where nodes answer, tried in order: unix:///PATH, http://HOST:PORT (with\n"
-    "SHOAL_API_TOKEN or SHOAL_API_TOKEN_FILE), ssh://USER@HOST. Default: the agent of this "
-    "machine.\n"
+    "SHOAL_ADDR lists the agent addresses to try, in order: unix:///PATH, http://HOST:PORT (with\n"
+    "SHOAL_API_TOKEN or SHOAL_API_TOKEN_FILE) or ssh://USER@HOST. The default is the local agent.\n"
     "Exit status: 0 ok, 1 error, 2 usage, 3 not placed, 4 unhealthy, 5 timed out, 6 conflict,\n"
-    "7 no node reachable, 130 stopped waiting.";
+    "7 no node reachable, 130 interrupted while waiting.";
 
 Failure usage(std::string happened, std::string hint) {
     return {Exit::Usage, {}, std::move(happened), std::move(hint)};
@@ -58,19 +57,23 @@ Program::Program(World& world)
     app_->require_subcommand(1);
     app_->fallthrough();  // global flags may stand after the command
     app_->footer(kFooter);
-    app_->set_help_flag("-h,--help", "say what a command does and takes");
+    app_->set_help_flag("-h,--help", "show help for a command");
     app_->set_version_flag("--version", "shoal " + build_version(),
-                           "say the version of this program");
-    app_->add_option("-o,--output", words_.format, "table, wide, json, yaml or name")
+                           "print the version of this program");
+    app_->add_option("-o,--output", words_.format, "output format: table, wide, json, yaml or name")
         ->type_name("FORMAT");
-    app_->add_flag("-q,--quiet", words_.flags.shape.quiet, "names only, or nothing but the answer");
-    app_->add_flag("-w,--watch", words_.flags.watch, "show again every 2 s until stopped");
-    app_->add_flag("-y,--yes", words_.flags.yes, "do not ask");
-    app_->add_option("--timeout", words_.timeout, "give up after this long: 500ms, 3s, 2m")
+    app_->add_flag("-q,--quiet", words_.flags.shape.quiet, "print only names or the bare result");
+    app_->add_flag("-w,--watch", words_.flags.watch,
+                   "refresh the output on changes, and at least every 2s, until interrupted");
+    app_->add_flag("-y,--yes", words_.flags.yes, "do not prompt for confirmation");
+    app_->add_option("--timeout", words_.timeout, "maximum time to wait, such as 500ms, 3s or 2m")
         ->type_name("DURATION");
-    app_->add_option("--node", words_.flags.node, "ask this node, through the one that answers")
+    app_->add_option("--node", words_.flags.node,
+                     "forward the request to this node through the connected agent")
         ->type_name("NAME");
-    app_->add_option("--acks", words_.acks, "demand that many copies of a write")->type_name("N");
+    app_->add_option("--acks", words_.acks,
+                     "number of nodes that must store a write before it succeeds")
+        ->type_name("N");
 }
 
 Program::~Program() = default;
@@ -86,14 +89,14 @@ Command Program::command(CLI::App& parent, const std::string& name, const std::s
     auto* app = parent.add_subcommand(name, help);
     // Inherited from a group otherwise, which needs a word after it.
     app->require_subcommand(0);
-    app->footer("Flags of every command: shoal --help");
+    app->footer("For global flags, see 'shoal --help'.");
     // In the tail of a command, --json is the container's.
     if (!traits.tail) {
         const auto as_json = [this] {
             if (app_->count("--output") > 0) throw CLI::ExcludesError("--json", "--output");
             words_.format = "json";
         };
-        app->add_flag_callback("--json", as_json, "the same as -o json");
+        app->add_flag_callback("--json", as_json, "shorthand for -o json");
     }
     commands_[app] = {std::move(action), traits};
     return Command{*app};
@@ -131,7 +134,7 @@ Outcome<Flags> Program::flags_for(const Entry& command) const {
         }
     }
     if (flags.watch && !command.traits.watch) {
-        return failed(usage("-w is for status, ls, ps, inspect, explain and events", {}));
+        return failed(usage("-w is for status, ls, ps, stats, inspect, explain and events", {}));
     }
     if (flags.acks && !command.traits.acks) {
         return failed(usage("--acks is for commands that write jobs or values", {}));
@@ -203,7 +206,7 @@ int Program::run(std::vector<std::string> arguments) {
     if (!world_.out.flush() && done && *done == Exit::Ok) {
         done = failed({Exit::Failed,
                        "write to standard output",
-                       "the disk is full, or its reader has gone",
+                       "the disk is full, or the reader has closed the pipe",
                        {}});
     }
     if (done) return static_cast<int>(*done);

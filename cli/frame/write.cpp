@@ -17,7 +17,7 @@ std::string word_on_missing(const Json& answer) {
     const auto wanted = count_at(answer, "wanted");
     if (acked >= wanted) return {};
     const auto missing = texts_at(answer, "missing");
-    return fmt::format("{} of {} have it on disk{}; it keeps spreading", acked,
+    return fmt::format("{} of {} have it on disk{}; replication continues", acked,
                        counted(wanted, "node"),
                        missing.empty() ? "" : ", not yet " + join(missing, ", "));
 }
@@ -61,7 +61,7 @@ void warn_of_unkept(Context& context, const Json& answer, const std::string& rem
     if (folders.empty()) return;
     const bool one = folders.size() == 1;
     warn(context, fmt::format("{}: {} {} lost whenever a container restarts or is replaced: the "
-                              "image wants {} kept, and nothing is mounted there; {}",
+                              "image declares {} as a volume, and nothing is mounted there; {}",
                               text_at(answer, "name"), join(folders, ", "), one ? "is" : "are",
                               one ? "it" : "them", remedy));
 }

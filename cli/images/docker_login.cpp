@@ -102,9 +102,9 @@ Json login_from(std::vector<std::string> command, const std::string& name,
     const auto said = ask_helper(command, key_of(registry), patience);
     const auto json = said ? parse_json(*said) : std::nullopt;
     if (json) return login_of(text_at(*json, "Username"), text_at(*json, "Secret"));
-    auto why = said ? program + " answers what is no JSON" : said.error().detail;
+    auto why = said ? program + " did not return valid JSON" : said.error().detail;
     if (why.starts_with(command.front())) why.replace(0, command.front().size(), program);
-    if (!why.ends_with(kKeepsNone)) warned = why + "; asking without its login";
+    if (!why.ends_with(kKeepsNone)) warned = why + "; continuing without its credentials";
     return {};
 }
 
@@ -114,7 +114,7 @@ Json login_in(const LoginOwner& owner, const std::string& registry,
     if (text.empty()) return {};
     const auto json = parse_json(text);
     if (!json) {
-        warned = "Docker's configuration is no JSON";
+        warned = "Docker's configuration is not valid JSON";
         return {};
     }
     const auto& own = entry_for(member(*json, "credHelpers"), registry);

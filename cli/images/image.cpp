@@ -18,7 +18,7 @@ namespace {
 // does not know yet.
 std::string disk_use(Context& context) {
     const auto answer =
-        context.client.call({.wanted = "tell what images take", .path = "/v1/images/disk"});
+        context.client.call({.wanted = "read the disk usage of images", .path = "/v1/images/disk"});
     if (!answer || answer->body.empty()) return {};
     std::vector<std::string> nodes;
     for (const auto& one : answer->body) {
@@ -51,12 +51,13 @@ Outcome<View> image_list(Context& context) {
 }
 
 Outcome<Exit> remove_image(Context& context, const std::string& name) {
-    return send_write(
-        context,
-        {.wanted = "forget image '" + name + "'",
-         .method = "DELETE",
-         .path = "/v1/images/" + url_escaped(name)},
-        name, fmt::format("'{}' forgotten; its bytes go when nothing needs them", printable(name)));
+    return send_write(context,
+                      {.wanted = "remove image '" + name + "'",
+                       .method = "DELETE",
+                       .path = "/v1/images/" + url_escaped(name)},
+                      name,
+                      fmt::format("'{}' forgotten; its layers are deleted when nothing uses them",
+                                  printable(name)));
 }
 
 // Every node that is there, one after the other; those that do not answer are named.
@@ -97,28 +98,32 @@ Outcome<Exit> prune(Context& context) {
 }  // namespace
 
 void add_image_commands(Program& program) {
-    auto& group = program.group("image", "what jobs are made of");
+    auto& group = program.group("image", "manage images");
     auto words = std::make_shared<LoadWords>();
     auto loading = program.command(
-        group, "load", "take an image out of an archive; other nodes fetch it when they need it",
+        group, "load", "load an image from an archive; other nodes fetch it when they need it",
         [words](Context& context) { return load_image(context, *words); });
     loading
         .add_option("FILE", words->file,
-                    "an OCI archive, or what 'docker save' writes ('-': standard input)")
+                    "OCI archive or output of 'docker save', or '-' for standard input")
         .required();
-    loading.add_option("--name", words->name, "what to call the one image in it").type_name("NAME");
+    loading
+        .add_option("--name", words->name,
+                    "name for the image, if the archive contains exactly one")
+        .type_name("NAME");
 
-    program.command(group, "ls", "list images, and who has them",
+    program.command(group, "ls", "list images and the nodes that have them",
                     [](Context& context) { return show(context, image_list); }, {.watch = true});
 
     auto name = std::make_shared<std::string>();
     auto removal =
-        program.command(group, "rm", "forget a name; refused while a job uses it",
+        program.command(group, "rm", "remove an image name; fails if a job uses the image",
                         [name](Context& context) { return remove_image(context, *name); },
                         {.acks = true, .objects = Objects::Images});
-    removal.add_option("IMAGE", *name, "its name").required();
+    removal.add_option("IMAGE", *name, "name of the image").required();
 
-    program.command(group, "prune", "remove what no job and no name needs, on every node",
+    program.command(group, "prune",
+                    "remove images that have no name and that no job uses, on all nodes",
                     [](Context& context) { return prune(context); });
 }
 

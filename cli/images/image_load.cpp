@@ -38,8 +38,8 @@ public:
         auto sent = send(in);
         if (sent && is_whole) sent = is_whole();
         if (sent && sent_ == 0) {
-            sent = failed({Exit::Failed, wanted_, "there is nothing in it",
-                           "an OCI archive, or what 'docker save' writes"});
+            sent = failed({Exit::Failed, wanted_, "the archive is empty",
+                           "an OCI archive, or the output of 'docker save'"});
         }
         if (!sent) {
             (void)ask({.method = "DELETE", .path = path_});  // It would go by itself, later.
@@ -62,9 +62,10 @@ private:
             failure.happened =
                 "the upload is lost: the agent has restarted, another node answers now, or "
                 "nothing was sent for a long time";
-            failure.hint = "the same again, unless shoal image ls shows the image";
+            failure.hint = "run the command again, unless 'shoal image ls' shows the image";
         } else if (failure.exit == Exit::Unreachable && request.bytes) {
-            failure.hint = "the same again once the agent runs; nothing has been loaded";
+            failure.hint =
+                "run the command again when the agent is running; nothing has been loaded";
         }
         return failed(std::move(failure));
     }
@@ -102,11 +103,12 @@ private:
             }
             if (context_.world.now() >= deadline) {
                 return failed({Exit::TimedOut, wanted_, "the node is still unpacking it",
-                               "shoal image ls shows it once it is there"});
+                               "shoal image ls (shows the image when it is ready)"});
             }
             if (!context_.world.pause(kLoadPoll)) {
-                return failed({Exit::Interrupted, wanted_, "stopped waiting; the node goes on",
-                               "shoal image ls shows it once it is there"});
+                return failed({Exit::Interrupted, wanted_,
+                               "stopped waiting; the node continues to load the image",
+                               "shoal image ls (shows the image when it is ready)"});
             }
         }
     }

@@ -25,7 +25,7 @@ struct LoginWords {
 Outcome<std::string> user_of(Context& context, const LoginWords& words, const std::string& wanted) {
     if (!words.user.empty()) return words.user;
     if (!context.world.in_is_terminal || words.password_stdin) {
-        return failed({Exit::Usage, wanted, "as whom?", "-u USER"});
+        return failed({Exit::Usage, wanted, "no user name was given", "-u USER"});
     }
     context.world.err << "user: " << std::flush;
     std::string line;
@@ -59,7 +59,7 @@ std::string path_of(const LoginWords& words) {
 }
 
 Outcome<Exit> log_in(Context& context, const LoginWords& words) {
-    const auto wanted = "log in at " + words.registry;
+    const auto wanted = "log in to " + words.registry;
     const auto user = user_of(context, words, wanted);
     if (!user) return failed(user.error());
     const auto password = password_of(context, words, wanted);
@@ -84,7 +84,7 @@ Outcome<Exit> log_in(Context& context, const LoginWords& words) {
 }
 
 Outcome<Exit> log_out(Context& context, const LoginWords& words) {
-    const auto done = context.client.call({.wanted = "log out at " + words.registry,
+    const auto done = context.client.call({.wanted = "log out of " + words.registry,
                                            .method = "DELETE",
                                            .path = path_of(words),
                                            .repeatable = true,
@@ -92,9 +92,9 @@ Outcome<Exit> log_out(Context& context, const LoginWords& words) {
     if (!done) return failed(done.error());
     const auto left = texts_at(done->body, "left");
     if (!left.empty()) {
-        return failed({Exit::Failed, "log out at " + words.registry,
-                       join(left, " and ") + " cannot be reached, and keeps the login",
-                       "again once it is back: shoal logout " + words.registry});
+        return failed({Exit::Failed, "log out of " + words.registry,
+                       join(left, " and ") + " cannot be reached, and still has the credentials",
+                       "run it again when the node is back: shoal logout " + words.registry});
     }
     print(View{done->body,
                {text_at(done->body, "host")},
@@ -108,19 +108,24 @@ Outcome<Exit> log_out(Context& context, const LoginWords& words) {
 
 void add_login_commands(Program& program) {
     auto words = std::make_shared<LoginWords>();
-    auto login = program.command(program.root(), "login",
-                                 "have two nodes keep a login at a registry, for private images",
-                                 [words](Context& context) { return log_in(context, *words); });
-    login.add_option("REGISTRY", words->registry, "hub.example, host:5000; else Docker Hub");
-    login.add_option("-u,--username", words->user, "who logs in");
+    auto login = program.command(
+        program.root(), "login",
+        "log in to an image registry; two nodes store the credentials to pull private images",
+        [words](Context& context) { return log_in(context, *words); });
+    login.add_option("REGISTRY", words->registry,
+                     "registry host, such as hub.example or host:5000 (default: Docker Hub)");
+    login.add_option("-u,--username", words->user, "user name");
     login.add_flag("--password-stdin", words->password_stdin,
                    "read the password from standard input");
-    login.add_flag("--insecure", words->insecure,
-                   "accept plain HTTP or any certificate from it, until logout");
+    login.add_flag(
+        "--insecure", words->insecure,
+        "allow plain HTTP and unverified TLS certificates for this registry until logout");
 
-    auto logout = program.command(program.root(), "logout", "have all nodes forget such a login",
-                                  [words](Context& context) { return log_out(context, *words); });
-    logout.add_option("REGISTRY", words->registry, "as for login");
+    auto logout =
+        program.command(program.root(), "logout",
+                        "log out of an image registry and delete its credentials from all nodes",
+                        [words](Context& context) { return log_out(context, *words); });
+    logout.add_option("REGISTRY", words->registry, "registry host (default: Docker Hub)");
 }
 
 }  // namespace shoal::cli

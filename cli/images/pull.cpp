@@ -51,13 +51,14 @@ public:
             }
             tell(answer->body);
             if (context_.world.now() >= deadline) {
-                return failed({Exit::TimedOut, wanted_, "the node is still at it",
-                               "shoal image ls shows it once it is there"});
+                return failed({Exit::TimedOut, wanted_, "the node is still pulling the image",
+                               "shoal image ls (shows the image when it is ready)"});
             }
             pause = std::min(pause * 2, kPollMax);
             if (!context_.world.pause(pause)) {
-                return failed({Exit::Interrupted, wanted_, "stopped waiting; the node goes on",
-                               "shoal image ls shows it once it is there"});
+                return failed({Exit::Interrupted, wanted_,
+                               "stopped waiting; the node continues to pull the image",
+                               "shoal image ls (shows the image when it is ready)"});
             }
         }
     }
@@ -72,7 +73,7 @@ private:
     static Failure explained(Failure failure) {
         if (!failure.happened.starts_with("there is no pull ")) return failure;
         failure.happened = "the pull is lost: the agent has restarted, or another node answers now";
-        failure.hint = "the same again";
+        failure.hint = "run the command again";
         return failure;
     }
 
@@ -93,7 +94,7 @@ private:
         if (!context_.talkative()) return;
         const bool known = text_at(pull, "state") != "asking";
         auto text = text_at(pull, "progress");
-        if (text.empty() && !known) text = "asking its registry";
+        if (text.empty() && !known) text = "contacting the registry";
         if (text.empty()) {
             text = fmt::format("{} of {}", human_size(count_at(pull, "bytes")),
                                human_size(count_at(pull, "size")));
@@ -166,8 +167,8 @@ Outcome<void> know_images(Context& context, const std::vector<WantedImage>& imag
         if (asked) continue;
         if (!there && image.buildable) continue;
         if (!there) return failed(asked.error());
-        warn(context, fmt::format("{}; it stays what it was: {}", asked.error().happened,
-                                  short_image(found->second.digest)));
+        warn(context, fmt::format("{}; using the image that is already known: {}",
+                                  asked.error().happened, short_image(found->second.digest)));
     }
     return {};
 }
@@ -175,11 +176,12 @@ Outcome<void> know_images(Context& context, const std::vector<WantedImage>& imag
 void add_pull_command(Program& program) {
     auto words = std::make_shared<PullWords>();
     auto command = program.command(
-        program.root(), "pull", "have a node fetch an image from its registry; others get it there",
+        program.root(), "pull",
+        "pull an image from its registry to one node; other nodes fetch it from that node",
         [words](Context& context) { return pull(context, *words); }, {.objects = Objects::Images});
-    command.add_option("IMAGE", words->image, "[REGISTRY/]NAME[:TAG]").required();
+    command.add_option("IMAGE", words->image, "image to pull, as [REGISTRY/]NAME[:TAG]").required();
     command.add_flag("--insecure", words->insecure,
-                     "the registry speaks plain HTTP, or nobody vouches for its certificate");
+                     "allow plain HTTP and unverified TLS certificates for the registry");
 }
 
 }  // namespace shoal::cli

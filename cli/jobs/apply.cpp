@@ -83,12 +83,13 @@ Outcome<Exit> apply(Context& context, const ApplyArguments& arguments) {
 void add_apply_command(Program& program, CLI::App& group) {
     auto arguments = std::make_shared<ApplyArguments>();
     auto command = program.command(
-        group, "apply", "create a job or change it",
+        group, "apply", "create or update a job from a JSON file",
         [arguments](Context& context) { return apply(context, *arguments); }, {.acks = true});
-    command.add_option("FILE", arguments->file, "the job as JSON ('-': standard input)").required();
+    command.add_option("FILE", arguments->file, "JSON file with the job, or '-' for standard input")
+        .required();
     command.add_flag("--wait", arguments->wait,
-                     "until every replica stays healthy, at most --timeout (default: 5m)");
-    command.add_flag("--if-absent", arguments->if_absent, "refuse to change a job that exists");
+                     "wait until all replicas stay healthy, for at most --timeout (default 5m)");
+    command.add_flag("--if-absent", arguments->if_absent, "fail if the job already exists");
 }
 
 }  // namespace shoal::cli

@@ -35,7 +35,7 @@ Result<std::vector<std::string>> files_below(const fs::path& folder) {
     fs::recursive_directory_iterator at{folder, error};
     for (const fs::recursive_directory_iterator end; !error && at != end; at.increment(error)) {
         if (at->is_directory(error)) {
-            if (at->is_symlink(error)) return fail(Errc::Refused, "a link to another folder");
+            if (at->is_symlink(error)) return fail(Errc::Refused, "a link to another directory");
             continue;
         }
         if (out.size() == job::kFilesMax) return fail(Errc::TooLarge, "too many files");
@@ -61,7 +61,7 @@ Outcome<compose::Source> source_of(Context& context, const ComposeWords& words,
         auto text = file == "-" ? read_all(context.world.in) : read_file(file);
         if (!text) {
             return failed({Exit::Failed, "read " + file, text.error().detail,
-                           "a file, a folder with a compose.yaml in it, or '-'"});
+                           "a file, a directory that contains a compose.yaml, or '-'"});
         }
         texts.push_back({shown_file(file), std::move(*text)});
     }
@@ -108,8 +108,8 @@ Failure wrong(const ComposePlace& place, const std::vector<compose::Problem>& pr
 void add_file_options(Command& command, ComposeWords& words, const char* names) {
     command
         .add_option(names, words.files,
-                    "a Compose file, a folder with one, or '-' (default: this folder); -f a -f b "
-                    "merges b into a")
+                    "Compose file, directory that contains one, or '-' for standard input "
+                    "(default: the current directory); -f a -f b merges b into a")
         .type_name("FILE")
         .keep_all()
         .one_value()
@@ -117,19 +117,22 @@ void add_file_options(Command& command, ComposeWords& words, const char* names) 
     const auto add = [&command](const char* flag, auto& value, const char* help, const char* type) {
         command.add_option(flag, value, help).type_name(type).one_value();
     };
-    add("-p,--project-name", words.project, "default: the file's 'name', or its folder's", "NAME");
-    add("--env-file", words.env_files, "variables instead of those of .env; repeatable", "FILE");
+    add("-p,--project-name", words.project,
+        "project name (default: 'name' in the Compose file, or the name of its directory)", "NAME");
+    add("--env-file", words.env_files, "read variables from this file instead of .env; repeatable",
+        "FILE");
 }
 
 void add_key_options(Command& command, ComposeWords& words) {
     const auto add = [&command](const char* flag, auto& value, const char* help, const char* type) {
         command.add_option(flag, value, help).type_name(type).one_value();
     };
-    add("--profile", words.profiles, "with the services of this profile; repeatable", "NAME");
+    add("--profile", words.profiles, "enable the services of this profile; repeatable", "NAME");
     add("--allow-ignored", words.allowed,
-        "go without a key that is refused: services.web.volumes, services.*.expose; repeatable",
+        "ignore an unsupported key, such as services.web.volumes or services.*.expose; repeatable",
         "PATH");
-    command.add_flag("--strict", words.strict, "refuse the keys that would be ignored, too");
+    command.add_flag("--strict", words.strict,
+                     "treat ignored keys as unsupported, and fail on them");
 }
 
 std::string typed_again(const ComposeWords& words) {
@@ -150,7 +153,8 @@ Outcome<ComposeFile> load_compose_file(Context& context, const ComposeWords& wor
     auto project = compose::load(*source);
     if (!project) return failed(wrong(*place, project.error()));
     for (const auto& file : place->unread) {
-        project->remarks.push_back({{}, "not read: " + place->files.at(1) + " is", file});
+        project->remarks.push_back(
+            {{}, "not read, because " + place->files.at(1) + " takes precedence", file});
     }
     ComposeFile out{.file = place->shown(),
                     .folder = full_path(place->folder).string(),

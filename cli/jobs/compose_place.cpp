@@ -41,7 +41,7 @@ Outcome<void> add_folder(const std::string& folder, ComposePlace& out) {
         return failed({Exit::Failed, "read a Compose file",
                        "there is none in " + folder + ": no " +
                            join({kUsualNames.begin(), kUsualNames.end()}, ", "),
-                       "name one: shoal config FILE"});
+                       "specify a file: shoal config FILE"});
     }
     out.files.push_back(usual.front());
     auto overrides = those_in(folder, kOverrides);
@@ -101,8 +101,8 @@ Outcome<ComposePlace> find_compose_files(const Context& context, const ComposeWo
     const bool is_empty = std::count(words.files.begin(), words.files.end(), "") > 0;
     if (words.has_file && (words.files.empty() || is_empty)) {
         return failed({Exit::Usage, "read a Compose file",
-                       "its name is empty, as that of a variable which is not set",
-                       "name a file, a folder, or '-'"});
+                       "the file name is empty; a shell variable may be unset",
+                       "specify a file, a directory, or '-'"});
     }
     auto named = words.has_file ? words.files : named_by_variable(context, words);
     if (named.empty()) named.emplace_back(".");

@@ -25,8 +25,8 @@ std::string conflict_of(const Json& job, WallTime now) {
     // Nodes of 0.1.0 do not say whose it is.
     if (lost.empty()) lost.emplace_back("one of the changes");
     return fmt::format(
-        "written on two sides at once; lost: {}. To end this, write it once more as it should be: "
-        "shoal up, shoal job apply or shoal scale",
+        "changed concurrently on different nodes; lost: {}. To resolve the conflict, write the "
+        "intended version again with shoal up, shoal job apply or shoal scale",
         join(lost, ", "));
 }
 

@@ -76,12 +76,12 @@ private:
 
     [[nodiscard]] Outcome<void> check_ends(bool leaves) const {
         if (leaves != to_.replica.empty() || from_.path.empty() || to_.path.empty()) {
-            return refuse("one of the two is in a container, and one here",
+            return refuse("exactly one of the two paths must be in a container",
                           "shoal cp web:/etc/hosts . or shoal cp ./site web:/srv", Exit::Usage);
         }
         if (!leaves && from_.path == "-") {
             return refuse("cp does not read an archive from standard input",
-                          "shoal exec -i " + to_.replica + " tar -xf - -C FOLDER", Exit::Usage);
+                          "shoal exec -i " + to_.replica + " tar -xf - -C DIRECTORY", Exit::Usage);
         }
         if (leaves && (to_.path.starts_with("/dev/std") || to_.path.starts_with("/dev/fd/"))) {
             return refuse("cp does not write a file to a stream",
@@ -89,7 +89,7 @@ private:
         }
         if (leaves && to_.path == "-" && context_.world.out_is_terminal) {
             return refuse("'-' writes a tar archive, and standard output is a terminal",
-                          "the same with | tar -tv, or > FILE.tar", Exit::Usage);
+                          "add | tar -tv, or > FILE.tar", Exit::Usage);
         }
         return {};
     }
@@ -124,7 +124,7 @@ private:
         const StagingFolder staging{place.folder};
         const auto unpacked = staging.path() / "content";
         if (staging.path().empty() || !fs::create_directory(unpacked, error)) {
-            return refuse("cannot write to the folder " + place.folder);
+            return refuse("cannot write to the directory " + place.folder);
         }
         // Only what was asked for is unpacked, whatever the container sends.
         LocalTar tar{
@@ -134,7 +134,7 @@ private:
         const auto copy = packed.name == "." ? unpacked : unpacked / packed.name;
         const bool is_folder = fs::is_directory(fs::symlink_status(copy, error));
         if (!into_folder && !is_folder && to_.path.ends_with('/')) {
-            return refuse("there is no folder " + to_.path + " here");
+            return refuse("there is no directory " + to_.path + " on this machine");
         }
         const auto target = fs::path{place.folder} / place.name;
         const auto moved = move_into_place(copy, into_folder ? target : local_target(copy, target));
@@ -147,7 +147,7 @@ private:
     Outcome<void> copy_in() {
         std::error_code error;
         const auto status = fs::symlink_status(from_.path, error);
-        if (!fs::exists(status)) return refuse("there is no " + from_.path + " here");
+        if (!fs::exists(status)) return refuse("there is no " + from_.path + " on this machine");
         const bool is_folder = fs::is_directory(status);
         const auto target = packed_path(to_.path);
         const auto kinds =
@@ -161,7 +161,7 @@ private:
         const bool wants_folder = !is_folder && (to_.path.ends_with('/') || target.name == ".");
         if (wants_folder || kinds->at(1) != PathKind::Folder) {
             may_be_hidden_ = true;
-            return refuse("there is no folder " + (wants_folder ? to_.path : target.folder) +
+            return refuse("there is no directory " + (wants_folder ? to_.path : target.folder) +
                           " in the container");
         }
         const bool replaces = fs::is_regular_file(status) && kinds->at(2) == PathKind::Other;
@@ -198,7 +198,7 @@ private:
     [[nodiscard]] Outcome<void> check_kind(bool is_folder, PathKind there,
                                            const std::string& path) const {
         if (there == PathKind::Missing || is_folder == (there == PathKind::Folder)) return {};
-        return refuse(path + (is_folder ? " is not a folder" : " is a folder") +
+        return refuse(path + (is_folder ? " is not a directory" : " is a directory") +
                       " in the container");
     }
 
@@ -334,16 +334,18 @@ void add_copy_command(Program& program) {
     };
 
     auto words = std::make_shared<Words>();
-    auto command =
-        program.command(program.root(), "cp", "copy files into a container, or out of one",
-                        [words](Context& context) {
-                            return Copy{context, copy_end(words->from), copy_end(words->to)}.run();
-                        },
-                        {.objects = Objects::Jobs});
-    command.add_option("FROM", words->from, "a path here, or NAME[.N]:PATH").required();
+    auto command = program.command(
+        program.root(), "cp", "copy files between a container and the local filesystem",
+        [words](Context& context) {
+            return Copy{context, copy_end(words->from), copy_end(words->to)}.run();
+        },
+        {.objects = Objects::Jobs});
+    command.add_option("FROM", words->from, "source: a local path, or NAME[.N]:PATH in a container")
+        .required();
     command
-        .add_option("TO", words->to,
-                    "the other of the two, or - for a tar archive on standard output")
+        .add_option(
+            "TO", words->to,
+            "destination: NAME[.N]:PATH, a local path, or - for a tar archive on standard output")
         .required();
 }
 

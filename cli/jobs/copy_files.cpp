@@ -72,8 +72,8 @@ Result<void> move_into_place(const fs::path& from, const fs::path& to) {
     const auto there = fs::symlink_status(to, error);
     const bool exists = fs::exists(there);
     if (exists && is_folder != fs::is_directory(there)) {
-        return fail(Errc::Conflict, to.string() + (is_folder ? " exists and is not a folder"
-                                                             : " exists and is a folder"));
+        return fail(Errc::Conflict, to.string() + (is_folder ? " exists and is not a directory"
+                                                             : " exists and is a directory"));
     }
     if (fs::is_other(there)) {
         return fail(Errc::Conflict, to.string() + " is a device, pipe or socket");

@@ -90,7 +90,7 @@ Outcome<void> RemoteShell::run(const std::vector<std::string>& command, int in, 
     // The user of `cp` has not asked for a command, so failures are about the files.
     const auto about_files = [&](Failure failure) {
         if (failure == exec_connection_broke()) {
-            failure.hint = "the same again; the copy may be incomplete";
+            failure.hint = "run the command again; the copy may be incomplete";
         }
         if (failure.exit == Exit::NoProgram) {
             failure = {Exit::Failed, wanted, "its image has no '" + command.front() + "'",
@@ -117,7 +117,7 @@ Outcome<void> RemoteShell::run(const std::vector<std::string>& command, int in, 
     }
     return failed({Exit::Failed,
                    wanted,
-                   said.empty() ? fmt::format("{} ended with status {} in the container",
+                   said.empty() ? fmt::format("{} exited with status {} in the container",
                                               command.front(), static_cast<int>(*status))
                                 : said,
                    {}});
@@ -136,7 +136,8 @@ Outcome<std::vector<PathKind>> RemoteShell::kinds_of(const std::vector<std::stri
         add_path_kinds(kinds.text(), out);
     }
     if (out.size() == paths.size()) return out;
-    return failed({Exit::Failed, wanted, "sh in the container did not say which paths exist", {}});
+    return failed(
+        {Exit::Failed, wanted, "sh in the container did not report which paths exist", {}});
 }
 
 }  // namespace shoal::cli

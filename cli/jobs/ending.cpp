@@ -28,7 +28,7 @@ public:
     Stopping(Context& context, const std::string& whose, const IsMeant& is_meant)
         : context_(context),
           is_meant_(is_meant),
-          wanted_("see " + whose + " stopped"),
+          wanted_("confirm that " + whose + " stopped"),
           progress_(context) {}
 
     Outcome<Exit> run() {
@@ -40,11 +40,10 @@ public:
             if (now() >= deadline) return failed(too_late());
             if (!context_.world.pause(kEndingPoll)) return interrupted();
         }
-        if (shown_) progress_.show("all of it has stopped", Progress::Summary::Remark, {});
+        if (shown_) progress_.show("all replicas have stopped", Progress::Summary::Remark, {});
         for (const auto& slot : away_) {
             warn(context_,
-                 fmt::format("{} may still run on {}, which is {}; it ends there when "
-                             "that node is back",
+                 fmt::format("{} may still run on {}, which is {}; it stops when that node is back",
                              name_of(slot), text_at(slot, "node"), text_at(slot, "standing")));
         }
         return Exit::Ok;
@@ -101,11 +100,12 @@ private:
         }
         if (silent_since_) still.push_back(silence_);
         return {Exit::TimedOut, wanted_, join(still, "\n"),
-                "the same again waits on; a program has its stop_grace_period, and is killed then"};
+                "run the command again to keep waiting; a container is killed after its "
+                "stop_grace_period"};
     }
 
     Exit interrupted() {
-        progress_.say("stopped waiting; all of it goes on stopping");
+        progress_.say("stopped waiting; the replicas continue to shut down");
         return Exit::Interrupted;
     }
 

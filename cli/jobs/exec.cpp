@@ -46,7 +46,9 @@ Outcome<Json> variables(const ExecWords& words, const World& world) {
         } else if (known != world.environment.end()) {
             out.push_back(word + "=" + known->second);
         } else {
-            return failed(misused(words, "--env: " + word + " is not set here", word + "=VALUE"));
+            return failed(misused(words,
+                                  "--env: " + word + " is not set in the current environment",
+                                  word + "=VALUE"));
         }
     }
     return out;
@@ -84,8 +86,8 @@ Outcome<Exit> run_in_container(Context& context, const ExecWords& words) {
                               fmt::format("shoal exec -it {} sh", words.name)));
     }
     if (words.terminal && words.input && !context.world.in_is_terminal) {
-        return failed(misused(words, "-t: the standard input here is no terminal",
-                              "-i alone passes it on as it is"));
+        return failed(misused(words, "-t: standard input is not a terminal",
+                              "-i without -t passes the input through unchanged"));
     }
     const auto wanted = fmt::format("run '{}' in '{}'", context.tail.front(), words.name);
     const auto replica = replica_to_ask(context, words.name, wanted);
@@ -111,31 +113,39 @@ Outcome<Exit> run_in_container(Context& context, const ExecWords& words) {
 
 void add_exec_command(Program& program) {
     auto words = std::make_shared<ExecWords>();
-    auto command =
-        program.command(program.root(), "exec", "run a command in a container that runs already",
-                        [words](Context& context) {
-                            // `docker compose exec -T` passes its standard input on.
-                            words->input = words->input || words->piped;
-                            return run_in_container(context, *words);
-                        },
-                        {.tail = true, .objects = Objects::Jobs});
-    command.add_option("NAME", words->name, "a job, or one replica: web, web.2, logs@b").required();
+    auto command = program.command(program.root(), "exec", "run a command in a running container",
+                                   [words](Context& context) {
+                                       // `docker compose exec -T` passes its standard input on.
+                                       words->input = words->input || words->piped;
+                                       return run_in_container(context, *words);
+                                   },
+                                   {.tail = true, .objects = Objects::Jobs});
+    command.add_option("NAME", words->name, "job or replica, such as web, web.2 or logs@b")
+        .required();
     // Named for the help alone: these words are cut off before (cli/frame/tail.h).
-    command.add_option("CMD", words->command, "the command and its arguments");
-    command.add_flag("-i,--interactive", words->input, "it reads what is typed or piped in here");
+    command.add_option("CMD", words->command, "command and its arguments");
+    command.add_flag("-i,--interactive", words->input, "pass standard input to the command");
     const auto terminal =
-        command.add_flag("-t,--tty", words->terminal, "it gets a terminal; -it for a shell");
-    command.add_flag("-T,--no-tty,--no-TTY", words->piped, "the same as -i, as in docker compose")
+        command.add_flag("-t,--tty", words->terminal,
+                         "allocate a pseudo-terminal; use -it for an interactive shell");
+    command
+        .add_flag("-T,--no-tty,--no-TTY", words->piped,
+                  "pass standard input without a terminal (same as -i), as in docker compose")
         .not_with(terminal);
-    command.add_option("-u,--user", words->user, "who runs it (default: as the container)")
+    command
+        .add_option("-u,--user", words->user,
+                    "user to run the command as (default: the container's user)")
         .type_name("USER[:GROUP]")
         .one_value();
-    command.add_option("-w,--workdir", words->directory, "where (default: as the container)")
+    command
+        .add_option("-w,--workdir", words->directory,
+                    "working directory (default: the container's working directory)")
         .type_name("PATH")
         .one_value();
     command
         .add_option("-e,--env", words->environment,
-                    "a variable; K alone as it is set here; repeatable")
+                    "set an environment variable; K alone copies it from the current environment; "
+                    "repeatable")
         .type_name("K=V")
         .one_value();
 }

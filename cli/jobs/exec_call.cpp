@@ -27,7 +27,7 @@ Failure without_node(const Json& replica, const std::string& wanted) {
     if (node.empty()) {
         const auto detail = text_at(replica, "detail");
         return {Exit::Failed, wanted,
-                name + " runs on no node" + (detail.empty() ? "" : ": " + detail),
+                name + " is not running on any node" + (detail.empty() ? "" : ": " + detail),
                 "shoal ps " + job};
     }
     return {Exit::Failed, wanted,
@@ -60,7 +60,7 @@ Outcome<Json> replica_that_runs(Context& context, const std::string& job,
     for (const auto& slot : slots) {
         if (slot.contains("last_node")) return failed(without_node(slot, wanted));
     }
-    return failed({Exit::Failed, wanted, "no replica of it runs", "shoal ps " + job});
+    return failed({Exit::Failed, wanted, "the job has no running replica", "shoal ps " + job});
 }
 
 // Nodes answer so for a path they do not know; this one is known since `shoal exec` is.

@@ -133,9 +133,9 @@ Failure refusal(const Request& request, const Address& address, const RawAnswer&
     const Json error = body ? member(*body, "error") : Json{};
     if (!error.is_object()) {
         return {Exit::Failed, request.wanted,
-                fmt::format("{} answered with status {} and something that is not shoal's",
+                fmt::format("{} answered with status {}, but not with a shoal API response",
                             to_string(address), answer.status),
-                "SHOAL_ADDR must lead to a shoal agent"};
+                "check that SHOAL_ADDR points to a shoal agent"};
     }
     return {exit_of(text_at(error, "code")), request.wanted, text_at(error, "message"),
             text_at(error, "hint")};
@@ -159,9 +159,10 @@ Outcome<ExecLine> open_exec_line(const Client::Settings& settings, const Request
                           ? asking.answer()
                           : std::optional<RawAnswer>{};
         if (!answer && asking.has_timed_out()) {
-            return failed({Exit::Unreachable, request.wanted,
-                           to_string(address) + ": no answer in time; the command may have started",
-                           "again, with a longer --timeout, if it can safely run twice"});
+            return failed(
+                {Exit::Unreachable, request.wanted,
+                 to_string(address) + ": no answer in time; the command may have started",
+                 "run the command again with a longer --timeout, if it can safely run twice"});
         }
         if (!answer) return failed(exec_connection_broke());
         if (answer->status != 101) return failed(refusal(request, address, *answer));

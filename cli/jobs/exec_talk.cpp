@@ -40,7 +40,7 @@ public:
             if (left == 0) {
                 return failed(
                     {Exit::TimedOut, "wait for the command",
-                     "it has not ended within --timeout; it gets SIGHUP, and is killed 5 s later",
+                     "it did not exit within --timeout; it gets SIGHUP, and is killed 5 s later",
                      "a longer --timeout, or none"});
             }
             std::array<pollfd, 3> watched{
@@ -111,7 +111,8 @@ private:
                 end_ = static_cast<Exit>(api::number_in(frame));
                 return;
             case ExecKind::Trouble:
-                end_ = failed({Exit::Failed, "hear the end of it", frame.bytes, {}});
+                end_ =
+                    failed({Exit::Failed, "get the exit status of the command", frame.bytes, {}});
                 return;
             default:  // What only callers say does not come through.
                 return;
@@ -176,8 +177,9 @@ Outcome<Exit> talk(int socket, const std::string& first, const ExecEnds& ends,
 }
 
 Failure exec_connection_broke() {
-    return {Exit::Unreachable, "hear the end of it", "the connection to the node broke",
-            "the command is ended there, if that has not happened yet"};
+    return {Exit::Unreachable, "get the exit status of the command",
+            "the connection to the node broke",
+            "check the result; the node stops the command if it is still running"};
 }
 
 HeldSignals::HeldSignals() {

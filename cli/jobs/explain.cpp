@@ -44,7 +44,7 @@ std::string trouble_of(Context& context, const std::string& job, const Json& slo
     const auto said = last_words(context, job, slot);
     return fmt::format("{} {} on {}: {}{}\n", printable(slot_name(job, slot)), state,
                        printable(text_at(slot, "node")), printable(text_at(slot, "detail")),
-                       said.empty() ? "" : "; it wrote last:" + said);
+                       said.empty() ? "" : "; last output:" + said);
 }
 
 // For a replica whose image is on its way: how far it is, and from which node or registry it comes.
@@ -62,7 +62,7 @@ std::string troubles_of(Context& context, const Json& explanation) {
     const bool well = count_at(explanation, "healthy") >= count_at(explanation, "wanted");
     if (well || !context.talkative()) return {};
     const auto name = text_at(explanation, "name");
-    const auto job = context.client.call({.wanted = "look at " + name, .path = job_path(name)});
+    const auto job = context.client.call({.wanted = "inspect " + name, .path = job_path(name)});
     if (!job) return {};
     std::string out;
     std::size_t coming = 0;
@@ -124,7 +124,7 @@ std::vector<std::string> pending_sentences(const Json& explanation) {
     for (const auto& slot : items_at(explanation, "pending")) {
         const auto owner = text_at(slot, "of");
         const auto which =
-            owner.empty() ? fmt::format("slot {}", count_at(slot, "index")) : "on " + owner;
+            owner.empty() ? fmt::format("replica {}", count_at(slot, "index")) : "on " + owner;
         out.push_back(which + ": " + text_at(slot, "sentence"));
     }
     return out;
@@ -164,12 +164,13 @@ std::string explained(const Context& context, const Json& explanation) {
 void add_explain_command(Program& program) {
     auto job = std::make_shared<std::string>();
     auto command = program.command(
-        program.root(), "explain", "why a job's replicas run where they do, or do not run",
+        program.root(), "explain",
+        "explain why a job's replicas run where they do, or why they are not running",
         [job](Context& context) {
             return show(context, [&](Context& c) { return explain_view(c, *job); });
         },
         {.watch = true, .objects = Objects::Jobs});
-    command.add_option("NAME[.N]", *job, "the job, or one of its replicas").required();
+    command.add_option("NAME[.N]", *job, "job, or one of its replicas").required();
 }
 
 }  // namespace shoal::cli

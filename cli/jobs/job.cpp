@@ -77,7 +77,7 @@ std::string jobs_before(const Json& job) {
     std::vector<std::string> lines;
     for (const auto& one : items_at(job, "after")) {
         lines.push_back(text_at(one, "job") + " is " + text_at(one, "condition") +
-                        (is_set(one, "required") ? "" : ", if it is there"));
+                        (is_set(one, "required") ? "" : ", if it exists"));
     }
     return join(lines, "\n");
 }
@@ -225,7 +225,7 @@ Outcome<Json> find_replica(Context& context, const ReplicaWord& word, const std:
     }
     return failed(
         {Exit::Failed, wanted,
-         word.slot ? fmt::format("job '{}' has {}, counted from 0", word.job,
+         word.slot ? fmt::format("job '{}' has {}, numbered from 0", word.job,
                                  counted(slots.size(), "replica"))
                    : fmt::format("job '{}' has no replica for a node '{}'", word.job, word.node),
          "shoal ps " + word.job});
@@ -253,30 +253,30 @@ Request removal_request(const std::string& name) {
 }
 
 void add_job_commands(Program& program) {
-    auto& group = program.group("job", "what shall run");
+    auto& group = program.group("job", "manage jobs");
     add_apply_command(program, group);
-    program.command(group, "ls", "list the jobs",
+    program.command(group, "ls", "list jobs",
                     [](Context& context) { return show(context, job_list); }, {.watch = true});
 
     auto name = std::make_shared<std::string>();  // one command runs, so one word serves all
     auto inspect =
-        program.command(group, "inspect", "all about one, and where its replicas run",
+        program.command(group, "inspect", "show detailed information about a job and its replicas",
                         [name](Context& context) {
                             return show(context, [&](Context& c) { return job_view(c, *name); });
                         },
                         {.watch = true, .objects = Objects::Jobs});
-    inspect.add_option("NAME", *name, "the job").required();
+    inspect.add_option("NAME", *name, "name of the job").required();
 
-    auto scaling = program.command(group, "scale", "change how many replicas a job has",
+    auto scaling = program.command(group, "scale", "set the number of replicas of a job",
                                    [name](Context& context) { return scale(context, *name); },
                                    {.acks = true, .objects = Objects::Jobs});
-    scaling.add_option("NAME=N", *name, "the job, and how many replicas it shall have").required();
+    scaling.add_option("NAME=N", *name, "job and its new number of replicas").required();
 
     auto removal =
         program.command(group, "rm", "delete a job and stop its replicas",
                         [name](Context& context) { return remove_by_name(context, *name); },
                         {.acks = true, .objects = Objects::Jobs});
-    removal.add_option("NAME", *name, "the job").required();
+    removal.add_option("NAME", *name, "name of the job").required();
 }
 
 }  // namespace shoal::cli

@@ -110,7 +110,8 @@ Request LogNodes::question(const Node& node, milliseconds wait) const {
 void LogNodes::tell_away(Node& node, const std::string& why) {
     node.more = false;
     if (std::exchange(node.away, true) || !wish_.tells_who_is_away) return;
-    warn(context_, fmt::format("{} cannot be asked, its lines are missing: {}", node.name, why));
+    warn(context_,
+         fmt::format("{} cannot be queried, so its log lines are missing: {}", node.name, why));
 }
 
 void LogNodes::learn(Node& node, const Json& page) {

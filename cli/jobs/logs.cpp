@@ -169,9 +169,10 @@ private:
         }
         auto failure = job.error();
         if (failure.exit == Exit::Failed) {
-            failure.hint = "shoal ls lists the jobs; of one that was removed, logs stay 7 days";
+            failure.hint = "shoal ls lists the jobs; the logs of a removed job are kept for 7 days";
             if (target.name.find('/') == std::string::npos) {
-                failure.hint += ": of a project's, shoal logs " + target.name + "/SERVICE";
+                failure.hint +=
+                    "; for a service of a project: shoal logs " + target.name + "/SERVICE";
             }
         }
         return failed(std::move(failure));
@@ -251,23 +252,33 @@ Outcome<Exit> show_logs(Context& context, const Words& words) {
 
 void add_logs_command(Program& program) {
     auto words = std::make_shared<Words>();
-    auto command =
-        program.command(program.root(), "logs",
-                        "what replicas have written, on all nodes, also those that are gone",
-                        [words](Context& context) { return show_logs(context, *words); },
-                        {.objects = Objects::Jobs});
-    command.add_option("NAME[.N]", words->names,
-                       "jobs, single replicas or projects (default: the project of this folder)");
-    command.add_option("-p,--project-name", words->project, "the project whose services are meant")
+    auto command = program.command(
+        program.root(), "logs",
+        "show the logs of replicas from all nodes, including replicas that no longer exist",
+        [words](Context& context) { return show_logs(context, *words); },
+        {.objects = Objects::Jobs});
+    command.add_option(
+        "NAME[.N]", words->names,
+        "jobs, replicas or projects (default: the project in the current directory)");
+    command
+        .add_option("-p,--project-name", words->project,
+                    "project that the named services belong to")
         .type_name("NAME");
-    command.add_flag("-f,--follow", words->follow, "go on with what is written next");
-    command.add_option("-n,--tail", words->tail, "the last lines of each replica (default: all)")
+    command.add_flag("-f,--follow", words->follow, "follow the log output");
+    command
+        .add_option("-n,--tail", words->tail,
+                    "number of lines to show from the end of each replica's log (default: all)")
         .type_name("N");
-    command.add_option("--since", words->since, "only what is newer: 1h30m, 2026-01-31T10:00:00Z")
+    command
+        .add_option("--since", words->since,
+                    "show logs since a time (2026-01-31T10:00:00Z) or a duration ago (1h30m)")
         .type_name("TIME");
-    command.add_option("--until", words->until, "only what is older; it ends --follow")
+    command
+        .add_option("--until", words->until,
+                    "show logs before a time or a duration ago; --follow stops at that time")
         .type_name("TIME");
-    command.add_flag("-t,--timestamps", words->timestamps, "say when, right to about a second");
+    command.add_flag("-t,--timestamps", words->timestamps,
+                     "show timestamps (accurate to about one second)");
 }
 
 }  // namespace shoal::cli

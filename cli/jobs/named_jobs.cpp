@@ -22,7 +22,7 @@ std::string ambiguity_of(const std::vector<std::string>& meant) {
     if (meant.size() < 2) return {};
     const auto project = meant.front().substr(0, meant.front().find('/'));
     if (jobs_in_project(meant, project).size() == meant.size()) return {};
-    return "several are called so: " + join(meant, ", ");
+    return "the name matches several jobs: " + join(meant, ", ");
 }
 
 std::vector<std::string> jobs_meant(Context& context, const std::vector<std::string>& jobs,
@@ -55,7 +55,8 @@ Outcome<std::vector<std::string>> jobs_to_change(Context& context,
                            "shoal ls"});
         }
         if (auto several = ambiguity_of(meant); !several.empty()) {
-            return failed({Exit::Usage, wanted, std::move(several), "the whole name of one"});
+            return failed(
+                {Exit::Usage, wanted, std::move(several), "use the full name of one job"});
         }
         if (std::find(jobs.begin(), jobs.end(), meant.front()) == jobs.end()) {
             return failed(
@@ -74,7 +75,8 @@ Outcome<std::string> whole_name(Context& context, const std::string& name, const
     if (!answer) return failed(why);
     auto meant = jobs_meant(context, texts_of(answer->body, "name"), name);
     if (auto several = ambiguity_of(meant); !several.empty()) {
-        return failed({Exit::Failed, why.wanted, std::move(several), "the whole name of one"});
+        return failed(
+            {Exit::Failed, why.wanted, std::move(several), "use the full name of one job"});
     }
     if (meant.size() != 1 || meant.front() == name) return failed(why);
     return std::move(meant.front());

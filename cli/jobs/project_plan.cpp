@@ -132,7 +132,7 @@ bool belongs_to(const Json& job, const std::string& project) {
 }
 
 Outcome<std::vector<Json>> jobs_of_project(Context& context, const std::string& project) {
-    const auto wanted = "look at project '" + project + "'";
+    const auto wanted = "inspect project '" + project + "'";
     const auto all = context.client.call({.wanted = wanted, .path = "/v1/jobs"});
     if (!all) return failed(all.error());
     std::vector<Json> out;
@@ -165,9 +165,9 @@ Outcome<void> check_folder(const std::vector<Json>& existing, const std::string&
         const auto other = label_of(job, compose::kFolderLabel);
         if (!belongs_to(job, project) || other.empty() || other == folder) continue;
         return failed(
-            {Exit::Conflict, "touch project '" + project + "'",
-             "it was brought up from another folder of that name, " + other,
-             "-p NAME for a project of its own; -p " + project + " if they are the same"});
+            {Exit::Conflict, "change project '" + project + "'",
+             "it was brought up from another directory with the same name, " + other,
+             "-p NAME for a separate project; -p " + project + " if it is the same project"});
     }
     return {};
 }
@@ -195,7 +195,7 @@ Outcome<std::vector<Step>> plan_project(const std::vector<Json>& wanted,
         if (!belongs_to(*there, project)) {
             return failed(
                 {Exit::Conflict, "bring up project '" + project + "'",
-                 "job '" + name + "' exists and is not of this project",
+                 "job '" + name + "' exists and does not belong to this project",
                  "shoal inspect " + name + "; shoal rm " + name + ", or another -p NAME"});
         }
         auto next = with_folder_of(job, *there);

@@ -67,13 +67,13 @@ void add_ps_command(Program& program) {
     auto job = std::make_shared<std::string>();
     auto all = std::make_shared<bool>(false);
     auto command = program.command(
-        program.root(), "ps", "the replicas of all jobs or of some, and where they run",
+        program.root(), "ps", "list replicas and the nodes that they run on",
         [job, all](Context& context) {
             return show(context, [&](Context& c) { return replicas_view(c, *job); });
         },
         {.watch = true, .objects = Objects::Jobs});
-    command.add_option("NAME", *job, "a job, a service or a project; without: all of them");
-    command.add_flag("-a,--all", *all, "also those that have ended, as without it");
+    command.add_option("NAME", *job, "job, service or project (default: all jobs)");
+    command.add_flag("-a,--all", *all, "include replicas that have exited, which is the default");
 }
 
 }  // namespace shoal::cli

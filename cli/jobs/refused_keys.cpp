@@ -62,7 +62,7 @@ Outcome<void> judge_keys(ComposeFile& file, const ComposeWords& words) {
         if (!path) {
             return failed({Exit::Usage,
                            {},
-                           "--allow-ignored '" + text + "': no path of a key",
+                           "--allow-ignored '" + text + "': not a valid key path",
                            "--allow-ignored services.web.volumes"});
         }
         allowed.emplace_back(*path, was_once_needed(*path));
@@ -88,11 +88,11 @@ Outcome<void> judge_keys(ComposeFile& file, const ComposeWords& words) {
     }
     for (std::size_t i = 0; i < allowed.size(); ++i) {
         if (allowed[i].second) continue;
-        return failed(
-            {Exit::Usage,
-             {},
-             "--allow-ignored " + words.allowed[i] + ": nothing there is refused or ignored",
-             "shoal config " + typed_again(words) + " shows what is"});
+        return failed({Exit::Usage,
+                       {},
+                       "--allow-ignored " + words.allowed[i] +
+                           ": no key at this path is unsupported or ignored",
+                       "shoal config " + typed_again(words) + " lists such keys"});
     }
     return {};
 }
@@ -122,7 +122,7 @@ std::string lines_of_refused(const ComposeFile& file) {
     std::vector<std::string> lines;
     for (const auto& finding : file.refused) {
         const bool later = finding.treatment == compose::Treatment::NotYet;
-        lines.push_back(line_of(file, finding, later ? "refused: not yet" : "refused"));
+        lines.push_back(line_of(file, finding, later ? "not supported yet" : "unsupported"));
     }
     return join(lines, "\n");
 }

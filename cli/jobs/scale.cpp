@@ -106,10 +106,10 @@ struct Verb {
 };
 
 constexpr Verb kStop{"stop", "stopped",
-                     "end all replicas of jobs, which stay; start brings them back"};
-constexpr Verb kStart{"start", "started", "bring back the replicas of jobs that were stopped"};
-constexpr Verb kRestart{"restart", "begins anew",
-                        "replace the replicas of jobs, one after another"};
+                     "stop all replicas of jobs and keep the jobs; 'start' runs them again"};
+constexpr Verb kStart{"start", "started", "start the replicas of stopped jobs"};
+constexpr Verb kRestart{"restart", "restarting",
+                        "restart jobs by replacing their replicas one after another"};
 
 // `stop`, `start` and `restart`.
 Outcome<Exit> turn(Context& context, const Verb& verb, const ScaleArguments& arguments) {
@@ -156,29 +156,30 @@ Outcome<Exit> remove_job(Context& context, const ScaleArguments& arguments) {
 
 void add_scale_commands(Program& program) {
     auto arguments = std::make_shared<ScaleArguments>();
-    auto scaling = program.command(
-        program.root(), "scale", "change how many replicas jobs have, and wait for them",
-        [arguments](Context& context) { return scale(context, *arguments); },
-        {.acks = true, .objects = Objects::Jobs});
-    scaling.add_option("NAME=N", arguments->words, "a job, and how many replicas it shall have")
-        .required();
-    scaling.add_flag("-d,--detach", arguments->detach, "do not wait");
+    auto scaling =
+        program.command(program.root(), "scale",
+                        "set the number of replicas of jobs and wait until they are healthy",
+                        [arguments](Context& context) { return scale(context, *arguments); },
+                        {.acks = true, .objects = Objects::Jobs});
+    scaling.add_option("NAME=N", arguments->words, "job and its new number of replicas").required();
+    scaling.add_flag("-d,--detach", arguments->detach,
+                     "do not wait until the replicas are healthy");
 
     for (const auto* verb : {&kStop, &kStart, &kRestart}) {
         auto turning = program.command(
             program.root(), verb->word, verb->help,
             [arguments, verb](Context& context) { return turn(context, *verb, *arguments); },
             {.acks = true, .objects = Objects::Jobs});
-        turning.add_option("NAME", arguments->words, "a job, or a project").required();
-        turning.add_flag("-d,--detach", arguments->detach, "do not wait");
+        turning.add_option("NAME", arguments->words, "job or project").required();
+        turning.add_flag("-d,--detach", arguments->detach, "do not wait for the replicas");
     }
 
     auto removal =
         program.command(program.root(), "rm", "delete jobs and stop their replicas",
                         [arguments](Context& context) { return remove_job(context, *arguments); },
                         {.acks = true, .objects = Objects::Jobs});
-    removal.add_option("NAME", arguments->words, "a job").required();
-    removal.add_flag("-f,--force", arguments->force, "do not ask, as -y");
+    removal.add_option("NAME", arguments->words, "name of a job").required();
+    removal.add_flag("-f,--force", arguments->force, "do not prompt for confirmation (same as -y)");
 }
 
 }  // namespace shoal::cli

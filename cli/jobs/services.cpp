@@ -50,10 +50,10 @@ Cell note_of(const Json& job, const States& troubles, std::uint64_t done) {
 }
 
 Outcome<View> service_list(Context& context) {
-    auto answer = context.client.call({.wanted = "list what runs", .path = "/v1/jobs"});
+    auto answer = context.client.call({.wanted = "list the jobs", .path = "/v1/jobs"});
     if (!answer) return failed(answer.error());
     const auto& jobs = answer->body;
-    const auto slots = context.client.call({.wanted = "list what runs", .path = "/v1/slots"});
+    const auto slots = context.client.call({.wanted = "list the jobs", .path = "/v1/slots"});
     if (!slots) return failed(slots.error());
     auto troubles = troubles_of(slots->body);
     auto finished = done_of(slots->body);
@@ -78,7 +78,7 @@ Outcome<View> service_list(Context& context) {
 }  // namespace
 
 void add_services_command(Program& program) {
-    program.command(program.root(), "ls", "what runs, one line a job",
+    program.command(program.root(), "ls", "list jobs with their replica counts and ports",
                     [](Context& context) { return show(context, service_list); }, {.watch = true});
 }
 

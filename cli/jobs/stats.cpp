@@ -28,7 +28,7 @@ constexpr milliseconds kBetween{1'000};
 constexpr milliseconds kStatsPatience{5'000};  // with one node
 
 Outcome<std::vector<std::string>> present_nodes(Context& context) {
-    const auto members = context.client.call({.wanted = "ask the nodes", .path = "/v1/nodes"});
+    const auto members = context.client.call({.wanted = "list the nodes", .path = "/v1/nodes"});
     if (!members) return failed(members.error());
     std::vector<std::string> out;
     for (const auto& member : members->body) {
@@ -37,7 +37,7 @@ Outcome<std::vector<std::string>> present_nodes(Context& context) {
         if (standing == "alive" || standing == "suspect") {
             out.push_back(text_at(member, "id"));
         } else {
-            warn(context, fmt::format("{} cannot be asked: it is {}",
+            warn(context, fmt::format("{} cannot be queried: it is {}",
                                       printable(text_at(member, "name")), standing));
         }
     }
@@ -50,7 +50,8 @@ std::optional<Json> stats_of(Context& context, const std::string& node, const st
     if (!job.empty()) request.query.emplace_back("job", job);
     auto answer = context.client.call_at(node, request);
     if (answer) return std::move(answer->body);
-    warn(context, "a node cannot be asked, its replicas are missing: " + answer.error().happened);
+    warn(context,
+         "a node cannot be queried, so its replicas are missing: " + answer.error().happened);
     return std::nullopt;
 }
 
@@ -88,7 +89,8 @@ std::string both(const Json& container, const char* in, const char* out) {
 // The name of the job that is meant. No node would miss one that does not exist.
 Outcome<std::string> existing_job(Context& context, const std::string& word) {
     const auto found = ask_of_job(context, word, [&](const std::string& job) {
-        return context.client.call({.wanted = "measure '" + word + "'", .path = job_path(job)});
+        return context.client.call(
+            {.wanted = "read the resource usage of '" + word + "'", .path = job_path(job)});
     });
     if (!found) return failed(found.error());
     return text_at(found->body, "name");
@@ -150,14 +152,14 @@ Outcome<View> stats_view(Context& context, const std::string& word) {
 void add_stats_command(Program& program) {
     auto job = std::make_shared<std::string>();
     auto once = std::make_shared<bool>(false);
-    auto command =
-        program.command(program.root(), "stats", "what the replicas of all jobs or of one use now",
-                        [job, once](Context& context) {
-                            if (*once) context.flags.watch = false;
-                            return show(context, [&](Context& c) { return stats_view(c, *job); });
-                        },
-                        {.watch = true, .objects = Objects::Jobs});
-    command.add_option("NAME", *job, "a job; without: all of them");
+    auto command = program.command(
+        program.root(), "stats", "show the CPU, memory, network and disk usage of replicas",
+        [job, once](Context& context) {
+            if (*once) context.flags.watch = false;
+            return show(context, [&](Context& c) { return stats_view(c, *job); });
+        },
+        {.watch = true, .objects = Objects::Jobs});
+    command.add_option("NAME", *job, "name of a job (default: all jobs)");
     command.add_flag("--no-stream", *once, "measure once, which is the default");
 }
 

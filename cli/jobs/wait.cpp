@@ -93,7 +93,7 @@ private:
     }
 
     [[nodiscard]] std::string hint() const {
-        return fmt::format("shoal explain {}; it stays and goes on, until '{}'", lacking(),
+        return fmt::format("shoal explain {}; shoal keeps trying until you run '{}'", lacking(),
                            removal());
     }
 
@@ -147,7 +147,7 @@ private:
         }
         const bool steady = settling_.stage() == Stage::Steady;
         progress_.show(fmt::format("{}: {} of {} healthy{}", names(", "), well,
-                                   counted(all, "replica"), steady ? "; making sure for 5 s" : ""),
+                                   counted(all, "replica"), steady ? "; confirming for 5 s" : ""),
                        steady ? Progress::Summary::Remark : Progress::Summary::Passing, lines);
     }
 
@@ -198,12 +198,15 @@ private:
         const bool once = count_at(slot, "restarts") == 0 && text_at(slot, "state") == "failed";
         const bool orderly = text_at(slot, "detail").starts_with(kOrderlyEnd);
         auto more = fmt::format("shoal logs {0}; {1}", name, hint());
-        if (orderly) more += "\nwhat is done when it ends: shoal run --rm, or --restart on-failure";
+        if (orderly)
+            more +=
+                "\nfor a command that should run only once: shoal run --rm, or --restart "
+                "on-failure";
         return {Exit::Unhealthy, wanted(),
                 name +
                     (once      ? " has failed\n"
-                     : orderly ? " ends with status 0, and is started again and again\n"
-                               : " crashes again and again\n") +
+                     : orderly ? " exits with status 0 and is restarted repeatedly\n"
+                               : " keeps crashing\n") +
                     state_of_things() +
                     (slot.is_object() ? last_words(context_, replica_word(name).job, slot)
                                       : std::string{}),
@@ -227,9 +230,9 @@ private:
     }
 
     Exit interrupted() {
-        progress_.say(
-            fmt::format("stopped waiting; {} goes on. To look: shoal ps {}. To end it: {}",
-                        names(" "), lacking(), removal()));
+        progress_.say(fmt::format(
+            "stopped waiting; {} continues in the background. To check: shoal ps {}. To remove: {}",
+            names(" "), lacking(), removal()));
         return Exit::Interrupted;
     }
 
@@ -280,9 +283,8 @@ Outcome<Exit> wait_until_settled(Context& context, const std::vector<Awaited>& j
         const auto name = printable(jobs.front().name);
         if (ending == Ending::One && is_complete(waiting.jobs().front())) {
             context.world.out << fmt::format(
-                "{0} has ended with status 0, and is done\n"
-                "next: shoal logs {0} (what it wrote; 'shoal run --rm' shows it at once) · "
-                "shoal rm {0}\n",
+                "{0} has exited with status 0, and is done\nnext: shoal logs {0} (its output; "
+                "'shoal run --rm' shows it directly) · shoal rm {0}\n",
                 name);
             return verdict;
         }

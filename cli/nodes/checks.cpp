@@ -67,17 +67,18 @@ Check silent_agent(const Patient& patient) {
             const bool shared = !group.empty() && group != "root";
             return bad(
                 "agent", path + ": " + facts.user + " may not use this socket",
-                shared ? fmt::format("sudo usermod -aG {} {}, then log in anew", group, facts.user)
-                       : "sudo shoal doctor; or make a group 'shoal' (sudo groupadd shoal) "
-                         "and start the agent anew");
+                shared ? fmt::format("sudo usermod -aG {} {}, then log in again", group, facts.user)
+                       : "sudo shoal doctor; or create the group 'shoal' (sudo groupadd shoal) and "
+                         "restart the agent");
         }
         case ENOENT:
-            return bad("agent", path + ": there is none, so no agent runs", std::string{kStart});
+            return bad("agent", path + ": no such socket; the agent is not running",
+                       std::string{kStart});
         case ECONNREFUSED:
-            return bad("agent", path + ": nobody listens, the agent has ended",
+            return bad("agent", path + ": connection refused; the agent has exited",
                        std::string{kStart});
         default:
-            return bad("agent", path + ": cannot be connected to", std::string{kStart});
+            return bad("agent", path + ": cannot connect to the socket", std::string{kStart});
     }
 }
 
@@ -98,30 +99,32 @@ Check data_dir(const Patient& patient) {
     const auto& path = patient.question.data_dir;
     const auto& folder = patient.facts.data;
     if (folder.error == ENOENT && patient.status.is_null()) {
-        return ok("data", path + " is not there yet; the agent makes it");
+        return ok("data", path + " does not exist yet; the agent creates it");
     }
     if (folder.error != 0 || !folder.is_folder) {
         return folder.error == EACCES
-                   ? warning("data", path + ": " + patient.facts.user + " may not look at it",
+                   ? warning("data",
+                             path + ": " + patient.facts.user + " has no permission to read it",
                              "sudo shoal doctor")
-                   : bad("data", path + " is not a folder", "--data-dir names another");
+                   : bad("data", path + " is not a directory",
+                         "choose another directory with --data-dir");
     }
     if (folder.read_only) {
-        return bad("data", path + " is on a filesystem that takes no writes",
-                   "sudo mount -o remount,rw, once its disk is well");
+        return bad("data", path + " is on a read-only filesystem",
+                   "sudo mount -o remount,rw, after checking the disk for errors");
     }
     if ((folder.mode & 077U) != 0) {
-        return bad(
-            "data",
-            fmt::format("{} is open to others (mode {:04o}); secrets are in it", path, folder.mode),
-            "sudo chmod 700 " + path);
+        return bad("data",
+                   fmt::format("{} is accessible to other users (mode {:04o}) and contains secrets",
+                               path, folder.mode),
+                   "sudo chmod 700 " + path);
     }
-    const auto complaints = warnings_with(patient.status, {"journal"});
+    const auto complaints = warnings_with(patient.status, {"database", "journal"});
     if (!complaints.empty()) {
         return warning("data", join(complaints, "\n"),
-                       "docs/troubleshooting.md tells what to do: A damaged journal");
+                       "see \"A damaged database\" in docs/troubleshooting.md");
     }
-    return ok("data", fmt::format("{}, mode {:04o}, of {}", path, folder.mode, folder.owner));
+    return ok("data", fmt::format("{}, mode {:04o}, owned by {}", path, folder.mode, folder.owner));
 }
 
 Check clock(const Patient& patient) {
@@ -129,19 +132,21 @@ Check clock(const Patient& patient) {
     const std::string fix = "sudo timedatectl set-ntp true, or: sudo apt install chrony";
     if (!facts.monotonic) {
         return bad("clock", "the monotonic clock was seen to run backwards",
-                   "another clock source: /sys/devices/system/clocksource/clocksource0");
+                   "select another clock source in /sys/devices/system/clocksource/clocksource0");
     }
     if (facts.year < kYearMin) {
-        return bad("clock", fmt::format("it says the year is {}", facts.year), fix);
+        return bad("clock", fmt::format("the system clock is set to the year {}", facts.year), fix);
     }
-    if (!facts.known) return warning("clock", "the kernel does not say whether it is right", fix);
+    if (!facts.known)
+        return warning("clock", "the kernel does not report whether the clock is synchronized",
+                       fix);
     if (!facts.synchronised) {
-        return warning("clock", "nobody keeps it right; ages and times may be wrong", fix);
+        return warning("clock", "not synchronized; ages and times may be wrong", fix);
     }
     if (facts.error_us > kClockErrorMax) {
         return warning("clock", fmt::format("it may be {} ms off", facts.error_us / 1000), fix);
     }
-    return ok("clock", fmt::format("kept right, to {} ms", facts.error_us / 1000));
+    return ok("clock", fmt::format("synchronized to within {} ms", facts.error_us / 1000));
 }
 
 // Sentences of the agent that speak of what does not arrive.
@@ -162,19 +167,19 @@ Check port(const Patient& patient) {
         if (patient.facts.port_free) {
             return ok("port", fmt::format("{} is free for UDP and TCP", number));
         }
-        return bad(
-            "port", fmt::format("{} is in use, and not by an agent that answers", number),
-            fmt::format("sudo ss -lntup 'sport = :{0}' names who has it; --port takes another",
-                        number));
+        return bad("port", fmt::format("{} is in use, and not by an agent that answers", number),
+                   fmt::format("sudo ss -lntup 'sport = :{0}' shows which process uses it; --port "
+                               "selects another port",
+                               number));
     }
     const auto complaints = complaints_of_net(patient.status);
     if (complaints.empty()) {
         const bool alone = count_at(member(patient.status, "nodes"), "alive") <= 1;
-        return ok("port", alone ? "no other member to reach yet"
-                                : "members reach each other by UDP and TCP");
+        return ok("port", alone ? "no other node to reach yet"
+                                : "the nodes reach each other over UDP and TCP");
     }
     return warning("port", join(complaints, "\n"),
-                   fmt::format("let UDP and TCP {} in on every node, from every other", number));
+                   fmt::format("allow UDP and TCP port {} between all nodes", number));
 }
 
 Check containerd(const Patient& patient) {
@@ -187,13 +192,13 @@ Check containerd(const Patient& patient) {
                       : warning("containerd", std::move(finding), std::move(fix));
     };
     if (facts.containerd.error == EACCES) {
-        return warning("containerd", path + ": " + facts.user + " may not try it",
+        return warning("containerd", path + ": " + facts.user + " has no permission to connect",
                        "sudo shoal doctor");
     }
     if (facts.containerd.error != 0) {
         const bool installed = !facts.containerd_version.empty();
         return complain(
-            installed ? path + ": nobody listens" : "it is not installed",
+            installed ? path + ": containerd is not running" : "it is not installed",
             installed ? "sudo systemctl enable --now containerd" : "sudo apt install containerd");
     }
     const auto& version = facts.containerd_version;
@@ -213,19 +218,20 @@ Check cgroups(const Patient& patient) {
         one = one || words[2] == "cgroup";
         two = two || words[2] == "cgroup2";
     }
-    const std::string kernel = "add systemd.unified_cgroup_hierarchy=1 to the kernel's words";
+    const std::string kernel = "add systemd.unified_cgroup_hierarchy=1 to the kernel command line";
     if (!one && !two)
         return bad("cgroups", "none are mounted", "sudo mount -t cgroup2 none /sys/fs/cgroup");
-    if (one && two) return ok("cgroups", "hybrid: v1 does the work, v2 is there too");
-    if (one) return warning("cgroups", "v1 alone, which kernels are about to drop", kernel);
+    if (one && two) return ok("cgroups", "hybrid: v1 is in use, and v2 is also mounted");
+    if (one) return warning("cgroups", "v1 only, which is deprecated", kernel);
     std::vector<std::string> missing;
     const auto have = split(patient.facts.controllers, ' ');
     for (const auto* wanted : {"cpu", "memory", "pids"}) {
         if (std::find(have.begin(), have.end(), wanted) == have.end()) missing.emplace_back(wanted);
     }
     if (!missing.empty()) {
-        return warning("cgroups", "v2, without " + join(missing, ", ") + ": limits are not kept",
-                       "add cgroup_enable=" + missing.front() + " to the kernel's words");
+        return warning("cgroups",
+                       "v2, without " + join(missing, ", ") + ": limits are not enforced",
+                       "add cgroup_enable=" + missing.front() + " to the kernel command line");
     }
     return ok("cgroups", "v2");
 }
@@ -236,17 +242,16 @@ Check network(const Patient& patient) {
     if (!complaints.empty()) {
         return bad("network", join(complaints, "\n"),
                    facts.nft.empty() ? "sudo apt install nftables"
-                                     : "let the agent be root, and the kernel have nf_tables");
+                                     : "run the agent as root, on a kernel with nf_tables");
     }
     if (facts.nft.empty()) {
-        return warning("network", "there is no nft, which published ports need",
+        return warning("network", "nft is not installed; published ports need it",
                        "sudo apt install nftables");
     }
     if (!facts.ip_forward.value_or(false)) {
-        return ok("network",
-                  facts.nft + ", and the agent will have the kernel forward for containers");
+        return ok("network", facts.nft + "; the agent will enable IP forwarding for containers");
     }
-    return ok("network", facts.nft + ", and the kernel forwards");
+    return ok("network", facts.nft + "; IP forwarding is enabled");
 }
 
 Check disk(const Patient& patient) {
@@ -264,17 +269,17 @@ Check overlay(const Patient& patient) {
         return ok("overlay", "the kernel has overlay filesystems");
     }
     return warning("overlay", "the kernel has no overlay filesystem loaded",
-                   "sudo modprobe overlay, and 'overlay' in /etc/modules to stay");
+                   "sudo modprobe overlay, and add 'overlay' to /etc/modules to load it at boot");
 }
 
 // A copy is made within minutes, where there is a place for it.
 Check images(const Patient& patient) {
     const auto& alone = items_at(patient.status, "lone_images");
-    if (alone.empty()) return ok("images", "what jobs need does not go with one node");
+    if (alone.empty()) return ok("images", "no image that jobs need is stored on only one node");
     const auto& first = alone.front();
     const auto others = alone.size() - 1;
     return warning("images",
-                   fmt::format("{} is on {} alone, and jobs need it{}", text_at(first, "image"),
+                   fmt::format("{} is only on {}, and jobs need it{}", text_at(first, "image"),
                                text_at(first, "node"),
                                others == 0 ? "" : fmt::format("; {} more like it", others)),
                    "a copy is made within 5 minutes on a node with 20 % of its disk free");

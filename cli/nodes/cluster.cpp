@@ -31,7 +31,7 @@ Outcome<Answer> ask_token(Context& context) {
 }
 
 Outcome<Exit> init(Context& context) {
-    const auto answer = context.client.call({.wanted = "found a cluster",
+    const auto answer = context.client.call({.wanted = "create a cluster",
                                              .method = "POST",
                                              .path = "/v1/init",
                                              .body = Json::object()});
@@ -66,7 +66,7 @@ Outcome<Exit> token(Context& context) {
 
 // Replicas that could go nowhere else without what this node keeps for them.
 std::vector<std::string> bound_to(Client& client, const std::string& node) {
-    const std::string wanted = "look at the volumes of this node";
+    const std::string wanted = "list the volumes of this node";
     const auto volumes = client.call({.wanted = wanted, .path = "/v1/volumes"});
     std::vector<std::string> out;
     if (!volumes) return out;
@@ -91,15 +91,15 @@ void warn_of_bound(Context& context) {
     if (settings.addresses.size() != 1) return;
     settings.timeout = std::min(settings.timeout, kLookMax);
     Client client{std::move(settings)};
-    const auto status = client.call({.wanted = "look at this node", .path = "/v1/status"});
+    const auto status =
+        client.call({.wanted = "read the status of this node", .path = "/v1/status"});
     const auto node = status ? text_at(status->body, "node") : std::string{};
     const auto bound = node.empty() ? std::vector<std::string>{} : bound_to(client, node);
     if (bound.empty()) return;
-    warn(context,
-         fmt::format("{} will wait for this node for ever; what is in the volumes stays on its "
-                     "disk, so copy it first, and then 'shoal node forget {}' elsewhere lets them "
-                     "start with empty ones",
-                     join(bound, ", "), node));
+    warn(context, fmt::format("{} will wait for this node indefinitely; the volume data stays on "
+                              "its disk, so copy it first, then run 'shoal node forget {}' on "
+                              "another node to start them with empty volumes",
+                              join(bound, ", "), node));
 }
 
 struct LeaveArguments {
@@ -119,16 +119,16 @@ Outcome<Exit> leave(Context& context, const LeaveArguments& arguments) {
     }
     warn_of_bound(context);
     const auto sure = confirm(context, wanted,
-                              "this node stops what it runs, deletes its copy of all replicated "
-                              "data, and its agent ends");
+                              "this node stops its containers and deletes its copy of the cluster "
+                              "state, and its agent exits");
     if (!sure) return failed(sure.error());
     const auto answer = context.client.call(
         {.wanted = wanted, .method = "POST", .path = "/v1/leave", .body = std::move(body)});
     if (!answer) return failed(answer.error());
     const View view{answer->body,
                     {text_at(answer->body, "state")},
-                    "leaving; the agent ends when its containers have stopped and the others "
-                    "know\n",
+                    "leaving; the agent exits when its containers have stopped and the other nodes "
+                    "have been notified\n",
                     ""};
     print(view, context.flags.shape, context.world.out);
     return Exit::Ok;
@@ -136,8 +136,8 @@ Outcome<Exit> leave(Context& context, const LeaveArguments& arguments) {
 
 Outcome<Exit> reset(Context& context) {
     const std::string wanted = "reset this node";
-    const auto sure = confirm(
-        context, wanted, "its copy of the cluster's key and of all replicated data is deleted");
+    const auto sure =
+        confirm(context, wanted, "its copy of the cluster key and the cluster state is deleted");
     if (!sure) return failed(sure.error());
     const auto answer = context.client.call(
         {.wanted = wanted, .method = "POST", .path = "/v1/reset", .body = Json::object()});
@@ -156,16 +156,20 @@ Outcome<Exit> reset(Context& context) {
 
 void add_cluster_commands(Program& program) {
     auto& root = program.root();
-    program.command(root, "init", "found a cluster on this node", init);
-    program.command(root, "token", "print the line that lets the next machine join", token);
+    program.command(root, "init", "create a new cluster on this node", init);
+    program.command(root, "token",
+                    "print the command and token for joining another machine to the cluster",
+                    token);
     auto arguments = std::make_shared<LeaveArguments>();
     auto leaving =
-        program.command(root, "leave", "take this node out of its cluster for good",
+        program.command(root, "leave", "remove this node from its cluster permanently",
                         [arguments](Context& context) { return leave(context, *arguments); });
-    leaving.add_flag("--now", arguments->now, "kill containers, do not ask them to stop");
-    leaving.add_option("--deadline", arguments->deadline, "how long containers may take to stop")
+    leaving.add_flag("--now", arguments->now,
+                     "kill containers instead of stopping them gracefully");
+    leaving.add_option("--deadline", arguments->deadline, "maximum time for containers to stop")
         .type_name("DURATION");
-    program.command(root, "reset", "forget the cluster, so that this node may join another", reset);
+    program.command(root, "reset",
+                    "delete this node's cluster state so that it can join another cluster", reset);
 }
 
 }  // namespace shoal::cli

@@ -96,7 +96,7 @@ Outcome<Answer> local_status(Context& context) {
         return failed({Exit::Unreachable,
                        {},
                        "SHOAL_ADDR names no agent of this machine",
-                       "without SHOAL_ADDR, or on that machine"});
+                       "unset SHOAL_ADDR, or run the command on that machine"});
     }
     return context.client.call({.wanted = "read the status",
                                 .path = "/v1/status",
@@ -106,7 +106,8 @@ Outcome<Answer> local_status(Context& context) {
 Outcome<Exit> doctor(Context& context, const DoctorArguments& arguments) {
     if (!context.flags.node.empty()) {
         return failed({Exit::Usage, "examine " + context.flags.node,
-                       "doctor looks at the machine it runs on", "ssh there, and shoal doctor"});
+                       "doctor checks only the machine that it runs on",
+                       "log in to that node and run shoal doctor"});
     }
     Patient patient;
     auto status = local_status(context);
@@ -134,9 +135,11 @@ Outcome<Exit> doctor(Context& context, const DoctorArguments& arguments) {
 void add_doctor_command(Program& program) {
     auto arguments = std::make_shared<DoctorArguments>();
     auto command = program.command(
-        program.root(), "doctor", "is this machine fit for shoal, and what would make it so",
+        program.root(), "doctor", "check that this machine can run shoal, and suggest fixes",
         [arguments](Context& context) { return doctor(context, *arguments); });
-    command.add_option("--data-dir", arguments->data_dir, "of the agent, if it cannot be asked")
+    command
+        .add_option("--data-dir", arguments->data_dir,
+                    "data directory of the agent (default: the directory that the agent reports)")
         .type_name("DIR");
 }
 

@@ -133,14 +133,14 @@ private:
 void add_events_command(Program& program) {
     auto following = std::make_shared<bool>(false);
     auto command =
-        program.command(program.root(), "events", "what happened lately on this node",
+        program.command(program.root(), "events", "show recent events, as seen by this node",
                         [following](Context& context) {
                             // Watching what happens is following it.
                             const bool on = *following || context.flags.watch;
                             return on ? EventFollower{context}.run() : show(context, events_view);
                         },
                         {.watch = true});
-    command.add_flag("-f,--follow", *following, "go on with what happens next");
+    command.add_flag("-f,--follow", *following, "follow new events");
 }
 
 }  // namespace shoal::cli

@@ -18,7 +18,7 @@ Outcome<Exit> forget(Context& context, const std::string& name) {
                     .path = "/v1/nodes/" + url_escaped(name)};
     const auto sure =
         confirm(context, request.wanted,
-                "its replicas are placed elsewhere at once, its volumes count as lost");
+                "its replicas are rescheduled immediately, and its volumes are treated as lost");
     if (!sure) return failed(sure.error());
     return send_write(context, std::move(request), name,
                       fmt::format("node '{}' forgotten", printable(name)));
@@ -28,11 +28,12 @@ Outcome<Exit> forget(Context& context, const std::string& name) {
 
 void add_forget_command(Program& program, CLI::App& group) {
     auto name = std::make_shared<std::string>();
-    auto command = program.command(group, "forget",
-                                   "give up one that will not come back, with all it had published",
-                                   [name](Context& context) { return forget(context, *name); },
-                                   {.acks = true, .objects = Objects::Nodes});
-    command.add_option("NAME", *name, "name, id, or the start of an id").required();
+    auto command = program.command(
+        group, "forget",
+        "forget a node that is permanently down, and everything that it had published",
+        [name](Context& context) { return forget(context, *name); },
+        {.acks = true, .objects = Objects::Nodes});
+    command.add_option("NAME", *name, "node name, ID or ID prefix").required();
 }
 
 }  // namespace shoal::cli

@@ -28,7 +28,7 @@ Outcome<View> inspect_view(Context& context, const std::string& name) {
     const auto& one = job.error().happened;
     const auto& other = node.error().happened;
     return failed({Exit::Failed, wanted, one == other ? one : one + "\n" + other,
-                   "shoal ls and shoal node ls list what there is"});
+                   "shoal ls and shoal node ls list the jobs and nodes"});
 }
 
 }  // namespace
@@ -36,12 +36,12 @@ Outcome<View> inspect_view(Context& context, const std::string& name) {
 void add_inspect_command(Program& program) {
     auto name = std::make_shared<std::string>();
     auto command = program.command(
-        program.root(), "inspect", "all about a job or a node",
+        program.root(), "inspect", "show detailed information about a job or a node",
         [name](Context& context) {
             return show(context, [&](Context& c) { return inspect_view(c, *name); });
         },
         {.watch = true, .objects = Objects::JobsAndNodes});
-    command.add_option("NAME", *name, "the job or the node").required();
+    command.add_option("NAME", *name, "name of the job or node").required();
 }
 
 }  // namespace shoal::cli

@@ -126,11 +126,11 @@ void warn_of_nat(Context& context, const std::vector<std::string>& seeds, const 
         const auto seen = seen_by(context, node, text_at(status, "id"));
         if (seen.empty()) continue;
         if (own == seen || own == "[" + seen + "]") return;
-        warn(context,
-             printable(fmt::format("{} sees this node come from {}, and it advertises {}. Across a "
-                                   "NAT containers will not reach one another; if both addresses "
-                                   "are this host's, start the agent with --advertise {}",
-                                   text_at(node, "name"), seen, own, seen)));
+        warn(context, printable(fmt::format(
+                          "{} sees connections from this node come from {}, but it advertises {}. "
+                          "Containers cannot reach one another across a NAT; if both addresses "
+                          "belong to this host, start the agent with --advertise {}",
+                          text_at(node, "name"), seen, own, seen)));
         return;
     }
 }
@@ -142,7 +142,7 @@ Outcome<Exit> wait_for_membership(Context& context, const std::vector<std::strin
     for (;;) {
         const auto left = std::max(deadline - context.world.now(), kJoinPoll);
         const auto status = context.client.call(
-            {.wanted = "see whether it joined", .path = "/v1/status", .timeout = left});
+            {.wanted = "check whether this node joined", .path = "/v1/status", .timeout = left});
         // The last question has very little time. If it runs out, the status before says more.
         const bool too_late = !status && status.error().exit == Exit::TimedOut && !body.is_null();
         if (!status && !too_late) return failed(status.error());
@@ -167,10 +167,11 @@ Outcome<Exit> wait_for_membership(Context& context, const std::vector<std::strin
         if (too_late || context.world.now() >= deadline || !context.world.pause(kJoinPoll)) {
             return failed(
                 {Exit::TimedOut,
-                 fmt::format("say yet that this node joined: no member answered within {}s",
+                 fmt::format("confirm that this node joined: no member answered within {}s",
                              static_cast<double>(wait.count()) / 1000),
                  tried(seeds, body) + (too_late ? "\n" + status.error().happened : ""),
-                 "nothing, if that passes: the agent keeps trying; shoal status shows it"});
+                 "wait if the problem is temporary: the agent keeps trying, and shoal status shows "
+                 "the result"});
         }
     }
 }
@@ -200,13 +201,17 @@ Outcome<Exit> join_cluster(Context& context, const JoinArguments& arguments) {
 void add_join_command(Program& program) {
     auto arguments = std::make_shared<JoinArguments>();
     auto command = program.command(
-        program.root(), "join", "join the cluster of the node at an address",
+        program.root(), "join", "join this node to an existing cluster",
         [arguments](Context& context) { return join_cluster(context, *arguments); });
-    command.add_option("ADDR", arguments->seeds, "HOST or HOST:PORT of a member; several are tried")
+    command
+        .add_option(
+            "ADDR", arguments->seeds,
+            "HOST or HOST:PORT of a node in the cluster; if several are given, all are tried")
         .required();
     command
         .add_option("--token-file", arguments->token_file,
-                    "file with the token ('-': standard input); default: SHOAL_TOKEN, or asked for")
+                    "file with the join token, or '-' for standard input (default: SHOAL_TOKEN, or "
+                    "a prompt)")
         .type_name("FILE");
 }
 

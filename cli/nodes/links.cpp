@@ -26,7 +26,7 @@ bool reaches(const Node& from, const Node& to) {
 
 Trouble one_way(const Node& from, const Node& to) {
     const bool refused = text_at(link_between(from, to), "answer") == "refused";
-    const auto hint = refused ? "the host of {0} refuses port {1} to it"
+    const auto hint = refused ? "the host of {0} refuses connections to port {1}"
                               : "open port {1}, UDP and TCP, on the host of {0}";
     return {"one-way", from.name, to.name,
             fmt::format("{0} does not reach {1}, {1} reaches {0}: one-way; ", from.name, to.name) +
@@ -115,7 +115,7 @@ Trouble Links::judge(const Node& silent) const {
         if (!node.silence.empty()) continue;
         (reaches(node, silent) ? reached_by : lost_to).push_back(node.name);
     }
-    std::string others = "nobody reaches it";
+    std::string others = "no node reaches it";
     if (!reached_by.empty()) {
         others = "reached by " + join(reached_by, ", ");
         if (!lost_to.empty()) others += ", not by " + join(lost_to, ", ");
@@ -123,7 +123,7 @@ Trouble Links::judge(const Node& silent) const {
     return {"no-answer",
             {},
             silent.name,
-            fmt::format("{} cannot be asked: {}; {}", silent.name, silent.silence, others)};
+            fmt::format("{} cannot be queried: {}; {}", silent.name, silent.silence, others)};
 }
 
 std::vector<Trouble> Links::troubles() const {

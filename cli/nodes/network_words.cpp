@@ -32,7 +32,7 @@ std::vector<Check> published_checks(const Json& status) {
         } else {
             check.state = Check::State::Warning;
             check.finding += " does not answer here: " + text_at(port, "detail");
-            check.fix = "call it on another node, or publish another port";
+            check.fix = "connect to it on another node, or publish another port";
         }
         out.push_back(std::move(check));
     }

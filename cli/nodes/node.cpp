@@ -122,7 +122,7 @@ std::string detail(const Context& context, const Json& node) {
     table.row({{"labels"}, {labels_of(node)}});
     table.row({{"version"}, {text_at(node, "version")}});
     table.row({{"incarnation"}, {std::to_string(count_at(node, "incarnation"))}});
-    table.row({{"runtime"}, {is_set(node, "runtime") ? "yes" : "none: bids nothing"}});
+    table.row({{"runtime"}, {is_set(node, "runtime") ? "yes" : "none (does not run jobs)"}});
     table.row({{"cpus"}, {part_of(node, "cpus")}});
     table.row({{"memory"}, {part_of(node, "memory")}});
     auto text = context.printed(table);
@@ -140,7 +140,7 @@ std::string detail(const Context& context, const Json& node) {
                   {text_at(slot, "detail")}});
     }
     const bool is_old = text_at(node, "standing") != "alive";
-    return text + (is_old ? "\nwhat it last said of its replicas:\n" : "\n") +
+    return text + (is_old ? "\nlast reported status of its replicas:\n" : "\n") +
            context.printed(runs);
 }
 
@@ -168,17 +168,17 @@ Outcome<View> node_view(Context& context, const std::string& name) {
 }
 
 void add_node_commands(Program& program) {
-    auto& group = program.group("node", "the nodes this node knows");
-    program.command(group, "ls", "list them; * is the one that answers",
+    auto& group = program.group("node", "manage the nodes of the cluster");
+    program.command(group, "ls", "list nodes; * marks the node that answered",
                     [](Context& context) { return show(context, node_list); }, {.watch = true});
     auto name = std::make_shared<std::string>();
     auto inspect =
-        program.command(group, "inspect", "all about one, and what it runs",
+        program.command(group, "inspect", "show detailed information about a node and its replicas",
                         [name](Context& context) {
                             return show(context, [&](Context& c) { return node_view(c, *name); });
                         },
                         {.watch = true, .objects = Objects::Nodes});
-    inspect.add_option("NAME", *name, "name, id, or the start of an id").required();
+    inspect.add_option("NAME", *name, "node name, ID or ID prefix").required();
     add_reachability_command(program, group);
     add_forget_command(program, group);
 }

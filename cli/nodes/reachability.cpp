@@ -20,7 +20,7 @@ namespace {
 constexpr std::chrono::milliseconds kReachPatience{5'000};  // with one node
 
 Outcome<Links> ask_everybody(Context& context) {
-    const auto nodes = context.client.call({.wanted = "ask the nodes", .path = "/v1/nodes"});
+    const auto nodes = context.client.call({.wanted = "list the nodes", .path = "/v1/nodes"});
     if (!nodes) return failed(nodes.error());
     Links out;
     for (const auto& node : nodes->body) {
@@ -122,8 +122,8 @@ Outcome<Exit> reachability(Context& context) {
 
 void add_reachability_command(Program& program, CLI::App& group) {
     program.command(group, "reachability",
-                    "ask every node which others it reaches; exit 1 if a link does not work both "
-                    "ways; -o wide: round trips",
+                    "check connectivity between all nodes; exits with 1 if a link does not work in "
+                    "both directions; -o wide shows round-trip times",
                     reachability);
 }
 

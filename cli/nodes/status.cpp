@@ -91,7 +91,7 @@ std::string remarks(const Json& status) {
         out += "warning: " + printable(warning) + "\n";
     }
     if (text_at(status, "state") == "idle") {
-        out += "in no cluster: 'shoal init' founds one, 'shoal join ADDR' joins one\n";
+        out += "in no cluster: 'shoal init' creates one, 'shoal join ADDR' joins one\n";
     }
     return out;
 }
@@ -114,7 +114,7 @@ Outcome<View> status_view(Context& context) {
 }  // namespace
 
 void add_status_command(Program& program) {
-    program.command(program.root(), "status", "what this node sees, on one screen",
+    program.command(program.root(), "status", "show a summary of this node and its cluster",
                     [](Context& context) { return show(context, status_view); }, {.watch = true});
 }
 

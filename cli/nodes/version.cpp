@@ -17,7 +17,7 @@ std::string agent_line(const Json& agent) {
 
 Outcome<Exit> version(Context& context) {
     const auto agent =
-        context.client.call({.wanted = "ask the agent's version", .path = "/v1/version"});
+        context.client.call({.wanted = "get the agent's version", .path = "/v1/version"});
     const Json own = {{"version", build_version()}};
     View view{{{"shoal", own}, {"agent", agent ? agent->body : Json{}}},
               {build_version()},
@@ -32,7 +32,8 @@ Outcome<Exit> version(Context& context) {
 }  // namespace
 
 void add_version_command(Program& program) {
-    program.command(program.root(), "version", "of this program and of the agent", version);
+    program.command(program.root(), "version", "show the versions of this program and of the agent",
+                    version);
 }
 
 }  // namespace shoal::cli

@@ -136,7 +136,7 @@ TEST_F(Everyday, ScaleWritesAllAndWaitsForAll) {
               "web.0 healthy on a\n"
               "web.1 starting on a\n"
               "web.1 healthy on a\n"
-              "db, web: 2 of 2 replicas healthy; making sure for 5 s\n");
+              "db, web: 2 of 2 replicas healthy; confirming for 5 s\n");
     EXPECT_GE(now_, std::chrono::seconds{5});
     EXPECT_EQ(json::parse(node_.asked()[1].body), (json{{"replicas", 2}}));
     EXPECT_EQ(json::parse(run({"scale", "web=2", "-o", "json"}).out)[0]["name"], "web");
@@ -189,7 +189,7 @@ TEST_F(Turning, JobsAreStoppedAndStartedByAnyNameThatIsClear) {
     EXPECT_EQ(run({"restart", "-d", "-q", "app"}).out, "app/front\napp/db\n");
     ran = run({"restart", "db"});
     EXPECT_EQ(ran.exit, Exit::Usage);
-    EXPECT_THAT(ran.err, HasSubstr("several are called so: app/db, shop/db"));
+    EXPECT_THAT(ran.err, HasSubstr("the name matches several jobs: app/db, shop/db"));
     ran = run({"start", "wep"});
     EXPECT_EQ(ran.exit, Exit::Failed);
     EXPECT_THAT(ran.err, HasSubstr("did you mean 'web'?"));
@@ -247,7 +247,7 @@ TEST_F(Everyday, ExplainOfOneReplicaLeavesTheOthersOut) {
               "web.1     -      pending   10s   0          8080    -\n"
               "\n"
               "web: 1 of 3 replicas healthy, coordinated by nobody\n"
-              "slot 1: no label gpu\n"
+              "replica 1: no label gpu\n"
               "\n"
               "NODE   BIDS   PRICE   HEARD    REASONS\n"
               "a      yes    0.5     1s ago   -\n");
@@ -257,7 +257,7 @@ TEST_F(Everyday, ExplainOfOneReplicaLeavesTheOthersOut) {
     EXPECT_EQ(run({"explain", "web.2", "-o", "name"}).out, "web.2\n");
     const auto beyond = run({"explain", "web.3"});
     EXPECT_EQ(beyond.exit, Exit::Failed);
-    EXPECT_THAT(beyond.err, HasSubstr("job 'web' has 3 replicas, counted from 0"));
+    EXPECT_THAT(beyond.err, HasSubstr("job 'web' has 3 replicas, numbered from 0"));
 }
 
 TEST_F(Everyday, ReplicasOfAGlobalJobAreCalledByTheirNodes) {

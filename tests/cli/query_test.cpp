@@ -74,13 +74,14 @@ TEST_F(Queries, AChangeThatWasLostIsNamedWithWhatToDo) {
         {"author": "b", "at": "2026-01-31T09:55:00.000Z", "deleted": false},
         {"author": "c", "at": "2026-01-31T09:00:00.000Z", "deleted": true}]})");
     const std::string web =
-        "written on two sides at once; lost: the change at b (5m ago), the deletion at c (1h ago). "
-        "To end this, write it once more as it should be: shoal up, shoal job apply or shoal "
-        "scale\n";
+        "changed concurrently on different nodes; lost: the change at b (5m ago), the deletion at "
+        "c (1h ago). To resolve the conflict, write the intended version again with shoal up, "
+        "shoal job apply or shoal scale\n";
     EXPECT_THAT(run({"status"}).out,
                 AllOf(HasSubstr("\nwarning: job 'web' was " + web), Not(HasSubstr("'db'")),
-                      HasSubstr("\nwarning: job 'old' was written on two sides at once; lost: one "
-                                "of the changes. ")));
+                      HasSubstr("\n"
+                                "warning: job 'old' was changed concurrently on different nodes; "
+                                "lost: one of the changes. ")));
     EXPECT_THAT(run({"job", "inspect", "web"}).out, HasSubstr("\nconflict     CONFLICT: " + web));
 }
 
@@ -90,7 +91,7 @@ TEST_F(Queries, StatusOfAnIdleNodeSaysHowToGoOn) {
     const auto ran = run({"status"});
     EXPECT_EQ(ran.exit, Exit::Ok);
     EXPECT_THAT(ran.out, AllOf(HasSubstr("cluster   -\n"), Not(HasSubstr("0 of 0"))));
-    EXPECT_THAT(ran.out, HasSubstr("'shoal init' founds one, 'shoal join ADDR' joins one\n"));
+    EXPECT_THAT(ran.out, HasSubstr("'shoal init' creates one, 'shoal join ADDR' joins one\n"));
 }
 
 TEST_F(Queries, JobLsShowsHealthyOverWanted) {
@@ -152,7 +153,7 @@ TEST_F(Queries, ExplainHasARowForEveryNodeWithAllItsReasons) {
     node_.answers("GET /v1/status", R"({"node": "b"})");
     EXPECT_EQ(run({"explain", "web"}).out,
               "web: 3 of 4 replicas healthy, coordinated by b\n"
-              "slot 3: no node has room\n"
+              "replica 3: no node has room\n"
               "\n"
               "NODE   BIDS   PRICE   HEARD       REASONS\n"
               "a      yes    0.25    400ms ago   -\n"
@@ -175,7 +176,7 @@ TEST_F(Queries, ExplainTellsWhatAFailedReplicaWroteLast) {
     node_.answers("GET /v1/logs/web", R"({"lines": [{"slot": 1, "epoch": 1, "stream": "stderr",
         "at": "2026-01-31T09:55:00.000Z", "text": "no\tsuch folder"}]})");
     const std::string why =
-        "web.1 failed on b: exited with status 1; it wrote last:\n  ! no such folder\n";
+        "web.1 failed on b: exited with status 1; last output:\n  ! no such folder\n";
     EXPECT_THAT(run({"explain", "web"}).out, StartsWith(why));
     EXPECT_THAT(run({"explain", "web.1"}).out, HasSubstr("\n\n" + why));
 }

@@ -9,7 +9,7 @@ SOURCE = os.environ["SHOAL_SOURCE_DIR"]
 FIXTURES = os.path.join(SOURCE, "tests/fixtures/compose")
 VARIABLE = re.compile(r"\$\{(\w+)")
 MISSING = re.compile(r": (/\S+): No such file or directory$", re.MULTILINE)
-REFUSED = re.compile(r":\d+:\d+: refused: (.*)$", re.MULTILINE)
+REFUSED = re.compile(r":\d+:\d+: (?:unsupported|(not supported yet)): (.*)$", re.MULTILINE)
 EXPECTED = re.compile(r"^(?:refused|(not yet)): (.*)$", re.MULTILINE)
 ROW = re.compile(r"^\| (\S+) \| ([^|`]+) \|", re.MULTILINE)
 
@@ -82,7 +82,7 @@ class Fixture:
 
 
 def refusals_in(text):
-    return set(REFUSED.findall(text))
+    return {("not yet: " if later else "") + what for later, what in REFUSED.findall(text)}
 
 
 def all_of(folder, cli):

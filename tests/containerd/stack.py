@@ -60,7 +60,7 @@ class Stack:
         """The same again finds nothing to do, and nothing is started anew."""
         before = self.containers()
         again = self.shoal("up", "-y", *words, self.folder)
-        assert again.out.startswith(f"project {self.name} is as "), again
+        assert again.out.startswith(f"project {self.name} is up to date with "), again
         assert self.containers() == before, (before, self.containers())
 
     def restart(self, service):

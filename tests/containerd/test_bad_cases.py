@@ -65,7 +65,7 @@ class BadCases(ProcessTest):
         self.shows(agent, ["status"], self.containerd.socket)
         self.apply(agent, name="web", image="test/busybox:1", command=SLEEP)
         self.shows(agent, ["explain", "web"], "no-runtime", self.containerd.socket)
-        self.assertIn("nobody listens", agent.cli("doctor").out)
+        self.assertIn("containerd is not running", agent.cli("doctor").out)
         self.containerd.start()
         self.containerd.ctr("images", "import", IMAGE)
         self.healthy(agent, "web", 1)

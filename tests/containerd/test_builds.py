@@ -77,7 +77,7 @@ class Builds(OneNode):
         again = self.up(environment)
         self.assertEqual(again.err, "", "what a node has is not built again")
         same = self.up(environment, "--build")
-        self.assertIn("is as", same.out, "the same files are the same image")
+        self.assertIn("is up to date with", same.out, "the same files are the same image")
         self.write("web/page", "two\n")
         built = self.agent.cli("build", "-f", self.folder, env=environment, timeout=120)
         self.assertEqual(built.code, 0, built)

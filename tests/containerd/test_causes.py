@@ -29,7 +29,7 @@ class Causes(OneNode):
         lacks = "/srv/app/pid: nonexistent directory"
         self.shows(self.agent, ["ps", "web"], "failed", "exited with status 1")
         self.shows(self.agent, ["logs", "web"], lacks)
-        self.shows(self.agent, ["explain", "web"], "web.0 failed on a: exited with status 1; it wrote last:", lacks)
+        self.shows(self.agent, ["explain", "web"], "web.0 failed on a: exited with status 1; last output:", lacks)
 
     def test_a_process_that_takes_too_much_memory_is_named_also_when_it_was_a_child(self):
         killed = "out of memory"
@@ -65,7 +65,7 @@ class Causes(OneNode):
         self.shows(self.agent, ["ps", "shop/db"], "exited with status 1")
         self.shows(self.agent, ["status"], "less than 5 % free at " + self.agent.data)
         self.shows(self.agent, ["logs", "shop/db"], full)
-        self.shows(self.agent, ["explain", "shop/db"], "exited with status 1; it wrote last:", full)
+        self.shows(self.agent, ["explain", "shop/db"], "exited with status 1; last output:", full)
         os.remove(filler)
         until(lambda: self.healthy_on(self.agent, "shop%2Fdb") == ["a"], "it runs again", self.agent)
 

@@ -92,8 +92,8 @@ class Copy(OneNode):
         self.assertEqual(self.shell("cd /tmp; cat new/index new/same content/same"), ["fishfishfish"])
         self.copy("web:/tmp/new", self.root + "/back/")
         self.assertEqual(self.read("back/same"), "fish")
-        self.copy(self.root + "/site", "web:/no/such", "there is no folder /no/ in the container")
-        self.copy("web:/tmp/new/index", self.root + "/none/", "there is no folder")
+        self.copy(self.root + "/site", "web:/no/such", "there is no directory /no/ in the container")
+        self.copy("web:/tmp/new/index", self.root + "/none/", "there is no directory")
 
     def a_link_with_a_slash_is_its_folder(self):
         self.shell("mkdir -p /tmp/o/v1; echo -n one > /tmp/o/v1/f; busybox ln -s v1 /tmp/o/cur")
@@ -118,10 +118,10 @@ class Copy(OneNode):
 
     def files_and_folders_do_not_replace_one_another(self):
         self.shell("mkdir -p /tmp/clash/empty; touch /tmp/clash/file")
-        self.copy(self.make("clash/empty"), "web:/tmp/clash", "/tmp/clash/empty is a folder")
-        self.copy(self.root + "/clash", "web:/tmp", "/tmp/clash/empty is a folder")
-        self.copy(self.root + "/clash", "web:/tmp/clash/file/", "is not a folder")
-        self.copy("web:/tmp/clash/empty", self.root + "/clash", "exists and is not a folder")
+        self.copy(self.make("clash/empty"), "web:/tmp/clash", "/tmp/clash/empty is a directory")
+        self.copy(self.root + "/clash", "web:/tmp", "/tmp/clash/empty is a directory")
+        self.copy(self.root + "/clash", "web:/tmp/clash/file/", "is not a directory")
+        self.copy("web:/tmp/clash/empty", self.root + "/clash", "exists and is not a directory")
         os.mkfifo(self.root + "/pipe")
         self.copy("web:/etc/passwd", self.root + "/pipe", "is a device, pipe or socket")
 

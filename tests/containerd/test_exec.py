@@ -109,7 +109,7 @@ class Exec(OneNode):
         gone = self.copy("web:/gone", here)
         self.assertEqual(gone.code, 1)
         self.assertIn("gone: No such file", gone.err)
-        self.assertIn("there is no " + here + "/no here", self.copy(here + "/no", "web:/tmp").err)
+        self.assertIn("there is no " + here + "/no on this machine", self.copy(here + "/no", "web:/tmp").err)
         self.assertEqual(self.copy(here, here).code, 2)
 
     def test_streams_and_status_are_those_of_the_command(self):

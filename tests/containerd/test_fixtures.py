@@ -142,7 +142,7 @@ class Fixtures(unittest.TestCase):
             named = [volume for volume in self.second.ask("volume", "ls") if not volume.get("job")]
             self.assertEqual(self.of(fixture, named), fixture.volumes())
             again = member.shoal("up", "-d", fixture.folder)
-            self.assertTrue(again.out.startswith(f"project {fixture.name} is as "), again)
+            self.assertTrue(again.out.startswith(f"project {fixture.name} is up to date with "), again)
         finally:
             self.third.shoal("down", "-y", "-v", fixture.folder)
         self.assertEqual(self.of(fixture, self.second.ask("ls")), set())

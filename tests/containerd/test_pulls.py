@@ -113,7 +113,7 @@ class Pulls(ProcessTest):
         registry.close()
         ran = nodes[2].cli("run", "--name", "more", "--pull", name, timeout=120)
         self.assertEqual(ran.code, 0, ran)
-        self.assertIn("it stays what it was", ran.err)
+        self.assertIn("using the image that is already known", ran.err)
 
     def test_nginx_by_its_name_alone(self):
         """Docker Hub is elsewhere: this machine has a mirror of it, as companies do."""

@@ -115,10 +115,10 @@ class Volumes(ProcessTest):
         until(lambda: len(self.healthy_on(self.agent, "shop%2Fdb")) == 1, "it is adopted", self.agent)
         (volume,) = self.volumes()
         self.assertEqual((volume["job"], volume["slots"], volume["used"]), ("shop/db", ["shop/db.0"], True), volume)
-        self.assertIn("the image asked for it", self.agent.cli("volume", "ls").out)
+        self.assertIn("anonymous volume of the image", self.agent.cli("volume", "ls").out)
         self.assertEqual(self.folders(), [volume["volume"]])
         path = os.path.join(self.root, "compose.yaml")
-        self.assertIn(f"project shop is as {path} says", self.agent.cli("up", "-y", "-d", path).out)
+        self.assertIn(f"project shop is up to date with {path}", self.agent.cli("up", "-y", "-d", path).out)
         self.assertEqual(self.agent.cli("down", "-y", "-p", "shop").code, 0)
         until(lambda: self.volumes() == [], "its volume is gone", self.agent)
         until(lambda: [name for name in self.folders() if not name.startswith(".")] == [], "and its folder", self.agent)
@@ -147,14 +147,15 @@ class Volumes(ProcessTest):
     def test_a_folder_beside_the_file_is_made_written_to_and_never_removed(self):
         text = SHOP.replace("COMMAND", COUNTS).replace("data:/data", "./own/db:/data")
         own = os.path.join(self.root, "own/db")
-        self.assertIn(f"{own} of this node -> /data", self.up(text).err)
-        self.assertIn(f"the folder {own}", self.agent.cli("volume", "ls").out)
+        self.assertIn(f"{own} on this node -> /data", self.up(text).err)
+        self.assertIn(f"host directory {own}", self.agent.cli("volume", "ls").out)
         self.assertEqual(self.agent.cli("down", "-y", "-v", "-p", "shop").code, 0)
         self.up(text)
         with open(os.path.join(own, "starts"), encoding="utf-8") as file:
             self.assertEqual(file.read(), "start\n" * 2)
         self.assertEqual(self.agent.cli("down", "-y", "-p", "shop").code, 0)
-        self.assertIn("stays, and ties no replica", self.agent.cli("volume", "rm", "shop.own-db.0").err)
+        self.assertIn("stays on disk, and replicas are no longer pinned",
+                      self.agent.cli("volume", "rm", "shop.own-db.0").err)
         self.assertEqual(self.agent.cli("volume", "rm", "-y", "shop.own-db.0").code, 0)
         self.assertEqual(os.listdir(own), ["starts"])
 

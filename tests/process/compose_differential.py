@@ -178,7 +178,7 @@ class Differential(unittest.TestCase):
         theirs = self.call(COMPOSE, "config", "--format", "json", folder=folder)
         self.assertEqual(theirs.code, 0, theirs)
         project = json.loads(theirs.out.replace("$$", "$"))
-        refused = re.search(r"^to go without: (.*)", self.call(SHOAL, "config", folder).err, re.MULTILINE)
+        refused = re.search(r"^to ignore these keys: (.*)", self.call(SHOAL, "config", folder).err, re.MULTILINE)
         flags = shlex.split(refused[1]) if refused else []
         if any("build" in service for service in project["services"].values()):
             flags += ["--allow-ignored", "services.*.build"]

@@ -101,7 +101,7 @@ class AllowIgnored(ProcessTest):
         for program in (released, SHOAL):
             code, said = self.config(program, *flags)
             self.assertEqual(code, 0, said)
-            self.assertNotIn(": refused: ", said)
+            self.assertNotRegex(said, ": (refused|unsupported|not supported yet): ")
         ignored = re.findall(r": ignored: (\S+): ", said)
         silent = {path for path in paths if not any(one == path or one.startswith(path + ".") for one in ignored)}
         self.assertEqual({path for path in silent if not UNREPORTED.fullmatch(path)}, set())

@@ -17,11 +17,12 @@ class Cluster(ProcessTest):
         self.assertEqual(b.cli("scale", "-d", "web=3").code, 0)
         a.start()
         for node in (a, b):
-            self.shows(node, ["status"], "job 'web' was written on two sides at once; lost: the change at a (")
+            self.shows(node, ["status"],
+                       "job 'web' was changed concurrently on different nodes; lost: the change at a (")
             self.shows(node, ["job", "inspect", "web"], "replicas", "/3", "the change at a (", "shoal scale")
         self.assertEqual(a.cli("scale", "-d", "web=2").code, 0)
         for node in (a, b):
-            until(lambda: "two sides" not in node.cli("status").out, "somebody has decided", node)
+            until(lambda: "changed concurrently" not in node.cli("status").out, "somebody has decided", node)
 
     def test_three_nodes_join_by_one_seed_and_survive_a_kill_and_a_restart(self):
         a, b, c = self.cluster("a", "b", "c")

@@ -53,7 +53,7 @@ class Commands(ProcessTest):
         a = self.alone()
         ran = a.cli("run", "--name", "loop", "fake/exit:1")
         self.assertEqual(ran.code, 4, ran)
-        self.assertIn("loop.0 crashes again and again", ran.err)
+        self.assertIn("loop.0 keeps crashing", ran.err)
         self.assertIn("status 1", ran.err)
         self.assertIsNotNone(self.job(a, "loop"), "it stays until somebody removes it")
 
@@ -64,7 +64,7 @@ class Commands(ProcessTest):
             ran = a.cli("run", "--name", name, *more, "fake/exit:0")
             self.assertEqual(ran.code, 0, ran)
             self.assertIn(f"{name}.0 complete on a", ran.err)
-            self.assertIn(f"{name} has ended with status 0, and is done\n", ran.out)
+            self.assertIn(f"{name} has exited with status 0, and is done\n", ran.out)
             self.assertEqual(self.job(a, name)["slots"][0]["restarts"], 0)
 
     def test_a_job_too_big_for_any_node_is_exit_3_with_the_reasons(self):
@@ -167,11 +167,11 @@ class Commands(ProcessTest):
         a.kill()
         ran = a.cli("doctor")
         self.assertEqual(ran.code, 1, ran)
-        self.assertIn("the agent has ended", ran.out)
+        self.assertIn("the agent has exited", ran.out)
         os.unlink(a.socket)
         checks = json.loads(a.cli("doctor", "-o", "json").out)
         self.assertEqual((checks[0]["check"], checks[0]["state"]), ("agent", "failed"))
-        self.assertIn("no agent runs", checks[0]["finding"])
+        self.assertIn("the agent is not running", checks[0]["finding"])
 
 
 if __name__ == "__main__":

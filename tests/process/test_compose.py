@@ -89,7 +89,7 @@ class Compose(ProcessTest):
 
         # At another node, and nothing to do: what a node answers is what a file becomes.
         again = self.up(b, SHOP, "-d")
-        self.assertEqual(again.out, "project shop is as standard input says: 3 of 3 replicas healthy\n")
+        self.assertEqual(again.out, "project shop is up to date with standard input: 3 of 3 replicas healthy\n")
         self.assertEqual(again.err, "")
 
         self.up(b, LESS)
@@ -158,7 +158,7 @@ services:
         down = subprocess.run([SHOAL, "down", "-y", "-p", "slow"], env={"SHOAL_ADDR": "unix://" + a.socket}, text=True,
                               stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
         self.assertEqual(down.returncode, 0, down.stdout)
-        self.assertRegex(down.stdout, "(?s)job 'slow/web' removed.*slow/web.0 stops on .*all of it has stopped")
+        self.assertRegex(down.stdout, "(?s)job 'slow/web' removed.*slow/web.0 stops on .*all replicas have stopped")
         self.up(a, text.replace(b"name: slow", b"name: next").replace(b"stubborn", b"talk"))
 
     def test_no_entrypoint_is_not_the_images(self):
@@ -169,7 +169,7 @@ services:
         job = self.job(a, "bare%2Fweb")
         self.assertEqual((job["entrypoint"], job["command"]), ("", ["serve"]))
         again = self.up(a, text)
-        self.assertEqual(again.out, "project bare is as standard input says: 1 of 1 replica healthy\n")
+        self.assertEqual(again.out, "project bare is up to date with standard input: 1 of 1 replica healthy\n")
         status, refused = a.api("PUT", "/v1/jobs/x", {"name": "x", "image": "x", "command": ["a\0b"]})
         self.assertEqual(status, 400, refused)
         self.assertIn("command: expected words without a NUL", refused["error"]["message"])
@@ -211,7 +211,7 @@ services:
         self.assertEqual(a.cli("init").code, 0)
         self.up(a, MUCH)
         again = self.up(a, MUCH, "-d")
-        self.assertEqual(again.out, "project much is as standard input says: 1 of 1 replica healthy\n")
+        self.assertEqual(again.out, "project much is up to date with standard input: 1 of 1 replica healthy\n")
         process = self.job(a, "much%2Fall")["process"]
         self.assertEqual((process["cap_add"], process["memswap_limit"]), (["CHOWN", "NET_ADMIN"], 128 << 20))
 
@@ -284,7 +284,7 @@ services:
         self.up(a, text)
         ran = a.cli("up", "-y", "-", stdin=text.replace(b"example/web", b"fake/exit:3"))
         self.assertEqual(ran.code, 4, ran)
-        self.assertIn("shop/web.0 crashes again and again", ran.err)
+        self.assertIn("shop/web.0 keeps crashing", ran.err)
         slot = self.job(a, "shop%2Fweb")["slots"][0]
         self.assertEqual((slot["state"], slot["outdated"]), ("healthy", True), "the old one serves on")
         self.assertIn("runs as the job was before it changed", a.cli("ps", "shop/web").out)

@@ -71,7 +71,7 @@ class Logs(ProcessTest):
         until(lambda: "before the kill" in read(), "the line is followed", a)
         b.kill()
         self.write(of_b, "while it was down\n")
-        until(lambda: "b cannot be asked" in read(), "the absence is told", a)
+        until(lambda: "b cannot be queried" in read(), "the absence is told", a)
         b.start()
         until(lambda: "while it was down" in read(), "the line comes later", a, b)
         os.truncate(of_b, 0)
@@ -83,7 +83,7 @@ class Logs(ProcessTest):
         for line in ("before the kill", "while it was down", "behind the truncation"):
             self.assertEqual(followed.count(line), 1, followed)
         self.assertEqual(len([x for x in followed.splitlines() if x.startswith("web")]), 5, followed)
-        self.assertEqual(followed.count("b cannot be asked"), 1, followed)
+        self.assertEqual(followed.count("b cannot be queried"), 1, followed)
 
     def test_commands_name_the_node_whose_agent_is_down(self):
         a, b = self.cluster("a", "b")
@@ -92,7 +92,8 @@ class Logs(ProcessTest):
         b.kill()
         until(lambda: not self.healthy_on(a, "web"), "its node is missed", a)
         self.assertIn("web.0 was last on node b, whose agent does not answer", a.cli("exec", "web", "true").err)
-        self.assertIn("b cannot be asked, its lines are missing: its agent does not answer", a.cli("logs", "web").err)
+        self.assertIn("b cannot be queried, so its log lines are missing: its agent does not answer",
+                      a.cli("logs", "web").err)
 
     def test_a_replica_that_moves_is_followed_to_its_new_node(self):
         a, b, c = self.cluster("a", "b", "c")

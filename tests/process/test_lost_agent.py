@@ -42,9 +42,10 @@ class LostAgent(ProcessTest):
             with self.subTest(moment):
                 ran = self.running(reply, "exec", "web", "true")
                 self.assertEqual(ran.code, 7, ran)
-                self.assertEqual(ran.err, "shoal: cannot hear the end of it\n"
+                self.assertEqual(ran.err, "shoal: cannot get the exit status of the command\n"
                                           "       the connection to the node broke\n"
-                                          "       try: the command is ended there, if that has not happened yet\n")
+                                          "       try: check the result; the node stops the command "
+                                          "if it is still running\n")
 
     def test_exec_tells_silence_and_an_unreachable_node_from_a_broken_connection(self):
         unreachable = "node a cannot be reached from here: it refuses"
@@ -63,7 +64,7 @@ class LostAgent(ProcessTest):
                     self.assertEqual(ran.code, 7, ran)
                     self.assertIn(f"shoal: cannot copy {ends[0]} to {ends[1]}\n"
                                   "       the connection to the node broke\n"
-                                  "       try: the same again; the copy may be incomplete\n", ran.err)
+                                  "       try: run the command again; the copy may be incomplete\n", ran.err)
 
     def run_once(self, *flags, **replies):
         """A job that has ended with status 3. `replies` come before the good ones to `nodes`, `logs` and `removal`."""

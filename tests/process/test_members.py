@@ -43,7 +43,7 @@ class Members(ProcessTest):
         until(lambda: a.standings()["b"] in ("dead", "unreachable"), "b is gone", a)
         ran = a.cli("node", "reachability")
         self.assertEqual(ran.code, 1, ran)
-        self.assertIn("b cannot be asked: it is ", ran.out)
+        self.assertIn("b cannot be queried: it is ", ran.out)
         self.assertIn("silent to ", a.cli("node", "inspect", "b").out)
         b.signal(signal.SIGCONT)
         self.all_see(self.nodes, b, "alive")

@@ -27,7 +27,7 @@ class Values(ProcessTest):
         until(lambda: a.cli("kv", "get", "x", "--at-version", "4").out == "x" * 60_000, "also after a crash", a)
         ran = a.cli("kv", "get", "x", "--at-version", "9")
         self.assertEqual(ran.code, 1, ran)
-        self.assertIn("generation 9 is not remembered", ran.err)
+        self.assertIn("generation 9 is not in its history", ran.err)
         self.assertEqual(a.cli("kv", "rm", "x").code, 0)
         _, past = a.api("GET", "/v1/history/x")
         self.assertTrue(past[0]["deleted"])

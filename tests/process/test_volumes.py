@@ -113,7 +113,7 @@ class Volumes(ProcessTest):
         name = holder.name
         asked = holder.cli("leave")
         self.assertEqual(asked.code, 2, asked)
-        self.assertIn("shop/db.0 (volume shop_pg-data.0) will wait for this node for ever", asked.err)
+        self.assertIn("shop/db.0 (volume shop_pg-data.0) will wait for this node indefinitely", asked.err)
         self.assertEqual(holder.cli("leave", "-y").code, 0)
         self.assertEqual(holder.process.wait(60), 0)
         remedy = f"if it is gone for good, 'shoal node forget {name}' lets it start elsewhere"

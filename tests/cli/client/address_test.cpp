@@ -53,7 +53,7 @@ TEST(Addresses, AreRefusedWithWhatWouldBeValid) {
     const Row rows[] = {
         {"a bare path", "/run/s", "expected unix:///PATH"},
         {"an empty part", "unix:///a,,unix:///b", "expected unix:///PATH"},
-        {"a relative socket", "unix://s", "needs a whole path"},
+        {"a relative socket", "unix://s", "needs an absolute path"},
         {"a path no socket can have", "unix:///" + std::string(107, 'x'),
          "longer than the 107 bytes"},
         {"no port", "http://host", "http://HOST:PORT"},

@@ -62,7 +62,8 @@ TEST_F(Reaching, ASocketNobodyListensOnIsNamedAsSuch) {
     path.copy(address.sun_path, sizeof address.sun_path - 1);
     ASSERT_EQ(::bind(socket, reinterpret_cast<const sockaddr*>(&address), sizeof address), 0);
     reach("unix://" + path);
-    EXPECT_THAT(run({"job", "ls"}).err, HasSubstr("the socket is there, the agent is not running"));
+    EXPECT_THAT(run({"job", "ls"}).err,
+                HasSubstr("the socket exists, but the agent is not running"));
     ::close(socket);
 }
 
@@ -110,7 +111,7 @@ TEST_F(Reaching, AskingAgainElsewhereIsForQueriesAndWritesWithAnId) {
     const auto before = node_.asked().size();
     const auto ran = run({"leave", "-y"});
     EXPECT_EQ(ran.exit, Exit::Unreachable) << "another node must not leave in its place";
-    EXPECT_THAT(ran.err, HasSubstr("it may have happened all the same"));
+    EXPECT_THAT(ran.err, HasSubstr("the request may have taken effect anyway"));
     EXPECT_THAT(node_.asked(), SizeIs(before));
 }
 
@@ -131,7 +132,7 @@ TEST_F(Reaching, WhatIsNotShoalIsSaidToBeNot) {
     node_.answers("GET /v1/nodes", "<html>hello</html>");
     const auto ran = run({"node", "ls"});
     EXPECT_EQ(ran.exit, Exit::Failed);
-    EXPECT_THAT(ran.err, HasSubstr("something that is not shoal's"));
+    EXPECT_THAT(ran.err, HasSubstr("but not with a shoal API response"));
     node_.answers("GET /v1/status", R"({"error": "of another kind"})", 500);
     EXPECT_EQ(run({"status"}).exit, Exit::Failed);
 }

@@ -150,9 +150,8 @@ TEST_F(Builds, ThatFailEndUpBeforeAnythingIsWritten) {
     nodes_have("[]");
     const auto ran = up("{build: .}\n");
     EXPECT_EQ(ran.exit, Exit::Failed);
-    EXPECT_THAT(ran.err,
-                AllOf(HasSubstr("cannot build shop-web:latest\n"),
-                      HasSubstr("'docker' exited with status 3; what it said stands above")));
+    EXPECT_THAT(ran.err, AllOf(HasSubstr("cannot build shop-web:latest\n"),
+                               HasSubstr("'docker' exited with status 3; see its output above")));
     EXPECT_THAT(writes(), IsEmpty());
 }
 
@@ -229,7 +228,7 @@ TEST_F(Builds, CanBeAskedForAlone) {
     EXPECT_EQ(ran.exit, Exit::Usage);
     EXPECT_THAT(ran.err, HasSubstr("did you mean 'web'?"));
     EXPECT_THAT(run({"config", file}).err,
-                HasSubstr("built where no node has it: shop-api:latest, by docker build -t "
+                HasSubstr("built if no node has it: shop-api:latest, with docker build -t "
                           "shop-api:latest " +
                           folder() + "/api\n"));
 }

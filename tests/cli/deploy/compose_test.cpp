@@ -90,7 +90,8 @@ TEST_F(Config, AnOverrideBesideTheFileIsMergedIntoIt) {
     write("shop/docker-compose.override.yml", "services: {web: {image: c}}\n");
     ran = run({"config", folder});
     EXPECT_THAT(ran.out, HasSubstr("image: b\n"));
-    EXPECT_EQ(ran.err, folder + "/docker-compose.override.yml: not read: " + over + " is\n");
+    EXPECT_EQ(ran.err, folder + "/docker-compose.override.yml: not read, because " + over +
+                           " takes precedence\n");
 }
 
 TEST_F(Config, SeveralFilesAreOneProjectInTheFolderOfTheFirst) {
@@ -105,7 +106,7 @@ TEST_F(Config, SeveralFilesAreOneProjectInTheFolderOfTheFirst) {
     EXPECT_EQ(ran.exit, Exit::Failed) << "`up` would not take 'uts'";
     EXPECT_THAT(ran.out, AllOf(HasSubstr("name: shop\n"), HasSubstr("image: b5\n"),
                                HasSubstr("X: \"1\""), HasSubstr("image: db\n")));
-    EXPECT_THAT(ran.err, HasSubstr("shop/lib.yaml:4:5: refused: services.db.uts: "));
+    EXPECT_THAT(ran.err, HasSubstr("shop/lib.yaml:4:5: unsupported: services.db.uts: "));
     EXPECT_EQ(run({"-f", base, "-f", prod, "config"}).out, ran.out);
     EXPECT_EQ(run({"config", "-f", base, "-f", "-"}, "services: {web: {image: c}}").exit, Exit::Ok);
 
@@ -152,7 +153,7 @@ TEST_F(Config, TheFileIsTheOneThatComposeFileNames) {
     EXPECT_THAT(run({"config", "."}).out, HasSubstr("image: usual\n")) << "this folder was meant";
     const auto unset = run({"config", "-f", ""});
     EXPECT_EQ(unset.exit, Exit::Usage) << unset.out;
-    EXPECT_THAT(unset.err, HasSubstr("its name is empty"));
+    EXPECT_THAT(unset.err, HasSubstr("the file name is empty"));
     std::filesystem::current_path(before);
 }
 
@@ -190,21 +191,22 @@ TEST_F(Config, RefusedKeysStopUpUnlessOneGoesWithoutThem) {
     EXPECT_EQ(ran.exit, Exit::Failed);
     EXPECT_THAT(
         ran.err,
-        AllOf(
-            HasSubstr("shoal: cannot bring up project 'shop'\n"),
-            HasSubstr("standard input:4:5: refused: not yet: services.web.volumes_from: "),
-            HasSubstr("standard input:5:5: refused: services.web.uts: every container has its own"),
-            HasSubstr("try: --allow-ignored services.web.volumes_from "
-                      "--allow-ignored services.web.uts\n"),
-            Not(HasSubstr("attach"))));
+        AllOf(HasSubstr("shoal: cannot bring up project 'shop'\n"),
+              HasSubstr("standard input:4:5: not supported yet: services.web.volumes_from: "),
+              HasSubstr(
+                  "standard input:5:5: unsupported: services.web.uts: every container has its own"),
+              HasSubstr("try: --allow-ignored services.web.volumes_from "
+                        "--allow-ignored services.web.uts\n"),
+              Not(HasSubstr("attach"))));
     EXPECT_TRUE(node_.lines().empty()) << "nothing was asked of the node";
     EXPECT_EQ(run({"config", "-", "-q"}, text).exit, Exit::Failed);
     ran = run({"config", "-"}, text);
     EXPECT_EQ(ran.exit, Exit::Failed) << "as with -q";
-    EXPECT_THAT(ran.err, HasSubstr("to go without: --allow-ignored services.web.volumes_from "));
+    EXPECT_THAT(ran.err,
+                HasSubstr("to ignore these keys: --allow-ignored services.web.volumes_from "));
     EXPECT_THAT(
         run({"config", "-"}, "services: {a: {image: a, uts: host}, b: {image: b, uts: host}}").err,
-        HasSubstr("to go without: --allow-ignored 'services.*.uts'\n"));
+        HasSubstr("to ignore these keys: --allow-ignored 'services.*.uts'\n"));
     EXPECT_THAT(ran.out, HasSubstr("image: a"));
     const std::vector<std::string> allow = {"config",
                                             "-q",
@@ -218,12 +220,13 @@ TEST_F(Config, RefusedKeysStopUpUnlessOneGoesWithoutThem) {
     strict.emplace_back("--strict");
     ran = run(strict, text);
     EXPECT_EQ(ran.exit, Exit::Failed);
-    EXPECT_THAT(ran.err, HasSubstr("refused: services.web.attach"));
+    EXPECT_THAT(ran.err, HasSubstr("unsupported: services.web.attach"));
     ran = run({"config", "-", "--allow-ignored", "services.web.nothing"}, text);
     EXPECT_EQ(ran.exit, Exit::Usage);
     EXPECT_THAT(
         ran.err,
-        HasSubstr("--allow-ignored services.web.nothing: nothing there is refused or ignored"));
+        HasSubstr(
+            "--allow-ignored services.web.nothing: no key at this path is unsupported or ignored"));
     for (const char* once : {"services.*.networks", "networks.back.internal"}) {
         ran = run({"config", "-", "--allow-ignored", once}, "name: a\nservices: {a: {image: a}}\n");
         EXPECT_EQ(ran.exit, Exit::Ok) << "an earlier release asked for " << once;

@@ -60,7 +60,8 @@ TEST_F(Downs, EndsWhenAllHasStopped) {
     still({"other/web"});
     const auto ran = run({"down", "-y", "-p", "shop"});
     EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
-    EXPECT_EQ(ran.err, "shop/web.0 stops on n1\nshop/db.0 stops on n1\nall of it has stopped\n");
+    EXPECT_EQ(ran.err,
+              "shop/web.0 stops on n1\nshop/db.0 stops on n1\nall replicas have stopped\n");
     const auto asked = node_.lines();
     EXPECT_EQ(std::count(asked.begin(), asked.end(), "GET /v1/slots?ending=1"), 3);
 }
@@ -70,7 +71,7 @@ TEST_F(Downs, NamesTheNodesThatAreAwayAndWaitsForNone) {
     const auto ran = run({"down", "-y", "-p", "shop"});
     EXPECT_EQ(ran.exit, Exit::Ok);
     EXPECT_EQ(ran.err,
-              "warning: shop/web.0 may still run on n1, which is unreachable; it ends there when "
+              "warning: shop/web.0 may still run on n1, which is unreachable; it stops when "
               "that node is back\n");
 }
 
@@ -138,7 +139,7 @@ TEST_F(DownVolumes, ThoseOfTheFileAreRemovedAlsoWhenNothingRuns) {
     node_has({});
     const auto asked = run({"down", "-v", file_});
     EXPECT_EQ(asked.exit, Exit::Usage);
-    EXPECT_THAT(asked.err, HasSubstr("remove volumes fixed, v_d, v_old and all in them"));
+    EXPECT_THAT(asked.err, HasSubstr("remove volumes fixed, v_d, v_old and all their data"));
     const auto ran = run({"down", "-y", "-v", "-"}, text_);
     EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
     EXPECT_THAT(writes(), ElementsAre("DELETE /v1/volumes/v_d.0", "DELETE /v1/volumes/v_old.0",
@@ -168,7 +169,7 @@ TEST_F(DownVolumes, WithoutAFileNoneIsGuessed) {
     node_has({});
     const auto ran = run({"down", "-y", "-v", "-p", "w"});
     EXPECT_EQ(ran.exit, Exit::Failed);
-    EXPECT_THAT(ran.err, HasSubstr("so they stay: w_d"));
+    EXPECT_THAT(ran.err, HasSubstr("belong to the project: w_d"));
     EXPECT_TRUE(writes().empty());
 }
 

@@ -61,7 +61,7 @@ TEST_F(InProject, UpOfAServiceTakesItsDependenciesAndLeavesTheRest) {
 TEST_F(InProject, AnArgumentThatIsNoServiceWritesNothing) {
     services("  web: {image: a}\n", jobs_of(kShop));
     EXPECT_THAT(run({"up", "-d", "wbe"}).err,
-                AllOf(HasSubstr("no service of compose.yaml"), HasSubstr("did you mean 'web'")));
+                AllOf(HasSubstr("not a service of compose.yaml"), HasSubstr("did you mean 'web'")));
     EXPECT_THAT(run({"up", "-d", "gone.yaml"}).err, HasSubstr("gone.yaml: No such file"));
     EXPECT_THAT(run({"down", "-y", "-p", "shop", "web"}).err, HasSubstr("shoal rm PROJECT/web"));
     EXPECT_THAT(run({"build", "."}).err,

@@ -68,8 +68,8 @@ TEST(Collisions, AreSaidWhenTooFewNodesHaveThePortFree) {
     EXPECT_THAT(collisions({creates({"8080:80"})}, town()), IsEmpty()) << "c has it free";
     EXPECT_THAT(collisions({creates({"80", "9000:80"}, 9)}, town()), IsEmpty());
     EXPECT_THAT(collisions({creates({"8080:80"}, 3)}, town()),
-                ElementsAre("shop/web: port 8080 is free on 1 node, and 3 replicas want it; it is "
-                            "taken by other/api on a, b"));
+                ElementsAre("shop/web: port 8080 is free on 1 node, but is needed by 3 replicas; "
+                            "it is taken by other/api on a, b"));
     EXPECT_THAT(collisions({creates({"8080:80/udp"}, 3)}, town()), IsEmpty()) << "another protocol";
     EXPECT_THAT(collisions({creates({"53:53/udp"}, 1, {"node.zone != west"})}, town()),
                 ElementsAre("shop/web: port 53/udp is taken on every node that could run it, by "
@@ -111,8 +111,8 @@ TEST(Collisions, AreSaidOfServicesOfOneFile) {
     api.name = "shop/api";
     EXPECT_THAT(collisions({creates({"9000:80"}), api}, town()), IsEmpty()) << "three nodes";
     EXPECT_THAT(collisions({creates({"9000:80"}, 2), api}, town()),
-                ElementsAre("shop/api: port 9000 is wanted by shop/web too, by 4 replicas in all, "
-                            "and there are 3 nodes for them"));
+                ElementsAre("shop/api: port 9000 is also published by shop/web; it is needed by 4 "
+                            "replicas in total, and there are 3 nodes for them"));
     api.job["constraints"] = {"node.zone == west"};
     api.job["replicas"] = 1;
     EXPECT_THAT(collisions({creates({"9000:80"}, 2, {"node.zone != west"}), api}, town()),
@@ -196,7 +196,7 @@ TEST_F(Privileged, IsRefusedFromElsewhereWhileNoNodeAllowsIt) {
     const auto ran = up_where_nodes_allow(false, "b");
     EXPECT_EQ(ran.exit, Exit::Failed);
     EXPECT_THAT(ran.err,
-                AllOf(HasSubstr("no node allows what reaches beyond a container\n"),
+                AllOf(HasSubstr("no node allows the host privileges that the project requests\n"),
                       HasSubstr("standard input:5:15: services.web.cap_add: SYS_ADMIN reaches"),
                       HasSubstr("shoal agent --allow-privileged")));
 }
@@ -206,7 +206,7 @@ TEST_F(Privileged, GoesUpOnTheNodeOfWhoeverAsks) {
     EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
     EXPECT_THAT(
         ran.err,
-        HasSubstr("SYS_ADMIN reaches beyond its container; so it runs on this node alone\n"));
+        HasSubstr("SYS_ADMIN reaches beyond its container; so it runs only on this node\n"));
 }
 
 TEST_F(Privileged, GoesUpWhereANodeDoes) {

@@ -142,7 +142,7 @@ TEST_F(RunsAttached, ASecondStartAfterOutputIsAFailure) {
     page("", "");
     const auto ran = once();
     EXPECT_EQ(ran.exit, Exit::Failed);
-    EXPECT_THAT(ran.err, HasSubstr("started again on b"));
+    EXPECT_THAT(ran.err, HasSubstr("restarted on b"));
 }
 
 TEST_F(RunsAttached, BytesThatAReleasedAgentReplacedAreAFailure) {
@@ -207,7 +207,7 @@ TEST_F(RunsOnce, ItsStatusIsOurs) {
     writes("");
     const auto ran = once();
     EXPECT_EQ(static_cast<int>(ran.exit), 7);
-    EXPECT_EQ(ran.err, "job.0 ended on a: exited with 7\n");
+    EXPECT_EQ(ran.err, "job.0 exited on a: exited with 7\n");
     expect_removed();
 }
 
@@ -235,7 +235,7 @@ TEST_F(RunsOnce, ItEndsWithTheTimeGiven) {
     writes("");
     const auto ran = once({"--timeout", "3s"});
     EXPECT_EQ(ran.exit, Exit::TimedOut);
-    EXPECT_THAT(ran.err, HasSubstr("it has not ended in time"));
+    EXPECT_THAT(ran.err, HasSubstr("the command did not exit within the timeout"));
     expect_removed();
 }
 
@@ -254,7 +254,7 @@ TEST_F(RunsOnce, NoNodeTakesIt) {
 TEST_F(RunsOnce, WhatContradictsItIsRefused) {
     const auto ran = once({"--restart", "always"});
     EXPECT_EQ(ran.exit, Exit::Usage);
-    EXPECT_THAT(ran.err, HasSubstr("exclude one another"));
+    EXPECT_THAT(ran.err, HasSubstr("cannot be used together"));
     EXPECT_THAT(node_.asked(), ::testing::IsEmpty());
 }
 

@@ -303,7 +303,7 @@ TEST_F(Runs, VariablesComeFromFilesToo) {
     for (const auto* foreign : {"export A=b\n", "A = b\n"}) {
         std::ofstream{file} << foreign;
         EXPECT_THAT(run({"run", "-d", "--env-file", file, "img"}).err,
-                    HasSubstr("is no name of a variable"))
+                    HasSubstr("is not a valid variable name"))
             << foreign;
     }
     std::ofstream{file} << "A=1\n=2\n";
@@ -335,7 +335,7 @@ TEST_F(Runs, MistakesAreSaidBeforeANodeIsAsked) {
         EXPECT_EQ(ran.out, "");
     }
     EXPECT_THAT(run({"run", "-e", "NOT_SET_HERE", "img"}).err,
-                HasSubstr("--env: NOT_SET_HERE is not set here"));
+                HasSubstr("--env: NOT_SET_HERE is not set in the current environment"));
     EXPECT_THAT(node_.asked(), IsEmpty());
 }
 
@@ -349,8 +349,8 @@ TEST_F(Runs, ANameThatIsTakenIsAConflictWithAWayOut) {
     EXPECT_EQ(ran.err,
               "shoal: cannot run job 'web'\n"
               "       name 'web' exists already\n"
-              "       try: another --name; or 'shoal rm web' first; 'shoal inspect web' shows what "
-              "is there\n");
+              "       try: choose another --name, or run 'shoal rm web' first; 'shoal inspect web' "
+              "shows the existing job\n");
     EXPECT_THAT(other.lines(), ElementsAre("PUT /v1/jobs/web?if_absent=1&submission=" + kSevens));
 }
 
@@ -384,10 +384,10 @@ TEST_F(Runs, WhatIsLostWithTheContainerIsSaid) {
     node_.answers("PUT /v1/jobs/once", answer.dump());
     const auto ran = run({"run", "-d", "-o", "json", "--name", "once", "example/db"});
     EXPECT_EQ(json::parse(ran.out), answer);
-    EXPECT_EQ(
-        ran.err,
-        "warning: web: /data, /log are lost whenever a container restarts or is replaced: the "
-        "image wants them kept, and nothing is mounted there; -v NAME:PATH keeps it\n");
+    EXPECT_EQ(ran.err,
+              "warning: web: /data, /log are lost whenever a container restarts or is replaced: "
+              "the image declares them as a volume, and nothing is mounted there; use -v NAME:PATH "
+              "to keep the data\n");
     job_becomes(node_, "once", {{.state = "complete"}});
     EXPECT_THAT(run({"run", "--rm", "--name", "once", "example/db"}).err, Not(HasSubstr("lost")))
         << "it goes anyway";

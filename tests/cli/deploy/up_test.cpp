@@ -61,7 +61,7 @@ TEST_F(Compose, UpGivesFoldersOfThisMachineToTheNodeItAsks) {
     node_.answers("PUT /v1/jobs/notes%2Fdb", answer_for("notes/db"));
     const auto ran = run({"up", "-y", "-d", file});
     EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
-    EXPECT_THAT(ran.err, HasSubstr("volumes  " + data + " of this node -> /data"));
+    EXPECT_THAT(ran.err, HasSubstr("volumes  " + data + " on this node -> /data"));
     EXPECT_THAT(writes(), ElementsAre("PUT /v1/volumes/notes.data.0", "PUT /v1/jobs/notes%2Fdb"));
     const auto mounts = mounts_sent(node_);
     ASSERT_EQ(mounts.size(), 2U) << mounts;
@@ -108,7 +108,7 @@ TEST_F(Compose, UpThatDoesNotGetThereExplainsWhatLacksAndHowToEndIt) {
         "nodes": [{"node": "a", "bids": false, "reasons": ["full"], "age_s": 1}]})");
     const auto ran = run({"up", "-y", "-"}, kShop);
     EXPECT_EQ(ran.exit, Exit::NotPlaced);
-    EXPECT_THAT(ran.err, HasSubstr("try: shoal explain shop/db; it stays and goes on, until "
+    EXPECT_THAT(ran.err, HasSubstr("try: shoal explain shop/db; shoal keeps trying until you run "
                                    "'shoal down -p shop'"));
 }
 
@@ -128,7 +128,7 @@ TEST_F(Compose, UpAsksBeforeItReplacesAndTakesNoSilenceForAYes) {
     const auto changed = std::string{kShop}.replace(kShop.find("redis"), 5, "redis:8");
     auto ran = run({"up", "-d", "-"}, changed);
     EXPECT_EQ(ran.exit, Exit::Usage);
-    EXPECT_THAT(ran.err, HasSubstr("change shop/db; that needs a yes"));
+    EXPECT_THAT(ran.err, HasSubstr("change shop/db; this needs confirmation"));
     in_is_terminal_ = true;
     const auto file = write("shop.yaml", changed);
     EXPECT_EQ(run({"up", "-d", file}, "n\n").exit, Exit::Failed);
@@ -143,7 +143,7 @@ TEST_F(Compose, UpAgainChangesNothing) {
     const auto ran = run({"up", "-d", "-"}, kShop);
     EXPECT_EQ(ran.exit, Exit::Ok) << ran.err << "nothing changes, so nobody is asked";
     EXPECT_THAT(writes(), ElementsAre());
-    EXPECT_EQ(ran.out, "project shop is as standard input says: 0 of 3 replicas healthy\n");
+    EXPECT_EQ(ran.out, "project shop is up to date with standard input: 0 of 3 replicas healthy\n");
     EXPECT_EQ(ran.err, "");
 }
 
@@ -151,7 +151,7 @@ TEST_F(Compose, UpAgainIsDoneAtOnceWithOneLine) {
     node_has(running(jobs_of(kShop)));
     auto ran = run({"up", "-"}, kShop);
     EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
-    EXPECT_EQ(ran.out, "project shop is as standard input says: 3 of 3 replicas healthy\n");
+    EXPECT_EQ(ran.out, "project shop is up to date with standard input: 3 of 3 replicas healthy\n");
     EXPECT_EQ(ran.err, "");
     EXPECT_EQ(now_.count(), 0) << "nothing was waited for";
     EXPECT_EQ(run({"up", "-", "-q"}, kShop).out, "shop/web\nshop/db\n");
@@ -196,7 +196,7 @@ TEST_F(Compose, OneWarningIsSaidOnceHoweverManyWritesItConcerns) {
     }
     const auto ran = run({"up", "-y", "-d", "-q", "-"}, kShop);
     EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
-    EXPECT_EQ(ran.err, "warning: 2 of 3 nodes have it on disk, not yet c; it keeps spreading\n");
+    EXPECT_EQ(ran.err, "warning: 2 of 3 nodes have it on disk, not yet c; replication continues\n");
 }
 
 TEST_F(Compose, WhatNothingKeepsIsSaidOncePerService) {
@@ -208,9 +208,10 @@ TEST_F(Compose, WhatNothingKeepsIsSaidOncePerService) {
     const auto ran = run({"up", "-y", "-d", "-o", "json", "-"}, kShop);
     EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
     EXPECT_EQ(json::parse(ran.out)[1], answer);
-    EXPECT_EQ(ran.err,
-              "warning: shop/db: /data is lost whenever a container restarts or is replaced: the "
-              "image wants it kept, and nothing is mounted there; add a volume under volumes:\n");
+    EXPECT_EQ(
+        ran.err,
+        "warning: shop/db: /data is lost whenever a container restarts or is replaced: the image "
+        "declares it as a volume, and nothing is mounted there; add a volume under volumes:\n");
 }
 
 TEST_F(Compose, UpAgainChangesNothingWhateverOrderANodeAnswersIn) {
@@ -289,10 +290,10 @@ TEST_F(Compose, OneChangeAmongManyServicesIsSeen) {
     const auto ran = run({"up", "-y", "-d", "-"}, text);
     EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
     EXPECT_THAT(ran.err, AllOf(HasSubstr("  change web: 1 replica of new\n"),
-                               HasSubstr("  keep 20 others as they are\n")));
+                               HasSubstr("  keep 20 others unchanged\n")));
     EXPECT_EQ(ran.out,
               "job 'shop/web' changed: generation 3, on 3 of 3 disks\n"
-              "20 others as they should be\n");
+              "20 others unchanged\n");
 }
 
 TEST_F(Compose, UpKeepsWhatWasScaledUnlessTheFileSaysHowMany) {
@@ -324,7 +325,7 @@ TEST_F(Compose, UpTouchesNoJobOfOthers) {
     node_has(jobs);
     const auto ran = run({"up", "-y", "-"}, kShop);
     EXPECT_EQ(ran.exit, Exit::Conflict);
-    EXPECT_THAT(ran.err, HasSubstr("job 'shop/web' exists and is not of this project"));
+    EXPECT_THAT(ran.err, HasSubstr("job 'shop/web' exists and does not belong to this project"));
     EXPECT_THAT(writes(), ElementsAre());
 }
 
@@ -335,8 +336,9 @@ TEST_F(Compose, TwoFoldersOfOneNameAreTwoProjects) {
     for (const auto* verb : {"up", "down"}) {
         const auto ran = run({verb, "-y", here});
         EXPECT_EQ(ran.exit, Exit::Conflict) << verb;
-        EXPECT_THAT(ran.err, AllOf(HasSubstr("from another folder of that name, /elsewhere/shop"),
-                                   HasSubstr("-p NAME")));
+        EXPECT_THAT(ran.err,
+                    AllOf(HasSubstr("from another directory with the same name, /elsewhere/shop"),
+                          HasSubstr("-p NAME")));
     }
     EXPECT_THAT(writes(), ElementsAre());
     const auto ran = run({"up", "-y", "-d", here, "-p", "shop"});
@@ -351,7 +353,7 @@ TEST_F(Compose, AFailureHalfwaySaysHowToGoOn) {
     const auto ran = run({"up", "-y", "-"}, kShop);
     EXPECT_EQ(ran.exit, Exit::Failed);
     EXPECT_THAT(ran.err, AllOf(HasSubstr("cannot create job 'shop/db'"),
-                               HasSubstr("the same again goes on from here")));
+                               HasSubstr("run the same command again to continue")));
 }
 
 }  // namespace

@@ -110,7 +110,8 @@ TEST_F(Usage, CommandsOfOthersAreAnsweredWithOurs) {
     } rows[] = {
         {"rmi", "shoal: shoal has no command 'rmi'\n       try: shoal image rm NAME\n"},
         {"push",
-         "shoal: shoal has no command 'push': images come from registries, or out of archives\n"
+         "shoal: shoal has no command 'push': images are pulled from registries or loaded from "
+         "archives\n"
          "       try: docker save web:1 | shoal image load -\n"},
         {"images", "shoal: shoal has no command 'images'\n       try: shoal image ls\n"},
         {"top", "shoal: shoal has no command 'top'\n       try: shoal stats\n"},
@@ -123,10 +124,11 @@ TEST_F(Usage, CommandsOfOthersAreAnsweredWithOurs) {
     }
     EXPECT_THAT(run({"container", "ls"}).err, HasSubstr("has no command 'container'"))
         << "not 'ls' with a word too many";
-    EXPECT_THAT(run({"kill", "web"}).err, HasSubstr("shoal stop web (the job stays)"));
-    EXPECT_THAT(run({"run", "-it", "web"}).err,
-                AllOf(HasSubstr("shoal run has no flag '-it': nobody sits at the terminal"),
-                      HasSubstr("shoal exec -it web sh")));
+    EXPECT_THAT(run({"kill", "web"}).err, HasSubstr("shoal stop web (keeps the job)"));
+    EXPECT_THAT(
+        run({"run", "-it", "web"}).err,
+        AllOf(HasSubstr("shoal run has no flag '-it': a job cannot be attached to a terminal"),
+              HasSubstr("shoal exec -it web sh")));
     EXPECT_THAT(run({"run", "-itd", "web"}).err, HasSubstr("shoal exec -it web sh"));
     EXPECT_THAT(run({"run", "--rm", "-i", "web"}).err, HasSubstr("shoal exec -i web CMD < FILE"));
     EXPECT_THAT(node_.asked(), IsEmpty());
@@ -137,7 +139,7 @@ TEST_F(Usage, CommandsOfTwoWordsAreAnsweredWithOurs) {
         {{"node", "drain", "n2"}, "try: shoal leave, on that node"},
         {{"node", "rm", "n2"}, "shoal node forget NAME"},
         {{"job", "status"}, "try: shoal ps web"},
-        {{"volume", "create", "data"}, "a volume is made when it is first used"},
+        {{"volume", "create", "data"}, "a volume is created when it is first used"},
         {{"system", "prune"}, "try: shoal image prune"},
         {{"system", "info"}, "try: shoal status"},
         {{"build", "."}, "docker save NAME | shoal image load -"}};
@@ -189,7 +191,7 @@ TEST_F(Usage, HelpNamesAllCommandsOnOneScreen) {
 
 TEST_F(Usage, TwoValuesAreSaidToBeTooMany) {
     EXPECT_THAT(run({"up", "-p", "a", "-p", "b"}).err,
-                HasSubstr("--project-name is there more than once"));
+                HasSubstr("--project-name is given more than once"));
 }
 
 TEST_F(Usage, HelpIsACommandToo) {
@@ -281,6 +283,20 @@ TEST_F(Usage, TheManualPageIsMadeOfTheHelp) {
                             HasSubstr("\\-\\-replicas N"), HasSubstr("Exit status: 0 ok")));
     EXPECT_THAT(page, AllOf(Not(HasSubstr("__complete")), Not(HasSubstr("__manual")),
                             Not(HasSubstr("dial"))));
+}
+
+// The manual page holds the help of every command and flag, except the summaries of groups.
+TEST_F(Usage, HelpUsesStandardTerms) {
+    auto help = run({"__manual"}).out + run({"--help"}).out;
+    for (const auto& command : commands()) {
+        help += run({command, "--help"}).out;
+    }
+    for (const auto line : split(help, '\n')) {
+        for (const auto* term : {"; else ", ", else ", "journal", "sibling", "honoured", "harmless",
+                                 "folder", "standing", "who answers", "give up", "is well"}) {
+            EXPECT_EQ(line.find(term), std::string_view::npos) << "'" << term << "' in: " << line;
+        }
+    }
 }
 
 TEST(DialStdio, CarriesBothDirectionsUntilTheOtherSideIsDone) {

@@ -110,7 +110,8 @@ TEST_F(Writes, AWriteFewHaveYetIsSuccessWithAWarningThatNamesTheOthers) {
     const auto ran = run({"job", "scale", "web=4"});
     EXPECT_EQ(ran.exit, Exit::Ok);
     EXPECT_EQ(ran.out, "job 'web' scaled to 4: generation 3, on 1 of 3 disks\n");
-    EXPECT_EQ(ran.err, "warning: 1 of 3 nodes have it on disk, not yet b, c; it keeps spreading\n");
+    EXPECT_EQ(ran.err,
+              "warning: 1 of 3 nodes have it on disk, not yet b, c; replication continues\n");
 }
 
 TEST_F(Writes, AcksThatWereNotReachedExit5) {
@@ -131,7 +132,7 @@ TEST_F(Writes, RemovingAJobAsksFirst) {
     node_.answers("DELETE /v1/jobs/web", kWritten);
     const auto blind = run({"job", "rm", "web"});
     EXPECT_EQ(blind.exit, Exit::Usage);
-    EXPECT_THAT(blind.err, HasSubstr("try: the same with -y"));
+    EXPECT_THAT(blind.err, HasSubstr("try: add -y to confirm"));
     in_is_terminal_ = true;
     for (const auto* no : {"n\n", "\n", "", "yeah\n"}) {
         const auto ran = run({"job", "rm", "web"}, no);
@@ -241,9 +242,10 @@ TEST_F(Writes, LeaveNamesWhatWillWaitForThisNodeForEver) {
     node_.answers("GET /v1/jobs/shop%2Fcache", R"({"on_volume_node_loss": "recreate"})");
     const auto ran = run({"leave"});
     EXPECT_EQ(ran.exit, Exit::Usage) << "it still asks";
-    EXPECT_TRUE(ran.err.starts_with(
-        "warning: shop/db.0 (volume shop_data.0) will wait for this node for ever; what is in the "
-        "volumes stays on its disk, so copy it first, and then 'shoal node forget n1' elsewhere "))
+    EXPECT_TRUE(
+        ran.err.starts_with("warning: shop/db.0 (volume shop_data.0) will wait for this node "
+                            "indefinitely; the volume data stays on its disk, so copy it first, "
+                            "then run 'shoal node forget n1' on another node "))
         << ran.err;
 }
 
@@ -266,13 +268,14 @@ TEST_F(Writes, AVolumeIsRemovedFromTheNodeThatIsNamed) {
     };
     auto ran = run({"volume", "rm", "-y", "data"});
     EXPECT_EQ(ran.exit, Exit::Usage);
-    EXPECT_THAT(ran.err,
-                AllOf(HasSubstr("data.0 on n1: stale, 2.0 KiB, of 2026-01-30"),
-                      HasSubstr("data.0 on n3: the one that counts, 1.0 KiB, of 2026-01-31"),
-                      HasSubstr("try: say which: shoal volume rm data.0 --node n1, or --node n3")));
+    EXPECT_THAT(
+        ran.err,
+        AllOf(HasSubstr("data.0 on n1: stale, 2.0 KiB, since 2026-01-30"),
+              HasSubstr("data.0 on n3: current, 1.0 KiB, since 2026-01-31"),
+              HasSubstr("try: choose a copy: shoal volume rm data.0 --node n1, or --node n3")));
     EXPECT_THAT(removed(), IsEmpty());
 
-    EXPECT_THAT(run({"volume", "rm", "one"}).err, HasSubstr("all that is in one.0 on n3 is lost"));
+    EXPECT_THAT(run({"volume", "rm", "one"}).err, HasSubstr("all data in one.0 on n3 is lost"));
     ran = run({"volume", "rm", "-y", "data", "--node", "n1"});
     EXPECT_EQ(ran.out, "data.0 on n1 removed\n") << ran.err;
     EXPECT_THAT(removed(), ::testing::ElementsAre("DELETE /v1/volumes/data.0?node=n1"));

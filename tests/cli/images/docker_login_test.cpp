@@ -110,21 +110,21 @@ TEST_F(DockerLogin, GoesWithoutAHelperThatIsOfNoUseAndSaysSo) {
     configure({{"credsStore", "x"}});
     EXPECT_EQ(sent(), nullptr);
     EXPECT_THAT(ran_.err, HasSubstr("warning: docker-credential-x: No such file or directory; "
-                                    "asking without its login\n"));
+                                    "continuing without its credentials\n"));
     helper("x", "echo the keyring is locked; exit 3");
     EXPECT_EQ(sent(), nullptr);
-    EXPECT_THAT(ran_.err, HasSubstr("docker-credential-x: the keyring is locked; asking"));
+    EXPECT_THAT(ran_.err, HasSubstr("docker-credential-x: the keyring is locked; continuing"));
     helper("x", "exit 3");
     EXPECT_EQ(sent(), nullptr);
-    EXPECT_THAT(ran_.err, HasSubstr("docker-credential-x failed; asking"));
+    EXPECT_THAT(ran_.err, HasSubstr("docker-credential-x failed; continuing"));
     helper("x", "echo rubbish");
     EXPECT_EQ(sent(), nullptr);
-    EXPECT_THAT(ran_.err, HasSubstr("docker-credential-x answers what is no JSON; asking"));
+    EXPECT_THAT(ran_.err, HasSubstr("docker-credential-x did not return valid JSON; continuing"));
     helper("x", "echo '[7]'");
     EXPECT_EQ(sent(), nullptr);
     helper("x", "exec yes");
     EXPECT_EQ(sent(), nullptr);
-    EXPECT_THAT(ran_.err, HasSubstr("docker-credential-x: y; asking"))
+    EXPECT_THAT(ran_.err, HasSubstr("docker-credential-x: y; continuing"))
         << "there is only so much room";
 }
 
@@ -133,7 +133,7 @@ TEST_F(DockerLogin, DoesNotWaitForeverForAHelper) {
     helper("x", "echo $$ >" + pid_file() + "; exec sleep 1000");
     const auto ran = run({"pull", "hub.example/app:1", "--timeout", "1s"});
     EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
-    EXPECT_THAT(ran.err, HasSubstr("docker-credential-x does not answer; asking without"));
+    EXPECT_THAT(ran.err, HasSubstr("docker-credential-x does not answer; continuing without"));
     const auto process = told_pid();  // None if it was killed before it could tell.
     EXPECT_TRUE(process == 0 || ::kill(process, 0) != 0);
 }

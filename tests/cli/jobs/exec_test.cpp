@@ -79,7 +79,7 @@ TEST_F(Execs, WhereNothingRunsThereIsNothingToAsk) {
     runs({"failed", "pulling"});
     const auto ran = run({"exec", "shop/web", "true"});
     EXPECT_EQ(ran.exit, Exit::Failed);
-    EXPECT_THAT(ran.err, HasSubstr("no replica of it runs"));
+    EXPECT_THAT(ran.err, HasSubstr("the job has no running replica"));
     EXPECT_EQ(node_.lines().size(), 1U);
 }
 
@@ -94,7 +94,7 @@ TEST_F(Execs, AReplicaWithoutANodeIsNotLookedForHere) {
         EXPECT_EQ(ran.exit, Exit::Failed);
         EXPECT_THAT(ran.err, HasSubstr("web.1 was last on node b, whose agent does not answer"));
     }
-    EXPECT_THAT(run({"exec", "web.0", "true"}).err, HasSubstr("web.0 runs on no node"));
+    EXPECT_THAT(run({"exec", "web.0", "true"}).err, HasSubstr("web.0 is not running on any node"));
 }
 
 TEST_F(Execs, AnOlderNodeIsNamed) {
@@ -109,9 +109,10 @@ TEST_F(Execs, AnOlderNodeIsNamed) {
 
 TEST_F(Execs, WhatCannotWorkIsRefusedHere) {
     EXPECT_THAT(run({"exec", "web"}).err, HasSubstr("shoal exec -it web sh"));
-    EXPECT_THAT(run({"exec", "-it", "web", "sh"}).err, HasSubstr("no terminal"));
+    EXPECT_THAT(run({"exec", "-it", "web", "sh"}).err, HasSubstr("not a terminal"));
     runs({"healthy"});
-    EXPECT_THAT(run({"exec", "-e", "NOWHERE", "shop/web", "sh"}).err, HasSubstr("not set here"));
+    EXPECT_THAT(run({"exec", "-e", "NOWHERE", "shop/web", "sh"}).err,
+                HasSubstr("not set in the current environment"));
     EXPECT_EQ(node_.lines().size(), 1U) << "the job alone was looked at";
 }
 

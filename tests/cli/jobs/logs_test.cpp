@@ -103,8 +103,8 @@ TEST_F(LogsTest, AJobWhoseAgentIsDownIsNotCalledSilent) {
     node_.answers(kAsk, R"({"job": "web", "lines": [], "containers": [], "cursor": ""})");
     job_becomes(node_, "web", {{.state = "pending"}});
     EXPECT_EQ(run({"logs", "web"}).err,
-              "warning: b cannot be asked, its lines are missing: its agent does not answer "
-              "(agent-down)\n"
+              "warning: b cannot be queried, so its log lines are missing: its agent does not "
+              "answer (agent-down)\n"
               "web has no output on the nodes that answer\n");
     EXPECT_THAT(run({"logs", "web@b"}).err, HasSubstr("the agent of node b does not answer"));
 }
@@ -193,9 +193,9 @@ TEST_F(LogsTest, AProjectIsAllOfItsJobsByTime) {
               "shop/db.0@a | two\n"
               "shop/web.0@a | three\n"
               "shop/db.0@a | four\n");
-    EXPECT_EQ(
-        ran.err,
-        "warning: b cannot be asked, its lines are missing: its agent does not answer (dead)\n");
+    EXPECT_EQ(ran.err,
+              "warning: b cannot be queried, so its log lines are missing: its agent does not "
+              "answer (dead)\n");
     EXPECT_EQ(run({"logs", "shop", "-n", "1", "-q"}).out, "three\nfour\n");
 }
 
@@ -216,7 +216,8 @@ TEST_F(LogsTest, OfAProjectThatIsGoneAreAskedForByItsJobs) {
     node_.answers("GET /v1/jobs", "[]");
     node_.answers("GET /v1/logs/shop", R"({"lines": [], "containers": [], "cursor": ""})");
     node_.refuses("GET /v1/jobs/shop", 404, "not-found", "there is no job 'shop'");
-    EXPECT_THAT(run({"logs", "shop"}).err, HasSubstr("of a project's, shoal logs shop/SERVICE"));
+    EXPECT_THAT(run({"logs", "shop"}).err,
+                HasSubstr("for a service of a project: shoal logs shop/SERVICE"));
 }
 
 TEST_F(LogsTest, OneReplicaSinceAMomentWithItsTimes) {
@@ -274,12 +275,12 @@ TEST_F(LogsTest, GoesOnWithoutANodeThatIsAwayAndSaysSoOnce) {
     const auto ran = run({"logs", "-f", "web"});
     EXPECT_THAT(ran.out, HasSubstr("one\nweb.0@a | two\n"));
     EXPECT_EQ(ran.err,
-              "warning: c cannot be asked, its lines are missing: its agent does not answer "
-              "(unreachable)\n"
-              "warning: b cannot be asked, its lines are missing: node b cannot be reached from "
-              "here\n"
-              "warning: a cannot be asked, its lines are missing: node b cannot be reached from "
-              "here\n");
+              "warning: c cannot be queried, so its log lines are missing: its agent does not "
+              "answer (unreachable)\n"
+              "warning: b cannot be queried, so its log lines are missing: node b cannot be "
+              "reached from here\n"
+              "warning: a cannot be queried, so its log lines are missing: node b cannot be "
+              "reached from here\n");
 }
 
 TEST_F(LogsTest, SaysWhatWasDroppedBeforeItWasRead) {
@@ -315,7 +316,7 @@ TEST_F(LogsTest, AJobThatSaidNothingIsNoError) {
     EXPECT_EQ(ran.out, "");
     const auto beyond = run({"logs", "web.1"});
     EXPECT_EQ(beyond.exit, Exit::Failed) << "there is none of that number";
-    EXPECT_THAT(beyond.err, HasSubstr("job 'web' has 1 replica, counted from 0"));
+    EXPECT_THAT(beyond.err, HasSubstr("job 'web' has 1 replica, numbered from 0"));
     EXPECT_EQ(ran.err, "web has not written anything yet\n");
 }
 
@@ -397,7 +398,7 @@ TEST_F(LogsTest, ACrashLoopShowsTheLastWordsOfTheReplica) {
     then(page({line(1, 1, "cannot bind\x1b[2J", "stderr"), line(1, 1, "bye")}, "c1"));
     const auto ran = run({"run", "--name", "web", "--replicas", "2", "example/web"});
     EXPECT_EQ(ran.exit, Exit::Unhealthy) << ran.err;
-    EXPECT_THAT(ran.err, HasSubstr("web.1 crashes again and again\n"));
+    EXPECT_THAT(ran.err, HasSubstr("web.1 keeps crashing\n"));
     EXPECT_THAT(ran.err, HasSubstr("         ! cannot bind?[2J\n         | bye\n"));
     EXPECT_THAT(ran.err, HasSubstr("try: shoal logs web.1; "));
     EXPECT_THAT(questions(), ElementsAre("slot=1&tail=10&node=b"));

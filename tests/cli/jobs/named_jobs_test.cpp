@@ -102,7 +102,8 @@ TEST_F(BareNames, ThatFitSeveralProjectsListThem) {
     write("stage/compose.yaml", "services: {web: {image: a}}\n");
     for (const auto& words : std::vector<std::vector<std::string>>{
              {"exec", "db", "true"}, {"scale", "db=2"}, {"rm", "-y", "db"}, {"logs", "db"}}) {
-        EXPECT_THAT(run(words).err, HasSubstr("several are called so: one/db, two/db")) << words[0];
+        EXPECT_THAT(run(words).err, HasSubstr("the name matches several jobs: one/db, two/db"))
+            << words[0];
     }
 }
 

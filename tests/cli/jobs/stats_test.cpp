@@ -47,7 +47,7 @@ TEST_F(StatsTest, AShareOfACoreIsWhatWasUsedBetweenTwoAnswers) {
         "NAME    NODE   CPU      MEMORY             PROCESSES   NET IN / OUT    DISK IN / OUT\n"
         "web.0   a      0.0 %    5.0 MiB            3           2.0 KiB / 0 B   0 B / 3.0 MiB\n"
         "web.1   a      50.0 %   5.0 MiB / 64 MiB   3           2.0 KiB / 0 B   0 B / 3.0 MiB\n");
-    EXPECT_THAT(ran.err, HasSubstr("b cannot be asked: it is unreachable"));
+    EXPECT_THAT(ran.err, HasSubstr("b cannot be queried: it is unreachable"));
     EXPECT_EQ(now_.count(), 1'000);
 }
 

@@ -46,7 +46,7 @@ TEST_F(Waits, InAPipeEachChangeIsALine) {
               "web.0 starting on b\n"
               "web.1 healthy on a\n"
               "web.0 healthy on b\n"
-              "web: 2 of 2 replicas healthy; making sure for 5 s\n");
+              "web: 2 of 2 replicas healthy; confirming for 5 s\n");
     EXPECT_EQ(ran.out,
               "job 'web' accepted: generation 3, on 3 of 3 disks\n"
               "REPLICA   NODE   STATE     AGE   RESTARTS   PORTS   DETAIL\n"
@@ -62,8 +62,8 @@ TEST_F(Waits, WhatHasEndedWellIsDone) {
     becomes({{.state = "complete"}});
     const auto ran = run_web();
     EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
-    EXPECT_THAT(ran.out, HasSubstr("web has ended with status 0, and is done\n"
-                                   "next: shoal logs web (what it wrote;"));
+    EXPECT_THAT(ran.out, HasSubstr("web has exited with status 0, and is done\n"
+                                   "next: shoal logs web (its output;"));
 }
 
 TEST_F(Waits, WhatEndsWellAgainAndAgainIsNoCrash) {
@@ -72,7 +72,7 @@ TEST_F(Waits, WhatEndsWellAgainAndAgainIsNoCrash) {
     }
     const auto ran = run_web();
     EXPECT_EQ(ran.exit, Exit::Unhealthy);
-    EXPECT_THAT(ran.err, AllOf(HasSubstr("web.0 ends with status 0, and is started again and"),
+    EXPECT_THAT(ran.err, AllOf(HasSubstr("web.0 exits with status 0 and is restarted repeatedly"),
                                HasSubstr("shoal run --rm, or --restart on-failure")));
 }
 
@@ -80,7 +80,7 @@ TEST_F(Waits, WhatFailedOnceHasNotCrashedAgainAndAgain) {
     becomes({{.state = "failed", .detail = "exited with status 3"}});
     const auto ran = run_web();
     EXPECT_EQ(ran.exit, Exit::Unhealthy);
-    EXPECT_THAT(ran.err, AllOf(HasSubstr("web.0 has failed\n"), Not(HasSubstr("again and again"))));
+    EXPECT_THAT(ran.err, AllOf(HasSubstr("web.0 has failed\n"), Not(HasSubstr("keeps crashing"))));
 }
 
 TEST_F(Waits, OnATerminalThePictureIsDrawnOver) {
@@ -95,7 +95,7 @@ TEST_F(Waits, OnATerminalThePictureIsDrawnOver) {
               "web: 0 of 1 replica healthy\n"
               "  web.0  starting on a\n"
               "\x1b[2A\x1b[J"
-              "web: 1 of 1 replica healthy; making sure for 5 s\n"
+              "web: 1 of 1 replica healthy; confirming for 5 s\n"
               "  web.0  healthy on a\n"
               "\x1b[2A\x1b[J"
               "web: 1 of 1 replica healthy\n"
@@ -134,7 +134,7 @@ TEST_F(Waits, NeverPlacedIsExit3WithEveryNodesReasons) {
     EXPECT_THAT(ran.err, HasSubstr("shoal: cannot get web healthy\n"
                                    "       web: 1 of 2 replicas healthy\n"
                                    "       web.1 pending: no node has room\n"
-                                   "       try: shoal explain web; it stays and goes on"));
+                                   "       try: shoal explain web; shoal keeps trying"));
     EXPECT_THAT(ran.out, HasSubstr("memory: needs 64 GiB"));
     EXPECT_THAT(ran.out, Not(HasSubstr("next:")));
 }
@@ -165,7 +165,7 @@ TEST_F(Waits, ACrashLoopIsExit4WithWhatItSays) {
     EXPECT_EQ(ran.exit, Exit::Unhealthy);
     EXPECT_LT(now_, seconds{5});
     EXPECT_THAT(ran.err,
-                AllOf(HasSubstr("web.0 crashes again and again\n"),
+                AllOf(HasSubstr("web.0 keeps crashing\n"),
                       HasSubstr("web.0 backoff on a: exited with status 1 (5 restarts)\n")));
     EXPECT_THAT(ran.out, HasSubstr("exited with status 1"));
 }
@@ -185,8 +185,8 @@ TEST_F(Waits, AnInterruptedWaitSaysThatTheJobGoesOn) {
     stops_after(2);
     const auto ran = run_web();
     EXPECT_EQ(ran.exit, Exit::Interrupted);
-    EXPECT_THAT(ran.err, HasSubstr("stopped waiting; web goes on. To look: shoal ps web. "
-                                   "To end it: shoal rm web\n"));
+    EXPECT_THAT(ran.err, HasSubstr("stopped waiting; web continues in the background. To check: "
+                                   "shoal ps web. To remove: shoal rm web\n"));
     EXPECT_THAT(node_.lines(), Not(Contains(StartsWith("DELETE"))));
 }
 

@@ -76,15 +76,15 @@ TEST_F(Doctor, AFitMachineIsAllOk) {
     EXPECT_EQ(ran.out,
               "CHECK        STATE   FINDING\n"
               "agent        ok      a answers, version 0.1.0\n"
-              "data         ok      /data, mode 0700, of root\n"
-              "clock        ok      kept right, to 3 ms\n"
-              "port         ok      members reach each other by UDP and TCP\n"
+              "data         ok      /data, mode 0700, owned by root\n"
+              "clock        ok      synchronized to within 3 ms\n"
+              "port         ok      the nodes reach each other over UDP and TCP\n"
               "containerd   ok      /run/containerd/containerd.sock, version 1.6.20~ds1\n"
               "cgroups      ok      v2\n"
-              "network      ok      /usr/sbin/nft, and the kernel forwards\n"
+              "network      ok      /usr/sbin/nft; IP forwarding is enabled\n"
               "disk         ok      20 GiB of 40 GiB free under /data\n"
               "overlay      ok      the kernel has overlay filesystems\n"
-              "images       ok      what jobs need does not go with one node\n"
+              "images       ok      no image that jobs need is stored on only one node\n"
               "10 checks: 0 failed, 0 warnings\n");
     EXPECT_EQ(examined_.port, 7400) << "the agent knows better than the default";
     EXPECT_EQ(examined_.data_dir, "/data");
@@ -117,7 +117,7 @@ TEST_F(Doctor, WorksWithoutAnAgentAndFailsForIt) {
     facts_.agent.error = ENOENT;
     const auto ran = run({"doctor"});
     EXPECT_EQ(ran.exit, Exit::Failed);
-    EXPECT_THAT(ran.out, HasSubstr("none: there is none, so no agent runs\n"));
+    EXPECT_THAT(ran.out, HasSubstr("none: no such socket; the agent is not running\n"));
     EXPECT_THAT(ran.out, HasSubstr("fix: sudo systemctl start shoal, or: sudo shoal agent\n"));
     EXPECT_THAT(ran.out, HasSubstr("7373 is free for UDP and TCP\n"));
     EXPECT_THAT(ran.out, HasSubstr("10 checks: 1 failed, 0 warnings\n"));
@@ -147,12 +147,12 @@ TEST_F(Doctor, SaysHowToBeAllowedToAsk) {
     });
     EXPECT_EQ(check.state, State::Failed);
     EXPECT_EQ(check.finding, "/run/s: ann may not use this socket");
-    EXPECT_EQ(check.fix, "sudo usermod -aG shoal ann, then log in anew");
+    EXPECT_EQ(check.fix, "sudo usermod -aG shoal ann, then log in again");
     const auto ended = after("agent", [](Patient& patient) {
         patient.status = nullptr;
         patient.facts.agent.error = ECONNREFUSED;
     });
-    EXPECT_THAT(ended.finding, HasSubstr("nobody listens"));
+    EXPECT_THAT(ended.finding, HasSubstr("the agent has exited"));
     const auto idle = after("agent", [](Patient& patient) { patient.status["state"] = "idle"; });
     EXPECT_EQ(idle.state, State::Warning);
     EXPECT_EQ(idle.fix, "shoal init, or shoal join ADDR");
@@ -254,6 +254,7 @@ TEST_F(Doctor, RepeatsWhatTheAgentSaysOfItsJournalAndOfContainers) {
     const std::string aside = "a damaged journal is kept in /data/state/db.damaged-2026-12-22";
     EXPECT_EQ(told("data", aside).state, State::Warning);
     EXPECT_EQ(told("data", aside).finding, aside);
+    EXPECT_EQ(told("data", "the database refuses writes: no space").state, State::Warning);
     const std::string none = "no container can be started here: nft is missing";
     EXPECT_EQ(told("network", none).state, State::Failed);
     EXPECT_EQ(told("network", none).finding, none);
@@ -265,7 +266,7 @@ TEST_F(Doctor, WantsATablesProgramForwardingSpaceAndOverlays) {
               "sudo apt install nftables");
     EXPECT_THAT(
         after("network", [](Patient& patient) { patient.facts.ip_forward = false; }).finding,
-        HasSubstr("will have the kernel forward"));
+        HasSubstr("will enable IP forwarding"));
     const auto space = [](std::uint64_t bytes) {
         return after("disk", [&](Patient& patient) { patient.facts.data.bytes_free = bytes; })
             .state;
@@ -282,7 +283,7 @@ TEST_F(Doctor, SaysWhatWouldGoWithOneNode) {
                                          {{"image", "db:1"}, {"node", "a"}}};
     });
     EXPECT_EQ(found.state, State::Warning);
-    EXPECT_EQ(found.finding, "web:1 is on b alone, and jobs need it; 1 more like it");
+    EXPECT_EQ(found.finding, "web:1 is only on b, and jobs need it; 1 more like it");
 }
 
 TEST_F(Doctor, EveryTroubleHasAFixAndNothingElseHas) {

@@ -103,13 +103,13 @@ TEST_F(Join, ThatTakesTooLongSaysForEachSeedWhyAndThatTheAgentGoesOn) {
         {"join", "10.0.0.1:7373", "10.0.0.2", "c", "--token-file", "-", "--timeout", "3s"}, "t");
     EXPECT_EQ(ran.exit, Exit::TimedOut);
     EXPECT_EQ(ran.out, "");
-    EXPECT_EQ(
-        ran.err,
-        "shoal: cannot say yet that this node joined: no member answered within 3s\n"
-        "       10.0.0.1:7373: connection refused\n"
-        "       10.0.0.2:7373: no answer yet\n"
-        "       c: not tried yet\n"
-        "       try: nothing, if that passes: the agent keeps trying; shoal status shows it\n");
+    EXPECT_EQ(ran.err,
+              "shoal: cannot confirm that this node joined: no member answered within 3s\n"
+              "       10.0.0.1:7373: connection refused\n"
+              "       10.0.0.2:7373: no answer yet\n"
+              "       c: not tried yet\n"
+              "       try: wait if the problem is temporary: the agent keeps trying, and shoal "
+              "status shows the result\n");
     EXPECT_EQ(now_, std::chrono::seconds{3});
 }
 
@@ -142,8 +142,10 @@ TEST_F(Join, WarnsIfTheSeedSeesAnotherAddress) {
     environment_["SHOAL_TOKEN"] = "shoal1-abc";
     const auto ran = run({"join", "192.0.2.1"});
     EXPECT_EQ(ran.exit, Exit::Ok);
-    EXPECT_THAT(ran.err,
-                HasSubstr("a sees this node come from 192.0.2.7, and it advertises 10.0.0.2"));
+    EXPECT_THAT(
+        ran.err,
+        HasSubstr(
+            "a sees connections from this node come from 192.0.2.7, but it advertises 10.0.0.2"));
     EXPECT_THAT(run({"join", "192.0.2.1"}).err, IsEmpty());
 }
 

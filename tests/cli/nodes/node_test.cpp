@@ -99,7 +99,7 @@ TEST_F(Nodes, InspectSaysThatReplicasOfOneThatIsGoneAreOldNews) {
     node["standing"] = "agent-down";
     node_.answers("GET /v1/nodes/a", node.dump());
     EXPECT_THAT(run({"node", "inspect", "a"}).out,
-                HasSubstr("\nwhat it last said of its replicas:\nJOB   SLOT   STATE "));
+                HasSubstr("\nlast reported status of its replicas:\nJOB   SLOT   STATE "));
 }
 
 TEST_F(Nodes, InspectSaysWhoseVotesAreBehindAVerdict) {
@@ -198,8 +198,8 @@ TEST_F(Reachability, NamesThoseThatCannotBeAskedAndWhoReachesThem) {
     const auto ran = run({"node", "reachability"});
     EXPECT_EQ(ran.exit, Exit::Failed);
     EXPECT_EQ(ran.out,
-              "c cannot be asked: it is unreachable for 12s; reached by b, not by a\n"
-              "d cannot be asked: it is dead for 12s; nobody reaches it\n");
+              "c cannot be queried: it is unreachable for 12s; reached by b, not by a\n"
+              "d cannot be queried: it is dead for 12s; no node reaches it\n");
     EXPECT_EQ(run({"node", "reachability", "-o", "name"}).out, "c\nd\n");
 }
 
@@ -218,7 +218,7 @@ TEST_F(Reachability, NamesWhereNoConnectionArrivesThoughUdpDoes) {
     EXPECT_EQ(ran.exit, Exit::Failed);
     EXPECT_EQ(ran.out,
               "TCP from a does not arrive at b, UDP does; open port 7373/tcp on the host of b\n"
-              "c cannot be asked: node c cannot be reached from here; reached by a, b\n"
+              "c cannot be queried: node c cannot be reached from here; reached by a, b\n"
               "TCP from a does not arrive at c, UDP does; open port 7373/tcp on the host of c\n");
 }
 
@@ -228,7 +228,7 @@ TEST_F(Reachability, OneThatDoesNotAnswerTheQuestionIsNamedWithTheReason) {
     node_.refuses("GET /v1/links", 503, "unavailable", "node b cannot be reached from here");
     const auto ran = run({"node", "reachability"});
     EXPECT_EQ(ran.exit, Exit::Failed);
-    EXPECT_EQ(ran.out, "b cannot be asked: node b cannot be reached from here; reached by a\n");
+    EXPECT_EQ(ran.out, "b cannot be queried: node b cannot be reached from here; reached by a\n");
 }
 
 TEST_F(Reachability, WideIsAMatrixOfRoundTripsAndJsonHasItAll) {
