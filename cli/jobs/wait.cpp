@@ -198,10 +198,7 @@ private:
         const bool once = count_at(slot, "restarts") == 0 && text_at(slot, "state") == "failed";
         const bool orderly = text_at(slot, "detail").starts_with(kOrderlyEnd);
         auto more = fmt::format("shoal logs {0}; {1}", name, hint());
-        if (orderly)
-            more +=
-                "\nfor a command that should run only once: shoal run --rm, or --restart "
-                "on-failure";
+        if (orderly) more += "\nto run a command once: shoal run --rm, or --restart on-failure";
         return {Exit::Unhealthy, wanted(),
                 name +
                     (once      ? " has failed\n"
