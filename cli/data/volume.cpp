@@ -54,8 +54,9 @@ void add_sizes(Context& context, std::vector<Json>& volumes) {
 std::string note_of(const Json& volume) {
     if (!is_set(volume, "holder")) return "stale: another node holds it";
     if (!is_present(volume)) return "its node is " + text_at(volume, "standing");
-    if (!text_at(volume, "job").empty())
+    if (!text_at(volume, "job").empty()) {
         return "anonymous volume of the image; removed with its job";
+    }
     if (volume.contains("path")) return "host directory " + text_at(volume, "path");
     return is_set(volume, "used") ? "" : "not used yet";
 }
@@ -165,9 +166,10 @@ std::string loss_of(const std::vector<Json>& volumes) {
     }
     std::vector<std::string> out;
     if (!lost.empty()) out.push_back("all data in " + join(lost, ", ") + " is lost");
-    if (!kept.empty())
+    if (!kept.empty()) {
         out.push_back(join(kept, ", ") +
                       " stays on disk, and replicas are no longer pinned to its node");
+    }
     return join(out, "; ");
 }
 

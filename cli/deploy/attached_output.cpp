@@ -72,8 +72,9 @@ void AttachedOutput::follow(const Json& slot) {
     const auto epoch = count_at(slot, "epoch");
     if (node.empty() || (node == node_ && epoch == epoch_)) return;
     if (epoch != epoch_) {
-        if (copied_ > 0)
+        if (copied_ > 0) {
             report("the command restarted on " + node + " after it had written output");
+        }
         cursor_.reset();
         expects_more_ = false;
     }

@@ -143,8 +143,9 @@ Taken taken(form::Cores /*cores*/, const auto& /*field*/) {
 Taken taken(form::Size /*bytes*/, const auto& /*field*/) {
     return one([](const std::string& word) -> Result<Json> {
         const auto bytes = api::parse_memory(word);
-        if (!bytes)
+        if (!bytes) {
             return fail(Errc::Malformed, "'" + word + "' is not a size, such as 64MiB or 2g");
+        }
         return Json(*bytes);
     });
 }
@@ -154,8 +155,9 @@ Taken taken(form::Span /*milliseconds*/, const auto& /*field*/) {
     return one([](const std::string& word) -> Result<Json> {
         const bool is_number = word.find_first_not_of("0123456789") == std::string::npos;
         const auto time = api::parse_duration(is_number ? word + "s" : word);
-        if (!time)
+        if (!time) {
             return fail(Errc::Malformed, "'" + word + "' is not a duration, such as 3s or 1m30s");
+        }
         return Json(time->count());
     });
 }

@@ -137,9 +137,10 @@ Check clock(const Patient& patient) {
     if (facts.year < kYearMin) {
         return bad("clock", fmt::format("the system clock is set to the year {}", facts.year), fix);
     }
-    if (!facts.known)
+    if (!facts.known) {
         return warning("clock", "the kernel does not report whether the clock is synchronized",
                        fix);
+    }
     if (!facts.synchronised) {
         return warning("clock", "not synchronized; ages and times may be wrong", fix);
     }
