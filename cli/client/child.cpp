@@ -64,8 +64,9 @@ Result<os::Process> start_on_socket(const std::vector<std::string>& command,
 std::string wait_after_disconnect(os::Process& process) {
     if (!process.exits_within(std::chrono::seconds{1})) process.send_signal(SIGTERM);
     const auto status = process.wait();
-    return status.code == os::kNotExecuted ? "could not be started, here or there"
-                                           : os::describe(status);
+    return status.code == os::kNotExecuted
+               ? "could not be started, or the remote host has no shoal command"
+               : os::describe(status);
 }
 
 }  // namespace shoal::cli
