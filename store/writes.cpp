@@ -23,8 +23,8 @@ void Store::on(Instant now, const Write& write, Effects& out) {
                                 .why = std::move(why)});
     };
     if (!fits) {
-        refuse("a key holds 1 to " + std::to_string(kKeyBytesMax) + " bytes, a value up to " +
-               std::to_string(kValueBytesMax));
+        refuse("a key must have 1 to " + std::to_string(kKeyBytesMax) +
+               " bytes, and a value at most " + std::to_string(kValueBytesMax));
         return;
     }
     const auto lacking = places_lacking(write.key);
@@ -32,15 +32,16 @@ void Store::on(Instant now, const Write& write, Effects& out) {
                               ? lacking <= map_.deleted()
                               : map_.has_deleted(lacking, known_to_all_before(now, write.wall));
     if (lacking > 0 && !has_room) {
-        refuse("the registry holds its limit of " + std::to_string(config_.keys_max) +
-               " names; a deleted one counts until every node has heard of it, and an hour more");
+        refuse(
+            "the cluster state has reached its limit of " + std::to_string(config_.keys_max) +
+            " names; a deleted name counts until an hour after every node has seen the deletion");
         return;
     }
     if (!has_bytes_for(write)) {
-        refuse("the registry is full: its values, each with the one before it, take " +
+        refuse("the cluster state is full: its values, including their previous versions, use " +
                std::to_string(map_.bytes() / kMiB) + " of " +
                std::to_string(config_.bytes_max / kMiB) +
-               " MiB; delete some, and keep large ones elsewhere");
+               " MiB; delete some values, and store large ones elsewhere");
         return;
     }
     write_queue_.push_back(write);
@@ -80,7 +81,7 @@ std::optional<Version> Store::plan(const Write& write, Planned& planned, Effects
         out.push_back(WriteDone{.request = write.request,
                                 .outcome = WriteOutcome::Failed,
                                 .key = write.key,
-                                .why = "no version can follow the one that is known"});
+                                .why = "the key has reached its highest possible version"});
         return std::nullopt;
     }
     earlier.push_back(mine);

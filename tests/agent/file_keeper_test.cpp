@@ -158,7 +158,7 @@ struct KeptFilesInASmallRegistry : KeptFiles {
 TEST_F(KeptFilesInASmallRegistry, AJobIsNotWrittenWithoutItsFiles) {
     const auto done = submit(with_file('a'));
     EXPECT_EQ(done.outcome, store::WriteOutcome::TooLarge);
-    EXPECT_THAT(done.why, HasSubstr("the registry is full"));
+    EXPECT_THAT(done.why, HasSubstr("the cluster state is full"));
     EXPECT_EQ(lone.agent().store().find("job/web"), nullptr);
 }
 
