@@ -113,7 +113,7 @@ class Cluster:
         for other in others:
             other.agent.start()
             other.shoal("join", first.host.address, "--token-file", "-", stdin=token)
-        self.wait("all see all alive", self.all_alive)
+        self.wait("every node sees every node alive", self.all_alive)
 
     def wait(self, what: str, condition: Callable[[], bool]) -> None:
         until(condition, what, *[member.agent for member in self.members])
@@ -123,7 +123,7 @@ class Cluster:
 
     def all_go_by(self, way: str) -> None:
         """Waits until each reaches the containers of all others so."""
-        self.wait(f"all go by {way}", lambda: all(
+        self.wait(f"all nodes connect by {way}", lambda: all(
             [link["way"] for link in member.ways()] == [way] * (len(self.members) - 1) for member in self.members))
 
     def standings(self, through: Member) -> list[str]:

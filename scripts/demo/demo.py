@@ -26,7 +26,7 @@ from world import World, describe  # noqa: E402  pylint: disable=wrong-import-po
 def refuse_early(shoal: str) -> None:
     if os.geteuid() != 0:
         sys.exit("demo: real containers and networks need root. Run: sudo ./dev demo\n"
-                 "demo: without root, with containers only pretended: scripts/three-nodes up")
+                 "demo: without root, with simulated containers: scripts/three-nodes up")
     missing = {package for program, package in PROGRAMS.items() if not shutil.which(program)}
     if missing:
         sys.exit(f"demo: not installed: {' '.join(sorted(missing))}. Run: ./dev setup test")
@@ -36,11 +36,11 @@ def refuse_early(shoal: str) -> None:
 
 def verdict(figures: Mapping[str, float], left: int) -> tuple[bool, str]:
     """The last line, and whether it is good."""
-    last = f", the last begun after {figures['last']:.1f} s" if figures["failed"] else ""
+    last = f", the last one started after {figures['last']:.1f} s" if figures["failed"] else ""
     good = figures["running"] == REPLICAS and figures["pages"] == REPLICAS and left == 0
     return good, (f"demo: {figures['running']}/{REPLICAS} running, "
                   f"process tree killed: replaced in {figures['tree']:.1f} s, "
-                  f"host cut: replaced in {figures['cut']:.1f} s, "
+                  f"host partitioned: replaced in {figures['cut']:.1f} s, "
                   f"{figures['failed']} of {figures['begun']} requests failed{last}, "
                   f"{figures['lost']} of {figures['visits']} lost at port 8080, "
                   f"pages {figures['pages']}/{REPLICAS}, left {left} resources")
@@ -51,8 +51,8 @@ def main() -> None:
     refuse_early(shoal)
     world = World(os.environ.get("SHOAL_DEMO_RUN"))
     if world.swept:
-        print(f"demo: cleared what killed runs left: {' '.join(world.swept)}")
-    print(f"demo: run {world.id}, everything below {world.folder}", flush=True)
+        print(f"demo: cleaned up after killed runs: {' '.join(world.swept)}")
+    print(f"demo: run {world.id}, all files are in {world.folder}", flush=True)
     reading, writing = os.pipe()
     code = world.carry_out([sys.executable, os.path.join(HERE, "play.py"), str(writing)], pass_fds=[writing],
                            env={"SHOAL": shoal, "PYTHONPATH": ":".join(PATHS), "PYTHONDONTWRITEBYTECODE": "1"})

@@ -56,7 +56,7 @@ class Play:
         self.archive = os.path.join(folder, "web.tar")
         self.containerd = Containerd()
         self.containerd.start()
-        say("a containerd of its own is up")
+        say("a private containerd is running")
         hosts = lab.make(run_id, ("n1", "n2", "n3"))
         self.members = [Member(host, self.containerd, folder, run_id) for host in hosts]
         self.cluster = Cluster(self.members)
@@ -68,21 +68,21 @@ class Play:
     def boot(self) -> None:
         self.cluster.boot()
         self.cluster.all_go_by("tunnel")
-        say(f"three nodes are a cluster: n2 and n3 joined through {self.first.host.address}")
+        say(f"three nodes formed a cluster: n2 and n3 joined through {self.first.host.address}")
 
     def load(self) -> None:
         make_image.save_oci(self.archive)
         self.second.load(self.archive)
-        say(f"{make_image.NAME}, made of this machine's busybox, is loaded into n2; the others fetch it")
+        say(f"{make_image.NAME}, built from this machine's busybox, is loaded into n2; the others fetch it")
 
     def submit(self) -> int:
         """Waits, as `up` does, until all are healthy and stay so."""
         self.third.shoal("up", "-y", "-", stdin=COMPOSE.encode())
         blind = set(left.of_jobs(self.first)) - left.seen(self.members)
         if blind:
-            raise Failed(f"what is left could not be counted: no {', '.join(blind)} are seen while the job runs")
+            raise Failed(f"cannot count leftover resources: no {', '.join(blind)} are seen while the job runs")
         running = len(self.cluster.healthy(self.third))
-        say(f"{running}/{REPLICAS} replicas run, and {APIS} of the api they ask; brought up through n3")
+        say(f"{running}/{REPLICAS} replicas run, plus {APIS} of the api that they call; deployed through n3")
         print(self.third.shoal("ps").out.rstrip(), flush=True)
         return running
 
@@ -96,13 +96,13 @@ class Play:
             return found == REPLICAS
 
         self.cluster.wait("a page from each replica", all_answer)
-        say(f"pages fetched from outside, each with an answer of http://api:9000 in it: {found}/{REPLICAS}")
+        say(f"pages fetched from outside, each with a response from http://api:9000: {found}/{REPLICAS}")
         return found
 
     def entrances(self) -> None:
         self.cluster.wait(f"a page at port {ENTRANCE} of each node",
                           lambda: self.cluster.entrances() == len(self.members))
-        say(f"a page comes through port {ENTRANCE} of every node")
+        say(f"a page is served at port {ENTRANCE} of every node")
 
     def kill_agent(self) -> None:
         before = self.first.containers()
@@ -113,7 +113,7 @@ class Play:
         self.all_run()
         if self.first.containers() != before:
             raise Failed(f"n1 did not adopt its containers: {before}, {self.first.containers()}")
-        say(f"n1: agent killed and started again; its {len(before)} containers ran on, pids unchanged")
+        say(f"n1: agent killed and restarted; its {len(before)} containers kept running, pids unchanged")
 
     def all_run(self) -> None:
         """On every node's word three are alive and all replicas run; and nothing else does."""
@@ -143,15 +143,15 @@ class Play:
         visits = [one for caller in visitors for one in caller.requests() if one.began > since or one.failure]
         self.visits += visits
         say(f"requests from outside at port {ENTRANCE} of {' and '.join(member.name for member in others)}: "
-            f"{len(visits)} begun, {sum(bool(one.failure) for one in visits)} lost")
+            f"{len(visits)} sent, {sum(bool(one.failure) for one in visits)} lost")
         return took
 
     def count(self, requests: list[Request], since: float) -> None:
         failed = [one.began - since for one in requests if one.failure]
         self.begun += len(requests)
         self.failed += failed
-        last = f", the last begun {max(failed):.1f} s after the loss" if failed else ""
-        say(f"requests of others for a page meanwhile: {len(requests)} begun, {len(failed)} failed{last}")
+        last = f", the last one started {max(failed):.1f} s after the loss" if failed else ""
+        say(f"page requests to the other replicas meanwhile: {len(requests)} sent, {len(failed)} failed{last}")
 
     def kill_tree(self) -> float:
         count = 0
@@ -165,16 +165,16 @@ class Play:
         self.pages()
         self.second.agent.start()
         self.all_run()
-        say(f"n2 is started again: three see three alive, {REPLICAS}/{REPLICAS} run")
+        say(f"n2 restarted: all three nodes are alive, {REPLICAS}/{REPLICAS} run")
         return took
 
     def cut_host(self) -> float:
         took = self.replaced(self.first, self.first.host.cut)
-        say(f"n1: link cut, host gone; all replicas run elsewhere after {took:.1f} s")
+        say(f"n1: network partition, host unreachable; all replicas run elsewhere after {took:.1f} s")
         self.pages()
         self.first.host.heal()
         self.all_run()
-        say(f"link healed: three see three alive, exactly {REPLICAS}/{REPLICAS} run")
+        say(f"partition healed: all three nodes are alive, exactly {REPLICAS}/{REPLICAS} run")
         return took
 
     def remove(self) -> int:

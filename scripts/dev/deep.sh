@@ -107,7 +107,7 @@ deep_sim() { sweep 20 100; }
 deep_seeds() {
     local first=${first_seed:-$(date +%s)000}
     compile release shoal-sim >&2
-    say "small clusters from seed $first on; the same again: first_seed=$first ./dev test deep seeds"
+    say "small clusters from seed $first on; to repeat: first_seed=$first ./dev test deep seeds"
     both "small_clusters $first 1 2 5" "small_clusters $first 3 4"
 }
 

@@ -14,7 +14,7 @@ test_fresh() {
     as_root 'testing in the new root' scripts/machine/enter "$home" env NODE_EXTRA_CA_CERTS=/etc/host-certificates.crt \
         ${http_proxy:+http_proxy="$http_proxy"} ${https_proxy:+https_proxy="$https_proxy"} \
         bash -c 'cd /shoal && ./dev demo && ./dev test' || status=1
-    [ "$status" = 0 ] || die "HEAD fails on a new Debian $release; to look: sudo scripts/machine/enter $home bash"
+    [ "$status" = 0 ] || die "HEAD fails on a new Debian $release; to inspect it: sudo scripts/machine/enter $home bash"
     as_root 'removing the new root' rm -rf --one-file-system "$home"
     say "test fresh: the demo and the gate pass on a new Debian $release"
 }

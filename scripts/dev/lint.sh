@@ -38,7 +38,7 @@ lint_changes() {
     for tool in shellcheck flake8 mypy clang_tidy; do
         "run_$tool" <<<"$files" || wrong+=("${tool/_/-}")
     done
-    [ ${#wrong[@]} = 0 ] || die "found fault: ${wrong[*]}; again: ${DEV_BASE:+DEV_BASE=$DEV_BASE }./dev lint"
+    [ ${#wrong[@]} = 0 ] || die "failed: ${wrong[*]}; to rerun: ${DEV_BASE:+DEV_BASE=$DEV_BASE }./dev lint"
 }
 
 run_shellcheck() {

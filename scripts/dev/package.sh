@@ -11,7 +11,7 @@ package() {
     }
     # Notes of lower ranks are matters of taste.
     lintian --allow-root --fail-on error,warning "$(package_file)" ||
-        die 'lintian finds fault with the package'
+        die 'lintian reported problems in the package'
     say "$(package_file)"
 }
 

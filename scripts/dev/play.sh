@@ -4,7 +4,7 @@
 play() {
     # Refused before anything is built or made.
     "$root/scripts/play/play.py" --check "$@"
-    have_root || die 'this makes real containers and networks of its own, and needs root: sudo ./dev play. Without: scripts/three-nodes up'
+    have_root || die 'this creates real containers and networks, and needs root: sudo ./dev play. Without root: scripts/three-nodes up'
     if [ -z "${SHOAL:-}" ]; then
         need test >&2
         compile release shoal >&2

@@ -36,7 +36,7 @@ bench() {
 
 # Real containers: how fast they start beside bare calls of containerd, and are replaced.
 bench_first_light() {
-    have_root || die 'this makes real containers and networks of its own, and needs root: sudo ./dev bench first-light'
+    have_root || die 'this creates real containers and networks, and needs root: sudo ./dev bench first-light'
     need test
     compile release shoal bare_start containerd_test_image >&2
     as_root 'measuring with real containers' tests/bench/first_light.py "$@"
@@ -44,7 +44,7 @@ bench_first_light() {
 
 # Images out of a registry, to one node and to many, beside as many pulls by containerd's own client.
 bench_images() {
-    have_root || die 'this makes real containers, and needs root: sudo ./dev bench images'
+    have_root || die 'this creates real containers, and needs root: sudo ./dev bench images'
     need test
     compile release shoal >&2
     as_root 'measuring with real containers' tests/bench/images.py "$@"
@@ -52,7 +52,7 @@ bench_images() {
 
 # The ways to a container, beside a plain veth and HAProxy.
 bench_network() {
-    have_root || die 'this makes real containers and networks of its own, and needs root: sudo ./dev bench network'
+    have_root || die 'this creates real containers and networks, and needs root: sudo ./dev bench network'
     need test
     compile release shoal >&2
     as_root 'measuring with real containers' tests/bench/network.py "$@"
@@ -60,7 +60,7 @@ bench_network() {
 
 # How fast agents know of one another, beside serf's.
 bench_membership() {
-    have_root || die 'this makes a network of its own, and needs root: sudo ./dev bench membership'
+    have_root || die 'this creates its own network, and needs root: sudo ./dev bench membership'
     if [[ " $* " == *' --shoal-only '* ]]; then need build; else need bench; fi
     compile release shoal >&2
     as_root 'measuring in a network of its own' env SERF="$serf" tests/bench/alone.py membership_rounds.py "$@"
@@ -69,7 +69,7 @@ bench_membership() {
 # Writes, watchers and names, beside etcd and unbound.
 bench_registry() {
     local found=$kept/peers/usr
-    have_root || die 'this makes a network of its own, and needs root: sudo ./dev bench registry'
+    have_root || die 'this creates its own network, and needs root: sudo ./dev bench registry'
     need bench
     compile release shoal >&2
     as_root 'measuring in a network of its own' env ETCD="$found/bin/etcd" WRK="$found/bin/wrk" \
@@ -145,7 +145,7 @@ fuzz_one() {
 
 # Does what README.md promises hold, with real containers? Said at once when it cannot be tried.
 demo() {
-    have_root || die 'the demo makes real containers and networks of its own, and needs root: sudo ./dev demo. Without: scripts/three-nodes up'
+    have_root || die 'the demo creates real containers and networks, and needs root: sudo ./dev demo. Without root: scripts/three-nodes up'
     need test
     compile release shoal >&2
     as_root 'the demo with real containers' scripts/demo/demo.py

@@ -31,7 +31,7 @@ test_all() {
         table+=$(summary_row "$stage" "$result" "$remark")$'\n'
     done 3<<<"$stages"
     printf '\n%s%s\n' "$table" "$(summary_row total "$SECONDS s")"
-    [ -z "$failed" ] || die "stage '$failed' failed; again: ./dev test $failed"
+    [ -z "$failed" ] || die "stage '$failed' failed; to rerun: ./dev test $failed"
 }
 
 summary_row() { printf '%-9s %7s%s\n' "$1" "$2" "${3:+  $3}"; }

@@ -7,22 +7,22 @@ import subprocess
 import sys
 
 ORDERS = {
-    "kill-node": "SIGKILL its agent; its containers run on",
-    "stop-node": "end its agent in good order; its containers run on",
-    "power-off": "kill all its processes in one blow, as a power cut does",
-    "start-node": "start its agent again after any of these",
-    "cut-node": "pull the cable out of it",
-    "heal-node": "and plug it in again",
+    "kill-node": "kill the node's agent with SIGKILL; its containers keep running",
+    "stop-node": "stop the node's agent gracefully; its containers keep running",
+    "power-off": "kill all of the node's processes at once, like a power failure",
+    "start-node": "start the node's agent again after any of these",
+    "cut-node": "disconnect the node from the network (a network partition)",
+    "heal-node": "reconnect the node to the network",
 }
 NAMES = [*ORDERS, "on-node", "load-servers", "help"]
 SERVERS = "debian:12 mariadb:10 memcached:1 nginx:1 postgres:15 python:3 redis:7"
 HELP = """\
-  shoal ...            asks n1, or the next node that answers; `shoal --help`
-  on-node n2 COMMAND   run it where n2 is: in its network, `shoal` asks n2 itself
+  shoal ...            talks to n1, or to the next reachable node; see `shoal --help`
+  on-node n2 COMMAND   run COMMAND in the network namespace of n2, where `shoal` talks to n2
 {orders}
   load-servers         load {servers}
-  exit                 end the shell, all nodes and containers; nothing is left
-The nodes: {nodes}. `curl n1:8080` reaches a published port. What an agent says: {folder}/n1/log
+  exit                 leave the shell and remove all nodes and containers
+Nodes: {nodes}. `curl n1:8080` reaches a published port. Agent log: {folder}/n1/log
 """
 
 
@@ -34,7 +34,7 @@ def fail(text: str, code: int = 1) -> None:
 def node_of(words: list[str]) -> str:
     nodes = os.environ["PLAY_NODES"].split()
     if not words or words[0] not in nodes:
-        fail(f"{repr(words[0]) + ' is not a node' if words else 'which node?'}; there are {' '.join(nodes)}", 2)
+        fail(f"{repr(words[0]) + ' is not a node' if words else 'which node?'}; the nodes are {' '.join(nodes)}", 2)
     return words[0]
 
 
@@ -51,7 +51,7 @@ def order(name: str, node: str) -> None:
 
 def on_node(node: str, command: list[str]) -> None:
     if not command:
-        fail(f"say what to run there: on-node {node} shoal status", 2)
+        fail(f"specify a command, for example: on-node {node} shoal status", 2)
     os.environ["SHOAL_ADDR"] = f"unix://{os.environ['TMPDIR']}/{node}/s"
     space = f"--net=/run/netns/{os.environ['SHOAL_RUN']}-{node}"
     os.execvp("nsenter", ["nsenter", space, "--", *command])
@@ -59,7 +59,8 @@ def on_node(node: str, command: list[str]) -> None:
 
 def load_servers() -> None:
     if not os.environ["PLAY_SERVERS"]:
-        fail("they are not made yet, and here is no network to do it; leave, and once: ./dev play --servers N")
+        fail("the server images are not built, and this shell has no internet access; "
+             "exit and run once: ./dev play --servers N")
     sys.exit(subprocess.run(["shoal", "image", "load", os.environ["PLAY_SERVERS"]], check=False).returncode)
 
 

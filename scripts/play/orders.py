@@ -19,42 +19,42 @@ def _runs(member: Member) -> bool:
 
 def _running(member: Member) -> None:
     if not _runs(member):
-        raise Refused(f"the agent of {member.name} does not run; start-node {member.name} starts it")
+        raise Refused(f"the agent of {member.name} is not running; start-node {member.name} starts it")
 
 
 def _start(member: Member) -> str:
     if _runs(member):
-        raise Refused(f"the agent of {member.name} runs already")
+        raise Refused(f"the agent of {member.name} is already running")
     member.agent.kill()  # Buries one that ended by itself.
     member.agent.start()
-    return f"{member.name}: its agent runs"
+    return f"{member.name}: its agent is running"
 
 
 def _stop(member: Member) -> str:
     _running(member)
     member.agent.terminate()
-    return f"{member.name}: its agent has ended; its containers run on"
+    return f"{member.name}: its agent has stopped; its containers keep running"
 
 
 def _kill(member: Member) -> str:
     _running(member)
     member.agent.kill()
-    return f"{member.name}: its agent is killed; its containers run on"
+    return f"{member.name}: its agent was killed; its containers keep running"
 
 
 def _power_off(member: Member) -> str:
     count = member.kill_tree()
-    return f"{member.name}: all its {count} processes are killed; start-node {member.name} boots it"
+    return f"{member.name}: all its {count} processes were killed; start-node {member.name} boots it"
 
 
 def _cut(member: Member) -> str:
     member.host.cut()
-    return f"{member.name}: its cable is unplugged; heal-node {member.name} plugs it in again"
+    return f"{member.name}: disconnected from the network; heal-node {member.name} reconnects it"
 
 
 def _heal(member: Member) -> str:
     member.host.heal()
-    return f"{member.name}: its cable is plugged in"
+    return f"{member.name}: connected to the network"
 
 
 # By the names that order.py gives them.

@@ -45,21 +45,21 @@ def parse(words: list[str]) -> Wish:
         at = words.index("--")
         words, command = words[:at], words[at + 1:]
         if not command:
-            refuse("after -- comes the command to run; without -- there is a shell")
+            refuse("expected a command after --; omit -- to get a shell")
     servers = "--servers" in words
     numbers = [word for word in words if word != "--servers"] or [NODES]
     count = numbers[0]
     if count not in map(str, range(1, NODES_MAX + 1)):
-        refuse(f"'{count}' is not a number of nodes; 1 to {NODES_MAX} can be played with: ./dev play 3")
+        refuse(f"'{count}' is not a valid number of nodes; expected 1 to {NODES_MAX}, such as: ./dev play 3")
     if numbers[1:]:
-        refuse(f"'{numbers[1]}' is one word too many; a command comes after --: ./dev play {count} -- {numbers[1]}")
+        refuse(f"unexpected argument '{numbers[1]}'; put a command after --: ./dev play {count} -- {numbers[1]}")
     return Wish(int(count), servers, command)
 
 
 def refuse_early(shoal: str) -> None:
     if os.geteuid() != 0:
         refuse("real containers and networks need root. Run: sudo ./dev play\n"
-               "play: without root, with containers only pretended: scripts/three-nodes up", 1)
+               "play: without root, with simulated containers: scripts/three-nodes up", 1)
     missing = {package for program, package in PROGRAMS.items() if not shutil.which(program)}
     if missing:
         refuse(f"not installed: {' '.join(sorted(missing))}. Run: ./dev setup test", 1)
@@ -72,7 +72,7 @@ def servers_archive(make: bool) -> str:
     ran = subprocess.run([IMAGES] + ([] if make else ["--cached"]), stdout=subprocess.PIPE,
                          stderr=None if make else subprocess.DEVNULL, text=True, check=False)
     if make and ran.returncode != 0:
-        refuse("no images of real servers, so no nodes", 1)
+        refuse("the server images could not be built, so no nodes were started", 1)
     return ran.stdout.strip()
 
 

@@ -71,13 +71,13 @@ class DemoTest(unittest.TestCase):
             demo.says("is loaded")
             until(lambda: run.cgroups(demo.id), "containers are being made")
 
-        self.stopped(signal.SIGINT, lambda demo: demo.says("everything below"))
-        self.stopped(signal.SIGTERM, lambda demo: demo.says("a containerd"))
-        self.stopped(signal.SIGINT, lambda demo: demo.says("are a cluster"))
+        self.stopped(signal.SIGINT, lambda demo: demo.says("all files are in"))
+        self.stopped(signal.SIGTERM, lambda demo: demo.says("a private containerd"))
+        self.stopped(signal.SIGINT, lambda demo: demo.says("formed a cluster"))
         self.stopped(signal.SIGTERM, starting)
         self.stopped(signal.SIGINT, lambda demo: demo.says("replicas run"))
         self.stopped(signal.SIGTERM, lambda demo: demo.says("process tree killed"))
-        self.stopped(signal.SIGINT, lambda demo: demo.says("link cut"))
+        self.stopped(signal.SIGINT, lambda demo: demo.says("network partition"))
 
     def test_killed_it_ends_all_the_same_and_the_next_run_clears_up(self):
         demo = Demo()

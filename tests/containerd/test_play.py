@@ -113,7 +113,7 @@ class Play(unittest.TestCase):
         ran = play("2", "--", "bash", "-c", ACTS)
         self.assertEqual(ran.returncode, 0, ran)
         self.assertIn("n1 n2 ", ran.stdout)
-        self.assertIn("kill-node: the agent of n2 does not run; start-node n2 starts it", ran.stderr)
+        self.assertIn("kill-node: the agent of n2 is not running; start-node n2 starts it", ran.stderr)
 
     def test_images_of_real_servers_are_loaded_when_wished(self):
         ran = play("--servers", "1", "--", "shoal", "image", "ls", "-o", "name")
@@ -122,7 +122,7 @@ class Play(unittest.TestCase):
 
     def test_the_shell_has_a_terminal_and_leaving_it_leaves_nothing(self):
         played = Played("1")
-        played.says("'exit' ends it all")
+        played.says("'exit' removes everything")
         played.says("# ")
         played.types("help\n")
         played.says("kill-node n2")
@@ -134,7 +134,7 @@ class Play(unittest.TestCase):
         played.types("echo status $?\n")
         played.says("status 130")
         played.types("load-servers x; kill-node n9; exit 5\n")
-        played.says("'n9' is not a node; there are n1")
+        played.says("'n9' is not a node; the nodes are n1")
         self.assertEqual(played.ends(), 5, played.said)
         self.is_as_before(played.id)
 
@@ -153,10 +153,10 @@ class Play(unittest.TestCase):
         self.ended("# ", lambda played: os.close(played.terminal), 128 + signal.SIGHUP)
 
     def test_what_it_cannot_do_is_refused_at_once(self):
-        for words, what in ((("0",), "'0' is not a number of nodes; 1 to 10"),
-                            (("11",), "'11' is not a number"), (("many",), "'many' is not a number"),
-                            (("3", "ls"), "a command comes after --: ./dev play 3 -- ls"),
-                            (("3", "--"), "after -- comes the command")):
+        for words, what in ((("0",), "'0' is not a valid number of nodes; expected 1 to 10"),
+                            (("11",), "'11' is not a valid number"), (("many",), "'many' is not a valid number"),
+                            (("3", "ls"), "put a command after --: ./dev play 3 -- ls"),
+                            (("3", "--"), "expected a command after --")):
             ran = play(*words)
             self.assertEqual((ran.returncode, ran.stdout), (2, ""), ran)
             self.assertIn(what, ran.stderr)

@@ -86,7 +86,7 @@ class Plan(Checkout):
         self.land()
         summary = self.dev("test", code=1)
         for row in (r"release +\d+ s", "sim +skipped +nothing that it covers has changed", "package +FAILED",
-                    "ctest +not run", "again: ./dev test package"):
+                    "ctest +not run", "to rerun: ./dev test package"):
             self.assertRegex(summary, row)
 
 

@@ -58,7 +58,7 @@ class Lint(Checkout):
                      "node/bugs.cpp:4:5: error: invalid case style for function 'Bug'",
                      "scripts/planted:2:4: note: Double quote", "tests/planted.py:1:1: F401",
                      "scripts/lab/planted.py:1: error: Function is missing a type annotation",
-                     "again: ./dev lint"):
+                     "to rerun: ./dev lint"):
             self.assertIn(line, said)
         self.assertNotIn("Old", said)
         self.assertNotIn("clang-diagnostic-error", said)
