@@ -8,10 +8,10 @@ ContainerdVerdict judge_containerd(std::string_view version) {
     if (number.starts_with("1.6.")) return {.usable = true};
     if (number.starts_with("1.7.") || number.starts_with("2.")) {
         return {.usable = true,
-                .remark = named + " is used as 1.6 is, which is the one that is tested"};
+                .remark = named + " is treated like 1.6, which is the tested version"};
     }
     // Nobody knows what those do, and what runs as root is not the place to find out.
-    return {.remark = named + " is not supported; 1.6, 1.7 and 2.x are"};
+    return {.remark = named + " is not supported; supported versions are 1.6, 1.7 and 2.x"};
 }
 
 }  // namespace shoal::api

@@ -111,7 +111,7 @@ Result<std::optional<ExecFrame>> ExecReader::next() {
         }
         broken_ = true;
     }
-    return fail(Errc::Malformed, "these are no frames of shoal-exec");
+    return fail(Errc::Malformed, "the data is not a valid shoal-exec frame");
 }
 
 }  // namespace shoal::api

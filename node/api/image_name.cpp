@@ -103,23 +103,26 @@ Result<ImageName> parse_image_name(std::string_view text) {
     if (const auto at = path.find('@'); at != std::string_view::npos) {
         out.digest = path.substr(at + 1);
         path = path.substr(0, at);
-        if (!is_digest(out.digest)) return wrong(text, "no digest after its '@'");
+        if (!is_digest(out.digest))
+            return wrong(text, "the digest after '@' is missing or invalid");
     }
     if (path.size() > kImageNameMax) return wrong(text, "longer than 255 characters");
     const auto tag = take_tag(path);
     if (!tag.empty() && !is_tag(tag.substr(1))) {
-        return wrong(text, "'" + std::string{tag.substr(1)} + "' is no tag");
+        return wrong(text, "'" + std::string{tag.substr(1)} + "' is not a valid tag");
     }
     const auto registry = take_registry(path);
     if (!registry.empty() && !is_registry_name(registry)) {
-        return wrong(text, "no registry before its '/'");
+        return wrong(text, "the registry before '/' is missing or invalid");
     }
     for (auto rest = path;;) {
         const auto end = rest.find('/');
         const auto part = rest.substr(0, end);
         if (!is_path_part(part)) {
-            return wrong(text, "'" + std::string{part} +
-                                   "' is not lower case letters and digits, with . _ - between");
+            return wrong(
+                text,
+                "'" + std::string{part} +
+                    "' must consist of lowercase letters and digits, separated by '.', '_' or '-'");
         }
         if (end == std::string_view::npos) break;
         rest = rest.substr(end + 1);

@@ -42,7 +42,7 @@ Result<void> read_object(const Said& said, T& out);
 // ---- by the type of the field
 
 Result<void> read(form::Plain /*as it is*/, const Said& said, std::string& out) {
-    if (!said.value.is_string()) return expected(said, "text");
+    if (!said.value.is_string()) return expected(said, "a string");
     out = said.value.get<std::string>();
     return {};
 }
@@ -93,7 +93,7 @@ Result<void> read(form::Plain /*as it is*/, const Said& said, T& out) {
 template <class Item>
 Result<void> read(form::Plain plain, const Said& said, std::vector<Item>& out) {
     if (!said.value.is_array()) {
-        return expected(said, std::same_as<Item, std::string> ? "a list of texts" : "a list");
+        return expected(said, std::same_as<Item, std::string> ? "a list of strings" : "a list");
     }
     for (const auto& item : said.value) {
         const auto place = said.where + "[" + std::to_string(out.size()) + "]";
@@ -138,14 +138,14 @@ std::string quantity(const json& value) {
 
 Result<void> read(form::Cores /*cores*/, const Said& said, std::uint32_t& out) {
     const auto cpus = parse_cpus(quantity(said.value));
-    if (!cpus) return expected(said, "cores, as 2, 0.5 or \"500m\"");
+    if (!cpus) return expected(said, "a number of CPUs, such as 2, 0.5 or \"500m\"");
     out = *cpus;
     return {};
 }
 
 Result<void> read(form::Size /*bytes*/, const Said& said, std::uint64_t& out) {
     const auto bytes = parse_memory(quantity(said.value));
-    if (!bytes) return expected(said, "bytes or a size, as \"64MiB\"");
+    if (!bytes) return expected(said, "a number of bytes or a size, such as \"64MiB\"");
     out = *bytes;
     return {};
 }
@@ -154,7 +154,7 @@ Result<void> read(form::Span /*milliseconds*/, const Said& said, std::uint32_t& 
     if (!said.value.is_string()) return read(form::Plain{}, said, out);
     const auto duration = parse_duration(said.value.get<std::string>());
     if (!duration || !std::in_range<std::uint32_t>(duration->count())) {
-        return expected(said, "milliseconds, or a duration of at most 49 days, as \"1m30s\"");
+        return expected(said, "milliseconds, or a duration of at most 49 days, such as \"1m30s\"");
     }
     out = static_cast<std::uint32_t>(duration->count());
     return {};
@@ -165,12 +165,13 @@ Result<void> read(form::ProgramWords /*words*/, const Said& said, std::vector<st
         out = no_words();
         return {};
     }
-    if (!said.value.is_array()) return expected(said, "a list of texts, or \"\" for none at all");
+    if (!said.value.is_array())
+        return expected(said, "a list of strings, or \"\" to clear the image's value");
     if (auto done = read(form::Plain{}, said, out); !done) return done;
     const bool has_nul = std::any_of(out.begin(), out.end(), [](const std::string& word) {
         return word.find('\0') != std::string::npos;
     });
-    if (has_nul) return expected(said, "words without a NUL, which no program can be given");
+    if (has_nul) return expected(said, "arguments without NUL bytes");
     return {};
 }
 
@@ -187,7 +188,8 @@ Result<void> read_each(const Said& said, const std::string& allowed, const auto&
 
 Result<void> read(form::Published /*ports*/, const Said& said, std::vector<job::PortWish>& out) {
     return read_each(
-        said, "\"[ADDRESS:][PORT:]PORT[/tcp|udp]\" or ranges of equal length, as \"90-99:80-89\"",
+        said,
+        "\"[ADDRESS:][PORT:]PORT[/tcp|udp]\" or ranges of equal length, such as \"90-99:80-89\"",
         [&](const std::string& text) {
             const auto wish = job::parse_port(text);
             if (wish) out.push_back(*wish);
@@ -196,7 +198,7 @@ Result<void> read(form::Published /*ports*/, const Said& said, std::vector<job::
 }
 
 Result<void> read(form::Exposed /*ports*/, const Said& said, std::vector<job::PortWish>& out) {
-    return read_each(said, "\"PORT[/tcp|udp]\" or a range, as \"80-89\"",
+    return read_each(said, "\"PORT[/tcp|udp]\" or a range, such as \"80-89\"",
                      [&](const std::string& text) {
                          auto wish = job::parse_port(text);
                          if (!wish || text.find(':') != std::string::npos) return false;
@@ -230,7 +232,7 @@ Result<void> read(form::Octal /*mode*/, const Said& said, std::uint32_t& out) {
     const auto text = said.value.is_string() ? said.value.get<std::string>() : std::string{};
     const bool good = !text.empty() && text.size() <= 5 &&
                       text.find_first_not_of("01234567") == std::string::npos;
-    if (!good) return expected(said, "octal digits as text, \"0444\"");
+    if (!good) return expected(said, "a string of octal digits, such as \"0444\"");
     out = static_cast<std::uint32_t>(std::stoul(text, nullptr, 8));
     return {};
 }
@@ -253,7 +255,7 @@ Result<void> read(form::CheckTest /*its first word says how*/, const Said& said,
                : first == "CMD-SHELL" ? Kind::Shell
                                       : Kind::Image;
     if (!read_them || out.kind == Kind::Image) {
-        return expected(said, R"(["NONE"], ["CMD", PROGRAM, WORD...] or ["CMD-SHELL", LINE])");
+        return expected(said, R"(["NONE"], ["CMD", PROGRAM, ARG...] or ["CMD-SHELL", COMMAND])");
     }
     out.test.assign(words.begin() + 1, words.end());
     return {};
@@ -297,8 +299,8 @@ public:
         }
         if (text == nullptr && coded == nullptr) {
             keep(fail(Errc::Malformed, place("content") +
-                                           ": expected what is in the file, or content_base64; no "
-                                           "node tells it again"));
+                                           ": expected the content of the file, or content_base64; "
+                                           "the API never returns file contents"));
         }
         field = to_blob(content);
     }
@@ -325,9 +327,9 @@ private:
 
     [[nodiscard]] Result<void> nobody_knows(const std::string& name) const {
         const auto meant = nearest(name, known_);
-        return fail(Errc::Malformed, place(name) + ": there is no such member" +
+        return fail(Errc::Malformed, place(name) + ": unknown field" +
                                          (meant ? "; did you mean '" + std::string{*meant} + "'?"
-                                                : " (docs/api.md lists them)"));
+                                                : " (docs/api.md lists the fields)"));
     }
 
     void keep(Result<void> one) {

@@ -326,7 +326,8 @@ Result<T> decode(ByteView bytes, const Limits& limits = kStream) {
         const auto* data = reinterpret_cast<const char*>(bytes.data());
         std::size_t offset = 0;
         const auto handle = msgpack::unpack(data, bytes.size(), offset, nullptr, nullptr, limit);
-        if (offset != bytes.size()) return fail(Errc::Malformed, "bytes after the message");
+        if (offset != bytes.size())
+            return fail(Errc::Malformed, "unexpected bytes after the message");
         T value{};
         unpack(handle.get(), value);
         return value;

@@ -25,7 +25,7 @@ public:
             return std::move(out_);
         }
         if (from_.kind != Value::Kind::Map) {
-            problems_.unfit(from_, "build", "a folder, a URL, or a map with a 'context'");
+            problems_.unfit(from_, "build", "a directory, a URL, or a map with a 'context'");
             return std::move(out_);
         }
         take_text(at(from_, "context"), "context", out_.context);
@@ -35,7 +35,7 @@ public:
         take_text(at(from_, "network"), "network", out_.network);
         if (!out_.dockerfile.empty() && !out_.text.empty()) {
             problems_.add(at(from_, "dockerfile_inline").mark,
-                          "dockerfile_inline: 'dockerfile' names one; one of them has to go");
+                          "dockerfile_inline: conflicts with 'dockerfile'; remove one of them");
         }
         out_.no_cache = truth("no_cache");
         out_.pull = truth("pull");
@@ -71,7 +71,7 @@ private:
         const auto& value = at(from_, "shm_size");
         if (!is_said(value) || is_empty_text(value)) return;
         const auto bytes = value.is_scalar() ? api::parse_memory(value.text) : std::nullopt;
-        if (!bytes) problems_.unfit(value, "shm_size", "a size, as 128m");
+        if (!bytes) problems_.unfit(value, "shm_size", "a size, such as 128m");
         out_.shm_bytes = bytes.value_or(0);
     }
 
@@ -98,8 +98,8 @@ private:
         for (const auto& one : out_.contexts) {
             if (one.find("=service:") == std::string::npos) continue;
             problems_.add(contexts.mark, "additional_contexts: " + shown(one) +
-                                             " is no folder and no URL; name the image of that "
-                                             "service in the Dockerfile instead");
+                                             " is not a directory or a URL; refer to that "
+                                             "service's image in the Dockerfile instead");
         }
     }
 
@@ -126,9 +126,9 @@ private:
             if (!name) continue;
             const auto& declared = at(at(root_, "secrets"), *name);
             if (!is_said(declared)) {
-                problems_.add(named.mark, shown(*name) +
-                                              " is not among the secrets of this file; declare it "
-                                              "there");
+                problems_.add(
+                    named.mark,
+                    shown(*name) + " is not defined; declare it under the top-level 'secrets'");
                 continue;
             }
             BuildSecret secret{.id = *name};
@@ -139,9 +139,10 @@ private:
             if (variable != variables_.end()) {
                 secret.value = variable->second;
             } else if (secret.file.empty()) {
-                problems_.add(named.mark, "secret " + shown(*name) +
-                                              ": a build takes it from a file or a variable that "
-                                              "is set");
+                problems_.add(
+                    named.mark,
+                    "secret " + shown(*name) +
+                        ": a build secret must come from a file or from a variable that is set");
             }
             out_.secrets.push_back(std::move(secret));
         }

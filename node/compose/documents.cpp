@@ -43,9 +43,9 @@ std::vector<Value> Documents::parse(const std::string& name, const std::string& 
     for (auto& root : *roots) {
         set_file(root, file);
         if (is_said(at(root, "apiVersion")) && is_said(at(root, "kind"))) {
-            problems_.add(root.mark,
-                          "this is a manifest of Kubernetes; shoal reads Compose files, which "
-                          "have 'services'");
+            problems_.add(
+                root.mark,
+                "this is a Kubernetes manifest; shoal reads Compose files, which have 'services'");
             return {};
         }
         charged_ += kFileCost;
@@ -60,7 +60,7 @@ std::vector<Value> Documents::open(const std::string& path, Mark asked, std::str
         return std::vector<Value>{};
     };
     if (path.find("://") != std::string::npos || path.starts_with("git@")) {
-        return complain("other machines are not asked for files; fetch it, and name the copy");
+        return complain("remote files are not supported; download the file and use its local path");
     }
     const auto text = read_(path);
     if (!text) return complain(text.error().detail);
@@ -76,7 +76,8 @@ bool Documents::interpolate(Value& value, const Variables& variables) {
     const auto done = interpolation.apply(value);
     if (!done) problems_.add(done.error());
     for (const auto& [name, mark] : interpolation.unset()) {
-        remarks_.push_back({mark, "variable " + shown(name) + " is not set; it is taken as empty"});
+        remarks_.push_back(
+            {mark, "variable " + shown(name) + " is not set; defaulting to an empty string"});
     }
     return done.has_value();
 }
@@ -84,7 +85,7 @@ bool Documents::interpolate(Value& value, const Variables& variables) {
 bool Documents::charge(const Value& value, Mark mark) {
     charged_ += cost_of(value);
     if (charged_ <= kAllTreesMax) return true;
-    problems_.add(mark, "the files grow beyond 64 MiB here, with what they include and extend");
+    problems_.add(mark, "the files exceed 64 MiB after resolving 'include' and 'extends'");
     return false;
 }
 

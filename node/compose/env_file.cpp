@@ -71,7 +71,7 @@ private:
         const auto name = trimmed(line.substr(0, equals));
         if (!is_name(name)) {
             return refuse({line_, 1}, shown(line.substr(0, equals)) +
-                                          " is no name of a variable; expected NAME=VALUE");
+                                          " is not a valid variable name; expected NAME=VALUE");
         }
         if (equals == std::string_view::npos) {
             const auto found = known_.find(std::string{name});
@@ -168,11 +168,11 @@ private:
         for (const auto& [name, mark] : interpolation.unset()) {
             remarks_.push_back({{line, 1},
                                 "variable " + shown(name) +
-                                    " is not set; it is taken as empty; in single quotes a dollar "
-                                    "is a dollar"});
+                                    " is not set; defaulting to an empty string; use single quotes "
+                                    "for a literal '$'"});
         }
         made_ += out->size();
-        if (made_ > (4U << 20U)) return refuse({line, 1}, "variables fill more than 4 MiB here");
+        if (made_ > (4U << 20U)) return refuse({line, 1}, "variables expand to more than 4 MiB");
         return out;
     }
 
@@ -193,7 +193,7 @@ Checked<Variables> parse_env_file(std::string_view file, EnvFormat format,
                                   const Variables& earlier) {
     const auto text = api::plain_text(file);
     if (!is_utf8(text)) return refuse({}, "not UTF-8 text");
-    if (text.find('\0') != std::string::npos) return refuse({}, "holds a NUL byte");
+    if (text.find('\0') != std::string::npos) return refuse({}, "the file contains a NUL byte");
     return EnvFileReader{text, format, variables, earlier, remarks}.read();
 }
 

@@ -68,7 +68,7 @@ void add_label(Texts& labels, const std::string& name, std::string value, Mark m
     const bool for_people = name == "shoal.name" || name == "shoal.service-variables";
     if (name.starts_with("shoal.") && !for_people) {
         problems.add(mark,
-                     "label " + shown(name) + ": names that begin with 'shoal.' are shoal's own");
+                     "label " + shown(name) + ": names that begin with 'shoal.' are reserved");
         return;
     }
     labels[name] = std::move(value);
@@ -103,7 +103,7 @@ Texts read_environment(const Value& service, const Variables& variables, const F
         }
         if (name.find_first_of(" \t") != std::string::npos) {
             remarks.push_back({setting.mark, "environment: " + shown(name) +
-                                                 " sets nothing; expected NAME=VALUE"});
+                                                 " does not set a variable; expected NAME=VALUE"});
         }
         out.erase(name);  // A name alone overrides the files, even if it is not set.
         const auto found = variables.find(name);
@@ -136,7 +136,7 @@ Texts read_deploy_labels(const Value& labels, std::vector<Problem>& remarks) {
         add_label(out, name, setting.value.value_or(""), setting.mark, skipped);
     }
     for (const auto& problem : skipped.take()) {
-        remarks.push_back({problem.mark, problem.what + "; this label is left out"});
+        remarks.push_back({problem.mark, problem.what + "; this label is ignored"});
     }
     return out;
 }

@@ -48,11 +48,11 @@ std::optional<Value> Extending::whole(const Place& place, Mark asked) {
     const auto known = done_.find(place);
     if (known != done_.end()) return known->second;
     if (std::find(way_.begin(), way_.end(), place) != way_.end()) {
-        problems_.add(asked, "extends: " + shown_way(place) + ": that has no end");
+        problems_.add(asked, "extends: " + shown_way(place) + ": circular reference");
         return std::nullopt;
     }
     if (way_.size() >= kWayMax) {
-        problems_.add(asked, "extends: more than 64 services, each of which extends the next");
+        problems_.add(asked, "extends: the chain is longer than 64 services");
         return std::nullopt;
     }
     way_.push_back(place);
@@ -83,7 +83,7 @@ std::optional<Value> Extending::own(const Place& place, Mark asked) {
     if (found == nullptr) {
         if (problems_.is_full()) return std::nullopt;
         const auto file = path.empty() ? "this file" : documents_.shown_name(path);
-        problems_.add(asked, "extends: " + shown(name) + " is not among the services of " + file +
+        problems_.add(asked, "extends: " + shown(name) + " is not a service of " + file +
                                  suggestion_among(*services, name));
         return std::nullopt;
     }
@@ -103,7 +103,7 @@ std::optional<Extending::Base> Extending::base_of(const Place& place, const Valu
     const auto& file = at(extends, "file");
     if (!is_said(service) || !service.is_scalar() || !file.is_scalar()) {
         problems_.unfit(extends, to_string(path),
-                        "{service: NAME}, with 'file: PATH' if it is of another");
+                        "{service: NAME}, with 'file: PATH' if the service is in another file");
         return std::nullopt;
     }
     if (!is_said(file) || file.text.empty()) return Base{{place.first, service.text}, service.mark};

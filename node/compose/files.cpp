@@ -14,8 +14,8 @@ using job::File;
 
 constexpr std::uint64_t kIdMax = std::numeric_limits<std::uint32_t>::max();
 constexpr const char* kFileSizeAdvice =
-    "; at most 1 MiB (1048576 bytes) can be handed to a service, so mount a larger file under "
-    "'volumes', as ./FILE:/TARGET:ro";
+    "; the limit is 1 MiB (1048576 bytes), so mount a larger file under 'volumes', as "
+    "./FILE:/TARGET:ro";
 
 // The files of one group, "configs" or "secrets".
 class Group {
@@ -119,10 +119,7 @@ private:
             return read_text(*content, "content", problems_);
         }
         if (source.find("external") == nullptr) {
-            problems_.add(source.mark,
-                          where +
-                              ": expected 'file', 'environment' or 'content', to say what is "
-                              "in it");
+            problems_.add(source.mark, where + ": expected 'file', 'environment' or 'content'");
         }
         return std::nullopt;
     }
@@ -136,7 +133,7 @@ private:
             if (!is_content || !is_said(member.value)) continue;
             if (first != nullptr) {
                 problems_.add(member.mark, where + ": '" + first->key + "' and '" + key +
-                                               "' both say what is in it; one of them has to go");
+                                               "' are mutually exclusive; remove one of them");
                 return true;
             }
             first = &member;
@@ -170,7 +167,7 @@ std::optional<std::uint32_t> read_mode(const Value& value, Problems& problems) {
         if (good) out = out * 8 + static_cast<std::uint32_t>(digit - '0');
     }
     if (good && out <= 07777) return out;
-    problems.unfit(value, "mode", "octal digits, as 0444");
+    problems.unfit(value, "mode", "octal digits, such as 0444");
     return std::nullopt;
 }
 

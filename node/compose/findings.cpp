@@ -101,10 +101,10 @@ private:
         if (known.empty()) return out + "; it takes no keys";
         if (known.size() > kListedMax) {
             return out +
-                   "; docs/compose.md lists the keys there are, and keys that begin with 'x-' "
-                   "are yours";
+                   "; docs/compose.md lists the valid keys, and extension keys must begin with "
+                   "'x-'";
         }
-        out += "; allowed are ";
+        out += "; valid keys are ";
         for (const auto& one : known) {
             out += std::string{one} + (&one == &known.back() ? "" : ", ");
         }
@@ -170,7 +170,7 @@ std::optional<Finding> left_out_on_request(const Path& path, Mark mark,
                                            const std::vector<Path>& areas) {
     const auto covers = [&](const Path& area) { return lies_within(path, area); };
     if (std::none_of(areas.begin(), areas.end(), covers)) return std::nullopt;
-    return Finding{path, mark, Treatment::Harmless, "--allow-ignored leaves it out"};
+    return Finding{path, mark, Treatment::Harmless, "skipped because of --allow-ignored"};
 }
 
 }  // namespace shoal::compose

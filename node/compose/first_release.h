@@ -15,7 +15,7 @@
 namespace shoal::compose {
 
 inline constexpr std::string_view kLeftOutAsBefore =
-    "--allow-ignored leaves it out, although this version supports it";
+    "skipped because of --allow-ignored, although this version supports it";
 
 // Returns the paths that only 0.1.0 can have needed. `project` is null if the file has errors,
 // which may be in the keys that 0.1.0 did not read.

@@ -17,7 +17,7 @@ void add_wish(const Value& wish, std::vector<std::string>& out, Problems& proble
     const auto add = [&](const std::string& device) {
         const auto name = vendor == "cdi" ? device : vendor + ".com/gpu=" + device;
         if (!job::parse_vendor_device(name)) {
-            problems.unfit(wish, "gpus", "a driver, as nvidia, with 'count' or 'device_ids'");
+            problems.unfit(wish, "gpus", "a driver, such as nvidia, with 'count' or 'device_ids'");
         }
         out.push_back(name);
     };

@@ -16,8 +16,8 @@ struct Span {
     const char* allowed;
 };
 
-constexpr const char* kEvery = "a duration from 100ms to 24h, as 1m30s";
-constexpr const char* kLong = "a duration as 1m30s, up to 24h";
+constexpr const char* kEvery = "a duration from 100ms to 24h, such as 1m30s";
+constexpr const char* kLong = "a duration of up to 24h, such as 1m30s";
 
 constexpr std::array kSpans = {
     Span{"interval", &HealthCheck::interval_ms, job::kCheckEveryMin, kEvery},
@@ -26,7 +26,7 @@ constexpr std::array kSpans = {
     Span{"start_interval", &HealthCheck::start_interval_ms, job::kCheckEveryMin, kEvery}};
 
 constexpr const char* kTestForms =
-    "a line for the shell, [CMD, PROGRAM, WORD...], [CMD-SHELL, LINE] or [NONE]";
+    "a shell command, [CMD, PROGRAM, ARG...], [CMD-SHELL, COMMAND] or [NONE]";
 
 void read_test(const Value& value, HealthCheck& out, Problems& problems) {
     if (value.kind == Value::Kind::Null) return;

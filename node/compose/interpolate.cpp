@@ -50,8 +50,8 @@ std::optional<std::string_view> braced(std::string_view text) {
 }
 
 constexpr std::string_view kForms =
-    "allowed are $NAME, ${NAME}, ${NAME:-default}, ${NAME:?message}, ${NAME:+other}, and $$ for a "
-    "dollar";
+    "valid forms are $NAME, ${NAME}, ${NAME:-default}, ${NAME:?message}, ${NAME:+other}, and $$ "
+    "for a literal '$'";
 
 }  // namespace
 
@@ -101,7 +101,7 @@ Checked<std::string> Interpolation::expand(std::string_view text, std::size_t de
         Reference reference;
         if (text.starts_with('{')) {
             const auto inside = braced(text.substr(1));
-            if (!inside) return refuse(at_, "'${' without its '}'; " + std::string{kForms});
+            if (!inside) return refuse(at_, "'${' without a closing '}'; " + std::string{kForms});
             reference.name = name_at(*inside);
             auto rest = inside->substr(reference.name.size());
             text.remove_prefix(inside->size() + 2);
@@ -113,7 +113,8 @@ Checked<std::string> Interpolation::expand(std::string_view text, std::size_t de
                                                        std::string_view::npos;
             if (reference.name.empty() ||
                 (!has_sign && (!rest.empty() || reference.empty_counts))) {
-                return refuse(at_, shown("${" + std::string{*inside} + "}") + " is no variable; " +
+                return refuse(at_, shown("${" + std::string{*inside} + "}") +
+                                       " is not a valid variable reference; " +
                                        std::string{kForms});
             }
             if (has_sign) {
@@ -131,7 +132,7 @@ Checked<std::string> Interpolation::expand(std::string_view text, std::size_t de
         const auto value = resolve(reference, depth);
         if (!value) return value;
         made_ += value->size();
-        if (made_ > kMadeMax) return refuse(at_, "variables fill more than 4 MiB here");
+        if (made_ > kMadeMax) return refuse(at_, "variables expand to more than 4 MiB");
         out += *value;
     }
     return out;

@@ -7,22 +7,26 @@
 
 namespace shoal::compose {
 
-inline constexpr std::string_view kOneNetwork = "a network says who reaches whom, and no more";
-inline constexpr std::string_view kAddresses = "addresses are chosen by the node";
-inline constexpr std::string_view kByName = "the node chooses the address; call it by its name";
-inline constexpr std::string_view kBuildPrivileges = "a build may do what its tool lets it";
-inline constexpr std::string_view kPlainVolumes = "a volume is a directory of one node";
-inline constexpr std::string_view kHandedOver = "what is in it is read here and handed over";
-inline constexpr std::string_view kOfCoolify = "a word of Coolify's";
-inline constexpr std::string_view kWindows = "Windows alone";
+inline constexpr std::string_view kOneNetwork =
+    "a network only controls which containers can reach each other";
+inline constexpr std::string_view kAddresses = "the node assigns the addresses";
+inline constexpr std::string_view kByName =
+    "the node assigns the address; connect to the service by name";
+inline constexpr std::string_view kBuildPrivileges =
+    "a build has only the privileges that the build tool grants by default";
+inline constexpr std::string_view kPlainVolumes = "volumes are local directories on one node";
+inline constexpr std::string_view kHandedOver =
+    "the content is read on this machine and sent with the job";
+inline constexpr std::string_view kOfCoolify = "a Coolify extension";
+inline constexpr std::string_view kWindows = "applies only to Windows containers";
 inline constexpr std::string_view kRollout =
-    "a change replaces a quarter of the replicas at a time, and an old replica may run beside its "
-    "successor, even with 'order: stop-first'; nothing is rolled back";
+    "an update replaces a quarter of the replicas at a time, and an old replica may run beside its "
+    "replacement, even with 'order: stop-first'; nothing is rolled back";
 inline constexpr std::string_view kBackoff =
     "the node chooses the delay before a restart, and increases it after each crash";
 inline constexpr std::string_view kIpv4Only = "containers have IPv4 addresses only";
 inline constexpr std::string_view kLogFiles = "logs are kept in files on the node";
-inline constexpr std::string_view kMissingFolder = "a missing source is created as a folder";
+inline constexpr std::string_view kMissingFolder = "a missing source is created as a directory";
 inline constexpr std::string_view kNoStore =
     "the cluster does not store secrets or configs by name; write 'file: ./NAME' instead";
 
@@ -31,7 +35,7 @@ inline constexpr auto kKeyRules = std::to_array<KeyRule>({
     // The file.
     {"", Treatment::Honoured},
     {"name", Treatment::Honoured},
-    {"version", Treatment::Harmless, "obsolete; the specification ignores it too"},
+    {"version", Treatment::Harmless, "obsolete; the Compose specification ignores it too"},
     {"services", Treatment::Honoured},
     {"services.*", Treatment::Honoured},
     {"include", Treatment::Honoured},
@@ -39,12 +43,12 @@ inline constexpr auto kKeyRules = std::to_array<KeyRule>({
     {"include.[].path.**", Treatment::Honoured},
     {"include.[].project_directory", Treatment::Honoured},
     {"include.[].env_file.**", Treatment::Honoured},
-    {"models.**", Treatment::Refused, "models are not served here"},
+    {"models.**", Treatment::Refused, "shoal does not run models"},
     {"networks", Treatment::Honoured},
     {"networks.*", Treatment::Honoured},
     {"networks.*.driver", Treatment::Warned, "every network is an overlay: containers get no address or interface of the host's network", "bridge|default|overlay"},
     {"networks.*.driver_opts.**", Treatment::Warned, "no option takes effect, including those that restrict access or bind ports to one address"},
-    {"networks.*.ipam.**", Treatment::Warned, "the node chooses the addresses, so settings and allow lists that name this subnet do not match"},
+    {"networks.*.ipam.**", Treatment::Warned, "the node assigns the addresses, so settings and allow lists that name this subnet do not match"},
     {"networks.*.external.**", Treatment::Honoured},
     {"networks.*.attachable", Treatment::Warned, "any job that names a network can join it", "", "true"},
     {"networks.*.enable_ipv4", Treatment::Warned, kIpv4Only, "", "true"},
@@ -58,14 +62,14 @@ inline constexpr auto kKeyRules = std::to_array<KeyRule>({
     {"volumes.*.external.**", Treatment::Honoured},
     {"volumes.*.driver", Treatment::Refused, kPlainVolumes, "local|default"},
     {"volumes.*.driver_opts.**", Treatment::Honoured},
-    {"volumes.*.labels.**", Treatment::Harmless, "for people"},
+    {"volumes.*.labels.**", Treatment::Harmless, "informational only"},
     {"secrets", Treatment::Honoured},
     {"secrets.*", Treatment::Honoured},
     {"secrets.*.name", Treatment::Harmless, kHandedOver},
     {"secrets.*.file", Treatment::Honoured},
     {"secrets.*.environment", Treatment::Honoured},
     {"secrets.*.external.**", Treatment::NotYet, kNoStore, "false"},
-    {"secrets.*.labels.**", Treatment::Harmless, "for people"},
+    {"secrets.*.labels.**", Treatment::Harmless, "informational only"},
     {"secrets.*.driver", Treatment::Refused, kHandedOver},
     {"secrets.*.driver_opts.**", Treatment::Refused, kHandedOver},
     {"secrets.*.template_driver", Treatment::NotYet, kHandedOver},
@@ -76,7 +80,7 @@ inline constexpr auto kKeyRules = std::to_array<KeyRule>({
     {"configs.*.environment", Treatment::Honoured},
     {"configs.*.content", Treatment::Honoured},
     {"configs.*.external.**", Treatment::NotYet, kNoStore, "false"},
-    {"configs.*.labels.**", Treatment::Harmless, "for people"},
+    {"configs.*.labels.**", Treatment::Harmless, "informational only"},
     {"configs.*.template_driver", Treatment::NotYet, kHandedOver},
 
     // What runs.
@@ -98,16 +102,16 @@ inline constexpr auto kKeyRules = std::to_array<KeyRule>({
     {"services.*.build.shm_size", Treatment::Honoured},
     {"services.*.build.tags.**", Treatment::Honoured},
     {"services.*.build.cache_from.**", Treatment::Honoured},
-    {"services.*.build.cache_to.**", Treatment::Harmless, "it only saves time"},
+    {"services.*.build.cache_to.**", Treatment::Harmless, "exporting the cache does not affect the image"},
     {"services.*.build.secrets.**", Treatment::Honoured},
     {"services.*.build.ssh.**", Treatment::Honoured},
     {"services.*.build.additional_contexts.**", Treatment::Honoured},
-    {"services.*.build.ulimits.**", Treatment::Harmless, "a build has the limits of its tool"},
+    {"services.*.build.ulimits.**", Treatment::Harmless, "a build runs with the limits of the build tool"},
     {"services.*.build.isolation", Treatment::Refused, kWindows, "default"},
     {"services.*.build.privileged", Treatment::NotYet, kBuildPrivileges, "false"},
     {"services.*.build.entitlements.**", Treatment::NotYet, kBuildPrivileges},
-    {"services.*.build.provenance", Treatment::Harmless, "nodes do not read it"},
-    {"services.*.build.sbom", Treatment::Harmless, "nodes do not read it"},
+    {"services.*.build.provenance", Treatment::Harmless, "nodes do not read attestations"},
+    {"services.*.build.sbom", Treatment::Harmless, "nodes do not read attestations"},
     {"services.*.command.**", Treatment::Honoured},
     {"services.*.entrypoint.**", Treatment::Honoured},
     {"services.*.environment.**", Treatment::Honoured},
@@ -118,7 +122,7 @@ inline constexpr auto kKeyRules = std::to_array<KeyRule>({
     {"services.*.env_file.[].format", Treatment::Honoured},
     {"services.*.labels.**", Treatment::Honoured},
     {"services.*.label_file.**", Treatment::Honoured},
-    {"services.*.annotations.**", Treatment::Harmless, "labels say the same"},
+    {"services.*.annotations.**", Treatment::Harmless, "annotations are not passed to the runtime; use labels"},
     {"services.*.container_name", Treatment::Honoured},
     {"services.*.hostname", Treatment::Honoured},
     {"services.*.domainname", Treatment::Honoured},
@@ -130,18 +134,18 @@ inline constexpr auto kKeyRules = std::to_array<KeyRule>({
     {"services.*.stop_grace_period", Treatment::Honoured},
     {"services.*.tty", Treatment::Honoured},
     {"services.*.stdin_open", Treatment::Honoured},
-    {"services.*.platform", Treatment::Refused, "nodes run their own platform alone", "linux|linux/amd64"},
-    {"services.*.runtime", Treatment::Refused, "nodes have one runtime, runc", "runc|io.containerd.runc.v2"},
+    {"services.*.platform", Treatment::Refused, "nodes run only linux/amd64 images", "linux|linux/amd64"},
+    {"services.*.runtime", Treatment::Refused, "runc is the only runtime", "runc|io.containerd.runc.v2"},
     {"services.*.pull_policy", Treatment::Honoured},
-    {"services.*.pull_refresh_after", Treatment::Warned, "an image is not refreshed by its age; 'up --pull' asks the registries again"},
+    {"services.*.pull_refresh_after", Treatment::Warned, "images are not refreshed by age; 'up --pull' checks the registries again"},
     {"services.*.profiles.**", Treatment::Honoured},
     {"services.*.extends", Treatment::Honoured},
     {"services.*.extends.service", Treatment::Honoured},
     {"services.*.extends.file", Treatment::Honoured},
-    {"services.*.provider.**", Treatment::Refused, "only containers run here"},
-    {"services.*.models.**", Treatment::Refused, "models are not served here"},
-    {"services.*.develop.**", Treatment::Harmless, "for watching sources while developing"},
-    {"services.*.attach", Treatment::Harmless, "nothing is attached to"},
+    {"services.*.provider.**", Treatment::Refused, "shoal runs only containers"},
+    {"services.*.models.**", Treatment::Refused, "shoal does not run models"},
+    {"services.*.develop.**", Treatment::Harmless, "used only by 'docker compose watch'"},
+    {"services.*.attach", Treatment::Harmless, "'up' does not attach to containers; use 'shoal logs'"},
     {"services.*.exclude_from_hc", Treatment::Harmless, kOfCoolify},
     {"services.*.logging", Treatment::Harmless, kLogFiles},
     {"services.*.logging.driver", Treatment::Warned, "nothing is sent to this driver; logs stay on the node, where 'shoal logs' reads them", "json-file|local"},
@@ -168,19 +172,19 @@ inline constexpr auto kKeyRules = std::to_array<KeyRule>({
     {"services.*.depends_on.*.condition", Treatment::Honoured},
     {"services.*.depends_on.*.required", Treatment::Honoured},
     {"services.*.depends_on.*.restart", Treatment::Warned, "a service is not restarted when its dependency changes; use 'shoal restart'", "false"},
-    {"services.*.post_start.**", Treatment::NotYet, "there are no hooks"},
-    {"services.*.pre_start.**", Treatment::NotYet, "there are no hooks"},
-    {"services.*.pre_stop.**", Treatment::NotYet, "there are no hooks"},
+    {"services.*.post_start.**", Treatment::NotYet, "lifecycle hooks are not implemented"},
+    {"services.*.pre_start.**", Treatment::NotYet, "lifecycle hooks are not implemented"},
+    {"services.*.pre_stop.**", Treatment::NotYet, "lifecycle hooks are not implemented"},
 
     // How many, and where.
     {"services.*.scale", Treatment::Honoured},
     {"services.*.deploy", Treatment::Honoured},
-    {"services.*.deploy.mode", Treatment::NotYet, "what ends is said by its restart", "replicated|global"},
+    {"services.*.deploy.mode", Treatment::NotYet, "job modes are not implemented; for a task that runs to completion, set 'restart' to no or on-failure", "replicated|global"},
     {"services.*.deploy.replicas", Treatment::Honoured},
     {"services.*.deploy.endpoint_mode", Treatment::Honoured},
     {"services.*.deploy.labels.**", Treatment::Honoured},
     {"services.*.deploy.update_config.**", Treatment::Warned, kRollout},
-    {"services.*.deploy.rollback_config.**", Treatment::Warned, "a failed change is not rolled back; the old replicas that are left keep running"},
+    {"services.*.deploy.rollback_config.**", Treatment::Warned, "a failed update is not rolled back; the remaining old replicas keep running"},
     {"services.*.deploy.placement", Treatment::Honoured},
     {"services.*.deploy.placement.constraints.**", Treatment::Honoured},
     {"services.*.deploy.placement.max_replicas_per_node", Treatment::Honoured},
@@ -191,7 +195,7 @@ inline constexpr auto kKeyRules = std::to_array<KeyRule>({
     {"services.*.deploy.restart_policy.condition", Treatment::Honoured},
     {"services.*.deploy.restart_policy.delay", Treatment::Warned, kBackoff},
     {"services.*.deploy.restart_policy.window", Treatment::Warned, kBackoff},
-    {"services.*.deploy.restart_policy.max_attempts", Treatment::Warned, "the node decides after how many failures it gives up"},
+    {"services.*.deploy.restart_policy.max_attempts", Treatment::Warned, "the node decides when to stop retrying"},
     {"services.*.deploy.resources", Treatment::Honoured},
     {"services.*.deploy.resources.limits", Treatment::Honoured},
     {"services.*.deploy.resources.limits.cpus", Treatment::Honoured},
@@ -201,7 +205,7 @@ inline constexpr auto kKeyRules = std::to_array<KeyRule>({
     {"services.*.deploy.resources.reservations.cpus", Treatment::Honoured},
     {"services.*.deploy.resources.reservations.memory", Treatment::Honoured},
     {"services.*.deploy.resources.reservations.devices.**", Treatment::Honoured},
-    {"services.*.deploy.resources.reservations.generic_resources.**", Treatment::NotYet, "nodes offer cores and memory"},
+    {"services.*.deploy.resources.reservations.generic_resources.**", Treatment::NotYet, "only CPUs, memory and devices can be requested"},
     {"services.*.cpus", Treatment::Honoured},
     {"services.*.mem_limit", Treatment::Honoured},
     {"services.*.mem_reservation", Treatment::Honoured},
@@ -210,15 +214,15 @@ inline constexpr auto kKeyRules = std::to_array<KeyRule>({
     {"services.*.cpu_shares", Treatment::Honoured},
     {"services.*.cpu_period", Treatment::Honoured},
     {"services.*.cpu_quota", Treatment::Honoured},
-    {"services.*.cpu_rt_period", Treatment::Refused, "no container runs in real time"},
-    {"services.*.cpu_rt_runtime", Treatment::Refused, "no container runs in real time"},
-    {"services.*.cpuset", Treatment::Refused, "cores are shared, not given away"},
-    {"services.*.mem_swappiness", Treatment::Harmless, "a container with a limit does not swap"},
+    {"services.*.cpu_rt_period", Treatment::Refused, "real-time scheduling cannot be configured"},
+    {"services.*.cpu_rt_runtime", Treatment::Refused, "real-time scheduling cannot be configured"},
+    {"services.*.cpuset", Treatment::Refused, "containers cannot be pinned to CPUs"},
+    {"services.*.mem_swappiness", Treatment::Harmless, "a container with a memory limit does not swap unless 'memswap_limit' allows it"},
     {"services.*.memswap_limit", Treatment::Honoured},
-    {"services.*.oom_kill_disable", Treatment::Refused, "what exceeds its limit is killed", "false"},
+    {"services.*.oom_kill_disable", Treatment::Refused, "a container that exceeds its memory limit is always killed", "false"},
     {"services.*.oom_score_adj", Treatment::Honoured},
     {"services.*.pids_limit", Treatment::Honoured},
-    {"services.*.blkio_config.**", Treatment::NotYet, "reading and writing is not limited"},
+    {"services.*.blkio_config.**", Treatment::NotYet, "block I/O limits are not implemented"},
     {"services.*.shm_size", Treatment::Honoured},
     {"services.*.ulimits.**", Treatment::Honoured},
 
@@ -228,21 +232,21 @@ inline constexpr auto kKeyRules = std::to_array<KeyRule>({
     {"services.*.cap_add.**", Treatment::Honoured},
     {"services.*.cap_drop.**", Treatment::Honoured},
     {"services.*.security_opt", Treatment::Honoured},
-    {"services.*.security_opt.[]", Treatment::Refused, "profiles and labels are the node's", "no-new-privileges|no-new-privileges:true|no-new-privileges=true|no-new-privileges:false|no-new-privileges=false|apparmor:unconfined|apparmor=unconfined|label:disable|label=disable|seccomp:unconfined|seccomp=unconfined"},
+    {"services.*.security_opt.[]", Treatment::Refused, "custom security profiles and labels cannot be set", "no-new-privileges|no-new-privileges:true|no-new-privileges=true|no-new-privileges:false|no-new-privileges=false|apparmor:unconfined|apparmor=unconfined|label:disable|label=disable|seccomp:unconfined|seccomp=unconfined"},
     {"services.*.sysctls.**", Treatment::Honoured},
     {"services.*.devices.**", Treatment::Honoured},
-    {"services.*.device_cgroup_rules.**", Treatment::NotYet, "no device is given to containers"},
+    {"services.*.device_cgroup_rules.**", Treatment::NotYet, "device cgroup rules are not implemented; list each device under 'devices'"},
     {"services.*.gpus.**", Treatment::Honoured},
-    {"services.*.cgroup", Treatment::Refused, "cgroups are the node's", "private"},
-    {"services.*.cgroup_parent", Treatment::Refused, "cgroups are the node's"},
-    {"services.*.ipc", Treatment::Refused, "every container has its own", "private|none|shareable"},
-    {"services.*.pid", Treatment::Refused, "every container has its own processes"},
-    {"services.*.uts", Treatment::Refused, "every container has its own host name"},
-    {"services.*.userns_mode", Treatment::Refused, "users are not mapped"},
+    {"services.*.cgroup", Treatment::Refused, "the node manages the cgroups", "private"},
+    {"services.*.cgroup_parent", Treatment::Refused, "the node manages the cgroups"},
+    {"services.*.ipc", Treatment::Refused, "every container has its own IPC namespace", "private|none|shareable"},
+    {"services.*.pid", Treatment::Refused, "every container has its own PID namespace"},
+    {"services.*.uts", Treatment::Refused, "every container has its own UTS namespace"},
+    {"services.*.userns_mode", Treatment::Refused, "user namespaces are not used"},
     {"services.*.isolation", Treatment::Refused, kWindows, "default"},
     {"services.*.credential_spec.**", Treatment::Refused, kWindows},
-    {"services.*.storage_opt.**", Treatment::Refused, "a container's files are bounded by the node's disk alone"},
-    {"services.*.use_api_socket", Treatment::Refused, "there is no engine to talk to", "false"},
+    {"services.*.storage_opt.**", Treatment::Refused, "a container's file system is limited only by the node's disk"},
+    {"services.*.use_api_socket", Treatment::Refused, "shoal has no Docker socket", "false"},
 
     // Files.
     {"services.*.volumes", Treatment::Honoured},
@@ -254,21 +258,21 @@ inline constexpr auto kKeyRules = std::to_array<KeyRule>({
     {"services.*.volumes.[].content", Treatment::Honoured},
     {"services.*.volumes.[].is_directory", Treatment::Warned, kMissingFolder, "", "true"},
     {"services.*.volumes.[].isDirectory", Treatment::Warned, kMissingFolder, "", "true"},
-    {"services.*.volumes.[].consistency", Treatment::Harmless, "a file is the same inside and outside"},
+    {"services.*.volumes.[].consistency", Treatment::Harmless, "bind mounts are always consistent on Linux"},
     {"services.*.volumes.[].bind", Treatment::Honoured},
     {"services.*.volumes.[].bind.create_host_path", Treatment::Warned, kMissingFolder, "", "true"},
-    {"services.*.volumes.[].bind.propagation", Treatment::NotYet, "mounts do not travel", "rprivate|private"},
-    {"services.*.volumes.[].bind.recursive", Treatment::NotYet, "what is mounted below is mounted too", "enabled|writable"},
-    {"services.*.volumes.[].bind.selinux", Treatment::Harmless, "nothing is labelled"},
+    {"services.*.volumes.[].bind.propagation", Treatment::NotYet, "mount propagation is always private", "rprivate|private"},
+    {"services.*.volumes.[].bind.recursive", Treatment::NotYet, "bind mounts always include their submounts", "enabled|writable"},
+    {"services.*.volumes.[].bind.selinux", Treatment::Harmless, "SELinux labels are not applied"},
     {"services.*.volumes.[].volume", Treatment::Honoured},
     {"services.*.volumes.[].volume.nocopy", Treatment::Honoured},
-    {"services.*.volumes.[].volume.labels.**", Treatment::Harmless, "for people"},
-    {"services.*.volumes.[].volume.subpath", Treatment::NotYet, "a volume is mounted whole"},
+    {"services.*.volumes.[].volume.labels.**", Treatment::Harmless, "informational only"},
+    {"services.*.volumes.[].volume.subpath", Treatment::NotYet, "only a whole volume can be mounted"},
     {"services.*.volumes.[].tmpfs", Treatment::Honoured},
     {"services.*.volumes.[].tmpfs.size", Treatment::Honoured},
     {"services.*.volumes.[].tmpfs.mode", Treatment::Honoured},
-    {"services.*.volumes.[].image.**", Treatment::NotYet, "images are not mounted"},
-    {"services.*.volumes_from.**", Treatment::NotYet, "name the volumes of the other service"},
+    {"services.*.volumes.[].image.**", Treatment::NotYet, "images cannot be mounted"},
+    {"services.*.volumes_from.**", Treatment::NotYet, "list the other service's volumes under 'volumes'"},
     {"services.*.tmpfs.**", Treatment::Honoured},
     {"services.*.configs", Treatment::Honoured},
     {"services.*.configs.[]", Treatment::Honoured},
@@ -292,8 +296,8 @@ inline constexpr auto kKeyRules = std::to_array<KeyRule>({
     {"services.*.ports.[].published", Treatment::Honoured},
     {"services.*.ports.[].host_ip", Treatment::Honoured},
     {"services.*.ports.[].protocol", Treatment::Honoured},
-    {"services.*.ports.[].mode", Treatment::Warned, "the modes are host and ingress; any other is taken as ingress", "host|ingress"},
-    {"services.*.ports.[].name", Treatment::Harmless, "for people"},
+    {"services.*.ports.[].mode", Treatment::Warned, "the modes are host and ingress; any other is treated as ingress", "host|ingress"},
+    {"services.*.ports.[].name", Treatment::Harmless, "informational only"},
     {"services.*.ports.[].app_protocol", Treatment::Honoured},
     {"services.*.expose.**", Treatment::Honoured},
     {"services.*.networks", Treatment::Honoured},
@@ -304,18 +308,18 @@ inline constexpr auto kKeyRules = std::to_array<KeyRule>({
     {"services.*.networks.*.ipv6_address", Treatment::Warned, kByName},
     {"services.*.networks.*.link_local_ips.**", Treatment::Refused, kAddresses},
     {"services.*.networks.*.mac_address", Treatment::Refused, kAddresses},
-    {"services.*.networks.*.interface_name", Treatment::Refused, "it is eth0"},
+    {"services.*.networks.*.interface_name", Treatment::Refused, "the interface is always eth0"},
     {"services.*.networks.*.driver_opts.**", Treatment::Refused, kOneNetwork},
     {"services.*.networks.*.priority", Treatment::Harmless, kOneNetwork},
     {"services.*.networks.*.gw_priority", Treatment::Harmless, kOneNetwork},
-    {"services.*.network_mode", Treatment::NotYet, "containers have a network of their own, or their node's", "bridge|default|host"},
+    {"services.*.network_mode", Treatment::NotYet, "a container uses its own network or the host's, and cannot share another container's or go without one", "bridge|default|host"},
     {"services.*.links.**", Treatment::Honoured},
-    {"services.*.external_links.**", Treatment::NotYet, "services of other projects are found at their published ports alone, not by name"},
+    {"services.*.external_links.**", Treatment::NotYet, "to reach a service of another project by name, attach both to the same network"},
     {"services.*.extra_hosts.**", Treatment::Honoured},
     {"services.*.dns.**", Treatment::Honoured},
     {"services.*.dns_opt.**", Treatment::Honoured},
     {"services.*.dns_search.**", Treatment::Honoured},
-    {"services.*.mac_address", Treatment::Refused, "addresses are chosen by the node"},
+    {"services.*.mac_address", Treatment::Refused, "the node assigns the addresses"},
 });
 // clang-format on
 

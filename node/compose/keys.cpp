@@ -32,17 +32,17 @@ bool is_extension(const Path& path) {
 std::string_view to_string(Treatment treatment) {
     switch (treatment) {
         case Treatment::Honoured:
-            return "honoured";
+            return "supported";
         case Treatment::Harmless:
-            return "harmless";
+            return "ignored";
         case Treatment::Warned:
             return "warning";
         case Treatment::Refused:
-            return "refused";
+            return "unsupported";
         case Treatment::NotYet:
             return "not yet";
     }
-    return "refused";
+    return "unsupported";
 }
 
 std::span<const KeyRule> key_rules() {

@@ -22,7 +22,7 @@ enum class Treatment : std::uint8_t {
     NotYet,    // the same as Refused: meant to be honoured, this version cannot
 };
 
-// "honoured", "harmless", "warning", "refused", "not yet"
+// "supported", "ignored", "warning", "unsupported", "not yet"
 [[nodiscard]] std::string_view to_string(Treatment treatment);
 
 struct KeyRule {

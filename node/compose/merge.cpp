@@ -114,10 +114,10 @@ public:
             into = std::move(later);
         } else {
             problems_.add(later.mark, to_string(path_) + ": " + std::string{name_of(later.kind)} +
-                                          " does not go together with " +
+                                          " cannot be merged with " +
                                           std::string{name_of(into.kind)} +
-                                          " of an earlier file; write both in one form, or "
-                                          "'!override' before this one");
+                                          " from an earlier file; use the same form in both, or "
+                                          "put '!override' before this one");
         }
     }
 

@@ -74,7 +74,7 @@ private:
     bool complete(Value& root, const std::string& folder, const SharedVariables& variables,
                   std::map<std::string, SharedVariables>& of_services) {
         if (root.kind != Value::Kind::Map) {
-            problems_.add(root.mark, "a Compose file is a map with 'services'; this is " +
+            problems_.add(root.mark, "a Compose file must be a map with 'services'; this is " +
                                          std::string{name_of(root.kind)});
             return false;
         }
@@ -139,8 +139,8 @@ private:
                 way += shown(*it) + " includes ";
             }
             problems_.add(wanted.mark, "include: " + way + shown(path) +
-                                           (way.empty() ? ": more than 32 files within one another"
-                                                        : ": that has no end"));
+                                           (way.empty() ? ": more than 32 nested files"
+                                                        : ": circular reference"));
             return std::nullopt;
         }
         auto variables = outer;
@@ -194,10 +194,10 @@ private:
                              !say_the_same(own.value, included.value);
         if (differs) {
             remarks_.push_back(
-                {own.mark, to_string(path) + " is in " +
-                               place(documents_.name_of(included.mark), included.mark) +
-                               ", too, which is included; both are merged, and what stands here "
-                               "counts"});
+                {own.mark,
+                 to_string(path) + " is also defined in " +
+                     place(documents_.name_of(included.mark), included.mark) +
+                     ", which is included; the two are merged, and this file takes precedence"});
         }
         auto merged = included.value;
         merge(merged, std::move(own.value), path, problems_);

@@ -19,13 +19,14 @@ namespace shoal::compose {
 namespace {
 
 constexpr std::string_view kSocket =
-    "there is no engine behind it here, and it would make the container root on its node; name "
-    "services in the program's own settings";
+    "shoal has no Docker socket, and mounting one would give the container root access to its "
+    "node; list the services in the program's own configuration";
 constexpr std::string_view kDriver =
-    "a volume is a folder of a node; mount other file systems on the node, and name the folder";
+    "a volume is a local directory on a node; mount other file systems on the node and use a bind "
+    "mount";
 constexpr std::string_view kVolumeTemplate =
     "a template here can only name a field such as {{.Task.Slot}}, and for an external volume only "
-    "one of .Service";
+    "a field of .Service";
 
 // Options of a mount that are accepted and ignored. add_remarks() reports those of propagation.
 constexpr auto kNoMatter =
@@ -122,7 +123,7 @@ private:
                 says_writable_ = true;
             } else if (std::find(kNoMatter.begin(), kNoMatter.end(), option) == kNoMatter.end()) {
                 problems_.unfit(item, "volumes",
-                                "SOURCE:TARGET[:OPTIONS] with ro, rw or nocopy, divided by ','");
+                                "SOURCE:TARGET[:OPTIONS] with ro, rw or nocopy, separated by ','");
                 return;
             }
         }
@@ -150,7 +151,7 @@ private:
         }
         if (const auto* value = at(item, "tmpfs").find("size")) {
             const auto size = value->is_scalar() ? api::parse_memory(value->text) : std::nullopt;
-            if (!size) problems_.unfit(*value, "size", "a size, as 64m");
+            if (!size) problems_.unfit(*value, "size", "a size, such as 64m");
             mount.size_bytes = size.value_or(0);
         }
         if (const auto* value = at(item, "tmpfs").find("mode")) {
@@ -189,7 +190,7 @@ private:
     // Decides by its source whether a mount is a volume, a folder of the host or a mistake.
     void sort(Mark mark, Mount mount) {
         if (mount.source.empty()) {
-            problems_.add(mark, "volumes: nothing stands before ':" + mount.target +
+            problems_.add(mark, "volumes: the source is missing before ':" + mount.target +
                                     "'; expected a volume or a path (is a variable empty?)");
             return;
         }
@@ -218,7 +219,7 @@ private:
         const auto* found = declared.find(mount.source);
         if (found == nullptr) {
             problems_.add(mark, shown(mount.source) +
-                                    " is not among the volumes of this file; declare it there, or "
+                                    " is not defined; declare it under the top-level 'volumes', or "
                                     "begin a path with '/' or './'");
             return;
         }
@@ -286,7 +287,7 @@ private:
     // Whether a source that has to exist is mounted. The node can mount what the user cannot read.
     bool check_source(Mark mark, const Mount& mount, bool is_file) {
         if (!place_.status || !place_.status(mount.source)) {
-            refuse(mark, "there is no such file or folder; " +
+            refuse(mark, "no such file or directory; " +
                              (is_file ? "create " : std::string{"create it first: mkdir -p "}) +
                              shown(whole(mount.source)));
             return false;
@@ -324,9 +325,9 @@ private:
 
     void keep(Mark mark, Mount mount) {
         if (!mount.target.starts_with('/') || mount.target == "/") {
-            problems_.add(mark, "volumes: " + shown(mount.target) +
-                                    " is no place in a container; expected an absolute path "
-                                    "below /");
+            problems_.add(mark,
+                          "volumes: " + shown(mount.target) +
+                              " is not a valid mount target; expected an absolute path below /");
             return;
         }
         while (mount.target.size() > 1 && mount.target.ends_with('/')) {
@@ -336,7 +337,7 @@ private:
             std::find_if(out_.mounts.begin(), out_.mounts.end(),
                          [&](const Mount& one) { return one.target == mount.target; });
         if (same != out_.mounts.end()) {
-            problems_.add(mark, "volumes: " + shown(mount.target) + " is mounted on twice");
+            problems_.add(mark, "volumes: " + shown(mount.target) + " is the target of two mounts");
             return;
         }
         out_.mounts.push_back(std::move(mount));

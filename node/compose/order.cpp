@@ -103,8 +103,8 @@ void complain_of_circle(const std::vector<Service>& services, const ByName& name
         for (auto at = from; at != way.end(); ++at) {
             circle += shown(services[*at].name) + " -> ";
         }
-        problems.add(step->mark, "depends_on: these services would wait for each other: " + circle +
-                                     shown(step->service) + "; one of them has to go first");
+        problems.add(step->mark, "depends_on: dependency cycle: " + circle + shown(step->service) +
+                                     "; remove one of these dependencies");
         break;
     }
     for (const auto one : way) {
@@ -169,8 +169,8 @@ void settle_order(std::vector<Service>& services, const std::set<std::string>& i
             if (dependency.required && !dependency.from_links) {
                 problems.add(dependency.mark,
                              "depends_on: " + shown(dependency.service) +
-                                 " does not run, for none of its profiles is asked for; say "
-                                 "--profile, or 'required: false'");
+                                 " does not run because none of its profiles is enabled; use "
+                                 "--profile, or set 'required: false'");
             }
             return true;
         });
@@ -185,8 +185,8 @@ void settle_order(std::vector<Service>& services, const std::set<std::string>& i
                 continue;
             if (condition_of(dependency.condition) != Condition::Complete) continue;
             problems.add(dependency.mark, "depends_on: " + shown(dependency.service) +
-                                              " never completes, for it is always started again; "
-                                              "its 'restart' could be no or on-failure");
+                                              " never completes because it is always restarted; "
+                                              "set its 'restart' to no or on-failure");
         }
     }
 }

@@ -36,16 +36,16 @@ std::optional<ConstraintVerdict> judge_constraint(const job::Constraint& constra
     }
     if (name == "node.ip") {
         return ConstraintVerdict{Treatment::NotYet,
-                                 "nodes are not chosen by address; use node.hostname"};
+                                 "nodes cannot be selected by address; use node.hostname"};
     }
     if (name != "node.platform.os" && name != "node.platform.arch") return std::nullopt;
     const bool is_ours =
         name == "node.platform.os" ? value == "linux" : value == "x86_64" || value == "amd64";
     if (is_ours == (constraint.op == job::Constraint::Op::Equals)) {
         return ConstraintVerdict{Treatment::Harmless,
-                                 "every node meets it: all are Linux on x86_64"};
+                                 "every node matches: all nodes are Linux on x86_64"};
     }
-    return ConstraintVerdict{Treatment::Refused, "no node meets it: all are Linux on x86_64"};
+    return ConstraintVerdict{Treatment::Refused, "no node matches: all nodes are Linux on x86_64"};
 }
 
 namespace {
@@ -78,8 +78,8 @@ void read_constraint(const Value& item, std::size_t index, Service& out, Problem
     if (name == "node.id") {
         out.constraints_by_id.push_back(out.job.constraints.size());
         remarks.push_back({item.mark,
-                           "constraints: node.id is the ID or the name of a node of "
-                           "this cluster ('shoal node ls'), not an ID of Swarm"});
+                           "constraints: node.id is the ID or the name of a node of this cluster "
+                           "('shoal node ls'), not a Swarm node ID"});
     } else if (name.starts_with("engine.")) {
         remarks.push_back({item.mark,
                            "constraints: there are no engine labels; this one is read "

@@ -16,7 +16,7 @@ constexpr std::string_view kForm =
     "[ADDRESS:][PORT[-PORT]:]PORT[-PORT][/tcp|/udp] with ports from 1 to 65535";
 
 constexpr std::string_view kIpv4Alone =
-    "nodes publish at IPv4 addresses alone, or at all of them without one";
+    "ports can be published only on IPv4 addresses; omit the address to publish on all of them";
 
 using Range = job::PortSpan;
 
@@ -93,7 +93,7 @@ std::optional<Wish> read_long(const Value& value, Problems& problems) {
     };
     const auto* target = value.find("target");
     if (target == nullptr) {
-        problems.add(value.mark, "ports: 'target' is missing, the port in the container");
+        problems.add(value.mark, "ports: 'target' (the container port) is missing");
         return std::nullopt;
     }
     const auto container = range(*target, "target");
@@ -106,7 +106,7 @@ std::optional<Wish> read_long(const Value& value, Problems& problems) {
     }
     if (const auto* ip = value.find("host_ip"); ip != nullptr && !is_empty_text(*ip)) {
         if (!ip->is_scalar() || !is_address(ip->text)) {
-            problems.unfit(*ip, "host_ip", "an address of the node, as 127.0.0.1");
+            problems.unfit(*ip, "host_ip", "an address of the node, such as 127.0.0.1");
             return std::nullopt;
         }
         wish.host_ip = ip->text;
@@ -161,9 +161,9 @@ void add(std::vector<job::PortWish>& out, const Wish& wish, Mark mark, Problems&
     // "8000-8010:80" is any free one.
     const bool chooses = wish.host && wish.container.size() == 1 && wish.host->size() > 1;
     if (wish.host && !chooses && wish.host->size() != wish.container.size()) {
-        problems.add(mark, "ports: " + std::to_string(wish.host->size()) +
-                               " ports of the host for " + std::to_string(wish.container.size()) +
-                               " of the container; ranges on both sides are of one length");
+        problems.add(mark, "ports: " + std::to_string(wish.host->size()) + " host ports for " +
+                               std::to_string(wish.container.size()) +
+                               " container ports; both ranges must have the same length");
         return;
     }
     const job::PortWish first{.host_ip = wish.host_ip,
@@ -184,7 +184,7 @@ void add(std::vector<job::PortWish>& out, const Wish& wish, Mark mark, Problems&
         if (rival != out.end()) {
             problems.add(mark, "ports: host port " +
                                    std::to_string(std::max(port.host_port, rival->host_port)) +
-                                   " is published twice, for two ports of the container");
+                                   " is published twice, for two different container ports");
         }
         out.push_back(std::move(port));
     }

@@ -56,11 +56,11 @@ public:
         read_switches();
         out_.devices = read_devices(said("devices"), problems_);
         if (!out_.devices.empty()) {
-            needs_privilege(said("devices").mark, "devices: reaches what others may use");
+            needs_privilege(said("devices").mark, "devices: gives access to host devices");
         }
         if (auto gpus = read_gpus(from_, problems_); !gpus.empty()) {
             const auto& place = is_said(said("gpus")) ? said("gpus") : said("deploy");
-            needs_privilege(place.mark, "gpus: reaches what others may use");
+            needs_privilege(place.mark, "gpus: gives access to host devices");
             std::move(gpus.begin(), gpus.end(), std::back_inserter(out_.devices));
         }
         read_capabilities();
@@ -114,13 +114,13 @@ private:
         }
         texts("group_add", out_.groups, job::is_group_name, "the name or number of a group");
         text("working_dir", out_.working_dir, job::is_absolute_path,
-             "a path from the root, as /srv");
+             "an absolute path, such as /srv");
         text("hostname", out_.hostname, job::is_host_name_template, job::kHostNameRule);
         text("domainname", out_.domainname, job::is_host_name, job::kHostNameRule);
         text(
             "stop_signal", out_.stop_signal,
             [](std::string_view signal) { return job::signal_number(signal) != 0; },
-            "a signal, as SIGINT or 2");
+            "a signal, such as SIGINT or 2");
     }
 
     bool is_on(const char* key) {
@@ -134,12 +134,12 @@ private:
         out_.read_only = is_on("read_only");
         out_.privileged = is_on("privileged");
         if (out_.privileged) {
-            needs_privilege(said("privileged").mark, "privileged: reaches beyond its container");
+            needs_privilege(said("privileged").mark, "privileged: gives full access to the host");
         }
         out_.host_network = said("network_mode").text == "host";
         if (out_.host_network) {
             needs_privilege(said("network_mode").mark,
-                            "network_mode: reaches all that its node does");
+                            "network_mode: gives access to the host's network");
         }
     }
 
@@ -151,13 +151,13 @@ private:
             const auto& place = item_of(value, i);
             const auto name = job::capability_name(list[i]);
             if (!name) {
-                problems_.unfit(place, key, "ALL or a capability of Linux, as NET_ADMIN");
+                problems_.unfit(place, key, "ALL or a Linux capability, such as NET_ADMIN");
                 continue;
             }
             out.push_back(*name);
             if (std::string_view{key} == "cap_add" && !job::stays_inside(*name)) {
-                needs_privilege(place.mark,
-                                std::string{key} + ": " + *name + " reaches beyond its container");
+                needs_privilege(place.mark, std::string{key} + ": " + *name +
+                                                " gives access beyond the container");
             }
         }
         std::sort(out.begin(), out.end());
@@ -175,10 +175,8 @@ private:
         for (const auto& option : read_texts(said("security_opt"), "security_opt", problems_)) {
             if (option == "seccomp:unconfined" || option == "seccomp=unconfined") {
                 out_.unfiltered = true;
-                needs_privilege(
-                    said("security_opt").mark,
-                    "security_opt: without the filter of system calls it reaches beyond "
-                    "its container");
+                needs_privilege(said("security_opt").mark,
+                                "security_opt: disables the seccomp filter");
             }
             if (!option.starts_with("no-new-privileges")) continue;
             out_.no_new_privileges = !option.ends_with("false");
@@ -193,8 +191,8 @@ private:
             if (!job::is_own_sysctl(name)) {
                 problems_.add(setting.mark,
                               "sysctls: " + shown(name) +
-                                  " is the whole node's; a container has net.*, fs.mqueue.*, "
-                                  "kernel.shm*, kernel.msg* and kernel.sem for itself");
+                                  " affects the whole node; a container can set only net.*, "
+                                  "fs.mqueue.*, kernel.shm*, kernel.msg* and kernel.sem");
             } else if (!setting.value) {
                 problems_.add(setting.mark, "sysctls: " + shown(name) + " has no value");
             } else {
@@ -213,7 +211,8 @@ private:
         const auto names = job::ulimit_names();
         if (std::find(names.begin(), names.end(), member.key) == names.end()) {
             problems_.add(member.mark, "ulimits: " + shown(member.key) +
-                                           " is no limit; there are " + comma_separated(names));
+                                           " is not a known limit; valid names are " +
+                                           comma_separated(names));
             return;
         }
         const bool both = member.value.kind == Value::Kind::Map;
@@ -222,10 +221,12 @@ private:
         if (!soft || !hard) return;
         // -1, none, is the greatest.
         if (static_cast<std::uint64_t>(*soft) > static_cast<std::uint64_t>(*hard)) {
-            problems_.add(member.value.mark, "ulimits: " + member.key + ": soft is more than hard");
+            problems_.add(member.value.mark,
+                          "ulimits: " + member.key + ": the soft limit exceeds the hard limit");
         }
         if (job::jumps_queues(member.key) && *hard != 0) {
-            needs_privilege(member.mark, "ulimits: " + member.key + " takes time from others");
+            needs_privilege(member.mark,
+                            "ulimits: " + member.key + " can take CPU time from other containers");
         }
         out_.ulimits[member.key] = {*soft, *hard};
     }
@@ -233,7 +234,7 @@ private:
     void read_ulimits() {
         const auto& value = said("ulimits");
         if (is_said(value) && value.kind != Value::Kind::Map) {
-            problems_.unfit(value, "ulimits", "a map, as {nofile: 4096}");
+            problems_.unfit(value, "ulimits", "a map, such as {nofile: 4096}");
         }
         for (const auto& member : value.members) {
             read_ulimit(member);
@@ -254,7 +255,7 @@ private:
         const auto older = pids(said("pids_limit"), "pids_limit");
         if (newer && older && *newer != *older) {
             problems_.add(said("pids_limit").mark,
-                          "pids_limit: 'deploy.resources' says another; one of them has to go");
+                          "pids_limit: conflicts with 'deploy.resources'; remove one of them");
         }
         out_.pids_limit = newer ? *newer : older.value_or(0);
     }
@@ -263,7 +264,7 @@ private:
         const auto& value = said(key);
         if (!is_said(value)) return std::nullopt;
         auto bytes = value.is_scalar() ? api::parse_memory(value.text) : std::nullopt;
-        if (!bytes) problems_.unfit(value, key, "a size, as 512m or 1.5g");
+        if (!bytes) problems_.unfit(value, key, "a size, such as 512m or 1.5g");
         return bytes;
     }
 
@@ -275,7 +276,7 @@ private:
         if (!unlimited && !bytes) return;
         if (memory_ == 0 || (bytes && (*bytes < memory_ || *bytes > INT64_MAX))) {
             problems_.unfit(value, "memswap_limit",
-                            "-1, or memory and swap together, beside a limit of memory");
+                            "-1 or the total of memory and swap, together with a memory limit");
             return;
         }
         out_.memswap_limit = bytes ? static_cast<std::int64_t>(*bytes) : -1;
@@ -305,16 +306,18 @@ private:
             return;
         }
         out_.oom_score_adj = static_cast<std::int32_t>(*score);
-        if (*score < 0) needs_privilege(value.mark, "oom_score_adj: has others killed first");
+        if (*score < 0)
+            needs_privilege(value.mark,
+                            "oom_score_adj: makes the kernel kill other processes first");
     }
 
     void read_tmpfs() {
         texts(
             "tmpfs", out_.tmpfs,
             [](std::string_view one) { return job::parse_memory_folder(one).has_value(); },
-            "PATH or PATH:OPTIONS, as /scratch:size=64m,mode=1777; options are rw, ro, exec, "
+            "PATH or PATH:OPTIONS, such as /scratch:size=64m,mode=1777; options are rw, ro, exec, "
             "noexec, nosuid, nodev, noatime, size, nr_inodes, mode, uid and gid; /, /dev, /proc "
-            "and /sys are the runtime's");
+            "and /sys are reserved");
     }
 
     void add_host(const std::string& name, std::string address, Mark mark) {
@@ -326,8 +329,8 @@ private:
             return;
         }
         problems_.add(mark, "extra_hosts: " + shown(name + "=" + address) +
-                                " does not fit; allowed is NAME=ADDRESS, NAME:ADDRESS, or "
-                                "host-gateway for the address");
+                                " is not valid; expected NAME=ADDRESS or NAME:ADDRESS, where "
+                                "ADDRESS may be host-gateway");
     }
 
     void read_extra_hosts() {
@@ -353,9 +356,9 @@ private:
 
     void read_network() {
         read_extra_hosts();
-        texts("dns", out_.dns, job::is_ip_address, "an address of a name server");
+        texts("dns", out_.dns, job::is_ip_address, "the IP address of a DNS server");
         texts("dns_search", out_.dns_search, job::is_word, "a domain, or '.' for none");
-        texts("dns_opt", out_.dns_opt, job::is_word, "an option of resolv.conf, as ndots:2");
+        texts("dns_opt", out_.dns_opt, job::is_word, "a resolv.conf option, such as ndots:2");
     }
 
     const std::string& name_;

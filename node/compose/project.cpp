@@ -165,9 +165,10 @@ private:
         }
         out_.named_by = NamedBy::Folder;
         const auto name = normalized_name(source_.folder).substr(0, kNameMax);
-        if (!name.empty()) return take_name(name, {}, "the folder");
-        problems_.add({}, "the project has no name, and its folder's " + shown(source_.folder) +
-                              " makes none; say 'name:' or -p NAME");
+        if (!name.empty()) return take_name(name, {}, "the directory");
+        problems_.add({},
+                      "the project has no name, and none can be derived from the directory name " +
+                          shown(source_.folder) + "; set 'name:' or use -p NAME");
         return false;
     }
 
@@ -175,7 +176,7 @@ private:
         out_.name = name;
         if (is_project_name(name)) return true;
         problems_.add(
-            mark, who + ": " + shown(name) + " is no name of a project; allowed are " + kNameRule);
+            mark, who + ": " + shown(name) + " is not a valid project name; expected " + kNameRule);
         return false;
     }
 
@@ -184,7 +185,7 @@ private:
         if (services == nullptr || services->kind != Value::Kind::Map ||
             services->members.empty()) {
             problems_.add(services == nullptr ? Mark{} : services->mark,
-                          "'services' is missing or no map; expected NAME: {image: ...}");
+                          "'services' is missing or is not a map; expected NAME: {image: ...}");
             return;
         }
         const auto profiles = wanted_profiles();
@@ -252,8 +253,9 @@ private:
         }
         const auto meant = told ? std::string{} : suggestion(service.key, earlier);
         if (!meant.empty()) {
-            problems_.add(service.mark, "service " + shown(service.key) +
-                                            " has no 'image', and no earlier file has it" + meant);
+            problems_.add(service.mark,
+                          "service " + shown(service.key) +
+                              " has no 'image', and no earlier file defines the service" + meant);
             told = true;
         }
         auto out = service;
@@ -280,9 +282,9 @@ private:
                 const auto who = "services." + service.name + ": ";
                 const auto what = " has a volume " + shown(mount.source) + " of its own";
                 if (job.global && mount.shared) {
-                    problems_.add(service.mark, who + "it is global, so each node" + what +
-                                                    "; one that is external or used by a "
-                                                    "replicated service is on one node");
+                    problems_.add(service.mark, who + "the service is global, so each node" + what +
+                                                    ", but a volume that is external or used by a "
+                                                    "replicated service exists on one node only");
                 } else if (job.global) {
                     out_.remarks.push_back({service.mark, who + "each node" + what});
                 } else if (!mount.shared && job.replicas > 1) {
@@ -325,8 +327,9 @@ private:
         const auto [first, fresh] = jobs_.emplace(job, service.name);
         if (!fresh) {
             problems_.add(service.mark, "services " + shown(first->second) + " and " +
-                                            shown(service.name) + " are one job, " + shown(job) +
-                                            "; jobs have names without capitals and dots");
+                                            shown(service.name) + " map to the same job, " +
+                                            shown(job) +
+                                            "; job names have no uppercase letters or dots");
         }
     }
 
@@ -356,8 +359,8 @@ private:
         if (group == "networks" && name == "default") return;
         const auto* declared = out_.root.find(group);
         if (declared != nullptr && declared->find(name) != nullptr) return;
-        problems_.add(mark, shown(name) + " is not among the " + std::string{group} +
-                                " of this file; declare it there");
+        problems_.add(mark, shown(name) + " is not defined; declare it under the top-level '" +
+                                std::string{group} + "'");
     }
 
     const Source& source_;

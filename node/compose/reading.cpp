@@ -97,7 +97,7 @@ void Problems::unfit(const Value& value, std::string_view key, std::string_view 
                            ? shown(value.text)
                            : std::string{name_of(value.kind)};
     add(value.mark,
-        std::string{key} + ": " + found + " does not fit; allowed is " + std::string{allowed});
+        std::string{key} + ": " + found + " is not valid; expected " + std::string{allowed});
 }
 
 std::vector<Problem> Problems::take() {
@@ -115,7 +115,7 @@ void sort_by_place(std::vector<Problem>& problems) {
 
 std::optional<std::string> read_text(const Value& value, std::string_view key, Problems& problems) {
     if (value.is_scalar() && value.kind != Value::Kind::Null) return value.text;
-    problems.unfit(value, key, "a text");
+    problems.unfit(value, key, "a string");
     return std::nullopt;
 }
 
@@ -139,7 +139,7 @@ std::vector<std::string> read_texts(const Value& value, std::string_view key, Pr
     std::vector<std::string> out;
     if (value.kind == Value::Kind::Null) return out;
     if (value.is_scalar()) return {value.text};
-    if (value.kind == Value::Kind::Map) problems.unfit(value, key, "a list of texts");
+    if (value.kind == Value::Kind::Map) problems.unfit(value, key, "a list of strings");
     for (const auto& item : value.items) {
         if (auto text = read_text(item, key, problems)) out.push_back(std::move(*text));
     }

@@ -102,8 +102,8 @@ struct ServiceRemarks {
         if (word == "daily" || word == "weekly" || word == "refresh" ||
             word.starts_with("every_")) {
             add(policy.mark,
-                "pull_policy: an image is not refreshed by its age; 'up --pull' asks the "
-                "registries again");
+                "pull_policy: images are not refreshed by age; 'up --pull' checks the registries "
+                "again");
         }
     }
 };
@@ -135,8 +135,8 @@ void add_remarks(Project& project) {
         remarks.on_pull_policy();
     }
     remark_on_labels(project, "traefik.",
-                     "labels: there is no Docker socket; Traefik finds these through the Consul "
-                     "face: docs/consul.md");
+                     "labels: there is no Docker socket; Traefik finds these through the "
+                     "Consul-compatible API: docs/consul.md");
     remark_on_labels(project, "com.centurylinklabs.watchtower",
                      "labels: there is no Docker socket, so Watchtower updates nothing; 'shoal up "
                      "--pull' updates the images");

@@ -44,7 +44,7 @@ private:
     void check_within(std::uint64_t limit, std::uint64_t reserved, const Value& value,
                       const char* key) {
         if (limit == 0 || reserved <= limit) return;
-        problems_.add(value.mark, std::string{key} + ": more than the limit");
+        problems_.add(value.mark, std::string{key} + ": exceeds the limit");
     }
 
     // Nothing, or "0", which the specification has for no limit.
@@ -52,14 +52,16 @@ private:
         if (!is_said(value)) return 0;
         const auto text = value.text.starts_with('.') ? "0" + value.text : value.text;
         const auto milli = value.is_scalar() ? api::parse_cpus(text) : std::nullopt;
-        if (!milli) problems_.unfit(value, key, "cores, as 2 or 0.5, to the thousandth");
+        if (!milli)
+            problems_.unfit(value, key,
+                            "a number of CPUs with at most three decimals, such as 2 or 0.5");
         return milli.value_or(0);
     }
 
     std::uint64_t memory_of(const Value& value, const char* key) {
         if (!is_said(value)) return 0;
         const auto bytes = value.is_scalar() ? api::parse_memory(value.text) : std::nullopt;
-        if (!bytes) problems_.unfit(value, key, "a size, as 512m or 1.5g");
+        if (!bytes) problems_.unfit(value, key, "a size, such as 512m or 1.5g");
         if (bytes && *bytes != 0 && *bytes < api::kLeastMemory) {
             problems_.unfit(value, key, "at least 1m; a number without a unit counts bytes");
         }
@@ -69,9 +71,9 @@ private:
     template <class Number>
     Number one_of(Number limit, Number older, const Value& older_value, const char* key) {
         if (limit != 0 && older != 0 && limit != older) {
-            problems_.add(older_value.mark, std::string{key} +
-                                                ": 'deploy.resources' says another; one of them "
-                                                "has to go");
+            problems_.add(
+                older_value.mark,
+                std::string{key} + ": conflicts with 'deploy.resources'; remove one of them");
         }
         return limit != 0 ? limit : older;
     }

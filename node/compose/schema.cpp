@@ -64,7 +64,8 @@ std::optional<Problem> too_large(const Value& value) {
     }
     for (const auto& member : value.members) {
         if (member.key.size() > kTextMax) {
-            return Problem{member.mark, "key " + shown(member.key) + " is over 512 characters"};
+            return Problem{member.mark,
+                           "key " + shown(member.key) + " is longer than 512 characters"};
         }
         if (auto found = too_large(member.value)) return found;
     }
@@ -158,7 +159,7 @@ Problem problem_of(const Value& root, const valijson::ValidationResults::Error& 
         for (const auto& member : place.value->members) {
             if (member.key != key) continue;
             return {member.mark, "unknown key " + shown(key) + " in " + where +
-                                     "; the Compose specification has none of that name there"};
+                                     "; the Compose specification does not allow it there"};
         }
     }
     if (error.description.starts_with("Missing required property")) {
@@ -166,17 +167,17 @@ Problem problem_of(const Value& root, const valijson::ValidationResults::Error& 
                 where + ": key " + shown(key_at_end(error.description)) + " is missing"};
     }
     if (error.description.starts_with("Elements at indexes")) {
-        return {place.value->mark, where + ": two items are the same; once is enough"};
+        return {place.value->mark, where + ": two items are the same; remove the duplicate"};
     }
     if (!is_said(*place.value)) {
         const bool is_item = !place.path.empty() && place.path.back().starts_with('[');
         return {place.value->mark,
-                where + ": it is empty; leave the " + (is_item ? "item" : "key") + " out"};
+                where + ": the value is empty; remove the " + (is_item ? "item" : "key")};
     }
     const auto stands = place.value->is_scalar() && !place.value->text.empty()
                             ? shown(place.value->text)
                             : std::string{name_of(place.value->kind)};
-    return {place.value->mark, where + ": " + stands + " does not fit the Compose specification"};
+    return {place.value->mark, where + ": " + stands + " does not match the Compose specification"};
 }
 
 }  // namespace
@@ -192,7 +193,8 @@ std::optional<Problem> hold_against_schema(const Value& root) {
     const auto exact = std::max_element(
         results.begin(), results.end(),
         [](const auto& a, const auto& b) { return a.context.size() < b.context.size(); });
-    if (exact == results.end()) return Problem{root.mark, "does not fit the Compose specification"};
+    if (exact == results.end())
+        return Problem{root.mark, "does not match the Compose specification"};
     return problem_of(root, *exact);
 }
 

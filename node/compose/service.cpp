@@ -87,10 +87,10 @@ public:
         check_name();
         if (from_.kind != Value::Kind::Map) {
             const bool is_key = find_rule({"services", "*", out_.name}) != nullptr;
-            problems_.unfit(from_, "services." + out_.name,
-                            is_key ? "a map of keys; if it belongs to the service above, it is "
-                                     "indented too little"
-                                   : "a map of keys, with an 'image'");
+            problems_.unfit(
+                from_, "services." + out_.name,
+                is_key ? "a map of keys; if it belongs to the service above, indent it further"
+                       : "a map of keys, with an 'image'");
             return std::move(out_);
         }
         read_image();
@@ -98,8 +98,8 @@ public:
         container_.command = words("command");
         if (are_none(container_.entrypoint) && are_none(container_.command)) {
             problems_.add(at(from_, "command").mark,
-                          "command: it and 'entrypoint' are empty, so there is nothing to run; "
-                          "leave one out for the image's, or write words");
+                          "command: both 'command' and 'entrypoint' are empty, so there is nothing "
+                          "to run; set one, or remove one to use the image's default");
         }
         container_.environment =
             read_environment(from_, around_.variables, around_.read, problems_, remarks_);
@@ -155,8 +155,9 @@ private:
                                      (c >= '0' && c <= '9') || c == '.' || c == '_' || c == '-';
                           });
         if (!fits) {
-            problems_.add(out_.mark, "service " + shown(name) +
-                                         ": a name is 1 to 63 letters, digits, '.', '_' and '-'");
+            problems_.add(out_.mark,
+                          "service " + shown(name) +
+                              ": the name must be 1 to 63 letters, digits, '.', '_' and '-'");
         }
     }
 
@@ -203,7 +204,7 @@ private:
             if (out_.pull_policy != "build") out_.pull_policy = "never";
         } else {
             problems_.add(out_.mark, "service " + shown(out_.name) +
-                                         " has no 'image'; expected the name of one");
+                                         " has no 'image'; expected an image name");
         }
     }
 
@@ -217,7 +218,7 @@ private:
         }
         auto out = split_words(value.text);
         if (!out) {
-            problems_.unfit(value, key, "a line with its quotes closed, or a list of words");
+            problems_.unfit(value, key, "a string with balanced quotes, or a list of arguments");
             return {};
         }
         return out->empty() ? no_words() : std::move(*out);
@@ -240,13 +241,12 @@ private:
             if (out_.job.global) {
                 problems_.add(said->mark, std::string{key} +
                                               ": a global service has one replica on each node; "
-                                              "leave it out, or 'deploy.mode'");
+                                              "remove this key or 'deploy.mode'");
             }
         }
         if (is_said(scale) && is_said(replicas) && scale.text != replicas.text) {
             problems_.add(scale.mark,
-                          "scale: 'deploy.replicas' says another number; one of them "
-                          "has to go");
+                          "scale: conflicts with 'deploy.replicas'; remove one of them");
         }
     }
 
@@ -264,9 +264,10 @@ private:
             restart.text.starts_with(counted) &&
             api::parse_number<std::uint32_t>(restart.text.substr(counted.size()))) {
             out_.job.restart = RestartPolicy::OnFailure;
-            remarks_.push_back({restart.mark, "services." + out_.name +
-                                                  ": after how many failures a node gives up is "
-                                                  "its own choice; restart is on-failure"});
+            remarks_.push_back(
+                {restart.mark, "services." + out_.name +
+                                   ": the maximum retry count is ignored, because the node decides "
+                                   "when to stop retrying; restart is on-failure"});
             return;
         }
         read_word(restart, "restart", kRestart, out_.job.restart, problems_);
@@ -277,7 +278,7 @@ private:
         if (!is_said(value)) return;
         const auto ms = value.is_scalar() ? parse_span(value.text) : std::nullopt;
         if (!ms || *ms > kGraceMax) {
-            problems_.unfit(value, "stop_grace_period", "a duration as 1m30s, up to 24h");
+            problems_.unfit(value, "stop_grace_period", "a duration of up to 24h, such as 1m30s");
             return;
         }
         container_.stop_grace_ms = static_cast<std::uint32_t>(*ms);

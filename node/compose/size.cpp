@@ -69,7 +69,7 @@ void check_size(const Service& service, Problems& problems) {
     problems.add(service.mark, who + in_kib(total) + " of text; at most " +
                                    in_kib(api::kJobTextMax) + " fit into a job; the longest is " +
                                    largest->name + " with " + in_kib(largest->size) +
-                                   "; what is long belongs into the image or a volume");
+                                   "; move large values into the image or a volume");
 }
 
 }  // namespace shoal::compose

@@ -61,20 +61,20 @@ std::size_t cost_of(const Value& value) {
 std::string_view name_of(Value::Kind kind) {
     switch (kind) {
         case Value::Kind::Null:
-            return "nothing";
+            return "an empty value";
         case Value::Kind::Truth:
-            return "true or false";
+            return "a boolean";
         case Value::Kind::Integer:
         case Value::Kind::Decimal:
             return "a number";
         case Value::Kind::Text:
-            return "a text";
+            return "a string";
         case Value::Kind::List:
             return "a list";
         case Value::Kind::Map:
             return "a map";
     }
-    return "nothing";
+    return "an empty value";
 }
 
 }  // namespace shoal::compose

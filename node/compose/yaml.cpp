@@ -103,7 +103,8 @@ public:
     void OnAlias(const YAML::Mark& mark, YAML::anchor_t anchor) override {
         const auto found = anchors_.find(anchor);
         if (found == anchors_.end()) {
-            stop(mark_of(mark), "an alias inside of what it stands for; that has no end");
+            stop(mark_of(mark),
+                 "an alias refers to the value that contains it: circular reference");
         }
         spend(mark_of(mark), found->second.cost);
         finish(found->second.value, YAML::NullAnchor, false);
@@ -152,7 +153,7 @@ private:
     void spend(Mark mark, std::size_t cost) {
         spent_ += cost;
         if (spent_ > kTreeMax) {
-            stop(mark, "the document grows beyond 16 MiB here, with what its aliases stand for");
+            stop(mark, "the document exceeds 16 MiB after expanding its aliases");
         }
     }
 
@@ -166,8 +167,9 @@ private:
                           (type == "bool" && kind == Value::Kind::Truth) ||
                           (type == "null" && kind == Value::Kind::Null);
         if (!fits) {
-            stop(mark, "tag " + shown(tag) + " does not fit " + shown(text) +
-                           "; allowed are !!str, !!int, !!float, !!bool, !!null on what they name");
+            stop(mark,
+                 "tag " + shown(tag) + " is not valid for " + shown(text) +
+                     "; expected !!str, !!int, !!float, !!bool or !!null on a value of that type");
         }
         return kind;
     }
@@ -178,11 +180,11 @@ private:
         const bool known = tag == kPlain || tag == kNotPlain || tag.empty() ||
                            earlier != Value::Earlier::Merged ||
                            (tag.starts_with(kCore) && tag.substr(kCore.size()) == core);
-        if (!known) stop(mark, "tag " + shown(tag) + "; such tags mean nothing here");
+        if (!known) stop(mark, "tag " + shown(tag) + " is not supported");
         if (stack_.size() >= kDepthMax) stop(mark, "nested deeper than 64 levels");
         if (!stack_.empty() && stack_.back().value.kind == Value::Kind::Map &&
             !stack_.back().awaiting) {
-            stop(mark, "a key that is " + std::string{name_of(kind)} + "; a key is a text");
+            stop(mark, "a key that is " + std::string{name_of(kind)} + "; keys must be strings");
         }
         spend(mark, kNodeCost);
         stack_.push_back({.value = {kind, mark}, .anchor = anchor});
@@ -229,15 +231,17 @@ private:
 
     static void begin_member(Open& parent, const Value& key, bool plain) {
         if (key.kind == Value::Kind::Null && key.text.empty()) {
-            stop(key.mark, "a key is missing before ':'; a key is a text");
+            stop(key.mark, "a key is missing before ':'; keys must be strings");
         }
-        if (!key.is_scalar()) stop(key.mark, "a key that is no text");
+        if (!key.is_scalar()) stop(key.mark, "a key that is not a string");
         if (key.text.starts_with(kNoBreakSpace)) {
-            stop(key.mark, "a no-break space before this; YAML is indented with plain blanks");
+            stop(key.mark,
+                 "the indentation contains a no-break space; indent YAML with plain spaces");
         }
         const auto [first, fresh] = parent.lines.emplace(key.text, key.mark.line);
         if (!fresh) {
-            stop(key.mark, "key " + shown(key.text) + " stands twice; the first is in line " +
+            stop(key.mark, "key " + shown(key.text) +
+                               " is defined twice; the first definition is on line " +
                                std::to_string(first->second));
         }
         parent.merges = plain && key.text == "<<";
@@ -251,7 +255,7 @@ private:
         const bool several = value.kind == Value::Kind::List &&
                              std::all_of(value.items.begin(), value.items.end(),
                                          [](const auto& v) { return v.kind == Value::Kind::Map; });
-        if (!one && !several) stop(mark, "'<<' merges a map or a list of maps");
+        if (!one && !several) stop(mark, "'<<' requires a map or a list of maps");
         if (one) {
             parent.merged.push_back(std::move(value));
         } else {
@@ -304,7 +308,8 @@ Checked<std::vector<Value>> parse_yaml_documents(const std::string& file) {
     if (file.size() > kFileMax) return refuse({}, "larger than 1 MiB");
     const auto text = api::plain_text(file);
     if (!is_utf8(text)) return refuse({}, "not UTF-8 text; save it as UTF-8");
-    if (text.find('\0') != std::string::npos) return refuse({}, "holds a NUL byte; it is no text");
+    if (text.find('\0') != std::string::npos)
+        return refuse({}, "not a text file: it contains a NUL byte");
     try {
         return parse(text);
     } catch (const Stop& stopped) {
@@ -318,7 +323,8 @@ Checked<std::vector<Value>> parse_yaml_documents(const std::string& file) {
 Checked<Value> parse_yaml(const std::string& file) {
     auto documents = parse_yaml_documents(file);
     if (!documents) return tl::unexpected<Problem>{documents.error()};
-    if (documents->size() > 1) return refuse(documents->at(1).mark, "a second document");
+    if (documents->size() > 1)
+        return refuse(documents->at(1).mark, "unexpected second YAML document");
     return std::move(documents->front());
 }
 

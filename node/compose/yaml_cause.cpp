@@ -70,10 +70,10 @@ std::string known_cause(const std::vector<std::string>& lines, std::size_t colum
     const std::string_view line = lines.back();
     const auto start = std::min(line.find_first_not_of(" \t"), line.size());
     if (line.substr(0, start).find('\t') != std::string_view::npos) {
-        return "a tab before this; YAML is indented with blanks";
+        return "the indentation contains a tab; indent YAML with spaces";
     }
     if (line.substr(start).starts_with("```")) {
-        return "'```' is Markdown; only what stands between such lines belongs into the file";
+        return "'```' is Markdown; remove the code fences from the file";
     }
     if (auto cause = cause_of_odd_space(lines); !cause.empty()) return cause;
     if (said.find("map value") != std::string_view::npos) return cause_of_colon(lines, column);

@@ -24,6 +24,6 @@ struct VendorDevice {
 [[nodiscard]] std::optional<VendorDevice> parse_vendor_device(std::string_view text);
 
 inline constexpr std::string_view kDeviceForm =
-    "/dev/NAME[:INSIDE[:rwm]], or VENDOR/CLASS=NAME as nvidia.com/gpu=all";
+    "/dev/NAME[:INSIDE[:rwm]], or VENDOR/CLASS=NAME such as nvidia.com/gpu=all";
 
 }  // namespace shoal::job

@@ -7,15 +7,15 @@
 namespace shoal::job {
 
 std::string fault_of(const std::vector<File>& files) {
-    if (files.size() > kFilesMax) return "files: more than 64";
+    if (files.size() > kFilesMax) return "files: more than 64 entries";
     std::set<std::string> targets;
     for (const File& file : files) {
         const auto where = "files: '" + file.target.substr(0, 64) + "': ";
         if (!is_plain_path(file.target) || file.target.ends_with('/')) {
-            return where + "a target is an absolute path of a file, without '.' and '..'";
+            return where + "the target must be an absolute file path, without '.' and '..'";
         }
-        if (file.mode > 0777) return where + "a mode is 0 to 0777, octal";
-        if (!targets.insert(file.target).second) return where + "is there twice";
+        if (file.mode > 0777) return where + "the mode must be 0 to 0777, in octal";
+        if (!targets.insert(file.target).second) return where + "is listed twice";
     }
     return size_fault_of(files);
 }
@@ -31,7 +31,7 @@ std::string size_fault_of(const std::vector<File>& files) {
     }
     if (total <= kAllFileBytesMax) return {};
     return "files: " + std::to_string(total) +
-           " bytes together, over the limit of 8 MiB for one job; put some into the image or a "
+           " bytes in total, over the limit of 8 MiB for one job; put some into the image or a "
            "volume";
 }
 

@@ -23,8 +23,9 @@ std::uint32_t kept_within(std::uint32_t value, std::uint32_t least) {
 
 Result<void> validate_span(const char* name, std::uint32_t value, std::uint32_t least) {
     if (value == 0 || (value >= least && value <= kCheckSpanMax)) return {};
-    return fail(Errc::Malformed, std::string{"health."} + name + ": from " + std::to_string(least) +
-                                     " ms to 24 h, or 0 for the image's or the default");
+    return fail(Errc::Malformed, std::string{"health."} + name + ": must be from " +
+                                     std::to_string(least) +
+                                     " ms to 24 h, or 0 for the image's value or the default");
 }
 
 }  // namespace
@@ -32,16 +33,17 @@ Result<void> validate_span(const char* name, std::uint32_t value, std::uint32_t 
 Result<void> validate(const HealthCheck& check) {
     using Kind = HealthCheck::Kind;
     if (check.test.size() > kWordsMax) {
-        return fail(Errc::TooLarge, "health.test: more than 1024 words");
+        return fail(Errc::TooLarge, "health.test: more than 1024 arguments");
     }
     if (check.kind == Kind::Program && (check.test.empty() || check.test.front().empty())) {
-        return fail(Errc::Malformed, "health.test: CMD is followed by a program");
+        return fail(Errc::Malformed, "health.test: CMD must be followed by a program");
     }
     if (check.kind == Kind::Shell && (check.test.size() != 1 || check.test.front().empty())) {
-        return fail(Errc::Malformed, "health.test: CMD-SHELL is followed by one line");
+        return fail(Errc::Malformed,
+                    "health.test: CMD-SHELL must be followed by exactly one command string");
     }
     if (!asks(check) && !check.test.empty()) {
-        return fail(Errc::Malformed, "health.test: words, and nothing to do with them");
+        return fail(Errc::Malformed, "health.test: arguments require CMD or CMD-SHELL");
     }
     if (check.retries > kCheckRetriesMax) {
         return fail(Errc::Malformed, "health.retries: at most 1000");

@@ -74,49 +74,49 @@ constexpr Words<T, N> words(const std::pair<const char*, T> (&all)[N]) {
 
 void each_member(Is<ProcessWish> auto& wish, auto&& see) {
     constexpr form::Plain kPlain;
-    see(Member{"user", "USER or USER:GROUP, names or numbers; else the image's", "-u,--user", "USER"}, kPlain, wish.user);
-    see(Member{"group_add", "more groups, names or numbers", "--group-add", "GROUP"}, kPlain, wish.groups);
-    see(Member{"working_dir", "where the program starts; made if it is missing; else the image's", "-w,--workdir", "PATH"}, kPlain, wish.working_dir);
-    see(Member{"hostname", "the same for all replicas; else from the job's name", "--hostname", "NAME"}, kPlain, wish.hostname);
-    see(Member{"domainname", "behind the host name", "--domainname", "NAME"}, kPlain, wish.domainname);
-    see(Member{"stop_signal", "SIGINT, INT or 2; else the image's", "--stop-signal", "SIGNAL"}, kPlain, wish.stop_signal);
+    see(Member{"user", "user to run as: USER or USER:GROUP, names or numbers; default: the image's user", "-u,--user", "USER"}, kPlain, wish.user);
+    see(Member{"group_add", "additional group, by name or number", "--group-add", "GROUP"}, kPlain, wish.groups);
+    see(Member{"working_dir", "working directory, created if it is missing; default: the image's", "-w,--workdir", "PATH"}, kPlain, wish.working_dir);
+    see(Member{"hostname", "host name of all replicas; default: derived from the job name", "--hostname", "NAME"}, kPlain, wish.hostname);
+    see(Member{"domainname", "domain name of the container", "--domainname", "NAME"}, kPlain, wish.domainname);
+    see(Member{"stop_signal", "signal that stops the container, such as SIGINT, INT or 2; default: the image's", "--stop-signal", "SIGNAL"}, kPlain, wish.stop_signal);
     see(Member{"tty", "a terminal", "--tty"}, kPlain, wish.tty);
-    see(Member{"stdin_open", "input that never comes and never ends; without a terminal, from an init"}, kPlain, wish.stdin_open);
-    see(Member{"read_only", "the image's files cannot be changed", "--read-only"}, kPlain, wish.read_only);
-    see(Member{"tmpfs", "a folder in memory: PATH or PATH:size=64m,mode=1777,exec; without exec nothing runs from it", "--tmpfs", "PATH[:OPTIONS]"}, kPlain, wish.tmpfs);
-    see(Member{"shm_size", "of /dev/shm; else 64 MiB", "--shm-size", "SIZE"}, form::Size{}, wish.shm_size);
-    see(Member{"cap_add", "a capability, ALL for all the node has; comes after cap_drop", "--cap-add", "NAME"}, form::Capabilities{}, wish.cap_add);
-    see(Member{"cap_drop", "a capability to go without, or ALL", "--cap-drop", "NAME"}, form::Capabilities{}, wish.cap_drop);
-    see(Member{"no_new_privileges", "set-user-id programs grant nothing", "--no-new-privileges"}, form::NewPrivileges{}, wish);
-    see(Member{"seccomp", "default, or unconfined: no filter of system calls", "--seccomp", "PROFILE", 2}, form::words<bool>({{"default", false}, {"unconfined", true}}), wish.unfiltered);
-    see(Member{"network", "default, or host: that of its node, without names of siblings", "--network", "NETWORK", 2}, form::words<bool>({{"default", false}, {"host", true}}), wish.host_network);
-    see(Member{"devices", "a device of the host, a folder of them, or a GPU as nvidia.com/gpu=all", "--device", "PATH[:INSIDE[:rwm]]", 2}, kPlain, wish.devices);
-    see(Member{"privileged", "all capabilities and devices, no filter of system calls", "--privileged"}, kPlain, wish.privileged);
-    see(Member{"sysctls", "net.* (not with --network host), fs.mqueue.*, kernel.shm*, kernel.msg*, kernel.sem", "--sysctl", "NAME=VALUE"}, kPlain, wish.sysctls);
-    see(Member{"ulimits", "a limit of the kernel's, soft and hard, -1 for none; else 1024 open files", "--ulimit", "NAME=SOFT[:HARD]"}, kPlain, wish.ulimits);
-    see(Member{"pids_limit", "processes and threads; else 4096", "--pids-limit", "N"}, kPlain, wish.pids_limit);
-    see(Member{"cpu_shares", "2 to 262144, against others when cores are short; else by cpus", "--cpu-shares", "N"}, kPlain, wish.cpu_shares);
-    see(Member{"memswap_limit", "memory and swap together, or -1; beside memory alone", "--memory-swap", "BYTES"}, kPlain, wish.memswap_limit);
-    see(Member{"oom_score_adj", "-1000 to 1000: who is killed first when memory is short", "--oom-score-adj", "N"}, kPlain, wish.oom_score_adj);
-    see(Member{"extra_hosts", "a name for an address, or for host-gateway, the node; not with --network host", "--add-host", "NAME=ADDRESS"}, kPlain, wish.extra_hosts);
-    see(Member{"dns", "name servers instead of the node's; not with --network host", "--dns", "ADDRESS"}, kPlain, wish.dns);
-    see(Member{"dns_search", "a domain that short names are looked for in", "--dns-search", "DOMAIN"}, kPlain, wish.dns_search);
-    see(Member{"dns_opt", "an option of resolv.conf, as ndots:2", "--dns-option", "OPTION"}, kPlain, wish.dns_opt);
+    see(Member{"stdin_open", "keep standard input open, although nothing is written to it; without a terminal, an init process holds it"}, kPlain, wish.stdin_open);
+    see(Member{"read_only", "mount the container's root file system read-only", "--read-only"}, kPlain, wish.read_only);
+    see(Member{"tmpfs", "mount a tmpfs: PATH or PATH:size=64m,mode=1777,exec; noexec unless exec is given", "--tmpfs", "PATH[:OPTIONS]"}, kPlain, wish.tmpfs);
+    see(Member{"shm_size", "size of /dev/shm; default 64 MiB", "--shm-size", "SIZE"}, form::Size{}, wish.shm_size);
+    see(Member{"cap_add", "add a Linux capability, or ALL for all that the node has; applied after cap_drop", "--cap-add", "NAME"}, form::Capabilities{}, wish.cap_add);
+    see(Member{"cap_drop", "drop a Linux capability, or ALL", "--cap-drop", "NAME"}, form::Capabilities{}, wish.cap_drop);
+    see(Member{"no_new_privileges", "prevent setuid programs from gaining privileges", "--no-new-privileges"}, form::NewPrivileges{}, wish);
+    see(Member{"seccomp", "seccomp profile: default, or unconfined to disable system call filtering", "--seccomp", "PROFILE", 2}, form::words<bool>({{"default", false}, {"unconfined", true}}), wish.unfiltered);
+    see(Member{"network", "network mode: default, or host to use the node's network, where service names do not resolve", "--network", "NETWORK", 2}, form::words<bool>({{"default", false}, {"host", true}}), wish.host_network);
+    see(Member{"devices", "add a host device, a directory of devices, or a GPU such as nvidia.com/gpu=all", "--device", "PATH[:INSIDE[:rwm]]", 2}, kPlain, wish.devices);
+    see(Member{"privileged", "give the container all capabilities and devices, and disable seccomp", "--privileged"}, kPlain, wish.privileged);
+    see(Member{"sysctls", "set a kernel parameter: net.* (not with --network host), fs.mqueue.*, kernel.shm*, kernel.msg* or kernel.sem", "--sysctl", "NAME=VALUE"}, kPlain, wish.sysctls);
+    see(Member{"ulimits", "soft and hard resource limit, -1 for unlimited; default: 1024 open files", "--ulimit", "NAME=SOFT[:HARD]"}, kPlain, wish.ulimits);
+    see(Member{"pids_limit", "maximum number of processes and threads; default 4096", "--pids-limit", "N"}, kPlain, wish.pids_limit);
+    see(Member{"cpu_shares", "relative CPU weight, 2 to 262144; default: derived from the CPU reservation or limit", "--cpu-shares", "N"}, kPlain, wish.cpu_shares);
+    see(Member{"memswap_limit", "limit of memory plus swap, or -1 for unlimited swap; requires a memory limit", "--memory-swap", "BYTES"}, kPlain, wish.memswap_limit);
+    see(Member{"oom_score_adj", "OOM score adjustment, -1000 to 1000; higher values are killed first when memory runs out", "--oom-score-adj", "N"}, kPlain, wish.oom_score_adj);
+    see(Member{"extra_hosts", "add a host name for an address, or for host-gateway (the node); not with --network host", "--add-host", "NAME=ADDRESS"}, kPlain, wish.extra_hosts);
+    see(Member{"dns", "DNS server to use instead of the node's; not with --network host", "--dns", "ADDRESS"}, kPlain, wish.dns);
+    see(Member{"dns_search", "DNS search domain", "--dns-search", "DOMAIN"}, kPlain, wish.dns_search);
+    see(Member{"dns_opt", "resolv.conf option, such as ndots:2", "--dns-option", "OPTION"}, kPlain, wish.dns_opt);
 }
 
 void each_member(Is<HealthCheck> auto& check, auto&& see) {
-    see(Member{"test", "run in the container again and again: it is well when this ends with 0", "--health-cmd", "LINE"}, form::CheckTest{}, check);
-    see(Member{"interval_ms", "between two checks; else 30s", "--health-interval", "TIME"}, form::Span{}, check.interval_ms);
-    see(Member{"timeout_ms", "a check that takes longer has failed; else 30s", "--health-timeout", "TIME"}, form::Span{}, check.timeout_ms);
-    see(Member{"retries", "so many failures in a row are one too many; else 3", "--health-retries", "N"}, form::Plain{}, check.retries);
-    see(Member{"start_period_ms", "failures count for nothing so long after the start; else 0s", "--health-start-period", "TIME"}, form::Span{}, check.start_period_ms);
-    see(Member{"start_interval_ms", "between two checks until then; else 5s", "--health-start-interval", "TIME"}, form::Span{}, check.start_interval_ms);
+    see(Member{"test", "command that checks health inside the container; exit status 0 means healthy", "--health-cmd", "LINE"}, form::CheckTest{}, check);
+    see(Member{"interval_ms", "time between checks; default 30s", "--health-interval", "TIME"}, form::Span{}, check.interval_ms);
+    see(Member{"timeout_ms", "time after which a check counts as failed; default 30s", "--health-timeout", "TIME"}, form::Span{}, check.timeout_ms);
+    see(Member{"retries", "consecutive failures before a replica is unhealthy; default 3", "--health-retries", "N"}, form::Plain{}, check.retries);
+    see(Member{"start_period_ms", "time after the start during which failures are not counted; default 0s", "--health-start-period", "TIME"}, form::Span{}, check.start_period_ms);
+    see(Member{"start_interval_ms", "time between checks while a replica is starting; default 5s", "--health-start-interval", "TIME"}, form::Span{}, check.start_interval_ms);
 }
 
 void each_member(Is<After> auto& after, auto&& see) {
-    see(Member{"job", "which must have come so far"}, form::Plain{}, after.job);
-    see(Member{"condition", "all its replicas: started, healthy or ended well"}, form::words<After::Condition>({{"started", After::Condition::Started}, {"healthy", After::Condition::Healthy}, {"complete", After::Condition::Complete}}), after.condition);
-    see(Member{"required", "false: not waited for where it does not exist"}, form::Plain{}, after.required);
+    see(Member{"job", "name of the job to wait for"}, form::Plain{}, after.job);
+    see(Member{"condition", "state that all its replicas must reach: started, healthy or complete"}, form::words<After::Condition>({{"started", After::Condition::Started}, {"healthy", After::Condition::Healthy}, {"complete", After::Condition::Complete}}), after.condition);
+    see(Member{"required", "if false, do not wait for a job that does not exist"}, form::Plain{}, after.required);
 }
 
 // Of a mount that is told, the members of its kind alone; all may be read.
@@ -124,70 +124,70 @@ void each_member(Is<Mount> auto& mount, auto&& see) {
     constexpr bool kRead = !std::is_const_v<std::remove_reference_t<decltype(mount)>>;
     see(Member{"type", "volume, bind or tmpfs"}, form::words<MountKind>({{"volume", MountKind::Volume}, {"bind", MountKind::Bind}, {"tmpfs", MountKind::Tmpfs}}), mount.kind);
     if (kRead || mount.kind != MountKind::Tmpfs) {
-        see(Member{"source", "the name of a volume, or a folder of the node"}, form::Plain{}, mount.source);
+        see(Member{"source", "name of a volume, or a path on the node"}, form::Plain{}, mount.source);
     }
     see(Member{"target", "the path in the container"}, form::Plain{}, mount.target);
-    see(Member{"read_only", "nothing is written there"}, form::Plain{}, mount.read_only);
+    see(Member{"read_only", "mount read-only"}, form::Plain{}, mount.read_only);
     if (kRead || mount.kind == MountKind::Volume) {
-        see(Member{"shared", "a volume: one for all replicas of all jobs that name it, on one node"}, form::Plain{}, mount.shared);
-        see(Member{"external", "a volume: waits until a node holds it"}, form::Plain{}, mount.external);
-        see(Member{"copy", "a volume: begins with what the image has there"}, form::Plain{}, mount.copy);
+        see(Member{"shared", "volumes only: all replicas of all jobs that name the volume share it, on one node"}, form::Plain{}, mount.shared);
+        see(Member{"external", "volumes only: wait until the volume exists on a node"}, form::Plain{}, mount.external);
+        see(Member{"copy", "volumes only: fill a new volume with the image's content at the target"}, form::Plain{}, mount.copy);
     }
     if (kRead || mount.kind == MountKind::Tmpfs) {
-        see(Member{"size", "memory: at most so many bytes; 0: half of the node's"}, form::Plain{}, mount.size_bytes);
-        see(Member{"mode", "memory: of the folder, \"0700\""}, form::Octal{}, mount.mode);
+        see(Member{"size", "tmpfs only: maximum size in bytes; 0 means half of the node's memory"}, form::Plain{}, mount.size_bytes);
+        see(Member{"mode", "tmpfs only: permissions of the directory, such as \"0700\""}, form::Octal{}, mount.mode);
     }
 }
 
 void each_member(Is<File> auto& file, auto&& see) {
     see(Member{"target", "the path in the container"}, form::Plain{}, file.target);
-    see(Member{"content", "what is in it; content_base64 for what is no text"}, form::Content{}, file.content);
-    see(Member{"uid", "its owner"}, form::Plain{}, file.uid);
-    see(Member{"gid", "its group"}, form::Plain{}, file.gid);
-    see(Member{"mode", "\"0444\""}, form::Octal{}, file.mode);
-    see(Member{"secret", "nobody is shown what is in it"}, form::Plain{}, file.secret);
+    see(Member{"content", "content of the file; use content_base64 for binary data"}, form::Content{}, file.content);
+    see(Member{"uid", "user ID of the file's owner"}, form::Plain{}, file.uid);
+    see(Member{"gid", "group ID of the file"}, form::Plain{}, file.gid);
+    see(Member{"mode", "permissions, such as \"0444\""}, form::Octal{}, file.mode);
+    see(Member{"secret", "treat the file as a secret, whose content is never shown"}, form::Plain{}, file.secret);
 }
 
 void each_member(Is<Spec> auto& spec, auto&& see) {
     constexpr form::Plain kPlain;
     auto& container = spec.container;
-    see(Member{"name", "lower-case letters, digits, '-' and '_', in parts divided by '/'"}, kPlain, spec.name);
-    see(Member{"image", "what to run"}, kPlain, container.image);
-    see(Member{"mode", "replicated, or global: one replica on each node"}, form::words<bool>({{"replicated", false}, {"global", true}}), spec.global);
-    see(Member{"replicas", "how many; of a global job, as many as there are nodes"}, kPlain, spec.replicas);
-    see(Member{"entrypoint", "a program instead of the image's entrypoint; '': none", "--entrypoint", "PROGRAM"}, form::ProgramWords{}, container.entrypoint);
-    see(Member{"command", "words for the entrypoint instead of the image's; \"\": none"}, form::ProgramWords{}, container.command);
-    see(Member{"environment", "variables of the program"}, kPlain, container.environment);
-    see(Member{"labels", "of the containers", "--label", "K=V"}, kPlain, container.labels);
-    see(Member{"cpus", "its limit of cores: 2, 0.5, 500m", "--cpus", "CPUS"}, form::Cores{}, container.need.cpu_milli);
-    see(Member{"memory", "its limit of memory: 64MiB, 2GiB", "-m,--memory", "SIZE"}, form::Size{}, container.need.memory_bytes);
-    see(Member{"cpu_reservation", "cores that its node reserves for it; else the limit", "--reserve-cpu", "CPUS", 4}, form::Cores{}, container.reservation.cpu_milli);
-    see(Member{"memory_reservation", "memory that its node reserves for it, which is no limit; else the limit", "--reserve-memory,--memory-reservation", "SIZE", 4}, form::Size{}, container.reservation.memory_bytes);
-    see(Member{"ports", "a port of the container at one of the host, or a range as 5000-5099:5000-5099; without HOST each node chooses, see 'shoal ps'", "-p,--publish", "[[IP:]HOST:]CONTAINER[/udp]"}, form::Published{}, container.ports);
-    see(Member{"publish", "where a HOST port answers. host: on the node of each replica; ingress: on the other nodes too, at the address that members know; all: at every address of every node; default: ingress where all nodes can, host for a global job", "--publish-on", "WHERE", 3}, form::words<Publish>({{"default", Publish::Usual}, {"host", Publish::Host}, {"ingress", Publish::Ingress}, {"all", Publish::All}}), container.publish);
-    see(Member{"expose", "a port, or a range as 5000-5099, that siblings on other nodes reach", "--expose", "PORT[/udp]"}, form::Exposed{}, container.ports);
-    see(Member{"aliases", "what siblings call it, too", "--network-alias", "NAME"}, kPlain, spec.naming.aliases);
-    see(Member{"links", "what it calls another job", "--link", "NAME=JOB"}, kPlain, spec.naming.links);
-    see(Member{"networks", "where it and jobs of other projects find one another", "", "", 2}, kPlain, spec.naming.networks);
-    see(Member{"isolated", "it reaches and is reached through its networks alone, not by all siblings", "", "", 3}, kPlain, spec.naming.isolated);
-    see(Member{"internal", "its containers reach other containers, and nothing outside", "", "", 3}, kPlain, spec.naming.internal);
-    see(Member{"endpoint_mode", "vip, or dnsrr: its name resolves to the address of each replica", "--endpoint-mode", "MODE", 4}, form::words<bool>({{"vip", false}, {"dnsrr", true}}), spec.naming.round_robin);
+    see(Member{"name", "lower-case letters, digits, '-' and '_', in parts separated by '/'"}, kPlain, spec.name);
+    see(Member{"image", "image to run"}, kPlain, container.image);
+    see(Member{"mode", "replicated, or global for one replica on each node"}, form::words<bool>({{"replicated", false}, {"global", true}}), spec.global);
+    see(Member{"replicas", "number of replicas; for a global job, the number of nodes"}, kPlain, spec.replicas);
+    see(Member{"entrypoint", "override the image's entrypoint; '' clears it", "--entrypoint", "PROGRAM"}, form::ProgramWords{}, container.entrypoint);
+    see(Member{"command", "override the image's command; \"\" clears it"}, form::ProgramWords{}, container.command);
+    see(Member{"environment", "environment variables"}, kPlain, container.environment);
+    see(Member{"labels", "set a label on the containers", "--label", "K=V"}, kPlain, container.labels);
+    see(Member{"cpus", "CPU limit, such as 2, 0.5 or 500m", "--cpus", "CPUS"}, form::Cores{}, container.need.cpu_milli);
+    see(Member{"memory", "memory limit, such as 64MiB or 2GiB", "-m,--memory", "SIZE"}, form::Size{}, container.need.memory_bytes);
+    see(Member{"cpu_reservation", "CPUs that the node reserves for each replica; default: the limit", "--reserve-cpu", "CPUS", 4}, form::Cores{}, container.reservation.cpu_milli);
+    see(Member{"memory_reservation", "memory that the node reserves for each replica (not a limit); default: the limit", "--reserve-memory,--memory-reservation", "SIZE", 4}, form::Size{}, container.reservation.memory_bytes);
+    see(Member{"ports", "publish a container port on the host, or a range such as 5000-5099:5000-5099; without HOST, each node chooses a port (see 'shoal ps')", "-p,--publish", "[[IP:]HOST:]CONTAINER[/udp]"}, form::Published{}, container.ports);
+    see(Member{"publish", "where a HOST port is published. host: on the node of each replica; ingress: also on the other nodes, at their advertised address; all: at every address of every node; default: ingress if all nodes support it, host for a global job", "--publish-on", "WHERE", 3}, form::words<Publish>({{"default", Publish::Usual}, {"host", Publish::Host}, {"ingress", Publish::Ingress}, {"all", Publish::All}}), container.publish);
+    see(Member{"expose", "declare a port, or a range such as 5000-5099, for services of the same project; without the tunnel, other nodes reach only declared ports", "--expose", "PORT[/udp]"}, form::Exposed{}, container.ports);
+    see(Member{"aliases", "additional name by which services of the same project reach the job", "--network-alias", "NAME"}, kPlain, spec.naming.aliases);
+    see(Member{"links", "name under which the job reaches another job", "--link", "NAME=JOB"}, kPlain, spec.naming.links);
+    see(Member{"networks", "networks that the job shares with jobs of other projects", "", "", 2}, kPlain, spec.naming.networks);
+    see(Member{"isolated", "connect the job only to its networks, not to all services of its project", "", "", 3}, kPlain, spec.naming.isolated);
+    see(Member{"internal", "allow connections to other containers only, not to the outside", "", "", 3}, kPlain, spec.naming.internal);
+    see(Member{"endpoint_mode", "vip, or dnsrr to resolve the job's name to the address of each replica", "--endpoint-mode", "MODE", 4}, form::words<bool>({{"vip", false}, {"dnsrr", true}}), spec.naming.round_robin);
     see(Member{"constraints", "'node.labels.disk == ssd', 'node.zone != west'", "--constraint", "TEXT"}, form::Constraints{}, spec.constraints);
-    see(Member{"max_replicas_per_node", "0: no limit", "--replicas-max-per-node", "N"}, kPlain, spec.per_node_max);
-    see(Member{"restart", "always, on-failure or never; default of 'run': always for what has --publish, --replicas or --global, else on-failure, so that a command that ended with 0 is done", "--restart", "POLICY"}, form::words<RestartPolicy>({{"always", RestartPolicy::Always}, {"on-failure", RestartPolicy::OnFailure}, {"never", RestartPolicy::Never}}), spec.restart);
-    see(Member{"remove_after_ms", "so long after all its replicas have ended, the job is removed; 0: it stays", "--remove-after", "TIME", 2}, form::Span{}, spec.remove_after_ms);
+    see(Member{"max_replicas_per_node", "maximum number of replicas on one node; 0 means no limit", "--replicas-max-per-node", "N"}, kPlain, spec.per_node_max);
+    see(Member{"restart", "restart policy: always, on-failure or never; 'run' defaults to always with --publish, --replicas or --global, and otherwise to on-failure, so a command that exits with 0 is not restarted", "--restart", "POLICY"}, form::words<RestartPolicy>({{"always", RestartPolicy::Always}, {"on-failure", RestartPolicy::OnFailure}, {"never", RestartPolicy::Never}}), spec.restart);
+    see(Member{"remove_after_ms", "remove the job this long after all its replicas have exited; 0 keeps it", "--remove-after", "TIME", 2}, form::Span{}, spec.remove_after_ms);
     see(Member{"on_partition", "whether a replica on an unreachable node is replaced: replace or keep", "--on-partition", "POLICY"}, form::words<OnPartition>({{"replace", OnPartition::Replace}, {"keep", OnPartition::Keep}}), spec.on_partition);
-    see(Member{"reconcile", "which of two replicas of one slot stays: the oldest or the newest", "--reconcile", "POLICY"}, form::words<Reconcile>({{"oldest", Reconcile::Oldest}, {"newest", Reconcile::Newest}}), spec.reconcile);
-    see(Member{"stop_grace_ms", "until what does not end when asked is killed; else 10s", "--stop-timeout", "TIME"}, form::Span{}, container.stop_grace_ms);
-    see(Member{"init", "a small process 1 that passes signals on and reaps orphans", "--init"}, kPlain, container.init);
+    see(Member{"reconcile", "which copy to keep when a replica runs twice: oldest or newest", "--reconcile", "POLICY"}, form::words<Reconcile>({{"oldest", Reconcile::Oldest}, {"newest", Reconcile::Newest}}), spec.reconcile);
+    see(Member{"stop_grace_ms", "time to wait after the stop signal before killing the container; default 10s", "--stop-timeout", "TIME"}, form::Span{}, container.stop_grace_ms);
+    see(Member{"init", "run an init process as PID 1 that forwards signals and reaps orphans", "--init"}, kPlain, container.init);
     see(Member{"templates", "fill in {{.Task.Slot}} and Swarm's other templates in the environment and the host name", "--templates", "", 4}, kPlain, container.templates);
-    see(Member{"process", "how the program runs, see below"}, form::Sparse{}, container.process);
-    see(Member{"spread", "node.zone, node.name or node.labels.KEY: replicas differ in it where they can", "--spread", "ATTRIBUTE"}, kPlain, spec.spread);
-    see(Member{"mounts", "a volume, which outlives the container, or a folder of the node", "-v,--volume", "[SOURCE:]TARGET[:ro]"}, kPlain, container.mounts);
-    see(Member{"files", "files handed over: configs and secrets"}, kPlain, container.files);
-    see(Member{"on_volume_node_loss", "while the node with its volume is away: wait, or recreate an empty one", "--on-volume-node-loss", "POLICY"}, form::words<OnVolumeLoss>({{"wait", OnVolumeLoss::Wait}, {"recreate", OnVolumeLoss::Recreate}}), spec.on_volume_loss);
-    see(Member{"health", "how one knows that a replica is well; else as the image says"}, form::Sparse{}, container.health);
-    see(Member{"after", "jobs that must have come so far before it is first placed"}, kPlain, spec.after);
+    see(Member{"process", "process and security settings, see below"}, form::Sparse{}, container.process);
+    see(Member{"spread", "spread replicas over the values of node.zone, node.name or node.labels.KEY", "--spread", "ATTRIBUTE"}, kPlain, spec.spread);
+    see(Member{"mounts", "mount a volume, which outlives the container, or a directory of the node", "-v,--volume", "[SOURCE:]TARGET[:ro]"}, kPlain, container.mounts);
+    see(Member{"files", "configs and secrets to mount as files"}, kPlain, container.files);
+    see(Member{"on_volume_node_loss", "what to do while the node that holds a volume is unavailable: wait, or recreate the volume empty", "--on-volume-node-loss", "POLICY"}, form::words<OnVolumeLoss>({{"wait", OnVolumeLoss::Wait}, {"recreate", OnVolumeLoss::Recreate}}), spec.on_volume_loss);
+    see(Member{"health", "health check of the replicas; default: the image's"}, form::Sparse{}, container.health);
+    see(Member{"after", "jobs to wait for before this job is first placed"}, kPlain, spec.after);
 }
 
 // clang-format on

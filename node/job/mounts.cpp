@@ -16,19 +16,22 @@ bool is_alphanumeric(char c) {
 std::string fault_of(const Mount& mount) {
     const auto where = "mounts: '" + mount.target.substr(0, 64) + "': ";
     if (!is_plain_path(mount.target) || mount.target == "/") {
-        return where + "a target is an absolute path below /, without '.' and '..'";
+        return where + "the target must be an absolute path below /, without '.' and '..'";
     }
     switch (mount.kind) {
         case MountKind::Volume:
             if (is_volume_name(mount.source)) return {};
-            return where + "the source of a volume is its name: 1 to 128 letters, digits, '_', " +
+            return where +
+                   "the source of a volume must be its name: 1 to 128 letters, digits, '_', " +
                    "'.' and '-', beginning with a letter or digit";
         case MountKind::Bind:
             if (is_plain_path(mount.source)) return {};
-            return where + "the source of a bind is an absolute path, without '.' and '..'";
+            return where +
+                   "the source of a bind mount must be an absolute path, without '.' and '..'";
         case MountKind::Tmpfs:
-            if (!mount.source.empty()) return where + "memory has no source";
-            return mount.mode <= kModeMax ? std::string{} : where + "a mode is 0 to 7777, octal";
+            if (!mount.source.empty()) return where + "a tmpfs mount takes no source";
+            return mount.mode <= kModeMax ? std::string{}
+                                          : where + "the mode must be 0 to 7777, in octal";
     }
     return {};
 }
@@ -55,13 +58,13 @@ bool is_plain_path(std::string_view path) {
 }
 
 std::string fault_of(const std::vector<Mount>& mounts) {
-    if (mounts.size() > kMountsMax) return "mounts: more than 64";
+    if (mounts.size() > kMountsMax) return "mounts: more than 64 entries";
     std::set<std::string> targets;
     for (const Mount& mount : mounts) {
         auto fault = fault_of(mount);
         if (!fault.empty()) return fault;
         if (!targets.insert(mount.target).second) {
-            return "mounts: '" + mount.target + "' is mounted on twice";
+            return "mounts: '" + mount.target + "' is the target of two mounts";
         }
     }
     return {};

@@ -40,12 +40,13 @@ Result<void> validate(const Naming& naming) {
     }
     for (const auto& network : naming.networks) {
         if (is_volume_name(network)) continue;
-        return fail(Errc::Malformed, "networks: '" + network.substr(0, kShownMax) +
-                                         "' is no name: letters, digits, '_', '.' and '-'");
+        return fail(Errc::Malformed,
+                    "networks: '" + network.substr(0, kShownMax) +
+                        "' is not a valid name; expected letters, digits, '_', '.' and '-'");
     }
     const auto no_name = [](const std::string& member, const std::string& name) {
         return fail(Errc::Malformed, member + ": '" + name.substr(0, kShownMax) +
-                                         "' is no name of a host: " + kHostNameRule);
+                                         "' is not a valid host name; expected " + kHostNameRule);
     };
     for (const auto& alias : naming.aliases) {
         if (!is_host_name(alias)) return no_name("aliases", alias);
@@ -54,7 +55,7 @@ Result<void> validate(const Naming& naming) {
         if (!is_host_name(name)) return no_name("links", name);
         if (!is_name(job)) {
             return fail(Errc::Malformed,
-                        "links: '" + job.substr(0, kShownMax) + "' is not the name of a job");
+                        "links: '" + job.substr(0, kShownMax) + "' is not a valid job name");
         }
     }
     return {};

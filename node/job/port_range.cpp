@@ -20,8 +20,8 @@ std::string fault_of_range(const PortWish& wish, const Template& container) {
     const bool is_to_be_shared =
         wish.shared || (everywhere && wish.host_port != 0 && wish.host_ip.empty());
     if (is_large_range(wish) && is_to_be_shared) {
-        return "has more than 256 ports, so it cannot answer on every node; set 'publish' "
-               "(--publish-on) to host, or leave it out";
+        return "has more than 256 ports, so it cannot be published on every node; set 'publish' "
+               "(--publish-on) to host, or omit that setting";
     }
     for (const PortWish& other : container.ports) {
         if (&other == &wish || !want_same_host_port(wish, other)) continue;

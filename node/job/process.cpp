@@ -18,7 +18,7 @@ bool has(const std::vector<std::string>& list, std::string_view word) {
 
 Result<void> bad(std::string_view member, const std::string& value, std::string_view allowed) {
     return fail(Errc::Malformed, "process." + std::string{member} + ": '" + value.substr(0, 64) +
-                                     "' does not fit; allowed is " + std::string{allowed});
+                                     "' is not valid; expected " + std::string{allowed});
 }
 
 bool is_extra_host(std::string_view text) {
@@ -40,7 +40,7 @@ Result<void> validate_capabilities(const ProcessWish& wish) {
         for (const auto& one : *list) {
             if (capability_name(one) == one) continue;
             return bad(list == &wish.cap_add ? "cap_add" : "cap_drop", one,
-                       "ALL or a capability of the kernel, as NET_ADMIN");
+                       "ALL or a Linux capability, such as NET_ADMIN");
         }
     }
     return {};
@@ -54,7 +54,7 @@ Result<void> validate_identity(const ProcessWish& wish) {
         if (!is_group_name(group)) return bad("group_add", group, "the name or number of a group");
     }
     if (!wish.working_dir.empty() && !is_absolute_path(wish.working_dir)) {
-        return bad("working_dir", wish.working_dir, "a path from the root, as /srv");
+        return bad("working_dir", wish.working_dir, "an absolute path, such as /srv");
     }
     for (const auto& [member, name] :
          {std::pair{"hostname", &wish.hostname}, std::pair{"domainname", &wish.domainname}}) {
@@ -63,7 +63,7 @@ Result<void> validate_identity(const ProcessWish& wish) {
         }
     }
     if (!wish.stop_signal.empty() && signal_number(wish.stop_signal) == 0) {
-        return bad("stop_signal", wish.stop_signal, "a signal, as SIGINT or 2");
+        return bad("stop_signal", wish.stop_signal, "a signal, such as SIGINT or 2");
     }
     return {};
 }
@@ -71,14 +71,16 @@ Result<void> validate_identity(const ProcessWish& wish) {
 Result<void> validate_kernel(const ProcessWish& wish) {
     for (const auto& [name, value] : wish.sysctls) {
         if (!is_own_sysctl(name)) {
-            return bad("sysctls", name,
-                       "what each container has for itself: net.*, fs.mqueue.*, kernel.shm*, "
-                       "kernel.msg*, kernel.sem");
+            return bad(
+                "sysctls", name,
+                "a namespaced sysctl: net.*, fs.mqueue.*, kernel.shm*, kernel.msg*, kernel.sem");
         }
     }
     for (const auto& [name, limit] : wish.ulimits) {
         if (!is_ulimit(name, limit)) {
-            return bad("ulimits", name, "a limit's name, as nofile, with soft at most hard");
+            return bad("ulimits", name,
+                       "the name of a limit, such as nofile, with a soft limit no higher than the "
+                       "hard limit");
         }
     }
     for (const auto& one : wish.devices) {
@@ -88,7 +90,9 @@ Result<void> validate_kernel(const ProcessWish& wish) {
     }
     for (const auto& one : wish.tmpfs) {
         if (!parse_memory_folder(one)) {
-            return bad("tmpfs", one, "PATH or PATH:size=64m,mode=1777, not of the runtime's own");
+            return bad(
+                "tmpfs", one,
+                "PATH or PATH:size=64m,mode=1777, at a path that the runtime does not reserve");
         }
     }
     return {};
@@ -100,7 +104,7 @@ Result<void> validate_network(const ProcessWish& wish) {
             return bad("extra_hosts", one, "NAME=ADDRESS or NAME=host-gateway");
     }
     for (const auto& one : wish.dns) {
-        if (!is_ip_address(one)) return bad("dns", one, "an address");
+        if (!is_ip_address(one)) return bad("dns", one, "an IP address");
     }
     for (const auto* list : {&wish.dns_search, &wish.dns_opt}) {
         for (const auto& one : *list) {
@@ -125,7 +129,7 @@ Result<void> validate_sizes(const ProcessWish& wish, std::uint64_t memory) {
         (wish.memswap_limit > 0 && static_cast<std::uint64_t>(wish.memswap_limit) >= memory);
     if (wish.memswap_limit != 0 && (memory == 0 || !swap_fits)) {
         return bad("memswap_limit", std::to_string(wish.memswap_limit),
-                   "-1, or at least a limit of memory");
+                   "-1 or at least the memory limit, which must be set");
     }
     if (wish.shm_size > 1ULL << 50U) {
         return bad("shm_size", std::to_string(wish.shm_size), "up to 1 PiB");
@@ -143,11 +147,11 @@ Result<void> validate(const ProcessWish& wish, std::uint64_t memory) {
          {&wish.groups, &wish.cap_add, &wish.cap_drop, &wish.tmpfs, &wish.extra_hosts, &wish.dns,
           &wish.dns_search, &wish.dns_opt, &wish.devices}) {
         if (list->size() > kProcessListMax) {
-            return fail(Errc::TooLarge, "process: a list of more than 128");
+            return fail(Errc::TooLarge, "process: a list has more than 128 entries");
         }
     }
     if (wish.sysctls.size() > kProcessListMax) {
-        return fail(Errc::TooLarge, "process.sysctls: more than 128");
+        return fail(Errc::TooLarge, "process.sysctls: more than 128 entries");
     }
     for (const auto check :
          {validate_identity, validate_capabilities, validate_kernel, validate_network}) {

@@ -58,7 +58,7 @@ bool is_attribute(const std::string& name) {
 }
 
 Result<void> validate_spread(const Spec& spec) {
-    if (spec.spread.size() > kSpreadMax) return fail(Errc::TooLarge, "spread: more than 8");
+    if (spec.spread.size() > kSpreadMax) return fail(Errc::TooLarge, "spread: more than 8 entries");
     for (const auto& name : spec.spread) {
         if (is_attribute(name)) continue;
         return fail(Errc::Malformed, "spread: '" + name.substr(0, 64) +
@@ -72,13 +72,13 @@ Result<void> validate_resources(const Template& container) {
     const auto& reservation = container.reservation;
     if (std::max(limit.cpu_milli, reservation.cpu_milli) > kNeedMax.cpu_milli ||
         std::max(limit.memory_bytes, reservation.memory_bytes) > kNeedMax.memory_bytes) {
-        return fail(Errc::TooLarge, "need: over 10000 cores or 1 PiB of memory");
+        return fail(Errc::TooLarge, "resources: more than 10000 CPUs or 1 PiB of memory");
     }
     if (limit.cpu_milli != 0 && reservation.cpu_milli > limit.cpu_milli) {
-        return fail(Errc::Malformed, "cpu_reservation: more than the limit, which is 'cpus'");
+        return fail(Errc::Malformed, "cpu_reservation: exceeds the limit in 'cpus'");
     }
     if (limit.memory_bytes != 0 && reservation.memory_bytes > limit.memory_bytes) {
-        return fail(Errc::Malformed, "memory_reservation: more than the limit, which is 'memory'");
+        return fail(Errc::Malformed, "memory_reservation: exceeds the limit in 'memory'");
     }
     return {};
 }
@@ -105,13 +105,13 @@ Result<void> validate_after(const Spec& spec) {
     for (const After& after : spec.after) {
         if (!is_name(after.job)) {
             return fail(Errc::Malformed,
-                        "after: '" + after.job.substr(0, 64) + "' is no name of a job");
+                        "after: '" + after.job.substr(0, 64) + "' is not a valid job name");
         }
         if (after.job == spec.name) {
             return fail(Errc::Malformed, "after: '" + after.job + "' would wait for itself");
         }
         if (!named.insert(after.job).second) {
-            return fail(Errc::Malformed, "after: '" + after.job + "' is there twice");
+            return fail(Errc::Malformed, "after: '" + after.job + "' is listed twice");
         }
     }
     return {};
@@ -130,12 +130,12 @@ bool is_name(const std::string& name) {
 
 Result<void> validate(const Spec& spec) {
     if (!is_name(spec.name)) {
-        return fail(Errc::Malformed,
-                    "name '" + spec.name.substr(0, 64) +
-                        "': 1 to 128 lower-case letters, digits, '-', '_', parts divided by '/'");
+        return fail(Errc::Malformed, "name '" + spec.name.substr(0, 64) +
+                                         "': expected 1 to 128 lower-case letters, digits, '-' and "
+                                         "'_', in parts separated by '/'");
     }
     if (spec.container.image.empty() || spec.container.image.size() > kImageNameMax) {
-        return fail(Errc::Malformed, "image: 1 to 512 characters");
+        return fail(Errc::Malformed, "image: expected 1 to 512 characters");
     }
     if (spec.replicas > kReplicasMax) {
         return fail(Errc::TooLarge,
@@ -145,23 +145,25 @@ Result<void> validate(const Spec& spec) {
     if (container.ports.size() > kPortsMax || container.command.size() > kListMax ||
         container.entrypoint.size() > kListMax || container.environment.size() > kListMax ||
         container.labels.size() > kListMax || spec.constraints.size() > kConstraintsMax) {
-        return fail(Errc::TooLarge, "more than 256 ports, 64 constraints or 1024 of another list");
+        return fail(Errc::TooLarge,
+                    "more than 256 ports, 64 constraints or 1024 entries in another list");
     }
     for (const auto& port : container.ports) {
         if (port.container_port == 0) {
-            return fail(Errc::Malformed, "ports: a container port is 1 to 65535");
+            return fail(Errc::Malformed, "ports: a container port must be 1 to 65535");
         }
         const bool chosen = port.host_port_last != 0;
         if (chosen && (port.host_port == 0 || port.host_port_last <= port.host_port ||
                        port.host_port_last - port.host_port >= int{kPortRangeMax})) {
-            return fail(Errc::Malformed, "ports: a range is FIRST-LAST, of at most 1024 ports");
+            return fail(Errc::Malformed,
+                        "ports: a range must be FIRST-LAST, with at most 1024 ports");
         }
     }
     if (auto good = validate_port_ranges(container); !good) return good;
     if (spec.remove_after_ms != 0 && spec.restart == RestartPolicy::Always) {
         return fail(Errc::Malformed,
-                    "remove_after_ms: with restart 'always' a job never ends; expected on-failure "
-                    "or never");
+                    "remove_after_ms: with restart 'always' a job never finishes; expected "
+                    "on-failure or never");
     }
     if (auto good = validate_process(spec); !good) return good;
     if (auto good = validate_spread(spec); !good) return good;
@@ -171,9 +173,10 @@ Result<void> validate(const Spec& spec) {
     }
     for (const Mount& mount : container.mounts) {
         if (!spec.global || !mount.shared) continue;
-        return fail(Errc::Malformed, "mounts: volume '" + mount.source +
-                                         "' is shared, so on one node, and a global job is for "
-                                         "every node; without 'shared' each has its own");
+        return fail(Errc::Malformed,
+                    "mounts: volume '" + mount.source +
+                        "' is shared and exists on one node only, but a global job runs on every "
+                        "node; remove 'shared' to give each node its own volume");
     }
     if (auto fault = fault_of(container.files); !fault.empty()) {
         return fail(Errc::Malformed, std::move(fault));
@@ -185,7 +188,7 @@ Result<void> validate(const Spec& spec) {
     for (const auto& constraint : spec.constraints) {
         const auto& name = constraint.attribute;
         if (name.size() + constraint.value.size() > kConstraintBytesMax) {
-            return fail(Errc::TooLarge, "constraints: one is over 512 characters");
+            return fail(Errc::TooLarge, "constraints: a constraint is longer than 512 characters");
         }
         if (name != "node.name" && name != "node.zone" && !name.starts_with("node.labels.")) {
             return fail(Errc::Malformed, "constraints: '" + name +

@@ -56,9 +56,9 @@ Result<void> validate_submitted(const Spec& spec) {
     }
     // Nodes would run the job that its file holds, which nobody has checked.
     if (seal_level(spec) != 0) {
-        return fail(
-            Errc::Malformed,
-            "this is how an older node shows a newer job; read the job at an upgraded node");
+        return fail(Errc::Malformed,
+                    "this is the placeholder that an older node shows for a newer job; read the "
+                    "job from an upgraded node");
     }
     Spec without_content = spec;
     for (File& file : without_content.container.files) {

@@ -43,8 +43,8 @@ namespace shoal::job {
 
 [[nodiscard]] bool is_host_name(std::string_view text);
 inline constexpr const char* kHostNameRule =
-    "letters, digits, '-' and '_', up to 64 in all, in parts joined by dots, each of 1 to 63 and "
-    "beginning with no '-'";
+    "letters, digits, '-' and '_', up to 64 in all, in dot-separated parts of 1 to 63 characters "
+    "that do not begin with '-'";
 
 // "/a/b": from the root, without "." and ".." and control characters, up to 4096 bytes.
 [[nodiscard]] bool is_absolute_path(std::string_view text);

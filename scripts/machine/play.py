@@ -142,7 +142,7 @@ class Play:
         self.database.ended_in_order("after the reboot")
         self.database.write("rebooted")
         ended = self.guest.run("journalctl -b -1 -u shoal-containers -o cat --no-pager")
-        if "deaf.0 did not end within 2 s" not in ended or "all ended after" not in ended:
+        if "deaf.0 did not exit within 2 s" not in ended or "all containers stopped after" not in ended:
             raise Failed(f"the journal does not say how the containers ended: {ended}")
         print(ended)
         say(f"rebooted, {took}; the database was ended in order and has its rows")

@@ -123,12 +123,11 @@ TEST(JobJson, TakesCapabilitiesInEachSpelling) {
 }
 
 TEST(JobJson, SaysWhatIsWrongAndWhere) {
-    EXPECT_EQ(complaint("replica", "3"),
-              "replica: there is no such member; did you mean 'replicas'?");
+    EXPECT_EQ(complaint("replica", "3"), "replica: unknown field; did you mean 'replicas'?");
     EXPECT_EQ(complaint("frobnicate", "3"),
-              "frobnicate: there is no such member (docs/api.md lists them)");
+              "frobnicate: unknown field (docs/api.md lists the fields)");
     EXPECT_EQ(complaint("process", R"({"usr": "x"})"),
-              "process.usr: there is no such member; did you mean 'user'?");
+              "process.usr: unknown field; did you mean 'user'?");
 
     const struct {
         const char* member;
@@ -138,17 +137,19 @@ TEST(JobJson, SaysWhatIsWrongAndWhere) {
         {"replicas", "-1", "replicas: expected a whole number from 0 to 4294967295"},
         {"replicas", "1e99", "replicas: expected a whole number"},
         {"mode", R"("both")", "mode: expected one of replicated, global"},
-        {"entrypoint", R"("sh")", "entrypoint: expected a list of texts, or \"\" for none at all"},
-        {"command", R"(["a\u0000b"])", "command: expected words without a NUL"},
-        {"environment", R"({"K": 5})", "environment.K: expected text"},
-        {"cpus", R"("many")", "cpus: expected cores"},
-        {"memory", R"("64 apples")", "memory: expected bytes or a size"},
+        {"entrypoint", R"("sh")",
+         "entrypoint: expected a list of strings, or \"\" to clear the image's value"},
+        {"command", R"(["a\u0000b"])", "command: expected arguments without NUL bytes"},
+        {"environment", R"({"K": 5})", "environment.K: expected a string"},
+        {"cpus", R"("many")", "cpus: expected a number of CPUs"},
+        {"memory", R"("64 apples")", "memory: expected a number of bytes or a size"},
         {"ports", R"(["80", "0"])",
-         R"(PORT[/tcp|udp]" or ranges of equal length, as "90-99:80-89", got "0")"},
-        {"expose", "[80]", R"(expose: expected "PORT[/tcp|udp]" or a range, as "80-89", got 80)"},
+         R"(PORT[/tcp|udp]" or ranges of equal length, such as "90-99:80-89", got "0")"},
+        {"expose", "[80]",
+         R"(expose: expected "PORT[/tcp|udp]" or a range, such as "80-89", got 80)"},
         {"constraints", R"(["node.zone=x"])", "ATTRIBUTE == VALUE"},
         {"process", "[]", "process: expected an object"},
-        {"process", R"({"user": 1})", "process.user: expected text"},
+        {"process", R"({"user": 1})", "process.user: expected a string"},
         {"process", R"({"tty": "yes"})", "process.tty: expected true or false"},
         {"process", R"({"pids_limit": -1})", "process.pids_limit: expected a whole number from 0"},
         {"process", R"({"oom_score_adj": 99999999999})", "process.oom_score_adj"},
@@ -158,8 +159,9 @@ TEST(JobJson, SaysWhatIsWrongAndWhere) {
         {"process", R"({"sysctls": {"a": 5}})", "process.sysctls.a"},
         {"mounts", R"([{"type": "disk", "target": "/a"}])",
          "mounts[0].type: expected one of volume, bind, tmpfs"},
-        {"mounts", R"([{"target": "/a", "mode": "8"}])", "mounts[0].mode: expected octal digits"},
-        {"files", R"([{"target": "/a"}])", "files[0].content: expected what is in the file"},
+        {"mounts", R"([{"target": "/a", "mode": "8"}])",
+         "mounts[0].mode: expected a string of octal digits"},
+        {"files", R"([{"target": "/a"}])", "files[0].content: expected the content of the file"},
         {"files", R"([{"target": "/a", "content_base64": "?"}])",
          "files[0].content_base64: expected base64"},
         {"health", R"({"test": ["curl"]})", "health.test: expected [\"NONE\"]"},
@@ -181,7 +183,7 @@ TEST(JobJson, SaysWhatIsWrongAndWhere) {
 template <class T>
 std::string table_of() {
     std::ostringstream out;
-    out << "| member | `shoal run` | |\n| --- | --- | --- |\n";
+    out << "| field | `shoal run` | description |\n| --- | --- | --- |\n";
     T any{};  // Of one that cannot be changed, a mount has the members of its kind alone.
     job::each_member(any, [&](const job::Member& member, const auto&...) {
         std::string flag = member.flag;

@@ -71,19 +71,23 @@ TEST(Builds, HaveSecretsOfFilesAndVariables) {
     const auto wrong = [&](const std::string& name) {
         return complaints("services:\n  web:\n    build: {secrets: [" + name + "]}\n" + declared);
     };
-    EXPECT_THAT(wrong("other"), HasSubstr("f:3:23: 'other' is not among the secrets"));
-    EXPECT_THAT(wrong("none"), HasSubstr("f:3:23: secret 'none': a build takes it from a file"));
+    EXPECT_THAT(
+        wrong("other"),
+        HasSubstr("f:3:23: 'other' is not defined; declare it under the top-level 'secrets'"));
+    EXPECT_THAT(wrong("none"),
+                HasSubstr("f:3:23: secret 'none': a build secret must come from a file"));
 }
 
 TEST(Builds, SayWhatIsWrong) {
     const auto wrong = [](const std::string& keys) {
         return complaints("services:\n  web:\n    build: {" + keys + "}\n");
     };
-    EXPECT_THAT(wrong("dockerfile: a, dockerfile_inline: FROM b"), HasSubstr("one of them has to"));
-    EXPECT_THAT(wrong("shm_size: much"), HasSubstr("a size, as 128m"));
-    EXPECT_THAT(wrong("additional_contexts: {a: 'service:b'}"), HasSubstr("no folder and no URL"));
+    EXPECT_THAT(wrong("dockerfile: a, dockerfile_inline: FROM b"), HasSubstr("remove one of them"));
+    EXPECT_THAT(wrong("shm_size: much"), HasSubstr("a size, such as 128m"));
+    EXPECT_THAT(wrong("additional_contexts: {a: 'service:b'}"),
+                HasSubstr("not a directory or a URL"));
     EXPECT_THAT(wrong("contxt: ."), HasSubstr("did you mean 'context'?"));
-    EXPECT_THAT(complaints("services:\n  web:\n    build: [a]\n"), HasSubstr("a folder, a URL"));
+    EXPECT_THAT(complaints("services:\n  web:\n    build: [a]\n"), HasSubstr("a directory, a URL"));
 }
 
 TEST(Builds, NameAnImageThatHasNone) {

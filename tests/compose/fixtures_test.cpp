@@ -248,7 +248,7 @@ std::string short_name(const Finding& finding) {
 }
 
 std::string table_of_files() {
-    std::string out = "| file | `up` | refused | ignored |\n| --- | --- | --- | --- |\n";
+    std::string out = "| file | `up` | unsupported | ignored |\n| --- | --- | --- | --- |\n";
     for (const auto& fixture : fixtures()) {
         const auto project = load(source_of(fixture));
         std::set<std::string> refused;
@@ -274,7 +274,7 @@ std::string table_of_files() {
 }
 
 std::string table_of_keys() {
-    std::string out = "| key | | why |\n| --- | --- | --- |\n";
+    std::string out = "| key | status | notes |\n| --- | --- | --- |\n";
     for (const auto& rule : key_rules()) {
         if (rule.pattern.empty()) continue;
         std::string why{rule.why};
@@ -284,10 +284,10 @@ std::string table_of_keys() {
             for (std::string value; std::getline(values, value, '|');) {
                 shown += (shown.empty() ? "`" : ", `") + value + "`";
             }
-            why += "; fine as " + shown;
+            why += "; supported as " + shown;
         }
         if (!rule.harmless_as.empty())
-            why += "; harmless as `" + std::string{rule.harmless_as} + "`";
+            why += "; ignored without a warning as `" + std::string{rule.harmless_as} + "`";
         std::string key{rule.pattern};
         if (key.ends_with(".**")) key.resize(key.size() - 3);
         out += "| `" + key + "` | " + std::string{to_string(rule.treatment)} + " | " + why + " |\n";

@@ -51,7 +51,7 @@ TEST(Healthchecks, SayWhatIsWrongWithOne) {
     for (const auto* bad : {"test: []", "test: ''", "test: [CMD]", "test: [CMD-SHELL]",
                             "test: [CMD-SHELL, a, b]", "test: [NONE, a]", "test: [curl, -f]"}) {
         EXPECT_THAT(health_complaint(bad), HasSubstr("f:4:25: healthcheck.test: ")) << bad;
-        EXPECT_THAT(health_complaint(bad), HasSubstr("[CMD, PROGRAM, WORD...]")) << bad;
+        EXPECT_THAT(health_complaint(bad), HasSubstr("[CMD, PROGRAM, ARG...]")) << bad;
     }
     EXPECT_THAT(health_complaint("interval: 5"), HasSubstr("f:4:29: healthcheck.interval: '5'"));
     EXPECT_THAT(health_complaint("interval: 10ms"), HasSubstr("from 100ms to 24h"));
@@ -59,7 +59,7 @@ TEST(Healthchecks, SayWhatIsWrongWithOne) {
     EXPECT_THAT(health_complaint("retries: -1"), HasSubstr("healthcheck.retries: '-1'"));
     EXPECT_THAT(health_complaint("disable: maybe"), HasSubstr("true or false"));
     EXPECT_THAT(complaints("services:\n  web:\n    image: web\n    healthcheck: curl\n"),
-                HasSubstr("f:4:18: healthcheck: 'curl' does not fit"));
+                HasSubstr("f:4:18: healthcheck: 'curl' is not valid"));
 }
 
 TEST(Healthchecks, ReachTheJobAsTheApiHasThem) {
@@ -109,13 +109,14 @@ TEST(Orders, ComeOfLinksToo) {
 }
 
 TEST(Orders, SayWhatIsWrongWithOne) {
-    EXPECT_THAT(complaints(file({{"web", "depends_on: [no]"}})),
-                HasSubstr("f:4:18: 'no' is not among the services"));
+    EXPECT_THAT(
+        complaints(file({{"web", "depends_on: [no]"}})),
+        HasSubstr("f:4:18: 'no' is not defined; declare it under the top-level 'services'"));
     EXPECT_THAT(complaints(file({{"web", "depends_on: {db: {condition: ready}}"}, {"db", ""}})),
-                HasSubstr("f:4:34: condition: 'ready' does not fit; allowed is one of "
+                HasSubstr("f:4:34: condition: 'ready' is not valid; expected one of "
                           "service_started, service_healthy, service_completed_successfully"));
     EXPECT_THAT(complaints(file({{"web", "depends_on: db"}, {"db", ""}})),
-                HasSubstr("f:4:17: depends_on: 'db' does not fit; allowed is a list"));
+                HasSubstr("f:4:17: depends_on: 'db' is not valid; expected a list"));
     EXPECT_THAT(
         complaints(file({{"web", "depends_on: {db: {condition: service_completed_successfully}}"},
                          {"db", "restart: always"}})),
@@ -124,8 +125,7 @@ TEST(Orders, SayWhatIsWrongWithOne) {
 
 TEST(Orders, RefuseCirclesWithTheWayRound) {
     EXPECT_THAT(complaints(file({{"web", "depends_on: [web]"}})),
-                HasSubstr("f:4:18: depends_on: these services would wait for each other: "
-                          "'web' -> 'web'"));
+                HasSubstr("f:4:18: depends_on: dependency cycle: 'web' -> 'web'"));
     const auto said = complaints(file({{"out", "depends_on: [web]"},
                                        {"web", "depends_on: [api, db]"},
                                        {"api", "depends_on: [web]"},
@@ -153,7 +153,7 @@ TEST(Orders, AreDeepWithoutHarm) {
         chain.emplace_back("s" + std::to_string(i),
                            "depends_on: [s" + std::to_string((i + 1) % 1000) + "]");
     }
-    EXPECT_THAT(complaints(file(chain)), HasSubstr("would wait for each other"));
+    EXPECT_THAT(complaints(file(chain)), HasSubstr("dependency cycle"));
     chain.back().second.clear();
     EXPECT_EQ(in_order(loaded(file(chain)).services).front()->name, "s999");
 }

@@ -64,7 +64,7 @@ TEST(Interpolation, RefusesWhatIsNone) {
     EXPECT_EQ(expanded("${EMPTY:?}"), "error: variable 'EMPTY' must be set");
     for (const auto* bad : {"${}", "${1}", "${A B}", "${A", "${A:x}", "${A:}", "${NONE:-${}"}) {
         EXPECT_THAT(expanded(bad), HasSubstr("error: ")) << bad;
-        EXPECT_THAT(expanded(bad), HasSubstr("allowed are $NAME")) << bad;
+        EXPECT_THAT(expanded(bad), HasSubstr("valid forms are $NAME")) << bad;
     }
     std::string nested = "x";
     for (int i = 0; i < 40; ++i) {
@@ -155,8 +155,8 @@ TEST(EnvFile, TellsOfAPasswordThatLostAPart) {
     EXPECT_EQ(read->at("B"), "pa$word");
     ASSERT_EQ(remarks.size(), 1U);
     EXPECT_EQ(to_string(".env", remarks[0]),
-              ".env:2:1: variable 'word' is not set; it is taken as empty; in single quotes a "
-              "dollar is a dollar");
+              ".env:2:1: variable 'word' is not set; defaulting to an empty string; use single "
+              "quotes for a literal '$'");
 }
 
 TEST(EnvFile, HasQuotesWithinQuotes) {
@@ -177,11 +177,11 @@ TEST(EnvFile, RawTakesEverythingAsItStands) {
 
 TEST(EnvFile, SaysWhichLineIsWrong) {
     const std::pair<const char*, const char*> cases[] = {
-        {"A=1\n=2\n", "f:2:1: '' is no name of a variable; expected NAME=VALUE"},
-        {"A B=2\n", "f:1:1: 'A B' is no name"},
+        {"A=1\n=2\n", "f:2:1: '' is not a valid variable name; expected NAME=VALUE"},
+        {"A B=2\n", "f:1:1: 'A B' is not a valid variable name"},
         {"A='x\n\n", "f:1:1: a quote ' that is never closed"},
         {"A='x'y\n", "f:1:1: text after the closing quote"},
-        {"\nA=${\n", "f:2:1: '${' without its '}'"},
+        {"\nA=${\n", "f:2:1: '${' without a closing '}'"},
         {"A=\xFF\n", "f: not UTF-8 text"}};
     for (const auto& [text, expected] : cases) {
         std::vector<Problem> remarks;

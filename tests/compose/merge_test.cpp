@@ -157,8 +157,8 @@ TEST(Merge, ResetTakesOutAndOverrideReplaces) {
 
 TEST(Merge, AMapAndAListDoNotGoTogether) {
     EXPECT_THAT(sum("{x-a: {a: 1}}", "{x-a: [1]}"),
-                HasSubstr("f:1:7: services.web.x-a: a list does not go together with a map of an "
-                          "earlier file; write both in one form, or '!override'"));
+                HasSubstr("f:1:7: services.web.x-a: a list cannot be merged with a map from an "
+                          "earlier file; use the same form in both, or put '!override'"));
 }
 
 }  // namespace

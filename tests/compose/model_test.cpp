@@ -55,11 +55,11 @@ TEST(Files, AreMergedInTheirOrder) {
 TEST(Files, AreComplainedOfByName) {
     EXPECT_EQ(complaints(with_overrides(kBase + "    scale: -1\n",
                                         {"services:\n  web:\n    ports: [a]\n    nonsense: 1\n"})),
-              "a.yaml:5:12: scale: '-1' does not fit; allowed is a whole number from 0 to 10000\n"
-              "b.yaml:3:13: ports: 'a' does not fit; allowed is "
+              "a.yaml:5:12: scale: '-1' is not valid; expected a whole number from 0 to 10000\n"
+              "b.yaml:3:13: ports: 'a' is not valid; expected "
               "[ADDRESS:][PORT[-PORT]:]PORT[-PORT][/tcp|/udp] with ports from 1 to 65535\n"
-              "b.yaml:4:5: unknown key 'nonsense' in services.web; docs/compose.md lists the keys "
-              "there are, and keys that begin with 'x-' are yours\n");
+              "b.yaml:4:5: unknown key 'nonsense' in services.web; docs/compose.md lists the valid "
+              "keys, and extension keys must begin with 'x-'\n");
     EXPECT_EQ(complaints(with_overrides("a: [\n", {"b: [\n"})),
               "a.yaml:2:1: end of sequence flow not found\n"
               "b.yaml:2:1: end of sequence flow not found\n");
@@ -73,17 +73,17 @@ TEST(Files, AreComplainedOfByName) {
 
 TEST(Files, ASlipInTheNameOfAServiceIsSaid) {
     EXPECT_EQ(complaints(with_overrides(kBase, {"services: {wbe: {scale: 2}}\n"})),
-              "b.yaml:1:12: service 'wbe' has no 'image', and no earlier file has it; did you mean "
-              "'web'?\n");
+              "b.yaml:1:12: service 'wbe' has no 'image', and no earlier file defines the service; "
+              "did you mean 'web'?\n");
     EXPECT_EQ(complaints(with_overrides(kBase, {"services: {other: {scale: 2}}\n"})),
-              "b.yaml:1:12: service 'other' has no 'image'; expected the name of one\n");
+              "b.yaml:1:12: service 'other' has no 'image'; expected an image name\n");
 }
 
 TEST(Files, AConfigHasOneContent) {
     EXPECT_EQ(complaints(with_overrides(kBase + "    configs: [c]\nconfigs: {c: {content: x}}\n",
                                         {"configs: {c: {environment: X}}\n"})),
-              "b.yaml:1:15: configs.c: 'content' and 'environment' both say what is in it; one of "
-              "them has to go\n");
+              "b.yaml:1:15: configs.c: 'content' and 'environment' are mutually exclusive; remove "
+              "one of them\n");
     const auto project =
         loaded(with_overrides(kBase + "    configs: [c]\nconfigs: {c: {content: x}}\n",
                               {"configs: {c: !override {file: f}}\n"}, {{"f", "of f"}}));
@@ -133,31 +133,32 @@ TEST(Extends, AServiceOfAnotherFileWhosePathsAreItsOwn) {
 TEST(Extends, SaysWhatIsWrongAndNotThatThereIsNoImage) {
     const std::pair<const char*, const char*> cases[] = {
         {"{base: {image: a}, web: {extends: bse}}",
-         "f:1:45: extends: 'bse' is not among the services of this file; did you mean 'base'?\n"},
+         "f:1:45: extends: 'bse' is not a service of this file; did you mean 'base'?\n"},
         {"{web: {extends: {file: c.yml, service: wbe}}}",
-         "f:1:50: extends: 'wbe' is not among the services of c.yml; did you mean 'web'?\n"},
+         "f:1:50: extends: 'wbe' is not a service of c.yml; did you mean 'web'?\n"},
         {"{web: {extends: {file: gone.yml, service: web}}}",
          "f:1:34: extends: 'gone.yml': not there\n"},
         {"{web: {extends: {file: 'https://a.example/c.yml', service: web}}}",
-         "f:1:34: extends: 'https://a.example/c.yml': other machines are not asked for files; "
-         "fetch it, and name the copy\n"},
-        {"{web: {extends: web}}", "f:1:27: extends: 'web' extends 'web': that has no end\n"},
+         "f:1:34: extends: 'https://a.example/c.yml': remote files are not supported; download the "
+         "file and use its local path\n"},
+        {"{web: {extends: web}}", "f:1:27: extends: 'web' extends 'web': circular reference\n"},
         {"{a: {extends: b}, b: {extends: c}, c: {extends: a}}",
-         "f:1:59: extends: 'a' extends 'b' extends 'c' extends 'a': that has no end\n"},
+         "f:1:59: extends: 'a' extends 'b' extends 'c' extends 'a': circular reference\n"},
         {"{web: {extends: {service: a, fiel: b}}, a: {image: a}}",
          "f:1:40: unknown key 'fiel' in services.web.extends; did you mean 'file'?\n"},
         {"{web: {extends: {file: c.yml}}}",
-         "f:1:27: services.web.extends: a map does not fit; allowed is {service: NAME}, with "
-         "'file: PATH' if it is of another\n"}};
+         "f:1:27: services.web.extends: a map is not valid; expected {service: NAME}, with 'file: "
+         "PATH' if the service is in another file\n"}};
     for (const auto& [services, expected] : cases) {
         EXPECT_EQ(complaints("services: " + std::string{services} + "\n",
                              {{"c.yml", "services: {web: {image: a}}\n"}}),
                   expected)
             << services;
     }
-    EXPECT_THAT(complaints("services: {web: {extends: {file: c.yml, service: web}}}\n",
-                           {{"c.yml", "services:\n  web: {image: a, depends_on: [db]}\n"}}),
-                HasSubstr("c.yml:2:32: 'db' is not among the services"));
+    EXPECT_THAT(
+        complaints("services: {web: {extends: {file: c.yml, service: web}}}\n",
+                   {{"c.yml", "services:\n  web: {image: a, depends_on: [db]}\n"}}),
+        HasSubstr("c.yml:2:32: 'db' is not defined; declare it under the top-level 'services'"));
 }
 
 // Each service is twice the one before.
@@ -166,12 +167,12 @@ TEST(Extends, ABombIsCountedNotUnpacked) {
     for (int i = 1; i < 1000; ++i) {
         text += "  s" + std::to_string(i) + ": {extends: s0}\n";
     }
-    EXPECT_THAT(complaints(text), HasSubstr("the files grow beyond 64 MiB here"));
+    EXPECT_THAT(complaints(text), HasSubstr("the files exceed 64 MiB"));
     std::string chain = "services:\n  s0: {image: a}\n";
     for (int i = 1; i < 100; ++i) {
         chain += "  s" + std::to_string(100 - i) + ": {extends: s" + std::to_string(99 - i) + "}\n";
     }
-    EXPECT_THAT(complaints(chain), HasSubstr("more than 64 services"));
+    EXPECT_THAT(complaints(chain), HasSubstr("longer than 64 services"));
 }
 
 const Files kParts{
@@ -226,8 +227,8 @@ TEST(Include, WhatBothHaveIsMergedAndSaid) {
     EXPECT_EQ(named(project, "db").job.container.image, "mine");
     EXPECT_EQ(environment_of(project, "db").at("X"), "1");
     EXPECT_THAT(lines_of(project.remarks),
-                HasSubstr("f:3:3: services.db is in db/compose.yaml:2:12, too, which is included; "
-                          "both are merged, and what stands here counts"));
+                HasSubstr("f:3:3: services.db is also defined in db/compose.yaml:2:12, which is "
+                          "included; the two are merged, and this file takes precedence"));
     const auto over = loaded(with_overrides("include: [db/compose.yaml]\n",
                                             {"services: {db: {image: later}}\n"}, kParts));
     EXPECT_EQ(named(over, "db").job.container.image, "later");
@@ -242,14 +243,13 @@ TEST(Include, SaysWhatIsWrong) {
     const std::pair<const char*, const char*> cases[] = {
         {"[gone.yaml]", "f:1:11: include: 'gone.yaml': not there\n"},
         {"[a.yaml]",
-         "b.yaml:1:11: include: 'a.yaml' includes 'b.yaml' includes 'a.yaml': that has "
-         "no end\n"},
-        {"[sub/bad.yaml]", "sub/bad.yaml:2:16: image: a list does not fit; allowed is a text\n"},
+         "b.yaml:1:11: include: 'a.yaml' includes 'b.yaml' includes 'a.yaml': circular "
+         "reference\n"},
+        {"[sub/bad.yaml]", "sub/bad.yaml:2:16: image: a list is not valid; expected a string\n"},
         {"[sub/text.yaml]",
-         "sub/text.yaml:1:1: a Compose file is a map with 'services'; this is a text\n"},
+         "sub/text.yaml:1:1: a Compose file must be a map with 'services'; this is a string\n"},
         {"a.yaml",
-         "f:1:10: include: 'a.yaml' does not fit; allowed is a list of paths, or of "
-         "{path: PATH}\n"},
+         "f:1:10: include: 'a.yaml' is not valid; expected a list of paths, or of {path: PATH}\n"},
         {"[{path: sub/bad.yaml, env_file: gone}]", "f:1:11: gone: not there\n"},
         {"[{pth: a.yaml}]", "f:1:12: unknown key 'pth' in include[0]; did you mean 'path'?\n"}};
     for (const auto& [include, expected] : cases) {
@@ -266,7 +266,7 @@ TEST(Include, ADoubledFileIsNotOpenedWithoutEnd) {
         files["f" + std::to_string(i)] = "include: [" + next + ", " + next + "]\n";
     }
     files["f30"] = "services: {web: {image: a}}\n";
-    EXPECT_THAT(complaints("include: [f0]\n", files), HasSubstr("the files grow beyond 64 MiB"));
+    EXPECT_THAT(complaints("include: [f0]\n", files), HasSubstr("the files exceed 64 MiB"));
 }
 
 TEST(Origins, NameFileAndLineOfEachValue) {

@@ -101,7 +101,7 @@ TEST(Volumes, OfOneServiceStayWhatTheyAreWhateverProfileIsWanted) {
 
 TEST(Volumes, ThatAreMissingFilesAreRefused) {
     EXPECT_THAT(refusals(with("    volumes: ['./nginx.conf:/etc/nginx/nginx.conf']\n")),
-                ElementsAre(HasSubstr("volumes[0]: there is no such file")));
+                ElementsAre(HasSubstr("volumes[0]: no such file or directory")));
     EXPECT_THAT(
         refusals(with("    volumes: ['./conf.d:/etc/nginx/conf.d', '/:/host:ro,rslave']\n")),
         IsEmpty());
@@ -119,7 +119,8 @@ TEST(Volumes, MayBeFoldersOfTheHost) {
     EXPECT_EQ(mount("type: nfs, o: 'addr=a', device: ':/x'").kind, job::MountKind::Volume);
     EXPECT_THAT(refusals(with("    volumes: ['data:/data']\n",
                               "volumes: {data: {driver_opts: {type: nfs, o: 'addr=a'}}}\n")),
-                ElementsAre(HasSubstr("volumes.data.driver_opts: a volume is a folder of a node")));
+                ElementsAre(HasSubstr(
+                    "volumes.data.driver_opts: a volume is a local directory on a node")));
 }
 
 TEST(Volumes, AreOneForAllWhereSeveralServicesNameThem) {
@@ -138,7 +139,7 @@ TEST(Volumes, OfAGlobalServiceAreItsOwn) {
     EXPECT_THAT(project.remarks.at(0).what,
                 HasSubstr("each node has a volume 'shop_data' of its own"));
     EXPECT_THAT(complaints(with(keys, "volumes: {data: {external: true}}\n")),
-                HasSubstr("it is global, so each node has a volume"));
+                HasSubstr("the service is global, so each node has a volume"));
 }
 
 TEST(Volumes, AreOnePerReplicaOtherwiseAndThatIsRemarked) {
@@ -149,16 +150,17 @@ TEST(Volumes, AreOnePerReplicaOtherwiseAndThatIsRemarked) {
 }
 
 TEST(Volumes, SayWhatIsWrongWithOne) {
-    EXPECT_THAT(complaints(with("    volumes: ['none:/data']\n")),
-                HasSubstr("f:4:15: 'none' is not among the volumes of this file"));
+    EXPECT_THAT(
+        complaints(with("    volumes: ['none:/data']\n")),
+        HasSubstr("f:4:15: 'none' is not defined; declare it under the top-level 'volumes'"));
     EXPECT_THAT(complaints(with("    volumes: [':/data']\n")),
-                HasSubstr("nothing stands before ':/data'"));
+                HasSubstr("the source is missing before ':/data'"));
     EXPECT_THAT(complaints(with("    volumes: ['data:data']\n")),
-                HasSubstr("'data' is no place in a container"));
+                HasSubstr("'data' is not a valid mount target"));
     EXPECT_THAT(complaints(with("    volumes: ['data:/data:fast']\n")),
                 HasSubstr("SOURCE:TARGET[:OPTIONS] with ro, rw or nocopy"));
     EXPECT_THAT(complaints(with("    volumes: ['data:/data', '/data']\n")),
-                HasSubstr("'/data' is mounted on twice"));
+                HasSubstr("'/data' is the target of two mounts"));
     EXPECT_THAT(complaints(with("    volumes: data\n")), HasSubstr("a list of SOURCE:TARGET[:ro]"));
 }
 
@@ -272,7 +274,7 @@ TEST(Volumes, MayBringTheirContentAsCoolifyHasIt) {
 
 TEST(Volumes, DoNotGiveAwayTheEngine) {
     EXPECT_THAT(refusals(with("    volumes: ['/var/run/docker.sock:/var/run/docker.sock:ro']\n")),
-                ElementsAre(HasSubstr("there is no engine behind it here")));
+                ElementsAre(HasSubstr("shoal has no Docker socket")));
 }
 
 TEST(HandedFiles, ComeFromFilesVariablesAndTheFileItself) {
@@ -332,14 +334,15 @@ TEST(HandedFiles, SayWhatIsWrongWithOne) {
     EXPECT_THAT(complaint("{file: ./a}"), HasSubstr("configs.a: not there"));
     EXPECT_THAT(complaint("{environment: A}"), HasSubstr("configs.a: variable 'A' is not set"));
     EXPECT_THAT(complaint("{}"), HasSubstr("expected 'file', 'environment' or 'content'"));
-    EXPECT_THAT(complaint("{file: ./a}", {{"./a", std::string((1U << 20U) + 1, 'x')}}),
-                HasSubstr("'a' is 1048577 bytes; at most 1 MiB (1048576 bytes) can be handed to a "
-                          "service, so mount a larger file"));
+    EXPECT_THAT(
+        complaint("{file: ./a}", {{"./a", std::string((1U << 20U) + 1, 'x')}}),
+        HasSubstr(
+            "'a' is 1048577 bytes; the limit is 1 MiB (1048576 bytes), so mount a larger file"));
     EXPECT_THAT(
         complaints(with("    configs: [{source: a, mode: 999}]\n", "configs: {a: {content: x}}\n")),
-        HasSubstr("octal digits, as 0444"));
+        HasSubstr("octal digits, such as 0444"));
     EXPECT_THAT(complaints(with("    secrets: [a]\n", "")),
-                HasSubstr("'a' is not among the secrets"));
+                HasSubstr("'a' is not defined; declare it under the top-level 'secrets'"));
 }
 
 TEST(HandedFiles, MayHaveOneMebibyteEachAndEightTogether) {
@@ -353,7 +356,7 @@ TEST(HandedFiles, MayHaveOneMebibyteEachAndEightTogether) {
                           {{"./a", std::string(1U << 20U, 'x')}});
     };
     EXPECT_EQ(complaint(8), "none");
-    EXPECT_THAT(complaint(9), HasSubstr("9437184 bytes together, over the limit of 8 MiB"));
+    EXPECT_THAT(complaint(9), HasSubstr("9437184 bytes in total, over the limit of 8 MiB"));
 }
 
 TEST(HandedFiles, AreNamedByADigestInTheJob) {

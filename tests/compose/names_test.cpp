@@ -59,7 +59,7 @@ TEST(Links, AreNamesForSiblings) {
         "services:\n  web:\n    image: a\n    links: [db, 'db:database']\n  db:\n    image: b\n");
     EXPECT_THAT(project.services[0].job.naming.links, ElementsAre(Pair("database", "shop/db")));
     EXPECT_THAT(name_complaint("    links: [nobody]\n"),
-                HasSubstr("'nobody' is not among the services of this file"));
+                HasSubstr("'nobody' is not defined; declare it under the top-level 'services'"));
     EXPECT_THAT(name_complaint("    links: ['web:a b']\n"), HasSubstr("SERVICE or SERVICE:NAME"));
 }
 

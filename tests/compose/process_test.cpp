@@ -50,11 +50,11 @@ TEST(Process, RunsAsWhoAndWhereTheFileSays) {
     EXPECT_TRUE(service("    init: true\n").job.container.init);
     EXPECT_FALSE(service("    init: false\n").job.container.init);
     EXPECT_THAT(process_complaint("    user: 'a:b:c'\n"),
-                HasSubstr("f:4:11: user: 'a:b:c' does not fit; allowed is USER or USER:GROUP"));
-    EXPECT_THAT(process_complaint("    working_dir: srv\n"), HasSubstr("a path from the root"));
+                HasSubstr("f:4:11: user: 'a:b:c' is not valid; expected USER or USER:GROUP"));
+    EXPECT_THAT(process_complaint("    working_dir: srv\n"), HasSubstr("an absolute path"));
     EXPECT_THAT(process_complaint("    hostname: a b\n"), HasSubstr("f:4:15: hostname: 'a b'"));
     EXPECT_THAT(process_complaint("    stop_signal: SIGNONE\n"),
-                HasSubstr("a signal, as SIGINT or 2"));
+                HasSubstr("a signal, such as SIGINT or 2"));
     EXPECT_THAT(process_complaint("    group_add: [a, 'b c']\n"),
                 HasSubstr("f:4:20: group_add: 'b c'"));
     EXPECT_EQ(process("    user: '${NO_UID}:${NO_GID}'\n"), "{}");
@@ -64,11 +64,12 @@ TEST(Process, HasCapabilitiesInEitherSpelling) {
     EXPECT_EQ(process("    cap_add: [CAP_IPC_LOCK, chown, CHOWN]\n    cap_drop: [all]\n"),
               R"({"cap_add":["CHOWN","IPC_LOCK"],"cap_drop":["ALL"]})");
     EXPECT_THAT(privileges("    cap_add: [IPC_LOCK]\n    cap_drop: [ALL]\n"), IsEmpty());
-    EXPECT_THAT(privileges("    cap_add:\n      - CHOWN\n      - NET_ADMIN\n"),
-                ElementsAre("f:6:9: services.web.cap_add: NET_ADMIN reaches beyond its container"));
+    EXPECT_THAT(
+        privileges("    cap_add:\n      - CHOWN\n      - NET_ADMIN\n"),
+        ElementsAre("f:6:9: services.web.cap_add: NET_ADMIN gives access beyond the container"));
     EXPECT_THAT(process_complaint("    cap_add: [SYS_ADMINISTRATOR]\n"),
-                HasSubstr("f:4:15: cap_add: 'SYS_ADMINISTRATOR' does not fit; allowed is ALL or a "
-                          "capability of Linux"));
+                HasSubstr("f:4:15: cap_add: 'SYS_ADMINISTRATOR' is not valid; expected ALL or a "
+                          "Linux capability"));
 }
 
 TEST(Process, MayGainPrivilegesOnlyWhereAsked) {
@@ -82,14 +83,15 @@ TEST(Process, MayGainPrivilegesOnlyWhereAsked) {
     EXPECT_THAT(privileges("    security_opt: ['no-new-privileges:false']\n"), IsEmpty());
     EXPECT_EQ(process("    privileged: true\n"), R"({"privileged":true})");
     EXPECT_THAT(privileges("    privileged: true\n"),
-                ElementsAre("f:4:17: services.web.privileged: reaches beyond its container"));
+                ElementsAre("f:4:17: services.web.privileged: gives full access to the host"));
 }
 
 TEST(Process, MayGoWithoutTheFilterOfSystemCalls) {
     for (const std::string sign : {":", "="}) {
         const auto keys = "    security_opt: ['seccomp" + sign + "unconfined']\n";
         EXPECT_EQ(process(keys), R"({"seccomp":"unconfined"})");
-        EXPECT_THAT(privileges(keys), ElementsAre(HasSubstr("security_opt: without the filter")));
+        EXPECT_THAT(privileges(keys),
+                    ElementsAre(HasSubstr("security_opt: disables the seccomp filter")));
     }
 }
 
@@ -99,7 +101,7 @@ TEST(Process, HasSwitchesOfItsOwnAlone) {
     EXPECT_EQ(process("    sysctls: [net.ipv4.tcp_syncookies=0]\n"),
               R"({"sysctls":{"net.ipv4.tcp_syncookies":"0"}})");
     EXPECT_THAT(process_complaint("    sysctls: {vm.max_map_count: 262144}\n"),
-                HasSubstr("f:4:33: sysctls: 'vm.max_map_count' is the whole node's"));
+                HasSubstr("f:4:33: sysctls: 'vm.max_map_count' affects the whole node"));
     EXPECT_THAT(process_complaint("    sysctls: [net.core.somaxconn]\n"),
                 HasSubstr("has no value"));
 }
@@ -109,12 +111,13 @@ TEST(Process, HasLimitsOfOneNumberOrTwo) {
               R"({"ulimits":{"memlock":{"hard":-1,"soft":-1},"nofile":{"hard":4,"soft":2},)"
               R"("nproc":{"hard":65535,"soft":65535}}})");
     EXPECT_THAT(privileges("    ulimits: {rtprio: 99}\n"), ElementsAre(HasSubstr("rtprio")));
-    EXPECT_THAT(process_complaint("    ulimits: {files: 5}\n"),
-                HasSubstr("f:4:15: ulimits: 'files' is no limit; there are as, core"));
+    EXPECT_THAT(
+        process_complaint("    ulimits: {files: 5}\n"),
+        HasSubstr("f:4:15: ulimits: 'files' is not a known limit; valid names are as, core"));
     EXPECT_THAT(process_complaint("    ulimits: {nofile: {soft: 5, hard: 4}}\n"),
-                HasSubstr("soft is more than hard"));
+                HasSubstr("the soft limit exceeds the hard limit"));
     EXPECT_THAT(process_complaint("    ulimits: {nofile: {soft: 5}}\n"), HasSubstr("hard: "));
-    EXPECT_THAT(process_complaint("    ulimits: 5\n"), HasSubstr("a map, as {nofile: 4096}"));
+    EXPECT_THAT(process_complaint("    ulimits: 5\n"), HasSubstr("a map, such as {nofile: 4096}"));
 }
 
 TEST(Process, HasBounds) {
@@ -125,11 +128,12 @@ TEST(Process, HasBounds) {
     EXPECT_EQ(process("    pids_limit: -1\n"), R"({"pids_limit":4194304})");
     EXPECT_THAT(
         process_complaint("    pids_limit: 5\n    deploy: {resources: {limits: {pids: 7}}}\n"),
-        HasSubstr("f:4:17: pids_limit: 'deploy.resources' says another"));
+        HasSubstr("f:4:17: pids_limit: conflicts with 'deploy.resources'"));
     EXPECT_THAT(process_complaint("    cpu_shares: 1\n"), HasSubstr("0, or 2 to 262144"));
-    EXPECT_THAT(process_complaint("    shm_size: big\n"), HasSubstr("a size, as 512m"));
+    EXPECT_THAT(process_complaint("    shm_size: big\n"), HasSubstr("a size, such as 512m"));
     EXPECT_THAT(process_complaint("    oom_score_adj: 2000\n"), HasSubstr("-1000 to 1000"));
-    EXPECT_THAT(privileges("    oom_score_adj: -5\n"), ElementsAre(HasSubstr("killed first")));
+    EXPECT_THAT(privileges("    oom_score_adj: -5\n"),
+                ElementsAre(HasSubstr("kill other processes first")));
 }
 
 TEST(Process, SwapsAsFarAsItsMemoryAndMore) {
@@ -138,7 +142,7 @@ TEST(Process, SwapsAsFarAsItsMemoryAndMore) {
     EXPECT_EQ(process("    mem_limit: 64m\n    memswap_limit: -1\n"), R"({"memswap_limit":-1})");
     for (const auto* bad : {"    memswap_limit: 64m\n", "    memswap_limit: -1\n",
                             "    mem_limit: 64m\n    memswap_limit: 32m\n"}) {
-        EXPECT_THAT(process_complaint(bad), HasSubstr("memory and swap together")) << bad;
+        EXPECT_THAT(process_complaint(bad), HasSubstr("the total of memory and swap")) << bad;
     }
 }
 
@@ -148,7 +152,7 @@ TEST(Process, HasFoldersInMemory) {
               R"({"tmpfs":["/run:size=64m,mode=1770","/tmp"]})");
     for (const auto* bad : {"/proc", "run", "/run:suid", "/run:size=much"}) {
         EXPECT_THAT(process_complaint(std::string{"    tmpfs: ['"} + bad + "']\n"),
-                    HasSubstr("f:4:13: tmpfs: '" + std::string{bad} + "' does not fit"));
+                    HasSubstr("f:4:13: tmpfs: '" + std::string{bad} + "' is not valid"));
     }
 }
 
@@ -175,7 +179,7 @@ TEST(Quota, IsAnotherWayToSayCpus) {
               2000U);
     EXPECT_EQ(service("    cpu_quota: -1\n").job.container.need.cpu_milli, 0U);
     EXPECT_THAT(process_complaint("    cpus: 1\n    cpu_quota: 50000\n"),
-                HasSubstr("cpu_quota: 'deploy.resources' says another"));
+                HasSubstr("cpu_quota: conflicts with 'deploy.resources'"));
 }
 
 TEST(LabelFiles, AreCoveredByLabels) {
@@ -194,9 +198,9 @@ TEST(Preferences, AreAttributesToSpreadOver) {
                     .job.spread,
                 ElementsAre("node.labels.rack", "node.name"));
     EXPECT_THAT(process_complaint("    deploy: {placement: {preferences: [{spread: engine.x}]}}\n"),
-                HasSubstr("preferences: 'engine.x' does not fit; allowed is {spread: "));
+                HasSubstr("preferences: 'engine.x' is not valid; expected {spread: "));
     EXPECT_THAT(process_complaint("    deploy: {placement: {preferences: [{}]}}\n"),
-                HasSubstr("preferences: a map does not fit"));
+                HasSubstr("preferences: a map is not valid"));
 }
 
 TEST(Process, MayHaveTheNetworkAndDevicesOfItsNode) {
@@ -225,7 +229,7 @@ TEST(Process, MayHaveTheNetworkAndDevicesOfItsNode) {
     EXPECT_THAT(gpus("    gpus: [{driver: cdi, device_ids: ['a.b/c=d']}]\n"),
                 ElementsAre("a.b/c=d"));
     EXPECT_THAT(complaints("services: {a: {image: a, devices: [/etc/passwd]}}"),
-                HasSubstr("allowed is /dev/NAME"));
+                HasSubstr("expected /dev/NAME"));
 }
 
 }  // namespace

@@ -44,7 +44,7 @@ TEST(ProjectName, OfAFolderIsMadeToFit) {
     }
     auto source = source_of(kWeb);
     source.folder = "___";
-    EXPECT_THAT(name_of(source), HasSubstr("say 'name:' or -p NAME"));
+    EXPECT_THAT(name_of(source), HasSubstr("set 'name:' or use -p NAME"));
 }
 
 TEST(ProjectName, OfTheFileIsNormalizedAsDockerComposeDoes) {
@@ -68,16 +68,15 @@ TEST(Documents, OfOneFileAreMerged) {
 
 TEST(Problems, NameTheirCause) {
     const std::pair<std::string, const char*> cases[] = {
-        {"apiVersion: v1\nkind: Pod\nspec: {}\n", "f:1:1: this is a manifest of Kubernetes"},
-        {"apiVersion: v1\nkind: Pod\n---\napiVersion: v1\nkind: Service\n",
-         "manifest of Kubernetes"},
+        {"apiVersion: v1\nkind: Pod\nspec: {}\n", "f:1:1: this is a Kubernetes manifest"},
+        {"apiVersion: v1\nkind: Pod\n---\napiVersion: v1\nkind: Service\n", "Kubernetes manifest"},
         {"services:\n  web:\n    image:\u00a0web\n    user: a\n",
          "in line 3 is the no-break space"},
         {kWeb + "    user:\u00a0a\n", "no-break space"},
         {kWeb + "    user:\u00a0a\n    tty: true\n", "no-break space"},
         {"services:\n  web:\n    image:\u3000web\n", "ideographic space"},
-        {"name:\n" + kWeb, "f:1:1: name: it is empty; leave the key out"},
-        {kWeb + "    deploy: {labels: }\n", "deploy.labels: it is empty; leave the key out"}};
+        {"name:\n" + kWeb, "f:1:1: name: the value is empty; remove the key"},
+        {kWeb + "    deploy: {labels: }\n", "deploy.labels: the value is empty; remove the key"}};
     for (const auto& [text, expected] : cases) {
         EXPECT_THAT(complaints(text), HasSubstr(expected)) << text;
     }
@@ -86,7 +85,7 @@ TEST(Problems, NameTheirCause) {
 TEST(ProjectName, SaidOutrightHasToFit) {
     for (const auto& bad : {std::string{"___"}, std::string(64, 'a')}) {
         EXPECT_THAT(complaints(("name: " + bad).append("\n").append(kWeb)),
-                    HasSubstr("f:1:7: name: '" + bad + "' is no name of a project"));
+                    HasSubstr("f:1:7: name: '" + bad + "' is not a valid project name"));
     }
     for (const auto* bad : {"Shop", "-shop", "my shop", "a.b"}) {
         auto source = source_of(kWeb);
@@ -108,9 +107,9 @@ TEST(ServiceName, IsKeptAndItsJobsIsMadeToFit) {
     EXPECT_EQ(job_name(project.name, project.services[0].name), "shop/web_1");
     EXPECT_EQ(job_name(project.name, project.services[1].name), "shop/data-base");
     EXPECT_THAT(complaints("services:\n  web: {image: a}\n  Web: {image: b}\n"),
-                HasSubstr("f:3:3: services 'web' and 'Web' are one job, 'shop/web'"));
+                HasSubstr("f:3:3: services 'web' and 'Web' map to the same job, 'shop/web'"));
     EXPECT_THAT(complaints("services:\n  'my web': {image: a}\n"),
-                HasSubstr("f:2:3: service 'my web': a name is 1 to 63 letters"));
+                HasSubstr("f:2:3: service 'my web': the name must be 1 to 63 letters"));
 }
 
 TEST(DotEnv, IsReadAndYieldsToWhereTheCommandRuns) {
@@ -129,7 +128,7 @@ TEST(DotEnv, IsReadAndYieldsToWhereTheCommandRuns) {
 TEST(Variables, ThatAreMissingAreSaid) {
     const auto project = loaded("services:\n  web:\n    image: web${TAG}\n");
     EXPECT_EQ(lines_of(project.remarks),
-              "f:3:12: variable 'TAG' is not set; it is taken as empty\n");
+              "f:3:12: variable 'TAG' is not set; defaulting to an empty string\n");
     EXPECT_EQ(complaints("services:\n  web:\n    image: web:${TAG:?a version}\n"),
               "f:3:12: variable 'TAG' must be set: a version\n");
 }
@@ -164,16 +163,16 @@ TEST(Findings, AreOnePerPlace) {
     EXPECT_EQ(findings("    blkio_config: {weight: 300}\n"),
               "not yet services.web.blkio_config 4:5\n");
     EXPECT_EQ(findings("    uts: host\n    attach: false\n"),
-              "refused services.web.uts 4:5\nharmless services.web.attach 5:5\n");
+              "unsupported services.web.uts 4:5\nignored services.web.attach 5:5\n");
     EXPECT_EQ(findings("    security_opt: ['no-new-privileges:true', 'seccomp:mine.json']\n"),
-              "refused services.web.security_opt[1] 4:46\n");
+              "unsupported services.web.security_opt[1] 4:46\n");
     EXPECT_EQ(
         findings("    deploy: {mode: global-job, update_config: {parallelism: 2}}\n"),
         "not yet services.web.deploy.mode 4:14\nwarning services.web.deploy.update_config 4:32\n");
     EXPECT_EQ(findings("networks: {a: {driver: bridge}, b: {attachable: true}}\n"),
-              "harmless networks.b.attachable 4:37\n");
+              "ignored networks.b.attachable 4:37\n");
     EXPECT_EQ(findings("    ports: [{target: 80, name: http}]\n"),
-              "harmless services.web.ports[0].name 4:26\n");
+              "ignored services.web.ports[0].name 4:26\n");
 }
 
 TEST(Findings, AreWarningsWhereIgnoringAKeyCanMatter) {
@@ -187,7 +186,7 @@ TEST(Findings, AreWarningsWhereIgnoringAKeyCanMatter) {
         EXPECT_THAT(findings(keys), HasSubstr("warning ")) << keys;
     }
     EXPECT_EQ(findings("    deploy: {endpoint_mode: vip}\n    logging: {driver: json-file}"),
-              "harmless services.web.logging 5:5\n");
+              "ignored services.web.logging 5:5\n");
 }
 
 TEST(Findings, AreNoneWhereNothingIsAskedFor) {
@@ -223,12 +222,12 @@ TEST(Problems, OfAFileAreAllSaidAtOnceInItsOrder) {
         complaints(
             "services:\n  web:\n    imgae: x\n    ports: [a]\n  db:\n    scale: -1\nfoo: 1\n"),
         "f:3:5: unknown key 'imgae' in services.web; did you mean 'image'?\n"
-        "f:4:13: ports: 'a' does not fit; allowed is "
-        "[ADDRESS:][PORT[-PORT]:]PORT[-PORT][/tcp|/udp] with ports from 1 to 65535\n"
-        "f:5:3: service 'db' has no 'image'; expected the name of one\n"
-        "f:6:12: scale: '-1' does not fit; allowed is a whole number from 0 to 10000\n"
-        "f:7:1: unknown key 'foo'; allowed are name, version, services, include, models, networks, "
-        "volumes, secrets, configs\n");
+        "f:4:13: ports: 'a' is not valid; expected [ADDRESS:][PORT[-PORT]:]PORT[-PORT][/tcp|/udp] "
+        "with ports from 1 to 65535\n"
+        "f:5:3: service 'db' has no 'image'; expected an image name\n"
+        "f:6:12: scale: '-1' is not valid; expected a whole number from 0 to 10000\n"
+        "f:7:1: unknown key 'foo'; valid keys are name, version, services, include, models, "
+        "networks, volumes, secrets, configs\n");
 }
 
 TEST(Problems, OfAServiceThatFitsIntoNoJob) {
@@ -237,7 +236,7 @@ TEST(Problems, OfAServiceThatFitsIntoNoJob) {
         "    command: [serve]\n";
     EXPECT_EQ(complaints(text, {{"huge.env", "SMALL=1\nHUGE=" + std::string(140'000, 'x') + "\n"}}),
               "f:3:3: services.big: 137 KiB of text; at most 64 KiB fit into a job; the longest is "
-              "variable 'HUGE' with 137 KiB; what is long belongs into the image or a volume\n");
+              "variable 'HUGE' with 137 KiB; move large values into the image or a volume\n");
     std::string many;
     for (int i = 0; i < 1025; ++i) {
         many += "V" + std::to_string(i) + "=\n";
@@ -249,27 +248,28 @@ TEST(Problems, OfAServiceThatFitsIntoNoJob) {
 
 TEST(Problems, OfShape) {
     const std::pair<const char*, const char*> cases[] = {
-        {"", "f: a Compose file is a map with 'services'; this is nothing"},
-        {"- a\n", "f:1:1: a Compose file is a map with 'services'; this is a list"},
-        {"name: x\n", "f: 'services' is missing or no map"},
-        {"services: []\n", "f:1:11: 'services' is missing or no map"},
+        {"", "f: a Compose file must be a map with 'services'; this is an empty value"},
+        {"- a\n", "f:1:1: a Compose file must be a map with 'services'; this is a list"},
+        {"name: x\n", "f: 'services' is missing or is not a map"},
+        {"services: []\n", "f:1:11: 'services' is missing or is not a map"},
         {"services:\n  web:\n",
-         "f:2:3: services.web: nothing does not fit; allowed is a map of keys"},
+         "f:2:3: services.web: an empty value is not valid; expected a map of keys"},
         {"services: {web: {image: [a]}}\n",
-         "f:1:25: image: a list does not fit; allowed is a text"},
+         "f:1:25: image: a list is not valid; expected a string"},
         {"services: {web: {image: a, deploy: 5}}\n",
-         "f:1:36: services.web.deploy: '5' does not fit the Compose specification"},
+         "f:1:36: services.web.deploy: '5' does not match the Compose specification"},
         {"services: {web: {image: a, healthcheck: {tset: x}}}\n",
          "f:1:42: unknown key 'tset' in services.web.healthcheck"},
         {"services: {web: {image: a, volumes: [{type: bnid}]}}\n", "f:1:"},
         {"services: {web: {image: a, depends_on: [db]}}\n",
-         "f:1:41: 'db' is not among the services of this file"},
+         "f:1:41: 'db' is not defined; declare it under the top-level 'services'"},
         {"services: {web: {image: a, networks: {n: }}}\n",
-         "f:1:39: 'n' is not among the networks of this file"},
+         "f:1:39: 'n' is not defined; declare it under the top-level 'networks'"},
         {"services: {web: {image: a, secrets: [{source: s}]}}\n",
-         "f:1:47: 's' is not among the secrets"},
+         "f:1:47: 's' is not defined; declare it under the top-level 'secrets'"},
         {"services: {web: {image: a, x-shoal: {a: 1}}}\n",
-         "unknown key 'a' in services.web.x-shoal; allowed are on_partition, publish, reconcile"},
+         "unknown key 'a' in services.web.x-shoal; valid keys are on_partition, publish, "
+         "reconcile"},
         {"services: {web: {image: a, cap_add: [KILL, KILL]}}\n",
          "f:1:37: services.web.cap_add: two items are the same"},
         {"x-shoal: 1\nservices: {web: {image: a}}\n", "f:1:1: unknown key 'x-shoal'"}};
@@ -286,7 +286,7 @@ TEST(Problems, OfSizeDoNotReachTheSchema) {
     }
     EXPECT_THAT(complaints(list + "]}}\n"), HasSubstr("a list of more than 1024 items"));
     EXPECT_THAT(complaints(kWeb + "volumes: {" + std::string(600, 'v') + ": }\n"),
-                HasSubstr("over 512 characters"));
+                HasSubstr("longer than 512 characters"));
     EXPECT_EQ(complaints(kWeb + "    cgroup_parent: " + std::string(500'000, 'n') + "\n"), "none");
 }
 

@@ -61,7 +61,7 @@ TEST(Ports, SayWhatIsWrongWithOne) {
                     HasSubstr("f:4:13: ports: "))
             << bad;
     }
-    EXPECT_THAT(complaint("    ports: ['80-82:80-81']\n"), HasSubstr("3 ports of the host for 2"));
+    EXPECT_THAT(complaint("    ports: ['80-82:80-81']\n"), HasSubstr("3 host ports for 2"));
     EXPECT_THAT(complaint("    ports: ['1-1000:1-1000', '900-1100:1900-2100']\n"),
                 HasSubstr("host port 900 is published twice"));
     std::string many = "    ports: [1";
@@ -73,10 +73,11 @@ TEST(Ports, SayWhatIsWrongWithOne) {
                 HasSubstr("f:4:22: ports: host port 80 is published twice"));
     EXPECT_THAT(ports("'80:80', '80:80/udp', '127.0.0.1:81:80', '127.0.0.2:81:81'"), SizeIs(4));
     EXPECT_THAT(complaint("    ports: 80\n"),
-                HasSubstr("f:4:12: ports: '80' does not fit; allowed is a list"));
-    EXPECT_THAT(complaint("    ports: [{published: 80}]\n"), HasSubstr("'target' is missing"));
+                HasSubstr("f:4:12: ports: '80' is not valid; expected a list"));
+    EXPECT_THAT(complaint("    ports: [{published: 80}]\n"),
+                HasSubstr("'target' (the container port) is missing"));
     EXPECT_THAT(complaint("    ports: [{target: 80, protocol: sctp}]\n"),
-                HasSubstr("f:4:36: protocol: 'sctp' does not fit; allowed is tcp or udp"));
+                HasSubstr("f:4:36: protocol: 'sctp' is not valid; expected tcp or udp"));
 }
 
 TEST(Ports, AtAddressesOfIpv6AreRefusedAndTheOthersStay) {
@@ -99,7 +100,7 @@ TEST(Words, OfALineAreTakenApartAsAShellWould) {
     EXPECT_THAT(
         complaint("    command: echo 'x\n"),
         HasSubstr(
-            "f:4:14: command: 'echo 'x' does not fit; allowed is a line with its quotes closed"));
+            "f:4:14: command: 'echo 'x' is not valid; expected a string with balanced quotes"));
 }
 
 TEST(Words, HaveTheEscapesOfDockerCompose) {
@@ -133,8 +134,10 @@ TEST(Words, ThatAreEmptyAreNoneAndNotTheImages) {
     EXPECT_EQ(job("    entrypoint: ''\n"), R"(""[])");
     EXPECT_EQ(job("    command: []\n"), R"([]"")");
     EXPECT_EQ(job("    command: ''''''\n"), R"([][""])") << "one word without letters";
-    EXPECT_THAT(complaint("    entrypoint: []\n    command: ''\n"),
-                HasSubstr("f:5:14: command: it and 'entrypoint' are empty, so there is nothing"));
+    EXPECT_THAT(
+        complaint("    entrypoint: []\n    command: ''\n"),
+        HasSubstr(
+            "f:5:14: command: both 'command' and 'entrypoint' are empty, so there is nothing"));
 }
 
 TEST(Environment, ComesFromMapListFilesAndWhereTheCommandRuns) {
@@ -159,11 +162,11 @@ TEST(Environment, ComesFromMapListFilesAndWhereTheCommandRuns) {
                 HasSubstr("f:4:15: env_file 'gone.env': not there"));
     EXPECT_THAT(complaints("services:\n  web:\n    image: web\n    env_file: a.env\n",
                            {{"a.env", "A=1\n=x\n"}}),
-                HasSubstr("f:4:15: env_file: a.env:2:1: '' is no name of a variable"));
+                HasSubstr("f:4:15: env_file: a.env:2:1: '' is not a valid variable name"));
     EXPECT_THAT(complaint("    environment: text\n"),
-                HasSubstr("allowed is a map NAME: VALUE or a list"));
+                HasSubstr("expected a map NAME: VALUE or a list"));
     EXPECT_THAT(complaint("    environment: {A: [1]}\n"),
-                HasSubstr("f:4:22: environment: a list does not fit"));
+                HasSubstr("f:4:22: environment: a list is not valid"));
     EXPECT_THAT(complaint("    environment: ['=1']\n"),
                 HasSubstr("f:4:19: environment: a name is missing"));
 }
@@ -199,14 +202,13 @@ TEST(Environment, TellsOfLinesThatSetNothing) {
     const auto project =
         loaded("services:\n  web:\n    image: web\n    environment: ['A: 1', 'B=2']\n");
     EXPECT_EQ(lines_of(project.remarks),
-              "f:4:19: environment: 'A: 1' sets nothing; expected NAME=VALUE\n");
+              "f:4:19: environment: 'A: 1' does not set a variable; expected NAME=VALUE\n");
 }
 
 TEST(Service, ThatIsAKeyIsIndentedTooLittle) {
-    EXPECT_THAT(
-        complaints("services:\n  web:\n    image: web\n  ports:\n  - '80:80'\n"),
-        HasSubstr("f:5:3: services.ports: a list does not fit; allowed is a map of keys; if "
-                  "it belongs to the service above, it is indented too little"));
+    EXPECT_THAT(complaints("services:\n  web:\n    image: web\n  ports:\n  - '80:80'\n"),
+                HasSubstr("f:5:3: services.ports: a list is not valid; expected a map of keys; if "
+                          "it belongs to the service above, indent it further"));
 }
 
 TEST(Keys, ThatAreEmptyAreAsIfTheyWereMissing) {
@@ -225,7 +227,7 @@ TEST(Labels, AreMapsOrLists) {
               (Labels{{"a", "1"}, {"b", ""}, {"c", "x=y"}}));
     EXPECT_EQ(service("    labels: {a: 1, b:}\n").job.container.labels,
               (Labels{{"a", "1"}, {"b", ""}}));
-    EXPECT_THAT(complaint("    labels: {shoal.project: x}\n"), HasSubstr("are shoal's own"));
+    EXPECT_THAT(complaint("    labels: {shoal.project: x}\n"), HasSubstr("are reserved"));
     EXPECT_EQ(service("    labels: {shoal.name: a, shoal.service-variables: 'true'}\n")
                   .job.container.labels.size(),
               2U);
@@ -241,10 +243,10 @@ TEST(Replicas, AreSaidInOneOfTwoPlaces) {
     EXPECT_THAT(complaint("    deploy: {mode: global, replicas: 2}\n"),
                 HasSubstr("f:4:38: deploy.replicas: a global service has one replica on each"));
     EXPECT_THAT(complaint("    scale: 3\n    deploy: {replicas: 4}\n"),
-                HasSubstr("f:4:12: scale: 'deploy.replicas' says another number"));
+                HasSubstr("f:4:12: scale: conflicts with 'deploy.replicas'"));
     for (const auto* bad : {"-1", "1.5", "many", "10001", "[1]"}) {
         EXPECT_THAT(complaint(std::string{"    scale: "} + bad + "\n"),
-                    HasSubstr("allowed is a whole number from 0 to 10000"))
+                    HasSubstr("expected a whole number from 0 to 10000"))
             << bad;
     }
 }
@@ -259,18 +261,18 @@ TEST(Needs, AreLimitsAndReservations) {
     EXPECT_EQ(need.cpu_milli, 250U);
     EXPECT_EQ(need.memory_bytes, 64ULL << 20U);
     EXPECT_THAT(complaint("    cpus: 1\n    deploy: {resources: {reservations: {cpus: 2}}}\n"),
-                HasSubstr("reservations.cpus: more than the limit"));
+                HasSubstr("reservations.cpus: exceeds the limit"));
     EXPECT_THAT(complaint("    mem_limit: 32m\n    mem_reservation: 64m\n"),
-                HasSubstr("mem_reservation: more than the limit"));
+                HasSubstr("mem_reservation: exceeds the limit"));
     EXPECT_THAT(complaint("    cpus: 1\n    deploy: {resources: {limits: {cpus: 2}}}\n"),
-                HasSubstr("f:4:11: cpus: 'deploy.resources' says another"));
+                HasSubstr("f:4:11: cpus: conflicts with 'deploy.resources'"));
     EXPECT_THAT(complaint("    cpus: many\n"),
-                HasSubstr("cpus: 'many' does not fit; allowed is cores"));
+                HasSubstr("cpus: 'many' is not valid; expected a number of CPUs"));
     EXPECT_THAT(complaint("    mem_limit: 512\n"),
-                HasSubstr("f:4:16: mem_limit: '512' does not fit; allowed is at least 1m; a number "
+                HasSubstr("f:4:16: mem_limit: '512' is not valid; expected at least 1m; a number "
                           "without a unit counts bytes"));
     EXPECT_THAT(complaint("    mem_limit: 5 apples\n"),
-                HasSubstr("allowed is a size, as 512m or 1.5g"));
+                HasSubstr("expected a size, such as 512m or 1.5g"));
 }
 
 TEST(Placement, ConstraintsAreThoseOfJobs) {
@@ -291,7 +293,7 @@ TEST(Placement, ConstraintsAreThoseOfJobs) {
         EXPECT_THAT(
             complaint(std::string{"    deploy: {placement: {constraints: ['"} + bad + "']}}\n"),
             HasSubstr("constraints: '" + std::string{bad} +
-                      "' does not fit; allowed is node.hostname"))
+                      "' is not valid; expected node.hostname"))
             << bad;
     }
 }
@@ -322,7 +324,7 @@ TEST(Restart, IsSaidInEitherVocabulary) {
     EXPECT_EQ(service("    deploy: {restart_policy: {condition: unless-stopped}}\n").job.restart,
               RestartPolicy::Always);
     EXPECT_THAT(complaint("    restart: sometimes\n"),
-                HasSubstr("restart: 'sometimes' does not fit; allowed is one of no, always, "
+                HasSubstr("restart: 'sometimes' is not valid; expected one of no, always, "
                           "unless-stopped, on-failure"));
 }
 
@@ -336,7 +338,7 @@ TEST(Grace, IsADuration) {
     EXPECT_EQ(service("    stop_grace_period: 0.5d1.s\n").job.container.stop_grace_ms, 43'201'000U);
     for (const auto* bad : {"10", "5x", "25h", "s", "99999999999999999999s", "1..s", ".s"}) {
         EXPECT_THAT(complaint(std::string{"    stop_grace_period: '"} + bad + "'\n"),
-                    HasSubstr("allowed is a duration as 1m30s, up to 24h"))
+                    HasSubstr("expected a duration of up to 24h, such as 1m30s"))
             << bad;
     }
 }
@@ -350,9 +352,9 @@ TEST(Ours, StandsUnderXShoal) {
         HasSubstr(
             "unknown key 'on_partiton' in services.web.x-shoal; did you mean 'on_partition'?"));
     EXPECT_THAT(complaint("    x-shoal: {on_partition: flee}\n"),
-                HasSubstr("allowed is one of replace, keep"));
+                HasSubstr("expected one of replace, keep"));
     EXPECT_THAT(complaint("    x-shoal: 5\n"),
-                HasSubstr("x-shoal: '5' does not fit; allowed is a map"));
+                HasSubstr("x-shoal: '5' is not valid; expected a map"));
 }
 
 TEST(Job, HasEveryMemberInTheFormOfTheApi) {

@@ -66,7 +66,7 @@ TEST(Swarm, DeployLabelsAreLabelsOfTheJob) {
     EXPECT_THAT(project.findings, IsEmpty());
     const auto remarks = lines_of(project.remarks);
     EXPECT_THAT(remarks, AllOf(HasSubstr("docs/consul.md"), HasSubstr("Watchtower"),
-                               HasSubstr("are shoal's own; this label is left out")));
+                               HasSubstr("are reserved; this label is ignored")));
     EXPECT_EQ(remarks.find("Traefik"), remarks.rfind("Traefik")) << "once for the project";
 }
 
@@ -142,7 +142,7 @@ TEST(Swarm, TheEndpointModeIsHonouredUnlessItIsLeftOut) {
     EXPECT_TRUE(loaded(source).services.at(0).job.naming.round_robin);
     source.ignored = {{"services", "*", "deploy", "endpoint_mode"}};
     EXPECT_FALSE(loaded(source).services.at(0).job.naming.round_robin);
-    EXPECT_EQ(verdicts(loaded(source)), "harmless services.a.deploy.endpoint_mode\n");
+    EXPECT_EQ(verdicts(loaded(source)), "ignored services.a.deploy.endpoint_mode\n");
 }
 
 TEST(Swarm, ConstraintsAreTakenInAnyCase) {
@@ -163,10 +163,10 @@ TEST(Swarm, PlatformConstraintsAreMetByAllNodesOrByNone) {
         return verdicts(stack("deploy: {placement: {constraints: ['" + constraint + "']}}"));
     };
     for (const auto* met : {"node.platform.arch == x86_64", "node.platform.os!=windows"}) {
-        EXPECT_THAT(verdict(met), HasSubstr("harmless ")) << met;
+        EXPECT_THAT(verdict(met), HasSubstr("ignored ")) << met;
     }
     for (const auto* unmet : {"node.platform.arch == aarch64", "node.platform.OS != Linux"}) {
-        EXPECT_THAT(verdict(unmet), HasSubstr("refused ")) << unmet;
+        EXPECT_THAT(verdict(unmet), HasSubstr("unsupported ")) << unmet;
     }
     EXPECT_THAT(verdict("node.role = manager"), HasSubstr("warning "));
     EXPECT_THAT(verdict("node.ip == 10.0.0.0/8"), HasSubstr("not yet "));
@@ -180,12 +180,12 @@ TEST(Swarm, GlobalServicesShareTheVolumeOfTheirNode) {
     }
     EXPECT_THAT(complaints("services: {a: {image: a, " + keys +
                            "}, b: {image: b, volumes: ['d:/d']}}\nvolumes: {d: }"),
-                HasSubstr("used by a replicated service is on one node"));
+                HasSubstr("used by a replicated service exists on one node"));
 }
 
 TEST(Swarm, IgnoredPropagationAndPullPoliciesAreReported) {
     EXPECT_THAT(lines_of(stack("pull_policy: daily, volumes: ['/:/host:ro,rslave']").remarks),
-                AllOf(HasSubstr("not refreshed by its age"), HasSubstr("propagation is ignored")));
+                AllOf(HasSubstr("not refreshed by age"), HasSubstr("propagation is ignored")));
     EXPECT_THAT(stack("volumes: ['/srv/shared:/shared']").remarks, IsEmpty());
 }
 

@@ -82,20 +82,21 @@ TEST(Yaml, MergesYieldToWhatStandsThere) {
 
 TEST(Yaml, SaysWhereAndWhatIsWrong) {
     const std::pair<std::string, const char*> cases[] = {
-        {"a: 1\nb: 2\na: 3\n", "f:3:1: key 'a' stands twice; the first is in line 1"},
-        {"a: &x [*x]\n", "f:1:8: an alias inside of what it stands for"},
+        {"a: 1\nb: 2\na: 3\n",
+         "f:3:1: key 'a' is defined twice; the first definition is on line 1"},
+        {"a: &x [*x]\n", "f:1:8: an alias refers to the value that contains it"},
         {"a: *nothing\n", "f:1:4: "},
-        {"a:\n\t- b\n", "f:2:2: a tab before this; YAML is indented with blanks"},
+        {"a:\n\t- b\n", "f:2:2: the indentation contains a tab; indent YAML with spaces"},
         {"a: [1, 2\n", "f:2:1: "},
-        {"? [a]\n: b\n", "f:1:3: a key that is a list; a key is a text"},
+        {"? [a]\n: b\n", "f:1:3: a key that is a list; keys must be strings"},
         {": b\n", "f:1:1: a key is missing before ':'"},
-        {"a: 1\n---\nb: 2\n", "f:3:1: a second document"},
-        {"a: !resets null\n", "f:1:4: tag '!resets' does not fit"},
-        {"a: !!int x\n", "f:1:4: tag 'tag:yaml.org,2002:int' does not fit 'x'"},
-        {"a: !mine {}\n", "f:1:4: tag '!mine'; such tags mean nothing here"},
-        {"<<: 5\n", "f:1:1: '<<' merges a map or a list of maps"},
+        {"a: 1\n---\nb: 2\n", "f:3:1: unexpected second YAML document"},
+        {"a: !resets null\n", "f:1:4: tag '!resets' is not valid for"},
+        {"a: !!int x\n", "f:1:4: tag 'tag:yaml.org,2002:int' is not valid for 'x'"},
+        {"a: !mine {}\n", "f:1:4: tag '!mine' is not supported"},
+        {"<<: 5\n", "f:1:1: '<<' requires a map or a list of maps"},
         {"a: \xFF\n", "f: not UTF-8 text"},
-        {std::string{"a: \0", 4}, "f: holds a NUL byte"},
+        {std::string{"a: \0", 4}, "f: not a text file: it contains a NUL byte"},
         {std::string(kFileMax + 1, ' '), "f: larger than 1 MiB"},
         {"a: " + std::string(100, '[') + std::string(100, ']'), "f:1:67: nested deeper than 64"}};
     for (const auto& [text, expected] : cases) {
@@ -111,7 +112,7 @@ TEST(Yaml, SaysWhatToChange) {
         {"a: `b`\n", "f:1:4: a value that begins with '`' needs quotes"},
         {"a: b: c\n", "f:1:5: a value with ': ' in it needs quotes"},
         {"a: b\n\n  c: d\n", "f:3:4: indented further than the line above, which has a value"},
-        {"a:\n  \u00a0b: c\n", "f:2:3: a no-break space before this"},
+        {"a:\n  \u00a0b: c\n", "f:2:3: the indentation contains a no-break space"},
         {"```yaml\na: b\n```\n", "f:1:1: '```' is Markdown"}};
     for (const auto& [text, expected] : cases) {
         EXPECT_THAT(yaml_complaint(text), HasSubstr(expected)) << text;
@@ -129,7 +130,7 @@ TEST(Yaml, ABombOfAliasesIsCountedNotUnpacked) {
         }
         bomb += "]\n";
     }
-    EXPECT_THAT(yaml_complaint(bomb), HasSubstr("grows beyond 16 MiB here"));
+    EXPECT_THAT(yaml_complaint(bomb), HasSubstr("exceeds 16 MiB"));
 }
 
 TEST(Yaml, IsReadInTheEncodingItsMarkNames) {

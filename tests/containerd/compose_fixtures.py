@@ -10,7 +10,7 @@ FIXTURES = os.path.join(SOURCE, "tests/fixtures/compose")
 VARIABLE = re.compile(r"\$\{(\w+)")
 MISSING = re.compile(r": (/\S+): No such file or directory$", re.MULTILINE)
 REFUSED = re.compile(r":\d+:\d+: refused: (.*)$", re.MULTILINE)
-EXPECTED = re.compile(r"^(?:refused|(not yet)): (.*)$", re.MULTILINE)
+EXPECTED = re.compile(r"^(?:unsupported|(not yet)): (.*)$", re.MULTILINE)
 ROW = re.compile(r"^\| (\S+) \| ([^|`]+) \|", re.MULTILINE)
 
 

@@ -112,7 +112,7 @@ TEST_F(ContainerdTest, AnExceptionFailsAStartAndDelaysAStop) {
     runtime_->start(request(slot(1), {"no-such-program"}));
     const auto report = next_report();
     EXPECT_EQ(report.state, ContainerState::StartFailed);
-    EXPECT_THAT(report.detail, HasSubstr("the log of this node says why"));
+    EXPECT_THAT(report.detail, HasSubstr("see this node's log for the cause"));
     runtime_->stop({.id = slot(2), .grace_ms = 0});
     EXPECT_EQ(next_report().state, ContainerState::Gone);
     EXPECT_EQ(detached, 2);

@@ -94,7 +94,7 @@ TEST_F(Checks, ThatWriteWithoutEndAreKilled) {
     runs(request(slot(1), {}));
     const auto endless = checked(line("echo begins; while :; do echo more and more; done"));
     EXPECT_EQ(endless.outcome, CheckOutcome::Failed);
-    EXPECT_THAT(endless.output, StartsWith("said more than 1024 KiB and was killed: "));
+    EXPECT_THAT(endless.output, StartsWith("wrote more than 1024 KiB of output and was killed: "));
     no_pipes_are_left();
 }
 

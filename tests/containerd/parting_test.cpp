@@ -31,7 +31,8 @@ TEST(Parting, EndsAlsoWhatContainerdLeavesOutOfItsList) {
         [&](const std::string& line) { told.push_back(line); });
     EXPECT_TRUE(ended) << ended.error().detail;
     EXPECT_THAT(daemon.calls(), Contains("Tasks/Kill"));
-    EXPECT_THAT(told, ElementsAre("ending 1 container", ::testing::StartsWith("all ended after")));
+    EXPECT_THAT(told, ElementsAre("ending 1 container",
+                                  ::testing::StartsWith("all containers stopped after")));
 }
 
 }  // namespace

@@ -159,7 +159,8 @@ TEST_F(ProcessTest, SaysWhyItCannotBe) {
     runtime_->start(as(shell(slot(2), "true"), {.extra_hosts = {"db=10.0.0.5"}}));
     report = next_report();
     EXPECT_EQ(report.state, ContainerState::StartFailed);
-    EXPECT_THAT(report.detail, HasSubstr("they need a network of its own"));
+    EXPECT_THAT(report.detail,
+                HasSubstr("not supported for a container that shares this node's network"));
 }
 
 }  // namespace

@@ -85,7 +85,7 @@ TEST_F(ContainerdTest, SaysThatMemoryRanOutForAChildAndBlamesItForNothingElse) {
     runs(parent);
     const auto news = next_report();
     EXPECT_EQ(news.state, ContainerState::Running);
-    EXPECT_EQ(news.detail, "a process of it was killed, out of memory: its limit is 16 MiB");
+    EXPECT_EQ(news.detail, "one of its processes was killed, out of memory: its limit is 16 MiB");
     says(slot(1), "over\n");
     std::ofstream{"/proc/" + std::to_string(pid_of(slot(1))) + "/root/tmp/go"} << "go";
     const auto end = next_report();

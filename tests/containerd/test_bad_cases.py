@@ -148,7 +148,7 @@ class BadCases(ProcessTest):
         self.assertEqual(third.cli("init").code, 0)
         self.apply(third, name="one", image="test/busybox:1", command=SLEEP, stop_grace_ms=300)
         self.healthy(third, "one", 1)
-        until(lambda: "two nodes must not share one" in third.read_log(), "it is said", third)
+        until(lambda: "two nodes must not share a namespace" in third.read_log(), "it is said", third)
         self.assertEqual({**self.containerd.pids(), **before}, self.containerd.pids())
         self.assertEqual(third.cli("rm", "one", "-y").code, 0)
         until(lambda: self.containerd.pids() == before, "what is left is the first one's", third)

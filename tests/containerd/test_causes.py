@@ -39,8 +39,8 @@ class Causes(OneNode):
         self.run_job("both", memory="16MiB", command=["sh", "-c", f"({EATER}); echo lost one; exit 5"])
         self.shows(self.agent, ["ps", "alone"], killed, "killed by signal 9", limit)
         self.shows(self.agent, ["explain", "alone"], "alone.0", killed, limit)
-        self.shows(self.agent, ["ps", "parent"], "healthy", "a process of it was killed", killed, limit)
-        self.shows(self.agent, ["explain", "parent.0"], "a process of it was killed", killed, limit)
+        self.shows(self.agent, ["ps", "parent"], "healthy", "one of its processes was killed", killed, limit)
+        self.shows(self.agent, ["explain", "parent.0"], "one of its processes was killed", killed, limit)
         self.shows(self.agent, ["logs", "parent"], "lost one")
         self.shows(self.agent, ["ps", "both"], "exited with status 5", killed, limit)
 

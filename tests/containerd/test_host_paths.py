@@ -110,7 +110,7 @@ class HostPaths(ProcessTest):
         del self.agent.flags[-2:]
         self.agent.start()
         self.kill_container()
-        self.is_refused("web", f"lets no container mount {self.allowed}")
+        self.is_refused("web", f"does not allow containers to mount {self.allowed}")
 
     def test_sockets_to_the_kernels_cryptography_and_the_hypervisor_are_refused(self):
         """busybox cannot open them, so the host's Python is mounted."""

@@ -203,7 +203,7 @@ class Pulls(ProcessTest):
         a, = self.cluster("a", small_disk=True)
         disk = os.path.join(self.stores["a"].root, "root")
         self.assertEqual(a.cli("run", "-d", "--name", "bomb", f"{registry.host}/{name}").code, 0)
-        self.shows(a, ["explain", "bomb"], "unpacks to more than there is room for")
+        self.shows(a, ["explain", "bomb"], "is too large to unpack")
         free = os.statvfs(disk)
         self.assertGreater(free.f_bavail / free.f_blocks, 0.04, "what others on this disk need")
         self.assertEqual(a.cli("rm", "bomb", "-y").code, 0)

@@ -44,8 +44,8 @@ class Shutdown(OneNode):
         self.assertEqual(ran.code, 0, ran)
         self.assertEqual(self.containerd.pids(), {})
         self.assertIn("ending 3 containers\n", ran.err)
-        self.assertIn("deaf.0 did not end within 0.3 s of SIGINT and is killed\n", ran.err)
-        self.assertEqual(ran.err.count("did not end"), 1, ran)
+        self.assertIn("deaf.0 did not exit within 0.3 s of SIGINT and is killed\n", ran.err)
+        self.assertEqual(ran.err.count("did not exit"), 1, ran)
 
         self.agent.start()
         self.healthy("store", "shy", "deaf")
@@ -59,7 +59,7 @@ class Shutdown(OneNode):
         before = self.containerd.pids()
         ran = self.end_containers()
         self.assertEqual(ran.code, 1, ran)
-        self.assertIn("the agent of this node runs", ran.err)
+        self.assertIn("the agent of this node is running", ran.err)
         self.assertEqual(self.containerd.pids(), before)
 
     def test_a_containerd_that_is_away_is_waited_for_only_while_something_may_run(self):
@@ -69,7 +69,7 @@ class Shutdown(OneNode):
         self.containerd.kill()
         ran = self.end_containers()
         self.assertEqual(ran.code, 1, ran)
-        self.assertIn("what runs here is left to the system", ran.err)
+        self.assertIn("running containers are left for the system to stop", ran.err)
         self.containerd.start()
         self.assertEqual(self.end_containers().code, 0)
         self.assertEqual(self.containerd.pids(), {})

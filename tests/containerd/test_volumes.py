@@ -174,7 +174,8 @@ class Volumes(ProcessTest):
         bad = {"name": "bad/db", "image": "test/busybox:1",
                "mounts": [{"type": "bind", "source": "/etc", "target": "/data"}]}
         self.agent.cli("job", "apply", "-", stdin=json.dumps(bad).encode())
-        until(lambda: "lets no container mount /etc" in " ".join(self.agent.cli("explain", "bad/db").out.split()),
+        until(lambda: "does not allow containers to mount /etc"
+              in " ".join(self.agent.cli("explain", "bad/db").out.split()),
               "explain says why not", self.agent)
         missing = os.path.join(self.bindable, "missing")
         self.agent.cli("up", "-y", "-d", "-", stdin=text.replace(inside, missing).replace("shop", "none").encode())

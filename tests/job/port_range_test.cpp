@@ -44,7 +44,7 @@ TEST(PortRanges, AreRefusedWithTheReason) {
     EXPECT_EQ(fault_in(publishing({"90-99:80-89", "99:1/udp", "100:1"})), "");
     auto spec = publishing({"1000-1256:1000-1256"});
     spec.container.publish = Publish::Ingress;
-    EXPECT_THAT(fault_in(spec), HasSubstr("cannot answer on every node"));
+    EXPECT_THAT(fault_in(spec), HasSubstr("cannot be published on every node"));
     spec = publishing({"90-99:80-89"});
     spec.container.ports[0].host_port = 65'530;
     EXPECT_THAT(fault_in(spec), HasSubstr("not a range of equal length"));

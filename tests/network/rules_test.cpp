@@ -184,10 +184,10 @@ TEST(Differences, NameWhatIsMissingAndWhatIsTooMuch) {
     comments["postrouting"].pop_back();
     EXPECT_THAT(
         differences({comments, {kDns}}, {kWeb}, {}),
-        ElementsAre("the rules of chain output were gone",
+        ElementsAre("the rules of chain output were missing",
                     "the rules of chain postrouting had been changed",
-                    "the translation port 8080/tcp on every address -> 10.210.4.2:80 was gone",
-                    "a stranger's translation stood in our table: port 5353/udp on every "
+                    "the mapping of port 8080/tcp on every address -> 10.210.4.2:80 was missing",
+                    "shoal's table contained an unknown port mapping: port 5353/udp on every "
                     "address -> 10.210.4.3:53"));
 }
 
@@ -207,7 +207,7 @@ TEST(PortRanges, AreOneRuleEachThatTheWatchLooksFor) {
     EXPECT_THAT(differences({comments}, {media}, {}), IsEmpty());
     comments.erase("published_ranges");
     EXPECT_THAT(differences({comments}, {media}, {}),
-                ElementsAre("the rules of chain published_ranges were gone"));
+                ElementsAre("the rules of chain published_ranges were missing"));
     const Record record{"pbx-0", media.container, {media.port}};
     EXPECT_EQ(read_record(write_record(record), "").value(), record);
 }

@@ -60,11 +60,11 @@ TEST(Checks, AreKeptWithinBoundsWhateverAPeerSays) {
 
 TEST(Checks, AreRefusedWithWhatIsWrong) {
     const std::pair<HealthCheck, const char*> cases[] = {
-        {{.kind = Kind::Program}, "CMD is followed by a program"},
-        {{.kind = Kind::Shell}, "one line"},
-        {{.kind = Kind::Shell, .test = {"a", "b"}}, "one line"},
-        {{.kind = Kind::Off, .test = {"a"}}, "nothing to do"},
-        {{.interval_ms = 99}, "health.interval_ms: from 100 ms"},
+        {{.kind = Kind::Program}, "CMD must be followed by a program"},
+        {{.kind = Kind::Shell}, "exactly one command string"},
+        {{.kind = Kind::Shell, .test = {"a", "b"}}, "exactly one command string"},
+        {{.kind = Kind::Off, .test = {"a"}}, "arguments require CMD"},
+        {{.interval_ms = 99}, "health.interval_ms: must be from 100 ms"},
         {{.timeout_ms = job::kCheckSpanMax + 1}, "health.timeout_ms"},
         {{.start_interval_ms = 5}, "health.start_interval_ms"},
         {{.retries = 1001}, "at most 1000"},

@@ -31,7 +31,7 @@ TEST(JobSpecs, AreRefusedWithWhatIsWrong) {
         {[](job::Spec& j) { j.name = ""; }, Errc::Malformed, "name ''"},
         {[](job::Spec& j) { j.name = "Web"; }, Errc::Malformed, "lower-case"},
         {[](job::Spec& j) { j.name = "a b"; }, Errc::Malformed, "name 'a b'"},
-        {[](job::Spec& j) { j.name = "/web"; }, Errc::Malformed, "parts divided by '/'"},
+        {[](job::Spec& j) { j.name = "/web"; }, Errc::Malformed, "parts separated by '/'"},
         {[](job::Spec& j) { j.name = "web/"; }, Errc::Malformed, "name"},
         {[](job::Spec& j) { j.name = "a//b"; }, Errc::Malformed, "name"},
         {[](job::Spec& j) { j.name = std::string(129, 'a'); }, Errc::Malformed, "128"},

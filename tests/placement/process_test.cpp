@@ -23,7 +23,7 @@ TEST(Processes, AreRefusedWithWhatIsWrong) {
     } cases[] = {
         {[](ProcessWish& p) { p.user = "a:b:c"; }, "process.user: 'a:b:c'"},
         {[](ProcessWish& p) { p.groups = {""}; }, "process.group_add"},
-        {[](ProcessWish& p) { p.working_dir = "srv"; }, "a path from the root"},
+        {[](ProcessWish& p) { p.working_dir = "srv"; }, "an absolute path"},
         {[](ProcessWish& p) { p.hostname = "-"; }, "process.hostname"},
         {[](ProcessWish& p) { p.domainname = "a b"; }, "process.domainname"},
         {[](ProcessWish& p) { p.stop_signal = "SIGNONE"; }, "process.stop_signal"},
@@ -40,7 +40,7 @@ TEST(Processes, AreRefusedWithWhatIsWrong) {
         {[](ProcessWish& p) {
              p.ulimits = {{"nofile", {-1, 5}}};
          },
-         "soft at most hard"},
+         "a soft limit no higher than the hard limit"},
         {[](ProcessWish& p) {
              p.ulimits = {{"nofile", {-2, -2}}};
          },

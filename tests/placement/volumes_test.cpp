@@ -28,7 +28,7 @@ TEST(Mounts, AreRefusedWithWhatWouldBeRight) {
     EXPECT_THAT(fault({.kind = MountKind::Tmpfs, .source = "x", .target = "/a"}),
                 HasSubstr("no source"));
     const Mount one{.source = "data", .target = "/data"};
-    EXPECT_THAT(job::fault_of({one, one}), HasSubstr("twice"));
+    EXPECT_THAT(job::fault_of({one, one}), HasSubstr("two mounts"));
     EXPECT_THAT(job::fault_of(std::vector<Mount>(65, one)), HasSubstr("more than 64"));
 }
 

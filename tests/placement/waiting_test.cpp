@@ -171,9 +171,9 @@ TEST(Circles, AreFoundWithTheWayRound) {
 
 TEST(Orders, AreRefusedWithWhatIsWrong) {
     const std::pair<std::vector<After>, const char*> cases[] = {
-        {{{"No"}}, "'No' is no name of a job"},
+        {{{"No"}}, "'No' is not a valid job name"},
         {{{"web"}}, "'web' would wait for itself"},
-        {{{"db"}, {"db"}}, "'db' is there twice"},
+        {{{"db"}, {"db"}}, "'db' is listed twice"},
         {std::vector<After>(65, After{"db"}), "more than 64"},
     };
     for (const auto& [after, says] : cases) {

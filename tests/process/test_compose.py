@@ -172,13 +172,13 @@ services:
         self.assertEqual(again.out, "project bare is as standard input says: 1 of 1 replica healthy\n")
         status, refused = a.api("PUT", "/v1/jobs/x", {"name": "x", "image": "x", "command": ["a\0b"]})
         self.assertEqual(status, 400, refused)
-        self.assertIn("command: expected words without a NUL", refused["error"]["message"])
+        self.assertIn("command: expected arguments without NUL bytes", refused["error"]["message"])
 
     def test_what_reaches_beyond_a_container_runs_where_somebody_asks_for_it(self):
         a, b = self.cluster("a", "b")
         ran = a.cli("--node", "b", "up", "-y", "-", stdin=MUCH)
         self.assertEqual(ran.code, 1, ran)
-        self.assertIn("services.all.privileged: reaches beyond its container", ran.err)
+        self.assertIn("services.all.privileged: gives full access to the host", ran.err)
         self.assertIn("--allow-privileged", ran.err)
         self.assertIsNone(self.job(a, "much%2Fall"), "nothing was written")
         run = ("run", "-d", "--name", "much", "--privileged")

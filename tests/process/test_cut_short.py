@@ -35,7 +35,7 @@ class CutShort(ProcessTest):
     def test_an_init_cut_short_is_undone(self):
         a = self.half_entered("/v1/init", {}).start()
         self.assertEqual(a.api("GET", "/v1/status")[1]["state"], "idle")
-        self.assertIn("it is in none", a.read_log())
+        self.assertIn("so it is not in one", a.read_log())
         ran = a.cli("init")
         self.assertEqual(ran.code, 0, ran)
         self.assertEqual(a.api("PUT", "/v1/kv/k", {"value": "v"})[0], 200)

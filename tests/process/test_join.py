@@ -35,11 +35,11 @@ class Join(ProcessTest):
         self.assertIn(f"this token's key is not the key of the cluster at {a.address}", ran.err)
         self.assertIn("shoal reset", ran.err)
         self.assertIn(f"not the key of the cluster at {a.address}", b.cli("status").out)
-        until(lambda: "a packet that this cluster's key does not open" in a.read_log(), "a says so", a)
+        until(lambda: "a packet that this cluster's key cannot decrypt" in a.read_log(), "a says so", a)
         self.assertEqual(list(a.standings()), ["a"])
         again = self.join(b, token, a.address)
         self.assertEqual(again.code, 6, again)
-        self.assertIn("under another key", again.err)
+        self.assertIn("with a different key", again.err)
         self.assertEqual(b.cli("reset", "-y").code, 0)
         self.assertEqual(self.join(b, token, a.address).code, 0)
         self.all_see([a, b], b, "alive")
@@ -48,14 +48,14 @@ class Join(ProcessTest):
         a, other, b = self.founded("a"), self.founded("other"), self.node("b").start()
         ran = self.join(b, self.token_of(other), a.address)
         self.assertEqual(ran.code, 1, ran)
-        self.assertIn(f"{a.address} belongs to another cluster than this token", ran.err)
+        self.assertIn(f"{a.address} belongs to a different cluster than this token", ran.err)
         until(lambda: "a node of another cluster" in a.read_log(), "a says so", a)
 
     def test_a_mistyped_or_cut_token_is_told_before_anything_is_tried(self):
         a, b = self.founded("a"), self.node("b").start()
         token = self.token_of(a)
         wrong = token[:20] + ("A" if token[20] != "A" else "B") + token[21:]
-        for text, said in ((wrong, "checksum"), (token[:-5], "truncated"), ("hello", "no join token")):
+        for text, said in ((wrong, "checksum"), (token[:-5], "truncated"), ("hello", "not a join token")):
             ran = self.join(b, text, a.address)
             self.assertEqual(ran.code, 1, ran)
             self.assertIn(said, ran.err)

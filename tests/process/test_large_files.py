@@ -102,7 +102,7 @@ class LargeFiles(ProcessTest):
         self.assertEqual(ran.code, 0, ran)
         self.is_given(a, "web", {f"/{i}": data for i, data in enumerate(contents)})
         for too_much, message in (([content("", MIB + 1)], "files: '/0' has 1048577 bytes, over the limit of 1 MiB"),
-                                  ([*contents, b"x"], "8388609 bytes together, over the limit of 8 MiB")):
+                                  ([*contents, b"x"], "8388609 bytes in total, over the limit of 8 MiB")):
             status, answer = a.api("PUT", "/v1/jobs/other", job_with("other", *too_much))
             self.assertEqual(status, 413, answer)
             self.assertIn(message, answer["error"]["message"])

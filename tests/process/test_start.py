@@ -94,7 +94,7 @@ class Start(ProcessTest):
         a.start()
         ran = a.cli("join", other.address, "--token-file", "-", stdin=self.token_of(other).encode())
         self.assertEqual(ran.code, 6, ran)
-        self.assertIn("state/db is the journal of cluster", ran.err)
+        self.assertIn("state/db is the database of cluster", ran.err)
         self.assertIn("shoal reset", ran.err)
         self.assertEqual(a.cli("init").code, 6)
         ran = a.cli("reset", "-y")

@@ -76,15 +76,15 @@ TEST(HostsFile, SaysInWhichLineWhatIsWrong) {
     EXPECT_THAT(complaint("\n[host.\"ftp://a\"]"),
                 AllOf(HasSubstr("hosts.toml:2: "), HasSubstr("ftp://a")));
     EXPECT_THAT(complaint("capabilities = ['pul']"),
-                HasSubstr("no capability 'pul'; there are pull, resolve"));
-    EXPECT_THAT(complaint("ca = 5"), HasSubstr("'ca' is to be a text or a list"));
-    EXPECT_THAT(complaint("ca = [5]"), HasSubstr("'ca' holds what is no text"));
-    EXPECT_THAT(complaint("client = [['a']]"), HasSubstr("a pair of other than two files"));
+                HasSubstr("unknown capability 'pul'; valid capabilities are pull, resolve"));
+    EXPECT_THAT(complaint("ca = 5"), HasSubstr("'ca' must be a string or a list"));
+    EXPECT_THAT(complaint("ca = [5]"), HasSubstr("'ca' contains a value that is not a string"));
+    EXPECT_THAT(complaint("client = [['a']]"), HasSubstr("must have exactly two files"));
     EXPECT_THAT(complaint("dial_timeout = 'soon'"), HasSubstr("such as \"10s\""));
     EXPECT_THAT(complaint("[header]\n'a b' = 'c'"),
                 HasSubstr("hosts.toml:2: 'a b' cannot be a header"));
     EXPECT_THAT(complaint("[header]\na = \"b\\r\\nc: d\""), HasSubstr("cannot be a header"));
-    EXPECT_THAT(complaint("host = 5"), HasSubstr("'host' is to be tables"));
+    EXPECT_THAT(complaint("host = 5"), HasSubstr("'host' must consist of tables"));
     EXPECT_EQ(complaint("of_the_future = 5\nclient = []\ncapabilities = []"), "read");
 }
 
@@ -155,7 +155,7 @@ TEST_F(Folders, HoldCertificatesWhereThereIsNoFileOfHosts) {
     EXPECT_THAT(identity.place, HasSubstr("a.example/ca.crt"));
     write("a.example/one.crt", "no certificate");
     EXPECT_THAT(urls(of("a.example")),
-                ElementsAre(HasSubstr("one.crt: holds no certificate in PEM")));
+                ElementsAre(HasSubstr("one.crt: contains no certificate in PEM")));
 }
 
 TEST_F(Folders, NameFilesThatAreNotThere) {

@@ -71,7 +71,7 @@ class Debian(RegistryTest):
         self.write_hosts("registry.example", f'server = "https://{host}"')
         answer = self.resolve(self.client(), "registry.example")
         self.assertEqual("refused", answer["code"])
-        self.assertIn("signed by nobody this machine trusts", answer["detail"])
+        self.assertIn("signed by an unknown authority", answer["detail"])
         self.assertIn(f"{self.hosts}/registry.example/hosts.toml, as its 'ca'", answer["detail"])
 
         folder = self.write_hosts("registry.example", f'server = "https://{host}"\nca = "ca.pem"')
@@ -97,7 +97,7 @@ class Debian(RegistryTest):
         self.write_hosts("registry.example", known)
         answer = self.resolve(self.client(), "registry.example")
         self.assertEqual("refused", answer["code"])
-        self.assertIn("wants to know who we are", answer["detail"])
+        self.assertIn("requires a client certificate", answer["detail"])
         certificate, key = certificates.sign("client")
         self.write_hosts("registry.example", known + f'client = [["{certificate}", "{key}"]]')
         self.assertIn("digest", self.resolve(self.client(), "registry.example"))

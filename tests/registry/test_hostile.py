@@ -58,17 +58,17 @@ class Hostile(RegistryTest):
 
         for script in (many, long, again):
             with self.subTest(script.__name__):
-                self.expect("refused", "headers without end",
+                self.expect("refused", "too many headers",
                             self.resolve(self.client(), self.false(script).host))
 
     def test_a_manifest_of_100_megabytes(self):
         registry = self.false(lambda handler: handler.answer(
             200, Content_Length=100 << 20, Content_Type=MANIFEST, Docker_Content_Digest=digest(b"")))
-        self.expect("refused", "more than 4 MiB is none", self.resolve(self.client(), registry.host))
+        self.expect("refused", "the limit is 4 MiB", self.resolve(self.client(), registry.host))
         registry.asked.clear()
         answer = self.client().run({"host": registry.host, "repository": "web", "digest": digest(b""),
                                     "size": 100 << 20, "type": MANIFEST, "file": self.new_file()})
-        self.expect("too_large", "more than 4 MiB is none", answer)
+        self.expect("too_large", "the limit is 4 MiB", answer)
         self.assertEqual([], registry.asked)
 
     def test_redirects_that_lead_nowhere(self):
@@ -108,7 +108,7 @@ class Hostile(RegistryTest):
         storage.script = lambda handler: handler.answer(401, WWW_Authenticate='Basic realm="r"')
         storage.asked.clear()
         answer = self.fetch(self.client(), "registry.example", LAYER, login=ann)
-        self.expect("unavailable", "does not give what the registry keeps there", answer)
+        self.expect("unavailable", "denies access to the content that the registry redirects to", answer)
         self.assertEqual({None}, {asked.headers["Authorization"] for asked in storage.asked})
 
     def test_lies(self):
@@ -116,18 +116,20 @@ class Hostile(RegistryTest):
         wrong = digest(b"another")
         for script, words in (
                 (lambda handler: handler.answer(200, b"<html>log in here</html>", Content_Type="text/html"),
-                 "not as a registry does"),
+                 "is not responding like a registry"),
                 (lambda handler: handler.answer(200, image.manifest, Docker_Content_Digest=wrong),
-                 "with another digest than it says"),
+                 "does not match its digest"),
                 (lambda handler: handler.answer(200, b"{}", Docker_Content_Digest=wrong, Content_Type="application/"
                                                 "vnd.docker.distribution.manifest.v1+prettyjws"),
-                 "has to be built and pushed again"),
-                (lambda handler: handler.answer(418), "with status 418")):
+                 "rebuild the image and push it again"),
+                (lambda handler: handler.answer(418), "like a registry: status 418")):
             self.expect("refused", words, self.resolve(self.client(), self.false(script).host))
         for script, words in (
-                (lambda handler: handler.answer(200, b"x" * len(LAYER)), "sends other bytes than those of sha256:"),
+                (lambda handler: handler.answer(200, b"x" * len(LAYER)),
+                 "sends content that does not match sha256:"),
                 (lambda handler: handler.answer(200, b"x", Content_Length=1 << 40), "wants to send 1099511627776"),
-                (lambda handler: handler.answer(206, LAYER[7:], Content_Range="bytes 7-9/10"), "sends another part")):
+                (lambda handler: handler.answer(206, LAYER[7:], Content_Range="bytes 7-9/10"),
+                 "sends a different range")):
             answer = self.fetch(self.client(), self.false(script).host, LAYER)
             self.expect("refused", words, answer)
             self.assertEqual(b"", answer["got"])
@@ -139,7 +141,7 @@ class Hostile(RegistryTest):
 
         registry = self.false(script)
         answer = self.fetch(self.client(), registry.host, LAYER)
-        self.expect("unavailable", "the connection broke", answer)
+        self.expect("unavailable", "the connection was lost", answer)
         self.assertEqual(5, registry.count("/blobs/"))
         self.assertEqual(LAYER[:len(answer["got"])], answer["got"])
 
@@ -154,7 +156,7 @@ class Hostile(RegistryTest):
         answer = self.client().run({
             "host": self.false(script).host, "repository": "web", "digest": digest(b""), "size": 1 << 40,
             "type": "layer", "file": self.new_file(), "until": stop})
-        self.expect("unavailable", "no longer wanted", answer)
+        self.expect("unavailable", "cancelled", answer)
 
     def test_names_that_would_lead_elsewhere(self):
         client = self.client()

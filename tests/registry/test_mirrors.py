@@ -67,7 +67,7 @@ class Mirrors(RegistryTest):
             answer = self.fetch(client, HOST, self.image.layer)
             self.expect_whole(answer)
             self.assertEqual(1, len(answer["said"]))
-            self.assertIn("Connection refused; asking " + self.registry.host, answer["said"][0])
+            self.assertIn("Connection refused; trying " + self.registry.host, answer["said"][0])
             self.assertEqual([], self.fetch(client, HOST, self.image.config)["said"])
 
     def test_one_that_fails_costs_its_time_once(self):
@@ -163,7 +163,7 @@ class Mirrors(RegistryTest):
         self.mirrored_by()
         answer = self.fetch(self.client(), HOST, self.image.layer)
         self.expect_whole(answer)
-        self.assertIn("failed with status 502; again in", answer["said"][0])
+        self.assertIn("failed with status 502; retrying in", answer["said"][0])
 
     def test_nobody_answers(self):
         self.registry.script = lambda handler: handler.answer(500)

@@ -48,7 +48,7 @@ private:
         void post(std::unique_ptr<Any> self) override {
             auto executor = asio::get_associated_executor(handler);
             asio::post(executor, [self = std::move(self)]() mutable {
-                const Turn turn{"an answer of containerd or a disk"};
+                const Turn turn{"handling a response from containerd or a disk"};
                 const auto last = std::move(self);
                 last->resume();
             });

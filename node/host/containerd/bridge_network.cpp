@@ -140,13 +140,14 @@ public:
     void stop() {
         pool_.stop();
         pool_.join();
-        contain("the network of containers", [this] { take_services(); });
-        contain("the names of containers", [this] { files_.hand_over_to_host(); });
+        contain("container networking", [this] { take_services(); });
+        contain("container name resolution", [this] { files_.hand_over_to_host(); });
     }
 
     void attach(placement::StartContainer request, ContainerNetwork::Attached answer) {
         asio::post(pool_, [this, request = std::move(request), answer = std::move(answer)] {
-            Result<NetworkPlace> place = fail(Errc::Io, "making its network failed: see the log");
+            Result<NetworkPlace> place =
+                fail(Errc::Io, "creating its network failed: see the node's log");
             contain("the network of a container", [&] { place = place_for(request); });
             report();  // Other nodes hear of its address before it starts.
             asio::post(loop_, [place = std::move(place), answer] { answer(place); });
@@ -171,7 +172,8 @@ public:
             here_.erase(id);
             files_.remove(name);
             if (const auto gone = network_->detach(name); !gone) {
-                tell_("the network of " + name + " is not wholly removed: " + gone.error().detail);
+                tell_("the network of " + name +
+                      " was not completely removed: " + gone.error().detail);
             }
         });
     }
@@ -185,7 +187,7 @@ public:
             here_ = {running.begin(), running.end()};
             const auto removed = network_->keep_only(names);
             if (!removed) {
-                tell_("networks of ended containers remain: " + removed.error().detail);
+                tell_("networks of exited containers remain: " + removed.error().detail);
             }
             files_.adopt(names);
             refresh_names();
@@ -197,7 +199,7 @@ private:
     template <class What>
     void work(What what) {
         asio::post(pool_, [this, what = std::move(what)]() mutable {
-            contain("the network of containers", what);
+            contain("container networking", what);
             report();
         });
     }
@@ -234,7 +236,7 @@ private:
         const auto served = network_->serve(projects_of(*services_, name), members_of(*services_),
                                             surroundings_of(*services_, name));
         // The network tries again at every watch.
-        if (!served) tell_("services are not all reached by name: " + served.error().detail);
+        if (!served) tell_("some services cannot be reached by name: " + served.error().detail);
         refresh_names();
     }
 
@@ -262,7 +264,7 @@ private:
         }
         const auto opened = open();
         tell_("another node has subnet " + to_string(old) + "; " +
-              (opened ? "this one has taken " + to_string(network_->bridge().subnet)
+              (opened ? "this node has switched to " + to_string(network_->bridge().subnet)
                       : opened.error().detail));
         return opened.has_value();
     }
@@ -270,7 +272,7 @@ private:
     // Tells the daemon and the doors for IPv6 how the network is now.
     void report() {
         if (!services_ || !on_news_) return;
-        contain("the news of the network", [this] {
+        contain("reporting network changes", [this] {
             doors_.open(ipv6_ports(*network_, *services_), network_->bridge().subnet.gateway());
             auto news = news_of(*network_, settings_.tunnel, *services_);
             for (const auto& id : here_) {
@@ -315,7 +317,7 @@ private:
         timer_.expires_after(kWatchEvery);
         timer_.async_wait([this](const std::error_code& error) {
             if (error) return;
-            contain("the watch of the network", [this] { watch(); });
+            contain("monitoring the network", [this] { watch(); });
             watch_later();
         });
     }
@@ -325,7 +327,7 @@ private:
         looks_.async_wait([this](const std::error_code& error) {
             if (error) return;
             const auto begun = worked();
-            contain("the watch of silent replicas", [this] { network_->look(); });
+            contain("monitoring unresponsive replicas", [this] { network_->look(); });
             const auto took = worked() - begun;
             report();
             look_after(

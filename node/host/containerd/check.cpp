@@ -88,7 +88,7 @@ void judge(const Result<Ended>& ended, CheckOutput& output, std::chrono::millise
         ended->code == 0 && !ended->too_late ? CheckOutcome::Passed : CheckOutcome::Failed;
     if (too_much) {
         out.outcome = CheckOutcome::Failed;
-        out.output = fmt::format("said more than {} KiB and was killed: {}",
+        out.output = fmt::format("wrote more than {} KiB of output and was killed: {}",
                                  CheckOutput::kMost >> 10U, out.output);
     } else if (ended->too_late) {
         out.output = fmt::format("took longer than {} ms and was killed{}{}", timeout.count(),

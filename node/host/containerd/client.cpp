@@ -129,7 +129,7 @@ Awaitable<Result<void>> Client::ensure_namespace() const {
     services::namespaces::v1::CreateNamespaceRequest request;
     request.mutable_namespace_()->set_name(name_space_);
     auto made = co_await call<services::namespaces::v1::CreateNamespaceResponse>(
-        "making the namespace", scope(), kSoon, std::move(request),
+        "creating the namespace", scope(), kSoon, std::move(request),
         [&](auto... rest) { stubs_->namespaces->async()->Create(rest...); });
     if (!made && made.error().code != Errc::Conflict) co_return fail(made.error());
     co_return Result<void>{};
@@ -298,10 +298,10 @@ Awaitable<Result<Usage>> Client::usage(std::string id) const {
     tasks_v1::MetricsRequest request;
     request.add_filters("id==" + id);
     auto answer = co_await call<tasks_v1::MetricsResponse>(
-        "measuring a task", scope(), kSoon, std::move(request),
+        "reading task metrics", scope(), kSoon, std::move(request),
         [&](auto... rest) { stubs_->tasks->async()->Metrics(rest...); });
     if (!answer) co_return fail(answer.error());
-    if (answer->metrics().empty()) co_return fail(Errc::NotFound, "no metrics of " + id);
+    if (answer->metrics().empty()) co_return fail(Errc::NotFound, "no metrics for " + id);
     co_return usage_of(answer->metrics(0).data());
 }
 
@@ -322,7 +322,7 @@ Awaitable<Error> Client::events(std::function<void(const Event&)> on_event) cons
         co_await read_all("listening for events", connection_, std::move(events),
                           [&](auto... rest) { stubs_->events->async()->Subscribe(rest...); });
     if (!ended) co_return ended.error();
-    co_return Error{Errc::Unavailable, "containerd ended the stream of events"};
+    co_return Error{Errc::Unavailable, "containerd closed the event stream"};
 }
 
 }  // namespace shoal::host::ctrd

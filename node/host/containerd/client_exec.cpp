@@ -72,7 +72,7 @@ Awaitable<Result<void>> Client::end_exec_input(ExecId id) const {
     request.set_exec_id(id.exec);
     request.set_stdin(true);
     auto done =
-        co_await call<Empty>("ending the input", scope(), kSoon, std::move(request),
+        co_await call<Empty>("closing the input", scope(), kSoon, std::move(request),
                              [&](auto... rest) { stubs_->tasks->async()->CloseIO(rest...); });
     if (!done) co_return fail(done.error());
     co_return Result<void>{};

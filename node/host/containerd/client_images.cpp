@@ -222,7 +222,7 @@ Awaitable<Result<void>> Client::end_lease(std::string id) const {
     request.set_id(id);
     request.set_sync(true);
     auto done =
-        co_await call<Empty>("ending a lease", scope(), kSoon, std::move(request),
+        co_await call<Empty>("releasing a lease", scope(), kSoon, std::move(request),
                              [&](auto... rest) { stubs_->leases->async()->Delete(rest...); });
     if (!done) co_return fail(done.error());
     co_return Result<void>{};

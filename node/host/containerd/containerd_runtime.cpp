@@ -50,11 +50,12 @@ bool may_run_something(const Settings& settings) {
 // Why nobody will ever ask for this container of our namespace; empty: somebody may.
 std::string why_unwanted(const ContainerRecord& record, const Settings& settings) {
     const auto identity = read_labels(record.labels);
-    if (!identity) return "has no complete labels";
+    if (!identity) return "has incomplete labels";
     const auto home = record.labels.find(kHomeLabel);
     const bool ours = home != record.labels.end() && home->second == settings.log_root;
     // Before a reset, or the loss of its key. What others made is theirs to end.
-    return ours && identity->node != settings.node ? "is from when this node had another id" : "";
+    return ours && identity->node != settings.node ? "was created under a previous ID of this node"
+                                                   : "";
 }
 
 }  // namespace
@@ -220,7 +221,7 @@ private:
         const auto last = detail.find("last error");
         if (last != std::string_view::npos) detail = detail.substr(detail.rfind(": ") + 2);
         return "containerd at " + site_->settings.socket + " does not answer (" +
-               std::string{detail} + "); what runs here runs on";
+               std::string{detail} + "); running containers keep running";
     }
 
     // Each once. What containerd says may be long, and is shown in tables.
@@ -296,8 +297,9 @@ private:
             if (!why_unwanted(record, site_->settings).empty()) continue;
             const auto identity = read_labels(record.labels);
             if (identity->node != site_->settings.node) {
-                spdlog::warn("{} in namespace {} belongs to node {}; two nodes must not share one",
-                             record.id, site_->settings.name_space, to_short(identity->node));
+                spdlog::warn(
+                    "{} in namespace {} belongs to node {}; two nodes must not share a namespace",
+                    record.id, site_->settings.name_space, to_short(identity->node));
             } else {
                 const auto task = by_id.find(record.id);
                 auto report =

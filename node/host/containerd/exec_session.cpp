@@ -126,7 +126,7 @@ Awaitable<void> ExecSession::hear_last_words() {
 }
 
 Awaitable<void> ExecSession::say_how_it_ended() {
-    api::ExecFrame last{ExecKind::Trouble, "it could not be ended"};
+    api::ExecFrame last{ExecKind::Trouble, "the command could not be stopped"};
     if (ended_ && *ended_) {
         last = api::byte_frame(ExecKind::Exit, static_cast<std::uint8_t>(**ended_));
     } else if (ended_) {

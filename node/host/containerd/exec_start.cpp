@@ -97,7 +97,7 @@ Awaitable<Result<std::string>> process_of(Site& site, ContainerRecord record,
 
 // NotFound is kept for a program that the container does not have.
 Error unless_gone(Error error) {
-    if (error.code == Errc::NotFound) return {Errc::Conflict, "its container does not run"};
+    if (error.code == Errc::NotFound) return {Errc::Conflict, "its container is not running"};
     return error;
 }
 
@@ -166,7 +166,8 @@ Awaitable<Result<ExecBegun>> start_command(std::shared_ptr<Site> site, ExecWish 
     if (site->closed || !site->connected) co_return fail(Errc::Unavailable, site->trouble);
     if (site->execs >= kCommandsMax) {
         co_return fail(Errc::Full,
-                       fmt::format("{} commands run in containers here already", kCommandsMax));
+                       fmt::format("{} commands are already running in containers on this node",
+                                   kCommandsMax));
     }
     const auto name = containerd_id({site->settings.node, wish.id});
     auto record = co_await site->client.container(name);
@@ -198,7 +199,7 @@ void end_commands(const std::shared_ptr<Site>& site, const std::vector<ExecId>& 
     for (const auto& id : commands) {
         asio::co_spawn(
             site->executor, [site, id] { return end_command(site, id); },
-            LogsException{"ending a command"});
+            LogsException{"stopping a command"});
     }
 }
 

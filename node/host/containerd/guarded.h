@@ -26,7 +26,7 @@ struct LogsException {
 };
 
 [[nodiscard]] inline Error unexpected_failure(const char* work) {
-    return {Errc::Io, std::string{work} + " failed: the log of this node says why"};
+    return {Errc::Io, std::string{work} + " failed: see this node's log for the cause"};
 }
 
 // Returns the result of `what`. If that throws, the exception is logged and the result is

@@ -85,7 +85,7 @@ Result<std::string> place_log_writer(const std::vector<std::string>& folders) {
         }
         all += (all.empty() ? "" : ", ") + folder;
     }
-    return fail(Errc::Denied, "no program may run from any of " + all + " (noexec)");
+    return fail(Errc::Denied, "programs cannot be executed from any of " + all + " (noexec)");
 }
 
 }  // namespace shoal::host::ctrd

@@ -111,7 +111,7 @@ Result<void> take_layout(const Contents& contents, ImageArchive& out) {
     for (const auto& [path, file] : contents.files) {
         if (!path.starts_with(kBlobs)) continue;
         if (file.digest != "sha256:" + path.substr(kBlobs.size())) {
-            return fail(Errc::Malformed, path + " has another digest than its name says");
+            return fail(Errc::Malformed, path + " does not match the digest in its name");
         }
         out.files[path] = {{"", file.digest, file.size}, collector_labels(file.text)};
     }
@@ -148,7 +148,7 @@ Result<ArchivedImage> take_saved(const Contents& contents, const Json& saved, Im
     const File* config = find(member(saved, "Config"));
     const Json& layers = member(saved, "Layers");
     if (config == nullptr || !layers.is_array() || layers.size() > oci::kLayersMax) {
-        return fail(Errc::Malformed, "manifest.json names files the archive does not hold");
+        return fail(Errc::Malformed, "manifest.json refers to files that are not in the archive");
     }
     Json manifest = {
         {"schemaVersion", 2},
@@ -160,7 +160,8 @@ Result<ArchivedImage> take_saved(const Contents& contents, const Json& saved, Im
     for (const Json& path : layers) {
         const File* layer = find(path);
         if (layer == nullptr)
-            return fail(Errc::Malformed, "manifest.json names a layer the archive does not hold");
+            return fail(Errc::Malformed,
+                        "manifest.json refers to a layer that is not in the archive");
         manifest["layers"].push_back({{"mediaType", kLayerType + layer->compression},
                                       {"digest", layer->digest},
                                       {"size", layer->size}});
@@ -259,7 +260,7 @@ Result<ImageArchive> survey_archive(const std::string& path) {
     }
     join_equal(out.images);
     if (out.images.empty())
-        return fail(Errc::NotFound, path + ": holds no image for linux on amd64");
+        return fail(Errc::NotFound, path + ": contains no image for linux/amd64");
     return out;
 }
 

@@ -70,7 +70,7 @@ public:
             fs::create_directories(spool, error);
             return error ? fail(Errc::Io, spool + ": " + error.message()) : Result<void>{};
         };
-        Disks::Errand errand{site_.settings.spool, "making the folder of downloads"};
+        Disks::Errand errand{site_.settings.spool, "creating the download directory"};
         const auto made = co_await on_disk(site_.disks, std::move(errand), make);
         if (!made) co_return fail(made.error());
         co_await learn_storage(site_);
@@ -108,7 +108,7 @@ private:
         }
         const auto came = co_await blobs(client, *manifest);
         if (!came) co_return fail(came.error());
-        if (!wanted_()) co_return fail(Errc::Unavailable, "not wanted any more");
+        if (!wanted_()) co_return fail(Errc::Unavailable, "cancelled");
         const auto named = co_await client.put_image(name_, search.visited().front());
         co_return named;
     }
@@ -153,7 +153,7 @@ private:
 
     // Through a file, so that one that is cut short goes on from there.
     Awaitable<Result<void>> fetch(const oci::Descriptor& blob) {
-        if (!wanted_()) co_return fail(Errc::Unavailable, "not wanted any more");
+        if (!wanted_()) co_return fail(Errc::Unavailable, "cancelled");
         const auto answer = std::make_shared<Result<void>>();
         const auto file = file_of(blob.digest);
         co_await suspend([&](Wake wake) {
@@ -215,7 +215,7 @@ private:
             fs::remove(path, ignored);
             return {};
         };
-        Disks::Errand removing{path, "removing a blob that was handed over"};
+        Disks::Errand removing{path, "removing a transferred blob"};
         (void)co_await on_disk(site_.disks, std::move(removing), remove);
         co_return done;
     }

@@ -88,9 +88,9 @@ Awaitable<Result<std::vector<Imported>>> name_all(const Client& client,
 Result<void> settle_names(ImageArchive& survey, const ImportWish& wish) {
     if (!wish.name.empty()) {
         if (survey.images.size() != 1) {
-            return fail(Errc::Conflict, wish.archive + " holds " +
+            return fail(Errc::Conflict, wish.archive + " contains " +
                                             std::to_string(survey.images.size()) +
-                                            " images; a name can be given to one alone");
+                                            " images; a name can be given only to a single image");
         }
         survey.images.front().names = {wish.name};
         return {};
@@ -131,7 +131,7 @@ Awaitable<Result<std::vector<Imported>>> import(Client client, ImportWish wish) 
 }  // namespace
 
 Result<std::vector<Imported>> import_images(const ImportWish& wish) {
-    if (sodium_init() < 0) return fail(Errc::Io, "libsodium does not start");
+    if (sodium_init() < 0) return fail(Errc::Io, "libsodium failed to initialize");
     asio::io_context loop{1};
     Client client{wish.socket, wish.name_space};
     std::optional<Result<std::vector<Imported>>> outcome;

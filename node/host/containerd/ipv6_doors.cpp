@@ -138,7 +138,8 @@ void Ipv6Doors::open(const std::set<std::uint16_t>& ports, network::Ipv4 gateway
         asio::post(*thread_, [this, door, port] {
             const auto error = door->listen();
             if (error)
-                tell_("port " + std::to_string(port) + " does not answer IPv6: " + error.message());
+                tell_("port " + std::to_string(port) +
+                      " is not reachable over IPv6: " + error.message());
         });
     }
 }

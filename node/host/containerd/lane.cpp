@@ -197,7 +197,7 @@ Awaitable<Result<void>> Lane::fetch_image(std::string name) {
 // same.
 Awaitable<Result<void>> Lane::try_start(const placement::StartContainer& request, bool again) {
     const auto place = co_await site_->starts.enter();
-    if (stop_is_asked()) co_return fail(Errc::Unavailable, "to be stopped");
+    if (stop_is_asked()) co_return fail(Errc::Unavailable, "the container is being stopped");
     const auto task = co_await site_->client.task(name_);
     if (task) {
         const bool runs = task->state == TaskState::Running || task->state == TaskState::Paused;
@@ -218,7 +218,7 @@ void Lane::saw_oom() {
     if (std::exchange(shortage_.killed, true) || !running_) return;
     asio::co_spawn(
         site_->executor, [self = shared_from_this()]() { return self->tell_of_shortage(); },
-        LogsException{"reporting a lack of memory"});
+        LogsException{"reporting an out-of-memory event"});
 }
 
 Awaitable<void> Lane::tell_of_shortage() {
@@ -271,7 +271,7 @@ Awaitable<std::optional<Lane::End>> Lane::ask_how_it_ended() {
         co_return End{static_cast<std::int32_t>(task->exit_code), ""};
     }
     if (!task && task.error().code == Errc::NotFound) {
-        co_return End{kKilled, "ended together with the shim that watched over it"};
+        co_return End{kKilled, "exited together with its containerd shim"};
     }
     co_await pause(site_->executor, kLaneRetry);
     co_return std::nullopt;
@@ -352,7 +352,7 @@ Awaitable<void> Lane::run(const Sweep& /*sweep*/) {
 Awaitable<void> Lane::remove_for_good() {
     const auto gone = co_await remove(*site_, name_);
     if (site_->closed) co_return;
-    if (!gone) spdlog::warn("remains of {}: {}", to_string(id_.slot), gone.error().detail);
+    if (!gone) spdlog::warn("cleaning up after {}: {}", to_string(id_.slot), gone.error().detail);
     if (site_->settings.network.detach) site_->settings.network.detach(id_);
 }
 

@@ -55,8 +55,8 @@ Awaitable<Result<NetworkPlace>> attach(Site& site, const placement::StartContain
                                !wished.dns_search.empty() || !wished.dns_opt.empty();
         if (!own_files) co_return NetworkPlace{};
         co_return fail(Errc::Malformed,
-                       "extra_hosts and dns: the container shares this node's network and its "
-                       "files; they need a network of its own");
+                       "extra_hosts and dns: not supported for a container that shares this node's "
+                       "network and resolver files");
     }
     const auto answer = std::make_shared<Result<NetworkPlace>>();
     co_await suspend([&](Wake wake) {
@@ -159,7 +159,7 @@ Awaitable<Result<oci::SpecWish>> with_vendors(Site& site, oci::SpecWish wish) {
         co_return wish;
     }
     // Named, as g++ 12 destroys what is made within a co_await twice.
-    Disks::Errand errand{"devices for " + wish.id, "reading what their vendors say"};
+    Disks::Errand errand{"devices for " + wish.id, "reading CDI specifications"};
     const auto look = [wished] { return oci::vendor_devices(wished.devices); };
     auto found = co_await on_disk(site.disks, std::move(errand), look);
     if (!found) co_return fail(found.error());
@@ -249,7 +249,7 @@ Result<TaskStreams> streams_of(const Site& site, const job::ProcessWish& wished,
                                const LogFiles& logs) {
     const auto output = output_of(logs, site.settings.log_writer_path);
     if (wished.tty && site.settings.log_writer_path.empty()) {
-        return fail(Errc::Malformed, "tty: nothing here could take what a terminal shows");
+        return fail(Errc::Malformed, "tty: this node has no log writer to capture terminal output");
     }
     return TaskStreams{.out = output.out, .err = output.err, .terminal = wished.tty};
 }
@@ -297,7 +297,7 @@ Awaitable<Result<void>> launch(Site& site, placement::StartContainer request) {
     const auto make_logs = [logs, run = attached_run(request, site.settings.log_writer_path)] {
         return make_log_files(logs, run);
     };
-    Disks::Errand errand{logs.out, "making log files"};
+    Disks::Errand errand{logs.out, "creating log files"};
     const auto made = co_await on_disk(site.disks, std::move(errand), make_logs);
     if (!made) co_return fail(made.error());
     const auto network = co_await attach(site, request);

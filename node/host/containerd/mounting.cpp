@@ -53,8 +53,8 @@ struct MountResolver {
     [[nodiscard]] Result<job::Mount> of_bind(job::Mount mount) const {
         // The job may have been placed here before the agent's options changed.
         if (!job::forbidden_bind({mount}, allowed).empty()) {
-            return fail(Errc::Denied, "this node lets no container mount " + mount.source +
-                                          " (its agent's --allow-bind)");
+            return fail(Errc::Denied, "this node does not allow containers to mount " +
+                                          mount.source + " (see the agent's --allow-bind)");
         }
         if (std::error_code ignored; !fs::exists(mount.source, ignored)) {
             return fail(Errc::NotFound,
@@ -97,7 +97,7 @@ Awaitable<Result<job::Mount>> resolve_mount(Site& site, const job::Mount& mount,
         if (mount.kind == MountKind::Bind) return resolver.of_bind(mount);
         return mount.kind == MountKind::Volume ? resolver.of_volume(mount, volume) : mount;
     };
-    Disks::Errand errand{mount.source, "looking for a folder to mount", kFolderAnswers};
+    Disks::Errand errand{mount.source, "looking for a directory to mount", kFolderAnswers};
     if (mount.kind == MountKind::Volume) errand = {volumes::place_of(volume), "finding a volume"};
     return on_disk(site.disks, std::move(errand), resolve);
 }
@@ -105,15 +105,15 @@ Awaitable<Result<job::Mount>> resolve_mount(Site& site, const job::Mount& mount,
 Result<void> make_memory(const std::string& folder) {
     std::error_code error;
     fs::create_directories(folder, error);
-    if (error) return fail(Errc::Io, "making " + folder + ": " + error.message());
+    if (error) return fail(Errc::Io, "creating " + folder + ": " + error.message());
     if (::chmod(folder.c_str(), 0700) != 0) return fail(io_error("closing", folder));
 
     struct statfs facts {};
 
-    if (::statfs(folder.c_str(), &facts) != 0) return fail(io_error("looking at", folder));
+    if (::statfs(folder.c_str(), &facts) != 0) return fail(io_error("checking", folder));
     if (facts.f_type == TMPFS_MAGIC) return {};
     if (::mount("shoal", folder.c_str(), "tmpfs", MS_NOSUID | MS_NODEV, "mode=0700,size=1g") != 0) {
-        return fail(io_error("mounting memory on", folder));
+        return fail(io_error("mounting a tmpfs on", folder));
     }
     return {};
 }
@@ -153,7 +153,7 @@ Awaitable<void> release_mounts(Site& site, std::string id) {
         volumes::remove_pins(folder);
         return {};
     };
-    Disks::Errand errand{folder, "releasing mounted folders", kFolderAnswers};
+    Disks::Errand errand{folder, "releasing mounted directories", kFolderAnswers};
     (void)co_await on_disk(site.disks, std::move(errand), release);
 }
 
@@ -169,7 +169,7 @@ Awaitable<Result<void>> prepare_mounts(Site& site, placement::StartContainer req
                            layers = root.layers] {
             return make_volume(where, id, folder, content, layers);
         };
-        Disks::Errand errand{volumes::place_of(id), "making a volume"};
+        Disks::Errand errand{volumes::place_of(id), "creating a volume"};
         const auto made = co_await on_disk(site.disks, std::move(errand), make);
         if (!made) co_return fail(made.error());
     }
@@ -184,7 +184,7 @@ Result<std::vector<oci::FileMount>> write_files(const Site& site, const std::str
     const auto folder = site.settings.files + "/" + id;
     std::error_code error;
     fs::create_directories(folder, error);
-    if (error) return fail(Errc::Io, "making " + folder + ": " + error.message());
+    if (error) return fail(Errc::Io, "creating " + folder + ": " + error.message());
     for (const auto& file : files) {
         const auto path = folder + "/" + std::to_string(out.size());
         if (auto written = write_file(path, file); !written) return fail(written.error());

@@ -80,7 +80,8 @@ Result<NetworkPlace> NameFiles::make(const placement::StartContainer& request,
         if (auto sockets = network::open_name_sockets(attachment.namespace_path)) {
             names_.open(name, std::move(*sockets), wished.dns);
         } else {
-            tell_(name + " finds services by its /etc/hosts alone: " + sockets.error().detail);
+            tell_(name +
+                  " can resolve services only through its /etc/hosts: " + sockets.error().detail);
         }
     }
     refresh(request.id, known);

@@ -35,7 +35,7 @@ Awaitable<std::invoke_result_t<Work&>> on_disk(std::shared_ptr<Disks> disks, Dis
                        *answer = std::move(out);
                    });
     });
-    if (!*answer) co_return fail(Errc::Unavailable, "this agent ends");
+    if (!*answer) co_return fail(Errc::Unavailable, "the agent is stopping");
     co_return std::move(**answer);
 }
 

@@ -27,11 +27,11 @@ bool has_own_memory(const std::string& folder) {
 Result<void> make_own_files(const std::string& folder) {
     std::error_code error;
     fs::create_directories(folder, error);
-    if (error) return fail(Errc::Io, "making " + folder + ": " + error.message());
+    if (error) return fail(Errc::Io, "creating " + folder + ": " + error.message());
     if (has_own_memory(folder)) return {};
     if (::mount("shoal", folder.c_str(), "tmpfs", MS_NOSUID | MS_NODEV | MS_NOEXEC,
                 "mode=0755,size=1m,nr_inodes=16") != 0) {
-        return fail(io_error("mounting memory on", folder));
+        return fail(io_error("mounting a tmpfs on", folder));
     }
     return {};
 }

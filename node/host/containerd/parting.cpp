@@ -91,8 +91,9 @@ public:
         const auto began = steady_clock::now();
         auto tasks = co_await list();
         if (!tasks) {
-            co_return fail(tasks.error().code, "containerd: " + tasks.error().detail +
-                                                   "; what runs here is left to the system");
+            co_return fail(tasks.error().code,
+                           "containerd: " + tasks.error().detail +
+                               "; running containers are left for the system to stop");
         }
         std::erase_if(*tasks, [](const Task& task) { return task.state == TaskState::Stopped; });
         if (tasks->empty()) co_return Result<void>{};
@@ -102,14 +103,15 @@ public:
         for (const Task& task : *tasks) {
             asio::co_spawn(
                 site_.executor, [this, id = task.id] { return end(id); },
-                LogsException{"ending a container"});
+                LogsException{"stopping a container"});
         }
         while (left_ > 0) {
             co_await one_less_.wait();
         }
-        if (!stays_.empty()) co_return fail(Errc::Unavailable, "still there: " + stays_);
+        if (!stays_.empty())
+            co_return fail(Errc::Unavailable, "containers that could not be stopped: " + stays_);
         const auto took = steady_clock::now() - began;
-        tell_("all ended after " +
+        tell_("all containers stopped after " +
               in_seconds(std::chrono::duration_cast<std::chrono::milliseconds>(took)));
         co_return Result<void>{};
     }
@@ -132,7 +134,7 @@ private:
     }
 
     Awaitable<void> end(std::string id) {
-        auto ending = guarded("ending a container", end_it(id), false);
+        auto ending = guarded("stopping a container", end_it(id), false);
         const bool gone = co_await std::move(ending);
         if (!gone) stays_ += (stays_.empty() ? "" : ", ") + id;
         --left_;
@@ -151,7 +153,7 @@ private:
         if (!asked && asked.error().code == Errc::NotFound) co_return true;
         bool over = co_await ends_by(id, end);
         if (!over) {
-            tell_(name_of(*record) + " did not end within " + in_seconds(grace) + " of " +
+            tell_(name_of(*record) + " did not exit within " + in_seconds(grace) + " of " +
                   signal_word(polite) + " and is killed");
             (void)co_await site_.client.kill_task(id, SIGKILL, true);
             over = co_await ends_by(id, steady_clock::now() + kDeath);
@@ -192,8 +194,8 @@ private:
 
 Result<void> end_containers(const Parting& parting, const Tell& tell) {
     if (answers(parting.agent_socket)) {
-        return fail(Errc::Conflict, "the agent of this node runs (" + parting.agent_socket +
-                                        ") and would take them for crashed");
+        return fail(Errc::Conflict, "the agent of this node is running (" + parting.agent_socket +
+                                        ") and would treat the stopped containers as crashed");
     }
     // containerd may be gone or never have come, and nobody has to wait for it.
     if (runs_nothing(parting)) return {};

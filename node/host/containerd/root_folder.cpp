@@ -54,7 +54,7 @@ void copy_attributes(const fs::path& from, const fs::path& to) {
 
 Result<void> take_over(const Facts& facts, const fs::path& from, const fs::path& to) {
     if (::lchown(to.c_str(), facts.st_uid, facts.st_gid) != 0) {
-        return fail(io_error("giving away", to));
+        return fail(io_error("changing the owner of", to));
     }
     copy_attributes(from, to);  // Another owner would have cost it its capabilities.
     if (S_ISLNK(facts.st_mode)) return {};
@@ -116,7 +116,7 @@ Result<void> fill_from_root(const Mounts& root, const FirstContent& content,
     if (!folder || !S_ISDIR(folder->facts.st_mode)) {
         const auto& user = content.user;
         if (::lchown(into.c_str(), user.uid, user.gid) == 0) return {};
-        return fail(io_error("giving away", into));
+        return fail(io_error("changing the owner of", into));
     }
     if (content.copy) {
         for (const auto& layer : layers_with_folder(layers, folder->path)) {

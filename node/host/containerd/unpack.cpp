@@ -47,8 +47,7 @@ Awaitable<Result<void>> apply(const Client& client, const LayerToUnpack& layer, 
     const auto applied = co_await client.apply(layer.blob, std::move(mounts), fits);
     if (!applied && !fits()) {
         co_return fail(Errc::Full,
-                       fmt::format("layer {} unpacks to more than there is room for: {} "
-                                   "MiB were free at {}",
+                       fmt::format("layer {} is too large to unpack: {} MiB were free at {}",
                                    layer.blob.digest, before.free >> 20U, folder));
     }
     if (!applied) co_return fail(applied.error());

@@ -48,8 +48,8 @@ std::optional<Refusal> admit(const Request& head, const TcpDoor& door) {
     // Clients of a face also use names such as "consul", which no web site can have.
     const bool is_local_name = !door.token && host.find('.') == std::string_view::npos;
     if (!is_local_name && !host_is_ours(host, door.served)) {
-        return Refusal{403, "forbidden", "the Host header names another host than this one",
-                       "use localhost, a loopback address or the address served"};
+        return Refusal{403, "forbidden", "the Host header does not match this host",
+                       "use localhost, a loopback address or the address that the API listens on"};
     }
     if (auto refusal = check_face(head)) return refusal;
     if (door.token && !token_is_right(value_of(head.headers, "authorization"), *door.token)) {
@@ -61,14 +61,14 @@ std::optional<Refusal> admit(const Request& head, const TcpDoor& door) {
 
 std::optional<Refusal> check_face(const Request& head) {
     if (!head.headers.contains("origin")) return std::nullopt;
-    return Refusal{403, "forbidden", "requests of web pages are not answered", {}};
+    return Refusal{403, "forbidden", "requests from web pages are not allowed", {}};
 }
 
 std::optional<Refusal> check_content(const Request& head) {
     const auto said = value_of(head.headers, "content-type");
     const auto type = lower(trim(said.substr(0, said.find(';'))));
     if (type == "application/json" || type == "application/octet-stream") return std::nullopt;
-    return Refusal{415, "unsupported", "the body is not said to be JSON, nor plain bytes",
+    return Refusal{415, "unsupported", "the Content-Type of the body is not supported",
                    "send it with Content-Type: application/json, or application/octet-stream"};
 }
 

@@ -38,11 +38,12 @@ Result<Response> AnswerParser::result(Parsed parsed) {
     if (parsed == Parsed::Refused) {
         const auto& refusal = message_.refusal();
         const bool too_large = refusal.status == 413 || refusal.status == 431;
-        return fail(too_large ? Errc::TooLarge : Errc::Malformed, "the answer: " + refusal.message);
+        return fail(too_large ? Errc::TooLarge : Errc::Malformed,
+                    "the response: " + refusal.message);
     }
     const auto& head = message_.head();
     if ((head.status < 200 && !is_upgraded()) || head.status > 599) {
-        return fail(Errc::Malformed, "the answer has status " + std::to_string(head.status));
+        return fail(Errc::Malformed, "the response has status " + std::to_string(head.status));
     }
     Response out{};
     out.status = static_cast<int>(head.status);

@@ -17,12 +17,12 @@ std::string_view text_of(ByteView bytes) {
 }
 
 Response broken() {
-    return json_error(500, "internal", "this node failed while it answered",
-                      "its log says at what; the request may have been carried out");
+    return json_error(500, "internal", "this node failed while handling the request",
+                      "see its log for the cause; the request may have been carried out");
 }
 
 Refusal overloaded() {
-    return {429, "overloaded", "too many requests and answers are under way", "try again"};
+    return {429, "overloaded", "too many requests are in progress", "try again"};
 }
 
 }  // namespace
@@ -36,11 +36,11 @@ public:
 
     ~Ticket() {
         if (used_) return;
-        contain("an answer", [this] {
+        contain("sending a response", [this] {
             answer(
                 std::uncaught_exceptions() > 0
                     ? broken()
-                    : json_error(503, "unavailable", "the node gave this request up", "try again"));
+                    : json_error(503, "unavailable", "the node aborted this request", "try again"));
         });
     }
 

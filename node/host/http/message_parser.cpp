@@ -74,7 +74,7 @@ struct MessageParser::Engine {
         if (to.in_value_) to.close_header();
         to.head_closed_ = true;
         if (to.bad_name_) {
-            to.refuse({400, "malformed", "a header has no proper name", {}});
+            to.refuse({400, "malformed", "a header name is invalid", {}});
             return kStop;
         }
         auto& head = to.head_;
@@ -140,7 +140,7 @@ Parsed MessageParser::read_head() {
     judge(found.verdict);
     if (refusal_) return Parsed::Refused;
     if (head_closed_ != (found.verdict == HeadScanner::Verdict::End)) {
-        return refuse({400, "malformed", "it is not clear where the head of the request ends", {}});
+        return refuse({400, "malformed", "the end of the request headers is ambiguous", {}});
     }
     in_.erase(0, found.used);
     if (!head_closed_) return Parsed::More;
@@ -185,7 +185,7 @@ std::size_t MessageParser::execute(std::string_view bytes) {
                 std::string{"this is not HTTP/1.1: "} + http_errno_description(error),
                 {}});
     } else if (used != bytes.size() && !complete_) {
-        refuse({400, "malformed", "this is another protocol than HTTP/1.1", {}});
+        refuse({400, "malformed", "the protocol is not HTTP/1.1", {}});
     }
     return used;
 }
@@ -223,13 +223,14 @@ void MessageParser::judge(HeadScanner::Verdict verdict) {
             refuse({431,
                     "too-large",
                     "more than " + std::to_string(limits_.head.headers_max) + " headers or " +
-                        std::to_string(limits_.head.head_max) + " bytes of them",
+                        std::to_string(limits_.head.head_max) + " bytes of headers",
                     {}});
             return;
         case HeadScanner::Verdict::Malformed:
             refuse({400,
                     "malformed",
-                    "the head holds a folded line, a NUL, or a line end that is not CR LF",
+                    "the headers contain a folded line, a NUL byte, or a line ending that is not "
+                    "CR LF",
                     {}});
             return;
     }

@@ -25,11 +25,11 @@ std::optional<Refusal> check_framing(const Head& head) {
     if (host == nullptr && head.minor > 0) return malformed("there is no Host header");
     // Two of them were joined by a comma, which no name of a host holds.
     if (host != nullptr && host->find_first_of(", \t") != std::string::npos) {
-        return malformed("the Host header is not the name of one host");
+        return malformed("the Host header is not a single host name");
     }
     const auto* coding = find(head.headers, "transfer-encoding");
     if (coding != nullptr && (lower(*coding) != "chunked" || head.minor == 0)) {
-        return malformed("the only transfer coding understood is 'chunked', in HTTP/1.1");
+        return malformed("the only supported transfer coding is 'chunked', in HTTP/1.1");
     }
     return std::nullopt;
 }
@@ -54,7 +54,7 @@ std::optional<Refusal> RequestParser::check_head() {
     if (auto refusal = check_framing(head)) return refusal;
     const auto* expect = head.minor > 0 ? find(head.headers, "expect") : nullptr;
     if (expect != nullptr && lower(*expect) != "100-continue") {
-        return Refusal{417, "unsupported", "the only expectation met is '100-continue'", {}};
+        return Refusal{417, "unsupported", "the only supported Expect value is '100-continue'", {}};
     }
     auto target = parse_target(head.target, repeated_);
     if (!target) return malformed(target.error().detail);

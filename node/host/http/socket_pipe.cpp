@@ -17,7 +17,7 @@ bool would_block(const asio::error_code& error) {
 }
 
 tl::unexpected<Error> gone(const std::string& why) {
-    return fail(Errc::Unavailable, "the connection is gone: " + why);
+    return fail(Errc::Unavailable, "the connection was lost: " + why);
 }
 
 }  // namespace
@@ -53,12 +53,13 @@ void SocketPipe::on_readable(const asio::error_code& error) {
 }
 
 void SocketPipe::break_read() {
-    asio::post(loop_, [done = std::exchange(reader_, {})] { done(gone("closed here")); });
+    asio::post(loop_, [done = std::exchange(reader_, {})] { done(gone("closed by this node")); });
 }
 
 void SocketPipe::write(Bytes bytes, Written done) {
     writer_ = std::move(done);
-    if (finished_) return answer_write(fail(Errc::Refused, "the pipe was finished"));
+    if (finished_)
+        return answer_write(fail(Errc::Refused, "the stream is already closed for writing"));
     out_ = std::move(bytes);
     written_ = 0;
     pump();
@@ -108,7 +109,7 @@ void SocketPipe::close() {
     asio::error_code ignored;
     socket_.close(ignored);
     if (reader_) break_read();
-    if (writer_) answer_write(gone("closed here"));
+    if (writer_) answer_write(gone("closed by this node"));
 }
 
 }  // namespace shoal::host::http

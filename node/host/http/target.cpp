@@ -82,17 +82,17 @@ void encode(std::string_view text, std::string_view also, std::string& out) {
 
 Result<Target> parse_target(std::string_view text, Repeated repeated) {
     if (!text.starts_with('/')) {
-        return fail(Errc::Malformed, "the target of a request is a path that starts with '/'");
+        return fail(Errc::Malformed, "the request target must be a path that starts with '/'");
     }
     if (text.find('#') != std::string_view::npos) {
-        return fail(Errc::Malformed, "the target holds a '#'");
+        return fail(Errc::Malformed, "the request target contains a '#'");
     }
     const auto mark = text.find('?');
     auto path = decode(text.substr(0, mark), Plus::IsPlus);
-    if (!path) return fail(Errc::Malformed, "the path holds " + path.error().detail);
+    if (!path) return fail(Errc::Malformed, "the path contains " + path.error().detail);
     Result<Fields> query{};
     if (mark != std::string_view::npos) query = parse_query(text.substr(mark + 1), repeated);
-    if (!query) return fail(Errc::Malformed, "the query holds " + query.error().detail);
+    if (!query) return fail(Errc::Malformed, "the query contains " + query.error().detail);
     return Target{std::move(*path), std::move(*query)};
 }
 

@@ -50,8 +50,8 @@ Result<void> check_nobody_listens(asio::io_context& loop, const std::string& pat
         return fail(Errc::Conflict, "another process listens on " + path +
                                         "; stop it, or choose another path with --socket");
     }
-    return fail(Errc::Io, path + " exists, and whether anybody listens on it cannot be told: " +
-                              error.message());
+    return fail(Errc::Io,
+                path + " exists, and checking whether it is in use failed: " + error.message());
 }
 
 Result<void> remove_stale(asio::io_context& loop, const std::string& path) {
@@ -59,13 +59,12 @@ Result<void> remove_stale(asio::io_context& loop, const std::string& path) {
 
     if (::lstat(path.c_str(), &facts) != 0) {
         if (errno == ENOENT) return {};
-        return fail(io_error("looking at", path));
+        return fail(io_error("checking", path));
     }
     if (!S_ISSOCK(facts.st_mode)) {
-        return fail(Errc::Conflict,
-                    path +
-                        " exists and is no socket; remove it, or choose another path with "
-                        "--socket");
+        return fail(
+            Errc::Conflict,
+            path + " exists and is not a socket; remove it, or choose another path with --socket");
     }
     if (auto nobody = check_nobody_listens(loop, path); !nobody) return nobody;
     if (::unlink(path.c_str()) != 0 && errno != ENOENT) return fail(io_error("removing", path));
@@ -121,9 +120,8 @@ Result<UnixListener> listen_unix_socket(asio::io_context& loop, const std::strin
                                         const std::string& group) {
     constexpr auto kPathMax = sizeof(sockaddr_un::sun_path) - 1;
     if (path.empty() || path.size() > kPathMax) {
-        return fail(Errc::TooLarge, "the path of a UNIX socket has 1 to " +
-                                        std::to_string(kPathMax) +
-                                        " bytes, and this is not one: " + path);
+        return fail(Errc::TooLarge, "the path of a UNIX socket must have 1 to " +
+                                        std::to_string(kPathMax) + " bytes: " + path);
     }
     if (auto made = make_folder_of(path); !made) return fail(made.error());
     if (auto removed = remove_stale(loop, path); !removed) return fail(removed.error());

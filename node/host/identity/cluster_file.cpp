@@ -52,7 +52,7 @@ Result<ClusterFile> read_cluster_file(std::string_view text, unsigned newest,
         if (word == "name") out.name = value;
         if (word == "cluster") {
             const auto id = parse_id<ClusterTag>(value);
-            if (!id) return fail(Errc::Malformed, path + ": \"cluster\" is no cluster id");
+            if (!id) return fail(Errc::Malformed, path + ": \"cluster\" is not a valid cluster ID");
             out.cluster = *id;
             cluster_seen = true;
         }

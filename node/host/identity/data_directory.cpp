@@ -74,7 +74,7 @@ Result<int> take_lock(const std::string& directory) {
 
 // The ways back from a lost key.
 constexpr const char* kWithoutIdentity =
-    "; restore it from a backup, or delete it: this node is then a new one to the others";
+    "; restore it from a backup, or delete it: the other nodes then see this node as a new one";
 constexpr const char* kWithoutClusterKey =
     "; restore it from a backup, or delete cluster.yaml and join again with a token";
 
@@ -171,14 +171,14 @@ Result<void> DataDirectory::finish() {
     if (was_doing(path_, Doing::Resetting)) {
         if (const auto done = reset(); !done) return fail(done.error());
         finished_ =
-            "an earlier process ended while it deleted what this node had of its cluster; "
-            "now all of it is gone";
+            "an earlier process exited while deleting this node's cluster data; the deletion is "
+            "now complete";
     }
     if (!was_doing(path_, Doing::Entering)) return {};
     if (exists(file(kClusterFile))) return forget_doing(path_, Doing::Entering);
     finished_ =
-        "an earlier process ended while this node entered a cluster, and it is in none: "
-        "shoal init or shoal join once more";
+        "an earlier process exited while this node was joining a cluster, so it is not in one: run "
+        "shoal init or shoal join again";
     return leave_no_trace();
 }
 
@@ -216,8 +216,9 @@ Result<void> DataDirectory::enter(const Membership& membership) {
                                             ": use another --data-dir, or `shoal reset` first");
         }
         if (!now.key.same_as(membership.key)) {
-            return fail(Errc::Conflict, "this node is in cluster " + called(now.cluster, now.name) +
-                                            " already, but under another key than the one given");
+            return fail(Errc::Conflict,
+                        "this node is in cluster " + called(now.cluster, now.name) +
+                            " already, but with a different key than the one given");
         }
         return {};
     }
@@ -241,7 +242,7 @@ Result<void> DataDirectory::claim_state(const ClusterId& cluster) {
     const bool ours = !found && exists(file(kClusterFile));
     if (exists(journal_path()) && !ours) {
         return fail(Errc::Conflict,
-                    journal_path() + " is the journal of " +
+                    journal_path() + " is the database of " +
                         (found ? "cluster " + found->substr(0, 32) : "an unknown cluster") +
                         ", not of cluster " + to_hex(cluster) +
                         "; move it away, or delete it with `shoal reset`");

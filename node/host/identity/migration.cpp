@@ -202,8 +202,8 @@ Result<std::optional<Migrated>> migrate(const std::string& directory, const Form
     auto did = take_steps(directory, plan, *file);
     if (!did) {
         return fail(did.error().code, "data directory " + directory + " could not be migrated " +
-                                          did.error().detail + "; what it was is in " + directory +
-                                          "/" + *backup + " and is put back by the next start");
+                                          did.error().detail + "; its backup is in " + directory +
+                                          "/" + *backup + " and is restored at the next start");
     }
     if (const auto done = unmark(directory); !done) return fail(done.error());
     return std::optional<Migrated>{

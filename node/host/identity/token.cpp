@@ -22,7 +22,8 @@ constexpr int kVariant = sodium_base64_VARIANT_URLSAFE_NO_PADDING;
 constexpr std::size_t kTextBytes = (kTokenBytes * 4 + 2) / 3;
 // A token is under a hundred characters; more than this is some other file.
 constexpr std::size_t kTokenFileMax = 4096;
-constexpr std::string_view kAskAgain = "; print it again with `shoal token` on a member";
+constexpr std::string_view kAskAgain =
+    "; print it again with `shoal token` on a node of the cluster";
 
 std::array<std::uint8_t, kChecksumBytes> checksum(ByteView body) {
     std::array<std::uint8_t, crypto_generichash_BYTES_MIN> hash{};
@@ -44,13 +45,15 @@ Result<std::string_view> after_prefix(std::string_view text) {
     if (text.empty()) return fail(Errc::Malformed, "the join token is empty");
     const auto dash = text.find('-');
     if (!text.starts_with(kPrefix) || dash == std::string_view::npos) {
-        return fail(Errc::Malformed, "this is no join token: one starts with \"shoal1-\"");
+        return fail(Errc::Malformed,
+                    "this is not a join token: join tokens start with \"shoal1-\"");
     }
     const auto version = text.substr(kPrefix.size(), dash - kPrefix.size());
     const bool number = !version.empty() && version.size() <= 4 &&
                         version.find_first_not_of("0123456789") == std::string_view::npos;
     if (!number) {
-        return fail(Errc::Malformed, "this is no join token: one starts with \"shoal1-\"");
+        return fail(Errc::Malformed,
+                    "this is not a join token: join tokens start with \"shoal1-\"");
     }
     if (version != "1") {
         return fail(Errc::Refused, "the join token is of version " + std::string{version} +
@@ -66,7 +69,7 @@ Result<void> check_spelling(std::string_view body) {
     if (bad != std::string_view::npos) {
         return fail(Errc::Malformed, "the join token is mistyped: character " +
                                          std::to_string(bad + kPrefix.size() + 3) +
-                                         " cannot occur in one");
+                                         " is not valid in a token");
     }
     const auto sizes = std::to_string(body.size()) + " characters after \"shoal1-\" instead of " +
                        std::to_string(kTextBytes);

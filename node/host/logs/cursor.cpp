@@ -44,7 +44,7 @@ Result<Cursor> decode_cursor(std::string_view text) {
     }
     if (good) return out;
     return fail(Errc::Malformed,
-                "cursor: expected the text of an earlier answer, or none to begin anew");
+                "cursor: expected the cursor from an earlier response; omit it to start over");
 }
 
 }  // namespace shoal::host::logs

@@ -114,7 +114,7 @@ private:
 Keeper::Keeper(asio::io_context& loop, Birth birth)
     : loop_(loop), birth_(std::move(birth)), alarm_(loop), work_(std::make_shared<Work>(birth_)) {
     asio::post(thread_,
-               [work = work_] { contain("a look at all logs", [&] { work->note_all(); }); });
+               [work = work_] { contain("checking all logs", [&] { work->note_all(); }); });
     arm();
 }
 
@@ -133,7 +133,7 @@ void Keeper::arm() {
 
 void Keeper::pass_news() {
     asio::post(thread_, [work = work_, news = birth_.live()] {
-        contain("a list of containers", [&] { take_news(work->live, news); });
+        contain("listing containers", [&] { take_news(work->live, news); });
     });
 }
 
@@ -145,7 +145,7 @@ void Keeper::look_after() {
     if (sweeps) next_sweep_ = now + birth_.sweep_every;
     pass_news();
     asio::post(thread_, [work = work_, wall = birth_.wall_ms(), sweeps] {
-        contain("a look at the logs", [&] {
+        contain("checking the logs", [&] {
             work->note();
             if (sweeps) work->sweep(wall);
         });

@@ -170,14 +170,14 @@ Result<void> attach(const std::string& folder, const std::string& run) {
     if (before && before->run == run && has_output(folder)) {
         fs::rename(marker_path(folder, before->state), marker_path(folder, "damaged"), error);
         if (!error) return {};
-        return fail(Errc::Io, "log folder " + folder + ": " + error.message());
+        return fail(Errc::Io, "log directory " + folder + ": " + error.message());
     }
     remove_log_files(folder);
     fs::create_directories(folder, error);
     if (std::ofstream{marker_path(folder, "open")} << run << std::endl) return {};
     const int why = errno;
     return fail(why == ENOSPC ? Errc::Full : Errc::Io,
-                "log folder " + folder + ": " + std::strerror(why));
+                "log directory " + folder + ": " + std::strerror(why));
 }
 
 }  // namespace shoal::host::logs

@@ -24,7 +24,7 @@ std::string local_only(const Interface& interface) {
     if (!address) return "not an address";
     if (!interface.up) return "down";
     if (interface.loopback || address->is_loopback()) return "loopback";
-    if (address->is_unspecified() || address->is_multicast()) return "not an address of a host";
+    if (address->is_unspecified() || address->is_multicast()) return "not a host address";
     if (address->is_v6() && address->to_v6().is_link_local()) return "link-local";
     if (address->is_v4() && (address->to_v4().to_uint() >> 16U) == 0xA9FEU) return "link-local";
     if (interface.bridge || interface.name == "docker0") return "a bridge";
@@ -98,8 +98,9 @@ Result<std::string> choose_advertised(const AdvertiseQuestion& question) {
         const auto address = to_address(question.advertise);
         if (!address) return fail(Errc::Malformed, "--advertise: " + address.error().detail);
         if (!is_told(question.advertise)) {
-            return fail(Errc::Malformed, "--advertise " + question.advertise +
-                                             " stands for all addresses; others need one");
+            return fail(Errc::Malformed,
+                        "--advertise " + question.advertise +
+                            " is a wildcard address; other nodes need a specific one");
         }
         return address->to_string();
     }

@@ -70,7 +70,7 @@ void FrameSeal::seal(FrameType type, ByteView payload, Bytes& out) {
 }
 
 Result<Frame> FrameSeal::open(ByteView rest) {
-    if (rest.size() < kFrameOverhead) return fail(Errc::Malformed, "a frame cut short");
+    if (rest.size() < kFrameOverhead) return fail(Errc::Malformed, "a truncated frame");
     const auto extra = associated(rest.size());
     const auto sealed = rest.subspan(kNonce);
     Bytes inside(sealed.size() - kTag);
@@ -78,7 +78,7 @@ Result<Frame> FrameSeal::open(ByteView rest) {
                             inside.data(), nullptr, nullptr, sealed.data(), sealed.size(),
                             extra.data(), extra.size(), rest.data(), key_.data()) == 0;
     if (!opened) {
-        return fail(Errc::Denied, "a frame that was changed, repeated, moved or left out");
+        return fail(Errc::Denied, "a frame that was modified, replayed, reordered or dropped");
     }
     ++counter_;
     if (inside[0] > static_cast<std::uint8_t>(FrameType::Goodbye)) {
@@ -93,7 +93,8 @@ Result<Frame> FrameSeal::open(ByteView rest) {
 Result<std::size_t> frame_length(const std::array<std::uint8_t, kFrameHead>& head,
                                  std::size_t max) {
     const std::size_t length = OctetReader{head}.u32();
-    if (length < kFrameOverhead) return fail(Errc::Malformed, "a frame shorter than its seal");
+    if (length < kFrameOverhead)
+        return fail(Errc::Malformed, "a frame shorter than its authentication tag");
     if (length > max) {
         return fail(Errc::TooLarge, "a frame of " + std::to_string(length) +
                                         " bytes, over the limit of " + std::to_string(max));

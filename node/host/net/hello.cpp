@@ -76,7 +76,7 @@ HelloBytes encode_hello(const Hello& hello) {
 
 Result<Hello> parse_hello(ByteView bytes) {
     OctetReader reader{bytes};
-    if (reader.array<4>() != kMagic) return fail(Errc::Malformed, "not shoal's greeting");
+    if (reader.array<4>() != kMagic) return fail(Errc::Malformed, "not a shoal handshake");
     Hello out{};
     const auto kind = reader.u8();
     out.proto.min = reader.u8();
@@ -87,11 +87,11 @@ Result<Hello> parse_hello(ByteView bytes) {
     out.random = reader.array<32>();
     out.mac = reader.array<16>();
     if (!reader.whole() || !reader.rest().empty()) {
-        return fail(Errc::Malformed, "a greeting of the wrong length");
+        return fail(Errc::Malformed, "a handshake of the wrong length");
     }
     if (kind > static_cast<std::uint8_t>(HelloKind::Rejection) ||
         reject > static_cast<std::uint8_t>(Reject::Busy) || out.proto.min > out.proto.max) {
-        return fail(Errc::Malformed, "a greeting with values that mean nothing");
+        return fail(Errc::Malformed, "a handshake with invalid values");
     }
     out.kind = static_cast<HelloKind>(kind);
     out.reject = static_cast<Reject>(reject);

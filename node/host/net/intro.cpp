@@ -39,12 +39,12 @@ Result<Intro> decode_intro(ByteView bytes, const SessionId& session, Direction d
     const auto covered = bytes.first(bytes.size() - reader.rest().size());
     const Signature signature{reader.array<64>()};
     // What a newer node adds behind the signature is not ours to judge.
-    if (!reader.whole()) return fail(Errc::Malformed, "an introduction cut short");
+    if (!reader.whole()) return fail(Errc::Malformed, "a truncated identity message");
     if (purpose > static_cast<std::uint8_t>(Purpose::Relay)) {
         return fail(Errc::Malformed, "a connection for a purpose this version does not know");
     }
     if (!signer.verify(key, signed_part(covered, session, direction), signature)) {
-        return fail(Errc::Denied, "an introduction whose signature does not hold");
+        return fail(Errc::Denied, "an identity message with an invalid signature");
     }
     out.purpose = static_cast<Purpose>(purpose);
     out.from = signer.id_of(key);

@@ -173,7 +173,7 @@ void Stream::on_frame(ByteView sealed) {
     const auto handlers = handlers_;
     switch (frame->type) {
         case FrameType::Intro:
-            return garbled("a second introduction");
+            return garbled("a second identity message");
         case FrameType::Data:
             if (handlers->on_data) handlers->on_data(*this, std::move(frame->payload));
             break;
@@ -245,7 +245,7 @@ void Stream::end_by(const std::error_code& error) {
     if (stopped) return;
     // Somebody who connects and goes without a word is a scanner, not worth a line.
     end({EndKind::Broken,
-         error == asio::error::eof ? "the other side closed" : error.message(),
+         error == asio::error::eof ? "the peer closed the connection" : error.message(),
          {},
          {},
          {}});

@@ -96,13 +96,13 @@ void Stream::call() {
 
 void Stream::on_answer() {
     const auto answer = parse_hello(answer_);
-    if (!answer) return garbled("whoever listens there is no shoal agent");
+    if (!answer) return garbled("the peer is not a shoal agent");
     if (answer->kind == HelloKind::Rejection) {
-        return end({EndKind::Rejected, "turned away", answer->reject, answer->proto, {}});
+        return end({EndKind::Rejected, "connection rejected", answer->reject, answer->proto, {}});
     }
     const auto* key = context_.keys.key_for(wanted_).key;
     if (answer->kind != HelloKind::Answer || !answer_is_genuine(call_, answer_, *key)) {
-        return garbled("whoever listens there does not hold the cluster's key");
+        return garbled("the peer does not have the cluster's key");
     }
     if (!overlap(context_.config.proto, answer->proto)) {
         return garbled("no protocol version in common");
@@ -114,7 +114,7 @@ void Stream::on_answer() {
 
 void Stream::on_call() {
     const auto call = parse_hello(call_);
-    if (!call || call->kind != HelloKind::Call) return garbled("not shoal's greeting");
+    if (!call || call->kind != HelloKind::Call) return garbled("not a shoal handshake");
     const auto reply =
         answer_call(call_, *call, context_.config.cluster, context_.config.proto, context_.keys);
     if (reply.reject != Reject::None) return turn_away(*call, reply);
@@ -126,7 +126,7 @@ void Stream::on_call() {
 
 void Stream::turn_away(const Hello& call, const HelloReply& reply) {
     ++context_.counters.streams_turned_away;
-    StreamEnd told{EndKind::Rejected, "turned away", reply.reject, call.proto, {}};
+    StreamEnd told{EndKind::Rejected, "connection rejected", reply.reject, call.proto, {}};
     told.stranger = reply.reject == Reject::WrongCluster ? Stranger::WrongCluster
                     : reply.reject == Reject::WrongKey   ? Stranger::WrongKey
                                                          : Stranger::OtherProto;
@@ -155,7 +155,7 @@ void Stream::send_intro(std::uint8_t flags) {
 void Stream::on_intro(ByteView sealed) {
     const auto frame = unseal_->open(sealed);
     if (!frame) return garbled(frame.error().detail);
-    if (frame->type != FrameType::Intro) return garbled("no introduction");
+    if (frame->type != FrameType::Intro) return garbled("the peer did not identify itself");
     const auto direction = caller_ ? Direction::FromAnswerer : Direction::FromCaller;
     const auto intro = decode_intro(frame->payload, session_, direction, context_.signer);
     if (!intro) return garbled(intro.error().detail);
@@ -177,7 +177,8 @@ void Stream::check_caller() {
     const bool meant = peer_.to.is_zero() || peer_.to == context_.config.self;
     if (!meant || is_ourselves()) {
         // The introduction above tells the caller who is here instead.
-        ending_ = StreamEnd{EndKind::NotForUs, "meant for another node", {}, {}, {}};
+        ending_ =
+            StreamEnd{EndKind::NotForUs, "the connection is meant for another node", {}, {}, {}};
         if (!busy_writing_) end(std::move(*ending_));
         return;
     }
@@ -186,10 +187,10 @@ void Stream::check_caller() {
 
 void Stream::check_answerer() {
     if (is_ourselves()) {
-        return end({EndKind::Ourselves, "that is this node itself", {}, {}, {}});
+        return end({EndKind::Ourselves, "the address belongs to this node", {}, {}, {}});
     }
     if (!wanted_.is_zero() && peer_.from != wanted_) {
-        return end({EndKind::WrongNode, "another node is there", {}, {}, {}});
+        return end({EndKind::WrongNode, "a different node is at that address", {}, {}, {}});
     }
     opened();
 }

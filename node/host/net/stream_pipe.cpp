@@ -50,7 +50,8 @@ void StreamPipe::write(Bytes bytes, Written done) {
     if (gone_ || finished_ || bytes.empty()) {
         Result<void> out{};
         if (gone_) out = fail(Errc::Unavailable, *gone_);
-        if (!gone_ && finished_) out = fail(Errc::Refused, "the pipe was finished");
+        if (!gone_ && finished_)
+            out = fail(Errc::Refused, "the stream is already closed for writing");
         asio::post(loop_, [done = std::move(done), out] { done(out); });
         return;
     }
@@ -68,7 +69,7 @@ void StreamPipe::finish() {
 
 void StreamPipe::close() {
     stream_->drop();
-    on_end("closed here");
+    on_end("closed by this node");
 }
 
 void StreamPipe::on_data(Bytes bytes) {

@@ -12,14 +12,14 @@ std::string to_string(Stranger kind) {
         case Stranger::Noise:
             return "bytes that are not shoal's protocol";
         case Stranger::WrongKey:
-            return "a packet that this cluster's key does not open (a join token of another "
+            return "a packet that this cluster's key cannot decrypt (a join token of another "
                    "cluster, or an old one?)";
         case Stranger::WrongCluster:
             return "a node of another cluster";
         case Stranger::OtherProto:
-            return "a node with which no protocol version is shared";
+            return "a node with no protocol version in common";
         case Stranger::Stalled:
-            return "a connection that never introduced itself";
+            return "a connection that never completed the handshake";
     }
     return "something unknown";
 }
@@ -31,7 +31,7 @@ std::string describe(Reject reason, const Endpoint& at, ProtoRange theirs) {
         case Reject::None:
             break;
         case Reject::WrongCluster:
-            return where + " belongs to another cluster than this token";
+            return where + " belongs to a different cluster than this token";
         case Reject::WrongKey:
             return "this token's key is not the key of the cluster at " + where;
         case Reject::ProtoTooOld:
@@ -41,9 +41,9 @@ std::string describe(Reject reason, const Endpoint& at, ProtoRange theirs) {
             return where + " speaks protocol " + versions +
                    ", this shoal is too new for it: upgrade that node first";
         case Reject::Busy:
-            return where + " has no room for another connection at the moment";
+            return where + " cannot accept another connection at the moment";
     }
-    return where + " turned us away";
+    return where + " rejected the connection";
 }
 
 Transport::Impl::Impl(asio::io_context& loop, TransportConfig config, const KeyRing& keys,

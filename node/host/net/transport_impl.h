@@ -54,7 +54,8 @@ private:
     template <class... Taken, class... Given>
     void tell(const std::function<void(Taken...)>& handler, Given&&... given) {
         if (stopped_ || !handler) return;
-        contain("what another node sent", [&] { handler(std::forward<Given>(given)...); });
+        contain("handling a message from another node",
+                [&] { handler(std::forward<Given>(given)...); });
     }
 
     // Coming in; transport_incoming.cpp.

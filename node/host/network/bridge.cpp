@@ -20,14 +20,14 @@ Result<Link> ensure_link(Netlink& kernel, const BridgePlan& plan, Words& changed
     if (is_new) {
         const auto hardware = hardware_address(plan.subnet.gateway());
         if (auto made = make_bridge(kernel, plan.name, hardware); !made) return fail(made.error());
-        changed.push_back("bridge " + plan.name + " was gone");
+        changed.push_back("bridge " + plan.name + " was missing");
         found = find_link(kernel, plan.name);
         if (!found) return fail(found.error());
         if (!*found) return fail(Errc::NotFound, "bridge " + plan.name + " vanished");
     }
     const Link& link = **found;
     if (link.kind != "bridge") {
-        return fail(Errc::Conflict, "link " + plan.name + " exists and is no bridge");
+        return fail(Errc::Conflict, "link " + plan.name + " exists and is not a bridge");
     }
     if (link.mtu != plan.mtu) {
         if (auto set = set_mtu(kernel, link.index, plan.mtu); !set) return fail(set.error());

@@ -156,7 +156,7 @@ Result<std::size_t> forget(const Message& selection,
         for (const std::uint16_t also : {CTA_ZONE, CTA_ID}) {
             if (const auto value = attributes.find(also)) removal.raw(also, *value);
         }
-        const auto removed = kernel->tell(removal, "forgetting a flow");
+        const auto removed = kernel->tell(removal, "deleting a flow");
         if (!removed && removed.error().code != Errc::NotFound) return fail(removed.error());
         ++count;
     }

@@ -95,7 +95,7 @@ Result<void> write_over(const std::string& path, const std::string& text) {
     if (put != static_cast<ssize_t>(text.size())) {
         return fail(system_error("writing " + path, put < 0 ? errno : ENOSPC));
     }
-    if (::ftruncate(file.get(), put) != 0) return fail(system_error("cutting " + path, errno));
+    if (::ftruncate(file.get(), put) != 0) return fail(system_error("truncating " + path, errno));
     return {};
 }
 
@@ -131,7 +131,7 @@ Result<void> make_directory(const std::string& path) {
         }
     }
     if (::mkdir(path.c_str(), 0700) != 0 && errno != EEXIST) {
-        return fail(system_error("making " + path, errno));
+        return fail(system_error("creating " + path, errno));
     }
     return {};
 }

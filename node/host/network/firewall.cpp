@@ -117,7 +117,7 @@ Result<std::vector<std::string>> Firewall::check(std::vector<Mapping> all) {
 Result<void> Firewall::check_table(bool there, const std::vector<Mapping>& all,
                                    std::vector<std::string>& restored) {
     if (!there) {
-        restored.push_back("nft table ip " + names_.table + " was gone");
+        restored.push_back("nft table ip " + names_.table + " was missing");
         return install(all);
     }
     const auto text = nft_list({"list", "table", "ip", names_.table});
@@ -141,7 +141,7 @@ Result<void> Firewall::check_services(bool there, std::vector<std::string>& rest
         if (listed && *listed == services_listed_) return {};
     }
     restored.push_back("nft table ip " + names_.services +
-                       (there ? " had been changed" : " was gone"));
+                       (there ? " had been changed" : " was missing"));
     return set_services(services_);
 }
 
@@ -169,7 +169,7 @@ Result<void> Firewall::check_policy(const ChainsListing& chains,
     const ForeignChain forward{"FORWARD"};
     if (!drops_ || std::ranges::find(chains.foreign, forward) != chains.foreign.end()) return {};
     restored.emplace_back(
-        "chain FORWARD of ip filter, which drops what is forwarded for others, was gone");
+        "chain FORWARD of ip filter, which drops other forwarded traffic, was missing");
     return set_policy(true);
 }
 
@@ -179,13 +179,13 @@ void Firewall::take_notice(const ChainsListing& chains) {
     std::ranges::copy_if(chains.to_look_at, std::back_inserter(blocking), ends_in_refusal);
     for (const std::string& chain : blocking) {
         const bool firewalld = chain.find(" firewalld ") != std::string::npos;
-        notices_.push_back(
-            "chain " + chain + " refuses what it does not know; if containers do not " +
-            "reach the outside, or published ports do not answer, accept " + names_.links +
-            " there" +
-            (firewalld ? ": firewall-cmd --permanent --zone=trusted --add-interface=" +
-                             names_.link_prefix + "+ and firewall-cmd --reload"
-                       : ""));
+        notices_.push_back("chain " + chain + " rejects unknown traffic; if containers do not " +
+                           "reach the outside, or published ports do not answer, accept " +
+                           names_.links + " there" +
+                           (firewalld
+                                ? ": firewall-cmd --permanent --zone=trusted --add-interface=" +
+                                      names_.link_prefix + "+ and firewall-cmd --reload"
+                                : ""));
     }
     if (has_legacy_filter()) {
         notices_.push_back(

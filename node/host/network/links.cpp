@@ -87,7 +87,7 @@ Result<void> make_bridge(Netlink& kernel, const std::string& name, const std::st
     Message message{RTM_NEWLINK, kCreate};
     message.fixed(ifinfomsg{}).text(IFLA_IFNAME, name).bytes(IFLA_ADDRESS, hardware);
     message.nested(IFLA_LINKINFO, [](Message& info) { info.text(IFLA_INFO_KIND, "bridge"); });
-    return kernel.tell(message, "making bridge " + name);
+    return kernel.tell(message, "creating bridge " + name);
 }
 
 Result<void> make_veth(Netlink& kernel, const VethPlan& plan) {
@@ -103,14 +103,14 @@ Result<void> make_veth(Netlink& kernel, const VethPlan& plan) {
         info.text(IFLA_INFO_KIND, "veth");
         info.nested(IFLA_INFO_DATA, [&](Message& data) { data.nested(VETH_INFO_PEER, peer); });
     });
-    return kernel.tell(message, "making link " + plan.name);
+    return kernel.tell(message, "creating link " + plan.name);
 }
 
 Result<void> make_wireguard(Netlink& kernel, const std::string& name) {
     Message message{RTM_NEWLINK, kCreate};
     message.fixed(ifinfomsg{}).text(IFLA_IFNAME, name);
     message.nested(IFLA_LINKINFO, [](Message& info) { info.text(IFLA_INFO_KIND, "wireguard"); });
-    return kernel.tell(message, "making link " + name);
+    return kernel.tell(message, "creating link " + name);
 }
 
 Result<void> set_up(Netlink& kernel, int index) {

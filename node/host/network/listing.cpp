@@ -24,7 +24,8 @@ Result<void> walk(std::string_view text, const Each& each) {
         }
         return {};
     } catch (const json::exception& wrong) {
-        return fail(Errc::Malformed, std::string{"what nft lists cannot be read: "} + wrong.what());
+        return fail(Errc::Malformed,
+                    std::string{"cannot parse the output of nft: "} + wrong.what());
     }
 }
 
@@ -192,22 +193,22 @@ std::vector<std::string> differences(const TableListing& found,
     for (const auto& [chain, comments] : expected_comments(mappings)) {
         const auto there = found.comments.find(chain);
         if (there == found.comments.end()) {
-            out.push_back("the rules of chain " + chain + " were gone");
+            out.push_back("the rules of chain " + chain + " were missing");
         } else if (there->second != comments) {
             out.push_back("the rules of chain " + chain + " had been changed");
         }
     }
     for (const Mapping& mapping : mappings) {
         if (mapping.port.count == 1 && !std::ranges::binary_search(found.mappings, mapping)) {
-            out.push_back("the translation " + to_string(mapping) + " was gone");
+            out.push_back("the mapping of " + to_string(mapping) + " was missing");
         }
     }
     for (const Mapping& mapping : found.mappings) {
         if (!std::ranges::binary_search(mappings, mapping)) {
-            out.push_back("a stranger's translation stood in our table: " + to_string(mapping));
+            out.push_back("shoal's table contained an unknown port mapping: " + to_string(mapping));
         }
     }
-    if (found.members != members) out.emplace_back("the list of members had been changed");
+    if (found.members != members) out.emplace_back("the list of cluster nodes had been changed");
     return out;
 }
 

@@ -26,7 +26,7 @@ std::string rules() {
 
 Result<Descriptor> bound(int type) {
     Descriptor out{::socket(AF_INET, type | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)};
-    if (!out.open()) return fail(system_error("a socket for names", errno));
+    if (!out.open()) return fail(system_error("opening a DNS socket", errno));
     const int yes = 1;
     (void)::setsockopt(out.get(), SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
     sockaddr_in at{};
@@ -34,7 +34,7 @@ Result<Descriptor> bound(int type) {
     at.sin_port = htons(kPort);
     at.sin_addr.s_addr = ::inet_addr(kNameServer);
     if (::bind(out.get(), reinterpret_cast<const sockaddr*>(&at), sizeof at) != 0) {
-        return fail(system_error("binding a socket for names", errno));
+        return fail(system_error("binding a DNS socket", errno));
     }
     return out;
 }
@@ -45,7 +45,7 @@ Result<NameSockets> open_here() {
     auto tcp = bound(SOCK_STREAM);
     if (!tcp) return fail(tcp.error());
     if (::listen(tcp->get(), SOMAXCONN) != 0) {
-        return fail(system_error("listening for questions of names", errno));
+        return fail(system_error("listening for DNS queries", errno));
     }
     return NameSockets{std::move(*udp), std::move(*tcp)};
 }

@@ -33,7 +33,7 @@ Result<void> loopback_up() {
 
 Result<void> unshare_and_mount(const std::string& path) {
     if (::unshare(CLONE_NEWNET) != 0) {
-        return fail(system_error("making a network namespace", errno));
+        return fail(system_error("creating a network namespace", errno));
     }
     if (auto up = loopback_up(); !up) return up;
     if (::mount("/proc/thread-self/ns/net", path.c_str(), nullptr, MS_BIND, nullptr) != 0) {
@@ -47,7 +47,7 @@ Result<void> unshare_and_mount(const std::string& path) {
 Result<void> make_namespace(const std::string& path) {
     {
         const Descriptor file{::open(path.c_str(), O_RDONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0400)};
-        if (!file.open()) return fail(system_error("making " + path, errno));
+        if (!file.open()) return fail(system_error("creating " + path, errno));
     }
     auto made = in_a_thread([&] { return unshare_and_mount(path); });
     if (!made) (void)remove_file(path);

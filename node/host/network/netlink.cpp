@@ -87,7 +87,8 @@ Result<void> Netlink::receive(const std::string& doing, Answer& answer) {
     if (got < 0) return fail(system_error(doing, errno));
     if (from.nl_pid != 0) return {};  // Any process may send to our socket; only the kernel counts.
     const auto size = static_cast<std::size_t>(got);
-    if (size > buffer.size()) return fail(Errc::TooLarge, doing + ": the answer was cut off");
+    if (size > buffer.size())
+        return fail(Errc::TooLarge, doing + ": the kernel's response was truncated");
     return read_datagram(ByteView{buffer}.first(size), doing, answer);
 }
 
@@ -96,7 +97,7 @@ Result<void> Netlink::read_datagram(ByteView datagram, const std::string& doing,
     while (datagram.size() >= sizeof(nlmsghdr)) {
         const auto head = read_fixed<nlmsghdr>(datagram);
         if (head.nlmsg_len < sizeof(nlmsghdr) || head.nlmsg_len > datagram.size()) {
-            return fail(Errc::Malformed, doing + ": the kernel's answer makes no sense");
+            return fail(Errc::Malformed, doing + ": the kernel's response is malformed");
         }
         const ByteView payload =
             datagram.subspan(sizeof(nlmsghdr), head.nlmsg_len - sizeof(nlmsghdr));

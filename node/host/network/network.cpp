@@ -92,12 +92,12 @@ Result<void> Network::begin() {
     const auto forwarding = forwarding_.ensure();
     if (!forwarding) return fail(forwarding.error());
     if (!forwarding->empty()) {
-        notices_.push_back(*forwarding + "; it is 1 now" +
-                           (forwarding_.closed()
-                                ? ", and what is forwarded for others than containers "
-                                  "is dropped unless a rule of chain FORWARD in table ip "
-                                  "filter accepts it (--allow-forwarding: it passes)"
-                                : ""));
+        notices_.push_back(
+            *forwarding + "; it is 1 now" +
+            (forwarding_.closed()
+                 ? ", and forwarded traffic that is not for containers is dropped unless a rule of "
+                   "chain FORWARD in table ip filter accepts it (--allow-forwarding allows it)"
+                 : ""));
     }
     // First of all: the rule that keeps loopback to the host comes with the table, and the switch
     // that makes it necessary with the bridge.
@@ -122,8 +122,8 @@ void Network::adopt(const std::vector<Record>& alive) {
         records_[record.container] = record;
         last_address_ = std::max(last_address_, record.address);
         for (const Publication& port : ports_.adopt(record.container, record.ports)) {
-            notices_.push_back(to_string(port) + " leads to container " + record.container +
-                               ", and another program is bound to it in vain");
+            notices_.push_back(to_string(port) + " is forwarded to container " + record.container +
+                               ", so the other program that is bound to it receives no traffic");
         }
     }
 }

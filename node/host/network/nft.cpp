@@ -53,13 +53,13 @@ Result<std::uint32_t> nft_generation() {
     constexpr auto kType = static_cast<std::uint16_t>(NFNL_SUBSYS_NFTABLES << 8U | NFT_MSG_GETGEN);
     Message question{kType, 0};
     const auto replies = kernel->ask(question.fixed(nfgenmsg{0, NFNETLINK_V0, 0}),
-                                     "asking for the generation of nft");
+                                     "reading the nftables generation");
     if (!replies) return fail(replies.error());
     for (const Reply& reply : *replies) {
         const auto found = attributes_after<nfgenmsg>(reply.payload).u32_network(NFTA_GEN_ID);
         if (found) return *found;
     }
-    return fail(Errc::Malformed, "asking for the generation of nft: the kernel did not say");
+    return fail(Errc::Malformed, "reading the nftables generation: the kernel did not report it");
 }
 
 }  // namespace shoal::network

@@ -118,7 +118,7 @@ Result<Ran> run_program(const std::vector<std::string>& words, std::string_view 
     while (::waitpid(*child, &status, 0) < 0) {
         if (errno != EINTR) return fail(system_error("waiting for " + path, errno));
     }
-    if (!in_time) return fail(Errc::TimedOut, path + " did not end and was killed");
+    if (!in_time) return fail(Errc::TimedOut, path + " did not exit in time and was killed");
     Ran ran;
     ran.status = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
     ran.out = content_of(*out);

@@ -63,7 +63,7 @@ Result<Record> read_record(const std::string& text, const std::string& path) {
         Record out;
         out.container = in.at("container").get<std::string>();
         const auto address = parse_ipv4(in.at("address").get<std::string>());
-        if (!address) return fail(Errc::Malformed, path + ": its address is none");
+        if (!address) return fail(Errc::Malformed, path + ": the address is invalid");
         out.address = *address;
         for (const json& entry : in.at("ports"))
             out.ports.push_back(port_of(entry));

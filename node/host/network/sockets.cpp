@@ -36,7 +36,7 @@ Result<void> end_connections(const std::string& callers, const std::vector<Flow>
         for (const Flow& flow : flows) {
             if (flow.answerer.protocol != Protocol::Tcp) continue;
             Message end{SOCK_DESTROY, 0};
-            const auto ended = kernel->tell(end.fixed(socket_of(flow)), "ending a connection");
+            const auto ended = kernel->tell(end.fixed(socket_of(flow)), "closing a connection");
             if (!ended && ended.error().code != Errc::NotFound) return fail(ended.error());
         }
         return {};

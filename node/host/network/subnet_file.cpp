@@ -71,7 +71,7 @@ Result<Subnet> decide(const SubnetWish& wish, const std::vector<Record>& alive,
     if (!decided) decided = choose_subnet(wish.seed, taken);
     if (!decided) {
         return fail(Errc::Unavailable,
-                    "no private subnet is free of the host's routes; give one "
+                    "no private subnet is available: all overlap the host's routes; specify one "
                     "with --bridge-subnet");
     }
     if (auto held = holds_all(*decided, alive); !held) return fail(held.error());
@@ -95,8 +95,8 @@ Result<Subnet> decide_services(const SubnetWish& wish, bool empty,
     if (!decided) decided = choose_service_subnet(wish.seed, taken);
     if (decided) return *decided;
     return fail(Errc::Unavailable,
-                "no private subnet is free of the host's routes for the addresses of services; "
-                "give one with --service-subnet");
+                "no private subnet is available for service addresses: all overlap the host's "
+                "routes; specify one with --service-subnet");
 }
 
 }  // namespace

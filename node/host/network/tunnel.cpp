@@ -71,7 +71,7 @@ bool Tunnel::want(std::vector<Peer> peers, Ipv4 self) {
 Result<std::string> Tunnel::ensure(Netlink& kernel) {
     if (!wanted_) return std::string{};
     auto built = build(kernel);
-    trouble_ = built ? "" : "the tunnel cannot be made here: " + built.error().detail;
+    trouble_ = built ? "" : "the tunnel cannot be created on this node: " + built.error().detail;
     std::vector<Subnet> living;
     for (const Peer& peer : routed_) {
         if (!peer.dead && echoes_) living.push_back(peer.subnet);
@@ -107,7 +107,7 @@ Result<std::string> Tunnel::build(Netlink& kernel) {
     const auto missing = replace_routes(kernel, ours, wanted);
     if (!link) return fail(link.error());
     if (!missing) return fail(missing.error());
-    return *missing ? "tunnel " + plan_.name + " or a route into it was gone" : "";
+    return *missing ? "tunnel " + plan_.name + " or a route into it was missing" : "";
 }
 
 void Tunnel::choose_peers(const std::vector<Route>& of_others) {

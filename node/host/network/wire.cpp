@@ -80,7 +80,7 @@ Result<std::string> repair_one(Netlink& kernel, const BridgePlan& plan, const Wi
             return fail(Errc::NotFound, "the namespace of container " + wire.container +
                                             " is gone; it needs a restart");
         }
-        return connect(kernel, plan, wire).map([&] { return subject + " was gone"; });
+        return connect(kernel, plan, wire).map([&] { return subject + " was missing"; });
     }
     if (link->master != 0 || std::ranges::count(ways, route_of(plan, wire, link->index)) == 0) {
         return configure(kernel, plan, wire).map([&] {

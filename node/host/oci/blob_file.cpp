@@ -65,7 +65,7 @@ Result<BlobFile> BlobFile::open(const std::string& path) {
 
     if (::fstat(file, &facts) != 0 || !S_ISREG(facts.st_mode)) {
         ::close(file);
-        return fail(Errc::Io, path + ": not a plain file");
+        return fail(Errc::Io, path + ": not a regular file");
     }
     return BlobFile{file, path, static_cast<std::uint64_t>(facts.st_size)};
 }
@@ -89,7 +89,7 @@ Result<bool> BlobFile::hash_some(std::size_t bytes) {
     std::vector<unsigned char> piece(bytes);
     const auto got = ::pread(file_, piece.data(), piece.size(), static_cast<off_t>(hashed_));
     if (got < 0) return fail(failed(path_, errno));
-    if (got == 0) return fail(Errc::Io, path_ + ": became shorter");
+    if (got == 0) return fail(Errc::Io, path_ + ": truncated while being read");
     hash_->add(piece.data(), static_cast<std::size_t>(got));
     hashed_ += static_cast<std::uint64_t>(got);
     return hashed_ < size_;

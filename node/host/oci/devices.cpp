@@ -71,14 +71,15 @@ Result<std::vector<Device>> devices_named(const std::vector<std::string>& wishes
     for (const auto& text : wishes) {
         if (job::parse_vendor_device(text)) continue;
         const auto wish = job::parse_device(text);
-        if (!wish) return fail(Errc::Malformed, "'" + text + "' is no device");
+        if (!wish) return fail(Errc::Malformed, "'" + text + "' is not a valid device");
         std::error_code error;
         // Names below /dev/serial and /dev/disk are links to the device itself.
         const auto real = fs::canonical(wish->host, error).string();
         if (error) return fail(Errc::NotFound, "this node has no " + wish->host);
         auto found = host_devices(real);
         if (auto one = device_at(real)) found.push_back(std::move(*one));
-        if (found.empty()) return fail(Errc::NotFound, wish->host + " of this node is no device");
+        if (found.empty())
+            return fail(Errc::NotFound, wish->host + " on this node is not a device");
         for (auto& device : found) {
             device.path = wish->inside + device.path.substr(real.size());
             device.access = wish->access;

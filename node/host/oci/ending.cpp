@@ -15,7 +15,7 @@ constexpr std::int32_t kSignals = 64;
 constexpr double kMebibyte = 1U << 20U;
 
 std::string about_limit(std::uint64_t limit) {
-    if (limit == 0) return "the node had none left";
+    if (limit == 0) return "the node had no memory left";
     return fmt::format("its limit is {:.6g} MiB", static_cast<double>(limit) / kMebibyte);
 }
 
@@ -33,7 +33,7 @@ std::string describe_exit(std::int32_t code, const Shortage& shortage) {
 }
 
 std::string describe(const Shortage& shortage) {
-    return "a process of it was killed, out of memory: " + about_limit(shortage.limit);
+    return "one of its processes was killed, out of memory: " + about_limit(shortage.limit);
 }
 
 std::string describe_start_failure(const std::string& error) {

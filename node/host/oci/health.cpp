@@ -61,7 +61,7 @@ Result<HealthCheck> parse_image_check(const Json& health) {
     if (first == "NONE") return HealthCheck{.kind = Kind::Off};
     if (first != "CMD" && first != "CMD-SHELL") {
         return fail(Errc::Malformed, "Healthcheck.Test: begins with '" + first.substr(0, 64) +
-                                         "', which is none of NONE, CMD and CMD-SHELL");
+                                         "', which is not NONE, CMD or CMD-SHELL");
     }
     out.kind = first == "CMD" ? Kind::Program : Kind::Shell;
     out.test = std::move(words);

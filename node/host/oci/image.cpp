@@ -218,7 +218,7 @@ Result<std::optional<Manifest>> ManifestSearch::take(std::string_view document) 
     auto offers = parse_index(document);
     if (!offers) return fail(offers.error());
     if (offers->empty() && pending_.size() == 1) {
-        return fail(Errc::NotFound, "the image has no variant for linux on amd64");
+        return fail(Errc::NotFound, "the image has no variant for linux/amd64");
     }
     std::stable_sort(offers->begin(), offers->end(), [](const Offer& a, const Offer& b) {
         return std::tie(b.names_platform, a.variant) < std::tie(a.names_platform, b.variant);

@@ -80,7 +80,8 @@ bool needs_files(const std::vector<std::string>& groups) {
 Result<User> find_user(std::string_view text, std::string_view passwd, std::string_view group) {
     if (text.empty()) return User{};
     const auto parts = split(text, ':');
-    if (parts.size() > 2) return fail(Errc::Malformed, "user '" + std::string{text} + "' is none");
+    if (parts.size() > 2)
+        return fail(Errc::Malformed, "user '" + std::string{text} + "' is not valid");
     User out;
     const auto line = find(passwd, parts[0]);
     if (line) {

@@ -50,8 +50,7 @@ std::string untrusted(CURL* handle, const Failure& failure) {
         return "its certificate is not valid yet; is this machine's clock right?";
     }
     if (verdict <= kNotAsked) return "its certificate is for another name (" + failure.text + ")";
-    return "its certificate is signed by nobody this machine trusts; put that of its authority "
-           "into " +
+    return "its certificate is signed by an unknown authority; put the CA certificate into " +
            identity.place;
 }
 
@@ -77,25 +76,25 @@ Trouble in_words(CURL* handle, CURLcode code, const Failure& failure) {
     const auto text = presentable(failure.text.empty() ? curl_easy_strerror(code) : failure.text);
     if (wants_certificate(text)) {
         return make(Why::Untrusted,
-                    "wants to know who we are; name our certificate and key beside " +
+                    "requires a client certificate; configure the certificate and key beside " +
                         failure.question.identity.place + ", as 'client' or in *.cert and *.key");
     }
     switch (code) {
         case CURLE_ABORTED_BY_CALLBACK:
-            return {Why::Ended, "no longer wanted", {}, {}};
+            return {Why::Ended, "cancelled", {}, {}};
         case CURLE_COULDNT_RESOLVE_HOST:
             return make(Why::Unreached, "no such host");
         case CURLE_COULDNT_RESOLVE_PROXY:
-            return make(Why::Unreached, "the proxy's name is not known: " + text);
+            return make(Why::Unreached, "cannot resolve the proxy: " + text);
         case CURLE_COULDNT_CONNECT:
             return make(Why::Unreached, system_words(handle, text));
         case CURLE_OPERATION_TIMEDOUT:
             if (sent > 0) {
                 return make(Why::Broken,
-                            "sent next to nothing for " +
+                            "sent almost no data for " +
                                 std::to_string(failure.question.stalled_after.count()) + " s");
             }
-            return make(Why::Unreached, "no connection in time");
+            return make(Why::Unreached, "connection timed out");
         case CURLE_PEER_FAILED_VERIFICATION:
             return make(Why::Untrusted, untrusted(handle, failure));
         case CURLE_SSL_CERTPROBLEM:
@@ -104,15 +103,15 @@ Trouble in_words(CURL* handle, CURLcode code, const Failure& failure) {
         case CURLE_SSL_CONNECT_ERROR:
             return make(Why::Unreached, "no TLS there: " + text, Remedy::Insecure);
         case CURLE_OUT_OF_MEMORY:  // for lines of headers beyond 100 KB as well
-            return make(Why::Wrong, "sends headers without end");
+            return make(Why::Wrong, "sends too many headers");
         case CURLE_GOT_NOTHING:
         case CURLE_RECV_ERROR:
         case CURLE_SEND_ERROR:
         case CURLE_PARTIAL_FILE:
-            return make(Why::Broken, "the connection broke");
+            return make(Why::Broken, "the connection was lost");
         case CURLE_UNSUPPORTED_PROTOCOL:
         case CURLE_WEIRD_SERVER_REPLY:
-            return make(Why::Wrong, "does not answer as a registry does: " + text);
+            return make(Why::Wrong, "is not responding like a registry: " + text);
         default:
             return make(Why::Broken, text);
     }

@@ -24,10 +24,10 @@ std::string name_of(const Place& image) {
 }
 
 tl::unexpected<Trouble> too_old(const Answer& answer, const std::string& name) {
-    return trouble(Why::Wrong,
-                   answer.server + ": " + name +
-                       " is in a format of before 2016 (schema 1); it has to be built and "
-                       "pushed again");
+    return trouble(
+        Why::Wrong,
+        answer.server + ": " + name +
+            " uses the obsolete schema 1 manifest format; rebuild the image and push it again");
 }
 
 // Counts as a pull where pulls are counted, so it comes second.
@@ -45,12 +45,12 @@ Outcome<oci::Descriptor> read_tag(Conversation& server, const std::string& path)
     oci::Descriptor out{type_of_document(answer->body), oci::sha256(answer->body),
                         static_cast<std::int64_t>(answer->body.size())};
     if (out.media_type.empty()) {
-        return trouble(Why::Wrong, answer->server + ": answers, but not as a registry does");
+        return trouble(Why::Wrong, answer->server + ": is not responding like a registry");
     }
     const auto said = answer->headers.get("docker-content-digest");
     if (oci::is_digest(said) && said != out.digest) {
-        return trouble(Why::Wrong,
-                       answer->server + ": sends " + name + " with another digest than it says");
+        return trouble(Why::Wrong, answer->server + ": sends " + name +
+                                       " with content that does not match its digest");
     }
     return out;
 }
@@ -101,8 +101,8 @@ Outcome<oci::Descriptor> ask_for_tag(Conversation& server) {
     const auto size = parse_number(answer->headers.get("content-length")).value_or(0);
     if (size > oci::kDocumentMax) {
         return trouble(Why::Wrong, answer->server + ": " + name_of(image) +
-                                       " is said to be a manifest of " + std::to_string(size) +
-                                       " bytes; more than 4 MiB is none");
+                                       " is announced as a manifest of " + std::to_string(size) +
+                                       " bytes; the limit is 4 MiB");
     }
     return oci::Descriptor{type, std::string{digest}, static_cast<std::int64_t>(size)};
 }

@@ -86,7 +86,8 @@ Outcome<void> Download::begin(const Answer& answer) {
     if (answer.status == 206) {
         const auto said = part_begin(answer.headers.get("content-range"));
         if (!said || *said != from_) {
-            return trouble(Why::Wrong, answer.server + ": sends another part than was asked for");
+            return trouble(Why::Wrong,
+                           answer.server + ": sends a different range than was requested");
         }
         first = *said;
     }
@@ -109,7 +110,7 @@ Outcome<Download::Done> Download::judge(const std::string& server) {
     // The beginning may be from somebody else: then nobody is to blame yet.
     const bool all_its_own = from_ == 0;
     if (auto done = start_again(); !done || !all_its_own) return done;
-    return trouble(Why::Wrong, server + ": sends other bytes than those of " + blob_.digest);
+    return trouble(Why::Wrong, server + ": sends content that does not match " + blob_.digest);
 }
 
 Outcome<Download::Done> Download::start_again() {

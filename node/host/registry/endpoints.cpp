@@ -92,7 +92,7 @@ Result<void> read_authorities(Identity& identity) {
         const auto text = read_file(file);
         if (!text) return fail(text.error());
         if (text->find("-----BEGIN CERTIFICATE-----") == std::string::npos) {
-            return fail(Errc::Malformed, file + ": holds no certificate in PEM format");
+            return fail(Errc::Malformed, file + ": contains no certificate in PEM format");
         }
         identity.authorities_text += *text + "\n";
     }

@@ -50,10 +50,11 @@ private:
         const auto* list = node.as_array();
         std::vector<std::string> out;
         if (list == nullptr)
-            return wrong(node, "'" + name + "' is to be a text or a list of texts");
+            return wrong(node, "'" + name + "' must be a string or a list of strings");
         for (const auto& part : *list) {
             const auto* text = part.as_string();
-            if (text == nullptr) return wrong(part, "'" + name + "' holds what is no text");
+            if (text == nullptr)
+                return wrong(part, "'" + name + "' contains a value that is not a string");
             out.push_back(text->get());
         }
         return out;
@@ -75,8 +76,9 @@ private:
             out_.pulls |= known == "pull";
             out_.resolves |= known == "resolve";
             if (known != "pull" && known != "resolve" && known != "push" && known != "referrers") {
-                return wrong(*node, "no capability '" + name +
-                                        "'; there are pull, resolve, push and referrers");
+                return wrong(*node,
+                             "unknown capability '" + name +
+                                 "'; valid capabilities are pull, resolve, push and referrers");
             }
         }
         return {};
@@ -104,7 +106,7 @@ private:
         if (!files) return fail(files.error());
         const std::size_t most = first.is_array() ? 2 : 1;
         if (files->size() != most) {
-            return wrong(first, "'client' holds a pair of other than two files");
+            return wrong(first, "each pair in 'client' must have exactly two files");
         }
         out_.identity.certificate = path(files->front());
         if (most == 2) out_.identity.key = path(files->back());
@@ -115,7 +117,7 @@ private:
         const auto* node = table_.get("header");
         if (node == nullptr) return {};
         const auto* table = node->as_table();
-        if (table == nullptr) return wrong(*node, "'header' is to be a table of names and values");
+        if (table == nullptr) return wrong(*node, "'header' must be a table of names and values");
         for (const auto& [key, value] : *table) {
             const std::string name{key.str()};
             const auto values = texts(value, name);
@@ -138,7 +140,8 @@ private:
         if (node == nullptr) return {};
         const auto* text = node->as_string();
         out_.connect_in = parse_duration(text == nullptr ? std::string{} : text->get());
-        if (!out_.connect_in) return wrong(*node, "'dial_timeout' is to be a time such as \"10s\"");
+        if (!out_.connect_in)
+            return wrong(*node, "'dial_timeout' must be a duration such as \"10s\"");
         return {};
     }
 
@@ -172,7 +175,8 @@ Result<std::vector<Endpoint>> parse_hosts(std::string_view text, const std::stri
     std::vector<Endpoint> out;
     if (const auto* hosts = top.get("host")) {
         if (!hosts->is_table()) {
-            return fail(Errc::Malformed, file + ": 'host' is to be tables: [host.\"https://...\"]");
+            return fail(Errc::Malformed,
+                        file + ": 'host' must consist of tables: [host.\"https://...\"]");
         }
         for (const auto& [address, table] : in_order(*hosts->as_table())) {
             auto mirror = Entry{*table, file}.read(address);
@@ -182,7 +186,7 @@ Result<std::vector<Endpoint>> parse_hosts(std::string_view text, const std::stri
     }
     const auto* server = top.get("server");
     if (server != nullptr && !server->is_string()) {
-        return fail(Errc::Malformed, file + ": 'server' is to be a text: \"https://...\"");
+        return fail(Errc::Malformed, file + ": 'server' must be a string: \"https://...\"");
     }
     auto last = Entry{top, file}.read(server == nullptr ? "" : server->as_string()->get());
     if (!last) return fail(last.error());

@@ -134,7 +134,7 @@ struct Prober::State {
         CURL* handle = probe->handle.get();
         if (handle != nullptr) prepare_hop(*probe);
         if (curl_multi_add_handle(multi, handle) != CURLM_OK) {
-            return probe->done({.error = "libcurl does not start"});
+            return probe->done({.error = "libcurl failed to initialize"});
         }
         running.emplace(handle, std::move(probe));
     }
@@ -183,7 +183,7 @@ void Prober::start(ProbeRequest request, std::function<void(ProbeResult)> done) 
         auto state = std::make_unique<State>();
         curl_global_init(CURL_GLOBAL_DEFAULT);
         state->multi = curl_multi_init();
-        if (state->multi == nullptr) return done({.error = "libcurl does not start"});
+        if (state->multi == nullptr) return done({.error = "libcurl failed to initialize"});
         state->thread = std::thread{[own = state.get()] { own->run(); }};
         state_ = std::move(state);
     }

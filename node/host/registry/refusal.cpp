@@ -57,10 +57,11 @@ Trouble refusal(const Answer& answer, const std::string& what) {
     }
     if (answer.status == 404) return make(Why::Absent, what + " does not exist, or needs a login");
     if (answer.status != 401 && answer.status != 403) {
-        return make(Why::Wrong, "does not answer as a registry does, but with status " + number);
+        return make(Why::Wrong, "is not responding like a registry: status " + number);
     }
     // Leave to read there comes with the redirect, and ends soon.
-    if (answer.elsewhere) return make(Why::Broken, "does not give what the registry keeps there");
+    if (answer.elsewhere)
+        return make(Why::Broken, "denies access to the content that the registry redirects to");
     return make(Why::Absent, what + " does not exist, or needs a login that may read it",
                 Remedy::Login);
 }

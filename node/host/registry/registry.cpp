@@ -25,14 +25,14 @@ Result<void> check(const Place& image) {
     constexpr std::string_view kUpper = "ABCDEFGHIJKLMNOPQRSTUVWXYZ._-";
     const auto& repository = image.repository;
     if (!is_host(image.host)) {
-        return fail(Errc::Malformed, "'" + image.host + "' is no host of a registry");
+        return fail(Errc::Malformed, "'" + image.host + "' is not a valid registry host");
     }
     if (repository.empty() || !only(repository, "._-/") || repository.front() == '/' ||
         repository.find("..") != std::string::npos || repository.back() == '/') {
-        return fail(Errc::Malformed, "'" + repository + "' is no name of a repository");
+        return fail(Errc::Malformed, "'" + repository + "' is not a valid repository name");
     }
     if (!only(image.tag, kUpper) || image.tag.starts_with('.')) {
-        return fail(Errc::Malformed, "'" + image.tag + "' is no tag");
+        return fail(Errc::Malformed, "'" + image.tag + "' is not a valid tag");
     }
     return {};
 }
@@ -40,12 +40,12 @@ Result<void> check(const Place& image) {
 Result<void> check(const oci::Descriptor& blob) {
     if (!oci::is_digest(blob.digest)) {
         return fail(Errc::Malformed,
-                    "'" + blob.digest + "' is no digest; expected sha256:<64 hex digits>");
+                    "'" + blob.digest + "' is not a valid digest; expected sha256:<64 hex digits>");
     }
-    if (blob.size < 0) return fail(Errc::Malformed, blob.digest + ": of a size below 0");
+    if (blob.size < 0) return fail(Errc::Malformed, blob.digest + ": the size is negative");
     if (is_document_type(blob.media_type) && blob.size > std::int64_t{oci::kDocumentMax}) {
         return fail(Errc::TooLarge, blob.digest + ": a manifest of " + std::to_string(blob.size) +
-                                        " bytes; more than 4 MiB is none");
+                                        " bytes; the limit is 4 MiB");
     }
     return {};
 }
@@ -56,7 +56,7 @@ Result<void> hash_all(images::BlobFile& file, const std::function<bool()>& wante
         const auto more = file.hash_some(kPiece);
         if (!more) return fail(more.error());
         if (!*more) return {};
-        if (!wanted()) return fail(Errc::Unavailable, "no longer wanted");
+        if (!wanted()) return fail(Errc::Unavailable, "cancelled");
     }
 }
 
@@ -70,7 +70,7 @@ struct Registry::State : Memory {
         if (!endpoints) return fail(endpoints.error());
         std::erase_if(*endpoints, [&](const Endpoint& endpoint) { return !(endpoint.*able); });
         if (endpoints->empty()) {
-            return fail(Errc::Refused, settings.hosts + " names nobody for " + host +
+            return fail(Errc::Refused, settings.hosts + " lists no server for " + host +
                                            " with the capability to " + errand.kind);
         }
         return Rounds{*this, errand, std::move(*endpoints)}.run();
@@ -99,13 +99,13 @@ Result<oci::Descriptor> Registry::resolve(const Place& image, const Asking& aski
 }
 
 Result<void> Registry::try_login(const std::string& host, const Asking& asking) {
-    if (!is_host(host)) return fail(Errc::Malformed, "'" + host + "' is no host of a registry");
+    if (!is_host(host)) return fail(Errc::Malformed, "'" + host + "' is not a valid registry host");
     const Place place{.host = host};
     Errand errand{place, asking, "log in", 2};
     errand.ask = [](Conversation& server) -> Outcome<void> {
         const auto answer = server.ask("", server.visit().question());
         if (!answer) return trouble(answer.error());
-        if (answer->status != 200) return trouble(refusal(*answer, "its start page"));
+        if (answer->status != 200) return trouble(refusal(*answer, "its API root"));
         return {};
     };
     return state_->run(errand, &Endpoint::registry);

@@ -54,7 +54,7 @@ Result<void> Rounds::run() {
         }
         const auto time = pause();
         if (!time) return fail(final_error());
-        if (!wait(*time)) return fail(Errc::Unavailable, "no longer wanted");
+        if (!wait(*time)) return fail(Errc::Unavailable, "cancelled");
     }
 }
 
@@ -68,7 +68,7 @@ void Rounds::collect(std::size_t endpoint, Trouble trouble) {
     }
     const bool has_next = endpoint + 1 < endpoints_.size() && endpoints_[endpoint + 1].host != host;
     if (has_next && trouble.why != Why::Absent) {
-        errand_.asking.say(trouble.detail + "; asking " + endpoints_[endpoint + 1].host);
+        errand_.asking.say(trouble.detail + "; trying " + endpoints_[endpoint + 1].host);
     }
     troubles_.push_back(std::move(trouble));
 }
@@ -156,7 +156,7 @@ std::optional<milliseconds> Rounds::pause() {
     // If no server can be reached, give up after half as many rounds: another node may reach one.
     rounds_ += has(Why::Broken) || has(Why::Busy) ? 1 : errand_.rounds_max / 2 + 1;
     if ((has(Why::Broken) || has(Why::Unreached)) && rounds_ < errand_.rounds_max) {
-        errand_.asking.say(sum().detail + "; again in " +
+        errand_.asking.say(sum().detail + "; retrying in " +
                            std::to_string(std::chrono::ceil<seconds>(doubled).count()) + " s");
         return doubled;
     }

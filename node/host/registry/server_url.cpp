@@ -44,9 +44,9 @@ Result<Endpoint> parse_server(std::string_view text, bool as_it_is) {
     out.host = rest.substr(0, slash);
     if ((out.scheme != "https" && out.scheme != "http") || !is_host(out.host) ||
         !only(path, "/._-~%+:@") || path.find("..") != std::string_view::npos) {
-        return fail(Errc::Malformed, "'" + std::string{text} +
-                                         "' is no address of a registry; expected "
-                                         "https://HOST[:PORT][/PATH]");
+        return fail(Errc::Malformed,
+                    "'" + std::string{text} +
+                        "' is not a valid registry address; expected https://HOST[:PORT][/PATH]");
     }
     out.path = clean(path);
     if (!as_it_is && !out.path.ends_with("/v2")) out.path += "/v2";

@@ -17,7 +17,7 @@ constexpr std::size_t kAnswerMax = 256U << 10U;
 Outcome<Token> read(const Answer& answer) {
     auto token = parse_token(answer.body);
     if (!token.value.empty()) return token;
-    return trouble(Why::Wrong, answer.server + ": was to give a token, and gave none");
+    return trouble(Why::Wrong, answer.server + ": did not return a token");
 }
 
 std::string scope_of(const Visit& visit, const Challenge& challenge) {

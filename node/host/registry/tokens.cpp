@@ -56,7 +56,7 @@ Outcome<std::string> Tokens::get(Transfer& transfer, const Visit& visit, const C
     while (slot->busy) {
         changed_.wait_for(lock, kAskEvery);
         lock.unlock();
-        if (!visit.wanted()) return trouble(Why::Ended, "no longer wanted");
+        if (!visit.wanted()) return trouble(Why::Ended, "cancelled");
         lock.lock();
     }
     if (slot->is_good() && slot->value != refused) return slot->value;

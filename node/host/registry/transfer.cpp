@@ -55,7 +55,7 @@ struct Exchange {
 std::size_t on_header(char* data, std::size_t size, std::size_t count, void* pointer) {
     auto& exchange = *static_cast<Exchange*>(pointer);
     if (exchange.answer.headers.add({data, size * count})) return size * count;
-    return exchange.stop(Why::Wrong, "sends headers without end");
+    return exchange.stop(Why::Wrong, "sends too many headers");
 }
 
 std::size_t on_body(char* data, std::size_t size, std::size_t count, void* pointer) {
@@ -209,9 +209,9 @@ Transfer::Transfer() : handles_(std::make_unique<Handles>()) {
 Transfer::~Transfer() = default;
 
 Outcome<Answer> Transfer::ask(const Question& question, const std::function<bool()>& wanted) {
-    if (!wanted()) return trouble(Why::Ended, "no longer wanted");
+    if (!wanted()) return trouble(Why::Ended, "cancelled");
     auto handle = handles_->take();
-    if (!handle) return trouble_here({Errc::Io, "libcurl does not start"});
+    if (!handle) return trouble_here({Errc::Io, "libcurl failed to initialize"});
     Outcome<Answer> out = trouble(Why::Wrong, server_of(question.url) + ": redirects more than " +
                                                   std::to_string(kRedirectsMax) + " times");
     auto url = question.url;

@@ -13,7 +13,8 @@ Result<std::uint16_t> parse_port(std::string_view text, std::string_view whole) 
     const auto* end = text.data() + text.size();
     const auto parsed = std::from_chars(text.data(), end, port);
     if (parsed.ec != std::errc{} || parsed.ptr != end || port == 0 || port > 65535) {
-        return fail(Errc::Malformed, "\"" + std::string{whole} + "\": no port between 1 and 65535");
+        return fail(Errc::Malformed,
+                    "\"" + std::string{whole} + "\": the port must be between 1 and 65535");
     }
     return static_cast<std::uint16_t>(port);
 }
@@ -50,7 +51,7 @@ Result<Endpoint> parse_endpoint(std::string_view text, std::uint16_t default_por
         const bool fits =
             close != std::string_view::npos && (close + 1 == text.size() || text[close + 1] == ':');
         if (!fits) {
-            return fail(Errc::Malformed, "\"" + std::string{text} + "\": want [IPV6]:PORT");
+            return fail(Errc::Malformed, "\"" + std::string{text} + "\": expected [IPV6]:PORT");
         }
         ip = text.substr(1, close - 1);
         port = text.substr(std::min(text.size(), close + 2));

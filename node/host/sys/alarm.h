@@ -26,7 +26,7 @@ public:
         timer_.expires_at(at);
         timer_.async_wait([this, weak = std::weak_ptr{then_}](const std::error_code& /*error*/) {
             auto due = weak.lock();
-            if (!due || contain("the work of a timer", *due)) return;
+            if (!due || contain("a timer callback", *due)) return;
             auto again = *due;
             due.reset();
             if (!weak.expired()) set_in(kAgain, std::move(again));

@@ -31,7 +31,7 @@ void say(std::string_view work, std::string_view which) {
     const std::lock_guard lock{mutex};
     log.say(clock.now(), kind + ": " + why,
             kind + (which.empty() ? "" : " (" + in_one_line(which) + ")") +
-                " failed in a way that nobody foresaw: " + why + "; this node goes on without it");
+                " failed unexpectedly: " + why + "; this node keeps running");
 }
 
 }  // namespace

@@ -17,7 +17,7 @@ std::invoke_result_t<What> contained(std::string_view work, What&& what) {
         return what();
     } catch (...) {
         log_exception(work);
-        return fail(Errc::Io, std::string{work} + " failed: the log of this node says why");
+        return fail(Errc::Io, std::string{work} + " failed: see this node's log for the cause");
     }
 }
 

@@ -105,7 +105,7 @@ void Disks::ask(Errand errand, Task task, Answer answer) {
                          }};
     if (Threads::hand_over(threads_, errand.place, std::move(piece))) return;
     asio::post(loop_, [weak = std::weak_ptr{alive_}, ticket, what = errand.what] {
-        const Error none{Errc::Unavailable, what + ": no thread can be made for it"};
+        const Error none{Errc::Unavailable, what + ": cannot create a thread"};
         if (const auto self = weak.lock()) (*self)->finish(ticket, &none);
     });
 }

@@ -50,8 +50,8 @@ Result<SmallFile> read_all(int fd, const std::string& path, std::size_t limit) {
     if (used <= limit) out.text.assign(buffer, 0, used);
     wipe(buffer);
     if (used > limit) {
-        return fail(Errc::TooLarge,
-                    path + " is larger than " + std::to_string(limit) + " bytes; a wrong file?");
+        return fail(Errc::TooLarge, path + " is larger than " + std::to_string(limit) +
+                                        " bytes; is it the right file?");
     }
     return out;
 }
@@ -102,7 +102,7 @@ Result<void> check_private(const std::string& path, const FileFacts& facts, uid_
     }
     if ((facts.mode & 0077U) != 0) {
         return fail(Errc::Denied, kind + path + " has mode " + mode_text(facts.mode) +
-                                      ", so others can reach the keys: chmod " +
+                                      ", so other users can access the keys: chmod " +
                                       (facts.directory ? "700 " : "600 ") + path);
     }
     return {};

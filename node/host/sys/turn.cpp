@@ -48,9 +48,9 @@ void Turn::tell(TurnWatch::Moment now, std::chrono::milliseconds took) const {
         what += (what.empty() ? "" : ", in ") + std::string{one->work_};
         if (!one->which_.empty()) what += " (" + in_one_line(one->which_) + ")";
     }
-    watch_->world_.say(
-        now, std::string{work_},
-        what + " took " + std::to_string(took.count()) + " ms, in which this node heard nobody");
+    watch_->world_.say(now, std::string{work_},
+                       what + " took " + std::to_string(took.count()) +
+                           " ms, during which this node could not process messages");
 }
 
 }  // namespace shoal::host

@@ -105,30 +105,31 @@ Result<void> make(const std::string& root, const VolumeId& id, const Fill& fill)
     std::error_code error;
     fs::remove_all(half, error);
     fs::create_directories(folder_of(root, id), error);
-    if (error) return fail(failure("making", folder_of(root, id), error));
+    if (error) return fail(failure("creating", folder_of(root, id), error));
     // Whatever the umask: the container's users have to get in.
     if (::mkdir(half.c_str(), kMode) != 0 || ::chmod(half.c_str(), kMode) != 0) {
-        return fail(io_error("making", half));
+        return fail(io_error("creating", half));
     }
     if (fill) {
         if (auto filled = fill(half); !filled) return filled;
     }
     fs::rename(half, path_of(root, id), error);
-    if (error) return fail(failure("making", path_of(root, id), error));
+    if (error) return fail(failure("creating", path_of(root, id), error));
     return sync_directory(folder_of(root, id));
 }
 
 Result<void> link(const std::string& root, const VolumeId& id, const std::string& path) {
     const auto place = path_of(root, id);
     if (linked_to(root, id) == path) return {};
-    if (is_there(root, id)) return fail(Errc::Conflict, to_string(id) + " is another folder");
+    if (is_there(root, id))
+        return fail(Errc::Conflict, to_string(id) + " already refers to a different directory");
     std::error_code error;
     const bool there = fs::exists(path, error);
     if (!there && !error) fs::create_directories(path, error);
-    if (error) return fail(failure("making", path, error));
+    if (error) return fail(failure("creating", path, error));
     fs::create_directories(folder_of(root, id), error);
     if (!error) fs::create_symlink(path, place, error);
-    if (error) return fail(failure("making", place, error));
+    if (error) return fail(failure("creating", place, error));
     return sync_directory(folder_of(root, id));
 }
 

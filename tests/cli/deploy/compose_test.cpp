@@ -34,7 +34,9 @@ TEST_F(Config, PrintsAFileThatIsReadAsItself) {
     const auto once = run({"config", file});
     EXPECT_EQ(once.exit, Exit::Ok) << once.err;
     EXPECT_THAT(once.out, HasSubstr("      - target: 80\n        published: \"8080\"\n"));
-    EXPECT_EQ(once.err, file + ":11:5: ignored: services.db.attach: nothing is attached to\n");
+    EXPECT_EQ(once.err, file +
+                            ":11:5: ignored: services.db.attach: 'up' does not attach to "
+                            "containers; use 'shoal logs'\n");
     EXPECT_EQ(run({"config", "-"}, once.out).out, once.out);
     const auto as_json = run({"config", file, "-o", "json"}).out;
     EXPECT_EQ(json::parse(as_json)["name"], "shop");
@@ -124,7 +126,7 @@ TEST_F(Config, SeveralFilesAreOneProjectInTheFolderOfTheFirst) {
     const auto bad = write("bad.yaml", "services: {web: {ports: [x]}}\n");
     ran = run({"up", "-f", base, "-f", bad});
     EXPECT_THAT(ran.err, AllOf(HasSubstr("cannot read " + base + " + " + bad + "\n"),
-                               HasSubstr(bad + ":1:26: ports: 'x' does not fit")));
+                               HasSubstr(bad + ":1:26: ports: 'x' is not valid")));
 }
 
 TEST_F(Config, TheFileIsTheOneThatComposeFileNames) {
@@ -164,7 +166,7 @@ TEST_F(Config, EverythingWrongIsSaidAtOnceWithItsPlace) {
         AllOf(HasSubstr("shoal: cannot read standard input\n"),
               HasSubstr(
                   "standard input:3:5: unknown key 'imgae' in services.web; did you mean 'image'?"),
-              HasSubstr("standard input:4:13: ports: 'a' does not fit")));
+              HasSubstr("standard input:4:13: ports: 'a' is not valid")));
     EXPECT_TRUE(node_.lines().empty());
 }
 

@@ -195,10 +195,11 @@ protected:
 TEST_F(Privileged, IsRefusedFromElsewhereWhileNoNodeAllowsIt) {
     const auto ran = up_where_nodes_allow(false, "b");
     EXPECT_EQ(ran.exit, Exit::Failed);
-    EXPECT_THAT(ran.err,
-                AllOf(HasSubstr("no node allows what reaches beyond a container\n"),
-                      HasSubstr("standard input:5:15: services.web.cap_add: SYS_ADMIN reaches"),
-                      HasSubstr("shoal agent --allow-privileged")));
+    EXPECT_THAT(
+        ran.err,
+        AllOf(HasSubstr("no node allows what reaches beyond a container\n"),
+              HasSubstr("standard input:5:15: services.web.cap_add: SYS_ADMIN gives access"),
+              HasSubstr("shoal agent --allow-privileged")));
 }
 
 TEST_F(Privileged, GoesUpOnTheNodeOfWhoeverAsks) {
@@ -206,7 +207,7 @@ TEST_F(Privileged, GoesUpOnTheNodeOfWhoeverAsks) {
     EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
     EXPECT_THAT(
         ran.err,
-        HasSubstr("SYS_ADMIN reaches beyond its container; so it runs on this node alone\n"));
+        HasSubstr("SYS_ADMIN gives access beyond the container; so it runs on this node alone\n"));
 }
 
 TEST_F(Privileged, GoesUpWhereANodeDoes) {

@@ -57,7 +57,7 @@ TEST_F(Runs, ConstraintsTakeTheAttributesOfAComposeFile) {
                 HasSubstr("warning: --constraint 'node.role==manager': nodes have no roles"));
     const auto ran = run({"run", "-d", "--constraint", "node.platform.arch==aarch64", "web"});
     EXPECT_EQ(ran.exit, Exit::Failed);
-    EXPECT_THAT(ran.err, HasSubstr("no node meets it"));
+    EXPECT_THAT(ran.err, HasSubstr("no node matches"));
 }
 
 TEST_F(Runs, ReservationsHaveTheFlagsOfDockerAndOfSwarm) {

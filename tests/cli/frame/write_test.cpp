@@ -98,8 +98,8 @@ TEST_F(Writes, ApplySaysWhereInTheFileSomethingIsWrong) {
     };
     const std::string job =
         "{\"name\": \"web\",\n \"process\": {\n   \"usr\": \"x\"},\n \"mounts\": [{}, {}]}";
-    EXPECT_THAT(complaint(job, "process.usr: there is no such member"),
-                HasSubstr(file + ":3:4: process.usr: there is no such member"));
+    EXPECT_THAT(complaint(job, "process.usr: unknown field"),
+                HasSubstr(file + ":3:4: process.usr: unknown field"));
     EXPECT_THAT(complaint(job, "mounts[1].target: missing"), HasSubstr(file + ":4:17: mounts[1]"));
     EXPECT_THAT(complaint(job, "the disk is full"), HasSubstr("       the disk is full"));
     EXPECT_THAT(complaint("{\"name\": \"web\",\n \"image\" \"x\"}", ""), HasSubstr(file + ":2:"));

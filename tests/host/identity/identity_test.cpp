@@ -95,9 +95,9 @@ TEST(JoinTokenText, SaysWhatIsWrongWithIt) {
     const std::vector<Case> cases{
         {"empty", "", "is empty"},
         {"blank", " \n", "is empty"},
-        {"something else", "SWMTKN-1-abc", "this is no join token"},
-        {"no number", "shoal-abc", "this is no join token"},
-        {"letters for a number", "shoalx-abc", "this is no join token"},
+        {"something else", "SWMTKN-1-abc", "this is not a join token"},
+        {"no number", "shoal-abc", "this is not a join token"},
+        {"letters for a number", "shoalx-abc", "this is not a join token"},
         {"a later version", "shoal2-abc", "of version 2; shoal"},
         {"cut short", good.substr(0, good.size() - 5), "truncated"},
         {"only the prefix", "shoal1-", "truncated"},
@@ -360,7 +360,7 @@ TEST(ClusterFileText, SaysWhatIsMissing) {
              {"empty", "", "no readable line \"format\""},
              {"no number", "format: x\n", "no readable line \"format\""},
              {"no cluster", "format: 1\n", "no line \"cluster\""},
-             {"no id", "format: 1\ncluster: 12\n", "\"cluster\" is no cluster id"},
+             {"no id", "format: 1\ncluster: 12\n", "\"cluster\" is not a valid cluster ID"},
              {"newer, unknown need", "format: 2\n", "needs a newer shoal"},
          }) {
         SCOPED_TRACE(c.why);

@@ -123,7 +123,7 @@ TEST(OwnAddress, IsNotMistakenForASeed) {
     Node node{loop};
     node.transport->send_stream({}, node.at, to_bytes("anybody?"));
     ASSERT_TRUE(run_until(loop, [&] { return !node.unreachable.empty(); }));
-    EXPECT_EQ(node.unreachable.front(), "that is this node itself");
+    EXPECT_EQ(node.unreachable.front(), "the address belongs to this node");
     EXPECT_TRUE(node.messages.empty());
 }
 

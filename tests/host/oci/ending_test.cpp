@@ -18,10 +18,10 @@ TEST(Ending, IsToldByStatusOrSignal) {
 TEST(Ending, IsMemorysFaultOnlyWhereTheProgramItselfWasKilled) {
     EXPECT_EQ(describe_exit(137, kShort), "out of memory: killed by signal 9; its limit is 32 MiB");
     EXPECT_EQ(describe_exit(3, kShort),
-              "exited with status 3; before that, a process of it was killed, out of memory: its "
-              "limit is 32 MiB");
+              "exited with status 3; before that, one of its processes was killed, out of memory: "
+              "its limit is 32 MiB");
     EXPECT_EQ(describe({.killed = true}),
-              "a process of it was killed, out of memory: the node had none left");
+              "one of its processes was killed, out of memory: the node had no memory left");
 }
 
 TEST(Ending, HasTheLimitFromTheSpec) {

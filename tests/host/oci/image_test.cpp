@@ -135,8 +135,7 @@ TEST(Image, IsFoundInNestedIndexes) {
     const auto amd = index_of({{kEmptyManifest, on_platform("amd64")}});
     EXPECT_EQ(search_in({index_of({{arm, ""}, {amd, ""}}), arm, amd, kEmptyManifest}),
               kEmptyManifest);
-    EXPECT_EQ(search_in({index_of({{arm, ""}}), arm}),
-              "the image has no variant for linux on amd64");
+    EXPECT_EQ(search_in({index_of({{arm, ""}}), arm}), "the image has no variant for linux/amd64");
     std::vector<std::string> chain{kEmptyManifest};
     while (chain.size() < 18) {
         EXPECT_EQ(search_in(chain), kEmptyManifest);

@@ -39,8 +39,8 @@ TEST_F(TurnTest, ThatIsLongIsToldWithAllItWasPartOf) {
         contain("a step", [&] { now_ += milliseconds{100}; });
         now_ += milliseconds{49};
     }
-    EXPECT_THAT(said_, ElementsAre("a step, in a request (GET /v1/a?forged) took 100 ms, in which "
-                                   "this node heard nobody"));
+    EXPECT_THAT(said_, ElementsAre("a step, in a request (GET /v1/a?forged) took 100 ms, during "
+                                   "which this node could not process messages"));
 }
 
 TEST_F(TurnTest, IsTheirFaultWhoWereSlowThemselves) {
@@ -49,9 +49,11 @@ TEST_F(TurnTest, IsTheirFaultWhoWereSlowThemselves) {
         contain("a step", [&] { now_ += milliseconds{300}; });
         now_ += milliseconds{120};
     }
-    EXPECT_THAT(said_,
-                ElementsAre("a step, in a request took 300 ms, in which this node heard nobody",
-                            "a request took 120 ms, in which this node heard nobody"));
+    EXPECT_THAT(
+        said_,
+        ElementsAre(
+            "a step, in a request took 300 ms, during which this node could not process messages",
+            "a request took 120 ms, during which this node could not process messages"));
 }
 
 TEST_F(TurnTest, OfOtherThreadsIsTheirOwnAffair) {

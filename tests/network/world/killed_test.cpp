@@ -222,7 +222,7 @@ TEST_F(KilledRun, AHalfAttachedContainerIsCompletedUntilNobodyWantsIt) {
     killed_run(two_containers);
     run(kHost, "ip link delete v7f3a91c2-0002");
     const auto network = opened(settings());
-    EXPECT_THAT(network->notices(), ElementsAre("the link of container web was gone"));
+    EXPECT_THAT(network->notices(), ElementsAre("the link of container web was missing"));
     const Server server{"/run/shoal/7f3a91c2/netns/web", "0.0.0.0", 80, "web"};
     EXPECT_THAT(fetch(kNeighbour, kHostAddress, 8080), StartsWith("web"));
 }

@@ -192,7 +192,7 @@ TEST_F(OneNetwork, KeepsContainersFromWhatIsNotTheirs) {
 TEST_F(OneNetwork, RoutesNoSubnetThatTheHostUsesAndRestoresOthers) {
     run(kHost, "ip route del 10.192.2.0/24 dev v7f3a91c2-wg");
     EXPECT_THAT(run(kHost, "ip route show 10.192.2.0/24"), StartsWith("unreachable"));
-    EXPECT_THAT(near_->watch().restored, Contains(HasSubstr("route into it was gone")));
+    EXPECT_THAT(near_->watch().restored, Contains(HasSubstr("route into it was missing")));
     run(kHost, "ip route add 10.192.2.0/23 via 192.0.2.2");
     (void)near_->watch();
     EXPECT_THAT(detour(), HasSubstr("overlaps 10.192.2.0/23"));

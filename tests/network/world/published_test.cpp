@@ -186,7 +186,7 @@ TEST_F(HostLoopback, IsReachedByNobodyElse) {
     nft("flush chain ip shoal_7f3a91c2 prerouting_raw");
     EXPECT_TRUE(reaches(evil.namespace_path, "127.0.0.1", 7000));
     EXPECT_THAT(network->watch().restored,
-                testing::ElementsAre(HasSubstr("the rules of chain prerouting_raw were gone")));
+                testing::ElementsAre(HasSubstr("the rules of chain prerouting_raw were missing")));
     EXPECT_FALSE(reaches(evil.namespace_path, "127.0.0.1", 7000));
     EXPECT_FALSE(reaches(kNeighbour, "127.0.0.1", 7000));
 }

@@ -216,14 +216,14 @@ TEST_F(Services, WhatAStrangerFlushesOrChangesIsRestored) {
     EXPECT_THAT(network_->watch().restored, IsEmpty());
     nft("flush ruleset");
     EXPECT_THAT(network_->watch().restored,
-                ElementsAre(HasSubstr("shoal_7f3a91c2_services was gone"),
-                            HasSubstr("shoal_7f3a91c2 was gone")));
+                ElementsAre(HasSubstr("shoal_7f3a91c2_services was missing"),
+                            HasSubstr("shoal_7f3a91c2 was missing")));
     EXPECT_THAT(fetch(web.namespace_path, api(), 80), StartsWith("api for"));
     nft("flush map ip shoal_7f3a91c2_services ways");
     nft("flush set ip shoal_7f3a91c2 members");
     EXPECT_THAT(network_->watch().restored,
                 ElementsAre(HasSubstr("shoal_7f3a91c2_services had been changed"),
-                            HasSubstr("the list of members had been changed")));
+                            HasSubstr("the list of cluster nodes had been changed")));
     EXPECT_THAT(fetch(web.namespace_path, api(), 80), StartsWith("api for"));
     run(kHost, "ip route del " + to_string(network_->bridge().services));
     EXPECT_THAT(network_->watch().restored, ElementsAre(HasSubstr("lacked the route to")));

@@ -47,10 +47,10 @@ TEST_F(Watch, RestoresFlushedRules) {
     open_web();
     nft("flush ruleset");
     EXPECT_FALSE(reaches(kNeighbour, kHostAddress, 8080));
-    EXPECT_THAT(network_->watch().restored,
-                ElementsAre("chain FORWARD of ip filter, which drops what is forwarded for others, "
-                            "was gone",
-                            "nft table ip shoal_7f3a91c2 was gone"));
+    EXPECT_THAT(
+        network_->watch().restored,
+        ElementsAre("chain FORWARD of ip filter, which drops other forwarded traffic, was missing",
+                    "nft table ip shoal_7f3a91c2 was missing"));
     expect_well();
 }
 
@@ -58,11 +58,12 @@ TEST_F(Watch, RestoresSinglePortsAndRules) {
     open_web();
     nft("delete element ip shoal_7f3a91c2 published { tcp . 8080 }");
     EXPECT_THAT(network_->watch().restored,
-                ElementsAre(HasSubstr("the translation port 8080/tcp on every address -> " +
-                                      to_string(web_.address) + ":80 was gone")));
+                ElementsAre(HasSubstr("the mapping of port 8080/tcp on every address -> " +
+                                      to_string(web_.address) + ":80 was missing")));
     expect_well();
     nft("flush chain ip shoal_7f3a91c2 postrouting");
-    EXPECT_THAT(network_->watch().restored, ElementsAre(HasSubstr("chain postrouting were gone")));
+    EXPECT_THAT(network_->watch().restored,
+                ElementsAre(HasSubstr("chain postrouting were missing")));
     expect_well();
 }
 
@@ -105,7 +106,7 @@ TEST_F(Watch, RestoresTheBridge) {
     open_web();
     run(kHost, "ip link delete shoal-7f3a91c2");
     EXPECT_THAT(network_->watch().restored,
-                AllOf(Contains("bridge shoal-7f3a91c2 was gone"),
+                AllOf(Contains("bridge shoal-7f3a91c2 was missing"),
                       Contains(HasSubstr("of container web had no route"))));
     expect_well();
     run(kHost, "ip link set shoal-7f3a91c2 down");
@@ -123,7 +124,7 @@ TEST_F(Watch, RestoresTheBridge) {
 TEST_F(Watch, RestoresTheLinkOfAContainer) {
     open_web();
     run(kHost, "ip link delete v7f3a91c2-0002");
-    EXPECT_THAT(network_->watch().restored, ElementsAre("the link of container web was gone"));
+    EXPECT_THAT(network_->watch().restored, ElementsAre("the link of container web was missing"));
     expect_well();
 }
 
