@@ -49,7 +49,7 @@ Result<Ran> run_program(const std::vector<std::string>& words, std::string_view 
     if (!in_time) process->send_signal(SIGKILL);
     const auto status = process->wait();
     if (status.wait_error != 0) return fail(system_error("waiting for " + path, status.wait_error));
-    if (!in_time) return fail(Errc::TimedOut, path + " did not end and was killed");
+    if (!in_time) return fail(Errc::TimedOut, path + " did not exit in time and was killed");
     return Ran{status.signal != 0 ? 128 + status.signal : status.code, out.content(),
                err.content()};
 }

@@ -12,7 +12,8 @@ namespace {
 Result<std::uint16_t> parse_port(std::string_view text, std::string_view whole) {
     const auto port = parse_number<std::uint16_t>(text);
     if (!port || *port == 0) {
-        return fail(Errc::Malformed, "\"" + std::string{whole} + "\": no port between 1 and 65535");
+        return fail(Errc::Malformed,
+                    "\"" + std::string{whole} + "\": the port must be between 1 and 65535");
     }
     return *port;
 }
@@ -49,7 +50,7 @@ Result<Endpoint> parse_endpoint(std::string_view text, std::uint16_t default_por
         const bool fits =
             close != std::string_view::npos && (close + 1 == text.size() || text[close + 1] == ':');
         if (!fits) {
-            return fail(Errc::Malformed, "\"" + std::string{text} + "\": want [IPV6]:PORT");
+            return fail(Errc::Malformed, "\"" + std::string{text} + "\": expected [IPV6]:PORT");
         }
         ip = text.substr(1, close - 1);
         port = text.substr(std::min(text.size(), close + 2));
