@@ -51,11 +51,14 @@ pressed(${made}/shoal.1 shoal.1.gz)
 pressed(${made}/changelog changelog.Debian.gz)
 pressed(${made}/third-party-notices third-party-notices.gz)
 pressed(${PROJECT_SOURCE_DIR}/CHANGELOG.md changelog.gz)
-# The pages for whoever runs shoal: those that operations.md lists.
-foreach(page operations install configuration commands compose logs containers volumes images discovery networks nodes writes
-        consul dns backup security troubleshooting api)
-    pressed(${PROJECT_SOURCE_DIR}/docs/${page}.md ${page}.md.gz)
-    list(APPEND pages ${made}/${page}.md.gz)
+# The manual for users, in the directories that it has below docs/.
+file(GLOB pages CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}/docs ${PROJECT_SOURCE_DIR}/docs/README.md
+    ${PROJECT_SOURCE_DIR}/docs/start/*.md ${PROJECT_SOURCE_DIR}/docs/guides/*.md ${PROJECT_SOURCE_DIR}/docs/reference/*.md)
+foreach(page ${pages})
+    get_filename_component(section ${page} DIRECTORY)
+    file(MAKE_DIRECTORY ${made}/${section})
+    pressed(${PROJECT_SOURCE_DIR}/docs/${page} ${page}.gz)
+    install(FILES ${made}/${page}.gz DESTINATION /usr/share/doc/shoal/${section})
 endforeach()
 add_custom_target(package_files DEPENDS ${words} shoal)
 
@@ -64,7 +67,7 @@ install(TARGETS shoal RUNTIME DESTINATION /usr/bin)
 install(FILES ${parts}/shoal.service ${parts}/shoal-containers.service DESTINATION /lib/systemd/system)
 install(FILES ${parts}/agent.yaml DESTINATION /etc/shoal)
 install(FILES ${made}/shoal.1.gz DESTINATION /usr/share/man/man1)
-install(FILES ${made}/copyright ${made}/changelog.Debian.gz ${made}/changelog.gz ${made}/third-party-notices.gz ${pages}
+install(FILES ${made}/copyright ${made}/changelog.Debian.gz ${made}/changelog.gz ${made}/third-party-notices.gz
     DESTINATION /usr/share/doc/shoal)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs/examples DESTINATION /usr/share/doc/shoal)
 install(FILES ${parts}/lintian-overrides DESTINATION /usr/share/lintian/overrides RENAME shoal)

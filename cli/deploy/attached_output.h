@@ -1,5 +1,5 @@
 // Copies the output of a job's only replica to this process's streams, byte for byte, and knows
-// whether that copy is exact (docs/api.md, "Attached output").
+// whether that copy is exact (docs/reference/api.md, "Attached output").
 #pragma once
 
 #include "cli/deploy/keep_alive.h"

@@ -37,7 +37,7 @@ where the agent answers root and members of the group
 .SH SEE ALSO
 .BR containerd (1),
 .BR nft (8),
-.I /usr/share/doc/shoal/operations.md.gz
+.I /usr/share/doc/shoal/README.md.gz
 )";
 
 // What roff would read otherwise: backslashes, a hyphen in place of a minus, dots that open a line.

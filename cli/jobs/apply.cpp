@@ -40,11 +40,11 @@ Outcome<JobFile> read_job(Context& context, const std::string& file) {
     auto job = parse_json(text);
     if (!job || !job->is_object()) {
         return failed({Exit::Failed, wanted, place_of_error(name, text) + ": not a JSON object",
-                       "see docs/api.md, \"Jobs\"; a Compose file: shoal up " + file});
+                       "see docs/reference/api.md, \"Jobs\"; a Compose file: shoal up " + file});
     }
     if (text_at(*job, "name").empty()) {
-        return failed(
-            {Exit::Failed, wanted, "the job has no \"name\"", "see docs/api.md, \"Jobs\""});
+        return failed({Exit::Failed, wanted, "the job has no \"name\"",
+                       "see docs/reference/api.md, \"Jobs\""});
     }
     return JobFile{name, text, std::move(*job)};
 }

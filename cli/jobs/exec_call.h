@@ -12,7 +12,7 @@ namespace shoal::cli {
 // on standard error.
 Outcome<Json> replica_to_ask(Context& context, const std::string& name, const std::string& wanted);
 
-// Starts the command that `body` says (docs/api.md, "exec") in the replica's container.
+// Starts the command that `body` says (docs/reference/api.md, "exec") in the replica's container.
 Outcome<ExecLine> call_in(Context& context, const Json& replica, const std::string& wanted,
                           Json body);
 

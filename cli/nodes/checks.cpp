@@ -119,7 +119,7 @@ Check data_dir(const Patient& patient) {
     const auto complaints = warnings_with(patient.status, {"journal"});
     if (!complaints.empty()) {
         return warning("data", join(complaints, "\n"),
-                       "docs/troubleshooting.md tells what to do: A damaged journal");
+                       "docs/guides/troubleshooting.md tells what to do: A damaged journal");
     }
     return ok("data", fmt::format("{}, mode {:04o}, of {}", path, folder.mode, folder.owner));
 }

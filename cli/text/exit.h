@@ -19,8 +19,8 @@ enum class Exit : int {
     Interrupted = 130,  // a person stopped waiting; what shells give for ^C
 };
 
-// The status for the `code` of an API error (docs/api.md, "Errors"); codes not known here are
-// Failed.
+// The status for the `code` of an API error (docs/reference/api.md, "Errors"); codes not known here
+// are Failed.
 [[nodiscard]] Exit exit_of(std::string_view api_code);
 
 }  // namespace shoal::cli

@@ -1,4 +1,4 @@
-# Alerts for Prometheus; docs/discovery.md says how it finds the nodes.
+# Alerts for Prometheus; docs/guides/discovery.md says how it finds the nodes.
 groups:
   - name: shoal
     rules:

@@ -1,4 +1,4 @@
-# What the two ends of the API share (docs/api.md).
+# What the two ends of the API share (docs/reference/api.md).
 find_package(nlohmann_json REQUIRED)
 shoal_library(api DEPENDS shoal::job shoal::base nlohmann_json::nlohmann_json)
 # Its `json` is another type than its neighbours'.

@@ -1,5 +1,5 @@
 // A job with this label has a client that reads all of its output, as `shoal run --rm` does. The
-// node then drops no output before it is read (docs/api.md, "Attached output"). The value
+// node then drops no output before it is read (docs/reference/api.md, "Attached output"). The value
 // identifies the run.
 #pragma once
 

@@ -1,4 +1,4 @@
-// A job as JSON (docs/api.md, "Jobs"), by the table of its members in node/job/members.h.
+// A job as JSON (docs/reference/api.md, "Jobs"), by the table of its members in node/job/members.h.
 #pragma once
 
 #include "node/base/result.h"

@@ -327,7 +327,7 @@ private:
         const auto meant = nearest(name, known_);
         return fail(Errc::Malformed, place(name) + ": there is no such member" +
                                          (meant ? "; did you mean '" + std::string{*meant} + "'?"
-                                                : " (docs/api.md lists them)"));
+                                                : " (docs/reference/api.md lists them)"));
     }
 
     void keep(Result<void> one) {

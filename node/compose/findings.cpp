@@ -101,8 +101,8 @@ private:
         if (known.empty()) return out + "; it takes no keys";
         if (known.size() > kListedMax) {
             return out +
-                   "; docs/compose.md lists the keys there are, and keys that begin with 'x-' "
-                   "are yours";
+                   "; docs/reference/compose.md lists the keys there are, and keys that begin with "
+                   "'x-' are yours";
         }
         out += "; allowed are ";
         for (const auto& one : known) {

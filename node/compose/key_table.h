@@ -1,4 +1,4 @@
-// The table of keys itself. docs/compose.md is made from it.
+// The table of keys itself. docs/reference/compose.md is made from it.
 #pragma once
 
 #include "node/compose/keys.h"

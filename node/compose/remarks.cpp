@@ -136,7 +136,7 @@ void add_remarks(Project& project) {
     }
     remark_on_labels(project, "traefik.",
                      "labels: there is no Docker socket; Traefik finds these through the Consul "
-                     "face: docs/consul.md");
+                     "face: docs/guides/consul.md");
     remark_on_labels(project, "com.centurylinklabs.watchtower",
                      "labels: there is no Docker socket, so Watchtower updates nothing; 'shoal up "
                      "--pull' updates the images");

@@ -2,8 +2,8 @@
 //
 // From these tables follow the JSON of the API in both directions (node/api/job_json.h), what
 // `shoal inspect` shows, the flags of `shoal run` (cli/deploy/job_flags.h) and the tables of
-// docs/api.md. A new member is written in four places: its field in the struct, its row here, what
-// it does, and its key in Compose files.
+// docs/reference/api.md. A new member is written in four places: its field in the struct, its row
+// here, what it does, and its key in Compose files.
 #pragma once
 
 #include "node/base/level.h"
@@ -19,7 +19,7 @@ namespace shoal::job {
 
 struct Member {
     const char* name;
-    const char* help;                   // for docs/api.md, and for the flag
+    const char* help;                   // for docs/reference/api.md, and for the flag
     const char* flag = "";              // of `shoal run`, as "-u,--user"; empty: none
     const char* takes = "";             // what stands behind the flag
     std::uint32_t level = kFirstLevel;  // of nodes that know it (node/base/level.h)

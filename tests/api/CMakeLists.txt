@@ -1,5 +1,5 @@
 shoal_tests(api DEPENDS shoal::api)
 if(TARGET api_tests)
-    # job_json_test holds the tables of docs/api.md against the program's.
+    # job_json_test holds the tables of docs/reference/api.md against the program's.
     target_compile_definitions(api_tests PRIVATE SHOAL_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 endif()

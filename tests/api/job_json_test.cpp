@@ -126,7 +126,7 @@ TEST(JobJson, SaysWhatIsWrongAndWhere) {
     EXPECT_EQ(complaint("replica", "3"),
               "replica: there is no such member; did you mean 'replicas'?");
     EXPECT_EQ(complaint("frobnicate", "3"),
-              "frobnicate: there is no such member (docs/api.md lists them)");
+              "frobnicate: there is no such member (docs/reference/api.md lists them)");
     EXPECT_EQ(complaint("process", R"({"usr": "x"})"),
               "process.usr: there is no such member; did you mean 'user'?");
 
@@ -177,7 +177,7 @@ TEST(JobJson, SaysWhatIsWrongAndWhere) {
 
 // ---- the manual
 
-// The rows of one table of docs/api.md, as node/job/members.h has them.
+// The rows of one table of docs/reference/api.md, as node/job/members.h has them.
 template <class T>
 std::string table_of() {
     std::ostringstream out;
@@ -196,12 +196,13 @@ std::string table_of() {
 }
 
 TEST(Manual, HasTheMembersOfAJob) {
-    std::ifstream file{std::filesystem::path{SHOAL_SOURCE_DIR} / "docs/api.md"};
+    std::ifstream file{std::filesystem::path{SHOAL_SOURCE_DIR} / "docs/reference/api.md"};
     const std::string manual{std::istreambuf_iterator<char>{file}, {}};
     for (const auto& table :
          {table_of<job::Spec>(), table_of<job::ProcessWish>(), table_of<job::Mount>(),
           table_of<job::File>(), table_of<job::HealthCheck>(), table_of<job::After>()}) {
-        EXPECT_THAT(manual, HasSubstr(table)) << "docs/api.md lacks this table:\n" << table;
+        EXPECT_THAT(manual, HasSubstr(table)) << "docs/reference/api.md lacks this table:\n"
+                                              << table;
     }
 }
 

@@ -230,7 +230,7 @@ TEST(Fixtures, ResolvedAreReadAsThemselves) {
     }
 }
 
-// The tables of docs/compose.md.
+// The tables of docs/reference/compose.md.
 
 std::string cell(const std::set<std::string>& words) {
     std::string out;
@@ -306,7 +306,7 @@ void replace_between(std::string& text, const std::string& name, const std::stri
 }
 
 TEST(Document, HasTheTablesOfThisCode) {
-    const auto path = std::filesystem::path{SHOAL_SOURCE_DIR} / "docs/compose.md";
+    const auto path = std::filesystem::path{SHOAL_SOURCE_DIR} / "docs/reference/compose.md";
     auto text = read_whole(path);
     replace_between(text, "files", table_of_files());
     replace_between(text, "keys", table_of_keys());

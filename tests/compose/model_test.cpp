@@ -58,8 +58,8 @@ TEST(Files, AreComplainedOfByName) {
               "a.yaml:5:12: scale: '-1' does not fit; allowed is a whole number from 0 to 10000\n"
               "b.yaml:3:13: ports: 'a' does not fit; allowed is "
               "[ADDRESS:][PORT[-PORT]:]PORT[-PORT][/tcp|/udp] with ports from 1 to 65535\n"
-              "b.yaml:4:5: unknown key 'nonsense' in services.web; docs/compose.md lists the keys "
-              "there are, and keys that begin with 'x-' are yours\n");
+              "b.yaml:4:5: unknown key 'nonsense' in services.web; docs/reference/compose.md lists "
+              "the keys there are, and keys that begin with 'x-' are yours\n");
     EXPECT_EQ(complaints(with_overrides("a: [\n", {"b: [\n"})),
               "a.yaml:2:1: end of sequence flow not found\n"
               "b.yaml:2:1: end of sequence flow not found\n");

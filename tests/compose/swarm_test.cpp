@@ -65,7 +65,7 @@ TEST(Swarm, DeployLabelsAreLabelsOfTheJob) {
                          {"shoal.service", "web"}}));
     EXPECT_THAT(project.findings, IsEmpty());
     const auto remarks = lines_of(project.remarks);
-    EXPECT_THAT(remarks, AllOf(HasSubstr("docs/consul.md"), HasSubstr("Watchtower"),
+    EXPECT_THAT(remarks, AllOf(HasSubstr("docs/guides/consul.md"), HasSubstr("Watchtower"),
                                HasSubstr("are shoal's own; this label is left out")));
     EXPECT_EQ(remarks.find("Traefik"), remarks.rfind("Traefik")) << "once for the project";
 }

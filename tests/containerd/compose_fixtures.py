@@ -55,7 +55,7 @@ class Fixture:
 
     @functools.cached_property
     def verdict(self):
-        """As the table in docs/compose.md has it."""
+        """As the table in docs/reference/compose.md has it."""
         return "runs" if self._cli("config", "-q", self.folder).code == 0 else "refuses"
 
     def wants_folders(self):
@@ -92,7 +92,7 @@ def all_of(folder, cli):
 
 def documented():
     """name -> verdict, of the table for people; privileges aside, which are a node's to give."""
-    with open(os.path.join(SOURCE, "docs/compose.md"), encoding="utf-8") as file:
+    with open(os.path.join(SOURCE, "docs/reference/compose.md"), encoding="utf-8") as file:
         table = file.read().partition("<!-- begin files -->")[2].partition("<!-- end files -->")[0]
     return {name: said.strip().removesuffix(" with privileges") for name, said in ROW.findall(table)
             if name not in ("file", "---")}

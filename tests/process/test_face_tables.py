@@ -1,4 +1,4 @@
-"""The tables of docs/consul-api.md and docs/eureka.md say what a node does, and what is registered comes back."""
+"""The tables of docs/reference/consul-api.md and docs/guides/eureka.md match a node, and registrations come back."""
 import json
 import os
 import random
@@ -63,7 +63,7 @@ class Tables(FacesTest):
             self.send(a.consul, "PUT", "/v1/agent/check/pass/beat")
         self.send(a.consul, "PUT", "/v1/kv/app/color", "blue")
         for heading in ("Endpoints", "Parameters"):
-            self.requests(a.consul, "consul-api.md", heading, prepare)
+            self.requests(a.consul, "reference/consul-api.md", heading, prepare)
         self.assertEqual(self.send(a.consul, "GET", "/v1/kv/app/color?raw"), "blue")
 
         def register(field):
@@ -72,24 +72,24 @@ class Tables(FacesTest):
         def service(field):
             found = self.send(a.consul, "GET", "/v1/agent/services")[field.get("ID", "x")]
             return {**found, "Name": found["Service"]}
-        self.fields("consul-api.md", "Fields of a service", register, service)
+        self.fields("reference/consul-api.md", "Fields of a service", register, service)
 
         def register_check(field):
             kind = {} if CHECK_KINDS & set(field) else {"TCP": f":{a.consul}"}
             return register({"Name": "checked", "Check": {**kind, **field}})
-        self.fields("consul-api.md", "Fields of a check", register_check,
+        self.fields("reference/consul-api.md", "Fields of a check", register_check,
                     lambda _: self.send(a.consul, "GET", "/v1/health/checks/checked")[0], a.consul)
 
     def test_eureka(self):
         a, = self.with_faces("a")
-        self.requests(a.eureka, "eureka.md", "Requests", lambda: self.send(
+        self.requests(a.eureka, "guides/eureka.md", "Requests", lambda: self.send(
             a.eureka, "POST", "/apps/USERS", {"instance": {"instanceId": "u1", "hostName": "h"}}, 204))
 
         def register(field):
             self.ask(a.eureka, "DELETE", "/apps/PAY/x")
             instance = {"instanceId": "x", "hostName": "h", **field}
             return self.ask(a.eureka, "POST", "/apps/PAY", json.dumps({"instance": instance}))
-        self.fields("eureka.md", "Fields of an instance", register, lambda field: self.send(
+        self.fields("guides/eureka.md", "Fields of an instance", register, lambda field: self.send(
             a.eureka, "GET", "/apps/PAY/" + field.get("instanceId", "x"))["instance"])
 
 

@@ -14,13 +14,13 @@ try:
 except ImportError:
     validate = None  # Debian has none; RouteList.unsound() looks for the faults that are likely.
 
-MANUAL = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../docs/api.md")
+MANUAL = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../docs/reference/api.md")
 # Shapes that take a partition, a truncated log, or real containers and images.
 ELSEWHERE = {"Losing", "LogGap", "Usage", "DiskUse", "LoneImage", "Network", "SharedPort"}
 
 
 def manual_rows(routes):
-    """The table of docs/api.md."""
+    """The table of docs/reference/api.md."""
     for key, operation in routes.operations.items():
         own = [one["name"] for one in operation["parameters"] if "other nodes" in one.get("description", "")]
         who = operation["x-who"] + "".join(f"; `{name}`: other nodes alone" for name in own)
@@ -28,7 +28,7 @@ def manual_rows(routes):
 
 
 def manual_examples(text, routes):
-    """(operation, schema, value, what introduces it) of each answer or body that docs/api.md shows in full."""
+    """(operation, schema, value, introduction) of each answer or body that docs/reference/api.md shows in full."""
     for found in re.finditer(r"```json\n(.*?)```", text, re.S):
         before = text[:found.start()]
         method, path = re.findall(r"`(GET|PUT|POST|DELETE) (/v1/[^`? ]*)", before)[-1]

@@ -79,7 +79,7 @@ struct Response {
 // Why a request was turned down before anybody looked at what it asks.
 struct Refusal {
     int status = 400;
-    std::string code{};  // of the table in docs/api.md
+    std::string code{};  // of the table in docs/reference/api.md
     std::string message{};
     std::string hint{};  // may be empty
 

@@ -2,9 +2,9 @@
 // nodes.
 //
 // Runs wholly on the thread of the io_context. What reaches the handler is a whole request of a
-// caller who may ask; everything else is answered here, with the error body of docs/api.md. The
-// handler gets a function to answer with, which may be called later, on the loop's thread; a second
-// call does nothing, and dropping it unused answers 503.
+// caller who may ask; everything else is answered here, with the error body of
+// docs/reference/api.md. The handler gets a function to answer with, which may be called later, on
+// the loop's thread; a second call does nothing, and dropping it unused answers 503.
 //
 // Everything a caller can make grow is bounded by HttpLimits. Destroying it closes everything and
 // calls nothing.

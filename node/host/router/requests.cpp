@@ -95,7 +95,7 @@ Response not_found(const std::string& what, const std::string& hint) {
 }
 
 Response nothing_at(const std::string& path) {
-    return not_found("there is nothing at " + path, "docs/api.md lists what there is");
+    return not_found("there is nothing at " + path, "docs/reference/api.md lists what there is");
 }
 
 Response bad_method(const Request& request) {

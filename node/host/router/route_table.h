@@ -1,8 +1,8 @@
 // All that can be asked of a node, each method and path one row.
 //
 // From this table follow who is answered (routes.cpp), `GET /v1/openapi.json` and the table in
-// docs/api.md. A new route is one row and its function; tests/process/test_routes.py then wants an
-// example of it.
+// docs/reference/api.md. A new route is one row and its function; tests/process/test_routes.py then
+// wants an example of it.
 #pragma once
 
 #include "node/host/router/call.h"

@@ -1,5 +1,5 @@
-// The API of docs/api.md: from a request to the function of its route (route_table.h), here or on
-// another node.
+// The API of docs/reference/api.md: from a request to the function of its route (route_table.h),
+// here or on another node.
 #pragma once
 
 #include "node/host/features/images/passed_pulls.h"

@@ -101,7 +101,7 @@ TEST_F(Execs, AnOlderNodeIsNamed) {
     runs({"healthy"});
     node_.refuses("POST /v1/slots/shop%2Fweb.0/exec", 404, "not-found",
                   "there is nothing at /v1/slots/shop/web.0/exec",
-                  "docs/api.md lists what there is");
+                  "docs/reference/api.md lists what there is");
     const auto ran = run({"exec", "shop/web", "true"});
     EXPECT_EQ(ran.exit, Exit::Failed);
     EXPECT_THAT(ran.err, HasSubstr("node a runs an older shoal, which has no exec"));

@@ -7,7 +7,7 @@
 
 namespace shoal::host {
 
-// As docs/api.md has it of `GET /v1/slots?ending=1`.
+// As docs/reference/api.md has it of `GET /v1/slots?ending=1`.
 [[nodiscard]] nlohmann::json view_ending(const agent::Agent& agent);
 
 }  // namespace shoal::host

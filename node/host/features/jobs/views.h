@@ -1,5 +1,5 @@
-// What a node knows of jobs and values, as the JSON of docs/api.md. Reads the agent, changes
-// nothing.
+// What a node knows of jobs and values, as the JSON of docs/reference/api.md. Reads the agent,
+// changes nothing.
 #pragma once
 
 #include "node/agent/agent.h"

@@ -1,4 +1,5 @@
-// How this node hears the others, and why it takes some for gone, as the JSON of docs/api.md.
+// How this node hears the others, and why it takes some for gone, as the JSON of
+// docs/reference/api.md.
 #pragma once
 
 #include "membership/membership.h"

@@ -1,4 +1,5 @@
-// The nodes of the cluster as one of them sees them: their names, and the JSON of docs/api.md.
+// The nodes of the cluster as one of them sees them: their names, and the JSON of
+// docs/reference/api.md.
 #pragma once
 
 #include "node/agent/agent.h"
