@@ -122,7 +122,7 @@ Check data_dir(const Patient& patient) {
     const auto complaints = warnings_with(patient.status, {"database", "journal"});
     if (!complaints.empty()) {
         return warning("data", join(complaints, "\n"),
-                       "see \"A damaged database\" in docs/troubleshooting.md");
+                       "see \"A damaged database\" in docs/guides/troubleshooting.md");
     }
     return ok("data", fmt::format("{}, mode {:04o}, owned by {}", path, folder.mode, folder.owner));
 }

@@ -329,7 +329,7 @@ private:
         const auto meant = nearest(name, known_);
         return fail(Errc::Malformed, place(name) + ": unknown field" +
                                          (meant ? "; did you mean '" + std::string{*meant} + "'?"
-                                                : " (docs/api.md lists the fields)"));
+                                                : " (docs/reference/api.md lists the fields)"));
     }
 
     void keep(Result<void> one) {

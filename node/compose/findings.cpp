@@ -101,7 +101,8 @@ private:
         if (known.empty()) return out + "; it takes no keys";
         if (known.size() > kListedMax) {
             return out +
-                   "; docs/compose.md lists the valid keys, and extension keys must begin with "
+                   "; docs/reference/compose.md lists the valid keys, and extension keys must "
+                   "begin with "
                    "'x-'";
         }
         out += "; valid keys are ";

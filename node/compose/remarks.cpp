@@ -136,7 +136,7 @@ void add_remarks(Project& project) {
     }
     remark_on_labels(project, "traefik.",
                      "labels: there is no Docker socket; Traefik finds these through the "
-                     "Consul-compatible API: docs/consul.md");
+                     "Consul-compatible API: docs/guides/consul.md");
     remark_on_labels(project, "com.centurylinklabs.watchtower",
                      "labels: there is no Docker socket, so Watchtower updates nothing; 'shoal up "
                      "--pull' updates the images");

@@ -58,7 +58,8 @@ TEST(Files, AreComplainedOfByName) {
               "a.yaml:5:12: scale: '-1' is not valid; expected a whole number from 0 to 10000\n"
               "b.yaml:3:13: ports: 'a' is not valid; expected "
               "[ADDRESS:][PORT[-PORT]:]PORT[-PORT][/tcp|/udp] with ports from 1 to 65535\n"
-              "b.yaml:4:5: unknown key 'nonsense' in services.web; docs/compose.md lists the valid "
+              "b.yaml:4:5: unknown key 'nonsense' in services.web; docs/reference/compose.md lists "
+              "the valid "
               "keys, and extension keys must begin with 'x-'\n");
     EXPECT_EQ(complaints(with_overrides("a: [\n", {"b: [\n"})),
               "a.yaml:2:1: end of sequence flow not found\n"
