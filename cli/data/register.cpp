@@ -3,6 +3,7 @@
 #include "cli/text/duration.h"
 #include "cli/text/text.h"
 #include "node/api/quantities.h"
+#include "node/base/ascii.h"
 
 #include <fmt/format.h>
 
@@ -55,7 +56,7 @@ Outcome<Exit> register_service(Context& context, const Wish& wish) {
     const auto wanted = "register service '" + wish.name + "'";
     const auto check = check_of(wish, wanted);
     if (!check) return failed(check.error());
-    const auto port = api::parse_number<std::uint16_t>(wish.port.empty() ? "0" : wish.port);
+    const auto port = parse_number<std::uint16_t>(wish.port.empty() ? "0" : wish.port);
     if (!port) return failed({Exit::Usage, wanted, "'" + wish.port + "' is not a port number", {}});
     const auto id = wish.id.empty() ? wish.name : wish.id;
     Json body{{"name", wish.name}, {"port", *port}, {"tags", wish.tags}, {"check", *check}};

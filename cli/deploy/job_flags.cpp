@@ -3,6 +3,7 @@
 #include "cli/text/text.h"
 #include "node/api/quantities.h"
 #include "node/api/values.h"
+#include "node/base/ascii.h"
 #include "node/job/members.h"
 #include "node/job/text.h"
 
@@ -57,7 +58,7 @@ Taken settings(const std::function<Result<Json>(const std::string&)>& read) {
 }
 
 Result<Json> whole_number(const std::string& word) {
-    const auto number = api::parse_number<std::int64_t>(word);
+    const auto number = parse_number<std::int64_t>(word);
     if (!number) return fail(Errc::Malformed, "'" + word + "' is not a whole number");
     return Json(*number);
 }

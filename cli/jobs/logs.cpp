@@ -12,6 +12,7 @@
 #include "cli/text/text.h"
 #include "node/api/quantities.h"
 #include "node/api/values.h"
+#include "node/base/ascii.h"
 
 #include <fmt/format.h>
 
@@ -71,7 +72,7 @@ Outcome<std::optional<std::int64_t>> moment_of(const std::string& flag, const st
     }
     // A smaller number is more likely a duration without its unit than a Unix time.
     constexpr std::uint32_t kUnixTimeMin = 1'000'000'000;
-    const auto seconds = api::parse_number<std::uint32_t>(text).value_or(0);
+    const auto seconds = parse_number<std::uint32_t>(text).value_or(0);
     if (seconds >= kUnixTimeMin) return std::int64_t{seconds} * 1000;
     auto time = api::parse_time(text);
     if (!time) time = parse_local_time(text);

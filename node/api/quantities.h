@@ -10,8 +10,6 @@
 
 namespace shoal::api {
 
-using shoal::parse_number;
-
 // "2", "1.5" or "1500m" cores, in thousandths of a core.
 [[nodiscard]] std::optional<std::uint32_t> parse_cpus(std::string_view text);
 

@@ -1,6 +1,7 @@
 #include "node/compose/files.h"
 
 #include "node/api/quantities.h"
+#include "node/base/ascii.h"
 
 #include <limits>
 #include <optional>
@@ -152,12 +153,12 @@ private:
 
 bool is_decimal_mode(const Value& value) {
     if (value.kind != Value::Kind::Integer || value.text.starts_with('0')) return false;
-    const auto number = api::parse_number<std::uint32_t>(value.text);
+    const auto number = parse_number<std::uint32_t>(value.text);
     return number && (*number <= 0777 || *number == 01777);
 }
 
 std::optional<std::uint32_t> read_mode(const Value& value, Problems& problems) {
-    if (is_decimal_mode(value)) return api::parse_number<std::uint32_t>(value.text);
+    if (is_decimal_mode(value)) return parse_number<std::uint32_t>(value.text);
     std::string_view digits = value.text;
     if (digits.starts_with("0o")) digits.remove_prefix(2);
     std::uint32_t out = 0;

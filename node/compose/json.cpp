@@ -1,6 +1,7 @@
 #include "node/compose/json.h"
 
 #include "node/api/quantities.h"
+#include "node/base/ascii.h"
 
 #include <cstdint>
 #include <utility>
@@ -11,8 +12,8 @@ namespace {
 Json number(const Value& value) {
     Json out;
     if (value.kind == Value::Kind::Integer) {
-        if (const auto read = api::parse_number<std::int64_t>(value.text)) out = *read;
-    } else if (const auto read = api::parse_number<double>(value.text)) {
+        if (const auto read = parse_number<std::int64_t>(value.text)) out = *read;
+    } else if (const auto read = parse_number<double>(value.text)) {
         out = *read;
     }
     return out.dump() == value.text ? out : Json(value.text);

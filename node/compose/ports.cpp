@@ -1,6 +1,7 @@
 #include "node/compose/ports.h"
 
 #include "node/api/quantities.h"
+#include "node/base/ascii.h"
 #include "node/job/port_range.h"
 #include "node/job/text.h"
 
@@ -22,10 +23,9 @@ using Range = job::PortSpan;
 
 std::optional<Range> parse_range(std::string_view text) {
     const auto dash = text.find('-');
-    const auto first = api::parse_number<std::uint16_t>(text.substr(0, dash));
-    const auto last = dash == std::string_view::npos
-                          ? first
-                          : api::parse_number<std::uint16_t>(text.substr(dash + 1));
+    const auto first = parse_number<std::uint16_t>(text.substr(0, dash));
+    const auto last =
+        dash == std::string_view::npos ? first : parse_number<std::uint16_t>(text.substr(dash + 1));
     if (!first || !last || *first == 0 || *last < *first) return std::nullopt;
     return Range{.first = *first, .last = *last};
 }

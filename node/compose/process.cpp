@@ -1,6 +1,7 @@
 #include "node/compose/process.h"
 
 #include "node/api/quantities.h"
+#include "node/base/ascii.h"
 #include "node/compose/gpus.h"
 #include "node/job/device.h"
 #include "node/job/templates.h"
@@ -300,7 +301,7 @@ private:
         const auto& value = said("oom_score_adj");
         if (!is_said(value)) return;
         const auto score =
-            value.is_scalar() ? api::parse_number<std::int64_t>(value.text) : std::nullopt;
+            value.is_scalar() ? parse_number<std::int64_t>(value.text) : std::nullopt;
         if (!score || *score < -kOomScoreMost || *score > kOomScoreMost) {
             problems_.unfit(value, "oom_score_adj", "-1000 to 1000");
             return;

@@ -2,6 +2,7 @@
 
 #include "node/api/quantities.h"
 #include "node/api/values.h"
+#include "node/base/ascii.h"
 
 #include <algorithm>
 #include <tuple>
@@ -121,7 +122,7 @@ std::optional<std::string> read_text(const Value& value, std::string_view key, P
 
 std::optional<std::uint64_t> read_number(const Value& value, std::string_view key,
                                          std::uint64_t max, Problems& problems) {
-    const auto number = value.is_scalar() ? api::parse_number<std::uint64_t>(value.text)
+    const auto number = value.is_scalar() ? parse_number<std::uint64_t>(value.text)
                                           : std::optional<std::uint64_t>{};
     if (number && *number <= max) return number;
     problems.unfit(value, key, "a whole number from 0 to " + std::to_string(max));

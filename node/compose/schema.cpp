@@ -1,6 +1,7 @@
 #include "node/compose/schema.h"
 
 #include "node/api/quantities.h"
+#include "node/base/ascii.h"
 #include "node/compose/keys.h"
 
 #include <algorithm>
@@ -86,9 +87,9 @@ Document shortened(const Value& value) {
         case Value::Kind::Truth:
             return value.is_truth(true);
         case Value::Kind::Integer:
-            return api::parse_number<std::int64_t>(value.text).value_or(1);
+            return parse_number<std::int64_t>(value.text).value_or(1);
         case Value::Kind::Decimal:
-            return api::parse_number<double>(value.text).value_or(1.5);
+            return parse_number<double>(value.text).value_or(1.5);
         case Value::Kind::Text:
             return value.text.substr(0, kTextMax);
         case Value::Kind::List: {

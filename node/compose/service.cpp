@@ -2,6 +2,7 @@
 
 #include "node/api/quantities.h"
 #include "node/api/replicas.h"
+#include "node/base/ascii.h"
 #include "node/base/no_words.h"
 #include "node/compose/environment.h"
 #include "node/compose/health.h"
@@ -262,7 +263,7 @@ private:
         const auto& restart = at(from_, "restart");
         if (const std::string_view counted = "on-failure:";
             restart.text.starts_with(counted) &&
-            api::parse_number<std::uint32_t>(restart.text.substr(counted.size()))) {
+            parse_number<std::uint32_t>(restart.text.substr(counted.size()))) {
             out_.job.restart = RestartPolicy::OnFailure;
             remarks_.push_back(
                 {restart.mark, "services." + out_.name +

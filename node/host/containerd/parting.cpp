@@ -1,6 +1,7 @@
 #include "node/host/containerd/parting.h"
 
 #include "node/api/quantities.h"
+#include "node/base/ascii.h"
 #include "node/host/containerd/guarded.h"
 #include "node/host/containerd/labels.h"
 #include "node/host/containerd/launch.h"
@@ -54,7 +55,7 @@ bool runs_nothing(const Parting& parting) {
 std::chrono::milliseconds grace_of(const ContainerRecord& record) {
     const auto told = record.labels.find(kGraceLabel);
     if (told == record.labels.end()) return kGraceUnknown;
-    const auto number = api::parse_number<std::uint32_t>(told->second);
+    const auto number = parse_number<std::uint32_t>(told->second);
     return number ? std::chrono::milliseconds{*number} : kGraceUnknown;
 }
 

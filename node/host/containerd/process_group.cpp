@@ -1,6 +1,7 @@
 #include "node/host/containerd/process_group.h"
 
 #include "node/api/quantities.h"
+#include "node/base/ascii.h"
 
 #include <csignal>
 #include <filesystem>
@@ -28,7 +29,7 @@ void kill_session(std::uint32_t leader, const std::string& container) {
     std::error_code error;
     for (std::filesystem::directory_iterator at{"/proc", error}, end; !error && at != end;
          at.increment(error)) {
-        const auto pid = api::parse_number<std::uint32_t>(at->path().filename().string());
+        const auto pid = parse_number<std::uint32_t>(at->path().filename().string());
         if (!pid || ::getsid(static_cast<pid_t>(*pid)) != static_cast<pid_t>(leader)) continue;
         if (runs_in(*pid, container)) (void)::kill(static_cast<pid_t>(*pid), SIGKILL);
     }

@@ -8,8 +8,6 @@
 
 namespace shoal::host::http {
 
-using shoal::lower;
-
 // The name of a method or header, in lower case: RFC 9110 section 5.6.2.
 [[nodiscard]] bool is_lower_token(std::string_view text);
 

@@ -1,6 +1,7 @@
 #include "node/host/logs/cursor.h"
 
 #include "node/api/quantities.h"
+#include "node/base/ascii.h"
 
 #include <optional>
 
@@ -16,10 +17,10 @@ std::string_view take(std::string_view& text, char separator) {
 }
 
 bool decode_position(std::string_view text, Cursor& out) {
-    const auto slot = api::parse_number<std::uint32_t>(take(text, '-'));
-    const auto epoch = api::parse_number<placement::Epoch>(take(text, '-'));
-    const auto stdout_at = api::parse_number<std::uint64_t>(take(text, '-'));
-    const auto stderr_at = api::parse_number<std::uint64_t>(text);
+    const auto slot = parse_number<std::uint32_t>(take(text, '-'));
+    const auto epoch = parse_number<placement::Epoch>(take(text, '-'));
+    const auto stdout_at = parse_number<std::uint64_t>(take(text, '-'));
+    const auto stderr_at = parse_number<std::uint64_t>(text);
     if (!slot || !epoch || !stdout_at || !stderr_at) return false;
     return out.emplace(std::pair{*slot, *epoch}, std::array{*stdout_at, *stderr_at}).second;
 }

@@ -1,6 +1,7 @@
 #include "node/host/logs/layout.h"
 
 #include "node/api/quantities.h"
+#include "node/base/ascii.h"
 #include "node/host/logs/attachment.h"
 #include "node/host/logs/log_stream.h"
 
@@ -96,8 +97,8 @@ std::string folder_of(const std::string& root, const ContainerId& id) {
 std::optional<ContainerId> parse_folder(const std::string& job, std::string_view name) {
     const auto dash = name.find('-');
     if (dash == std::string_view::npos) return std::nullopt;
-    const auto slot = api::parse_number<std::uint32_t>(name.substr(0, dash));
-    const auto epoch = api::parse_number<placement::Epoch>(name.substr(dash + 1));
+    const auto slot = parse_number<std::uint32_t>(name.substr(0, dash));
+    const auto epoch = parse_number<placement::Epoch>(name.substr(dash + 1));
     if (!slot || !epoch) return std::nullopt;
     const ContainerId id{{job, *slot}, *epoch};
     const bool spelt_so = std::to_string(*slot) + "-" + std::to_string(*epoch) == name;

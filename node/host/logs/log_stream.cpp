@@ -2,6 +2,7 @@
 #include "node/host/logs/log_stream.h"
 
 #include "node/api/quantities.h"
+#include "node/base/ascii.h"
 #include "node/os/descriptor.h"
 
 #include <algorithm>
@@ -40,7 +41,7 @@ std::vector<LogStream::Generation> LogStream::generations(std::string_view endin
         if (file.size() < prefix.size() + ending.size()) continue;
         const auto digits = std::string_view{file}.substr(
             prefix.size(), file.size() - prefix.size() - ending.size());
-        const auto begin = api::parse_number<std::uint64_t>(digits);
+        const auto begin = parse_number<std::uint64_t>(digits);
         std::error_code unreadable;
         const auto size = at->file_size(unreadable);
         if (!begin || unreadable || at->is_symlink(unreadable)) continue;

@@ -1,6 +1,7 @@
 #include "node/host/oci/usage.h"
 
 #include "node/api/quantities.h"
+#include "node/base/ascii.h"
 #include "node/host/sys/files.h"
 
 #include <sstream>
@@ -21,7 +22,7 @@ std::string_view first_line(std::string_view text) {
 std::optional<std::uint64_t> number_in(const std::string& file) {
     const auto content = read_small_file(file, kUsageFileMax);
     if (!content) return std::nullopt;
-    return api::parse_number<std::uint64_t>(std::string{first_line(content->text)});
+    return parse_number<std::uint64_t>(std::string{first_line(content->text)});
 }
 
 // The number after `name` in a file of "name number" lines.
@@ -34,7 +35,7 @@ std::uint64_t number_of(const std::string& file, std::string_view name) {
         rest.remove_prefix(std::min(rest.size(), line.size() + 1));
         const auto space = line.find(' ');
         if (line.substr(0, space) != name || space == std::string_view::npos) continue;
-        return api::parse_number<std::uint64_t>(std::string{line.substr(space + 1)}).value_or(0);
+        return parse_number<std::uint64_t>(std::string{line.substr(space + 1)}).value_or(0);
     }
     return 0;
 }
@@ -54,7 +55,7 @@ void add_disks_of_version_2(const std::string& file, Usage& out) {
     for (std::string word; words >> word;) {
         const auto equals = word.find('=');
         if (equals == std::string::npos) continue;
-        const auto bytes = api::parse_number<std::uint64_t>(word.substr(equals + 1)).value_or(0);
+        const auto bytes = parse_number<std::uint64_t>(word.substr(equals + 1)).value_or(0);
         if (word.starts_with("rbytes=")) out.read_bytes += bytes;
         if (word.starts_with("wbytes=")) out.written_bytes += bytes;
     }
@@ -98,7 +99,7 @@ std::uint64_t beginning_of(const std::string& process, const std::string& proc) 
     std::string word;
     for (int at = 3; at <= kBegan; ++at)
         words >> word;
-    const auto ticks = api::parse_number<std::uint64_t>(word).value_or(0);
+    const auto ticks = parse_number<std::uint64_t>(word).value_or(0);
     return booted + ticks / static_cast<std::uint64_t>(std::max(1L, ::sysconf(_SC_CLK_TCK)));
 }
 

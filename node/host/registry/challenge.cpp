@@ -1,5 +1,6 @@
 #include "node/host/registry/challenge.h"
 
+#include "node/base/ascii.h"
 #include "node/host/http/text.h"
 
 #include <algorithm>
@@ -19,7 +20,7 @@ public:
 
     std::string_view word() {
         const auto end = std::find_if_not(rest_.begin(), rest_.end(), [](char c) {
-            return http::is_lower_token(http::lower({&c, 1}));
+            return http::is_lower_token(lower({&c, 1}));
         });
         const auto out = rest_.substr(0, static_cast<std::size_t>(end - rest_.begin()));
         rest_.remove_prefix(out.size());
@@ -62,7 +63,7 @@ private:
 std::vector<Challenge> parse_challenges(std::string_view header) {
     std::vector<Challenge> out;
     for (Reader reader{header}; reader.next();) {
-        const auto word = http::lower(reader.word());
+        const auto word = lower(reader.word());
         if (word.empty()) {
             reader.pass_over();
         } else if (!reader.equals()) {

@@ -21,7 +21,7 @@ std::string url_of(const Visit& visit, const std::string& path) {
 }
 
 bool is_authorization(const std::string& header) {
-    return http::lower(header).starts_with("authorization:");
+    return lower(header).starts_with("authorization:");
 }
 
 std::vector<std::string> secrets_of(const Visit& visit, const std::string& authorization) {

@@ -17,7 +17,7 @@ bool Headers::add(std::string_view line) {
     }
     const auto colon = line.find(':');
     if (colon == std::string_view::npos) return true;
-    lines_.emplace_back(http::lower(trim(line.substr(0, colon))), trim(line.substr(colon + 1)));
+    lines_.emplace_back(lower(trim(line.substr(0, colon))), trim(line.substr(colon + 1)));
     return true;
 }
 
@@ -38,7 +38,7 @@ std::vector<std::string_view> Headers::all(std::string_view name) const {
 
 std::optional<std::uint64_t> part_begin(std::string_view content_range) {
     constexpr std::string_view kUnit = "bytes ";
-    if (!http::lower(content_range).starts_with(kUnit)) return std::nullopt;
+    if (!lower(content_range).starts_with(kUnit)) return std::nullopt;
     const auto range = trim(content_range.substr(kUnit.size()));
     const auto dash = range.find('-');
     if (dash == std::string_view::npos) return std::nullopt;
@@ -46,7 +46,7 @@ std::optional<std::uint64_t> part_begin(std::string_view content_range) {
 }
 
 std::string media_type(std::string_view content_type) {
-    return http::lower(trim(content_type.substr(0, content_type.find(';'))));
+    return lower(trim(content_type.substr(0, content_type.find(';'))));
 }
 
 std::string presentable(std::string_view text) {

@@ -1,5 +1,6 @@
 #include "node/host/registry/hosts_file.h"
 
+#include "node/base/ascii.h"
 #include "node/host/http/text.h"
 #include "node/host/registry/server_url.h"
 #include "node/host/registry/toml.h"
@@ -72,7 +73,7 @@ private:
         if (names->empty()) return {};
         out_.pulls = out_.resolves = false;
         for (const auto& name : *names) {
-            const auto known = http::lower(name);
+            const auto known = lower(name);
             out_.pulls |= known == "pull";
             out_.resolves |= known == "resolve";
             if (known != "pull" && known != "resolve" && known != "push" && known != "referrers") {
@@ -126,7 +127,7 @@ private:
                 const bool plain = std::none_of(text.begin(), text.end(), [](char c) {
                     return static_cast<unsigned char>(c) < ' ' || c == '\x7f';
                 });
-                if (!plain || !http::is_lower_token(http::lower(name))) {
+                if (!plain || !http::is_lower_token(lower(name))) {
                     return wrong(value, "'" + name + "' cannot be a header with that value");
                 }
                 out_.headers.push_back(name + ": " + text);

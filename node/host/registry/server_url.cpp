@@ -1,6 +1,7 @@
 #include "node/host/registry/server_url.h"
 
 #include "node/api/values.h"
+#include "node/base/ascii.h"
 #include "node/host/http/text.h"
 
 #include <algorithm>
@@ -36,7 +37,7 @@ Result<Endpoint> parse_server(std::string_view text, bool as_it_is) {
     Endpoint out;
     auto rest = text;
     if (const auto scheme = text.find("://"); scheme != std::string_view::npos) {
-        out.scheme = http::lower(text.substr(0, scheme));
+        out.scheme = lower(text.substr(0, scheme));
         rest = text.substr(scheme + 3);
     }
     const auto slash = std::min(rest.find('/'), rest.size());

@@ -1,6 +1,7 @@
 #include "node/host/volumes/directories.h"
 
 #include "node/api/quantities.h"
+#include "node/base/ascii.h"
 #include "node/host/sys/files.h"
 
 #include <algorithm>
@@ -90,7 +91,7 @@ std::vector<VolumeId> list(const std::string& root) {
         for (const auto& index : names_in(folder)) {
             std::error_code ignored;
             if (index.starts_with(kHalf)) fs::rename(folder + "/" + index, aside(root), ignored);
-            const auto number = api::parse_number<std::uint32_t>(index);
+            const auto number = parse_number<std::uint32_t>(index);
             const VolumeId id{name, number.value_or(0)};
             if (number && std::to_string(*number) == index && is_there(root, id)) out.push_back(id);
         }
