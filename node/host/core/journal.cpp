@@ -1,6 +1,6 @@
 #include "node/host/core/journal.h"
 
-#include "node/host/features/jobs/views.h"
+#include "node/host/sys/clock.h"
 #include "node/host/sys/files.h"
 
 #include <algorithm>

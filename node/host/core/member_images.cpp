@@ -1,6 +1,6 @@
 // The part of Member that looks after images and the space they take.
 #include "node/host/core/member.h"
-#include "node/host/features/jobs/views.h"
+#include "node/host/core/node_names.h"
 #include "node/host/images/spool.h"
 #include "node/host/sys/heap.h"
 

@@ -2,9 +2,10 @@
 #include "node/agent/facts.h"
 #include "node/host/core/member.h"
 #include "node/host/core/network_views.h"
+#include "node/host/core/node_names.h"
+#include "node/host/core/verdict.h"
 #include "node/host/features/jobs/newer_job.h"
-#include "node/host/features/jobs/views.h"
-#include "node/host/features/nodes/link_views.h"
+#include "node/host/sys/clock.h"
 #include "placement/level.h"
 
 #include <spdlog/spdlog.h>

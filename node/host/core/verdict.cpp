@@ -1,5 +1,9 @@
 #include "node/host/core/verdict.h"
 
+#include "membership/witnesses.h"
+#include "node/host/core/node_names.h"
+
+#include <algorithm>
 #include <array>
 
 namespace shoal::host {
@@ -32,6 +36,29 @@ std::string missing_votes(const Jury& jury) {
                    ? "its witness " + jury.witnesses.front() + " has to agree"
                    : count + " of its witnesses " + listed(jury.witnesses) + " have to agree";
     if (!jury.away.empty()) out += ", and " + listed(jury.away) + " cannot be asked";
+    return out;
+}
+
+// The witnesses who would have to agree that the member is gone, as membership chooses them.
+Jury jury_of(const Sight& sight, const membership::Member& member) {
+    const auto members = sight.agent.membership().members();
+    membership::Roster roster{members.size()};
+    for (const auto& one : members) {
+        if (one.claim.about != sight.agent.self()) (void)roster.merge(one.claim, one.since);
+    }
+    const auto& all = roster.entries();
+    const auto others = std::count_if(all.begin(), all.end(), [&](const membership::Entry& entry) {
+        return membership::counts(entry, sight.now);
+    });
+    const auto quorum = membership::quorum_of(static_cast<std::size_t>(others) + 1);
+    Jury out{.needed = quorum.needed};
+    if (quorum.needed == 0) return out;
+    for (const auto& witness : membership::witnesses_of(member.claim, roster, quorum, sight.now)) {
+        if (!witness.elected) continue;
+        out.witnesses.push_back(display_name(sight.agent, witness.node));
+        if (present(standing_of(sight.agent, witness.node))) continue;
+        out.away.push_back(out.witnesses.back());
+    }
     return out;
 }
 
@@ -75,6 +102,24 @@ std::string detail_of(Standing standing, const std::optional<Verdict>& verdict,
             break;
     }
     return {};
+}
+
+std::optional<Verdict> verdict_of(const Sight& sight, const membership::Member& member) {
+    const auto& accusation = member.claim.accusation;
+    if (!accusation) return std::nullopt;
+    Verdict out{display_name(sight.agent, accusation->accuser), {}};
+    for (const auto& vote : accusation->votes) {
+        const NodeId witness = sight.signer.id_of(vote.witness);
+        if (witness == accusation->accuser) continue;  // It is its own witness to nobody.
+        out.votes.push_back({display_name(sight.agent, witness), vote.reach});
+    }
+    return out;
+}
+
+std::string detail_of(const Sight& sight, const membership::Member& member) {
+    std::optional<Jury> jury;
+    if (member.standing == Standing::Unreachable) jury = jury_of(sight, member);
+    return detail_of(member.standing, verdict_of(sight, member), jury);
 }
 
 }  // namespace shoal::host

@@ -3,6 +3,7 @@
 
 #include "membership/claim.h"
 #include "node/base/standing.h"
+#include "node/host/core/sight.h"
 
 #include <cstddef>
 #include <nlohmann/json.hpp>
@@ -50,5 +51,13 @@ struct Jury {
 // Why the member has its standing; empty for one that is alive.
 [[nodiscard]] std::string detail_of(Standing standing, const std::optional<Verdict>& verdict,
                                     const std::optional<Jury>& jury = {});
+
+// Who accuses the member, and the votes of its witnesses; nothing if nobody does.
+[[nodiscard]] std::optional<Verdict> verdict_of(const Sight& sight,
+                                                const membership::Member& member);
+
+// Why the member has its standing; empty for one that is alive. Looks at the whole roster, so do
+// not call it for every member.
+[[nodiscard]] std::string detail_of(const Sight& sight, const membership::Member& member);
 
 }  // namespace shoal::host

@@ -105,11 +105,6 @@ std::map<std::string, std::string> face_environment(const std::vector<std::strin
     return out;
 }
 
-std::string FaceCall::word(const std::string& name) const {
-    const auto found = request.query.find(name);
-    return found == request.query.end() ? std::string{} : found->second;
-}
-
 Result<void> Faces::open(asio::io_context& loop, const World& world) {
     auto& node = world.node;
     bool has_names = node.options().runtime == RuntimeKind::Containerd;

@@ -16,25 +16,6 @@
 
 namespace shoal::host {
 
-class Leases;
-
-// One request at a face, of a node in a cluster.
-struct FaceCall {
-    const http::Request& request;  // lives as long as the function runs
-    Node& node;
-    Directory& directory;
-    Leases& leases;
-    bool writes = false;
-    std::function<void(http::Response)> respond;
-
-    [[nodiscard]] const agent::Agent& agent() const { return node.member()->agent(); }
-
-    // A word of the query; empty: it has no value, or is not there.
-    [[nodiscard]] std::string word(const std::string& name) const;
-
-    [[nodiscard]] bool has(const std::string& name) const { return request.query.contains(name); }
-};
-
 class Faces {
 public:
     struct World {

@@ -3,7 +3,6 @@
 #include "node/catalog/answers.h"
 #include "node/host/core/network_views.h"
 #include "node/host/sys/address.h"
-#include "node/host/sys/contain.h"
 
 #include <algorithm>
 #include <variant>
@@ -49,15 +48,6 @@ void attribute_to_job(const FaceCall& call, catalog::Registration& wish) {
             if (comes_from(call, *view.spec(name), replica)) wish.job = name;
         }
     }
-}
-
-http::Response with_ignored(http::Response response, const std::vector<std::string>& names) {
-    std::string list;
-    for (const auto& name : names) {
-        list.append(list.empty() ? "" : ", ").append(name);
-    }
-    if (!list.empty()) response.headers["X-Shoal-Ignored"] = in_one_line(list);
-    return response;
 }
 
 std::vector<std::string> unknown_parameters(const FaceCall& call, const std::string& known) {

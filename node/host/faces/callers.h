@@ -2,7 +2,7 @@
 #pragma once
 
 #include "node/catalog/registration.h"
-#include "node/host/daemon/faces.h"
+#include "node/host/faces/face.h"
 
 #include <string>
 #include <vector>
@@ -14,10 +14,6 @@ namespace shoal::host {
 
 // Sets `wish.job` if the service has the name of a job, and the caller is a replica of that job.
 void attribute_to_job(const FaceCall& call, catalog::Registration& wish);
-
-// Tells the client which parts of its request had no effect, in the header X-Shoal-Ignored.
-[[nodiscard]] http::Response with_ignored(http::Response response,
-                                          const std::vector<std::string>& names);
 
 // The parameters of the query that are not among `known`, which spaces separate.
 [[nodiscard]] std::vector<std::string> unknown_parameters(const FaceCall& call,

@@ -4,7 +4,11 @@
 
 #include "node/base/endpoint.h"
 #include "node/base/result.h"
+#include "node/host/core/node.h"
+#include "node/host/features/services/known_services.h"
+#include "node/host/http/message.h"
 
+#include <functional>
 #include <map>
 #include <string>
 #include <string_view>
@@ -24,5 +28,27 @@ struct FaceWish {
 // What tells containers of this node where these faces are, as the clients inside look for it.
 [[nodiscard]] std::map<std::string, std::string> face_environment(
     const std::vector<std::string>& faces);
+
+class Leases;
+
+// One request at a face, of a node in a cluster.
+struct FaceCall {
+    const http::Request& request;  // lives as long as the function runs
+    Node& node;
+    Directory& directory;
+    Leases& leases;
+    bool writes = false;
+    std::function<void(http::Response)> respond;
+
+    [[nodiscard]] const agent::Agent& agent() const { return node.member()->agent(); }
+
+    // A word of the query; empty: it has no value, or is not there.
+    [[nodiscard]] std::string word(const std::string& name) const {
+        const auto found = request.query.find(name);
+        return found == request.query.end() ? std::string{} : found->second;
+    }
+
+    [[nodiscard]] bool has(const std::string& name) const { return request.query.contains(name); }
+};
 
 }  // namespace shoal::host

@@ -1,13 +1,12 @@
-// Answers of the API about the process as a whole, and functions that all answers use.
+// Builds the responses of the API: JSON bodies, errors, and the list of ignored parameters.
 #pragma once
 
 #include "node/base/result.h"
-#include "node/host/core/node.h"
 #include "node/host/http/message.h"
 
-#include <cstdint>
 #include <nlohmann/json.hpp>
 #include <string>
+#include <vector>
 
 namespace shoal::host {
 
@@ -15,8 +14,8 @@ namespace shoal::host {
 [[nodiscard]] http::Response error(Errc code, const std::string& message);
 [[nodiscard]] http::Response error(const Error& why);
 
-[[nodiscard]] nlohmann::json view_version();
-[[nodiscard]] nlohmann::json view_status(const Node& node);
-[[nodiscard]] nlohmann::json view_events(const EventLog& log, std::uint64_t since);
+// Tells the client which parts of its request had no effect, in the header X-Shoal-Ignored.
+[[nodiscard]] http::Response with_ignored(http::Response response,
+                                          const std::vector<std::string>& names);
 
 }  // namespace shoal::host

@@ -2,7 +2,7 @@
 
 #include "node/api/quantities.h"
 #include "node/api/values.h"
-#include "node/host/features/jobs/views.h"
+#include "node/host/core/node_names.h"
 #include "node/host/router/answers.h"
 
 #include <string_view>

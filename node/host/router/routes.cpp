@@ -1,7 +1,6 @@
 #include "node/host/router/routes.h"
 
-#include "node/host/faces/callers.h"
-#include "node/host/features/nodes/node_views.h"
+#include "node/host/core/node_names.h"
 #include "node/host/http/client.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/as_of.h"

@@ -5,6 +5,7 @@
 #include "node/base/time.h"
 
 #include <chrono>
+#include <string>
 
 namespace shoal::host {
 
@@ -29,5 +30,8 @@ public:
 private:
     std::chrono::steady_clock::time_point started_ = std::chrono::steady_clock::now();
 };
+
+// "2026-01-31T10:00:00.000Z"
+[[nodiscard]] std::string show_time(WallTime time);
 
 }  // namespace shoal::host

@@ -3,7 +3,7 @@
 // two would be told that they are.
 #pragma once
 
-#include "node/host/daemon/faces.h"
+#include "node/host/faces/face.h"
 
 namespace shoal::host {
 

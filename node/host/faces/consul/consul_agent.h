@@ -1,7 +1,7 @@
 // What clients of Consul tell the agent they speak to: services they register, and how these are.
 #pragma once
 
-#include "node/host/daemon/faces.h"
+#include "node/host/faces/face.h"
 
 #include <string>
 

@@ -1,8 +1,8 @@
 #include "node/host/faces/consul/consul_nodes.h"
 
 #include "node/base/version.h"
+#include "node/host/core/node_names.h"
 #include "node/host/faces/consul/consul_words.h"
-#include "node/host/features/nodes/node_views.h"
 
 #include <string>
 

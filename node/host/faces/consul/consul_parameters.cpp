@@ -4,6 +4,7 @@
 #include "node/host/faces/callers.h"
 #include "node/host/faces/consul/consul_words.h"
 #include "node/host/http/text.h"
+#include "node/host/router/answers.h"
 
 #include <cstdint>
 #include <string>

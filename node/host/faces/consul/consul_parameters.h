@@ -1,7 +1,7 @@
 // The parameters that every endpoint of Consul's API takes.
 #pragma once
 
-#include "node/host/daemon/faces.h"
+#include "node/host/faces/face.h"
 
 #include <optional>
 #include <string_view>

@@ -1,11 +1,11 @@
 #include "node/host/faces/consul/consul_reads.h"
 
+#include "node/host/core/node_names.h"
 #include "node/host/faces/consul/consul_catalog.h"
 #include "node/host/faces/consul/consul_nodes.h"
 #include "node/host/faces/consul/consul_parameters.h"
 #include "node/host/faces/consul/consul_registration.h"
 #include "node/host/faces/consul/consul_words.h"
-#include "node/host/features/nodes/node_views.h"
 
 #include <algorithm>
 #include <array>

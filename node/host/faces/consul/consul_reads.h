@@ -1,7 +1,7 @@
 // What clients of Consul read of the catalog, of health and of the agent.
 #pragma once
 
-#include "node/host/daemon/faces.h"
+#include "node/host/faces/face.h"
 
 #include <string>
 

@@ -1,7 +1,7 @@
 // The key-value calls of Consul, on the values of `shoal kv`.
 #pragma once
 
-#include "node/host/daemon/faces.h"
+#include "node/host/faces/face.h"
 
 #include <string>
 

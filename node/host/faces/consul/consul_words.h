@@ -2,7 +2,7 @@
 #pragma once
 
 #include "node/host/core/changes.h"
-#include "node/host/daemon/faces.h"
+#include "node/host/faces/face.h"
 
 #include <cstdint>
 #include <functional>

@@ -2,7 +2,7 @@
 
 #include "node/agent/all_logs.h"
 #include "node/base/ascii.h"
-#include "node/host/features/nodes/node_views.h"
+#include "node/host/core/node_names.h"
 #include "node/host/features/services/known_services.h"
 
 #include <chrono>

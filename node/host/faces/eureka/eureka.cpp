@@ -4,6 +4,7 @@
 #include "node/host/faces/eureka/eureka_shapes.h"
 #include "node/host/faces/eureka/eureka_writes.h"
 #include "node/host/http/text.h"
+#include "node/host/router/answers.h"
 
 #include <algorithm>
 #include <string_view>

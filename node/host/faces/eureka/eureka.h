@@ -2,7 +2,7 @@
 // JSON or XML. Lists of changes alone are not given: clients then take the whole.
 #pragma once
 
-#include "node/host/daemon/faces.h"
+#include "node/host/faces/face.h"
 
 namespace shoal::host {
 

@@ -1,10 +1,10 @@
 #include "node/host/faces/eureka/eureka_writes.h"
 
 #include "node/catalog/revocations.h"
+#include "node/host/core/node_names.h"
 #include "node/host/faces/callers.h"
 #include "node/host/faces/eureka/eureka_changes.h"
 #include "node/host/faces/eureka/eureka_registration.h"
-#include "node/host/features/nodes/node_views.h"
 #include "node/host/features/services/kept.h"
 #include "node/host/http/text.h"
 #include "node/host/router/answers.h"

@@ -2,7 +2,7 @@
 // passes them on to the node that holds the instance.
 #pragma once
 
-#include "node/host/daemon/faces.h"
+#include "node/host/faces/face.h"
 
 #include <string>
 

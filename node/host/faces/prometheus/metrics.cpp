@@ -1,6 +1,7 @@
 #include "node/host/faces/prometheus/metrics.h"
 
 #include "node/base/version.h"
+#include "node/host/core/node_names.h"
 #include "node/host/features/jobs/views.h"
 
 #include <fmt/format.h>

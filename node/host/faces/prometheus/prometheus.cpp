@@ -1,8 +1,8 @@
 #include "node/host/faces/prometheus/prometheus.h"
 
 #include "node/base/ascii.h"
+#include "node/host/core/node_names.h"
 #include "node/host/faces/prometheus/metrics.h"
-#include "node/host/features/nodes/node_views.h"
 #include "node/host/features/services/known_services.h"
 #include "node/host/router/answers.h"
 

@@ -1,7 +1,7 @@
 // The face for Prometheus: numbers to scrape, and lists of what else to scrape (http_sd).
 #pragma once
 
-#include "node/host/daemon/faces.h"
+#include "node/host/faces/face.h"
 
 namespace shoal::host {
 

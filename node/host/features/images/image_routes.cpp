@@ -1,13 +1,14 @@
 #include "node/host/features/images/image_routes.h"
 
 #include "node/api/image_name.h"
+#include "node/host/core/node_names.h"
 #include "node/host/features/images/passed_pulls.h"
 #include "node/host/features/images/pulls.h"
-#include "node/host/features/jobs/views.h"
 #include "node/host/images/fetcher.h"
 #include "node/host/images/records.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
+#include "node/host/sys/clock.h"
 
 #include <algorithm>
 #include <map>

@@ -2,8 +2,8 @@
 
 #include "node/api/image_name.h"
 #include "node/base/rendezvous.h"
+#include "node/host/core/node_names.h"
 #include "node/host/features/images/pulls.h"
-#include "node/host/features/jobs/views.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
 

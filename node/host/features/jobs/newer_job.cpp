@@ -1,6 +1,6 @@
 #include "node/host/features/jobs/newer_job.h"
 
-#include "node/host/features/jobs/views.h"
+#include "node/host/core/node_names.h"
 #include "node/job/newer.h"
 #include "placement/level.h"
 #include "placement/older_nodes.h"

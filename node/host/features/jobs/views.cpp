@@ -3,8 +3,10 @@
 #include "node/agent/facts.h"
 #include "node/base/rendezvous.h"
 #include "node/host/core/network_views.h"
+#include "node/host/core/node_names.h"
 #include "node/host/features/jobs/job_json.h"
 #include "node/host/images/copier.h"
+#include "node/host/sys/clock.h"
 #include "node/job/text.h"
 #include "placement/executor.h"
 #include "placement/implied.h"
@@ -13,8 +15,6 @@
 #include "placement/waiting.h"
 
 #include <algorithm>
-#include <array>
-#include <ctime>
 #include <map>
 #include <tuple>
 #include <utility>
@@ -212,17 +212,6 @@ json losing(const agent::Agent& agent, const std::string& key) {
 }
 
 }  // namespace
-
-std::string show_time(WallTime time) {
-    if (time.ms <= 0) return "";
-    const auto seconds = static_cast<std::time_t>(time.ms / 1000);
-    std::tm parts{};
-    if (gmtime_r(&seconds, &parts) == nullptr) return "";
-    std::array<char, 32> text{};
-    const auto length = std::strftime(text.data(), text.size(), "%Y-%m-%dT%H:%M:%S", &parts);
-    const auto ms = std::to_string(1000 + time.ms % 1000).substr(1);
-    return std::string{text.data(), length} + "." + ms + "Z";
-}
 
 json view_lone_images(const agent::Agent& agent) {
     json out = json::array();

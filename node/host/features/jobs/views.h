@@ -1,9 +1,7 @@
-// What a node knows of jobs and values, as the JSON of docs/api.md. Reads the agent, changes
-// nothing.
+// What a node knows of jobs, as the JSON of docs/api.md. Changes nothing.
 #pragma once
 
 #include "node/agent/agent.h"
-#include "node/host/features/nodes/node_views.h"
 
 #include <nlohmann/json.hpp>
 #include <optional>
@@ -27,15 +25,5 @@ void add_totals(const agent::Agent& agent, nlohmann::json& status);
 [[nodiscard]] NodeId coordinator_of(const placement::View& view, const std::string& job);
 [[nodiscard]] std::optional<nlohmann::json> view_explain(const agent::Agent& agent, Instant now,
                                                          const std::string& name);
-
-[[nodiscard]] nlohmann::json view_values(const agent::Agent& agent, const std::string& prefix);
-// Without a value if that is forgotten, or the version deletes the key.
-[[nodiscard]] nlohmann::json view_version(const agent::Agent& agent, const std::string& key,
-                                          const store::Version& version);
-[[nodiscard]] std::optional<nlohmann::json> view_value(const agent::Agent& agent,
-                                                       const std::string& key);
-
-// "2026-01-31T10:00:00.000Z"
-[[nodiscard]] std::string show_time(WallTime time);
 
 }  // namespace shoal::host

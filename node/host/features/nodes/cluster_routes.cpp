@@ -1,7 +1,9 @@
 #include "node/host/features/nodes/cluster_routes.h"
 
+#include "node/host/core/node_names.h"
 #include "node/host/features/nodes/link_views.h"
 #include "node/host/features/nodes/node_views.h"
+#include "node/host/features/nodes/status_views.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/field_reader.h"
 #include "node/host/router/openapi.h"

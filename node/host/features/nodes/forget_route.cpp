@@ -2,8 +2,7 @@
 
 #include "node/agent/epitaph.h"
 #include "node/agent/undertaker.h"
-#include "node/host/features/jobs/views.h"
-#include "node/host/features/nodes/node_views.h"
+#include "node/host/core/node_names.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
 

@@ -1,7 +1,7 @@
 #include "node/host/features/replicas/exec_routes.h"
 
 #include "node/api/quantities.h"
-#include "node/host/features/nodes/node_views.h"
+#include "node/host/core/node_names.h"
 #include "node/host/router/answers.h"
 #include "node/host/runtime/exec.h"
 

@@ -4,10 +4,11 @@
 #include "node/api/quantities.h"
 #include "node/api/values.h"
 #include "node/base/utf8.h"
-#include "node/host/features/jobs/views.h"
+#include "node/host/core/node_names.h"
 #include "node/host/logs/layout.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
+#include "node/host/sys/clock.h"
 #include "node/job/spec.h"
 
 #include <asio/steady_timer.hpp>

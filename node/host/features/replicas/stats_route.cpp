@@ -1,6 +1,6 @@
 #include "node/host/features/replicas/stats_route.h"
 
-#include "node/host/features/jobs/views.h"
+#include "node/host/core/node_names.h"
 #include "node/host/router/answers.h"
 
 #include <chrono>

@@ -3,7 +3,6 @@
 #include "node/api/quantities.h"
 #include "node/host/core/changes.h"
 #include "node/host/faces/eureka/eureka_changes.h"
-#include "node/host/features/jobs/views.h"
 #include "node/host/features/services/kept.h"
 #include "node/host/features/services/known_services.h"
 #include "node/host/features/services/leases.h"
@@ -11,6 +10,7 @@
 #include "node/host/router/as_of.h"
 #include "node/host/router/field_reader.h"
 #include "node/host/router/requests.h"
+#include "node/host/sys/clock.h"
 
 #include <chrono>
 #include <map>

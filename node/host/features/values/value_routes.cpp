@@ -2,7 +2,7 @@
 
 #include "node/agent/facts.h"
 #include "node/api/content.h"
-#include "node/host/features/jobs/views.h"
+#include "node/host/features/values/value_views.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
 

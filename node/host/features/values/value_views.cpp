@@ -1,7 +1,9 @@
-// The part of views.h that shows the values of `shoal kv`.
+#include "node/host/features/values/value_views.h"
+
 #include "node/agent/facts.h"
 #include "node/api/content.h"
-#include "node/host/features/jobs/views.h"
+#include "node/host/core/node_names.h"
+#include "node/host/sys/clock.h"
 
 #include <utility>
 

@@ -1,8 +1,9 @@
 #include "node/host/features/volumes/volume_routes.h"
 
-#include "node/host/features/jobs/views.h"
+#include "node/host/core/node_names.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
+#include "node/host/sys/clock.h"
 #include "placement/slots.h"
 
 #include <algorithm>

@@ -1,0 +1,15 @@
+// The version, the status and the events of this node, as the JSON of docs/api.md.
+#pragma once
+
+#include "node/host/core/node.h"
+
+#include <cstdint>
+#include <nlohmann/json.hpp>
+
+namespace shoal::host {
+
+[[nodiscard]] nlohmann::json view_version();
+[[nodiscard]] nlohmann::json view_status(const Node& node);
+[[nodiscard]] nlohmann::json view_events(const EventLog& log, std::uint64_t since);
+
+}  // namespace shoal::host

@@ -1,0 +1,19 @@
+// The values of `shoal kv`, as the JSON of docs/api.md.
+#pragma once
+
+#include "node/agent/agent.h"
+
+#include <nlohmann/json.hpp>
+#include <optional>
+#include <string>
+
+namespace shoal::host {
+
+[[nodiscard]] nlohmann::json view_values(const agent::Agent& agent, const std::string& prefix);
+// Without a value if that is forgotten, or the version deletes the key.
+[[nodiscard]] nlohmann::json view_version(const agent::Agent& agent, const std::string& key,
+                                          const store::Version& version);
+[[nodiscard]] std::optional<nlohmann::json> view_value(const agent::Agent& agent,
+                                                       const std::string& key);
+
+}  // namespace shoal::host
