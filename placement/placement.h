@@ -28,15 +28,6 @@ struct Config {
     Duration restart_alone_after = std::chrono::seconds{3};  // own claims, nobody reachable
 };
 
-// How a job stands, for people.
-struct JobSummary {
-    std::string name{};
-    job::Spec spec{};
-    std::uint32_t wanted = 0;   // slots that should run
-    std::uint32_t healthy = 0;  // slots with a healthy claim on a node that is present
-    std::string sentence{};     // what is missing and why; empty if nothing is known to be
-};
-
 class Placement {
 public:
     // `rows`: what the journal holds of Table::Ledger.

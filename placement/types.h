@@ -393,6 +393,15 @@ using Effects = std::vector<Effect>;
 
 // ---- explain
 
+// How a job stands, for people.
+struct JobSummary {
+    std::string name{};
+    job::Spec spec{};
+    std::uint32_t wanted = 0;   // slots that should run
+    std::uint32_t healthy = 0;  // slots with a healthy claim on a node that is present
+    std::string sentence{};     // what is missing and why; empty if nothing is known to be
+};
+
 // What one node answered when bids were asked for last, or why it was not asked.
 struct Verdict {
     NodeId node{};

@@ -15,7 +15,7 @@ target_compile_definitions(shoal_adapters PUBLIC ASIO_STANDALONE ASIO_NO_DEPRECA
     ASIO_SEPARATE_COMPILATION ASIO_HAS_STD_ALIGNED_ALLOC=1)
 shoal_sanitized_objects(adapters)
 
-shoal_library(host TOGETHER FOLDERS runtime images core router features faces daemon
+shoal_library(host TOGETHER FOLDERS runtime view images core router features faces daemon
     DEPENDS shoal::adapters shoal::rocks shoal::registry
     PRECOMPILE ${precompiled})
 shoal_sanitized_objects(host)

@@ -17,16 +17,16 @@ constexpr std::chrono::seconds kRuntimeAgain{5};
 constexpr std::chrono::milliseconds kPublishSoon{200};
 constexpr std::chrono::seconds kPublishAgain{10};
 
-job::ReplicaIdentity identity_of_replica(const agent::Agent& agent, const std::string& node_name,
+job::ReplicaIdentity identity_of_replica(const ClusterView& cluster, const std::string& node_name,
                                          const placement::ContainerId& id) {
-    const auto* promise = agent.placement().ledger().find(id);
+    const auto* promise = cluster.ledger().find(id);
     utsname kernel{};
     (void)::uname(&kernel);
     return {.job = id.slot.job,
             .global = promise != nullptr && promise->spec.global,
             .index = id.slot.index,
             .epoch = id.epoch,
-            .node_id = to_hex(agent.self()),
+            .node_id = to_hex(cluster.self()),
             .node_name = node_name,
             .architecture = kernel.machine};
 }
@@ -58,8 +58,8 @@ Result<void> Containers::open() {
     return {};
 }
 
-void Containers::begin(const agent::Agent& agent, const Result<void>& opened) {
-    agent_ = &agent;
+void Containers::begin(const ClusterView& cluster, const Result<void>& opened) {
+    cluster_ = cluster;
     if (!opened) return try_again(opened.error().detail);
     go();
 }
@@ -68,7 +68,7 @@ void Containers::go() {
     if (!runtime_) return world_.feed(agent::RuntimeListed{});
     world_.ready();
     services_ = std::make_unique<ServiceWatch>(
-        loop_, *agent_, [this](const ServiceTable& services) { runtime_->serve(services); });
+        loop_, *cluster_, [this](const ServiceTable& services) { runtime_->serve(services); });
     runtime_->on_network([weak = std::weak_ptr{alive_}](NetworkNews news) {
         const auto self = weak.lock();
         if (!self) return;
@@ -96,10 +96,10 @@ void Containers::go() {
 // A subnet is claimed only after the first sync, so that the claims of others are the older ones.
 // The log is compared again later: it shows a fact once that is on disk, and may have refused one.
 void Containers::publish_network() {
-    const bool settled = agent_->placement().settled();
+    const bool settled = cluster_->settled();
     agent::HostFacts news;
     if (settled) {
-        news.facts = agent::network_facts(agent_->store(), agent_->self(), network_->claim,
+        news.facts = agent::network_facts(cluster_->store(), cluster_->self(), network_->claim,
                                           network_->addresses);
     }
     publishing_.set_in(settled && news.facts.empty() ? kPublishAgain : kPublishSoon,
@@ -128,12 +128,11 @@ void Containers::start(const agent::StartContainer& what) {
     auto whole = what;
     if (whole.container.templates) {
         job::fill_in_templates(whole.container,
-                               identity_of_replica(*agent_, world_.node_name, what.id));
+                               identity_of_replica(*cluster_, world_.node_name, what.id));
     }
     whole.container.environment.insert(world_.environment.begin(), world_.environment.end());
-    whole.container.environment.merge(
-        catalog::variables_for(agent_->placement().view(), what.id.slot.job));
-    const auto loaded = agent::load_files(whole.container.files, agent_->store(), *world_.signer);
+    whole.container.environment.merge(catalog::variables_for(cluster_->view(), what.id.slot.job));
+    const auto loaded = agent::load_files(whole.container.files, cluster_->store(), *world_.signer);
     if (!loaded) {
         awaiting_files_.insert_or_assign(what.id, what);
         return world_.feed(agent::RuntimeReported{{.id = what.id,
@@ -145,7 +144,7 @@ void Containers::start(const agent::StartContainer& what) {
 
 void Containers::files_changed() {
     for (const auto& [id, what] : std::exchange(awaiting_files_, {})) {
-        if (agent_->placement().ledger().find(id) != nullptr) start(what);
+        if (cluster_->ledger().find(id) != nullptr) start(what);
     }
 }
 

@@ -2,11 +2,11 @@
 // of it. If there is no runtime yet, it says why and tries again.
 #pragma once
 
-#include "node/agent/agent.h"
 #include "node/host/core/device_watch.h"
 #include "node/host/core/service_watch.h"
 #include "node/host/runtime/runtime.h"
 #include "node/host/sys/alarm.h"
+#include "node/host/view/cluster_view.h"
 
 #include <asio/io_context.hpp>
 
@@ -43,7 +43,7 @@ public:
     [[nodiscard]] Result<void> open();
 
     // Once the agent has started, which must outlive this. `opened`: what open() said.
-    void begin(const agent::Agent& agent, const Result<void>& opened);
+    void begin(const ClusterView& cluster, const Result<void>& opened);
 
     void start(const agent::StartContainer& what);
     void stop(const agent::StopContainer& what);
@@ -69,7 +69,7 @@ private:
 
     asio::io_context& loop_;
     World world_;
-    const agent::Agent* agent_ = nullptr;
+    std::optional<ClusterView> cluster_;
     std::unique_ptr<Runtime> runtime_;
     std::string missing_;                          // why there is none yet
     std::vector<agent::StopContainer> unstopped_;  // until there is one

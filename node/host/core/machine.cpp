@@ -1,5 +1,6 @@
 #include "node/host/core/machine.h"
 
+#include "node/agent/agent.h"
 #include "node/base/version.h"
 #include "node/host/sys/contain.h"
 
@@ -13,18 +14,22 @@ Machine::Machine(asio::io_context& loop, const Clock& clock, Birth birth, const 
     : clock_(clock),
       recording_signer_(signer),
       recorder_(std::move(recorder)),
-      agent_(birth.identity, {}, Random{birth.seed},
-             recorder_ ? static_cast<const Signer&>(recording_signer_) : signer, birth.rows),
+      agent_(std::make_unique<agent::Agent>(
+          agent::Agent::Identity{birth.self, birth.boot}, agent::Config{}, Random{birth.seed},
+          recorder_ ? static_cast<const Signer&>(recording_signer_) : signer, birth.rows)),
+      cluster_(*agent_),
       carry_out_(std::move(carry_out)),
       alarm_(loop) {
     if (!recorder_) return;
     recorder_->header({.version = build_version(),
-                       .self = birth.identity.self,
-                       .boot = birth.identity.boot,
+                       .self = birth.self,
+                       .boot = birth.boot,
                        .seed = birth.seed,
                        .key = signer.public_key(),
                        .rows = std::move(birth.rows)});
 }
+
+Machine::~Machine() = default;
 
 void Machine::feed(agent::Input input) {
     if (stopped_) return;
@@ -50,7 +55,7 @@ void Machine::stop() {
 
 void Machine::step(const agent::Input& input) {
     last_ = std::max(last_, clock_.now());
-    const auto effects = agent_.step(last_, input);
+    const auto effects = agent_->step(last_, input);
     if (recorder_) {
         recorder_->step({.now = last_,
                          .input = input,
@@ -64,7 +69,7 @@ void Machine::step(const agent::Input& input) {
 }
 
 void Machine::arm(Instant earliest) {
-    const Instant due = std::max(agent_.wakeup(), earliest);
+    const Instant due = std::max(agent_->wakeup(), earliest);
     if (due == armed_for_) return;
     armed_for_ = due;
     alarm_.call_off();

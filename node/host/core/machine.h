@@ -6,11 +6,11 @@
 // `loop`. An input or an effect that throws is dropped and logged; the others have their turn.
 #pragma once
 
-#include "node/agent/agent.h"
 #include "node/agent/recording.h"
 #include "node/host/core/recorder.h"
 #include "node/host/sys/alarm.h"
 #include "node/host/sys/clock.h"
+#include "node/host/view/cluster_view.h"
 
 #include <asio/io_context.hpp>
 
@@ -27,7 +27,8 @@ public:
     using CarryOut = std::function<void(const agent::Effect&)>;
 
     struct Birth {
-        agent::Agent::Identity identity{};
+        NodeId self{};
+        std::uint64_t boot = 0;
         std::uint64_t seed = 0;
         Snapshot rows{};
     };
@@ -35,6 +36,9 @@ public:
     // `signer` must outlive the machine.
     Machine(asio::io_context& loop, const Clock& clock, Birth birth, const Signer& signer,
             CarryOut carry_out, std::optional<Recorder> recorder);
+    ~Machine();
+    Machine(const Machine&) = delete;
+    Machine& operator=(const Machine&) = delete;
 
     // Steps 2 to 5. Safe to call from within carry_out: the input waits its turn.
     void feed(agent::Input input);
@@ -42,7 +46,7 @@ public:
     // No more steps; what is queued is dropped.
     void stop();
 
-    [[nodiscard]] const agent::Agent& agent() const { return agent_; }
+    [[nodiscard]] const ClusterView& cluster() const { return cluster_; }
 
 private:
     static constexpr std::chrono::seconds kAfterFailure{1};
@@ -53,7 +57,8 @@ private:
     const Clock& clock_;
     agent::RecordingSigner recording_signer_;
     std::optional<Recorder> recorder_;
-    agent::Agent agent_;
+    std::unique_ptr<agent::Agent> agent_;
+    ClusterView cluster_;
     CarryOut carry_out_;
     Alarm alarm_;
     Instant armed_for_ = kNever;

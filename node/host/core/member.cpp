@@ -92,7 +92,7 @@ Result<void> Member::open() {
         recorder = std::move(*opened);
     }
     begin(std::move(journal->rows), std::move(recorder));
-    containers_->begin(agent(), able);
+    containers_->begin(cluster(), able);
     return {};
 }
 
@@ -126,8 +126,8 @@ Result<void> Member::listen() {
 
 void Member::begin(Snapshot rows, std::optional<Recorder> recorder) {
     machine_ = std::make_unique<Machine>(
-        loop_, clock_, Machine::Birth{{signer_.id(), boot_}, random_u64(), std::move(rows)},
-        signer_, [this](const agent::Effect& effect) { carry_out(effect); }, std::move(recorder));
+        loop_, clock_, Machine::Birth{signer_.id(), boot_, random_u64(), std::move(rows)}, signer_,
+        [this](const agent::Effect& effect) { carry_out(effect); }, std::move(recorder));
     remembering_ = true;
     machine_->feed(agent::Start{birth_.advertised, !birth_.seeds.empty(), birth_.facts,
                                 clock_.wall(), volumes::list(birth_.volume_path)});
@@ -296,7 +296,7 @@ void Member::submit(agent::ClientJob job, Written done) {
 
 void Member::recall(const std::string& key, std::function<void(std::vector<store::Version>)> done) {
     std::map<store::VersionId, store::Version> known;
-    if (const auto* held = agent().store().map().held(key)) known = held->versions;
+    if (const auto* held = cluster().store().map().held(key)) known = held->versions;
     Batch bare;
     for (const auto& [id, version] : known) {
         if (version.bare) bare.push_back(store::erased_version_row(key, id));
@@ -338,7 +338,7 @@ void Member::announce_restart() {
 }
 
 void Member::open_relay(const NodeId& node, Transport::Relayed done) {
-    const auto member = agent().membership().find(node);
+    const auto member = cluster().membership().find(node);
     if (!member) {
         done(fail(Errc::NotFound, "no address of " + to_short(node) + " is known"));
         return;
@@ -348,22 +348,22 @@ void Member::open_relay(const NodeId& node, Transport::Relayed done) {
 
 bool Member::joining() const {
     if (birth_.seeds.empty()) return false;
-    for (const auto& member : agent().membership().members()) {
+    for (const auto& member : cluster().membership().members()) {
         if (member.claim.about != signer_.id()) return false;
     }
     return true;
 }
 
 bool Member::alone() const {
-    const auto members = agent().membership().members();
+    const auto members = cluster().membership().members();
     return std::none_of(members.begin(), members.end(), [&](const auto& member) {
         return member.claim.about != signer_.id() && present(member.standing);
     });
 }
 
 bool Member::is_last() const {
-    const auto& facts = agent().placement().view().facts;
-    const auto members = agent().membership().members();
+    const auto& facts = cluster().view().facts;
+    const auto members = cluster().membership().members();
     return std::none_of(members.begin(), members.end(), [&](const auto& member) {
         const auto known = facts.find(member.claim.about);
         const bool leaves = known != facts.end() && known->second.draining;

@@ -74,11 +74,11 @@ public:
     Member(const Member&) = delete;
     Member& operator=(const Member&) = delete;
 
-    [[nodiscard]] const agent::Agent& agent() const { return machine_->agent(); }
+    [[nodiscard]] const ClusterView& cluster() const { return machine_->cluster(); }
 
     // Until the loop turns.
     [[nodiscard]] Sight sight() const {
-        return {agent(), clock_.now(), blocked_, signer_, containers_->network()};
+        return {cluster(), clock_.now(), blocked_, signer_, containers_->network()};
     }
 
     // The address from which the node's connection to this one came; empty if that is not known.

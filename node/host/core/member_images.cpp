@@ -20,8 +20,8 @@ constexpr std::chrono::minutes kIdleBlobsWhenShort{15};  // of space; longer tha
 }  // namespace
 
 images::Supply::World Member::supply_world() {
-    return {.agent = [this]() -> const agent::Agent& { return agent(); },
-            .name_of = [this](const NodeId& node) { return display_name(agent(), node); },
+    return {.cluster = [this]() -> const ClusterView& { return cluster(); },
+            .name_of = [this](const NodeId& node) { return display_name(cluster(), node); },
             .ask = [this](const NodeId& node, const http::Request& request,
                           http::Forwarded done) { ask(node, request, std::move(done)); },
             .disks = birth_.disks};
@@ -47,7 +47,7 @@ void Member::begin_images() {
     auto* all = images();
     if (all == nullptr) return;
     keeper_ = std::make_unique<images::Keeper>(
-        loop_, agent(), *all, images::Keeper::Settings{},
+        loop_, cluster(), *all, images::Keeper::Settings{},
         images::Keeper::World{
             .tell = [this](agent::HostFacts facts) { machine_->feed(std::move(facts)); },
             .log = [](const std::string& line) { spdlog::info("{}", line); },

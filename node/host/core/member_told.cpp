@@ -29,11 +29,12 @@ std::string no_tcp_to(const std::string& name, const Endpoint& at) {
 
 std::vector<std::string> Member::warnings() const {
     auto out = warnings_.at(clock_.now());
-    for (const auto& member : agent().membership().members()) {
+    for (const auto& member : cluster().membership().members()) {
         if (!member.streams_blocked || !present(member.standing)) continue;
-        out.push_back(no_tcp_to(display_name(agent(), member.claim.about), member.claim.endpoint));
+        out.push_back(
+            no_tcp_to(display_name(cluster(), member.claim.about), member.claim.endpoint));
     }
-    for (auto& clash : name_clashes(agent())) {
+    for (auto& clash : name_clashes(cluster())) {
         out.push_back(std::move(clash));
     }
     for (auto& warning : network_warnings(sight())) {
@@ -42,15 +43,15 @@ std::vector<std::string> Member::warnings() const {
     for (auto& warning : upgrade_warnings(sight())) {
         out.push_back(std::move(warning));
     }
-    const auto level = placement::common_level(agent().placement().view(), clock_.now());
+    const auto level = placement::common_level(cluster().view(), clock_.now());
     if (level.held_by) {
-        out.push_back(display_name(agent(), *level.held_by) +
+        out.push_back(display_name(cluster(), *level.held_by) +
                       " runs an older shoal: until it is upgraded, jobs cannot say what only newer "
                       "ones know");
     }
-    const auto& trouble = agent().store().journal_trouble();
+    const auto& trouble = cluster().store().journal_trouble();
     if (!trouble.empty()) out.push_back("the journal refuses writes: " + trouble);
-    const auto& store = agent().store();
+    const auto& store = cluster().store();
     if (store.bytes() > store.bytes_max() / 8 * 7) {
         out.push_back("the registry is nearly full: " + std::to_string(store.bytes() >> 20U) +
                       " of " + std::to_string(store.bytes_max() >> 20U) +
@@ -87,11 +88,11 @@ void Member::carry(const agent::MemberChanged& effect) {
         return;
     }
     if (effect.after == Standing::Left) flows(effect.node);
-    const auto member = agent().membership().find(effect.node);
-    const auto name = display_name(agent(), effect.node);
+    const auto member = cluster().membership().find(effect.node);
+    const auto name = display_name(cluster(), effect.node);
     tell_member(name, news_.changed(effect, {.name = name,
-                                             .named = is_named(agent(), effect.node),
-                                             .joins_us = agent().placement().settled(),
+                                             .named = is_named(cluster(), effect.node),
+                                             .joins_us = cluster().settled(),
                                              .detail = member ? detail_of(sight(), *member) : ""}));
 }
 
@@ -111,9 +112,9 @@ void Member::carry(const agent::FactChanged& effect) {
     }
     events_.changed(effect.key);
     if (effect.key != agent::kSelfFact) return;
-    const auto name = display_name(agent(), effect.origin);
+    const auto name = display_name(cluster(), effect.origin);
     tell_member(name, news_.named(effect.origin, name));
-    for (const auto& text : news_.new_clashes(name_clashes(agent()))) {
+    for (const auto& text : news_.new_clashes(name_clashes(cluster()))) {
         tell("notice", "", text);
     }
 }
@@ -126,11 +127,11 @@ void Member::carry(const agent::EntryChanged& effect) {
     if (!effect.conflict) return;
     const auto whose = [&](const store::Version& version) {
         return std::string{version.tombstone ? "its deletion at " : "the change at "} +
-               display_name(agent(), version.author) + " (" + show_time(version.wall) + ")";
+               display_name(cluster(), version.author) + " (" + show_time(version.wall) + ")";
     };
     std::string text =
         effect.key + " was changed on two sides: " + whose(effect.winner) + " stands";
-    const auto losing = agent().store().map().losing(effect.key);
+    const auto losing = cluster().store().map().losing(effect.key);
     if (!losing.empty()) text += ", " + whose(losing.front()) + " does not";
     tell("conflict", effect.key, text);
 }
@@ -144,7 +145,7 @@ void Member::carry(const agent::SlotDecided& effect) {
 
 void Member::carry(const membership::Notice& effect) {
     const auto name =
-        effect.node.is_zero() ? to_string(effect.endpoint) : display_name(agent(), effect.node);
+        effect.node.is_zero() ? to_string(effect.endpoint) : display_name(cluster(), effect.node);
     std::string text;
     switch (effect.kind) {
         case membership::NoticeKind::DatagramsInBlocked:
@@ -180,7 +181,7 @@ void Member::carry(const membership::Notice& effect) {
 
 // Another process speaks as this node, or did before this disk was as it is now.
 void Member::twin_seen(const Endpoint& at) {
-    const auto name = display_name(agent(), signer_.id());
+    const auto name = display_name(cluster(), signer_.id());
     if (at == birth_.advertised) {
         tell("notice", name,
              "others know a start of this node that its disk has forgotten; it goes on "
@@ -195,7 +196,7 @@ void Member::twin_seen(const Endpoint& at) {
 }
 
 void Member::carry(const store::Notice& effect) {
-    const auto name = display_name(agent(), effect.node);
+    const auto name = display_name(cluster(), effect.node);
     switch (effect.kind) {
         case store::NoticeKind::LogRaised:
             tell("notice", name,

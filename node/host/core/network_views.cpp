@@ -18,12 +18,12 @@ std::string lost_subnet_text(const std::string& whose, const agent::SubnetClaim&
 }
 
 // Why a node with containers is no peer of the tunnel.
-std::string why_no_peer(const agent::Agent& agent, const NodeId& node,
+std::string why_no_peer(const ClusterView& cluster, const NodeId& node,
                         const placement::NodeFacts& facts) {
     if (facts.level < kOneNetworkLevel) return "it runs an older shoal, which has no tunnel";
     if (!facts.routes) return "its containers have the network of their host";
-    const auto& view = agent.placement().view();
-    const auto claims = agent::subnet_claims(agent.store(), agent.self());
+    const auto& view = cluster.view();
+    const auto claims = agent::subnet_claims(cluster.store(), cluster.self());
     if (agent::has_lost_subnet(view, claims))
         return lost_subnet_text("this node's", claims.at(view.self));
     if (claims.contains(node) && !agent::subnet_owners(view, claims).contains(node)) {
@@ -51,7 +51,7 @@ nlohmann::json view_network(const Sight& sight) {
 }
 
 nlohmann::json view_way(const Sight& sight, const NodeId& node) {
-    const auto& view = sight.agent.placement().view();
+    const auto& view = sight.cluster.view();
     const auto facts = view.facts.find(node);
     if (sight.network == nullptr || node == view.self || !view.is_present(node) ||
         facts == view.facts.end() || !facts->second.runtime) {
@@ -59,13 +59,13 @@ nlohmann::json view_way(const Sight& sight, const NodeId& node) {
     }
     const auto known = sight.network->detours.find(node);
     const auto why = known == sight.network->detours.end()
-                         ? why_no_peer(sight.agent, node, facts->second)
+                         ? why_no_peer(sight.cluster, node, facts->second)
                          : known->second;
     return {{"way", why.empty() ? "tunnel" : "host-ports"}, {"way_detail", why}};
 }
 
-std::string view_address(const agent::Agent& agent, const placement::Held& held) {
-    const auto address = agent::container_address(agent.store(), agent.self(), held.node,
+std::string view_address(const ClusterView& cluster, const placement::Held& held) {
+    const auto address = agent::container_address(cluster.store(), cluster.self(), held.node,
                                                   {held.claim.slot, held.claim.epoch});
     return address == 0 ? "" : asio::ip::address_v4{address}.to_string();
 }
@@ -73,8 +73,8 @@ std::string view_address(const agent::Agent& agent, const placement::Held& held)
 std::vector<std::string> network_warnings(const Sight& sight) {
     std::vector<std::string> out;
     if (sight.network == nullptr) return out;
-    const auto& view = sight.agent.placement().view();
-    if (agent::has_lost_subnet(view, agent::subnet_claims(sight.agent.store(), view.self))) {
+    const auto& view = sight.cluster.view();
+    if (agent::has_lost_subnet(view, agent::subnet_claims(sight.cluster.store(), view.self))) {
         out.push_back(lost_subnet_text("this node's", sight.network->claim));
     }
     std::size_t detours = 0;

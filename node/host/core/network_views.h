@@ -16,7 +16,7 @@ namespace shoal::host {
 [[nodiscard]] nlohmann::json view_way(const Sight& sight, const NodeId& node);
 
 // Empty: it has none, or its node has not told.
-[[nodiscard]] std::string view_address(const agent::Agent& agent, const placement::Held& held);
+[[nodiscard]] std::string view_address(const ClusterView& cluster, const placement::Held& held);
 
 [[nodiscard]] std::vector<std::string> network_warnings(const Sight& sight);
 

@@ -280,11 +280,10 @@ Result<std::string> Node::token() const {
 }
 
 Result<std::vector<std::string>> Node::reset() {
-    if (member_ && !member_->agent().placement().ledger().all().empty()) {
-        return fail(Errc::Conflict,
-                    "this node runs " +
-                        std::to_string(member_->agent().placement().ledger().all().size()) +
-                        " replicas");
+    if (member_ && !member_->cluster().ledger().all().empty()) {
+        return fail(Errc::Conflict, "this node runs " +
+                                        std::to_string(member_->cluster().ledger().all().size()) +
+                                        " replicas");
     }
     if (member_) member_->leave_network();
     member_.reset();
@@ -333,7 +332,7 @@ void Node::keep_logs() {
     // The keeper is made anew after a member has run, so it never reads a second ledger.
     const auto live = [this, position = std::uint64_t{0}]() mutable {
         if (!member_) return logs::LiveNews{};
-        return logs::news_of(member_->agent().placement().ledger(), position);
+        return logs::news_of(member_->cluster().ledger(), position);
     };
     logs_.emplace(loop_, logs::Keeper::Birth{.root = data_.log_path(),
                                              .live = live,
@@ -352,7 +351,7 @@ Result<std::vector<std::string>> Node::clear() {
 logs::Containers Node::promised() const {
     logs::Containers out;
     if (!member_) return out;
-    for (const auto& [id, promise] : member_->agent().placement().ledger().all()) {
+    for (const auto& [id, promise] : member_->cluster().ledger().all()) {
         out.insert(id);
     }
     return out;

@@ -13,17 +13,17 @@ constexpr std::chrono::milliseconds kCrowd{20};
 // and changed their rules, in a fifth of that; busy nodes need longer.
 constexpr std::chrono::milliseconds kParting{1000};
 
-ServiceSources sources_of(const agent::Agent& agent) {
-    ServiceSources out{.view = agent.placement().view(), .ledger = agent.placement().ledger()};
-    for (const auto& member : agent.membership().members()) {
+ServiceSources sources_of(const ClusterView& cluster) {
+    ServiceSources out{.view = cluster.view(), .ledger = cluster.ledger()};
+    for (const auto& member : cluster.membership().members()) {
         const auto& node = member.claim.about;
-        if (node == agent.self()) out.self = member.claim.endpoint.ip;
-        if (node == agent.self() || member.standing == Standing::Left) continue;
+        if (node == cluster.self()) out.self = member.claim.endpoint.ip;
+        if (node == cluster.self() || member.standing == Standing::Left) continue;
         out.addresses[node] = member.claim.endpoint.ip;
     }
-    out.subnets = agent::subnet_claims(agent.store(), agent.self());
-    out.address_of = [&agent](const NodeId& node, const placement::ContainerId& id) {
-        return agent::container_address(agent.store(), agent.self(), node, id);
+    out.subnets = agent::subnet_claims(cluster.store(), cluster.self());
+    out.address_of = [&cluster](const NodeId& node, const placement::ContainerId& id) {
+        return agent::container_address(cluster.store(), cluster.self(), node, id);
     };
     return out;
 }
@@ -69,7 +69,7 @@ void ServiceWatch::changed(const std::string& key) {
 
 void ServiceWatch::look() {
     if (!begun_) return;
-    if (index_.update(sources_of(agent_), std::exchange(readdressed_, {}))) told_ = false;
+    if (index_.update(sources_of(cluster_), std::exchange(readdressed_, {}))) told_ = false;
     if (told_) return;
     tell_(index_.table());
     told_ = true;

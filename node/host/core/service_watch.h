@@ -2,9 +2,9 @@
 // callers go elsewhere before a replica ends.
 #pragma once
 
-#include "node/agent/agent.h"
 #include "node/host/runtime/service_index.h"
 #include "node/host/sys/alarm.h"
+#include "node/host/view/cluster_view.h"
 
 #include <asio/io_context.hpp>
 
@@ -21,9 +21,9 @@ class ServiceWatch {
 public:
     using Tell = std::function<void(const ServiceTable&)>;
 
-    // `agent` must outlive it; `tell` is called on the loop, with what differs from the last.
-    ServiceWatch(asio::io_context& loop, const agent::Agent& agent, Tell tell)
-        : agent_(agent), tell_(std::move(tell)), alarm_(loop), partings_(loop) {}
+    // `cluster` must outlive it; `tell` is called on the loop, with what differs from the last.
+    ServiceWatch(asio::io_context& loop, const ClusterView& cluster, Tell tell)
+        : cluster_(cluster), tell_(std::move(tell)), alarm_(loop), partings_(loop) {}
 
     // The runtime has listed what runs here. Before that, the network stays as the last run left
     // it.
@@ -43,7 +43,7 @@ private:
 
     void await_partings();
 
-    const agent::Agent& agent_;
+    ClusterView cluster_;
     Tell tell_;
     Alarm alarm_;
     bool begun_ = false;

@@ -1,10 +1,10 @@
 // What one node sees at one moment, for the answers that show it.
 #pragma once
 
-#include "node/agent/agent.h"
 #include "node/base/id.h"
 #include "node/base/signer.h"
 #include "node/base/time.h"
+#include "node/host/view/cluster_view.h"
 
 #include <cstdint>
 #include <map>
@@ -21,7 +21,7 @@ enum class Blocked : std::uint8_t {
 struct NetworkNews;
 
 struct Sight {
-    const agent::Agent& agent;
+    const ClusterView& cluster;
     Instant now{};
     const std::map<NodeId, Blocked>& blocked;
     const Signer& signer;                  // knows whose a key is

@@ -41,10 +41,10 @@ std::string missing_votes(const Jury& jury) {
 
 // The witnesses who would have to agree that the member is gone, as membership chooses them.
 Jury jury_of(const Sight& sight, const membership::Member& member) {
-    const auto members = sight.agent.membership().members();
+    const auto members = sight.cluster.membership().members();
     membership::Roster roster{members.size()};
     for (const auto& one : members) {
-        if (one.claim.about != sight.agent.self()) (void)roster.merge(one.claim, one.since);
+        if (one.claim.about != sight.cluster.self()) (void)roster.merge(one.claim, one.since);
     }
     const auto& all = roster.entries();
     const auto others = std::count_if(all.begin(), all.end(), [&](const membership::Entry& entry) {
@@ -55,8 +55,8 @@ Jury jury_of(const Sight& sight, const membership::Member& member) {
     if (quorum.needed == 0) return out;
     for (const auto& witness : membership::witnesses_of(member.claim, roster, quorum, sight.now)) {
         if (!witness.elected) continue;
-        out.witnesses.push_back(display_name(sight.agent, witness.node));
-        if (present(standing_of(sight.agent, witness.node))) continue;
+        out.witnesses.push_back(display_name(sight.cluster, witness.node));
+        if (present(standing_of(sight.cluster, witness.node))) continue;
         out.away.push_back(out.witnesses.back());
     }
     return out;
@@ -107,11 +107,11 @@ std::string detail_of(Standing standing, const std::optional<Verdict>& verdict,
 std::optional<Verdict> verdict_of(const Sight& sight, const membership::Member& member) {
     const auto& accusation = member.claim.accusation;
     if (!accusation) return std::nullopt;
-    Verdict out{display_name(sight.agent, accusation->accuser), {}};
+    Verdict out{display_name(sight.cluster, accusation->accuser), {}};
     for (const auto& vote : accusation->votes) {
         const NodeId witness = sight.signer.id_of(vote.witness);
         if (witness == accusation->accuser) continue;  // It is its own witness to nobody.
-        out.votes.push_back({display_name(sight.agent, witness), vote.reach});
+        out.votes.push_back({display_name(sight.cluster, witness), vote.reach});
     }
     return out;
 }

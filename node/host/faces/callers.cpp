@@ -16,15 +16,15 @@ std::string caller_ip(const FaceCall& call) {
 }
 
 bool comes_from(const FaceCall& call, const job::Spec& spec, const catalog::Candidate& replica) {
-    const auto& agent = call.agent();
+    const auto& cluster = call.cluster();
     const auto ip = caller_ip(call);
     if (is_local_caller(call)) {
-        return spec.container.process.host_network && *replica.node == agent.self();
+        return spec.container.process.host_network && *replica.node == cluster.self();
     }
     // A container's connection to another node has the address of its own node.
-    const auto* node = agent.membership().endpoint_of(*replica.node);
+    const auto* node = cluster.membership().endpoint_of(*replica.node);
     return !ip.empty() && ((node != nullptr && node->ip == ip) ||
-                           view_address(agent, {*replica.node, *replica.claim}) == ip);
+                           view_address(cluster, {*replica.node, *replica.claim}) == ip);
 }
 
 }  // namespace
@@ -42,8 +42,8 @@ bool is_local_caller(const FaceCall& call) {
 }
 
 void attribute_to_job(const FaceCall& call, catalog::Registration& wish) {
-    const auto& view = call.agent().placement().view();
-    for (const auto& name : jobs_named(call.agent(), wish.name)) {
+    const auto& view = call.cluster().view();
+    for (const auto& name : jobs_named(call.cluster(), wish.name)) {
         for (const auto& replica : catalog::candidates_for(view, name)) {
             if (comes_from(call, *view.spec(name), replica)) wish.job = name;
         }

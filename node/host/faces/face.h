@@ -40,7 +40,7 @@ struct FaceCall {
     bool writes = false;
     std::function<void(http::Response)> respond;
 
-    [[nodiscard]] const agent::Agent& agent() const { return node.member()->agent(); }
+    [[nodiscard]] const ClusterView& cluster() const { return node.member()->cluster(); }
 
     // A word of the query; empty: it has no value, or is not there.
     [[nodiscard]] std::string word(const std::string& name) const {

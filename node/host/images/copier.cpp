@@ -21,17 +21,17 @@ bool could_have(const placement::View& view, const NodeId& node) {
 
 }  // namespace
 
-std::map<std::string, NodeId> lone_images(const agent::Agent& agent) {
-    const auto& view = agent.placement().view();
+std::map<std::string, NodeId> lone_images(const ClusterView& cluster) {
+    const auto& view = cluster.view();
     const auto able = std::count_if(view.facts.begin(), view.facts.end(),
                                     [&](const auto& node) { return could_have(view, node.first); });
     if (able < 2) return {};
     std::map<std::string, std::set<NodeId>> holders;
-    for (const auto& held : all_held(agent)) {
+    for (const auto& held : all_held(cluster)) {
         if (view.is_present(held.node)) holders[held.record.digest].insert(held.node);
     }
     std::map<std::string, NodeId> out;
-    for (const auto& image : images_of_jobs(agent)) {
+    for (const auto& image : images_of_jobs(cluster)) {
         // What nobody has that is there cannot be copied; whoever runs it gets it from its
         // registry.
         const auto found = holders.find(std::string{api::digest_in(image)});
@@ -41,12 +41,12 @@ std::map<std::string, NodeId> lone_images(const agent::Agent& agent) {
     return out;
 }
 
-std::optional<std::size_t> turn_of_ours(const agent::Agent& agent, const std::string& image,
+std::optional<std::size_t> turn_of_ours(const ClusterView& cluster, const std::string& image,
                                         const NodeId& holder) {
-    const auto& view = agent.placement().view();
-    if (agent.self() == holder || !could_have(view, agent.self())) return std::nullopt;
+    const auto& view = cluster.view();
+    if (cluster.self() == holder || !could_have(view, cluster.self())) return std::nullopt;
     const auto digest = api::digest_in(image);
-    const auto ours = rendezvous_score(digest, agent.self());
+    const auto ours = rendezvous_score(digest, cluster.self());
     return static_cast<std::size_t>(
         std::count_if(view.facts.begin(), view.facts.end(), [&](const auto& other) {
             return other.first != holder && could_have(view, other.first) &&
@@ -54,9 +54,9 @@ std::optional<std::size_t> turn_of_ours(const agent::Agent& agent, const std::st
         }));
 }
 
-Copier::Copier(asio::io_context& loop, const agent::Agent& agent, Images& images,
+Copier::Copier(asio::io_context& loop, const ClusterView& cluster, Images& images,
                const Settings& settings, World world)
-    : agent_(agent),
+    : cluster_(cluster),
       images_(images),
       settings_(settings),
       world_(std::move(world)),
@@ -70,7 +70,7 @@ void Copier::begin() {
 
 std::uint64_t Copier::rate(const std::string& image) const {
     if (copying_.empty() || api::digest_in(image) != api::digest_in(copying_)) return 0;
-    const auto& promises = agent_.placement().ledger().all();
+    const auto& promises = cluster_.ledger().all();
     const bool waited_for = std::any_of(promises.begin(), promises.end(), [&](const auto& one) {
         return api::digest_in(one.second.spec.container.image) == api::digest_in(copying_);
     });
@@ -81,8 +81,8 @@ void Copier::look() {
     const auto now = steady_clock::now();
     std::map<std::string, Moment> since;
     std::string due;
-    for (const auto& [image, holder] : lone_images(agent_)) {
-        const auto turn = turn_of_ours(agent_, image, holder);
+    for (const auto& [image, holder] : lone_images(cluster_)) {
+        const auto turn = turn_of_ours(cluster_, image, holder);
         if (!turn) continue;
         const auto known = alone_since_.find(image);
         since[image] = known == alone_since_.end() ? now : known->second;

@@ -1,9 +1,9 @@
 // Copies images that jobs need to a second node, so that no image is lost with one node.
 #pragma once
 
-#include "node/agent/agent.h"
 #include "node/host/runtime/images.h"
 #include "node/host/sys/alarm.h"
+#include "node/host/view/cluster_view.h"
 
 #include <asio/io_context.hpp>
 
@@ -19,10 +19,10 @@ namespace shoal::host::images {
 
 // Images that jobs need, pinned, and the one node that is there and has them; nothing where no
 // other node could have them either.
-[[nodiscard]] std::map<std::string, NodeId> lone_images(const agent::Agent& agent);
+[[nodiscard]] std::map<std::string, NodeId> lone_images(const ClusterView& cluster);
 
 // How many nodes are to make the copy before this one; nothing if this one could not have it.
-[[nodiscard]] std::optional<std::size_t> turn_of_ours(const agent::Agent& agent,
+[[nodiscard]] std::optional<std::size_t> turn_of_ours(const ClusterView& cluster,
                                                       const std::string& image,
                                                       const NodeId& holder);
 
@@ -43,8 +43,8 @@ public:
         std::function<void(const std::string&)> log{};
     };
 
-    // `agent` and `images` must outlive it.
-    Copier(asio::io_context& loop, const agent::Agent& agent, Images& images,
+    // `cluster` and `images` must outlive it.
+    Copier(asio::io_context& loop, const ClusterView& cluster, Images& images,
            const Settings& settings, World world);
 
     // Looks at once, and every few seconds.
@@ -60,7 +60,7 @@ private:
     void look();
     void copy(const std::string& image);
 
-    const agent::Agent& agent_;
+    ClusterView cluster_;
     Images& images_;
     Settings settings_;
     World world_;

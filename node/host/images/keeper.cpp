@@ -32,20 +32,20 @@ const HeldImage* called(const std::vector<HeldImage>& held, const std::string& i
 
 }  // namespace
 
-Result<std::string> pinned_by_name(const agent::Agent& agent, const std::string& image) {
+Result<std::string> pinned_by_name(const ClusterView& cluster, const std::string& image) {
     const auto reference = api::parse_image_name(image);
     if (!reference) return fail(reference.error());
     if (!reference->digest.empty()) {
-        const bool known = told_of(agent, reference->digest).has_value();
+        const bool known = told_of(cluster, reference->digest).has_value();
         return known ? api::pinned(reference->name, reference->digest) : std::string{};
     }
-    const auto meant = named(agent, reference->name);
+    const auto meant = named(cluster, reference->name);
     return meant ? api::pinned(reference->name, meant->digest) : std::string{};
 }
 
-Keeper::Keeper(asio::io_context& loop, const agent::Agent& agent, Images& images,
+Keeper::Keeper(asio::io_context& loop, const ClusterView& cluster, Images& images,
                const Settings& settings, World world)
-    : agent_(agent),
+    : cluster_(cluster),
       images_(images),
       settings_(settings),
       world_(std::move(world)),
@@ -79,8 +79,8 @@ void Keeper::look(std::function<void()> then) {
 
 void Keeper::tell_changes() {
     std::map<std::string, ImageRecord> said;
-    for (auto& holder : all_held(agent_)) {
-        if (holder.node == agent_.self()) said[holder.record.digest] = std::move(holder.record);
+    for (auto& holder : all_held(cluster_)) {
+        if (holder.node == cluster_.self()) said[holder.record.digest] = std::move(holder.record);
     }
     agent::HostFacts news;
     for (const auto& image : held_) {
@@ -96,7 +96,7 @@ void Keeper::tell_changes() {
 }
 
 void Keeper::resolve(const std::string& image, Images::Done<std::string> done) {
-    const auto by_name = pinned_by_name(agent_, image);
+    const auto by_name = pinned_by_name(cluster_, image);
     if (!by_name || !by_name->empty()) return done(by_name);
     look([this, image, done = std::move(done)] {
         const auto reference = api::parse_image_name(image);
@@ -111,8 +111,8 @@ void Keeper::resolve(const std::string& image, Images::Done<std::string> done) {
 }
 
 std::vector<HeldImage> Keeper::unneeded(std::vector<HeldImage> images, bool make_room) const {
-    auto needed = digests_in_use(agent_);
-    for (const auto& image : all_named(agent_)) {
+    auto needed = digests_in_use(cluster_);
+    for (const auto& image : all_named(cluster_)) {
         if (!image.record.pulled || !make_room) needed.insert(image.record.digest);
     }
     std::erase_if(images, [&](const HeldImage& image) {
@@ -135,7 +135,7 @@ std::int64_t Keeper::alone_in(const HeldImage& image) const {
 }
 
 void Keeper::collect() {
-    if (removing_ || !agent_.placement().settled()) return;
+    if (removing_ || !cluster_.settled()) return;
     const auto now = steady_clock::now();
     const bool is_short = world_.is_short_of_space();
     const auto patience = is_short ? settings_.keep_at_least : settings_.keep_unused;
@@ -157,7 +157,7 @@ void Keeper::collect() {
 }
 
 void Keeper::prune(Images::Done<Pruned> done) {
-    if (!agent_.placement().settled()) {
+    if (!cluster_.settled()) {
         return done(fail(Errc::Unavailable,
                          "this node has just started and does not know yet what is needed"));
     }

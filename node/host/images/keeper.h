@@ -6,9 +6,9 @@
 // containerd by other means than ours.
 #pragma once
 
-#include "node/agent/agent.h"
 #include "node/host/runtime/images.h"
 #include "node/host/sys/alarm.h"
+#include "node/host/view/cluster_view.h"
 
 #include <asio/io_context.hpp>
 
@@ -39,8 +39,8 @@ public:
         std::function<bool()> is_short_of_space{};
     };
 
-    // `agent` and `images` must outlive it.
-    Keeper(asio::io_context& loop, const agent::Agent& agent, Images& images,
+    // `cluster` and `images` must outlive it.
+    Keeper(asio::io_context& loop, const ClusterView& cluster, Images& images,
            const Settings& settings, World world);
     ~Keeper();
     Keeper(const Keeper&) = delete;
@@ -81,7 +81,7 @@ private:
     [[nodiscard]] std::vector<HeldImage> unneeded(std::vector<HeldImage> images,
                                                   bool make_room) const;
 
-    const agent::Agent& agent_;
+    ClusterView cluster_;
     Images& images_;
     Settings settings_;
     World world_;
@@ -95,7 +95,7 @@ private:
 
 // The digest an image means by the names the cluster gave: of itself, or of its name. Empty: none
 // is known.
-[[nodiscard]] Result<std::string> pinned_by_name(const agent::Agent& agent,
+[[nodiscard]] Result<std::string> pinned_by_name(const ClusterView& cluster,
                                                  const std::string& image);
 
 }  // namespace shoal::host::images

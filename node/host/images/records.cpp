@@ -22,8 +22,8 @@ bool is_image_key(std::string_view key) {
 
 // The image that a job had before its containers were last changed; empty if that is not known any
 // more.
-std::string image_before(const agent::Agent& agent, const job::Spec& now) {
-    const auto* held = agent.store().map().held(std::string{agent::kJobPrefix} + now.name);
+std::string image_before(const ClusterView& cluster, const job::Spec& now) {
+    const auto* held = cluster.store().map().held(std::string{agent::kJobPrefix} + now.name);
     if (held == nullptr) return {};
     const auto& versions = held->versions;
     // Generations rise from parent to child, so this ends.
@@ -83,9 +83,9 @@ std::string image_key(std::string_view name_or_digest) {
     return std::string{agent::kImagePrefix} + std::string{name_or_digest};
 }
 
-std::string key_of_name(const agent::Agent& agent, const std::string& name) {
+std::string key_of_name(const ClusterView& cluster, const std::string& name) {
     const auto is_there = [&](const std::string& key) {
-        const auto* version = agent.store().find(key);
+        const auto* version = cluster.store().find(key);
         return version != nullptr && !version->tombstone;
     };
     auto key = image_key(name);
@@ -97,48 +97,48 @@ std::string key_of_name(const agent::Agent& agent, const std::string& name) {
     return key;
 }
 
-std::optional<ImageRecord> named(const agent::Agent& agent, const std::string& name) {
-    const auto* version = agent.store().find(key_of_name(agent, name));
+std::optional<ImageRecord> named(const ClusterView& cluster, const std::string& name) {
+    const auto* version = cluster.store().find(key_of_name(cluster, name));
     if (version == nullptr || version->tombstone) return std::nullopt;
     auto record = decode_record(version->body.view());
     if (!record) return std::nullopt;
     return std::move(*record);
 }
 
-bool is_from_registry(const agent::Agent& agent, const std::string& pinned) {
-    const auto exact = named(agent, pinned);
-    const auto by_tag = exact ? exact : named(agent, pinned.substr(0, pinned.find('@')));
+bool is_from_registry(const ClusterView& cluster, const std::string& pinned) {
+    const auto exact = named(cluster, pinned);
+    const auto by_tag = exact ? exact : named(cluster, pinned.substr(0, pinned.find('@')));
     return by_tag && by_tag->pulled;
 }
 
-NodeId author_of(const agent::Agent& agent, const std::string& pinned) {
-    const auto* exact = agent.store().find(key_of_name(agent, pinned));
+NodeId author_of(const ClusterView& cluster, const std::string& pinned) {
+    const auto* exact = cluster.store().find(key_of_name(cluster, pinned));
     const auto* version =
         exact != nullptr
             ? exact
-            : agent.store().find(key_of_name(agent, pinned.substr(0, pinned.find('@'))));
+            : cluster.store().find(key_of_name(cluster, pinned.substr(0, pinned.find('@'))));
     return version == nullptr ? NodeId{} : version->author;
 }
 
-std::set<NodeId> logged_in(const agent::Agent& agent, const std::string& host) {
+std::set<NodeId> logged_in(const ClusterView& cluster, const std::string& host) {
     const auto key = std::string{agent::kLoginPrefix} + host;
     const auto says_so = [&](const store::OriginLog& log) {
         const auto found = log.records().find(key);
         return found != log.records().end() && !found->second.record.tombstone;
     };
     std::set<NodeId> out;
-    if (says_so(agent.store().own_log())) out.insert(agent.self());
-    for (const auto& [node, log] : agent.store().logs()) {
-        const auto member = agent.membership().find(node);
+    if (says_so(cluster.store().own_log())) out.insert(cluster.self());
+    for (const auto& [node, log] : cluster.store().logs()) {
+        const auto member = cluster.membership().find(node);
         const bool left = member && member->standing == Standing::Left;
         if (!left && says_so(log)) out.insert(node);
     }
     return out;
 }
 
-std::vector<NamedImage> all_named(const agent::Agent& agent) {
+std::vector<NamedImage> all_named(const ClusterView& cluster) {
     std::vector<NamedImage> out;
-    const auto& map = agent.store().map();
+    const auto& map = cluster.store().map();
     for (auto at = map.all().lower_bound(std::string{agent::kImagePrefix});
          at != map.all().end() && is_image_key(at->first); ++at) {
         const auto* version = map.find(at->first);
@@ -151,10 +151,10 @@ std::vector<NamedImage> all_named(const agent::Agent& agent) {
     return out;
 }
 
-std::map<NodeId, std::int64_t> disk_use(const agent::Agent& agent) {
+std::map<NodeId, std::int64_t> disk_use(const ClusterView& cluster) {
     std::map<NodeId, std::int64_t> out;
     std::map<NodeId, std::set<std::uint64_t>> seen;
-    for (const auto& [node, record] : all_held(agent)) {
+    for (const auto& [node, record] : all_held(cluster)) {
         if (record.parts.empty()) out[node] += record.total;
         for (const auto& part : record.parts) {
             if (seen[node].insert(part.id).second) out[node] += part.size;
@@ -163,7 +163,7 @@ std::map<NodeId, std::int64_t> disk_use(const agent::Agent& agent) {
     return out;
 }
 
-std::vector<Holder> all_held(const agent::Agent& agent) {
+std::vector<Holder> all_held(const ClusterView& cluster) {
     std::vector<Holder> out;
     const auto take = [&](const NodeId& node, const store::OriginLog& log) {
         const auto& records = log.records();
@@ -177,16 +177,16 @@ std::vector<Holder> all_held(const agent::Agent& agent) {
             }
         }
     };
-    take(agent.self(), agent.store().own_log());
-    for (const auto& [node, log] : agent.store().logs()) {
-        const auto member = agent.membership().find(node);
+    take(cluster.self(), cluster.store().own_log());
+    for (const auto& [node, log] : cluster.store().logs()) {
+        const auto member = cluster.membership().find(node);
         if (!member || member->standing != Standing::Left) take(node, log);
     }
     return out;
 }
 
 // Each log has it under one key: lists of all images ask this of every one.
-std::vector<Holder> holders_of(const agent::Agent& agent, const std::string& digest) {
+std::vector<Holder> holders_of(const ClusterView& cluster, const std::string& digest) {
     std::vector<Holder> out;
     const auto look = [&, key = image_key(digest)](const NodeId& node,
                                                    const store::OriginLog& log) {
@@ -195,49 +195,49 @@ std::vector<Holder> holders_of(const agent::Agent& agent, const std::string& dig
         auto record = decode_record(found->second.record.value.view());
         if (record && record->digest == digest) out.push_back({node, std::move(*record)});
     };
-    look(agent.self(), agent.store().own_log());
-    for (const auto& [node, log] : agent.store().logs()) {
-        const auto member = agent.membership().find(node);
+    look(cluster.self(), cluster.store().own_log());
+    for (const auto& [node, log] : cluster.store().logs()) {
+        const auto member = cluster.membership().find(node);
         if (!member || member->standing != Standing::Left) look(node, log);
     }
     return out;
 }
 
-std::optional<ImageRecord> told_of(const agent::Agent& agent, std::string_view digest) {
-    for (auto& holder : all_held(agent)) {
+std::optional<ImageRecord> told_of(const ClusterView& cluster, std::string_view digest) {
+    for (auto& holder : all_held(cluster)) {
         if (holder.record.digest == digest) return std::move(holder.record);
     }
-    for (auto& image : all_named(agent)) {
+    for (auto& image : all_named(cluster)) {
         if (image.record.digest == digest) return std::move(image.record);
     }
     return std::nullopt;
 }
 
-std::vector<std::string> jobs_using(const agent::Agent& agent, std::string_view digest) {
+std::vector<std::string> jobs_using(const ClusterView& cluster, std::string_view digest) {
     std::vector<std::string> out;
-    for (const auto& [name, job] : agent.placement().view().jobs) {
+    for (const auto& [name, job] : cluster.view().jobs) {
         if (job.spec && api::digest_in(job.spec->container.image) == digest) out.push_back(name);
     }
     return out;
 }
 
-std::set<std::string> images_of_jobs(const agent::Agent& agent) {
+std::set<std::string> images_of_jobs(const ClusterView& cluster) {
     std::set<std::string> out;
-    for (const auto& [name, job] : agent.placement().view().jobs) {
+    for (const auto& [name, job] : cluster.view().jobs) {
         if (!job.spec) continue;
         out.insert(job.spec->container.image);
-        out.insert(image_before(agent, *job.spec));
+        out.insert(image_before(cluster, *job.spec));
     }
     std::erase_if(out, [](const std::string& image) { return api::digest_in(image).empty(); });
     return out;
 }
 
-std::set<std::string, std::less<>> digests_in_use(const agent::Agent& agent) {
+std::set<std::string, std::less<>> digests_in_use(const ClusterView& cluster) {
     std::set<std::string, std::less<>> out;
-    for (const auto& image : images_of_jobs(agent)) {
+    for (const auto& image : images_of_jobs(cluster)) {
         out.emplace(api::digest_in(image));
     }
-    for (const auto& [id, promise] : agent.placement().ledger().all()) {
+    for (const auto& [id, promise] : cluster.ledger().all()) {
         out.emplace(api::digest_in(promise.spec.container.image));
     }
     return out;

@@ -4,13 +4,13 @@
 // holds that image, with all its blobs.
 #pragma once
 
-#include "node/agent/agent.h"
 #include "node/base/bytes.h"
 #include "node/base/fields.h"
 #include "node/base/id.h"
 #include "node/base/result.h"
 #include "node/host/oci/image.h"
 #include "node/host/runtime/images.h"
+#include "node/host/view/cluster_view.h"
 
 #include <cstdint>
 #include <map>
@@ -61,19 +61,19 @@ auto fields(Is<ImageRecord> auto& v) {
 [[nodiscard]] std::string image_key(std::string_view name_or_digest);
 
 // The key under which the name is kept: an older release wrote some names longer.
-[[nodiscard]] std::string key_of_name(const agent::Agent& agent, const std::string& name);
+[[nodiscard]] std::string key_of_name(const ClusterView& cluster, const std::string& name);
 
 // What this node knows now.
-[[nodiscard]] std::optional<ImageRecord> named(const agent::Agent& agent, const std::string& name);
+[[nodiscard]] std::optional<ImageRecord> named(const ClusterView& cluster, const std::string& name);
 
 // True if the image `pinned` got its name from its registry, and not out of an archive.
-[[nodiscard]] bool is_from_registry(const agent::Agent& agent, const std::string& pinned);
+[[nodiscard]] bool is_from_registry(const ClusterView& cluster, const std::string& pinned);
 
 // The node that last gave the image `pinned` its name.
-[[nodiscard]] NodeId author_of(const agent::Agent& agent, const std::string& pinned);
+[[nodiscard]] NodeId author_of(const ClusterView& cluster, const std::string& pinned);
 
 // The nodes that keep a login for the registry at that host, present or not.
-[[nodiscard]] std::set<NodeId> logged_in(const agent::Agent& agent, const std::string& host);
+[[nodiscard]] std::set<NodeId> logged_in(const ClusterView& cluster, const std::string& host);
 
 struct NamedImage {
     std::string name{};
@@ -81,7 +81,7 @@ struct NamedImage {
     WallTime at{};  // when the name came to mean this
 };
 
-[[nodiscard]] std::vector<NamedImage> all_named(const agent::Agent& agent);
+[[nodiscard]] std::vector<NamedImage> all_named(const ClusterView& cluster);
 
 struct Holder {
     NodeId node{};
@@ -89,26 +89,26 @@ struct Holder {
 };
 
 // All members whose log says that they hold the image, present or not, this node included.
-[[nodiscard]] std::vector<Holder> holders_of(const agent::Agent& agent, const std::string& digest);
+[[nodiscard]] std::vector<Holder> holders_of(const ClusterView& cluster, const std::string& digest);
 
 // What is known of an image, from a node that holds it or from its name.
-[[nodiscard]] std::optional<ImageRecord> told_of(const agent::Agent& agent,
+[[nodiscard]] std::optional<ImageRecord> told_of(const ClusterView& cluster,
                                                  std::string_view digest);
 
 // Bytes of all images that each node holds; what several of them share counts once.
-[[nodiscard]] std::map<NodeId, std::int64_t> disk_use(const agent::Agent& agent);
+[[nodiscard]] std::map<NodeId, std::int64_t> disk_use(const ClusterView& cluster);
 
 // Every digest that somebody holds.
-[[nodiscard]] std::vector<Holder> all_held(const agent::Agent& agent);
+[[nodiscard]] std::vector<Holder> all_held(const ClusterView& cluster);
 
 // Jobs that name the digest.
-[[nodiscard]] std::vector<std::string> jobs_using(const agent::Agent& agent,
+[[nodiscard]] std::vector<std::string> jobs_using(const ClusterView& cluster,
                                                   std::string_view digest);
 // The pinned images of all jobs, in their present version and in the one before the last change of
 // their containers.
-[[nodiscard]] std::set<std::string> images_of_jobs(const agent::Agent& agent);
+[[nodiscard]] std::set<std::string> images_of_jobs(const ClusterView& cluster);
 
 // The digests of these, and of the images that this node has promised to run.
-[[nodiscard]] std::set<std::string, std::less<>> digests_in_use(const agent::Agent& agent);
+[[nodiscard]] std::set<std::string, std::less<>> digests_in_use(const ClusterView& cluster);
 
 }  // namespace shoal::host::images

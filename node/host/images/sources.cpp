@@ -15,15 +15,15 @@ constexpr std::size_t kPullersMax = 2;
 
 }  // namespace
 
-std::vector<NodeId> pullers_of(const agent::Agent& agent, const std::string& image) {
-    if (!is_from_registry(agent, image)) return {};
-    const auto& view = agent.placement().view();
+std::vector<NodeId> pullers_of(const ClusterView& cluster, const std::string& image) {
+    if (!is_from_registry(cluster, image)) return {};
+    const auto& view = cluster.view();
     std::vector<NodeId> out;
     for (const auto& [node, facts] : view.facts) {
         if (facts.runtime && view.is_present(node)) out.push_back(node);
     }
-    const auto named_by = author_of(agent, image);
-    const auto with_login = logged_in(agent, api::place_of(image).host);
+    const auto named_by = author_of(cluster, image);
+    const auto with_login = logged_in(cluster, api::place_of(image).host);
     const auto digest = api::digest_in(image);
     const auto order = [&](const NodeId& node) {
         return std::make_tuple(node != named_by, !with_login.contains(node),
@@ -34,12 +34,12 @@ std::vector<NodeId> pullers_of(const agent::Agent& agent, const std::string& ima
     return out;
 }
 
-std::vector<Source> sources_of(const agent::Agent& agent, const std::string& image,
+std::vector<Source> sources_of(const ClusterView& cluster, const std::string& image,
                                const std::function<void(std::vector<NodeId>&)>& shuffle) {
     std::vector<NodeId> holders;
-    for (const auto& holder : holders_of(agent, std::string{api::digest_in(image)})) {
-        const bool other = holder.node != agent.self();
-        if (other && agent.placement().view().is_present(holder.node)) {
+    for (const auto& holder : holders_of(cluster, std::string{api::digest_in(image)})) {
+        const bool other = holder.node != cluster.self();
+        if (other && cluster.view().is_present(holder.node)) {
             holders.push_back(holder.node);
         }
     }
@@ -48,8 +48,8 @@ std::vector<Source> sources_of(const agent::Agent& agent, const std::string& ima
     for (const auto& node : holders) {
         out.push_back({.node = node});
     }
-    auto pullers = pullers_of(agent, image);
-    pullers.erase(std::find(pullers.begin(), pullers.end(), agent.self()), pullers.end());
+    auto pullers = pullers_of(cluster, image);
+    pullers.erase(std::find(pullers.begin(), pullers.end(), cluster.self()), pullers.end());
     if (pullers.size() > kPullersMax) pullers.resize(kPullersMax);
     for (const auto& node : pullers) {
         const bool holds = std::find(holders.begin(), holders.end(), node) != holders.end();

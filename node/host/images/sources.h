@@ -1,8 +1,8 @@
 // Decides which nodes to ask for the blobs of an image.
 #pragma once
 
-#include "node/agent/agent.h"
 #include "node/base/id.h"
+#include "node/host/view/cluster_view.h"
 
 #include <functional>
 #include <string>
@@ -20,12 +20,12 @@ struct Source {
 // order, so one of them asks for all. The node that gave the image its name comes first: it has
 // reached the registry, perhaps with a login. Then come nodes that keep a login. Empty if the image
 // did not come from a registry.
-[[nodiscard]] std::vector<NodeId> pullers_of(const agent::Agent& agent, const std::string& image);
+[[nodiscard]] std::vector<NodeId> pullers_of(const ClusterView& cluster, const std::string& image);
 
 // The present nodes that hold the image, in the order that `shuffle` gives them. Then the nodes
 // that should ask the registry before this one does.
 [[nodiscard]] std::vector<Source> sources_of(
-    const agent::Agent& agent, const std::string& image,
+    const ClusterView& cluster, const std::string& image,
     const std::function<void(std::vector<NodeId>&)>& shuffle);
 
 }  // namespace shoal::host::images

@@ -19,16 +19,16 @@ Supply::Supply(asio::io_context& loop, const std::string& spool, Logins logins, 
 
 void Supply::begin(Images& images, const Copier::World& copies, Waiting::Tell tell) {
     on_demand_ = std::make_unique<OnDemand>(loop_, images, downloads_);
-    copier_ = std::make_unique<Copier>(loop_, world_.agent(), images, Copier::Settings{}, copies);
+    copier_ = std::make_unique<Copier>(loop_, world_.cluster(), images, Copier::Settings{}, copies);
     copier_->begin();
-    waiting_ = std::make_unique<Waiting>(loop_, world_.agent(), downloads_, std::move(tell));
+    waiting_ = std::make_unique<Waiting>(loop_, world_.cluster(), downloads_, std::move(tell));
     waiting_->begin();
 }
 
 Fetcher::World Supply::fetch_world() {
     return {.sources =
                 [this](const std::string& image) {
-                    return sources_of(world_.agent(), image, [](std::vector<NodeId>& holders) {
+                    return sources_of(world_.cluster(), image, [](std::vector<NodeId>& holders) {
                         // So that many who fetch at once do not all ask the same one.
                         for (std::size_t i = holders.size(); i > 1; --i) {
                             std::swap(holders[i - 1], holders[random_u64() % i]);
@@ -58,7 +58,7 @@ void Supply::fetch(const std::string& image, const oci::Descriptor& blob, const 
     fetcher_.fetch(
         image, blob, file, wanted, [this, image, blob, file, wanted, end](const Result<void>& got) {
             const bool nobody = !got && got.error().code == Errc::NotFound;
-            const bool pulls = nobody && is_from_registry(world_.agent(), image);
+            const bool pulls = nobody && is_from_registry(world_.cluster(), image);
             if (!pulls) return end(got);
             downloads_.comes_from(std::string{api::digest_in(image)}, api::place_of(image).host);
             const auto notify = [this, digest = std::string{api::digest_in(image)},

@@ -2,7 +2,6 @@
 // because other nodes ask for it, or because only one node has it.
 #pragma once
 
-#include "node/agent/agent.h"
 #include "node/base/id.h"
 #include "node/host/http/message.h"
 #include "node/host/images/copier.h"
@@ -12,6 +11,7 @@
 #include "node/host/images/puller.h"
 #include "node/host/images/waiting.h"
 #include "node/host/runtime/images.h"
+#include "node/host/view/cluster_view.h"
 
 #include <asio/io_context.hpp>
 
@@ -24,7 +24,7 @@ namespace shoal::host::images {
 class Supply {
 public:
     struct World {
-        std::function<const agent::Agent&()> agent{};  // called when the first blob is asked for
+        std::function<const ClusterView&()> cluster{};  // called when the first blob is asked for
         std::function<std::string(const NodeId&)> name_of{};
         // Asks the API of another node.
         std::function<void(const NodeId&, const http::Request&,

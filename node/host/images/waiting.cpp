@@ -15,9 +15,9 @@ constexpr std::chrono::seconds kEvery{5};
 
 }  // namespace
 
-Waiting::Waiting(asio::io_context& loop, const agent::Agent& agent, const Downloads& downloads,
+Waiting::Waiting(asio::io_context& loop, const ClusterView& cluster, const Downloads& downloads,
                  Tell tell)
-    : agent_(agent), downloads_(downloads), tell_(std::move(tell)), alarm_(loop) {}
+    : cluster_(cluster), downloads_(downloads), tell_(std::move(tell)), alarm_(loop) {}
 
 void Waiting::begin() {
     alarm_.set_in(kEvery, [this] {
@@ -27,17 +27,16 @@ void Waiting::begin() {
 }
 
 void Waiting::look() {
-    const auto& placement = agent_.placement();
     std::vector<placement::ContainerReport> news;
-    for (const auto& [id, promise] : placement.ledger().all()) {
+    for (const auto& [id, promise] : cluster_.ledger().all()) {
         const auto& image = promise.spec.container.image;
         const std::string digest{api::digest_in(image)};
         if (digest.empty()) continue;
-        for (const auto& held : placement.view().claims_of(id.slot)) {
-            const bool waits = held.node == agent_.self() && held.claim.epoch == id.epoch &&
+        for (const auto& held : cluster_.view().claims_of(id.slot)) {
+            const bool waits = held.node == cluster_.self() && held.claim.epoch == id.epoch &&
                                held.claim.state == placement::ClaimState::Pulling;
             if (!waits) continue;
-            const auto known = told_of(agent_, digest);
+            const auto known = told_of(cluster_, digest);
             const auto total = known ? static_cast<std::uint64_t>(known->total) : 0;
             const auto far = downloads_.describe(digest, total, std::chrono::steady_clock::now());
             if (far.empty()) continue;

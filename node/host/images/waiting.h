@@ -1,9 +1,9 @@
 // Says of each replica that waits for its image how far that is.
 #pragma once
 
-#include "node/agent/agent.h"
 #include "node/host/images/downloads.h"
 #include "node/host/sys/alarm.h"
+#include "node/host/view/cluster_view.h"
 
 #include <asio/io_context.hpp>
 
@@ -15,8 +15,8 @@ class Waiting {
 public:
     using Tell = std::function<void(const placement::ContainerReport&)>;
 
-    // `agent` and `downloads` must outlive it.
-    Waiting(asio::io_context& loop, const agent::Agent& agent, const Downloads& downloads,
+    // `cluster` and `downloads` must outlive it.
+    Waiting(asio::io_context& loop, const ClusterView& cluster, const Downloads& downloads,
             Tell tell);
 
     // Every few seconds, from now on.
@@ -25,7 +25,7 @@ public:
 private:
     void look();
 
-    const agent::Agent& agent_;
+    ClusterView cluster_;
     const Downloads& downloads_;
     Tell tell_;
     Alarm alarm_;

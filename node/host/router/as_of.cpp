@@ -15,7 +15,7 @@ constexpr std::size_t kSilentNamedMost = 8;  // proxies refuse heads of more tha
 std::vector<NodeId> silent_members(const Node& node) {
     std::vector<NodeId> out;
     if (node.member() == nullptr) return out;
-    for (const auto& [id, peer] : node.member()->agent().placement().view().peers) {
+    for (const auto& [id, peer] : node.member()->cluster().view().peers) {
         if (peer.standing != Standing::Left && peer.standing != Standing::Alive) out.push_back(id);
     }
     return out;
@@ -27,7 +27,7 @@ nlohmann::json dated(const Node& node, nlohmann::json object) {
     object["as_of"] = show_time(node.clock().wall());
     auto& names = object["silent"] = nlohmann::json::array();
     for (const NodeId& id : silent_members(node)) {
-        names.push_back(display_name(node.member()->agent(), id));
+        names.push_back(display_name(node.member()->cluster(), id));
     }
     return object;
 }
@@ -39,7 +39,7 @@ http::Response stamped(const Node& node, http::Response response) {
     for (std::size_t i = 0; i < std::min(silent.size(), kSilentNamedMost); ++i) {
         response.headers["Shoal-Silent"]
             .append(i == 0 ? "" : ", ")
-            .append(display_name(node.member()->agent(), silent[i]));
+            .append(display_name(node.member()->cluster(), silent[i]));
     }
     return response;
 }

@@ -103,9 +103,9 @@ Response bad_method(const Request& request) {
                             request.method + " is not possible on " + request.path);
 }
 
-bool was_written(const agent::Agent& agent, const std::string& key,
+bool was_written(const ClusterView& cluster, const std::string& key,
                  const SubmissionId& submission) {
-    return agent.store().map().made_by(submission, key) != nullptr;
+    return cluster.store().map().made_by(submission, key) != nullptr;
 }
 
 Response answer_write(const Member& member, const SubmissionId& submission,
@@ -113,7 +113,7 @@ Response answer_write(const Member& member, const SubmissionId& submission,
                       const std::string& name, const json& more) {
     json missing = json::array();
     for (const auto& node : done.missing) {
-        missing.push_back(display_name(member.agent(), node));
+        missing.push_back(display_name(member.cluster(), node));
     }
     switch (done.outcome) {
         case store::WriteOutcome::Done: {

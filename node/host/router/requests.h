@@ -42,7 +42,7 @@ struct Wishes {
 
 // True if the write was made already: a client that got no answer sends it again and has to get the
 // same answer.
-[[nodiscard]] bool was_written(const agent::Agent& agent, const std::string& key,
+[[nodiscard]] bool was_written(const ClusterView& cluster, const std::string& key,
                                const SubmissionId& submission);
 
 // `label` is what the answer calls the thing written: "name", "key". `more`: members it has

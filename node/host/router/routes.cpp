@@ -111,12 +111,12 @@ void Routes::relay(Request request, const std::string& name, const Respond& pass
             error(Errc::Unavailable, "this node is in no cluster, so it knows no '" + name + "'"));
         return;
     }
-    const auto to = find_node(member->agent(), name);
+    const auto to = find_node(member->cluster(), name);
     if (!to) {
         respond(error(to.error()));
         return;
     }
-    if (*to == member->agent().self()) {
+    if (*to == member->cluster().self()) {
         answer_here(request, respond);
         return;
     }
@@ -125,7 +125,7 @@ void Routes::relay(Request request, const std::string& name, const Respond& pass
         return;
     }
     member->open_relay(*to, [this, request = std::move(request), name, pass_on, respond,
-                             shown = display_name(member->agent(), *to)](
+                             shown = display_name(member->cluster(), *to)](
                                 Result<std::shared_ptr<Pipe>> pipe) {
         if (!pipe) {
             respond(error(Errc::Unavailable, "node " + shown + " cannot be reached from here: " +

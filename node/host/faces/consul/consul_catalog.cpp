@@ -139,21 +139,21 @@ bool has_tags(const json& tags, const std::vector<std::string>& wanted) {
 // The nodes that a selection allows, each made once.
 class SelectedNodes {
 public:
-    SelectedNodes(const agent::Agent& agent, const Selection& selection)
-        : agent_(agent), selection_(selection) {}
+    SelectedNodes(const ClusterView& cluster, const Selection& selection)
+        : cluster_(cluster), selection_(selection) {}
 
     // Null: the node is not selected.
     const json& of(const NodeId& id) {
         const auto [at, is_new] = known_.try_emplace(id);
         if (is_new) {
-            auto node = node_of(agent_, id);
+            auto node = node_of(cluster_, id);
             if (is_selected(node, selection_)) at->second = std::move(node);
         }
         return at->second;
     }
 
 private:
-    const agent::Agent& agent_;
+    const ClusterView& cluster_;
     const Selection& selection_;
     std::map<NodeId, json> known_;
 };
@@ -176,9 +176,9 @@ bool is_selected(const json& node, const Selection& selection) {
     });
 }
 
-std::vector<Entry> entries_of(const agent::Agent& agent, const Services& services,
+std::vector<Entry> entries_of(const ClusterView& cluster, const Services& services,
                               const Selection& selection) {
-    SelectedNodes nodes{agent, selection};
+    SelectedNodes nodes{cluster, selection};
     const auto name = http::lower(selection.service);
     std::vector<Entry> out;
     for (const auto& service : services) {
@@ -202,8 +202,8 @@ std::vector<Entry> entries_of(const agent::Agent& agent, const Services& service
     return out;
 }
 
-json names_of(const agent::Agent& agent, const Services& services, const Selection& selection) {
-    SelectedNodes nodes{agent, selection};
+json names_of(const ClusterView& cluster, const Services& services, const Selection& selection) {
+    SelectedNodes nodes{cluster, selection};
     std::map<std::string, std::set<std::string>> out;
     for (const auto& service : services) {
         const auto name = plain_name(service);

@@ -24,8 +24,8 @@ std::string uuid_of(const NodeId& id) {
 }
 
 // The node's labels, and its zone.
-json meta_of(const agent::Agent& agent, const NodeId& id) {
-    const auto& facts = agent.placement().view().facts;
+json meta_of(const ClusterView& cluster, const NodeId& id) {
+    const auto& facts = cluster.view().facts;
     const auto known = facts.find(id);
     if (known == facts.end()) return json::object();
     json out = known->second.labels;
@@ -53,54 +53,54 @@ json member_json(const std::string& name, const Endpoint& at, Standing standing)
 
 }  // namespace
 
-json self_of(const agent::Agent& agent) {
-    const auto name = display_name(agent, agent.self());
-    const auto self = agent.membership().find(agent.self());
+json self_of(const ClusterView& cluster) {
+    const auto name = display_name(cluster, cluster.self());
+    const auto self = cluster.membership().find(cluster.self());
     const auto revision = "shoal " + build_version();
     return {
         {"Config",
          {{"Datacenter", kDatacenter},
           {"PrimaryDatacenter", kDatacenter},
           {"NodeName", name},
-          {"NodeID", uuid_of(agent.self())},
+          {"NodeID", uuid_of(cluster.self())},
           {"Server", true},
           {"Revision", revision},
           {"Version", kConsulVersion}}},
         {"Member", member_json(name, self ? self->claim.endpoint : Endpoint{}, Standing::Alive)},
         {"Stats", {{"build", {{"version", kConsulVersion}, {"revision", revision}}}}},
-        {"Meta", meta_of(agent, agent.self())}};
+        {"Meta", meta_of(cluster, cluster.self())}};
 }
 
 json version_json() {
     return {{"HumanVersion", kConsulVersion}, {"SHA", "shoal " + build_version()}};
 }
 
-json members_of(const agent::Agent& agent) {
+json members_of(const ClusterView& cluster) {
     json out = json::array();
-    for (const auto& member : agent.membership().members()) {
-        out.push_back(member_json(display_name(agent, member.claim.about), member.claim.endpoint,
+    for (const auto& member : cluster.membership().members()) {
+        out.push_back(member_json(display_name(cluster, member.claim.about), member.claim.endpoint,
                                   member.standing));
     }
     return out;
 }
 
-json node_of(const agent::Agent& agent, const NodeId& id) {
-    const auto member = agent.membership().find(id);
+json node_of(const ClusterView& cluster, const NodeId& id) {
+    const auto member = cluster.membership().find(id);
     const auto address = member ? member->claim.endpoint.ip : std::string{};
     return {{"ID", uuid_of(id)},
-            {"Node", display_name(agent, id)},
+            {"Node", display_name(cluster, id)},
             {"Address", address},
             {"Datacenter", kDatacenter},
             {"TaggedAddresses", {{"lan", address}, {"wan", address}}},
-            {"Meta", meta_of(agent, id)},
+            {"Meta", meta_of(cluster, id)},
             {"CreateIndex", 1},
             {"ModifyIndex", 1}};
 }
 
-json nodes_of(const agent::Agent& agent) {
+json nodes_of(const ClusterView& cluster) {
     json out = json::array();
-    for (const auto& member : agent.membership().members()) {
-        if (present(member.standing)) out.push_back(node_of(agent, member.claim.about));
+    for (const auto& member : cluster.membership().members()) {
+        if (present(member.standing)) out.push_back(node_of(cluster, member.claim.about));
     }
     return out;
 }

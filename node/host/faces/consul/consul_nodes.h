@@ -1,18 +1,18 @@
 // The nodes of the cluster in the shapes that clients of Consul read.
 #pragma once
 
-#include "node/agent/agent.h"
+#include "node/host/view/cluster_view.h"
 
 #include <nlohmann/json.hpp>
 
 namespace shoal::host::consul {
 
-[[nodiscard]] nlohmann::json self_of(const agent::Agent& agent);
+[[nodiscard]] nlohmann::json self_of(const ClusterView& cluster);
 [[nodiscard]] nlohmann::json version_json();
-[[nodiscard]] nlohmann::json node_of(const agent::Agent& agent, const NodeId& id);
+[[nodiscard]] nlohmann::json node_of(const ClusterView& cluster, const NodeId& id);
 // Those that are present.
-[[nodiscard]] nlohmann::json nodes_of(const agent::Agent& agent);
+[[nodiscard]] nlohmann::json nodes_of(const ClusterView& cluster);
 // Those that are lost or have left, too.
-[[nodiscard]] nlohmann::json members_of(const agent::Agent& agent);
+[[nodiscard]] nlohmann::json members_of(const ClusterView& cluster);
 
 }  // namespace shoal::host::consul

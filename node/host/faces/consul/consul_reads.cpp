@@ -20,24 +20,24 @@ using nlohmann::json;
 
 // What an answer is made of.
 struct Query {
-    const agent::Agent& agent;
+    const ClusterView& cluster;
     const Services& services;
     std::string name{};  // of a service, a node or a state, by the path
     Selection selection{};
 
-    [[nodiscard]] std::string self() const { return display_name(agent, agent.self()); }
+    [[nodiscard]] std::string self() const { return display_name(cluster, cluster.self()); }
 
     [[nodiscard]] std::vector<Entry> entries(const std::string& service,
                                              const std::string& node = "") const {
         auto narrowed = selection;
         narrowed.service = service;
         narrowed.node = node;
-        return entries_of(agent, services, narrowed);
+        return entries_of(cluster, services, narrowed);
     }
 };
 
 json list_services(const Query& query) {
-    return names_of(query.agent, query.services, query.selection);
+    return names_of(query.cluster, query.services, query.selection);
 }
 
 json show_service(const Query& query) {
@@ -89,7 +89,7 @@ json node_checks(const Query& query) {
 
 json list_nodes(const Query& query) {
     json out = json::array();
-    for (auto& node : nodes_of(query.agent)) {
+    for (auto& node : nodes_of(query.cluster)) {
         if (!is_selected(node, query.selection)) continue;
         const auto place = is_named(node, query.selection.near) ? out.begin() : out.end();
         out.insert(place, std::move(node));
@@ -106,7 +106,7 @@ json services_on(const Query& query, const std::string& node) {
 }
 
 json show_node(const Query& query) {
-    for (const auto& node : nodes_of(query.agent)) {
+    for (const auto& node : nodes_of(query.cluster)) {
         if (!is_named(node, query.name)) continue;
         return {{"Node", node}, {"Services", services_on(query, query.name)}};
     }
@@ -143,7 +143,7 @@ json own_checks(const Query& query) {
 
 // Nobody leads; clients ask whether there is anybody.
 json show_leader(const Query& query) {
-    const auto self = query.agent.membership().find(query.agent.self());
+    const auto self = query.cluster.membership().find(query.cluster.self());
     return to_string(Endpoint{self ? self->claim.endpoint.ip : "127.0.0.1", 8300});
 }
 
@@ -156,9 +156,9 @@ struct Read {
 constexpr std::string_view kOfInstances = "tag passing near node-meta";
 
 constexpr std::array kReads{
-    Read{"/v1/agent/self", "", [](const Query& query) { return self_of(query.agent); }},
+    Read{"/v1/agent/self", "", [](const Query& query) { return self_of(query.cluster); }},
     Read{"/v1/agent/version", "", [](const Query& /*query*/) { return version_json(); }},
-    Read{"/v1/agent/members", "wan", [](const Query& query) { return members_of(query.agent); }},
+    Read{"/v1/agent/members", "wan", [](const Query& query) { return members_of(query.cluster); }},
     Read{"/v1/agent/services", "", own_services},
     Read{"/v1/agent/service/", "", own_service},
     Read{"/v1/agent/checks", "", own_checks},
@@ -200,14 +200,14 @@ void answer_with(const FaceCall& call, const Read& read, const std::string& name
     const auto key = text_of(
         {read.path, name, selection.passing, selection.tags, selection.node_meta, selection.near});
     if (selection.near == "_agent")
-        selection.near = display_name(call.agent(), call.agent().self());
+        selection.near = display_name(call.cluster(), call.cluster().self());
     answer_when_new(
         call, service_prefixes(),
         [&node = call.node, &directory = call.directory, make = read.make, name, selection,
          key]() -> http::Response {
             const auto& text = directory.text(key, [&] {
                 const auto services = directory.services();
-                const auto found = make({node.member()->agent(), *services, name, selection});
+                const auto found = make({node.member()->cluster(), *services, name, selection});
                 return found.is_discarded() ? std::string{} : text_of(found);
             });
             if (text.empty()) return plain(404, "unknown service ID: " + name);
@@ -228,7 +228,7 @@ http::Response health_response(const FaceCall& call, const std::string& health, 
 // For load balancers: the status code tells the worst health of the service on this node.
 http::Response local_health(const FaceCall& call, const std::string& name, bool by_id) {
     const auto services = call.directory.services();
-    const Query query{call.agent(), *services};
+    const Query query{call.cluster(), *services};
     json all = json::array();
     std::string worst = "passing";
     for (auto& entry : query.entries(by_id ? "" : name, query.self())) {

@@ -31,11 +31,11 @@ std::uint64_t modify_index_of(const store::Version& version) {
 }
 
 // That one, or all that begin like it. `newest` gets the highest index, also of deleted ones.
-std::vector<Value> values_of(const agent::Agent& agent, const std::string& key, bool all,
+std::vector<Value> values_of(const ClusterView& cluster, const std::string& key, bool all,
                              std::uint64_t* newest = nullptr) {
     std::vector<Value> out;
     const std::string from = std::string{agent::kKvPrefix} + key;
-    const auto& map = agent.store().map();
+    const auto& map = cluster.store().map();
     for (auto at = map.all().lower_bound(from);
          at != map.all().end() && at->first.starts_with(from); ++at) {
         if (!all && at->first != from) break;
@@ -74,7 +74,7 @@ json keys_of(const std::vector<Value>& values, const std::string& prefix,
 // Go's clients put "/app/cfg" behind "/v1/kv/", and Consul drops that slash. A stored key that
 // begins with one is still found.
 std::string key_meant(const FaceCall& call, const std::string& key, bool all) {
-    if (!key.starts_with('/') || !values_of(call.agent(), key, all).empty()) return key;
+    if (!key.starts_with('/') || !values_of(call.cluster(), key, all).empty()) return key;
     return key.substr(std::min(key.find_first_not_of('/'), key.size()));
 }
 
@@ -83,14 +83,14 @@ void read(const FaceCall& call, const std::string& sent) {
     const bool all = names || is_on(call, "recurse");
     auto key = key_meant(call, sent, all);
     // Consul also takes "a//b" for "a/b". Writes do not: they would change another key.
-    if (key.find("//") != std::string::npos && values_of(call.agent(), key, all).empty() &&
-        !values_of(call.agent(), single_slashes(key), all).empty()) {
+    if (key.find("//") != std::string::npos && values_of(call.cluster(), key, all).empty() &&
+        !values_of(call.cluster(), single_slashes(key), all).empty()) {
         key = single_slashes(key);
     }
     if (key.empty() && !all) return call.respond(plain(400, "Missing key name"));
     const auto make = [&node = call.node, key, all, names, raw = !all && is_on(call, "raw"),
                        separator = call.word("separator")]() -> http::Response {
-        const auto values = values_of(node.member()->agent(), key, all);
+        const auto values = values_of(node.member()->cluster(), key, all);
         if (values.empty()) return plain(404, "");
         if (names) return to_response(keys_of(values, key, separator));
         if (raw) {
@@ -104,7 +104,7 @@ void read(const FaceCall& call, const std::string& sent) {
         return to_response(out);
     };
     std::uint64_t newest = 0;
-    if (call.has("index")) values_of(call.agent(), key, all, &newest);
+    if (call.has("index")) values_of(call.cluster(), key, all, &newest);
     answer_when_new(call, {std::string{agent::kKvPrefix} + key}, make, newest);
 }
 
@@ -149,7 +149,7 @@ void erase_values(const FaceCall& call, const std::string& sent) {
     // "//" comes of a variable that is empty, and must not delete everything.
     if (key.empty() && (!all || !sent.empty())) return call.respond(plain(400, "Missing key name"));
     std::vector<std::string> keys;
-    for (auto& value : values_of(call.agent(), key, all)) {
+    for (auto& value : values_of(call.cluster(), key, all)) {
         keys.push_back(std::move(value.key));
     }
     write(call, std::move(keys), std::nullopt);

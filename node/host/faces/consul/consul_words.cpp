@@ -15,12 +15,12 @@ using std::chrono::milliseconds;
 constexpr milliseconds kWaitMost{60'000};  // clients take an early answer for what it is
 
 Contact contact_at(const Node& node) {
-    const auto& agent = node.member()->agent();
-    const auto& peers = agent.placement().view().peers;
+    const auto& cluster = node.member()->cluster();
+    const auto& peers = cluster.view().peers;
     const bool all_answer = std::all_of(peers.begin(), peers.end(), [](const auto& peer) {
         return peer.second.standing == Standing::Alive || peer.second.standing == Standing::Left;
     });
-    return all_answer ? Contact{} : contact_of(agent.membership().members(), node.clock().now());
+    return all_answer ? Contact{} : contact_of(cluster.membership().members(), node.clock().now());
 }
 
 http::Response read_now(const Node& node, const std::function<http::Response()>& make,

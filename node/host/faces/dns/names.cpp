@@ -40,14 +40,14 @@ Names::Names(asio::io_context& loop, Node& node, dns::Server& server)
     update_and_wait();
 }
 
-Names::Nodes Names::nodes_of(const agent::Agent& agent) {
-    Nodes out{.self = agent.self()};
-    for (const auto& member : agent.membership().members()) {
+Names::Nodes Names::nodes_of(const ClusterView& cluster) {
+    Nodes out{.self = cluster.self()};
+    for (const auto& member : cluster.membership().members()) {
         if (member.standing == Standing::Left) continue;
         out.addresses[member.claim.about] = member.claim.endpoint.ip;
-        out.names[member.claim.about] = display_name(agent, member.claim.about);
+        out.names[member.claim.about] = display_name(cluster, member.claim.about);
     }
-    for (const auto& [node, peer] : agent.placement().view().peers) {
+    for (const auto& [node, peer] : cluster.view().peers) {
         out.standings[node] = peer.standing;
     }
     return out;
@@ -55,7 +55,7 @@ Names::Nodes Names::nodes_of(const agent::Agent& agent) {
 
 void Names::update_and_wait() {
     if (const auto* member = node_.member()) {
-        update(member->agent());
+        update(member->cluster());
     } else {
         nodes_ = {};
         server_.show(begin_zone());
@@ -68,11 +68,11 @@ void Names::update_and_wait() {
     });
 }
 
-void Names::update(const agent::Agent& agent) {
-    const auto& view = agent.placement().view();
+void Names::update(const ClusterView& cluster) {
+    const auto& view = cluster.view();
     std::set<std::string> jobs;
     const bool knows_changes = view.changed_jobs.read(jobs_read_, jobs);
-    auto nodes = nodes_of(agent);
+    auto nodes = nodes_of(cluster);
     const bool is_whole = !knows_changes || nodes != nodes_;
     nodes_ = std::move(nodes);
     dns::Known whole;
@@ -88,7 +88,7 @@ void Names::update(const agent::Agent& agent) {
     const auto as_of =
         node_.changes().last({std::string{agent::kServicePrefix}, std::string{agent::kJobPrefix}});
     if (std::exchange(registered_as_of_, as_of) != as_of || is_whole) {
-        parts[kRegisteredPart] = read_registrations(agent, jobs);
+        parts[kRegisteredPart] = read_registrations(cluster, jobs);
     }
     for (const auto& job : jobs) {
         parts[job] = zone_of_job(options_, sources, job, self_registered_);
@@ -100,9 +100,8 @@ void Names::update(const agent::Agent& agent) {
     server_.show(std::move(whole));
 }
 
-catalog::Zone Names::read_registrations(const agent::Agent& agent, std::set<std::string>& jobs) {
-    const catalog::Sources sources{agent.placement().view(), nodes_.addresses,
-                                   leases_in_force(agent)};
+catalog::Zone Names::read_registrations(const ClusterView& cluster, std::set<std::string>& jobs) {
+    const catalog::Sources sources{cluster.view(), nodes_.addresses, leases_in_force(cluster)};
     auto before = std::exchange(self_registered_, catalog::self_registered(sources));
     for (const auto& [job, instances] : self_registered_) {
         const auto old = before.extract(job);
@@ -112,7 +111,7 @@ catalog::Zone Names::read_registrations(const agent::Agent& agent, std::set<std:
         jobs.insert(job);
     }
     auto services = catalog::registered(sources);
-    drop_hidden_by_jobs(agent, services);
+    drop_hidden_by_jobs(cluster, services);
     return catalog::zone_of_services(options_, services);
 }
 

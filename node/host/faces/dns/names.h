@@ -28,13 +28,13 @@ private:
         friend bool operator==(const Nodes&, const Nodes&) = default;
     };
 
-    [[nodiscard]] static Nodes nodes_of(const agent::Agent& agent);
+    [[nodiscard]] static Nodes nodes_of(const ClusterView& cluster);
 
     void update_and_wait();
-    void update(const agent::Agent& agent);
+    void update(const ClusterView& cluster);
     // Returns the part of the registered services. `jobs` gets those whose replicas have changed
     // their own registrations.
-    [[nodiscard]] catalog::Zone read_registrations(const agent::Agent& agent,
+    [[nodiscard]] catalog::Zone read_registrations(const ClusterView& cluster,
                                                    std::set<std::string>& jobs);
     // Starts a zone that has the nodes alone.
     [[nodiscard]] dns::Known begin_zone();

@@ -28,12 +28,12 @@ std::optional<catalog::Lease> find_instance(const FaceCall& call, const std::str
                (!what.is_complete && what.check.kind == catalog::Check::Kind::Ttl);
     };
     for (const auto* own : call.leases.with_client_id(id)) {
-        if (is_meant(*own)) return catalog::Lease{call.agent().self(), *own};
+        if (is_meant(*own)) return catalog::Lease{call.cluster().self(), *own};
     }
     std::optional<catalog::Lease> out;
     for (auto& lease : call.leases.elsewhere(id)) {
         if (!is_meant(lease.what)) continue;
-        if (!out || standing_of(call.agent(), lease.node) == Standing::Alive)
+        if (!out || standing_of(call.cluster(), lease.node) == Standing::Alive)
             out = std::move(lease);
     }
     return out;
@@ -44,7 +44,7 @@ void choose_id(const FaceCall& call, catalog::Registration& wish) {
     const auto id = wish.client_id();
     const auto known = find_instance(call, wish.client_name(), id);
     if (known) wish.id = known->what.id;
-    const bool is_own = known && known->node == call.agent().self();
+    const bool is_own = known && known->node == call.cluster().self();
     if (!is_own && call.leases.find(wish.id) != nullptr) {
         wish.id = catalog::portable_name(id, wish.name);
     }
@@ -89,7 +89,7 @@ void pass_on(const FaceCall& call, const catalog::Lease& lease, const InstanceCh
             nlohmann::json{{"change", change.kind}, {"parameters", change.parameters}}.dump();
     }
     call.node.member()->ask(lease.node, request,
-                            [change, node = display_name(call.agent(), lease.node),
+                            [change, node = display_name(call.cluster(), lease.node),
                              respond = call.respond](const Result<http::Response>& got) {
                                 if (!got) {
                                     return respond(holder_unavailable(
@@ -103,9 +103,9 @@ void pass_on(const FaceCall& call, const catalog::Lease& lease, const InstanceCh
 // A change without a kind cancels the instance.
 void change_elsewhere(const FaceCall& call, const catalog::Lease& lease,
                       const InstanceChange& change) {
-    const auto node = display_name(call.agent(), lease.node);
+    const auto node = display_name(call.cluster(), lease.node);
     const bool cancels = change.kind.empty();
-    if (standing_of(call.agent(), lease.node) != Standing::Alive) {
+    if (standing_of(call.cluster(), lease.node) != Standing::Alive) {
         if (cancels && call.leases.revoke(lease.what)) {
             const auto key = catalog::name_of({.node = lease.node, .id = lease.what.id});
             return answer_when_kept(call.node, key, {.status = 200}, call.respond);
@@ -125,11 +125,11 @@ void change_instance(const FaceCall& call, const std::string& app, const std::st
     if (!lease) {
         const auto name = http::lower(app);
         const bool is_replica = change.kind != "heartbeat" && id.starts_with(name + "-") &&
-                                !jobs_named(call.agent(), name).empty();
+                                !jobs_named(call.cluster(), name).empty();
         if (!is_replica) return call.respond({.status = 404});
         return call.respond(error(Errc::Conflict, app + " is a job; change it with shoal itself"));
     }
-    if (lease->node != call.agent().self()) return change_elsewhere(call, *lease, change);
+    if (lease->node != call.cluster().self()) return change_elsewhere(call, *lease, change);
     if (change.kind.empty()) {
         call.leases.drop(lease->what.id);
     } else if (const auto done = apply_change(call.leases, lease->what.id, change); !done) {

@@ -128,9 +128,9 @@ void add_container(Samples& out, Member& member, const placement::ContainerId& i
     out.add("container_network_transmit_bytes_total", labels, as_double(usage->sent_bytes));
 }
 
-void add_replicas(Samples& out, const agent::Agent& agent) {
-    const auto& view = agent.placement().view();
-    for (const auto& [id, promise] : agent.placement().ledger().all()) {
+void add_replicas(Samples& out, const ClusterView& cluster) {
+    const auto& view = cluster.view();
+    for (const auto& [id, promise] : cluster.ledger().all()) {
         const auto& claims = view.claims_at(id.slot);
         const auto claim = claims.find({view.self, id.epoch});
         if (claim == claims.end()) continue;
@@ -147,31 +147,31 @@ void add_replicas(Samples& out, const agent::Agent& agent) {
 }  // namespace
 
 std::string metrics_of(Member& member, WallTime now) {
-    const auto& agent = member.agent();
-    const auto& view = agent.placement().view();
+    const auto& cluster = member.cluster();
+    const auto& view = cluster.view();
     Samples out;
     out.add("shoal_build_info", {{"version", build_version()}}, 1);
-    for (const auto& [id, promise] : agent.placement().ledger().all()) {
+    for (const auto& [id, promise] : cluster.ledger().all()) {
         add_container(out, member, id, promise, now);
     }
-    add_replicas(out, agent);
+    add_replicas(out, cluster);
     // Each job by one node: with many nodes, all would say the same otherwise.
-    for (const auto& job : agent.placement().jobs()) {
+    for (const auto& job : cluster.jobs()) {
         if (coordinator_of(view, job.name) != view.self) continue;
         const Labels labels{{"project", std::string{job::project_of(job.name)}},
                             {"service", std::string{job::service_of(job.name)}}};
         out.add("shoal_service_replicas_wanted", labels, job.wanted);
         out.add("shoal_service_replicas_healthy", labels, job.healthy);
     }
-    for (const auto& one : agent.membership().members()) {
+    for (const auto& one : cluster.membership().members()) {
         if (one.standing == Standing::Left) continue;
-        const auto name = display_name(agent, one.claim.about);
+        const auto name = display_name(cluster, one.claim.about);
         out.add("shoal_node_up", {{"node", name}}, present(one.standing) ? 1 : 0);
         out.add("shoal_node_standing",
                 {{"node", name}, {"standing", std::string{to_string(one.standing)}}}, 1);
     }
-    out.add("shoal_registry_bytes", {}, as_double(agent.store().bytes()));
-    out.add("shoal_registry_max_bytes", {}, as_double(agent.store().bytes_max()));
+    out.add("shoal_registry_bytes", {}, as_double(cluster.store().bytes()));
+    out.add("shoal_registry_max_bytes", {}, as_double(cluster.store().bytes_max()));
     return out.text();
 }
 

@@ -72,12 +72,12 @@ json service_targets(const Services& services, bool all) {
 }
 
 // Also those that are away: Prometheus is to notice, too.
-json node_targets(const agent::Agent& agent, std::uint16_t port) {
+json node_targets(const ClusterView& cluster, std::uint16_t port) {
     json out = json::array();
-    for (const auto& member : agent.membership().members()) {
+    for (const auto& member : cluster.membership().members()) {
         if (member.standing == Standing::Left) continue;
         out.push_back({{"targets", {to_string(Endpoint{member.claim.endpoint.ip, port})}},
-                       {"labels", {{"node", display_name(agent, member.claim.about)}}}});
+                       {"labels", {{"node", display_name(cluster, member.claim.about)}}}});
     }
     return out;
 }
@@ -107,7 +107,7 @@ void answer_prometheus(const FaceCall& call) {
     if (path == "/targets/all")
         return call.respond(answer(service_targets(*call.directory.services(), true)));
     if (path == "/targets/nodes") {
-        return call.respond(answer(node_targets(call.agent(), own_port(call.node))));
+        return call.respond(answer(node_targets(call.cluster(), own_port(call.node))));
     }
     call.respond(http::json_error(404, "not-found", "there is no " + path,
                                   "/metrics, /targets, /targets/all or /targets/nodes"));

@@ -23,52 +23,52 @@ namespace {
 using http::Response;
 using nlohmann::json;
 
-json view_image(const agent::Agent& agent, const std::string& name,
+json view_image(const ClusterView& cluster, const std::string& name,
                 const images::ImageRecord& record) {
     json nodes = json::array();
     auto total = record.total;
-    for (const auto& holder : images::holders_of(agent, record.digest)) {
-        nodes.push_back(display_name(agent, holder.node));
+    for (const auto& holder : images::holders_of(cluster, record.digest)) {
+        nodes.push_back(display_name(cluster, holder.node));
         total = std::max(total, holder.record.total);
     }
     return {{"name", name},
             {"digest", record.digest},
             {"size", total},
             {"nodes", std::move(nodes)},
-            {"jobs", images::jobs_using(agent, record.digest)}};
+            {"jobs", images::jobs_using(cluster, record.digest)}};
 }
 
 // All images: first those with a name, then those that are held without one.
-json view_images(const agent::Agent& agent) {
+json view_images(const ClusterView& cluster) {
     json out = json::array();
     std::map<std::string, images::ImageRecord> nameless;
-    for (auto& holder : images::all_held(agent)) {
+    for (auto& holder : images::all_held(cluster)) {
         nameless[holder.record.digest] = std::move(holder.record);
     }
-    for (const auto& image : images::all_named(agent)) {
+    for (const auto& image : images::all_named(cluster)) {
         nameless.erase(image.record.digest);
-        auto one = view_image(agent, image.name, image.record);
+        auto one = view_image(cluster, image.name, image.record);
         one["at"] = show_time(image.at);
         one["from_registry"] = image.record.pulled;
         out.push_back(std::move(one));
     }
     for (const auto& [digest, record] : nameless) {
-        out.push_back(view_image(agent, "", record));
+        out.push_back(view_image(cluster, "", record));
     }
     return out;
 }
 
-json view_disk(const agent::Agent& agent) {
+json view_disk(const ClusterView& cluster) {
     json out = json::array();
-    for (const auto& [node, bytes] : images::disk_use(agent)) {
-        out.push_back({{"node", display_name(agent, node)}, {"bytes", bytes}});
+    for (const auto& [node, bytes] : images::disk_use(cluster)) {
+        out.push_back({{"node", display_name(cluster, node)}, {"bytes", bytes}});
     }
     return out;
 }
 
 // Why this node gets no image for who asks for a blob of it.
 std::optional<Response> refuse_to_pull(const Member& member, const std::string& image) {
-    if (api::digest_in(image).empty() || !images::is_from_registry(member.agent(), image)) {
+    if (api::digest_in(image).empty() || !images::is_from_registry(member.cluster(), image)) {
         return not_found("no registry is known to have an image '" + image + "'");
     }
     if (!member.has_room()) return error(Errc::Full, "this node is short of space");
@@ -78,11 +78,11 @@ std::optional<Response> refuse_to_pull(const Member& member, const std::string& 
 }  // namespace
 
 void list_images(const Call& call) {
-    call.respond(answer(view_images(call.member().agent())));
+    call.respond(answer(view_images(call.member().cluster())));
 }
 
 void show_image_disk(const Call& call) {
-    call.respond(answer(view_disk(call.member().agent())));
+    call.respond(answer(view_disk(call.member().cluster())));
 }
 
 void prune_images(const Call& call) {
@@ -108,14 +108,14 @@ void forget_image(const Call& call) {
     if (!reference) return call.respond(error(reference.error()));
     const auto& name = reference->name;
     Member& member = call.member();
-    const auto key = images::key_of_name(member.agent(), name);
-    const auto meant = images::named(member.agent(), name);
-    if (!meant && !was_written(member.agent(), key, wishes->submission)) {
+    const auto key = images::key_of_name(member.cluster(), name);
+    const auto meant = images::named(member.cluster(), name);
+    if (!meant && !was_written(member.cluster(), key, wishes->submission)) {
         return call.respond(
             not_found("there is no image '" + name + "'", "shoal image ls lists them"));
     }
     const auto jobs =
-        meant ? images::jobs_using(member.agent(), meant->digest) : std::vector<std::string>{};
+        meant ? images::jobs_using(member.cluster(), meant->digest) : std::vector<std::string>{};
     if (!jobs.empty()) {
         return call.respond(http::json_error(409, "conflict",
                                              "image '" + name + "' is used by job " + jobs.front() +

@@ -41,10 +41,10 @@ Result<std::string> registry_in(const std::string& text) {
                 "'" + text + "' is no registry; expected hub.example or host:5000");
 }
 
-json names_of(const agent::Agent& agent, const std::vector<NodeId>& nodes) {
+json names_of(const ClusterView& cluster, const std::vector<NodeId>& nodes) {
     json out = json::array();
     for (const auto& node : nodes) {
-        out.push_back(display_name(agent, node));
+        out.push_back(display_name(cluster, node));
     }
     return out;
 }
@@ -68,11 +68,11 @@ Result<void> forget_here(Member& member, const std::string& host) {
     return gone;
 }
 
-std::optional<NodeId> second_node(const agent::Agent& agent, const std::string& host) {
-    const auto& view = agent.placement().view();
+std::optional<NodeId> second_node(const ClusterView& cluster, const std::string& host) {
+    const auto& view = cluster.view();
     std::optional<NodeId> out;
     for (const auto& [node, facts] : view.facts) {
-        if (node == agent.self() || !facts.runtime || !view.is_present(node)) continue;
+        if (node == cluster.self() || !facts.runtime || !view.is_present(node)) continue;
         if (!out || rendezvous_score(host, node) > rendezvous_score(host, *out)) out = node;
     }
     return out;
@@ -81,19 +81,19 @@ std::optional<NodeId> second_node(const agent::Agent& agent, const std::string& 
 // To one node more. That it cannot is no failure: this one has it.
 void hand_on(Member& member, const std::string& host, const images::KeptLogin& login,
              const Respond& respond) {
-    const auto& agent = member.agent();
-    const auto other = second_node(agent, host);
+    const auto& cluster = member.cluster();
+    const auto other = second_node(cluster, host);
     if (!other)
-        return respond(answer({{"host", host}, {"nodes", names_of(agent, {agent.self()})}}));
+        return respond(answer({{"host", host}, {"nodes", names_of(cluster, {cluster.self()})}}));
     auto body = to_json(login.login);
     body["insecure"] = login.insecure;
     Request request{.method = "PUT", .path = path_of(host), .body = body.dump()};
     request.headers["content-type"] = "application/json";
     request.query[kOnlyHere] = "1";
     member.ask(*other, request, [&member, host, other, respond](const Result<Response>& kept) {
-        std::vector<NodeId> nodes{member.agent().self()};
+        std::vector<NodeId> nodes{member.cluster().self()};
         if (kept && kept->status == 200) nodes.push_back(*other);
-        respond(answer({{"host", host}, {"nodes", names_of(member.agent(), nodes)}}));
+        respond(answer({{"host", host}, {"nodes", names_of(member.cluster(), nodes)}}));
     });
 }
 
@@ -108,7 +108,7 @@ public:
         request.query[kOnlyHere] = "1";
         open_ = 1;
         for (const auto& node : keepers) {
-            if (node == member_.agent().self()) continue;
+            if (node == member_.cluster().self()) continue;
             ++open_;
             member_.ask(node, request,
                         [self = shared_from_this(), node](const Result<Response>& gone) {
@@ -119,7 +119,7 @@ public:
         }
         const auto here = forget_here(member_, host_);
         if (!here) return respond_(error(here.error()));
-        if (keepers.contains(member_.agent().self())) gone_.push_back(member_.agent().self());
+        if (keepers.contains(member_.cluster().self())) gone_.push_back(member_.cluster().self());
         one_ended();
     }
 
@@ -127,8 +127,8 @@ private:
     void one_ended() {
         if (--open_ > 0) return;
         respond_(answer({{"host", host_},
-                         {"nodes", names_of(member_.agent(), gone_)},
-                         {"left", names_of(member_.agent(), left_)}}));
+                         {"nodes", names_of(member_.cluster(), gone_)},
+                         {"left", names_of(member_.cluster(), left_)}}));
     }
 
     Member& member_;
@@ -173,7 +173,7 @@ void log_out(const Call& call) {
         const auto gone = forget_here(member, *host);
         return call.respond(gone ? answer({{"host", *host}}) : error(gone.error()));
     }
-    const auto keepers = images::logged_in(member.agent(), *host);
+    const auto keepers = images::logged_in(member.cluster(), *host);
     if (keepers.empty()) {
         return call.respond(not_found("no node keeps a login at " + *host, "shoal login " + *host));
     }

@@ -18,7 +18,7 @@ public:
     void next() {
         if (names_.empty()) return done_({});
         const auto& one = names_.back();
-        member_.write({.key = images::key_of_name(member_.agent(), one.name),
+        member_.write({.key = images::key_of_name(member_.cluster(), one.name),
                        .body = images::encode_record(one.record),
                        .submission = {random_u64(), random_u64()},
                        .wall = wall_},

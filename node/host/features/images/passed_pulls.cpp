@@ -21,20 +21,20 @@ constexpr std::chrono::minutes kPassedKept{15};
 
 // The node that gets the image in place of this one, which runs no containers. It is the same for
 // every name; none if no node runs containers.
-std::optional<NodeId> stand_in(const agent::Agent& agent, const std::string& image) {
-    const auto& view = agent.placement().view();
+std::optional<NodeId> stand_in(const ClusterView& cluster, const std::string& image) {
+    const auto& view = cluster.view();
     std::optional<NodeId> out;
     for (const auto& [node, facts] : view.facts) {
         const bool able = facts.runtime && !facts.draining && view.is_present(node);
-        if (!able || node == agent.self()) continue;
+        if (!able || node == cluster.self()) continue;
         if (!out || rendezvous_score(image, node) > rendezvous_score(image, *out)) out = node;
     }
     return out;
 }
 
-Response passed_on(const agent::Agent& agent, const NodeId& node, Result<Response> got) {
+Response passed_on(const ClusterView& cluster, const NodeId& node, Result<Response> got) {
     if (got) return std::move(*got);
-    return error(got.error().code, "node " + display_name(agent, node) +
+    return error(got.error().code, "node " + display_name(cluster, node) +
                                        ", which pulls it for this one: " + got.error().detail);
 }
 
@@ -56,18 +56,18 @@ bool PassedPulls::begin(const Call& call, const std::function<void()>& here) {
     const auto image = api::parse_image_name(text_of(call.body, "image"));
     if (!image) return false;
     const auto name = kept_name(*image);
-    const auto node = stand_in(member.agent(), name);
+    const auto node = stand_in(member.cluster(), name);
     if (!node) return false;
     const auto now = steady_clock::now();
     std::erase_if(all_, [&](const auto& one) { return now - one.second.touched > kPassedKept; });
-    const Pull pull{*node, name, images::named(member.agent(), name), now};
+    const Pull pull{*node, name, images::named(member.cluster(), name), now};
     member.ask(*node, call.request,
                [this, &member, pull, respond = call.respond, here](Result<Response> got) {
                    // It is gone, or older and knows nothing of pulls.
                    if (!got || got->status == 404) return here();
                    const auto id = text_of(json::parse(got->body, nullptr, false), "id");
                    if (!id.empty()) all_[id] = pull;
-                   respond(passed_on(member.agent(), pull.at, std::move(got)));
+                   respond(passed_on(member.cluster(), pull.at, std::move(got)));
                });
     return true;
 }
@@ -82,13 +82,13 @@ bool PassedPulls::tell(const Call& call) {
                    auto body = got ? json::parse(got->body, nullptr, false) : json{};
                    if (const auto digest = text_of(body, "digest"); !digest.empty()) {
                        // A job that is submitted here next has to find what the name means.
-                       const auto meant = images::named(member.agent(), pull.name);
+                       const auto meant = images::named(member.cluster(), pull.name);
                        const bool heard =
                            meant && (meant->digest == digest || meant != pull.before);
                        if (!heard) body["state"] = "asking";
                        got->body = body.dump();
                    }
-                   respond(passed_on(member.agent(), pull.at, std::move(got)));
+                   respond(passed_on(member.cluster(), pull.at, std::move(got)));
                });
     return true;
 }

@@ -68,7 +68,7 @@ images::PullWish for_unknown_image(images::PullWish wish) {
 void know(Member& member, const std::string& image, const Images::Done<std::string>& done) {
     if (member.pretends()) return done(image);
     auto* keeper = member.image_keeper();
-    if (keeper == nullptr) return done(images::pinned_by_name(member.agent(), image));
+    if (keeper == nullptr) return done(images::pinned_by_name(member.cluster(), image));
     keeper->resolve(image, [done](Result<std::string> known) {
         const bool unknown = !known && known.error().code == Errc::NotFound;
         done(unknown ? Result<std::string>{std::string{}} : std::move(known));
@@ -149,7 +149,7 @@ void Pulls::begin(Member& member, const json& body, const Respond& respond) {
              auto& pull = all_[id];
              pull.known = known && !known->empty();
              if (pull.known && (known_will_do || member.pretends())) return end(id, {});
-             pull.before = images::named(member.agent(), pull.name);
+             pull.before = images::named(member.cluster(), pull.name);
              auto asked = pull.known ? wish : for_unknown_image(wish);
              asked.known = pull.before;
              member.image_supply().puller().look_up(

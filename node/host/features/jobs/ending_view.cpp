@@ -22,9 +22,9 @@ bool is_wanted(const job::Spec& spec, const placement::SlotId& slot) {
 
 }  // namespace
 
-nlohmann::json view_ending(const agent::Agent& agent) {
+nlohmann::json view_ending(const ClusterView& cluster) {
     auto out = nlohmann::json::array();
-    const auto& view = agent.placement().view();
+    const auto& view = cluster.view();
     for (const auto& [slot, claims] : view.claims) {
         const auto job = view.jobs.find(slot.job);
         if (job == view.jobs.end()) continue;
@@ -34,8 +34,8 @@ nlohmann::json view_ending(const agent::Agent& agent) {
             const auto& node = owner.first;
             nlohmann::json one{{"job", slot.job},
                                {"index", slot.index},
-                               {"node", display_name(agent, node)},
-                               {"standing", std::string{to_string(standing_of(agent, node))}},
+                               {"node", display_name(cluster, node)},
+                               {"standing", std::string{to_string(standing_of(cluster, node))}},
                                {"reachable", view.is_present(node)},
                                {"state", std::string{to_string(claim.state)}},
                                {"since", show_time(claim.since)},

@@ -32,11 +32,11 @@ namespace {
 using nlohmann::json;
 
 const job::Spec* known_job(const Call& call) {
-    return call.member().agent().placement().view().spec(call.name);
+    return call.member().cluster().view().spec(call.name);
 }
 
 http::Response no_job(const Call& call, Guess guess) {
-    const auto meant = meant_job(call.member().agent(), call.name, guess);
+    const auto meant = meant_job(call.member().cluster(), call.name, guess);
     return not_found(
         "there is no job '" + call.name + "'" + (meant ? "; did you mean '" + *meant + "'?" : ""),
         "shoal job ls lists them");
@@ -53,7 +53,7 @@ agent::ClientJob change_of(const Call& call, const Wishes& wishes) {
 // containers it may reach on this node, unless agents take such jobs from everybody.
 void permit(Member& member, const job::Spec& spec) {
     const auto reach = job::reach_of(spec.container.process);
-    const auto& nodes = member.agent().placement().view().facts;
+    const auto& nodes = member.cluster().view().facts;
     const bool is_allowed = std::any_of(nodes.begin(), nodes.end(),
                                         [](const auto& node) { return node.second.privileged; });
     const auto key = std::string{agent::kPermitPrefix} + spec.name;
@@ -61,8 +61,8 @@ void permit(Member& member, const job::Spec& spec) {
         member.publish({{{key, Blob{placement::encode_permit({reach})}}}});
         return;
     }
-    const auto& permits = member.agent().placement().view().permits;
-    if (reach.empty() && permits.find(spec.name, member.agent().self()) != nullptr) {
+    const auto& permits = member.cluster().view().permits;
+    if (reach.empty() && permits.find(spec.name, member.cluster().self()) != nullptr) {
         member.publish({{{key, std::nullopt}}});  // It needs none any more.
     }
 }
@@ -81,8 +81,8 @@ void submit_pinned(Member& member, agent::ClientJob job, bool trusted, const Res
     auto& spec = job.spec;
     // From here on the job is compared with the stored one, so it must have the same form.
     job.pieces = job::store_files(spec, member.sight().signer);
-    const auto image = images::told_of(member.agent(), api::digest_in(spec.container.image));
-    const auto& view = member.agent().placement().view();
+    const auto image = images::told_of(member.cluster(), api::digest_in(spec.container.image));
+    const auto& view = member.cluster().view();
     const auto* before = view.spec(spec.name);
     if (before != nullptr) job::keep_port_notation(spec, *before);
     if (image) job::imply_ports(spec, image->exposed);
@@ -114,8 +114,7 @@ void submit_pinned(Member& member, agent::ClientJob job, bool trusted, const Res
 // request.
 void submit(Member& member, agent::ClientJob job, bool trusted, const Respond& respond) {
     // Older nodes do not know the word, and publish in no other way.
-    const auto common =
-        placement::common_level(member.agent().placement().view(), member.sight().now);
+    const auto common = placement::common_level(member.cluster().view(), member.sight().now);
     auto& publish = job.spec.container.publish;
     if (common.level < kOneNetworkLevel && publish == job::Publish::Host) {
         publish = job::Publish::Usual;
@@ -162,28 +161,28 @@ void rewrite(const Call& call, const std::function<void(job::Spec&)>& change) {
 }  // namespace
 
 void list_jobs(const Call& call) {
-    call.respond(answer(view_jobs(call.member().agent())));
+    call.respond(answer(view_jobs(call.member().cluster())));
 }
 
 void list_slots(const Call& call) {
-    const auto& agent = call.member().agent();
+    const auto& cluster = call.member().cluster();
     const auto ending = flag_of(call.request, "ending");
     if (!ending) return call.respond(error(ending.error()));
-    call.respond(answer(*ending ? view_ending(agent) : view_slots(agent)));
+    call.respond(answer(*ending ? view_ending(cluster) : view_slots(cluster)));
 }
 
 void explain_job(const Call& call) {
-    const auto& agent = call.member().agent();
+    const auto& cluster = call.member().cluster();
     // A service of a Compose file may be called "explain", too.
     Call whole = call;
     whole.name += "/explain";
     if (known_job(whole) != nullptr) return show_job(whole);
-    const auto found = view_explain(agent, call.clock().now(), call.name);
+    const auto found = view_explain(cluster, call.clock().now(), call.name);
     call.respond(found ? answer(*found) : no_job(call, Guess::Near));
 }
 
 void show_job(const Call& call) {
-    const auto found = view_job(call.member().agent(), call.name);
+    const auto found = view_job(call.member().cluster(), call.name);
     call.respond(found ? answer(*found) : no_job(call, Guess::Near));
 }
 
@@ -196,7 +195,7 @@ void put_job(const Call& call) {
         return call.respond(error(Errc::Malformed, "name: the body names '" + spec->name +
                                                        "', the path '" + call.name + "'"));
     }
-    const auto ordered = placement::check_order(call.member().agent().placement().view(), *spec);
+    const auto ordered = placement::check_order(call.member().cluster().view(), *spec);
     if (!ordered) return call.respond(error(ordered.error()));
     auto job = change_of(call, *wishes);
     job.spec = std::move(*spec);
@@ -250,7 +249,7 @@ void delete_job(const Call& call) {
     if (!wishes) return call.respond(error(wishes.error()));
     const auto key = job::key_of(call.name);
     if (known_job(call) == nullptr &&
-        !was_written(call.member().agent(), key, wishes->submission)) {
+        !was_written(call.member().cluster(), key, wishes->submission)) {
         return call.respond(no_job(call, Guess::Sure));
     }
     call.member().write({.key = key,

@@ -19,12 +19,12 @@ std::string without_capitals(std::string name) {
 
 }  // namespace
 
-std::optional<std::string> meant_job(const agent::Agent& agent, const std::string& name,
+std::optional<std::string> meant_job(const ClusterView& cluster, const std::string& name,
                                      Guess guess) {
     const auto plain = without_capitals(name);
     std::vector<std::string_view> all;
     std::vector<std::string_view> of_projects;
-    for (const auto& [job, known] : agent.placement().view().jobs) {
+    for (const auto& [job, known] : cluster.view().jobs) {
         if (!known.spec) continue;
         if (job == plain) return job;
         all.push_back(job);

@@ -1,7 +1,7 @@
 // Guesses which job a person meant by a name that no job has.
 #pragma once
 
-#include "node/agent/agent.h"
+#include "node/host/view/cluster_view.h"
 
 #include <cstdint>
 #include <optional>
@@ -13,7 +13,7 @@ namespace shoal::host {
 enum class Guess : std::uint8_t { Sure, Near };
 
 // "shop/web" for "web", if no other project has one, and for "Shop/Web".
-[[nodiscard]] std::optional<std::string> meant_job(const agent::Agent& agent,
+[[nodiscard]] std::optional<std::string> meant_job(const ClusterView& cluster,
                                                    const std::string& name, Guess guess);
 
 }  // namespace shoal::host

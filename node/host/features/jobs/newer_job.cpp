@@ -16,14 +16,14 @@ std::string version_of(const placement::NodeFacts& facts) {
 }
 
 std::optional<http::Response> refuse_newer(const Sight& sight, const job::Spec& spec) {
-    const auto& view = sight.agent.placement().view();
+    const auto& view = sight.cluster.view();
     const auto common = placement::common_level(view, sight.now);
     if (!common.held_by) return std::nullopt;
     const auto known = view.jobs.find(spec.name);
     if (known != view.jobs.end() && known->second.sealed_at != 0) return std::nullopt;
     const auto newer = job::members_above(common.level, spec);
     if (newer.empty()) return std::nullopt;
-    const auto name = display_name(sight.agent, *common.held_by);
+    const auto name = display_name(sight.cluster, *common.held_by);
     const auto facts = view.facts.find(*common.held_by);
     const auto version = facts == view.facts.end() ? std::string{} : version_of(facts->second);
     return http::json_error(
@@ -33,7 +33,7 @@ std::optional<http::Response> refuse_newer(const Sight& sight, const job::Spec& 
 }
 
 std::vector<std::string> upgrade_warnings(const Sight& sight) {
-    const auto& view = sight.agent.placement().view();
+    const auto& view = sight.cluster.view();
     std::vector<std::string> out;
     for (const auto& [node, level] : view.older) {
         if (!view.is_present(node)) continue;
@@ -43,9 +43,10 @@ std::vector<std::string> upgrade_warnings(const Sight& sight) {
         }
         if (jobs.empty()) continue;
         const auto more = jobs.size() > 1 ? fmt::format(" and {} more", jobs.size() - 1) : "";
-        out.push_back(fmt::format(
-            "{0} runs shoal {1} and gets no replicas of job {2}{3}: upgrade {0}",
-            display_name(sight.agent, node), version_of(view.facts.at(node)), jobs.front(), more));
+        out.push_back(
+            fmt::format("{0} runs shoal {1} and gets no replicas of job {2}{3}: upgrade {0}",
+                        display_name(sight.cluster, node), version_of(view.facts.at(node)),
+                        jobs.front(), more));
     }
     return out;
 }

@@ -29,9 +29,9 @@ using placement::Held;
 
 // The claim that says most about a slot: a healthy one, else a live one, else what went wrong; on
 // present nodes first.
-const Held* speaking_claim(const agent::Agent& agent, const std::vector<Held>& claims) {
+const Held* speaking_claim(const ClusterView& agent, const std::vector<Held>& claims) {
     const auto weight = [&](const Held& held) {
-        const bool here = agent.placement().view().is_present(held.node);
+        const bool here = agent.view().is_present(held.node);
         const bool healthy = held.claim.state == ClaimState::Healthy;
         return std::make_tuple(here && healthy, here && is_live(held.claim.state), here,
                                held.claim.epoch);
@@ -44,8 +44,8 @@ const Held* speaking_claim(const agent::Agent& agent, const std::vector<Held>& c
 }
 
 // Why a slot cannot start anywhere else than on a node that is away; empty if it can.
-std::string volume_away(const agent::Agent& agent, const std::string& job, std::uint32_t index) {
-    const auto& view = agent.placement().view();
+std::string volume_away(const ClusterView& agent, const std::string& job, std::uint32_t index) {
+    const auto& view = agent.view();
     const auto* spec = view.spec(job);
     if (spec == nullptr || spec->on_volume_loss == job::OnVolumeLoss::Recreate) return {};
     for (const auto& id : job::volumes_of(spec->container.mounts, index)) {
@@ -71,7 +71,7 @@ json view_ports(const placement::Claim& claim) {
     return out;
 }
 
-json view_claim(const agent::Agent& agent, const Held& held) {
+json view_claim(const ClusterView& agent, const Held& held) {
     const auto& claim = held.claim;
     json out{{"state", std::string{to_string(claim.state)}},
              {"node", display_name(agent, held.node)},
@@ -95,10 +95,10 @@ json view_claim(const agent::Agent& agent, const Held& held) {
 }
 
 // If the running replica is outdated, says so, and how far its successor is.
-void tell_successor(const agent::Agent& agent, std::vector<Held> claims, json& slot) {
+void tell_successor(const ClusterView& agent, std::vector<Held> claims, json& slot) {
     slot["outdated"] = true;
     std::string detail = "runs as the job was before it changed";
-    const auto& view = agent.placement().view();
+    const auto& view = agent.view();
     std::erase_if(claims, [&](const Held& held) { return view.is_outdated(held.claim); });
     const Held* next = speaking_claim(agent, claims);
     if (next != nullptr && view.is_present(next->node)) {
@@ -126,22 +126,22 @@ bool has_to_stay(const placement::View& view, const job::Spec& spec, const Held&
 using Beside = std::map<NodeId, std::uint32_t>;
 
 // Why its job does not want a replica where it runs; empty if it does, or if it has to stay there.
-std::string out_of_place(const agent::Agent& agent, const job::Spec& spec, const Held& held,
+std::string out_of_place(const ClusterView& agent, const job::Spec& spec, const Held& held,
                          Beside& beside) {
     if (!is_live(held.claim.state)) return {};
-    const auto& view = agent.placement().view();
+    const auto& view = agent.view();
     auto wrong = placement::out_of_place_at(view, spec, held.node, beside[held.node]++);
     if (!wrong.empty() && has_to_stay(view, spec, held)) wrong.clear();
     return wrong;
 }
 
-json view_slot(const agent::Agent& agent, const std::string& job, std::uint32_t index,
+json view_slot(const ClusterView& agent, const std::string& job, std::uint32_t index,
                Beside& beside) {
     json out{{"index", index},      {"state", "pending"},     {"node", ""},
              {"epoch", 0},          {"restarts", 0},          {"since", ""},
              {"detail", ""},        {"ports", json::array()}, {"health", "none"},
              {"check_failures", 0}, {"check_output", ""},     {"address", ""}};
-    const auto& view = agent.placement().view();
+    const auto& view = agent.view();
     const auto* spec = view.spec(job);
     const auto claims = view.claims_of({job, index});
     const Held* held = speaking_claim(agent, claims);
@@ -181,10 +181,10 @@ json view_slot(const agent::Agent& agent, const std::string& job, std::uint32_t 
     return out;
 }
 
-json slots_of(const agent::Agent& agent, const std::string& name, const job::Spec& spec) {
+json slots_of(const ClusterView& agent, const std::string& name, const job::Spec& spec) {
     json out = json::array();
     Beside beside;
-    for (const auto& [index, node] : placement::wanted_slots(agent.placement().view(), spec)) {
+    for (const auto& [index, node] : placement::wanted_slots(agent.view(), spec)) {
         auto slot = view_slot(agent, name, index, beside);
         if (node) slot["of"] = display_name(agent, *node);
         out.push_back(std::move(slot));
@@ -196,12 +196,12 @@ bool is_unplaced(const json& slot) {
     return slot["state"] == "pending" || slot["state"] == "waiting";
 }
 
-bool in_conflict(const agent::Agent& agent, const std::string& key) {
+bool in_conflict(const ClusterView& agent, const std::string& key) {
     return agent.store().map().conflict(key);
 }
 
 // The versions of a key that lost against the winner: who wrote each, and when.
-json losing(const agent::Agent& agent, const std::string& key) {
+json losing(const ClusterView& agent, const std::string& key) {
     json out = json::array();
     for (const auto& version : agent.store().map().losing(key)) {
         out.push_back({{"author", display_name(agent, version.author)},
@@ -213,7 +213,7 @@ json losing(const agent::Agent& agent, const std::string& key) {
 
 }  // namespace
 
-json view_lone_images(const agent::Agent& agent) {
+json view_lone_images(const ClusterView& agent) {
     json out = json::array();
     for (const auto& [image, node] : images::lone_images(agent)) {
         out.push_back(
@@ -222,10 +222,10 @@ json view_lone_images(const agent::Agent& agent) {
     return out;
 }
 
-void add_totals(const agent::Agent& agent, json& status) {
+void add_totals(const ClusterView& agent, json& status) {
     std::uint64_t wanted = 0;
     std::uint64_t healthy = 0;
-    const auto jobs = agent.placement().jobs();
+    const auto jobs = agent.jobs();
     for (const auto& job : jobs) {
         wanted += job.wanted;
         healthy += job.healthy;
@@ -233,14 +233,14 @@ void add_totals(const agent::Agent& agent, json& status) {
     status["jobs"] = jobs.size();
     status["replicas_wanted"] = wanted;
     status["replicas_healthy"] = healthy;
-    const auto& ledger = agent.placement().ledger();
+    const auto& ledger = agent.ledger();
     status["capacity"] = to_json(ledger.capacity());
     status["committed"] = to_json(ledger.used());
 }
 
-json view_jobs(const agent::Agent& agent) {
+json view_jobs(const ClusterView& agent) {
     json out = json::array();
-    for (const auto& job : agent.placement().jobs()) {
+    for (const auto& job : agent.jobs()) {
         std::uint32_t pending = 0;
         for (const auto& slot : slots_of(agent, job.name, job.spec)) {
             if (is_unplaced(slot)) ++pending;
@@ -252,16 +252,16 @@ json view_jobs(const agent::Agent& agent) {
                        {"healthy", job.healthy},
                        {"pending", pending},
                        {"ports", to_json(job.spec)["ports"]},
-                       {"generation", agent.placement().view().jobs.at(job.name).gen},
+                       {"generation", agent.view().jobs.at(job.name).gen},
                        {"conflict", in_conflict(agent, job::key_of(job.name))}});
-        if (agent.placement().view().jobs.at(job.name).sealed_at != 0) out.back()["sealed"] = true;
+        if (agent.view().jobs.at(job.name).sealed_at != 0) out.back()["sealed"] = true;
     }
     return out;
 }
 
-json view_slots(const agent::Agent& agent) {
+json view_slots(const ClusterView& agent) {
     json out = json::array();
-    for (const auto& job : agent.placement().jobs()) {
+    for (const auto& job : agent.jobs()) {
         for (auto& slot : slots_of(agent, job.name, job.spec)) {
             slot["job"] = job.name;
             out.push_back(std::move(slot));
@@ -270,14 +270,14 @@ json view_slots(const agent::Agent& agent) {
     return out;
 }
 
-std::optional<json> view_job(const agent::Agent& agent, const std::string& name) {
-    const auto* spec = agent.placement().view().spec(name);
+std::optional<json> view_job(const ClusterView& agent, const std::string& name) {
+    const auto* spec = agent.view().spec(name);
     if (spec == nullptr) return std::nullopt;
     json out = to_json(*spec, agent.store());
-    out["generation"] = agent.placement().view().jobs.at(name).gen;
+    out["generation"] = agent.view().jobs.at(name).gen;
     out["conflict"] = in_conflict(agent, job::key_of(name));
     out["losing"] = losing(agent, job::key_of(name));
-    out["healthy"] = agent.placement().summary_of(*spec).healthy;
+    out["healthy"] = agent.summary_of(*spec).healthy;
     out["slots"] = slots_of(agent, name, *spec);
     out["replicas"] = out["slots"].size();
     return out;
@@ -334,12 +334,12 @@ json reasons_in(const placement::Verdict& verdict, const job::Spec& spec) {
 
 }  // namespace
 
-std::optional<json> view_explain(const agent::Agent& agent, Instant now, const std::string& name) {
-    const auto& view = agent.placement().view();
+std::optional<json> view_explain(const ClusterView& agent, Instant now, const std::string& name) {
+    const auto& view = agent.view();
     const auto* spec = view.spec(name);
     if (spec == nullptr) return std::nullopt;
     json pending = json::array();
-    const auto sentence = agent.placement().sentence(name);
+    const auto sentence = agent.sentence(name);
     const auto slots = slots_of(agent, name, *spec);
     for (const auto& slot : slots) {
         if (!is_unplaced(slot)) continue;
@@ -352,7 +352,7 @@ std::optional<json> view_explain(const agent::Agent& agent, Instant now, const s
         pending.push_back(std::move(waits));
     }
     json nodes = json::array();
-    for (const auto& last : agent.placement().verdicts(name)) {
+    for (const auto& last : agent.verdicts(name)) {
         const auto verdict = with_current_constraints(last, view, *spec);
         nodes.push_back({{"node", display_name(agent, verdict.node)},
                          {"bids", verdict.bids},
@@ -363,7 +363,7 @@ std::optional<json> view_explain(const agent::Agent& agent, Instant now, const s
     json out{{"name", name},
              {"coordinator", display_name(agent, coordinator_of(view, name))},
              {"wanted", slots.size()},
-             {"healthy", agent.placement().summary_of(*spec).healthy},
+             {"healthy", agent.summary_of(*spec).healthy},
              {"pending", std::move(pending)},
              {"nodes", std::move(nodes)}};
     if (out["pending"].empty() && !sentence.empty()) out["remark"] = sentence;

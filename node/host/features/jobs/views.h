@@ -1,7 +1,7 @@
 // What a node knows of jobs, as the JSON of docs/api.md. Changes nothing.
 #pragma once
 
-#include "node/agent/agent.h"
+#include "node/host/view/cluster_view.h"
 
 #include <nlohmann/json.hpp>
 #include <optional>
@@ -10,20 +10,20 @@
 namespace shoal::host {
 
 // Images that would go with one node, although jobs need them.
-[[nodiscard]] nlohmann::json view_lone_images(const agent::Agent& agent);
+[[nodiscard]] nlohmann::json view_lone_images(const ClusterView& agent);
 
 // jobs, replicas_wanted, replicas_healthy
-void add_totals(const agent::Agent& agent, nlohmann::json& status);
+void add_totals(const ClusterView& agent, nlohmann::json& status);
 
-[[nodiscard]] nlohmann::json view_jobs(const agent::Agent& agent);
+[[nodiscard]] nlohmann::json view_jobs(const ClusterView& agent);
 // Every slot of every job, as in view_job, with the job's name.
-[[nodiscard]] nlohmann::json view_slots(const agent::Agent& agent);
+[[nodiscard]] nlohmann::json view_slots(const ClusterView& agent);
 // Nothing: there is no such job.
-[[nodiscard]] std::optional<nlohmann::json> view_job(const agent::Agent& agent,
+[[nodiscard]] std::optional<nlohmann::json> view_job(const ClusterView& agent,
                                                      const std::string& name);
 // Who finds places for the job's replicas now, as this node sees it.
 [[nodiscard]] NodeId coordinator_of(const placement::View& view, const std::string& job);
-[[nodiscard]] std::optional<nlohmann::json> view_explain(const agent::Agent& agent, Instant now,
+[[nodiscard]] std::optional<nlohmann::json> view_explain(const ClusterView& agent, Instant now,
                                                          const std::string& name);
 
 }  // namespace shoal::host

@@ -129,7 +129,7 @@ void list_nodes(const Call& call) {
 }
 
 void show_node(const Call& call) {
-    const auto node = find_node(call.member().agent(), call.name);
+    const auto node = find_node(call.member().cluster(), call.name);
     call.respond(node ? answer(view_node(call.member().sight(), *node)) : error(node.error()));
 }
 

@@ -11,23 +11,23 @@
 namespace shoal::host {
 
 void forget_node(const Call& call) {
-    const auto& agent = call.member().agent();
-    const auto node = find_node(agent, call.name);
+    const auto& cluster = call.member().cluster();
+    const auto node = find_node(cluster, call.name);
     const auto wishes = wishes_of(call.request);
     if (!node || !wishes) {
         const auto& wrong = !node ? node.error() : wishes.error();
         return call.respond(error(wrong));
     }
-    const auto known = agent.membership().find(*node);
-    const auto shown = display_name(agent, *node);
-    if (*node == agent.self() || !known || present(known->standing)) {
-        return call.respond(http::json_error(
-            409, "conflict",
-            *node == agent.self() ? "a node does not forget itself" : "node " + shown + " is here",
-            "to take it out of the cluster: shoal leave, on that node"));
+    const auto known = cluster.membership().find(*node);
+    const auto shown = display_name(cluster, *node);
+    if (*node == cluster.self() || !known || present(known->standing)) {
+        return call.respond(
+            http::json_error(409, "conflict",
+                             *node == cluster.self() ? "a node does not forget itself"
+                                                     : "node " + shown + " is here",
+                             "to take it out of the cluster: shoal leave, on that node"));
     }
-    auto burial =
-        agent::burial_of(agent::grave_of(*known, agent.store()), agent.placement().view());
+    auto burial = agent::burial_of(agent::grave_of(*known, cluster.store()), cluster.view());
     call.member().write({.key = std::move(burial.key),
                          .body = std::move(burial.epitaph),
                          .submission = wishes->submission,

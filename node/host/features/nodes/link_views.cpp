@@ -27,7 +27,7 @@ std::string blocked_way(const Sight& sight, const NodeId& node) {
 }
 
 bool is_other(const Sight& sight, const membership::Member& member) {
-    return member.claim.about != sight.agent.self() && member.standing != Standing::Left;
+    return member.claim.about != sight.cluster.self() && member.standing != Standing::Left;
 }
 
 }  // namespace
@@ -50,21 +50,21 @@ json view_link(const Sight& sight, const membership::Member& member) {
 
 json view_links(const Sight& sight) {
     json links = json::array();
-    for (const membership::Member& member : sight.agent.membership().members()) {
+    for (const membership::Member& member : sight.cluster.membership().members()) {
         if (!is_other(sight, member)) continue;
         auto link = view_link(sight, member);
         link["id"] = to_hex(member.claim.about);
         links.push_back(std::move(link));
     }
-    const auto self = sight.agent.self();
-    return {{"node", display_name(sight.agent, self)},
+    const auto self = sight.cluster.self();
+    return {{"node", display_name(sight.cluster, self)},
             {"id", to_hex(self)},
             {"links", std::move(links)}};
 }
 
 json view_absent(const Sight& sight) {
     std::vector<membership::Member> absent;
-    for (const membership::Member& member : sight.agent.membership().members()) {
+    for (const membership::Member& member : sight.cluster.membership().members()) {
         if (is_other(sight, member) && member.standing != Standing::Alive) absent.push_back(member);
     }
     std::stable_sort(
@@ -73,7 +73,7 @@ json view_absent(const Sight& sight) {
     absent.resize(std::min(absent.size(), kAbsentShown));
     json out = json::array();
     for (const membership::Member& member : absent) {
-        out.push_back({{"name", display_name(sight.agent, member.claim.about)},
+        out.push_back({{"name", display_name(sight.cluster, member.claim.about)},
                        {"standing", std::string{to_string(member.standing)}},
                        {"standing_s", seconds(sight.now - member.since)}});
     }

@@ -19,26 +19,26 @@ using nlohmann::json;
 
 // The JSON of a member, without what needs a look at the whole roster.
 json outline(const Sight& sight, const membership::Member& member) {
-    const auto& agent = sight.agent;
+    const auto& cluster = sight.cluster;
     const auto& node = member.claim.about;
     json out = view_link(sight, member);
-    out["name"] = display_name(agent, node);
+    out["name"] = display_name(cluster, node);
     out["id"] = to_hex(node);
-    out["self"] = node == agent.self();
+    out["self"] = node == cluster.self();
     out["address"] = to_string(member.claim.endpoint);
     out["incarnation"] = member.claim.incarnation;
     const auto verdict = verdict_of(sight, member);
     out["detail"] = detail_of(member.standing, verdict);
     out["verdict"] = verdict ? to_json(*verdict) : json(nullptr);
     placement::NodeFacts facts;
-    const auto& all = agent.placement().view().facts;
+    const auto& all = cluster.view().facts;
     if (const auto found = all.find(node); found != all.end()) facts = found->second;
     out["zone"] = facts.zone;
     out["labels"] = facts.labels;
     out["version"] = version_of(facts);
     out["level"] = facts.level;
     out["counts_for_level"] =
-        all.contains(node) && placement::is_counted_on(agent.placement().view(), node, sight.now);
+        all.contains(node) && placement::is_counted_on(cluster.view(), node, sight.now);
     out["draining"] = facts.draining;
     out["runtime"] = facts.runtime;
     out["routes"] = facts.routes;
@@ -47,7 +47,7 @@ json outline(const Sight& sight, const membership::Member& member) {
     out["capacity"] = to_json(facts.capacity);
     job::Resources committed;
     json slots = json::array();
-    for (const auto& [slot, claims] : agent.placement().view().claims) {
+    for (const auto& [slot, claims] : cluster.view().claims) {
         for (const auto& [owner, claim] : claims) {
             if (owner.first != node || !is_live(claim.state)) continue;
             committed.cpu_milli += claim.need.cpu_milli;
@@ -69,7 +69,7 @@ json outline(const Sight& sight, const membership::Member& member) {
 }  // namespace
 
 json view_node(const Sight& sight, const NodeId& node) {
-    const auto member = sight.agent.membership().find(node).value_or(membership::Member{});
+    const auto member = sight.cluster.membership().find(node).value_or(membership::Member{});
     auto out = outline(sight, member);
     out["detail"] = detail_of(sight, member);
     return out;
@@ -77,7 +77,7 @@ json view_node(const Sight& sight, const NodeId& node) {
 
 json view_nodes(const Sight& sight) {
     std::vector<json> all;
-    for (const auto& member : sight.agent.membership().members()) {
+    for (const auto& member : sight.cluster.membership().members()) {
         auto one = outline(sight, member);
         one.erase("slots");
         all.push_back(std::move(one));
@@ -91,12 +91,12 @@ json view_nodes(const Sight& sight) {
     return all;
 }
 
-json view_standings(const agent::Agent& agent) {
+json view_standings(const ClusterView& cluster) {
     std::map<std::string, std::uint32_t> counts{{"alive", 0},      {"suspect", 0},
                                                 {"agent-down", 0}, {"unreachable", 0},
                                                 {"dead", 0},       {"left", 0}};
-    for (const auto& node : all_nodes(agent)) {
-        ++counts[std::string{to_string(standing_of(agent, node))}];
+    for (const auto& node : all_nodes(cluster)) {
+        ++counts[std::string{to_string(standing_of(cluster, node))}];
     }
     return counts;
 }

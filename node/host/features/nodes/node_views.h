@@ -1,8 +1,8 @@
 // The nodes of the cluster as one of them sees them, as the JSON of docs/api.md.
 #pragma once
 
-#include "node/agent/agent.h"
 #include "node/host/core/sight.h"
+#include "node/host/view/cluster_view.h"
 
 #include <nlohmann/json.hpp>
 
@@ -12,6 +12,6 @@ namespace shoal::host {
 [[nodiscard]] nlohmann::json view_node(const Sight& sight, const NodeId& node);
 
 // Counts by standing, for status.
-[[nodiscard]] nlohmann::json view_standings(const agent::Agent& agent);
+[[nodiscard]] nlohmann::json view_standings(const ClusterView& cluster);
 
 }  // namespace shoal::host

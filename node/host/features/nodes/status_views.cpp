@@ -34,19 +34,19 @@ json view_status(const Node& node) {
              {"warnings", json::array()}};
     const Member* member = node.member();
     if (member == nullptr) return out;
-    const auto& agent = member->agent();
-    out["node"] = display_name(agent, agent.self());
-    out["id"] = to_hex(agent.self());
+    const auto& cluster = member->cluster();
+    out["node"] = display_name(cluster, cluster.self());
+    out["id"] = to_hex(cluster.self());
     out["cluster"] = to_hex(*node.cluster());
     out["address"] = to_string(node.advertised());
     out["state"] = node.leaving() ? "leaving" : member->joining() ? "joining" : "member";
-    out["settled"] = agent.placement().settled();
-    out["nodes"] = view_standings(agent);
+    out["settled"] = cluster.settled();
+    out["nodes"] = view_standings(cluster);
     out["absent"] = view_absent(member->sight());
     out["network"] = view_network(member->sight());
     out["warnings"] = member->warnings();
-    out["lone_images"] = view_lone_images(agent);
-    add_totals(agent, out);
+    out["lone_images"] = view_lone_images(cluster);
+    add_totals(cluster, out);
     // Among others, whatever the last try found is history.
     const bool alone = member->alone();
     for (const auto& seed : member->seeds().tries()) {

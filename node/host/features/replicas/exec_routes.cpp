@@ -82,7 +82,7 @@ std::optional<placement::ContainerId> find_container(const Member& member, const
     if (dot == std::string::npos) return std::nullopt;
     const auto index = api::parse_number<std::uint32_t>(name.substr(dot + 1));
     std::optional<placement::ContainerId> out;
-    for (const auto& [id, promise] : member.agent().placement().ledger().all()) {
+    for (const auto& [id, promise] : member.cluster().ledger().all()) {
         const bool same = id.slot.job == name.substr(0, dot) && id.slot.index == index;
         if (same && (!epoch || id.epoch == *epoch) && (!out || out->epoch < id.epoch)) out = id;
     }
@@ -143,7 +143,7 @@ http::Response not_offered(const Call& call) {
                                 "this goes on in another protocol, which the request has to offer",
                                 "Connection: Upgrade, Upgrade: shoal-exec");
     }
-    const auto name = display_name(call.member().agent(), node->node);
+    const auto name = display_name(call.member().cluster(), node->node);
     return http::json_error(426, "unsupported",
                             "node " + name + " is older than this and cannot pass it on",
                             "update shoal there, or ask another node");

@@ -159,7 +159,7 @@ private:
             const auto* member = node_.member();
             const auto name = member == nullptr
                                   ? std::string{}
-                                  : display_name(member->agent(), member->agent().self());
+                                  : display_name(member->cluster(), member->cluster().self());
             respond_(answer(view_page(name, question_, page)));
             return;
         }

@@ -15,7 +15,7 @@ void show_stats(const Call& call) {
     const auto& query = call.request.query;
     const auto job = query.find("job");
     json containers = json::array();
-    for (const auto& [id, promise] : member.agent().placement().ledger().all()) {
+    for (const auto& [id, promise] : member.cluster().ledger().all()) {
         if (job != query.end() && id.slot.job != job->second) continue;
         const auto usage = member.usage(id);
         if (!usage) continue;
@@ -35,7 +35,7 @@ void show_stats(const Call& call) {
     // answers.
     const auto now = std::chrono::steady_clock::now().time_since_epoch();
     call.respond(
-        answer({{"node", display_name(member.agent(), member.agent().self())},
+        answer({{"node", display_name(member.cluster(), member.cluster().self())},
                 {"at_ns", std::chrono::duration_cast<std::chrono::nanoseconds>(now).count()},
                 {"containers", std::move(containers)}}));
 }

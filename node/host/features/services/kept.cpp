@@ -20,7 +20,7 @@ struct HeldAnswer {
 
 void give_when_kept(Node& node, const HeldAnswer& held) {
     const auto* member = node.member();
-    if (member == nullptr || !member->agent().store().is_pending(held.key)) {
+    if (member == nullptr || !member->cluster().store().is_pending(held.key)) {
         return held.respond(held.answer);
     }
     const auto left =

@@ -15,39 +15,39 @@ namespace shoal::host {
 
 namespace {
 
-Services services_at(const agent::Agent& agent) {
-    catalog::Sources sources{.view = agent.placement().view()};
-    for (const auto& member : agent.membership().members()) {
+Services services_at(const ClusterView& cluster) {
+    catalog::Sources sources{.view = cluster.view()};
+    for (const auto& member : cluster.membership().members()) {
         if (member.standing == Standing::Left) continue;
         sources.addresses[member.claim.about] = member.claim.endpoint.ip;
     }
-    sources.leases = leases_in_force(agent);
+    sources.leases = leases_in_force(cluster);
     auto out = catalog::services(sources);
-    drop_hidden_by_jobs(agent, out);
+    drop_hidden_by_jobs(cluster, out);
     return out;
 }
 
 }  // namespace
 
-std::vector<catalog::Lease> leases_in(const agent::Agent& agent, const std::string& id) {
-    return catalog::leases_in(
-        agent::facts_below(agent.store(), agent.self(), std::string{agent::kServicePrefix} + id));
+std::vector<catalog::Lease> leases_in(const ClusterView& cluster, const std::string& id) {
+    return catalog::leases_in(agent::facts_below(cluster.store(), cluster.self(),
+                                                 std::string{agent::kServicePrefix} + id));
 }
 
-std::vector<catalog::Lease> leases_in_force(const agent::Agent& agent) {
+std::vector<catalog::Lease> leases_in_force(const ClusterView& cluster) {
     return catalog::leases_in_force(
-        agent.placement().view(),
-        agent::facts_below(agent.store(), agent.self(), std::string{agent::kServicePrefix}));
+        cluster.view(),
+        agent::facts_below(cluster.store(), cluster.self(), std::string{agent::kServicePrefix}));
 }
 
-void drop_hidden_by_jobs(const agent::Agent& agent, Services& services) {
+void drop_hidden_by_jobs(const ClusterView& cluster, Services& services) {
     std::erase_if(services, [&](const catalog::Service& service) {
-        return service.registered && !jobs_named(agent, service.name).empty();
+        return service.registered && !jobs_named(cluster, service.name).empty();
     });
 }
 
-std::set<std::string> jobs_named(const agent::Agent& agent, const std::string& name) {
-    const auto& view = agent.placement().view();
+std::set<std::string> jobs_named(const ClusterView& cluster, const std::string& name) {
+    const auto& view = cluster.view();
     std::set<std::string> out;
     for (const auto& spelling : {name, http::lower(name)}) {
         if (view.spec(spelling) != nullptr) out.insert(spelling);
@@ -61,7 +61,7 @@ std::shared_ptr<const Services> Directory::services() {
     const auto* member = node_.member();
     const auto number = node_.changes().last(service_prefixes());
     if (!known_ || member != member_ || number != number_) {
-        known_ = std::make_shared<const Services>(services_at(member->agent()));
+        known_ = std::make_shared<const Services>(services_at(member->cluster()));
         member_ = member;
         number_ = number;
         texts_.clear();

@@ -46,17 +46,17 @@ private:
 [[nodiscard]] std::vector<std::string> service_prefixes();
 
 // All that was registered with any node, as these say it; or what has that id alone.
-[[nodiscard]] std::vector<catalog::Lease> leases_in(const agent::Agent& agent,
+[[nodiscard]] std::vector<catalog::Lease> leases_in(const ClusterView& cluster,
                                                     const std::string& id = "");
 
 // The registrations that have not been revoked.
-[[nodiscard]] std::vector<catalog::Lease> leases_in_force(const agent::Agent& agent);
+[[nodiscard]] std::vector<catalog::Lease> leases_in_force(const ClusterView& cluster);
 
 // Removes the registered services that have the name of a job.
-void drop_hidden_by_jobs(const agent::Agent& agent, Services& services);
+void drop_hidden_by_jobs(const ClusterView& cluster, Services& services);
 
 // The jobs that are called so, here or by clients that know no projects.
-[[nodiscard]] std::set<std::string> jobs_named(const agent::Agent& agent, const std::string& name);
+[[nodiscard]] std::set<std::string> jobs_named(const ClusterView& cluster, const std::string& name);
 
 // What clients that know no projects call a service: "shop-web" for "shop/web", or what its label
 // `shoal.name` says.

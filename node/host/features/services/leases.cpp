@@ -32,12 +32,12 @@ std::string key_of(const std::string& id) {
     return std::string{agent::kServicePrefix} + id;
 }
 
-catalog::ServiceFacts service_facts(const agent::Agent& agent, const std::string& id = "") {
+catalog::ServiceFacts service_facts(const ClusterView& agent, const std::string& id = "") {
     return agent::facts_below(agent.store(), agent.self(), key_of(id));
 }
 
 // Replicas need their room in this node's log, however many services it has ended.
-bool has_room_to_revoke(const agent::Agent& agent) {
+bool has_room_to_revoke(const ClusterView& agent) {
     constexpr std::size_t kRevokedBytesMost = std::size_t{128} * 1024;
     const std::string prefix{agent::kServicePrefix};
     const auto& records = agent.store().own_log().records();
@@ -79,7 +79,7 @@ Result<std::string> Leases::take(catalog::Registration wish) {
     if (wish.id.empty()) wish.id = wish.name;
     if (const auto good = validate(wish); !good) return fail(good.error());
     if (const auto good = validate_targets(wish); !good) return fail(good.error());
-    const auto& agent = node_.member()->agent();
+    const auto& agent = node_.member()->cluster();
     const auto jobs = jobs_named(agent, wish.name);
     if (!jobs.empty() && !jobs.contains(wish.job)) {
         return fail(Errc::Conflict, "a job has the name '" + wish.name + "'; choose another");
@@ -152,9 +152,9 @@ bool Leases::drop(const std::string& id) {
 
 bool Leases::revoke(const catalog::Registration& ended) {
     auto& member = *node_.member();
-    const auto& agent = member.agent();
-    for (const auto& one : catalog::revocations_for(agent.placement().view(),
-                                                    service_facts(agent, ended.id), ended)) {
+    const auto& agent = member.cluster();
+    for (const auto& one :
+         catalog::revocations_for(agent.view(), service_facts(agent, ended.id), ended)) {
         if (!has_room_to_revoke(agent)) return false;
         member.publish({{{key_of(catalog::name_of(one)), Blob{catalog::encode_revocation(one)}}}});
     }
@@ -179,8 +179,8 @@ std::vector<const catalog::Registration*> Leases::with_client_id(const std::stri
 }
 
 std::vector<catalog::Lease> Leases::elsewhere(const std::string& client_id) const {
-    const auto& agent = node_.member()->agent();
-    const auto& view = agent.placement().view();
+    const auto& agent = node_.member()->cluster();
+    const auto& view = agent.view();
     const auto all =
         catalog::leases_in_force(view, service_facts(agent, catalog::portable_prefix(client_id)));
     std::vector<catalog::Lease> out;
@@ -207,7 +207,7 @@ void Leases::resume() {
     if (member == std::exchange(resumed_, member)) return;
     all_.clear();
     const auto* log =
-        member == nullptr ? nullptr : member->agent().store().log(member->agent().self());
+        member == nullptr ? nullptr : member->cluster().store().log(member->cluster().self());
     if (log == nullptr) return;
     const auto now = std::chrono::steady_clock::now();
     const std::string prefix{agent::kServicePrefix};
@@ -235,14 +235,14 @@ void Leases::share() {
     const auto* member = node_.member();
     if (member == nullptr) return;
     // Whoever has just started may have heard of nobody yet.
-    const bool settled = member->agent().placement().settled();
+    const bool settled = member->cluster().settled();
     const auto now = std::chrono::steady_clock::now();
     const auto number =
         node_.changes().last({std::string{agent::kServicePrefix}, std::string{kNodes}});
     if (std::exchange(number_, number) != number || !settled) changed_ = now;
     if (now - changed_ > kQuiet) return;
-    const auto& view = member->agent().placement().view();
-    const auto facts = service_facts(member->agent());
+    const auto& view = member->cluster().view();
+    const auto facts = service_facts(member->cluster());
     const auto all = catalog::leases_in_force(view, facts);
     for (const auto& id : catalog::taken_over(view, all)) {
         give_up(id, all);
@@ -262,7 +262,7 @@ void Leases::share() {
 void Leases::give_up(const std::string& id, const std::vector<catalog::Lease>& all) {
     const auto* own = find(id);
     if (own == nullptr) return;
-    const auto self = node_.member()->agent().self();
+    const auto self = node_.member()->cluster().self();
     const auto moves = catalog::moves_of(self, all, *own);
     const auto is_reduced = [&](const catalog::Lease& other) {
         return other.node != self && other.what.moves + 1 == moves &&

@@ -146,9 +146,9 @@ void list_services(const Call& call) {
 void register_service(const Call& call) {
     auto wish = registration_in(call.body, call.name);
     if (!wish) return call.respond(error(wish.error()));
-    const auto& agent = call.member().agent();
+    const auto& cluster = call.member().cluster();
     if (wish->address.empty()) {
-        const auto self = agent.membership().find(agent.self());
+        const auto self = cluster.membership().find(cluster.self());
         if (self) wish->address = self->claim.endpoint.ip;
     }
     const auto taken = call.leases.take(std::move(*wish));
@@ -197,7 +197,7 @@ void watch_registry(const Call& call) {
     };
     auto& changes = call.node.changes();
     const Changes::Prefixes prefixes{word("prefix")};
-    const auto self = call.member().agent().self();
+    const auto self = call.member().cluster().self();
     const auto since = number_in(word("since"), self);
     const auto known = view_changes(self, changes, prefixes, since);
     if (*wait == 0 || known["reset"] == true || !known["changed"].empty()) {

@@ -39,10 +39,10 @@ std::optional<http::Response> changed_since(const Call& call, const SubmissionId
     if (!call.request.query.contains("if_generation")) return std::nullopt;
     const auto wanted = number_of(call.request, "if_generation");
     if (!wanted) return error(Errc::Malformed, "if_generation: a number; 0 for a new key");
-    const auto& agent = call.member().agent();
+    const auto& cluster = call.member().cluster();
     const auto key = std::string{agent::kKvPrefix} + call.name;
-    if (was_written(agent, key, submission)) return std::nullopt;
-    const auto* known = agent.store().find(key);
+    if (was_written(cluster, key, submission)) return std::nullopt;
+    const auto* known = cluster.store().find(key);
     const auto now = known == nullptr || known->tombstone ? 0 : known->gen;
     if (now == *wanted) return std::nullopt;
     return http::json_error(409, "conflict",
@@ -65,22 +65,22 @@ void list_values(const Call& call) {
     const auto& query = call.request.query;
     const auto prefix = query.find("prefix");
     call.respond(
-        answer(view_values(call.member().agent(), prefix == query.end() ? "" : prefix->second)));
+        answer(view_values(call.member().cluster(), prefix == query.end() ? "" : prefix->second)));
 }
 
 void show_value(const Call& call) {
-    const auto found = view_value(call.member().agent(), call.name);
+    const auto found = view_value(call.member().cluster(), call.name);
     call.respond(found ? answer(*found) : no_value(call));
 }
 
 void show_history(const Call& call) {
     const auto key = std::string{agent::kKvPrefix} + call.name;
-    if (call.member().agent().store().find(key) == nullptr) return call.respond(no_value(call));
+    if (call.member().cluster().store().find(key) == nullptr) return call.respond(no_value(call));
     call.member().recall(key, [node = &call.node, key, respond = call.respond](const auto& all) {
         if (node->member() == nullptr) return;  // it left meanwhile
         auto out = nlohmann::json::array();
         for (const auto& version : all) {
-            out.push_back(view_version(node->member()->agent(), key, version));
+            out.push_back(view_version(node->member()->cluster(), key, version));
         }
         respond(answer(out));
     });
@@ -110,8 +110,8 @@ void delete_value(const Call& call) {
     const auto wishes = wishes_of(call.request);
     if (!wishes) return call.respond(error(wishes.error()));
     auto write = write_of(call, *wishes);
-    const auto& agent = call.member().agent();
-    if (!view_value(agent, call.name) && !was_written(agent, write.key, wishes->submission)) {
+    const auto& cluster = call.member().cluster();
+    if (!view_value(cluster, call.name) && !was_written(cluster, write.key, wishes->submission)) {
         return call.respond(no_value(call));
     }
     call.member().write(std::move(write), told_of_write(call, wishes->submission, "key"));

@@ -21,13 +21,13 @@ bool is_json_text(ByteView bytes) {
     }
 }
 
-json describe_value(const agent::Agent& agent, const std::string& key,
+json describe_value(const ClusterView& cluster, const std::string& key,
                     const store::Version& version) {
     return {{"key", key.substr(agent::kKvPrefix.size())},
             {"generation", version.gen},
-            {"author", display_name(agent, version.author)},
+            {"author", display_name(cluster, version.author)},
             {"at", show_time(version.wall)},
-            {"conflict", agent.store().map().conflict(key)}};
+            {"conflict", cluster.store().map().conflict(key)}};
 }
 
 void add_value(const store::Version& version, json& out) {
@@ -40,37 +40,37 @@ void add_value(const store::Version& version, json& out) {
 
 }  // namespace
 
-json view_values(const agent::Agent& agent, const std::string& prefix) {
+json view_values(const ClusterView& cluster, const std::string& prefix) {
     json out = json::array();
-    const auto& map = agent.store().map();
+    const auto& map = cluster.store().map();
     const std::string from = std::string{agent::kKvPrefix} + prefix;
     for (auto at = map.all().lower_bound(from);
          at != map.all().end() && at->first.starts_with(from); ++at) {
         const auto* version = map.find(at->first);
         if (version == nullptr || version->tombstone) continue;
-        auto one = describe_value(agent, at->first, *version);
+        auto one = describe_value(cluster, at->first, *version);
         one["size"] = version->body.size();
         out.push_back(std::move(one));
     }
     return out;
 }
 
-std::optional<json> view_value(const agent::Agent& agent, const std::string& key) {
+std::optional<json> view_value(const ClusterView& cluster, const std::string& key) {
     const std::string full = std::string{agent::kKvPrefix} + key;
-    const auto* version = agent.store().find(full);
+    const auto* version = cluster.store().find(full);
     if (version == nullptr || version->tombstone) return std::nullopt;
-    auto out = describe_value(agent, full, *version);
+    auto out = describe_value(cluster, full, *version);
     add_value(*version, out);
     return out;
 }
 
-json view_version(const agent::Agent& agent, const std::string& key,
+json view_version(const ClusterView& cluster, const std::string& key,
                   const store::Version& version) {
     json out{{"generation", version.gen},
-             {"author", display_name(agent, version.author)},
+             {"author", display_name(cluster, version.author)},
              {"at", show_time(version.wall)},
              {"deleted", version.tombstone}};
-    const auto* now = agent.store().find(key);
+    const auto* now = cluster.store().find(key);
     out["current"] = now != nullptr && *now == version;
     if (!version.bare && !version.tombstone) add_value(version, out);
     return out;

@@ -1,7 +1,7 @@
 // The values of `shoal kv`, as the JSON of docs/api.md.
 #pragma once
 
-#include "node/agent/agent.h"
+#include "node/host/view/cluster_view.h"
 
 #include <nlohmann/json.hpp>
 #include <optional>
@@ -9,11 +9,11 @@
 
 namespace shoal::host {
 
-[[nodiscard]] nlohmann::json view_values(const agent::Agent& agent, const std::string& prefix);
+[[nodiscard]] nlohmann::json view_values(const ClusterView& cluster, const std::string& prefix);
 // Without a value if that is forgotten, or the version deletes the key.
-[[nodiscard]] nlohmann::json view_version(const agent::Agent& agent, const std::string& key,
+[[nodiscard]] nlohmann::json view_version(const ClusterView& cluster, const std::string& key,
                                           const store::Version& version);
-[[nodiscard]] std::optional<nlohmann::json> view_value(const agent::Agent& agent,
+[[nodiscard]] std::optional<nlohmann::json> view_value(const ClusterView& cluster,
                                                        const std::string& key);
 
 }  // namespace shoal::host

@@ -22,9 +22,9 @@ using nlohmann::json;
 using placement::VolumeRecord;
 
 // Slots of jobs that are wanted and need the volume.
-std::vector<std::string> slots_using(const agent::Agent& agent, const VolumeId& id) {
+std::vector<std::string> slots_using(const ClusterView& cluster, const VolumeId& id) {
     std::vector<std::string> out;
-    const auto& view = agent.placement().view();
+    const auto& view = cluster.view();
     for (const auto& [name, job] : view.jobs) {
         if (!job.spec) continue;
         for (const auto& mount : job.spec->container.mounts) {
@@ -39,33 +39,33 @@ std::vector<std::string> slots_using(const agent::Agent& agent, const VolumeId& 
     return out;
 }
 
-json view_volume(const agent::Agent& agent, const VolumeId& id, const NodeId& node,
+json view_volume(const ClusterView& cluster, const VolumeId& id, const NodeId& node,
                  const VolumeRecord& record) {
-    const auto& view = agent.placement().view();
+    const auto& view = cluster.view();
     const auto peer = view.peers.find(node);
     const auto standing = peer == view.peers.end() ? Standing::Alive : peer->second.standing;
     json out = {{"name", to_string(id)},
                 {"volume", id.name},
                 {"index", id.index},
-                {"node", display_name(agent, node)},
+                {"node", display_name(cluster, node)},
                 {"standing", std::string{to_string(standing)}},
                 {"holder", view.holder(id) == node},
                 {"used", record.used},
                 {"since", show_time(record.since)},
                 {"job", record.job},
-                {"slots", slots_using(agent, id)}};
+                {"slots", slots_using(cluster, id)}};
     if (!record.path.empty()) out["path"] = record.path;
     return out;
 }
 
-json view_volumes(const agent::Agent& agent, const volumes::Sizes& sizes) {
+json view_volumes(const ClusterView& cluster, const volumes::Sizes& sizes) {
     json out = json::array();
-    for (const auto& [id, nodes] : agent.placement().view().volumes) {
+    for (const auto& [id, nodes] : cluster.view().volumes) {
         for (const auto& [node, record] : nodes) {
-            out.push_back(view_volume(agent, id, node, record));
+            out.push_back(view_volume(cluster, id, node, record));
             // How large it is only who has it can say: ask that one.
             const auto size = sizes.find(id);
-            if (node != agent.self() || size == sizes.end()) continue;
+            if (node != cluster.self() || size == sizes.end()) continue;
             out.back()["size"] = size->second.bytes;
             out.back()["size_is_whole"] = size->second.whole;
         }
@@ -82,21 +82,21 @@ std::optional<VolumeId> parse_name(const std::string& name) {
 }
 
 // Why a volume of this node stays.
-std::optional<Response> refuse_to_remove(const agent::Agent& agent, const std::string& name,
+std::optional<Response> refuse_to_remove(const ClusterView& cluster, const std::string& name,
                                          const std::optional<VolumeId>& id) {
-    const auto* own = id ? agent.placement().volumes().find(*id) : nullptr;
+    const auto* own = id ? cluster.volumes().find(*id) : nullptr;
     if (own == nullptr) {
         return not_found("this node holds no volume '" + name + "'",
                          "shoal volume ls says which node does: --node NAME");
     }
-    for (const auto& [container, promise] : agent.placement().ledger().all()) {
+    for (const auto& [container, promise] : cluster.ledger().all()) {
         const auto used = job::volumes_of(promise.spec.container.mounts, container.slot.index);
         if (std::find(used.begin(), used.end(), *id) == used.end()) continue;
         return error(Errc::Conflict,
                      "volume " + name + " is in use by " + to_string(container.slot));
     }
-    const auto wanted = slots_using(agent, *id);
-    if (!wanted.empty() && agent.placement().view().holder(*id) == agent.self()) {
+    const auto wanted = slots_using(cluster, *id);
+    if (!wanted.empty() && cluster.view().holder(*id) == cluster.self()) {
         return error(Errc::Conflict, "volume " + name + " is wanted by " + wanted.front() +
                                          "; remove the job first, or scale it down");
     }
@@ -106,21 +106,21 @@ std::optional<Response> refuse_to_remove(const agent::Agent& agent, const std::s
 }  // namespace
 
 void list_volumes(const Call& call) {
-    const auto& agent = call.member().agent();
+    const auto& cluster = call.member().cluster();
     std::vector<VolumeId> own;
-    for (const auto& [id, nodes] : agent.placement().view().volumes) {
-        if (nodes.contains(agent.self())) own.push_back(id);
+    for (const auto& [id, nodes] : cluster.view().volumes) {
+        if (nodes.contains(cluster.self())) own.push_back(id);
     }
-    call.member().volumes().measure(std::move(own),
-                                    [&agent, respond = call.respond](const volumes::Sizes& sizes) {
-                                        respond(answer(view_volumes(agent, sizes)));
-                                    });
+    call.member().volumes().measure(
+        std::move(own), [&cluster, respond = call.respond](const volumes::Sizes& sizes) {
+            respond(answer(view_volumes(cluster, sizes)));
+        });
 }
 
 // A folder of this node becomes a volume, so that its replicas run here alone. Whoever may use the
 // UNIX socket is as good as root here; others need the folder to be among those the agent allows.
 void link_volume(const Call& call) {
-    const auto& agent = call.member().agent();
+    const auto& cluster = call.member().cluster();
     const auto id = parse_name(call.name);
     const auto path = call.body.find("path");
     const bool has_path = path != call.body.end() && path->is_string();
@@ -137,12 +137,12 @@ void link_volume(const Call& call) {
             403, "forbidden", "this node gives " + folder + " to nobody who asks from elsewhere",
             "ask on that node itself, or let its agent allow it: --allow-bind " + folder));
     }
-    const auto holder = agent.placement().view().holder(*id);
-    if (holder && *holder != agent.self()) {
+    const auto holder = cluster.view().holder(*id);
+    if (holder && *holder != cluster.self()) {
         return call.respond(error(
-            Errc::Conflict, "volume " + call.name + " is on " + display_name(agent, *holder)));
+            Errc::Conflict, "volume " + call.name + " is on " + display_name(cluster, *holder)));
     }
-    const auto reply = [name = call.name, folder, node = display_name(agent, agent.self()),
+    const auto reply = [name = call.name, folder, node = display_name(cluster, cluster.self()),
                         respond = call.respond](const Result<void>& held) {
         respond(held ? answer({{"name", name}, {"node", node}, {"path", folder}})
                      : error(held.error()));
@@ -158,7 +158,7 @@ void link_volume(const Call& call) {
 // Removes a volume of this node. Others are asked through the node that has them.
 void delete_volume(const Call& call) {
     const auto id = parse_name(call.name);
-    if (const auto refused = refuse_to_remove(call.member().agent(), call.name, id)) {
+    if (const auto refused = refuse_to_remove(call.member().cluster(), call.name, id)) {
         return call.respond(*refused);
     }
     call.member().remove_volume(*id, [name = call.name, respond = call.respond](bool gone) {

@@ -1,0 +1,51 @@
+#include "node/host/view/cluster_view.h"
+
+#include "node/agent/agent.h"
+
+namespace shoal::host {
+
+NodeId ClusterView::self() const {
+    return agent_->self();
+}
+
+const placement::View& ClusterView::view() const {
+    return agent_->placement().view();
+}
+
+const store::Store& ClusterView::store() const {
+    return agent_->store();
+}
+
+const membership::Membership& ClusterView::membership() const {
+    return agent_->membership();
+}
+
+const placement::Ledger& ClusterView::ledger() const {
+    return agent_->placement().ledger();
+}
+
+const placement::VolumeBook& ClusterView::volumes() const {
+    return agent_->placement().volumes();
+}
+
+bool ClusterView::settled() const {
+    return agent_->placement().settled();
+}
+
+std::vector<placement::JobSummary> ClusterView::jobs() const {
+    return agent_->placement().jobs();
+}
+
+placement::JobSummary ClusterView::summary_of(const job::Spec& spec) const {
+    return agent_->placement().summary_of(spec);
+}
+
+std::vector<placement::Verdict> ClusterView::verdicts(const std::string& job) const {
+    return agent_->placement().verdicts(job);
+}
+
+std::string ClusterView::sentence(const std::string& job) const {
+    return agent_->placement().sentence(job);
+}
+
+}  // namespace shoal::host

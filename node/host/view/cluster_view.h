@@ -1,0 +1,54 @@
+// Read access to what the agent knows of the cluster. The rest of the host uses this class instead
+// of the agent, so it neither depends on the agent's private parts nor is recompiled when they
+// change.
+#pragma once
+
+#include "membership/membership.h"
+#include "node/agent/facts.h"
+#include "node/agent/types.h"
+#include "placement/ledger.h"
+#include "placement/view.h"
+#include "placement/volume_book.h"
+#include "store/store.h"
+
+#include <string>
+#include <vector>
+
+namespace shoal::agent {
+class Agent;
+}  // namespace shoal::agent
+
+namespace shoal::host {
+
+class ClusterView {
+public:
+    // The view is a cheap handle, like a string_view: the agent must outlive it and its copies.
+    ClusterView(const agent::Agent& agent)  // NOLINT(google-explicit-constructor)
+        : agent_(&agent) {}
+
+    [[nodiscard]] NodeId self() const;
+    // The jobs, replicas, volumes and node facts of the whole cluster.
+    [[nodiscard]] const placement::View& view() const;
+    [[nodiscard]] const store::Store& store() const;
+    // The roster: all known members with their addresses and their status.
+    [[nodiscard]] const membership::Membership& membership() const;
+
+    // The replicas that this node has promised to run, and the volumes that it holds.
+    [[nodiscard]] const placement::Ledger& ledger() const;
+    [[nodiscard]] const placement::VolumeBook& volumes() const;
+
+    // Whether this node has learned enough since its start to coordinate jobs and to bid.
+    [[nodiscard]] bool settled() const;
+
+    [[nodiscard]] std::vector<placement::JobSummary> jobs() const;
+    [[nodiscard]] placement::JobSummary summary_of(const job::Spec& spec) const;
+
+    // The last bids for a job, and why it lacks replicas. Only its coordinator knows them.
+    [[nodiscard]] std::vector<placement::Verdict> verdicts(const std::string& job) const;
+    [[nodiscard]] std::string sentence(const std::string& job) const;
+
+private:
+    const agent::Agent* agent_;
+};
+
+}  // namespace shoal::host
