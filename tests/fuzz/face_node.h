@@ -5,11 +5,11 @@
 #pragma once
 
 #include "node/base/check.h"
-#include "node/host/daemon/faces.h"
+#include "node/host/daemon/features.h"
 #include "node/host/faces/consul/consul.h"
 #include "node/host/faces/eureka/eureka.h"
 #include "node/host/faces/prometheus/prometheus.h"
-#include "node/host/features/services/leases.h"
+#include "node/host/features/services/feature.h"
 #include "node/host/http/target.h"
 
 #include <spdlog/spdlog.h>
@@ -72,15 +72,14 @@ public:
              .end = [](int, const std::string&) { std::abort(); }});
         SHOAL_CHECK(node.has_value() && (*node)->init().has_value());
         node_ = std::move(*node);
-        directory_ = std::make_unique<host::Directory>(*node_);
-        leases_ = std::make_unique<host::Leases>(loop_, *node_);
+        features_ = host::make_features(loop_, *node_);
     }
 
     FaceNode(const FaceNode&) = delete;
     FaceNode& operator=(const FaceNode&) = delete;
 
     ~FaceNode() {
-        leases_.reset();
+        features_.reset();
         node_.reset();
         std::filesystem::remove_all(folder_);
     }
@@ -99,7 +98,7 @@ public:
         }
         if (!registrations().empty()) read_everything();
         for (const auto& id : registrations()) {
-            leases_->drop(id);
+            features_->get<host::ServicesFeature>().leases().drop(id);
         }
         send(host::answer_consul, "DELETE /v1/kv/?recurse", true);
         while (!registrations().empty()) {
@@ -112,7 +111,7 @@ public:
         const auto request = request_in(text);
         if (!request) return std::nullopt;
         const auto answer = std::make_shared<std::optional<host::http::Response>>();
-        face({*request, *node_, *directory_, *leases_, writes, [answer](host::http::Response got) {
+        face({*request, *node_, *features_, writes, [answer](host::http::Response got) {
                   SHOAL_CHECK(!answer->has_value());  // A request is answered once.
                   SHOAL_CHECK(got.content_type != "application/json" || got.body.empty() ||
                               nlohmann::json::accept(got.body));
@@ -152,8 +151,7 @@ private:
     asio::io_context loop_{1};
     host::Clock clock_;
     std::unique_ptr<host::Node> node_;
-    std::unique_ptr<host::Directory> directory_;
-    std::unique_ptr<host::Leases> leases_;
+    std::unique_ptr<host::Features> features_;
 };
 
 }  // namespace shoal::fuzz

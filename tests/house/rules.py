@@ -88,7 +88,7 @@ ON_A_THREAD = """
 # Before the loop turns, after it has, or when somebody changes which cluster a node is in.
 AT_A_START = """
     containerd/helper_files.cpp containerd/make_containerd_runtime.cpp containerd/parting.cpp daemon/agent_main.cpp
-    core/journal.cpp core/node.cpp core/options_file.cpp http/unix_socket.cpp identity/data_directory.cpp
+    core/journal.cpp core/node.cpp daemon/options_file.cpp http/unix_socket.cpp identity/data_directory.cpp
     sys/files.cpp sys/files.h identity/migration.cpp identity/token.cpp identity/unfinished.cpp
     net/advertise.cpp network/program.cpp network/wire.cpp oci/cgroup_parent.cpp""".split()
 # Files that no disk has: /proc, /sys, /dev, /run. Or a path as a text.

@@ -76,6 +76,8 @@ public:
 
     [[nodiscard]] const ClusterView& cluster() const { return machine_->cluster(); }
 
+    [[nodiscard]] const Clock& clock() const { return clock_; }
+
     // Until the loop turns.
     [[nodiscard]] Sight sight() const {
         return {cluster(), clock_.now(), blocked_, signer_, containers_->network()};

@@ -1,12 +1,9 @@
 // The part of Member that tells people: the log, the events and the warnings of the status.
 #include "node/agent/facts.h"
 #include "node/host/core/member.h"
-#include "node/host/core/network_views.h"
 #include "node/host/core/node_names.h"
 #include "node/host/core/verdict.h"
-#include "node/host/features/jobs/newer_job.h"
 #include "node/host/sys/clock.h"
-#include "placement/level.h"
 
 #include <spdlog/spdlog.h>
 
@@ -34,29 +31,8 @@ std::vector<std::string> Member::warnings() const {
         out.push_back(
             no_tcp_to(display_name(cluster(), member.claim.about), member.claim.endpoint));
     }
-    for (auto& clash : name_clashes(cluster())) {
-        out.push_back(std::move(clash));
-    }
-    for (auto& warning : network_warnings(sight())) {
-        out.push_back(std::move(warning));
-    }
-    for (auto& warning : upgrade_warnings(sight())) {
-        out.push_back(std::move(warning));
-    }
-    const auto level = placement::common_level(cluster().view(), clock_.now());
-    if (level.held_by) {
-        out.push_back(display_name(cluster(), *level.held_by) +
-                      " runs an older shoal: until it is upgraded, jobs cannot say what only newer "
-                      "ones know");
-    }
     const auto& trouble = cluster().store().journal_trouble();
     if (!trouble.empty()) out.push_back("the journal refuses writes: " + trouble);
-    const auto& store = cluster().store();
-    if (store.bytes() > store.bytes_max() / 8 * 7) {
-        out.push_back("the registry is nearly full: " + std::to_string(store.bytes() >> 20U) +
-                      " of " + std::to_string(store.bytes_max() >> 20U) +
-                      " MiB; new values are refused soon, delete some: shoal kv rm");
-    }
     return out;
 }
 

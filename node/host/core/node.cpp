@@ -4,7 +4,6 @@
 #include "node/base/utf8.h"
 #include "node/base/version.h"
 #include "node/host/core/own_address.h"
-#include "node/host/faces/face.h"
 #include "node/host/identity/token.h"
 #include "node/host/identity/unfinished.h"
 #include "node/host/net/advertise.h"
@@ -106,6 +105,18 @@ Result<std::unique_ptr<Node>> Node::open(asio::io_context& loop, const Clock& cl
     return out;
 }
 
+void Node::observe(Observer observer) {
+    events_.observer = std::move(observer);
+    if (member_ && events_.observer.begin) events_.observer.begin(*member_);
+}
+
+void Node::drop_member() {
+    if (!member_) return;
+    member_.reset();
+    membership_.reset();
+    if (events_.observer.end) events_.observer.end();
+}
+
 std::optional<ClusterId> Node::cluster() const {
     if (!membership_) return std::nullopt;
     return membership_->cluster;
@@ -197,7 +208,7 @@ Result<void> Node::become_member(Membership membership, std::vector<std::string>
                         .advertised = advertised_,
                         .seeds = std::move(seeds),
                         .facts = facts(),
-                        .environment = face_environment(options_.faces),
+                        .environment = options_.container_environment,
                         .disks = std::make_shared<Disks>(loop_.get_executor())};
     birth.make_runtime = runtime_maker(membership.cluster, birth.disks);
     auto member = Member::start(
@@ -209,6 +220,7 @@ Result<void> Node::become_member(Membership membership, std::vector<std::string>
     if (!member) return fail(member.error());
     member_ = std::move(*member);
     membership_ = std::move(membership);
+    if (events_.observer.begin) events_.observer.begin(*member_);
     // An address that is guessed while the host lacks its usual one holds for this start alone.
     const bool told = is_told(options_.advertise) || is_told(options_.bind);
     if (before == std::vector{*address} || (!before.empty() && !told)) return {};
@@ -227,8 +239,7 @@ Result<Node::Entered> Node::enter(Membership wanted, const std::vector<std::stri
     if (entered) entered = write_lines(seeds_path(), seeds);
     if (entered) entered = data_.enter(written);
     if (!entered) {
-        member_.reset();
-        membership_.reset();
+        drop_member();
     }
     if (const auto ended = data_.end_entering(); !ended) {
         spdlog::warn("the next start will look at this again: {}", ended.error().detail);
@@ -286,8 +297,7 @@ Result<std::vector<std::string>> Node::reset() {
                                         " replicas");
     }
     if (member_) member_->leave_network();
-    member_.reset();
-    membership_.reset();
+    drop_member();
     leaving_ = false;
     return clear();
 }
@@ -383,8 +393,7 @@ void Node::ended(const membership::MustStop& why) {
                     "kept here, and the next start goes on with them");
         return;
     }
-    member_.reset();
-    membership_.reset();
+    drop_member();
     const auto gone = clear();
     events_.end(gone ? 0 : 1, gone ? "" : gone.error().detail);
 }

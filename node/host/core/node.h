@@ -22,16 +22,26 @@ namespace shoal::host {
 
 class Node {
 public:
+    // Hears when the node gets a member, and after that member has been destroyed.
+    struct Observer {
+        std::function<void(Member&)> begin{};
+        std::function<void()> end{};
+    };
+
     struct Events {
         std::function<void(const NodeId&, std::shared_ptr<Pipe>)> relay{};
         // The process must end: 0 after leaving, 1 with a reason.
         std::function<void(int status, const std::string& why)> end{};
+        Observer observer{};
     };
 
     // Opens the data directory and goes on with the cluster it belongs to, if any.
     static Result<std::unique_ptr<Node>> open(asio::io_context& loop, const Clock& clock,
                                               AgentOptions options, MakeRuntime make_containerd,
                                               Events events);
+
+    // Replaces the observer. If the node is in a cluster, the observer begins at once.
+    void observe(Observer observer);
 
     struct Entered {
         ClusterId cluster{};
@@ -89,6 +99,7 @@ private:
     [[nodiscard]] placement::NodeFacts facts() const;
     [[nodiscard]] Member::MakeRuntimeFor runtime_maker(const ClusterId& cluster,
                                                        const std::shared_ptr<Disks>& disks);
+    void drop_member();
     void ended(const membership::MustStop& why);
     // Deletes what belongs to the cluster, while nobody looks after its logs.
     Result<std::vector<std::string>> clear();

@@ -1,8 +1,7 @@
-// What `shoal agent` can be told. One table of words serves the command line, the environment and
-// the configuration file, so a flag and its line in /etc/shoal/agent.yaml can never differ.
+// The settings of `shoal agent`. daemon/option_table.h reads them.
 #pragma once
 
-#include "node/base/result.h"
+#include "node/base/endpoint.h"
 #include "placement/types.h"
 
 #include <cstdint>
@@ -19,11 +18,29 @@ enum class RuntimeKind : std::uint8_t {
 };
 
 // The word of the flag, the configuration file and the status.
-[[nodiscard]] std::string to_string(RuntimeKind kind);
+[[nodiscard]] inline std::string to_string(RuntimeKind kind) {
+    switch (kind) {
+        case RuntimeKind::None:
+            return "none";
+        case RuntimeKind::Fake:
+            return "fake";
+        case RuntimeKind::Containerd:
+            return "containerd";
+    }
+    return "";
+}
 
 enum class NetworkKind : std::uint8_t {
     Bridge,  // each container has a network of its own, on the node's bridge
     Host,    // containers share the host's network
+};
+
+// One --face flag.
+struct FaceOptions {
+    std::string text{};  // as it was given: NAME=ADDRESS[:PORT][,write]
+    std::string name{};
+    Endpoint at{};
+    bool writes = false;  // whether clients may change the cluster state
 };
 
 struct AgentOptions {
@@ -49,39 +66,14 @@ struct AgentOptions {
     bool token_to_group = false;    // tell the join token to whoever may use the socket
     std::string http{};             // ADDRESS:PORT of the TCP API; empty: none
     std::string domain = "shoal.internal";
-    std::vector<std::string> faces{};  // NAME=ADDRESS:PORT[,write] of node/host/faces
-    bool init = false;                 // found a cluster if this node is in none
-    std::vector<std::string> join{};   // seeds HOST[:PORT]; join if this node is in no cluster
-    std::string token_file{};          // "-": standard input; empty: SHOAL_TOKEN
-    std::string record{};              // write a recording of this run here
+    std::vector<FaceOptions> faces{};
+    // The variables that tell containers where the faces are.
+    std::map<std::string, std::string> container_environment{};
+    bool init = false;                // found a cluster if this node is in none
+    std::vector<std::string> join{};  // seeds HOST[:PORT]; join if this node is in no cluster
+    std::string token_file{};         // "-": standard input; empty: SHOAL_TOKEN
+    std::string record{};             // write a recording of this run here
     std::string log_level = "info";
 };
-
-struct OptionWord {
-    std::string name{};         // "data-dir": --data-dir, data-dir: in the file, SHOAL_DATA_DIR
-    std::string placeholder{};  // "DIR"; empty: a switch
-    std::string help{};
-    bool repeatable = false;  // may be given more than once; a list in the file
-    bool in_file = true;      // --init, --join and --record belong to one start, not to a file
-};
-
-[[nodiscard]] const std::vector<OptionWord>& option_words();
-
-// "SHOAL_DATA_DIR" for "data-dir".
-[[nodiscard]] std::string environment_name(const std::string& word);
-
-// Says what is wrong with the value and what would be valid. A switch takes "true" or "false".
-[[nodiscard]] Result<void> apply_word(AgentOptions& options, const std::string& word,
-                                      const std::string& value);
-
-// Reads a YAML file of the same words. What is wrong with it is said with file, line and column.
-[[nodiscard]] Result<void> apply_file(AgentOptions& options, const std::string& path);
-
-// The environment, word by word: SHOAL_DATA_DIR and its like.
-[[nodiscard]] Result<void> apply_environment(AgentOptions& options,
-                                             const std::map<std::string, std::string>& environment);
-
-// The effective settings as a configuration file.
-[[nodiscard]] std::string print_config(const AgentOptions& options);
 
 }  // namespace shoal::host

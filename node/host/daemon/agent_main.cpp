@@ -4,8 +4,8 @@
 #include "node/host/core/node.h"
 #include "node/host/daemon/daemon.h"
 #include "node/host/daemon/faces.h"
+#include "node/host/daemon/features.h"
 #include "node/host/daemon/ready.h"
-#include "node/host/features/services/leases.h"
 #include "node/host/http/server.h"
 #include "node/host/identity/token.h"
 #include "node/host/router/routes.h"
@@ -57,9 +57,8 @@ public:
              .end = [this](int status, const std::string& why) { end(status, why); }});
         if (!node) return fail(node.error());
         node_ = std::move(*node);
-        directory_ = std::make_unique<Directory>(*node_);
-        leases_ = std::make_unique<Leases>(loop_, *node_);
-        routes_ = std::make_unique<Routes>(loop_, *node_, *directory_, *leases_);
+        features_ = make_features(loop_, *node_);
+        routes_ = std::make_unique<Routes>(loop_, *node_, *features_);
         const http::HttpLimits limits{
             .message = {.large_prefix = "/v1/jobs/", .large_body_max = api::kJobBodyMax}};
         server_ = std::make_unique<http::HttpServer>(
@@ -90,7 +89,7 @@ public:
         faces_.close();
         server_.reset();
         routes_.reset();
-        leases_.reset();
+        features_.reset();
         node_.reset();
         // What a disk still holds ends with the process; it must not see it taken apart.
         if (Disks::busy() > 0) std::_Exit(status_);
@@ -153,11 +152,7 @@ private:
         };
         const auto resolv = dns::without_stub(text_of("/etc/resolv.conf"),
                                               text_of("/run/systemd/resolve/resolv.conf"));
-        return faces_.open(loop_, {.node = *node_,
-                                   .directory = *directory_,
-                                   .leases = *leases_,
-                                   .names = *names_,
-                                   .resolv = resolv});
+        return faces_.open(loop_, *node_, *features_, {*names_, resolv});
     }
 
     Result<void> listen_tcp() {
@@ -233,8 +228,7 @@ private:
     Clock clock_;
     std::unique_ptr<http::HttpServer> server_;
     std::unique_ptr<Node> node_;
-    std::unique_ptr<Directory> directory_;
-    std::unique_ptr<Leases> leases_;
+    std::unique_ptr<Features> features_;
     std::unique_ptr<Routes> routes_;
     std::shared_ptr<dns::Server> names_ = std::make_shared<dns::Server>();
     Faces faces_;

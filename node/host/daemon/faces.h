@@ -1,36 +1,37 @@
-// The faces of this node that its settings name.
+// Reads the --face flags, and opens the listeners that they name.
 #pragma once
 
 #include "node/host/core/node.h"
-#include "node/host/dns/server.h"
 #include "node/host/faces/dns/names.h"
 #include "node/host/faces/face.h"
-#include "node/host/features/services/known_services.h"
 #include "node/host/http/server.h"
 
 #include <asio/io_context.hpp>
 
-#include <functional>
 #include <memory>
+#include <string>
 #include <vector>
 
 namespace shoal::host {
 
+// "prometheus, consul, eureka or dns"
+[[nodiscard]] std::string face_names();
+
+// Adds a face such as "consul=10.0.0.1:8500,write", and its variables for containers. Malformed:
+// the detail says what would be valid.
+[[nodiscard]] Result<void> add_face(AgentOptions& options, const std::string& text);
+
 class Faces {
 public:
-    struct World {
-        Node& node;
-        Directory& directory;
-        Leases& leases;
-        dns::Server& names;
-        std::string resolv{};  // the host's /etc/resolv.conf
-    };
-
-    // What the world refers to must outlive it or its close().
-    Result<void> open(asio::io_context& loop, const World& world);
+    // The node, the features and the name server must outlive this object or its close().
+    Result<void> open(asio::io_context& loop, Node& node, Features& features,
+                      const NameServer& names);
     void close();
 
 private:
+    Result<void> serve(asio::io_context& loop, Node& node, Features& features,
+                       const FaceOptions& options);
+
     std::vector<std::unique_ptr<http::HttpServer>> servers_;
     std::unique_ptr<Names> names_;
 };

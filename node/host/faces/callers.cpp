@@ -35,10 +35,8 @@ bool is_local_caller(const FaceCall& call) {
     if (!address) return false;
     const auto& faces = call.node.options().faces;
     return address->is_loopback() || ip == call.node.advertised().ip ||
-           std::any_of(faces.begin(), faces.end(), [&](const std::string& text) {
-               const auto face = parse_face(text);
-               return face && face->at.ip == ip;
-           });
+           std::any_of(faces.begin(), faces.end(),
+                       [&](const FaceOptions& face) { return face.at.ip == ip; });
 }
 
 void attribute_to_job(const FaceCall& call, catalog::Registration& wish) {

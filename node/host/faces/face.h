@@ -1,54 +1,67 @@
-// A face: a door of this node that speaks the words of another program, so that clients of that
-// program find services here unchanged. It lets everybody in who can connect.
+// A face is a compatible API: a listener that speaks the protocol of another program, so that the
+// clients of that program find services here unchanged. It admits everybody who can connect.
 #pragma once
 
 #include "node/base/endpoint.h"
 #include "node/base/result.h"
-#include "node/host/core/node.h"
-#include "node/host/features/services/known_services.h"
+#include "node/host/dns/server.h"
+#include "node/host/features/services/feature.h"
 #include "node/host/http/message.h"
 
+#include <cstdint>
 #include <functional>
 #include <map>
+#include <span>
 #include <string>
 #include <string_view>
-#include <vector>
 
 namespace shoal::host {
 
-struct FaceWish {
-    std::string name{};
-    Endpoint at{};
-    bool writes = false;  // clients may change what is in the registry
-};
-
-// "consul=10.0.0.1:8500,write". Malformed: says what would be valid.
-[[nodiscard]] Result<FaceWish> parse_face(std::string_view text);
-
-// What tells containers of this node where these faces are, as the clients inside look for it.
-[[nodiscard]] std::map<std::string, std::string> face_environment(
-    const std::vector<std::string>& faces);
-
-class Leases;
-
-// One request at a face, of a node in a cluster.
+// One request to a face of a node that is in a cluster.
 struct FaceCall {
     const http::Request& request;  // lives as long as the function runs
     Node& node;
-    Directory& directory;
-    Leases& leases;
+    Features& features;
     bool writes = false;
     std::function<void(http::Response)> respond;
 
     [[nodiscard]] const ClusterView& cluster() const { return node.member()->cluster(); }
 
-    // A word of the query; empty: it has no value, or is not there.
+    [[nodiscard]] Directory& directory() const {
+        return features.get<ServicesFeature>().directory();
+    }
+
+    [[nodiscard]] Leases& leases() const { return features.get<ServicesFeature>().leases(); }
+
+    // A parameter of the query; empty if it is missing or has no value.
     [[nodiscard]] std::string word(const std::string& name) const {
         const auto found = request.query.find(name);
         return found == request.query.end() ? std::string{} : found->second;
     }
 
     [[nodiscard]] bool has(const std::string& name) const { return request.query.contains(name); }
+};
+
+// The name server of the node, which also answers its containers.
+struct NameServer {
+    dns::Server& server;
+    std::string resolv{};  // the text of the host's resolv.conf
+};
+
+// The row of a face. Its folder defines it, and daemon/features.cpp lists it.
+struct Face {
+    using Variables = std::map<std::string, std::string>;
+
+    std::string_view name{};
+    std::uint16_t port = 0;  // the default
+    bool can_write = false;  // whether it accepts ",write"
+    // The environment variables that tell clients in containers the HOST:PORT of the face.
+    Variables (*variables)(const std::string& address) = nullptr;
+    // A face answers requests in HTTP, or else it makes the name server listen.
+    void (*answer)(const FaceCall& call) = nullptr;
+    Result<void> (*listen)(const Endpoint& at, const Node& node, const NameServer& names) = nullptr;
+    // The routes that it adds to shoal's own API, whether or not the face is open.
+    std::span<const Route> routes{};
 };
 
 }  // namespace shoal::host

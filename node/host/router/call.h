@@ -12,10 +12,7 @@
 
 namespace shoal::host {
 
-class PassedPulls;
-class Directory;
-class Leases;
-class Pulls;
+class Features;
 
 // Called exactly once, within the function of the route or later.
 using Respond = std::function<void(http::Response)>;
@@ -26,10 +23,7 @@ struct Call {
     nlohmann::json body;           // an object, where the route says what is in it; else null
     Node& node;
     asio::io_context& loop;
-    Pulls& pulls;
-    PassedPulls& passed_pulls;
-    Directory& directory;
-    Leases& leases;
+    Features& features;
     Respond respond;
 
     // Of routes that are for nodes in a cluster.

@@ -3,7 +3,6 @@
 #include "node/api/exec_frame.h"
 #include "node/base/version.h"
 #include "node/host/router/job_schema.h"
-#include "node/host/router/route_table.h"
 #include "node/host/router/schema.h"
 
 #include <algorithm>
@@ -75,16 +74,16 @@ json describe_route(const Route& route, const std::string& method) {
 
 }  // namespace
 
-json view_openapi() {
+json view_openapi(const RouteTable& table) {
     json paths = json::object();
-    for (const auto& route : all_routes()) {
+    for (const auto& route : table.routes()) {
         std::string method = route.method;
         std::transform(method.begin(), method.end(), method.begin(),
                        [](char c) { return static_cast<char>(c - 'A' + 'a'); });
         paths[route.path][method] = describe_route(route, method);
     }
     json schemas = job_schemas();
-    for (const auto& shape : all_shapes()) {
+    for (const auto& shape : table.shapes()) {
         schemas[shape.name] = schema_of(shape.members);
     }
     const json node{{"name", "node"},

@@ -1,8 +1,7 @@
-// All that can be asked of a node, each method and path one row.
+// The routes of the API, one row for each method and path. The features contribute the rows.
 //
-// From this table follow who is answered (routes.cpp), `GET /v1/openapi.json` and the table in
-// docs/api.md. A new route is one row and its function; tests/process/test_routes.py then wants an
-// example of it.
+// The table decides who gets an answer (routes.cpp), and `GET /v1/openapi.json` and the table in
+// docs/api.md are generated from it. tests/process/test_routes.py requires an example of each row.
 #pragma once
 
 #include "node/host/router/call.h"
@@ -12,6 +11,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace shoal::host {
 
@@ -44,8 +44,9 @@ struct Shape {
     const char* members;
 };
 
-[[nodiscard]] std::span<const Route> all_routes();
-[[nodiscard]] std::span<const Shape> all_shapes();
+// The query parameters of a write to the cluster state, and of one that may create its object.
+inline constexpr const char* kOfWrite = "acks:number submission:text";
+inline constexpr const char* kOfNewWrite = "acks:number submission:text if_absent:number";
 
 struct FoundRoute {
     const Route* route = nullptr;  // null: nothing has that path
@@ -53,7 +54,23 @@ struct FoundRoute {
     std::string name{};
 };
 
-// The first row that fits counts.
-[[nodiscard]] FoundRoute find_route(std::string_view method, std::string_view path);
+class RouteTable {
+public:
+    // Starts with the shapes that all features share.
+    RouteTable();
+
+    void add(std::span<const Route> routes, std::span<const Shape> shapes);
+
+    [[nodiscard]] const std::vector<Route>& routes() const { return routes_; }
+
+    [[nodiscard]] const std::vector<Shape>& shapes() const { return shapes_; }
+
+    // The first row that fits counts.
+    [[nodiscard]] FoundRoute find(std::string_view method, std::string_view path) const;
+
+private:
+    std::vector<Route> routes_;
+    std::vector<Shape> shapes_;
+};
 
 }  // namespace shoal::host

@@ -4,8 +4,8 @@
 #include "node/host/http/client.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/as_of.h"
+#include "node/host/router/feature.h"
 #include "node/host/router/requests.h"
-#include "node/host/router/route_table.h"
 #include "node/host/router/schema.h"
 
 #include <spdlog/spdlog.h>
@@ -141,7 +141,7 @@ void Routes::relay(Request request, const std::string& name, const Respond& pass
 }
 
 void Routes::answer_here(const Request& request, const Respond& respond) {
-    auto found = find_route(request.method, request.path);
+    auto found = features_.table().find(request.method, request.path);
     if (node_.member() == nullptr && is_for_members(found.route)) {
         return respond(http::json_error(409, "not-member", "this node is in no cluster",
                                         "shoal init, or shoal join ADDR"));
@@ -161,10 +161,7 @@ void Routes::answer_here(const Request& request, const Respond& respond) {
                      .body = std::move(body),
                      .node = node_,
                      .loop = loop_,
-                     .pulls = pulls_,
-                     .passed_pulls = passed_pulls_,
-                     .directory = directory_,
-                     .leases = leases_,
+                     .features = features_,
                      .respond = reporting_ignored(route, request, respond)});
 }
 

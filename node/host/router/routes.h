@@ -2,8 +2,6 @@
 // another node.
 #pragma once
 
-#include "node/host/features/images/passed_pulls.h"
-#include "node/host/features/images/pulls.h"
 #include "node/host/router/call.h"
 
 #include <asio/io_context.hpp>
@@ -15,8 +13,8 @@ namespace shoal::host {
 
 class Routes {
 public:
-    Routes(asio::io_context& loop, Node& node, Directory& directory, Leases& leases)
-        : loop_(loop), node_(node), directory_(directory), leases_(leases), pulls_(node.clock()) {}
+    Routes(asio::io_context& loop, Node& node, Features& features)
+        : loop_(loop), node_(node), features_(features) {}
 
     void handle(const http::Request& request, const Respond& respond);
 
@@ -27,10 +25,7 @@ private:
 
     asio::io_context& loop_;
     Node& node_;
-    Directory& directory_;
-    Leases& leases_;
-    Pulls pulls_;
-    PassedPulls passed_pulls_;
+    Features& features_;
     // Answers hold this weakly: some are given while the node is taken apart.
     std::shared_ptr<Node*> alive_ = std::make_shared<Node*>(&node_);
 };

@@ -5,7 +5,7 @@
 //     copy!:flag                              in a query: for other nodes of the cluster alone
 //     id:text|null                            text or null
 //     nodes:[text] labels:{text}              a list; an object of any names
-//     Slot                                    what route_table.cpp calls so
+//     Slot                                    the shape with that name
 //     Slot job:text                           the same with one member more
 //     {}                                      an object without members
 //     bytes                                   no JSON at all

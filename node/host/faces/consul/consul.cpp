@@ -81,7 +81,17 @@ bool answer_endpoint(const FaceCall& call, const std::string& path) {
     return false;
 }
 
+Face::Variables consul_variables(const std::string& address) {
+    return {{"CONSUL_HTTP_ADDR", address}};
+}
+
 }  // namespace
+
+const Face kConsulFace{.name = "consul",
+                       .port = 8500,
+                       .can_write = true,
+                       .variables = consul_variables,
+                       .answer = answer_consul};
 
 void answer_consul(const FaceCall& call) {
     if (auto refusal = consul::refuse_parameters(call)) return call.respond(std::move(*refusal));

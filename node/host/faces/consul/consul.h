@@ -7,6 +7,8 @@
 
 namespace shoal::host {
 
+extern const Face kConsulFace;
+
 void answer_consul(const FaceCall& call);
 
 }  // namespace shoal::host

@@ -82,7 +82,7 @@ void confirm(const FaceCall& call, const std::string& id) {
 }
 
 void take(const FaceCall& call, Registration wish) {
-    const auto id = call.leases.take(std::move(wish));
+    const auto id = call.leases().take(std::move(wish));
     if (!id) return call.respond(refusal_of(id.error()));
     confirm(call, *id);
 }
@@ -106,7 +106,7 @@ void register_service(const FaceCall& call, const std::string& /*name*/) {
     if (wish->address.empty()) wish->address = call.node.advertised().ip;
     if (!is_local_caller(call)) forbid_loopback(*wish);
     attribute_to_job(call, *wish);
-    const auto* known = call.leases.find(wish->id);
+    const auto* known = call.leases().find(wish->id);
     if (known != nullptr && !is_on(call, "replace-existing-checks")) {
         keep_named_checks(*wish, *known);
     }
@@ -115,7 +115,7 @@ void register_service(const FaceCall& call, const std::string& /*name*/) {
 
 void deregister_service(const FaceCall& call, const std::string& id) {
     const auto own = catalog::portable_name(id);
-    if (!call.leases.drop(own)) return call.respond(no_service(id));
+    if (!call.leases().drop(own)) return call.respond(no_service(id));
     confirm(call, own);
 }
 
@@ -127,7 +127,7 @@ void switch_maintenance(const FaceCall& call, const std::string& id) {
         return call.respond(plain(400, "reason: expected up to 512 bytes"));
     }
     const auto own = catalog::portable_name(id);
-    if (!call.leases.set_maintenance(own, on, reason)) return call.respond(no_service(id));
+    if (!call.leases().set_maintenance(own, on, reason)) return call.respond(no_service(id));
     confirm(call, own);
 }
 
@@ -138,7 +138,7 @@ void register_check(const FaceCall& call, const std::string& /*name*/) {
         return call.respond(
             plain(501, "Checks of nodes are not kept; name a service in ServiceID"));
     }
-    const auto* known = call.leases.find(catalog::portable_name(one->service));
+    const auto* known = call.leases().find(catalog::portable_name(one->service));
     if (known == nullptr) return call.respond(no_service(one->service));
     if (one->check.id.empty()) return call.respond(plain(400, "check: name: the check needs one"));
     if (!is_local_caller(call)) forbid_loopback(one->check);
@@ -153,12 +153,12 @@ void register_check(const FaceCall& call, const std::string& /*name*/) {
 // Consul documents that an unknown check is no error.
 void deregister_check(const FaceCall& call, const std::string& check_id) {
     std::string last;
-    for (const auto& found : call.leases.with_check(check_id)) {
-        auto changed = *call.leases.find(found.id);
+    for (const auto& found : call.leases().with_check(check_id)) {
+        auto changed = *call.leases().find(found.id);
         CheckList rest;
         rest.add_from(changed, [&](const std::string& id) { return id != check_id; });
         changed.set_checks(rest.checks, rest.results);
-        const auto taken = call.leases.take(std::move(changed));
+        const auto taken = call.leases().take(std::move(changed));
         if (!taken) return call.respond(refusal_of(taken.error()));
         last = *taken;
     }
@@ -166,17 +166,17 @@ void deregister_check(const FaceCall& call, const std::string& check_id) {
 }
 
 void hear(const FaceCall& call, const std::string& name, Health health, const std::string& output) {
-    auto checks = checks_called(call.leases, name);
+    auto checks = checks_called(call.leases(), name);
     if (checks.empty()) return call.respond(plain(404, "Unknown check ID \"" + name + "\""));
     std::erase_if(checks, [&](const Leases::CheckOf& one) {
-        const auto kind = call.leases.find(one.id)->checks()[one.check].kind;
+        const auto kind = call.leases().find(one.id)->checks()[one.check].kind;
         return kind == Check::Kind::Http || kind == Check::Kind::Tcp;
     });
     if (checks.empty()) {
         return call.respond(plain(400, "Check \"" + name + "\" has no TTL: the node runs it"));
     }
     for (const auto& one : checks) {
-        call.leases.hear(one.id, health, output, one.check);
+        call.leases().hear(one.id, health, output, one.check);
     }
     confirm(call, checks.back().id);
 }

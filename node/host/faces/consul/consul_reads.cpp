@@ -203,7 +203,7 @@ void answer_with(const FaceCall& call, const Read& read, const std::string& name
         selection.near = display_name(call.cluster(), call.cluster().self());
     answer_when_new(
         call, service_prefixes(),
-        [&node = call.node, &directory = call.directory, make = read.make, name, selection,
+        [&node = call.node, &directory = call.directory(), make = read.make, name, selection,
          key]() -> http::Response {
             const auto& text = directory.text(key, [&] {
                 const auto services = directory.services();
@@ -227,7 +227,7 @@ http::Response health_response(const FaceCall& call, const std::string& health, 
 
 // For load balancers: the status code tells the worst health of the service on this node.
 http::Response local_health(const FaceCall& call, const std::string& name, bool by_id) {
-    const auto services = call.directory.services();
+    const auto services = call.directory().services();
     const Query query{call.cluster(), *services};
     json all = json::array();
     std::string worst = "passing";

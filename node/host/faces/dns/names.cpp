@@ -5,6 +5,8 @@
 #include "node/host/core/node_names.h"
 #include "node/host/features/services/known_services.h"
 
+#include <spdlog/spdlog.h>
+
 #include <chrono>
 #include <utility>
 
@@ -30,7 +32,18 @@ catalog::Zone zone_of_job(const catalog::ZoneOptions& options, const catalog::So
     return catalog::zone_of_services(options, {&service, 1});
 }
 
+Result<void> listen_for_names(const Endpoint& at, const Node& node, const NameServer& names) {
+    auto upstream = dns::servers_in(names.resolv, at);
+    std::erase(upstream, Endpoint{node.advertised().ip, at.port});  // itself
+    const auto bound = names.server.listen(at, upstream);
+    if (!bound) return fail(bound.error());
+    spdlog::info("dns answers at {} for {}", to_string(*bound), node.options().domain);
+    return {};
+}
+
 }  // namespace
+
+const Face kDnsFace{.name = "dns", .port = 53, .listen = listen_for_names};
 
 Names::Names(asio::io_context& loop, Node& node, dns::Server& server)
     : node_(node),

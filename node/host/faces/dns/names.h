@@ -3,6 +3,7 @@
 
 #include "node/host/core/node.h"
 #include "node/host/dns/server.h"
+#include "node/host/faces/face.h"
 #include "node/host/sys/alarm.h"
 
 #include <cstdint>
@@ -12,6 +13,8 @@
 #include <string>
 
 namespace shoal::host {
+
+extern const Face kDnsFace;
 
 class Names {
 public:

@@ -1,12 +1,16 @@
 #include "node/host/faces/eureka/eureka.h"
 
 #include "node/host/faces/callers.h"
+#include "node/host/faces/eureka/eureka_changes.h"
 #include "node/host/faces/eureka/eureka_shapes.h"
 #include "node/host/faces/eureka/eureka_writes.h"
+#include "node/host/features/services/service_routes.h"
 #include "node/host/http/text.h"
 #include "node/host/router/answers.h"
+#include "node/host/router/field_reader.h"
 
 #include <algorithm>
+#include <array>
 #include <string_view>
 #include <utility>
 
@@ -37,7 +41,7 @@ http::Response all_shown(const FaceCall& call, const Services& services) {
         return shown(call, eureka::applications_json(eureka::applications_of(services))).body;
     };
     return in_wanted_type(call,
-                          call.directory.text(wants_json(call) ? "apps.json" : "apps.xml", make));
+                          call.directory().text(wants_json(call) ? "apps.json" : "apps.xml", make));
 }
 
 // Removes the first segment from the path, and returns it.
@@ -69,7 +73,7 @@ http::Response by_vip(const FaceCall& call, const Services& services, const char
         return shown(call, eureka::applications_json(std::move(all))).body;
     };
     const auto key = std::string{field} + (wants_json(call) ? ".json " : ".xml ") + vip;
-    return in_wanted_type(call, call.directory.text(key, make));
+    return in_wanted_type(call, call.directory().text(key, make));
 }
 
 // In any application, if `app` is empty.
@@ -86,7 +90,7 @@ http::Response by_id(const FaceCall& call, const Services& services, const std::
 }
 
 http::Response read_eureka(const FaceCall& call, const std::string& root, std::string_view rest) {
-    const auto known = call.directory.services();
+    const auto known = call.directory().services();
     if (rest.empty())
         return root == "apps" ? all_shown(call, *known) : http::Response{.status = 404};
     if (root == "instances") return by_id(call, *known, "", std::string{rest});
@@ -102,7 +106,40 @@ http::Response read_eureka(const FaceCall& call, const std::string& root, std::s
     return shown(call, {{"application", {{"name", name}, {"instance", instances}}}});
 }
 
+Face::Variables eureka_variables(const std::string& address) {
+    const auto url = "http://" + address + "/eureka/";
+    // Spring lowers the first name, and then looks for the key "defaultZone" in vain.
+    return {{"EUREKA_CLIENT_SERVICEURL_DEFAULTZONE", url},
+            {"eureka.client.serviceUrl.defaultZone", url}};
+}
+
+void change_eureka_instance(const Call& call) {
+    std::string wrong;
+    FieldReader from{call.body, wrong};
+    const eureka::InstanceChange change{from.text("change"), from.text_map("parameters")};
+    if (!wrong.empty()) return call.respond(error(Errc::Malformed, wrong));
+    const auto id = service_id(call);
+    const auto changed = eureka::apply_change(leases_of(call), id, change);
+    if (!changed) return call.respond(error(changed.error()));
+    confirm_service(call, id);
+}
+
+// clang-format off
+
+constexpr auto kEurekaRoutes = std::to_array<Route>({
+    {"POST", "/v1/services/{id}/eureka", Who::Member, "", "change:text parameters?:{text}", "id:text", "applies a change that a client of Eureka asked another node for", change_eureka_instance},
+});
+
+// clang-format on
+
 }  // namespace
+
+const Face kEurekaFace{.name = "eureka",
+                       .port = 8761,
+                       .can_write = true,
+                       .variables = eureka_variables,
+                       .answer = answer_eureka,
+                       .routes = kEurekaRoutes};
 
 void answer_eureka(const FaceCall& call) {
     std::string_view rest = call.request.path;

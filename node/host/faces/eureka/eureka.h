@@ -6,6 +6,8 @@
 
 namespace shoal::host {
 
+extern const Face kEurekaFace;
+
 void answer_eureka(const FaceCall& call);
 
 }  // namespace shoal::host

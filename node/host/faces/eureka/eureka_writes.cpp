@@ -27,11 +27,11 @@ std::optional<catalog::Lease> find_instance(const FaceCall& call, const std::str
         return http::lower(what.client_name()) == name ||
                (!what.is_complete && what.check.kind == catalog::Check::Kind::Ttl);
     };
-    for (const auto* own : call.leases.with_client_id(id)) {
+    for (const auto* own : call.leases().with_client_id(id)) {
         if (is_meant(*own)) return catalog::Lease{call.cluster().self(), *own};
     }
     std::optional<catalog::Lease> out;
-    for (auto& lease : call.leases.elsewhere(id)) {
+    for (auto& lease : call.leases().elsewhere(id)) {
         if (!is_meant(lease.what)) continue;
         if (!out || standing_of(call.cluster(), lease.node) == Standing::Alive)
             out = std::move(lease);
@@ -45,7 +45,7 @@ void choose_id(const FaceCall& call, catalog::Registration& wish) {
     const auto known = find_instance(call, wish.client_name(), id);
     if (known) wish.id = known->what.id;
     const bool is_own = known && known->node == call.cluster().self();
-    if (!is_own && call.leases.find(wish.id) != nullptr) {
+    if (!is_own && call.leases().find(wish.id) != nullptr) {
         wish.id = catalog::portable_name(id, wish.name);
     }
     wish.sent_id = wish.id == id ? "" : id;
@@ -62,13 +62,13 @@ void register_instance(const FaceCall& call, const std::string& app) {
     if (!wish) return call.respond(error(wish.error()));
     choose_id(call, *wish);
     attribute_to_job(call, *wish);
-    const auto id = call.leases.take(*wish);
+    const auto id = call.leases().take(*wish);
     if (!id) {
         const bool exists = id.error().code == Errc::Conflict;
         return call.respond(error(exists ? Errc::Conflict : Errc::Malformed, id.error().detail));
     }
     // An instance that registers again may have another status.
-    call.leases.hear(*id, wish->health, wish->output);
+    call.leases().hear(*id, wish->health, wish->output);
     answer_when_kept(call.node, *id, with_ignored({.status = 204}, ignored), call.respond);
 }
 
@@ -106,7 +106,7 @@ void change_elsewhere(const FaceCall& call, const catalog::Lease& lease,
     const auto node = display_name(call.cluster(), lease.node);
     const bool cancels = change.kind.empty();
     if (standing_of(call.cluster(), lease.node) != Standing::Alive) {
-        if (cancels && call.leases.revoke(lease.what)) {
+        if (cancels && call.leases().revoke(lease.what)) {
             const auto key = catalog::name_of({.node = lease.node, .id = lease.what.id});
             return answer_when_kept(call.node, key, {.status = 200}, call.respond);
         }
@@ -131,8 +131,8 @@ void change_instance(const FaceCall& call, const std::string& app, const std::st
     }
     if (lease->node != call.cluster().self()) return change_elsewhere(call, *lease, change);
     if (change.kind.empty()) {
-        call.leases.drop(lease->what.id);
-    } else if (const auto done = apply_change(call.leases, lease->what.id, change); !done) {
+        call.leases().drop(lease->what.id);
+    } else if (const auto done = apply_change(call.leases(), lease->what.id, change); !done) {
         return call.respond(error(done.error()));
     }
     answer_when_kept(call.node, lease->what.id, {.status = 200}, call.respond);

@@ -84,14 +84,15 @@ json node_targets(const ClusterView& cluster, std::uint16_t port) {
 
 // Where the other nodes have this face: at the port of this one.
 std::uint16_t own_port(const Node& node) {
-    for (const auto& text : node.options().faces) {
-        const auto face = parse_face(text);
-        if (face && face->name == "prometheus") return face->at.port;
+    for (const auto& face : node.options().faces) {
+        if (face.name == kPrometheusFace.name) return face.at.port;
     }
     return 0;
 }
 
 }  // namespace
+
+const Face kPrometheusFace{.name = "prometheus", .port = 9273, .answer = answer_prometheus};
 
 void answer_prometheus(const FaceCall& call) {
     const auto& path = call.request.path;
@@ -103,9 +104,9 @@ void answer_prometheus(const FaceCall& call) {
                              .body = metrics_of(*call.node.member(), call.node.clock().wall())});
     }
     if (path == "/targets")
-        return call.respond(answer(service_targets(*call.directory.services(), false)));
+        return call.respond(answer(service_targets(*call.directory().services(), false)));
     if (path == "/targets/all")
-        return call.respond(answer(service_targets(*call.directory.services(), true)));
+        return call.respond(answer(service_targets(*call.directory().services(), true)));
     if (path == "/targets/nodes") {
         return call.respond(answer(node_targets(call.cluster(), own_port(call.node))));
     }

@@ -5,6 +5,8 @@
 
 namespace shoal::host {
 
+extern const Face kPrometheusFace;
+
 void answer_prometheus(const FaceCall& call);
 
 }  // namespace shoal::host

@@ -2,8 +2,7 @@
 
 #include "node/api/image_name.h"
 #include "node/host/core/node_names.h"
-#include "node/host/features/images/passed_pulls.h"
-#include "node/host/features/images/pulls.h"
+#include "node/host/features/images/feature.h"
 #include "node/host/images/fetcher.h"
 #include "node/host/images/records.h"
 #include "node/host/router/answers.h"
@@ -134,13 +133,15 @@ void forget_image(const Call& call) {
 
 // By another node if this one runs no containers.
 void begin_pull(const Call& call) {
-    const auto here = [&pulls = call.pulls, &member = call.member(), body = call.body,
-                       respond = call.respond] { pulls.begin(member, body, respond); };
-    if (!call.passed_pulls.begin(call, here)) here();
+    auto& feature = call.features.get<ImagesFeature>();
+    const auto here = [&feature, &member = call.member(), body = call.body,
+                       respond = call.respond] { feature.pulls().begin(member, body, respond); };
+    if (!feature.passed_pulls().begin(call, here)) here();
 }
 
 void show_pull(const Call& call) {
-    if (!call.passed_pulls.tell(call)) call.pulls.tell(call);
+    auto& feature = call.features.get<ImagesFeature>();
+    if (!feature.passed_pulls().tell(call)) feature.pulls().tell(call);
 }
 
 void show_blob(const Call& call) {

@@ -5,6 +5,7 @@
 #include "node/host/features/nodes/node_views.h"
 #include "node/host/features/nodes/status_views.h"
 #include "node/host/router/answers.h"
+#include "node/host/router/feature.h"
 #include "node/host/router/field_reader.h"
 #include "node/host/router/openapi.h"
 #include "node/host/router/requests.h"
@@ -23,7 +24,7 @@ namespace shoal::host {
 using nlohmann::json;
 
 void show_openapi(const Call& call) {
-    call.respond(answer(view_openapi()));
+    call.respond(answer(view_openapi(call.features.table())));
 }
 
 void show_version(const Call& call) {
@@ -31,7 +32,7 @@ void show_version(const Call& call) {
 }
 
 void show_status(const Call& call) {
-    call.respond(answer(view_status(call.node)));
+    call.respond(answer(view_status(call.node, call.features)));
 }
 
 void show_events(const Call& call) {
@@ -102,7 +103,7 @@ void join_cluster(const Call& call) {
     if (!entered) return call.respond(error(entered.error()));
     call.respond(answer({{"cluster", to_hex(entered->cluster)},
                          {"joined", entered->changed},
-                         {"state", view_status(call.node)["state"]}},
+                         {"state", view_status(call.node, call.features)["state"]}},
                         entered->changed ? 202 : 200));
 }
 

@@ -18,7 +18,7 @@ json view_version() {
     return {{"version", build_version()}, {"proto_min", kProto.min}, {"proto_max", kProto.max}};
 }
 
-json view_status(const Node& node) {
+json view_status(const Node& node, const Features& features) {
     const auto& options = node.options();
     json out{{"node", options.name},
              {"id", nullptr},
@@ -44,7 +44,7 @@ json view_status(const Node& node) {
     out["nodes"] = view_standings(cluster);
     out["absent"] = view_absent(member->sight());
     out["network"] = view_network(member->sight());
-    out["warnings"] = member->warnings();
+    out["warnings"] = features.warnings(*member);
     out["lone_images"] = view_lone_images(cluster);
     add_totals(cluster, out);
     // Among others, whatever the last try found is history.

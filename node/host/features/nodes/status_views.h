@@ -2,6 +2,7 @@
 #pragma once
 
 #include "node/host/core/node.h"
+#include "node/host/router/feature.h"
 
 #include <cstdint>
 #include <nlohmann/json.hpp>
@@ -9,7 +10,7 @@
 namespace shoal::host {
 
 [[nodiscard]] nlohmann::json view_version();
-[[nodiscard]] nlohmann::json view_status(const Node& node);
+[[nodiscard]] nlohmann::json view_status(const Node& node, const Features& features);
 [[nodiscard]] nlohmann::json view_events(const EventLog& log, std::uint64_t since);
 
 }  // namespace shoal::host

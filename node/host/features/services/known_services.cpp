@@ -58,11 +58,9 @@ std::set<std::string> jobs_named(const ClusterView& cluster, const std::string& 
 }
 
 std::shared_ptr<const Services> Directory::services() {
-    const auto* member = node_.member();
     const auto number = node_.changes().last(service_prefixes());
-    if (!known_ || member != member_ || number != number_) {
-        known_ = std::make_shared<const Services>(services_at(member->cluster()));
-        member_ = member;
+    if (!known_ || number != number_) {
+        known_ = std::make_shared<const Services>(services_at(node_.member()->cluster()));
         number_ = number;
         texts_.clear();
         texts_bytes_ = 0;

@@ -31,12 +31,14 @@ public:
     [[nodiscard]] const std::string& text(const std::string& question,
                                           const std::function<std::string()>& make);
 
+    // Forgets the services of a cluster that the node has left.
+    void clear() { known_.reset(); }
+
 private:
     static constexpr std::size_t kTextsMost = std::size_t{16} * 1024 * 1024;
 
     Node& node_;
-    const Member* member_ = nullptr;  // whose these are,
-    std::uint64_t number_ = 0;        // as of this change
+    std::uint64_t number_ = 0;  // of the change that the services are as of
     std::shared_ptr<const Services> known_;
     std::map<std::string, std::string> texts_{};  // of these; question -> answer
     std::size_t texts_bytes_ = 0;

@@ -69,12 +69,9 @@ void keep_maintenance(catalog::Registration& wish, const catalog::Registration* 
 
 }  // namespace
 
-Leases::Leases(asio::io_context& loop, Node& node) : node_(node), checker_(loop), alarm_(loop) {
-    tend();
-}
+Leases::Leases(asio::io_context& loop, Node& node) : node_(node), checker_(loop), alarm_(loop) {}
 
 Result<std::string> Leases::take(catalog::Registration wish) {
-    resume();
     if (node_.member() == nullptr) return fail(Errc::Unavailable, "this node is in no cluster");
     if (wish.id.empty()) wish.id = wish.name;
     if (const auto good = validate(wish); !good) return fail(good.error());
@@ -129,7 +126,6 @@ void Leases::keep(catalog::Registration what) {
 }
 
 bool Leases::set_maintenance(const std::string& id, bool on, const std::string& reason) {
-    resume();
     const auto found = all_.find(id);
     if (found == all_.end()) return false;
     auto& what = found->second.what;
@@ -141,7 +137,6 @@ bool Leases::set_maintenance(const std::string& id, bool on, const std::string& 
 }
 
 bool Leases::drop(const std::string& id) {
-    resume();
     const auto gone = all_.extract(id);
     if (!gone) return false;
     if (node_.member() == nullptr) return true;
@@ -161,14 +156,12 @@ bool Leases::revoke(const catalog::Registration& ended) {
     return true;
 }
 
-const catalog::Registration* Leases::find(const std::string& id) {
-    resume();
+const catalog::Registration* Leases::find(const std::string& id) const {
     const auto found = all_.find(id);
     return found == all_.end() ? nullptr : &found->second.what;
 }
 
-std::vector<const catalog::Registration*> Leases::with_client_id(const std::string& id) {
-    resume();
+std::vector<const catalog::Registration*> Leases::with_client_id(const std::string& id) const {
     const auto prefix = catalog::portable_prefix(id);
     std::vector<const catalog::Registration*> out;
     for (auto at = all_.lower_bound(prefix); at != all_.end() && at->first.starts_with(prefix);
@@ -190,8 +183,7 @@ std::vector<catalog::Lease> Leases::elsewhere(const std::string& client_id) cons
     return out;
 }
 
-std::vector<Leases::CheckOf> Leases::with_check(const std::string& check_id) {
-    resume();
+std::vector<Leases::CheckOf> Leases::with_check(const std::string& check_id) const {
     std::vector<CheckOf> out;
     for (const auto& [id, lease] : all_) {
         for (std::size_t i = 0; i < lease.probes.size(); ++i) {
@@ -204,7 +196,6 @@ std::vector<Leases::CheckOf> Leases::with_check(const std::string& check_id) {
 // What stands in this node's log since an earlier start is its own still.
 void Leases::resume() {
     const auto* member = node_.member();
-    if (member == std::exchange(resumed_, member)) return;
     all_.clear();
     const auto* log =
         member == nullptr ? nullptr : member->cluster().store().log(member->cluster().self());

@@ -27,6 +27,11 @@ public:
     // `node` must outlive it.
     Leases(asio::io_context& loop, Node& node);
 
+    // The node is in a cluster: resumes the registrations in its log, and starts their checks.
+    void begin();
+    // The node has left its cluster: forgets all registrations.
+    void end();
+
     // Registers a service, or changes one, and returns its id. Checks that stay the same keep their
     // results, and so does maintenance unless `wish` has a reason. Malformed: says what is wrong;
     // Conflict: a job has the name; TooLarge: there are too many; Unavailable: this node is in no
@@ -48,10 +53,11 @@ public:
     // no room for that in this node's log.
     bool revoke(const catalog::Registration& ended);
 
-    [[nodiscard]] const catalog::Registration* find(const std::string& id);
+    [[nodiscard]] const catalog::Registration* find(const std::string& id) const;
 
     // What was registered with this node under an ID as its client sent it, in any service.
-    [[nodiscard]] std::vector<const catalog::Registration*> with_client_id(const std::string& id);
+    [[nodiscard]] std::vector<const catalog::Registration*> with_client_id(
+        const std::string& id) const;
 
     // The same for the other nodes.
     [[nodiscard]] std::vector<catalog::Lease> elsewhere(const std::string& client_id) const;
@@ -62,7 +68,7 @@ public:
     };
 
     // The checks with this ID. Clients may give the same one to checks of several services.
-    [[nodiscard]] std::vector<CheckOf> with_check(const std::string& check_id);
+    [[nodiscard]] std::vector<CheckOf> with_check(const std::string& check_id) const;
 
 private:
     using Time = std::chrono::steady_clock::time_point;
@@ -91,7 +97,6 @@ private:
     Time next_share_{};
     Time changed_{};            // when anything was registered anywhere, or a node came or went
     std::uint64_t number_ = 0;  // of that change
-    const Member* resumed_ = nullptr;  // the member whose log was read
     std::map<std::string, Lease> all_;
 };
 

@@ -16,9 +16,18 @@ constexpr std::chrono::seconds kShareEvery{3};  // looks at all that anybody has
 
 }  // namespace
 
+void Leases::begin() {
+    resume();
+    tend();
+}
+
+void Leases::end() {
+    alarm_.call_off();
+    all_.clear();
+}
+
 bool Leases::hear(const std::string& id, Health health, const std::string& output,
                   std::size_t check) {
-    resume();
     const auto found = all_.find(id);
     if (found == all_.end() || check >= found->second.probes.size()) return false;
     Probe& probe = found->second.probes[check];
@@ -30,7 +39,6 @@ bool Leases::hear(const std::string& id, Health health, const std::string& outpu
 }
 
 void Leases::tend() {
-    resume();
     const auto now = std::chrono::steady_clock::now();
     if (now >= next_share_) {
         share();

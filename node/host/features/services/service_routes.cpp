@@ -2,10 +2,9 @@
 
 #include "node/api/quantities.h"
 #include "node/host/core/changes.h"
-#include "node/host/faces/eureka/eureka_changes.h"
+#include "node/host/features/services/feature.h"
 #include "node/host/features/services/kept.h"
 #include "node/host/features/services/known_services.h"
-#include "node/host/features/services/leases.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/as_of.h"
 #include "node/host/router/field_reader.h"
@@ -89,17 +88,6 @@ http::Response not_registered(const Call& call) {
                      "shoal service ls says with which; ask that one: --node NAME");
 }
 
-// The catalog's ID for the one in the path, which may be as a client of a face sent it.
-std::string service_id(const Call& call) {
-    if (call.leases.find(call.name) != nullptr) return call.name;
-    const auto found = call.leases.with_client_id(call.name);
-    return found.empty() ? call.name : found.front()->id;
-}
-
-void confirm_service(const Call& call, const std::string& id) {
-    answer_when_kept(call.node, id, answer({{"id", call.name}}), call.respond);
-}
-
 json view_service(const catalog::Service& service) {
     json instances = json::array();
     for (const auto& instance : service.instances) {
@@ -130,9 +118,23 @@ std::optional<std::uint64_t> number_in(const std::string& token, const NodeId& s
 
 }  // namespace
 
+Leases& leases_of(const Call& call) {
+    return call.features.get<ServicesFeature>().leases();
+}
+
+std::string service_id(const Call& call) {
+    if (leases_of(call).find(call.name) != nullptr) return call.name;
+    const auto found = leases_of(call).with_client_id(call.name);
+    return found.empty() ? call.name : found.front()->id;
+}
+
+void confirm_service(const Call& call, const std::string& id) {
+    answer_when_kept(call.node, id, answer({{"id", call.name}}), call.respond);
+}
+
 void list_services(const Call& call) {
     json services = json::array();
-    const auto known = call.directory.services();
+    const auto known = call.features.get<ServicesFeature>().directory().services();
     for (const auto& service : *known) {
         services.push_back(view_service(service));
         if (service.self_registered.empty()) continue;
@@ -151,7 +153,7 @@ void register_service(const Call& call) {
         const auto self = cluster.membership().find(cluster.self());
         if (self) wish->address = self->claim.endpoint.ip;
     }
-    const auto taken = call.leases.take(std::move(*wish));
+    const auto taken = leases_of(call).take(std::move(*wish));
     if (!taken) return call.respond(error(taken.error()));
     confirm_service(call, *taken);
 }
@@ -163,7 +165,7 @@ void tell_health(const Call& call) {
          {catalog::Health::Passing, catalog::Health::Warning, catalog::Health::Critical}) {
         if (health != std::string{to_string(one)} || !output.is_string()) continue;
         const auto id = service_id(call);
-        const bool known = call.leases.hear(id, one, output.get<std::string>());
+        const bool known = leases_of(call).hear(id, one, output.get<std::string>());
         return known ? confirm_service(call, id) : call.respond(not_registered(call));
     }
     call.respond(error(Errc::Malformed, "health: passing, warning or critical"));
@@ -171,18 +173,7 @@ void tell_health(const Call& call) {
 
 void deregister_service(const Call& call) {
     const auto id = service_id(call);
-    if (!call.leases.drop(id)) return call.respond(not_registered(call));
-    confirm_service(call, id);
-}
-
-void change_eureka_instance(const Call& call) {
-    std::string wrong;
-    FieldReader from{call.body, wrong};
-    const eureka::InstanceChange change{from.text("change"), from.text_map("parameters")};
-    if (!wrong.empty()) return call.respond(error(Errc::Malformed, wrong));
-    const auto id = service_id(call);
-    const auto changed = eureka::apply_change(call.leases, id, change);
-    if (!changed) return call.respond(error(changed.error()));
+    if (!leases_of(call).drop(id)) return call.respond(not_registered(call));
     confirm_service(call, id);
 }
 

@@ -1,6 +1,6 @@
 // agent.yaml: the words of the flags as a file, and where in it something is wrong.
 #include "node/api/encoding.h"
-#include "node/host/core/options.h"
+#include "node/host/daemon/option_table.h"
 #include "node/host/sys/files.h"
 
 #include <set>

@@ -1,9 +1,9 @@
-#include "node/host/core/options.h"
+#include "node/host/daemon/option_table.h"
 
 #include "node/api/quantities.h"
 #include "node/api/values.h"
 #include "node/base/utf8.h"
-#include "node/host/faces/face.h"
+#include "node/host/daemon/faces.h"
 #include "node/job/words.h"
 
 #include <algorithm>
@@ -78,10 +78,8 @@ Result<void> apply_domain(AgentOptions& options, const std::string& value) {
 }
 
 Result<void> apply_face(AgentOptions& options, const std::string& value) {
-    if (const auto face = parse_face(value); !face) {
-        return bad("face", value, face.error().detail);
-    }
-    options.faces.push_back(value);
+    const auto added = add_face(options, value);
+    if (!added) return bad("face", value, added.error().detail);
     return {};
 }
 
@@ -224,8 +222,7 @@ const std::vector<Entry>& entries() {
         {{"http", "ADDRESS:PORT", "also serve the API on TCP, with a bearer token"},
          text(&AgentOptions::http)},
         {{"face", "NAME=ADDRESS[:PORT][,write]",
-          "answer programs in the words of prometheus, consul, eureka or dns, without a token; "
-          "repeatable",
+          "answer programs in the words of " + face_names() + ", without a token; repeatable",
           true},
          apply_face},
         {{"domain", "NAME", "what names of services end in, for --face dns"}, apply_domain},
@@ -247,18 +244,6 @@ const std::vector<Entry>& entries() {
 }
 
 }  // namespace
-
-std::string to_string(RuntimeKind kind) {
-    switch (kind) {
-        case RuntimeKind::None:
-            return "none";
-        case RuntimeKind::Fake:
-            return "fake";
-        case RuntimeKind::Containerd:
-            return "containerd";
-    }
-    return "";
-}
 
 const std::vector<OptionWord>& option_words() {
     static const std::vector<OptionWord> words = [] {
@@ -344,7 +329,11 @@ std::string print_config(const AgentOptions& options) {
     if (options.allow_privileged) line("allow-privileged", "true");
     list("allow-bind", options.allow_bind);
     line("http", options.http);
-    list("face", options.faces);
+    std::vector<std::string> faces;
+    for (const auto& face : options.faces) {
+        faces.push_back(face.text);
+    }
+    list("face", faces);
     line("domain", options.domain);
     line("log-level", options.log_level);
     out << YAML::EndMap;

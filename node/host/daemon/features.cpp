@@ -1,0 +1,42 @@
+// The one list of features and faces.
+#include "node/host/daemon/features.h"
+
+#include "node/host/faces/consul/consul.h"
+#include "node/host/faces/dns/names.h"
+#include "node/host/faces/eureka/eureka.h"
+#include "node/host/faces/prometheus/prometheus.h"
+#include "node/host/features/images/feature.h"
+#include "node/host/features/jobs/feature.h"
+#include "node/host/features/nodes/feature.h"
+#include "node/host/features/replicas/feature.h"
+#include "node/host/features/services/feature.h"
+#include "node/host/features/values/feature.h"
+
+#include <utility>
+
+namespace shoal::host {
+
+std::unique_ptr<Features> make_features(asio::io_context& loop, Node& node) {
+    std::vector<std::unique_ptr<Feature>> all;
+    all.push_back(std::make_unique<NodesFeature>());
+    all.push_back(std::make_unique<JobsFeature>());
+    all.push_back(std::make_unique<ReplicasFeature>());
+    all.push_back(std::make_unique<ServicesFeature>(loop, node));
+    all.push_back(std::make_unique<ImagesFeature>());
+    all.push_back(std::make_unique<ValuesFeature>());
+    for (const Face* face : all_faces()) {
+        all.push_back(std::make_unique<Feature>(face->routes));
+    }
+    return std::make_unique<Features>(node, std::move(all));
+}
+
+std::vector<const Face*> all_faces() {
+    return {
+        &kPrometheusFace,
+        &kConsulFace,
+        &kEurekaFace,
+        &kDnsFace,
+    };
+}
+
+}  // namespace shoal::host

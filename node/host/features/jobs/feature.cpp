@@ -1,0 +1,57 @@
+#include "node/host/features/jobs/feature.h"
+
+#include "node/host/core/node_names.h"
+#include "node/host/features/jobs/job_routes.h"
+#include "node/host/features/jobs/newer_job.h"
+#include "placement/level.h"
+
+#include <array>
+
+namespace shoal::host {
+namespace {
+
+// clang-format off
+
+constexpr auto kJobShapes = std::to_array<Shape>({
+    {"JobLine", "name:text image:text mode:text replicas:number healthy:number pending:number ports:[text] generation:number conflict:flag sealed?:flag"},
+    {"Losing", "author:text at:text deleted:flag"},
+    {"Replica", "state:text node:text epoch:number restarts:number since:text detail:text ports:[number] health:text check_failures:number check_output:text address?:text exit_code?:number"},
+    {"Slot", "Replica index:number of?:text outdated?:flag successor?:Replica last_node?:text"},
+    {"JobSlot", "Slot job:text"},
+    {"EndingSlot", "job:text index:number node:text standing:text reachable:flag state:text since:text detail:text of?:text"},
+    {"Pending", "index:number sentence:text of?:text"},
+    {"Bid", "node:text bids:flag price:number reasons:[text] age_s:number"},
+});
+
+constexpr auto kJobRoutes = std::to_array<Route>({
+    {"GET", "/v1/jobs", Who::Member, "", "", "[JobLine]", "the jobs", list_jobs},
+    {"GET", "/v1/jobs/{name}/explain", Who::Member, "", "", "name:text coordinator:text wanted:number healthy:number pending:[Pending] nodes:[Bid] remark?:text", "why replicas of a job have no place", explain_job},
+    {"GET", "/v1/jobs/{name}", Who::Member, "", "", "Job generation:number conflict:flag losing:[Losing] healthy:number slots:[Slot]", "one job, and where its replicas are", show_job},
+    {"PUT", "/v1/jobs/{name}", Who::Member, kOfNewWrite, "NewJob", "Written name:text unkept:[text]", "submits a job, or changes it", put_job},
+    {"DELETE", "/v1/jobs/{name}", Who::Member, kOfWrite, "", "Written name:text", "removes a job", delete_job},
+    {"POST", "/v1/jobs/{name}/scale", Who::Member, kOfNewWrite, "replicas:number", "Written name:text", "changes how many replicas a job has", scale_job},
+    {"POST", "/v1/jobs/{name}/stop", Who::Member, kOfWrite, "{}", "Written name:text", "ends a job's replicas, and keeps in mind how many there were", stop_job},
+    {"POST", "/v1/jobs/{name}/start", Who::Member, kOfWrite, "{}", "Written name:text", "brings back the replicas of a job that was stopped", start_job},
+    {"POST", "/v1/jobs/{name}/restart", Who::Member, kOfWrite, "{}", "Written name:text", "replaces a job's replicas, one after another", restart_job},
+    {"GET", "/v1/slots", Who::Member, "ending:flag|number", "", "[JobSlot|EndingSlot]", "the replicas of all jobs, or what is left of removed ones", list_slots},
+});
+
+// clang-format on
+
+}  // namespace
+
+JobsFeature::JobsFeature() : Feature(kJobRoutes, kJobShapes) {}
+
+std::vector<std::string> JobsFeature::warnings(const Member& member) const {
+    const auto sight = member.sight();
+    auto out = upgrade_warnings(sight);
+    const auto level = placement::common_level(sight.cluster.view(), sight.now);
+    if (level.held_by) {
+        out.push_back(display_name(sight.cluster, *level.held_by) +
+                      " runs an older shoal: until it is upgraded, jobs cannot say what only newer "
+                      "ones know");
+    }
+    return out;
+}
+
+}  // namespace shoal::host

@@ -1,0 +1,18 @@
+// Jobs: submitting, changing and removing them, and showing where their replicas run.
+#pragma once
+
+#include "node/host/router/feature.h"
+
+#include <string>
+#include <vector>
+
+namespace shoal::host {
+
+class JobsFeature : public Feature {
+public:
+    JobsFeature();
+
+    [[nodiscard]] std::vector<std::string> warnings(const Member& member) const override;
+};
+
+}  // namespace shoal::host

@@ -1,0 +1,61 @@
+#include "node/host/features/nodes/feature.h"
+
+#include "node/host/core/network_views.h"
+#include "node/host/core/node_names.h"
+#include "node/host/features/nodes/cluster_routes.h"
+#include "node/host/features/nodes/forget_route.h"
+
+#include <array>
+#include <utility>
+
+namespace shoal::host {
+namespace {
+
+// clang-format off
+
+constexpr auto kNodeShapes = std::to_array<Shape>({
+    {"Event", "sequence:number at:text kind:text subject:text text:text"},
+    {"Seed", "address:text error:text rejected:flag"},
+    {"Absent", "name:text standing:text standing_s:number"},
+    {"LoneImage", "image:text node:text"},
+    {"SharedPort", "port:text job:text reach:text detail:text"},
+    {"Network", "subnet:text tunnel:text tunnel_port:number ports:[SharedPort]"},
+    {"Link", "standing:text standing_s:number answer:text heard_s:number|null rtt_ms:number|null udp_blocked:text tcp_blocked:text local_health:number announced:flag way?:text way_detail?:text"},
+    {"LinkTo", "Link id:text calls_from:text"},
+    {"Vote", "witness:text found:text"},
+    {"Verdict", "accuser:text votes:[Vote]"},
+    {"Node", "Link name:text id:text self:flag address:text zone:text labels:{text} version:text level:number counts_for_level:flag incarnation:number draining:flag capacity:Resources committed:Resources replicas:number runtime:flag routes:flag privileged:flag binds:[text] detail:text verdict:Verdict|null"},
+    {"NodeSlot", "job:text index:number state:text epoch:number restarts:number detail:text"},
+});
+
+constexpr auto kNodeRoutes = std::to_array<Route>({
+    {"GET", "/v1/openapi.json", Who::Everybody, "", "", "{}", "this list, for programs", show_openapi},
+    {"GET", "/v1/version", Who::Everybody, "", "", "version:text proto_min:number proto_max:number", "the version of the agent", show_version},
+    {"GET", "/v1/status", Who::Everybody, "", "", "node:text id:text|null state:text cluster:text|null address:text|null version:text uptime_s:number data_dir:text runtime:text seeds:[Seed] warnings:[text] network?:Network|null settled?:flag nodes?:{number} absent?:[Absent] lone_images?:[LoneImage] jobs?:number replicas_wanted?:number replicas_healthy?:number capacity?:Resources committed?:Resources", "how the node is, and its cluster as it sees it", show_status},
+    {"GET", "/v1/events", Who::Everybody, "since:number wait_ms:number|text", "", "next:number events:[Event]", "what happened, as this node saw it", show_events},
+    {"GET", "/v1/token", Who::Socket, "", "", "token:text address:text", "what lets other nodes into the cluster", show_token},
+    {"POST", "/v1/init", Who::NoNode, "", "{}", "cluster:text created:flag address:text", "founds a cluster", found_cluster},
+    {"POST", "/v1/join", Who::NoNode, "", "seeds:[text] token:text", "cluster:text joined:flag state:text", "enters the cluster of other nodes", join_cluster},
+    {"POST", "/v1/leave", Who::Everybody, "", "now?:flag deadline_ms?:number|text", "state:text", "stops what runs here, leaves, and ends the agent", leave_cluster},
+    {"POST", "/v1/reset", Who::NoNode, "", "{}", "deleted:[text]", "forgets the cluster and all that belongs to it", reset_node},
+    {"GET", "/v1/nodes", Who::Member, "", "", "[Node]", "the nodes, this one first", list_nodes},
+    {"GET", "/v1/nodes/{name}", Who::Member, "", "", "Node slots:[NodeSlot]", "one node, and what runs there", show_node},
+    {"DELETE", "/v1/nodes/{name}", Who::Member, kOfWrite, "", "Written name:text", "gives up a node that will not come back", forget_node},
+    {"GET", "/v1/links", Who::Member, "", "", "node:text id:text links:[LinkTo]", "how this node reaches the others", list_links},
+});
+
+// clang-format on
+
+}  // namespace
+
+NodesFeature::NodesFeature() : Feature(kNodeRoutes, kNodeShapes) {}
+
+std::vector<std::string> NodesFeature::warnings(const Member& member) const {
+    auto out = name_clashes(member.cluster());
+    for (auto& warning : network_warnings(member.sight())) {
+        out.push_back(std::move(warning));
+    }
+    return out;
+}
+
+}  // namespace shoal::host

@@ -1,0 +1,35 @@
+#include "node/host/features/replicas/feature.h"
+
+#include "node/host/features/replicas/exec_routes.h"
+#include "node/host/features/replicas/log_routes.h"
+#include "node/host/features/replicas/stats_route.h"
+
+#include <array>
+
+namespace shoal::host {
+namespace {
+
+// clang-format off
+
+constexpr auto kReplicaShapes = std::to_array<Shape>({
+    {"Usage", "job:text index:number epoch:number cpu_ns:number memory_bytes:number memory_limit_bytes:number processes:number received_bytes:number sent_bytes:number read_bytes:number written_bytes:number"},
+    {"Stream", "slot:number epoch:number stream:text"},
+    {"LogLine", "Stream at:text text:text text_base64?:text partial?:flag"},
+    {"LogGap", "Stream bytes:number"},
+    {"LoggedContainer", "slot:number epoch:number live:flag stdout_bytes:number stderr_bytes:number written:text attached?:Attachment"},
+    {"Attachment", "run:text state:text"},
+});
+
+constexpr auto kReplicaRoutes = std::to_array<Route>({
+    {"POST", "/v1/slots/{name}/exec", Who::Holder, "", "command:[text] epoch?:number user?:text directory?:text environment?:[text] input?:flag terminal?:flag rows?:number columns?:number", "shoal-exec", "runs a command in the container of a replica", run_command},
+    {"GET", "/v1/stats", Who::Member, "job:text", "", "node:text at_ns:number containers:[Usage]", "what the containers of this node use", show_stats},
+    {"GET", "/v1/logs/{name}", Who::Member, "slot:number epoch:number raw:flag tail:number per_replica:flag since:text cursor:text wait_ms:number|text", "", "node:text job:text lines:[LogLine] gaps:[LogGap] containers:[LoggedContainer] cursor:text more:flag", "what the containers of a job said on this node", show_logs},
+});
+
+// clang-format on
+
+}  // namespace
+
+ReplicasFeature::ReplicasFeature() : Feature(kReplicaRoutes, kReplicaShapes) {}
+
+}  // namespace shoal::host

@@ -1,0 +1,43 @@
+#include "node/host/features/services/feature.h"
+
+#include "node/host/features/services/service_routes.h"
+
+#include <array>
+
+namespace shoal::host {
+namespace {
+
+// clang-format off
+
+constexpr auto kServiceShapes = std::to_array<Shape>({
+    {"Door", "port:number protocol:text at:number published:flag"},
+    {"Check", "kind:text target?:text every_ms?:number|text timeout_ms?:number|text drop_after_ms?:number|text"},
+    {"Instance", "replica:text node:text zone:text address:text ports:[Door] answers:flag state:text since:text tags:[text] labels:{text} weight:number detail:text"},
+    {"Service", "name:text plain_name:text registered:flag labels:{text} instances:[Instance]"},
+});
+
+constexpr auto kServiceRoutes = std::to_array<Route>({
+    {"GET", "/v1/services", Who::Member, "", "", "as_of:text silent:[text] services:[Service]", "the services, and who answers for them", list_services},
+    {"POST", "/v1/services/{id}/health", Who::Member, "", "health:text output?:text", "id:text", "a registered service says how it is", tell_health},
+    {"PUT", "/v1/services/{id}", Who::Member, "", "name:text address?:text port?:number tags?:[text] labels?:{text} weight?:number check?:Check", "id:text", "registers a service that shoal did not start with this node", register_service},
+    {"DELETE", "/v1/services/{id}", Who::Member, "", "", "id:text", "forgets a service that was registered with this node", deregister_service},
+    {"GET", "/v1/watch", Who::Member, "prefix:text since:text wait_ms:number|text", "", "next:text reset:flag changed:[text] as_of:text silent:[text]", "which keys have changed since an earlier answer", watch_registry},
+});
+
+// clang-format on
+
+}  // namespace
+
+ServicesFeature::ServicesFeature(asio::io_context& loop, Node& node)
+    : Feature(kServiceRoutes, kServiceShapes), directory_(node), leases_(loop, node) {}
+
+void ServicesFeature::begin(Member& /*member*/) {
+    leases_.begin();
+}
+
+void ServicesFeature::end() {
+    leases_.end();
+    directory_.clear();
+}
+
+}  // namespace shoal::host

@@ -1,0 +1,40 @@
+#include "node/host/features/values/feature.h"
+
+#include "node/host/features/values/value_routes.h"
+
+#include <array>
+
+namespace shoal::host {
+namespace {
+
+// clang-format off
+
+constexpr auto kValueShapes = std::to_array<Shape>({
+    {"ValueFacts", "key:text generation:number author:text at:text conflict:flag"},
+    {"PastValue", "generation:number author:text at:text deleted:flag current:flag value?:text value_base64?:text"},
+    {"ValueLine", "ValueFacts size:number"},
+});
+
+constexpr auto kValueRoutes = std::to_array<Route>({
+    {"GET", "/v1/kv", Who::Member, "prefix:text", "", "[ValueLine]", "the keys of the registry", list_values},
+    {"GET", "/v1/kv/{key}", Who::Member, "", "", "ValueFacts value?:text value_base64?:text", "a value", show_value},
+    {"GET", "/v1/history/{key}", Who::Member, "", "", "[PastValue]", "a value as it is and was", show_history},
+    {"PUT", "/v1/kv/{key}", Who::Member, "acks:number submission:text if_absent:number if_generation:number", "value?:text value_base64?:text", "Written key:text", "writes a value", put_value},
+    {"DELETE", "/v1/kv/{key}", Who::Member, kOfWrite, "", "Written key:text", "removes a value", delete_value},
+});
+
+// clang-format on
+
+}  // namespace
+
+ValuesFeature::ValuesFeature() : Feature(kValueRoutes, kValueShapes) {}
+
+std::vector<std::string> ValuesFeature::warnings(const Member& member) const {
+    const auto& store = member.cluster().store();
+    if (store.bytes() <= store.bytes_max() / 8 * 7) return {};
+    return {"the registry is nearly full: " + std::to_string(store.bytes() >> 20U) + " of " +
+            std::to_string(store.bytes_max() >> 20U) +
+            " MiB; new values are refused soon, delete some: shoal kv rm"};
+}
+
+}  // namespace shoal::host

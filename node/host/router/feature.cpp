@@ -1,0 +1,39 @@
+#include "node/host/router/feature.h"
+
+#include <utility>
+
+namespace shoal::host {
+
+Features::Features(Node& node, std::vector<std::unique_ptr<Feature>> all)
+    : node_(node), all_(std::move(all)) {
+    for (const auto& feature : all_) {
+        table_.add(feature->routes(), feature->shapes());
+    }
+    const auto begin_all = [this](Member& member) {
+        for (const auto& feature : all_) {
+            feature->begin(member);
+        }
+    };
+    const auto end_all = [this] {
+        for (auto feature = all_.rbegin(); feature != all_.rend(); ++feature) {
+            (*feature)->end();
+        }
+    };
+    node_.observe({.begin = begin_all, .end = end_all});
+}
+
+Features::~Features() {
+    node_.observe({});
+}
+
+std::vector<std::string> Features::warnings(const Member& member) const {
+    auto out = member.warnings();
+    for (const auto& feature : all_) {
+        for (auto& warning : feature->warnings(member)) {
+            out.push_back(std::move(warning));
+        }
+    }
+    return out;
+}
+
+}  // namespace shoal::host
