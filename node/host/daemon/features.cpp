@@ -11,6 +11,7 @@
 #include "node/host/features/replicas/feature.h"
 #include "node/host/features/services/feature.h"
 #include "node/host/features/values/feature.h"
+#include "node/host/features/volumes/feature.h"
 
 #include <utility>
 
@@ -24,6 +25,7 @@ std::unique_ptr<Features> make_features(asio::io_context& loop, Node& node) {
     all.push_back(std::make_unique<ServicesFeature>(loop, node));
     all.push_back(std::make_unique<ImagesFeature>());
     all.push_back(std::make_unique<ValuesFeature>());
+    all.push_back(std::make_unique<VolumesFeature>());
     for (const Face* face : all_faces()) {
         all.push_back(std::make_unique<Feature>(face->routes));
     }

@@ -1,7 +1,5 @@
 #include "node/host/router/route_table.h"
 
-#include "node/host/features/volumes/volume_routes.h"
-
 #include <array>
 
 namespace shoal::host {
@@ -14,14 +12,6 @@ constexpr auto kCommonShapes = std::to_array<Shape>({
     {"Trouble", "code:text message:text hint?:text"},
     {"Written", "generation:number acked:number wanted:number missing:[text] submission:text"},
     {"Resources", "cpus:number memory:number"},
-    {"Volume", "name:text volume:text index:number node:text standing:text holder:flag used:flag since:text job:text slots:[text] path?:text size?:number size_is_whole?:flag"},
-});
-
-// The routes that belong to no feature yet.
-constexpr auto kOtherRoutes = std::to_array<Route>({
-    {"GET", "/v1/volumes", Who::Member, "", "", "[Volume]", "the volumes, and who holds them", list_volumes},
-    {"PUT", "/v1/volumes/{name}", Who::Member, "", "path:text", "name:text node:text path:text", "lets containers have a folder of this node as a volume", link_volume},
-    {"DELETE", "/v1/volumes/{name}", Who::Member, "", "", "name:text removed:flag", "removes a volume of this node, and all that is in it", delete_volume},
 });
 
 // clang-format on
@@ -59,7 +49,7 @@ const char* to_string(Who who) {
 }
 
 RouteTable::RouteTable() {
-    add(kOtherRoutes, kCommonShapes);
+    add({}, kCommonShapes);
 }
 
 void RouteTable::add(std::span<const Route> routes, std::span<const Shape> shapes) {
