@@ -1,35 +1,29 @@
 #include "node/host/core/member.h"
 
-#include "node/agent/envelope.h"
 #include "node/agent/facts.h"
+#include "node/host/core/containers.h"
 #include "node/host/core/journal.h"
+#include "node/host/core/machine.h"
+#include "node/host/core/member_images.h"
+#include "node/host/core/peers.h"
+#include "node/host/core/space_watch.h"
 #include "node/host/sys/secret.h"
-#include "store/codec.h"
 
 #include <asio/post.hpp>
-#include <spdlog/spdlog.h>
 
-#include <algorithm>
-#include <map>
 #include <utility>
 
 namespace shoal::host {
 
-Member::Member(asio::io_context& loop, const Clock& clock, Birth birth, const Secret& key,
-               const SodiumSigner& signer, EventLog& log, Events events)
+Member::Member(asio::io_context& loop, const Clock& clock, Birth birth, const SodiumSigner& signer,
+               EventLog& log, Events events)
     : loop_(loop),
       clock_(clock),
       birth_(std::move(birth)),
       signer_(signer),
-      log_(log),
       events_(std::move(events)),
-      limited_([](const std::string& line) { spdlog::warn("{}", line); }),
-      keys_(key),
-      seeds_(std::make_unique<Seeds>(loop, birth_.seeds)),
-      boot_(random_u64()),
+      reporter_(clock, log, birth_.advertised),
       volumes_(loop, birth_.volume_path, birth_.disks),
-      uploads_(birth_.spool_path, {}, birth_.disks),
-      tidying_(loop),
       alive_(std::make_shared<Member*>(this)) {}
 
 // The journal ends last: it still answers for what it has to write, and by then nobody may be
@@ -37,11 +31,10 @@ Member::Member(asio::io_context& loop, const Clock& clock, Birth birth, const Se
 Member::~Member() {
     alive_.reset();
     if (machine_) machine_->stop();
+    images_.reset();
     space_.reset();
-    keeper_.reset();
-    supply_.reset();
     containers_.reset();
-    if (transport_) transport_->stop();
+    if (peers_) peers_->stop();
     birth_.disks->close();
     journal_.reset();
 }
@@ -51,14 +44,15 @@ Result<std::unique_ptr<Member>> Member::start(asio::io_context& loop, const Cloc
                                               const SodiumSigner& signer, EventLog& log,
                                               Events events) {
     std::unique_ptr<Member> out{
-        new Member{loop, clock, std::move(birth), key, signer, log, std::move(events)}};
+        new Member{loop, clock, std::move(birth), signer, log, std::move(events)}};
     if (out->birth_.lost_journal) {
-        out->warn("journal",
-                  "there was no journal at " + out->birth_.state_path +
-                      ": this node fetches the registry from the others, and what no other has is "
-                      "lost");
+        out->reporter_.warn(
+            "journal",
+            "there was no journal at " + out->birth_.state_path +
+                ": this node fetches the registry from the others, and what no other has is "
+                "lost");
     }
-    if (const auto opened = out->open(); !opened) return fail(opened.error());
+    if (const auto opened = out->open(key); !opened) return fail(opened.error());
     return out;
 }
 
@@ -66,24 +60,23 @@ Result<std::unique_ptr<Member>> Member::start(asio::io_context& loop, const Cloc
 // network, nothing may be left of a cluster that was never entered. No message arrives before the
 // loop runs. A node that is a member already goes on without a runtime and tries again, since the
 // cluster needs it.
-Result<void> Member::open() {
-    if (const auto listening = listen(); !listening) return listening;
-    supply_ = std::make_unique<images::Supply>(loop_, birth_.spool_path,
-                                               images::Logins{birth_.data_dir + "/registry-logins"},
-                                               supply_world());
-    containers_ = std::make_unique<Containers>(loop_, containers_world());
+Result<void> Member::open(const Secret& key) {
+    const auto boot = random_u64();
+    make_parts(key, boot);
+    if (const auto listening = peers_->start(); !listening) return listening;
     const auto able = containers_->open();
     if (!able && !birth_.returns) return able;
     auto journal = open_journal(birth_.state_path, clock_.wall());
     if (!journal) return fail(journal.error());
     journal_ = std::move(journal->file);
     for (const auto& [about, text] : journal->remarks) {
-        warn(about, text);
+        reporter_.warn(about, text);
     }
     if (journal_->cut_short()) {
-        warn("journal", birth_.state_path +
-                            " was damaged and stands where it was some time before the end: what "
-                            "this node wrote last is lost unless others have it");
+        reporter_.warn("journal",
+                       birth_.state_path +
+                           " was damaged and stands where it was some time before the end: what "
+                           "this node wrote last is lost unless others have it");
     }
     std::optional<Recorder> recorder;
     if (!birth_.record.empty()) {
@@ -91,126 +84,84 @@ Result<void> Member::open() {
         if (!opened) return fail(opened.error());
         recorder = std::move(*opened);
     }
-    begin(std::move(journal->rows), std::move(recorder));
+    machine_ = std::make_unique<Machine>(
+        loop_, clock_, Machine::Birth{signer_.id(), boot, random_u64(), std::move(journal->rows)},
+        signer_, [this](const agent::Effect& effect) { carry_out(effect); }, std::move(recorder));
+    reporter_.set_remembering(true);
+    machine_->feed(agent::Start{birth_.advertised, !birth_.seeds.empty(), birth_.facts,
+                                clock_.wall(), volumes::list(birth_.volume_path)});
+    reporter_.set_remembering(false);
+    volumes_.empty();
+    space_->begin();
+    images_->tidy();
     containers_->begin(cluster(), able);
     return {};
 }
 
-Containers::World Member::containers_world() {
-    Containers::World out{.feed = [this](agent::Input input) { machine_->feed(std::move(input)); },
-                          .troubled = [this](const std::string& why) { runtime_troubled(why); },
-                          .ready = [this] { begin_images(); },
-                          .signer = &signer_,
-                          .disks = birth_.disks,
-                          .environment = birth_.environment,
-                          .node_name = birth_.facts.name};
-    if (!birth_.make_runtime) return out;
-    out.make_runtime = [this](Runtime::Report report) {
-        return birth_.make_runtime(
-            std::move(report),
-            [this](const std::string& image, const oci::Descriptor& blob, const std::string& file,
-                   std::function<bool()> wanted, std::function<void(Result<void>)> done) {
-                supply_->fetch(image, blob, file, std::move(wanted), std::move(done));
-            });
+void Member::make_parts(const Secret& key, std::uint64_t boot) {
+    const auto view = [this]() -> const ClusterView& { return cluster(); };
+    const auto feed = [this](agent::Input input) { machine_->feed(std::move(input)); };
+
+    TransportConfig transport{.self = signer_.id(), .cluster = birth_.cluster, .boot = boot};
+    transport.bind.push_back({birth_.bind, birth_.advertised.port});
+    peers_ = std::make_unique<Peers>(
+        loop_, Peers::Options{key, signer_, std::move(transport), birth_.advertised, birth_.seeds},
+        reporter_, Peers::Dependencies{view, feed, events_.relay});
+
+    const auto folders = [this] {
+        std::vector<WatchedFolder> out{{birth_.data_dir, birth_.state_path + "/CURRENT"}};
+        const Images* all = runtime() == nullptr ? nullptr : runtime()->images();
+        if (all != nullptr) out.push_back({all->storage()});
+        return out;
     };
-    return out;
-}
+    space_ = std::make_unique<SpaceWatch>(
+        loop_, birth_.disks,
+        SpaceWatch::World{.folders = folders,
+                          .changed = [this](const std::string& wrong) { space_changed(wrong); },
+                          .oldest_write = [this] { return journal_->waiting_since(); }});
 
-Result<void> Member::listen() {
-    TransportConfig config{.self = signer_.id(), .cluster = birth_.cluster, .boot = boot_};
-    config.bind.push_back({birth_.bind, birth_.advertised.port});
-    transport_ =
-        std::make_unique<Transport>(loop_, std::move(config), keys_, signer_, transport_events());
-    return transport_->start();
-}
+    images_ = std::make_unique<MemberImages>(
+        loop_, birth_.spool_path, birth_.data_dir,
+        MemberImages::Dependencies{*peers_, *space_, birth_.disks, view, feed});
 
-void Member::begin(Snapshot rows, std::optional<Recorder> recorder) {
-    machine_ = std::make_unique<Machine>(
-        loop_, clock_, Machine::Birth{signer_.id(), boot_, random_u64(), std::move(rows)}, signer_,
-        [this](const agent::Effect& effect) { carry_out(effect); }, std::move(recorder));
-    remembering_ = true;
-    machine_->feed(agent::Start{birth_.advertised, !birth_.seeds.empty(), birth_.facts,
-                                clock_.wall(), volumes::list(birth_.volume_path)});
-    remembering_ = false;
-    begin_housekeeping();
-}
-
-// ---- what others say
-
-void Member::received(const NodeId& from, const Endpoint& source, agent::Channel channel,
-                      ByteView bytes) {
-    auto message = agent::decode_message(bytes, channel);
-    if (!message) {
-        limited_.say(clock_.now(), "undecodable " + to_hex(from),
-                     to_string(source) + " sent a message that cannot be read (" +
-                         message.error().detail + "); does it run a newer shoal?");
-        return;
+    Containers::World world{.feed = feed,
+                            .troubled = [this](const std::string& why) { runtime_troubled(why); },
+                            .ready = [this] { images_->begin(*runtime()); },
+                            .signer = &signer_,
+                            .disks = birth_.disks,
+                            .environment = birth_.environment,
+                            .node_name = birth_.facts.name};
+    if (birth_.make_runtime) {
+        world.make_runtime = [this](Runtime::Report report) {
+            return birth_.make_runtime(
+                std::move(report), [this](const std::string& image, const oci::Descriptor& blob,
+                                          const std::string& file, std::function<bool()> wanted,
+                                          std::function<void(Result<void>)> done) {
+                    images_->supply().fetch(image, blob, file, std::move(wanted), std::move(done));
+                });
+        };
     }
-    machine_->feed(agent::Receive{from, source, channel, std::move(*message)});
+    containers_ = std::make_unique<Containers>(loop_, std::move(world));
 }
 
-std::string Member::calls_from(const NodeId& node) const {
-    const auto found = callers_.find(node);
-    return found == callers_.end() ? std::string{} : found->second;
+void Member::space_changed(const std::string& wrong) {
+    machine_->feed(agent::DiskSpace{wrong});
+    if (wrong.empty()) {
+        reporter_.resolve("space",
+                          "the disks of this node answer and have room again; it bids again");
+    } else {
+        reporter_.warn("space",
+                       "this node " + wrong + ": it bids for nothing more until that is over");
+    }
 }
 
-TransportEvents Member::transport_events() {
-    TransportEvents on;
-    on.on_datagram = [this](const NodeId& from, const Endpoint& source, const Bytes& payload) {
-        received(from, source, agent::Channel::Datagram, payload);
-    };
-    on.on_stream = [this](const NodeId& from, const Endpoint& source, const Bytes& payload) {
-        // Those who still call are soon known again.
-        constexpr std::size_t kCallersMax = 8192;
-        if (callers_.size() >= kCallersMax) callers_.clear();
-        callers_[from] = source.ip;
-        received(from, source, agent::Channel::Stream, payload);
-    };
-    on.on_stream_broken = [this](const NodeId& peer) { machine_->feed(agent::StreamBroken{peer}); };
-    on.on_probe = [this](const membership::StreamProbed& answer) {
-        if (answer.question == 0) return;  // Ours, of a seed: see ResolveSeeds.
-        machine_->feed(agent::StreamProbed{answer.peer, answer.question, answer.reach,
-                                           answer.heard_our_datagrams});
-    };
-    on.on_reject = [this](const Endpoint& at, Reject reason, ProtoRange theirs) {
-        const auto text = describe(reason, at, theirs);
-        if (reason == Reject::Busy) {
-            seeds_->note_silent(at, text);
-        } else {
-            seeds_->note_rejected(at, text);
-        }
-        limited_.say(clock_.now(), "reject " + to_string(at), text);
-    };
-    on.on_unreachable = [this](const Endpoint& at, const std::string& why) {
-        seeds_->note_silent(at, why);
-        spdlog::debug("{}: {}", to_string(at), why);
-    };
-    on.on_answered = [this](const Endpoint& at, const NodeId& who, bool heard) {
-        if (who == signer_.id()) {
-            return seeds_->note_rejected(at,
-                                         "it has this node's identity: a cloned disk? Delete "
-                                         "identity.key on one of the two and join again");
-        }
-        const auto& there = heard ? birth_.advertised : at;
-        seeds_->note_silent(at, std::string{"it answers on TCP, but UDP from "} +
-                                    (heard ? "there does not arrive here; open port "
-                                           : "here does not arrive there; open port ") +
-                                    std::to_string(there.port) +
-                                    (heard ? "/udp on this host" : "/udp on its host"));
-    };
-    on.on_wrong_node = [this](const Endpoint& at, const NodeId& wanted, const NodeId& found) {
-        limited_.say(clock_.now(), "wrong node " + to_string(at),
-                     "at " + to_string(at) + " answers node " + to_short(found) + ", not " +
-                         to_short(wanted));
-    };
-    on.on_stranger = [this](const Endpoint& source, Stranger kind) {
-        limited_.say(clock_.now(), "stranger " + to_string(kind),
-                     "from " + to_string(source) + ": " + to_string(kind));
-    };
-    on.on_relay = [this](const NodeId& from, std::shared_ptr<Pipe> pipe) {
-        if (events_.relay) events_.relay(from, std::move(pipe));
-    };
-    return on;
+void Member::runtime_troubled(const std::string& why) {
+    if (why.empty()) {
+        reporter_.resolve("runtime", "containers can be started again");
+    } else {
+        reporter_.warn("runtime", why);
+    }
+    machine_->feed(agent::RuntimeTroubled{why});
 }
 
 // ---- what the agent wants done
@@ -219,58 +170,29 @@ void Member::carry_out(const agent::Effect& effect) {
     std::visit([this](const auto& one) { carry(one); }, effect);
 }
 
-void Member::carry(const agent::Transmit& effect) {
-    auto bytes = agent::encode_message(effect.message);
-    if (effect.channel == agent::Channel::Datagram) {
-        transport_->send_datagram(effect.to, effect.at, bytes);
-    } else {
-        transport_->send_stream(effect.to, effect.at, std::move(bytes));
-    }
-}
-
 void Member::carry(const agent::Persist& effect) {
     if (!effect.sync) {
         journal_->write(effect.batch);
         return;
     }
-    journal_->write_synced(
-        effect.batch, [&loop = loop_, weak = std::weak_ptr{alive_},
-                       token = effect.token](std::optional<std::string> refused) {
-            asio::post(loop, [weak, token, refused = std::move(refused)] {
-                const auto self = weak.lock();
-                if (!self) return;
-                if (!refused) {
-                    (*self)->machine_->feed(agent::Persisted{token});
-                    return;
-                }
-                (*self)->limited_.say((*self)->clock_.now(), "journal",
-                                      "the journal refused a write: " + *refused);
-                (*self)->machine_->feed(agent::PersistFailed{token, *refused});
-            });
-        });
-}
-
-// Asks the seeds to let this node in, by datagram. A stream to each finds out why a seed does not
-// answer: nobody is there, the key differs, or only UDP is blocked.
-void Member::carry(const agent::ResolveSeeds& /*effect*/) {
-    seeds_->resolve([weak = std::weak_ptr{alive_}](const std::vector<Endpoint>& found) {
-        const auto self = weak.lock();
-        if (!self) return;
-        if ((*self)->alone()) {
-            for (const Endpoint& at : found) {
-                (*self)->transport_->probe({}, at, 0);
+    journal_->write_synced(effect.batch, [&loop = loop_, weak = std::weak_ptr{alive_},
+                                          token =
+                                              effect.token](std::optional<std::string> refused) {
+        asio::post(loop, [weak, token, refused = std::move(refused)] {
+            const auto self = weak.lock();
+            if (!self) return;
+            if (!refused) {
+                (*self)->machine_->feed(agent::Persisted{token});
+                return;
             }
-        }
-        (*self)->machine_->feed(agent::SeedsResolved{found});
+            (*self)->reporter_.warn_limited("journal", "the journal refused a write: " + *refused);
+            (*self)->machine_->feed(agent::PersistFailed{token, *refused});
+        });
     });
 }
 
-void Member::carry(const agent::ProbeStream& effect) {
-    transport_->probe(effect.peer, effect.at, effect.question);
-}
-
 void Member::carry(const agent::WriteDone& effect) {
-    const auto waiting = writes_.extract(effect.request);
+    const auto waiting = writes_.waiting.extract(effect.request);
     if (waiting) waiting.mapped()(effect);
 }
 
@@ -280,95 +202,100 @@ void Member::carry(const agent::MustStop& effect) {
     });
 }
 
+void Member::carry(const agent::Transmit& effect) {
+    peers_->send(effect);
+}
+
+void Member::carry(const agent::ProbeStream& effect) {
+    peers_->probe(effect);
+}
+
+void Member::carry(const agent::ResolveSeeds& /*effect*/) {
+    peers_->resolve_seeds();
+}
+
+void Member::carry(const agent::StartContainer& effect) {
+    containers_->start(effect);
+}
+
+void Member::carry(const agent::StopContainer& effect) {
+    containers_->stop(effect);
+}
+
+void Member::carry(const agent::CheckContainer& effect) {
+    containers_->check(effect);
+}
+
+void Member::carry(const agent::MemberChanged& effect) {
+    containers_->services_changed();
+    events_.changed("node/" + to_hex(effect.node));
+    reporter_.report(sight(), effect);
+}
+
+void Member::carry(const agent::FactChanged& effect) {
+    if (effect.key.starts_with(agent::kClaimPrefix) ||
+        effect.key.starts_with(agent::kNetworkPrefix)) {
+        containers_->services_changed(effect.key);
+    }
+    events_.changed(effect.key);
+    reporter_.report(cluster(), effect);
+}
+
+void Member::carry(const agent::EntryChanged& effect) {
+    // The key of a piece holds the digest of a file, which may be a secret, so no watcher sees it.
+    if (effect.key.starts_with(job::kPiecePrefix)) return containers_->files_changed();
+    if (job::is_key(effect.key)) containers_->services_changed();
+    events_.changed(effect.key);
+    reporter_.report(cluster(), effect);
+}
+
+void Member::carry(const agent::DeleteVolume& effect) {
+    volumes_.remove(effect.volume, [this, name = to_string(effect.volume)](Result<void> gone) {
+        if (gone) return reporter_.tell("volume", name, "volume " + name + " is removed");
+        reporter_.warn("volume " + name, "volume " + name + ": " + gone.error().detail);
+    });
+}
+
 // ---- what people ask
 
+const ClusterView& Member::cluster() const {
+    return machine_->cluster();
+}
+
+Sight Member::sight() const {
+    return {cluster(), clock_.now(), reporter_.blocked(), signer_, containers_->network()};
+}
+
+Runtime* Member::runtime() const {
+    return containers_ ? containers_->runtime() : nullptr;
+}
+
 void Member::write(agent::ClientWrite write, Written done) {
-    write.request = ++last_request_;
-    writes_[write.request] = std::move(done);
+    write.request = ++writes_.last_request;
+    writes_.waiting[write.request] = std::move(done);
     machine_->feed(std::move(write));
 }
 
 void Member::submit(agent::ClientJob job, Written done) {
-    job.request = ++last_request_;
-    writes_[job.request] = std::move(done);
+    job.request = ++writes_.last_request;
+    writes_.waiting[job.request] = std::move(done);
     machine_->feed(std::move(job));
 }
 
-void Member::recall(const std::string& key, std::function<void(std::vector<store::Version>)> done) {
-    std::map<store::VersionId, store::Version> known;
-    if (const auto* held = cluster().store().map().held(key)) known = held->versions;
-    Batch bare;
-    for (const auto& [id, version] : known) {
-        if (version.bare) bare.push_back(store::erased_version_row(key, id));
-    }
-    journal_->read(std::move(bare), [&loop = loop_, key, known = std::move(known),
-                                     done = std::move(done)](const Batch& rows) mutable {
-        for (const auto& row : rows) {
-            auto found = store::read_version(row);
-            if (found && !found->version.bare) {
-                known[store::version_id(key, found->version)] = std::move(found->version);
-            }
-        }
-        std::vector<store::Version> out;
-        for (auto& [id, version] : known) {
-            out.push_back(std::move(version));
-        }
-        std::sort(out.begin(), out.end(),
-                  [](const auto& a, const auto& b) { return store::precedence(a, b) > 0; });
-        asio::post(loop, [out = std::move(out), done = std::move(done)] { done(out); });
-    });
+void Member::publish(agent::HostFacts facts) {
+    machine_->feed(std::move(facts));
+}
+
+void Member::set_volume(agent::SetVolume change) {
+    machine_->feed(std::move(change));
 }
 
 void Member::leave(bool now, Duration deadline) {
     machine_->feed(agent::Leave{now, deadline});
 }
 
-void Member::leave_network() {
-    if (runtime() != nullptr) runtime()->serve({});
-}
-
-void Member::look_for(const std::vector<std::string>& seeds) {
-    if (!birth_.seeds.empty()) birth_.seeds = seeds;  // A founder has none, and stays one.
-    seeds_ = std::make_unique<Seeds>(loop_, seeds);
-    machine_->feed(agent::Seek{});
-}
-
 void Member::announce_restart() {
     machine_->feed(agent::Restarting{});
-}
-
-void Member::open_relay(const NodeId& node, Transport::Relayed done) {
-    const auto member = cluster().membership().find(node);
-    if (!member) {
-        done(fail(Errc::NotFound, "no address of " + to_short(node) + " is known"));
-        return;
-    }
-    transport_->open_relay(node, member->claim.endpoint, std::move(done));
-}
-
-bool Member::joining() const {
-    if (birth_.seeds.empty()) return false;
-    for (const auto& member : cluster().membership().members()) {
-        if (member.claim.about != signer_.id()) return false;
-    }
-    return true;
-}
-
-bool Member::alone() const {
-    const auto members = cluster().membership().members();
-    return std::none_of(members.begin(), members.end(), [&](const auto& member) {
-        return member.claim.about != signer_.id() && present(member.standing);
-    });
-}
-
-bool Member::is_last() const {
-    const auto& facts = cluster().view().facts;
-    const auto members = cluster().membership().members();
-    return std::none_of(members.begin(), members.end(), [&](const auto& member) {
-        const auto known = facts.find(member.claim.about);
-        const bool leaves = known != facts.end() && known->second.draining;
-        return member.claim.about != signer_.id() && present(member.standing) && !leaves;
-    });
 }
 
 }  // namespace shoal::host

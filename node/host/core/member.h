@@ -1,38 +1,35 @@
-// One node that is in a cluster: the agent and the world around it. Carries out what the agent asks
-// and feeds it what happened; decides nothing.
+// A node that is in a cluster: its agent, and the parts that connect the agent to the world. The
+// member passes each effect of the agent to the part that carries it out, and decides nothing.
 #pragma once
 
-#include "node/host/core/containers.h"
 #include "node/host/core/event_log.h"
-#include "node/host/core/machine.h"
-#include "node/host/core/member_news.h"
-#include "node/host/core/seeds.h"
+#include "node/host/core/reporter.h"
 #include "node/host/core/sight.h"
-#include "node/host/core/space_watch.h"
-#include "node/host/core/warnings.h"
-#include "node/host/http/client.h"
-#include "node/host/identity/data_directory.h"
-#include "node/host/images/keeper.h"
-#include "node/host/images/supply.h"
-#include "node/host/images/uploads.h"
-#include "node/host/net/transport.h"
+#include "node/host/identity/sodium_signer.h"
 #include "node/host/runtime/runtime.h"
-#include "node/host/sys/alarm.h"
+#include "node/host/sys/clock.h"
 #include "node/host/sys/disks.h"
-#include "node/host/sys/limited_log.h"
+#include "node/host/sys/pipe.h"
+#include "node/host/sys/secret.h"
 #include "node/host/volumes/keeper.h"
 #include "store/rocks_journal.h"
 
 #include <asio/io_context.hpp>
 
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
-#include <optional>
 #include <string>
 #include <vector>
 
 namespace shoal::host {
+
+class Containers;
+class Machine;
+class MemberImages;
+class Peers;
+class SpaceWatch;
 
 class Member {
 public:
@@ -74,165 +71,90 @@ public:
     Member(const Member&) = delete;
     Member& operator=(const Member&) = delete;
 
-    [[nodiscard]] const ClusterView& cluster() const { return machine_->cluster(); }
+    [[nodiscard]] const ClusterView& cluster() const;
+    // The result is valid until the loop turns.
+    [[nodiscard]] Sight sight() const;
 
     [[nodiscard]] const Clock& clock() const { return clock_; }
 
-    // Until the loop turns.
-    [[nodiscard]] Sight sight() const {
-        return {cluster(), clock_.now(), blocked_, signer_, containers_->network()};
+    [[nodiscard]] const Birth& birth() const { return birth_; }
+
+    [[nodiscard]] std::vector<std::string> warnings() const {
+        return reporter_.warnings(cluster());
     }
 
-    // The address from which the node's connection to this one came; empty if that is not known.
-    [[nodiscard]] std::string calls_from(const NodeId& node) const;
-
+    // Only features call these four, after allow() has accepted the caller. The first two set the
+    // field `request`.
     using Written = std::function<void(const store::WriteDone&)>;
-    // `request` is set here.
     void write(agent::ClientWrite write, Written done);
     void submit(agent::ClientJob job, Written done);
-
-    // All versions of a key that are remembered, the one that counts first. Those that the disk has
-    // forgotten are bare.
-    void recall(const std::string& key, std::function<void(std::vector<store::Version>)> done);
-
-    // Lets containers have a folder of this host as that volume.
-    void hold_folder(const job::VolumeId& volume, const std::string& path,
-                     std::function<void(Result<void>)> done);
-
-    // `done` hears whether it is gone.
-    void remove_volume(const job::VolumeId& volume, std::function<void(bool)> done);
-
     // Publishes facts of the host in this node's log.
-    void publish(agent::HostFacts facts) { machine_->feed(std::move(facts)); }
+    void publish(agent::HostFacts facts);
+    void set_volume(agent::SetVolume change);
+
+    void leave(bool now, Duration deadline);
+    void announce_restart();
+
+    [[nodiscard]] Peers& peers() const { return *peers_; }
+
+    [[nodiscard]] MemberImages& images() const { return *images_; }
 
     [[nodiscard]] volumes::Keeper& volumes() { return volumes_; }
 
-    void leave(bool now, Duration deadline);
-    // Before it ends for good: nobody would look after the shared ports and the tunnel of its host.
-    void leave_network();
-    void announce_restart();
-    // Replaces the seeds, and asks the new ones at once, even if other members are present.
-    void look_for(const std::vector<std::string>& seeds);
+    [[nodiscard]] store::RocksJournal& database() const { return *journal_; }
 
-    // A pipe to the API of another node.
-    void open_relay(const NodeId& node, Transport::Relayed done);
-
-    // Sends a request to the API of another node, in the name of this one.
-    void ask(const NodeId& node, const http::Request& request, http::Forwarded done);
-
-    // What a container of this node uses now; nothing if that cannot be told.
-    [[nodiscard]] std::optional<oci::Usage> usage(const placement::ContainerId& id) {
-        return runtime() ? runtime()->usage(id) : std::nullopt;
-    }
-
-    // Runs a command in a container of this node. It has a runtime.
-    void exec(const ExecWish& wish, ExecAnswer done) { runtime()->exec(wish, std::move(done)); }
-
-    // The images of the runtime; null if it has none.
-    [[nodiscard]] Images* images() { return runtime() ? runtime()->images() : nullptr; }
-
-    // True if containers are only pretended (--runtime fake) and need no images.
-    [[nodiscard]] bool pretends() const { return runtime() && runtime()->images() == nullptr; }
-
-    [[nodiscard]] images::Keeper* image_keeper() const { return keeper_.get(); }
-
-    [[nodiscard]] images::Uploads& uploads() { return uploads_; }
-
-    [[nodiscard]] images::Supply& image_supply() { return *supply_; }
-
-    // There is room for what others ask this node to fetch.
-    [[nodiscard]] bool has_room() const { return !space_->is_short(); }
-
-    [[nodiscard]] const Seeds& seeds() const { return *seeds_; }
-
-    // Has seeds, and none of them nor anybody else has answered yet.
-    [[nodiscard]] bool joining() const;
-    // No other member is present.
-    [[nodiscard]] bool alone() const;
-    // No other member is present but those that are leaving, too.
-    [[nodiscard]] bool is_last() const;
-    [[nodiscard]] std::vector<std::string> warnings() const;
+    // Null if the node runs no containers, or cannot run them yet.
+    [[nodiscard]] Runtime* runtime() const;
 
 private:
-    Member(asio::io_context& loop, const Clock& clock, Birth birth, const Secret& key,
-           const SodiumSigner& signer, EventLog& log, Events events);
+    struct PendingWrites {
+        std::uint64_t last_request = 0;
+        std::map<std::uint64_t, Written> waiting{};
+    };
 
-    Result<void> open();
-    Result<void> listen();
-    void begin(Snapshot rows, std::optional<Recorder> recorder);
-    [[nodiscard]] Containers::World containers_world();
+    Member(asio::io_context& loop, const Clock& clock, Birth birth, const SodiumSigner& signer,
+           EventLog& log, Events events);
 
-    [[nodiscard]] Runtime* runtime() const {
-        return containers_ ? containers_->runtime() : nullptr;
-    }
-
-    void begin_housekeeping();
-    void begin_images();
-    void tidy();
-    [[nodiscard]] images::Supply::World supply_world();
+    Result<void> open(const Secret& key);
+    void make_parts(const Secret& key, std::uint64_t boot);
     void space_changed(const std::string& wrong);
-    [[nodiscard]] TransportEvents transport_events();
+    void runtime_troubled(const std::string& why);
 
     void carry_out(const agent::Effect& effect);
-    void carry(const agent::Transmit& effect);
     void carry(const agent::Persist& effect);
-    void carry(const agent::ResolveSeeds& effect);
-    void carry(const agent::ProbeStream& effect);
-
-    void carry(const agent::StartContainer& effect) { containers_->start(effect); }
-
-    void carry(const agent::StopContainer& effect) { containers_->stop(effect); }
-
-    void carry(const agent::CheckContainer& effect) { containers_->check(effect); }
-
     void carry(const agent::WriteDone& effect);
     void carry(const agent::MustStop& effect);
+    void carry(const agent::Transmit& effect);
+    void carry(const agent::ProbeStream& effect);
+    void carry(const agent::ResolveSeeds& effect);
+    void carry(const agent::StartContainer& effect);
+    void carry(const agent::StopContainer& effect);
+    void carry(const agent::CheckContainer& effect);
     void carry(const agent::MemberChanged& effect);
-
     void carry(const agent::FactChanged& effect);
     void carry(const agent::EntryChanged& effect);
-    void carry(const agent::SlotDecided& effect);
     void carry(const agent::DeleteVolume& effect);
-    void carry(const membership::Notice& effect);
-    void carry(const store::Notice& effect);
 
-    void received(const NodeId& from, const Endpoint& source, agent::Channel channel,
-                  ByteView bytes);
-    void runtime_troubled(const std::string& why);
-    // Logs a warning and keeps it in the status.
-    void warn(const std::string& about, const std::string& text);
-    void tell_member(const std::string& name, const std::string& text);
-    void twin_seen(const Endpoint& at);
-    void flows(const NodeId& node);  // datagrams to and from it, or it is gone
-    void tell(const std::string& kind, const std::string& subject, const std::string& text);
+    void carry(const agent::SlotDecided& effect) { reporter_.report(effect); }
+
+    void carry(const membership::Notice& effect) { reporter_.report(cluster(), effect); }
+
+    void carry(const store::Notice& effect) { reporter_.report(cluster(), effect); }
 
     asio::io_context& loop_;
     const Clock& clock_;
     Birth birth_;
     const SodiumSigner& signer_;
-    EventLog& log_;
     Events events_;
-    LimitedLog limited_;
-    ClusterKeyRing keys_;
-    std::unique_ptr<Seeds> seeds_;
-    std::uint64_t boot_ = 0;
+    Reporter reporter_;
     std::unique_ptr<store::RocksJournal> journal_;
-    std::unique_ptr<Transport> transport_;
+    std::unique_ptr<Peers> peers_;
     volumes::Keeper volumes_;
-    images::Uploads uploads_;
-    std::unique_ptr<images::Supply> supply_;
+    std::unique_ptr<SpaceWatch> space_;
+    std::unique_ptr<MemberImages> images_;
     std::unique_ptr<Containers> containers_;
     std::unique_ptr<Machine> machine_;
-    std::unique_ptr<images::Keeper> keeper_;
-    std::unique_ptr<SpaceWatch> space_;
-    Alarm tidying_;
-    std::uint64_t last_request_ = 0;
-    std::map<std::uint64_t, Written> writes_;
-    Warnings warnings_;
-    std::map<NodeId, Blocked> blocked_;  // whose datagrams do not pass
-    std::map<NodeId, std::string> callers_;
-    MemberNews news_;
-    bool remembering_ = false;  // members remembered from before a restart are being reported
+    PendingWrites writes_;
     // Callbacks from other threads hold this weakly: gone with the member.
     std::shared_ptr<Member*> alive_;
 };

@@ -1,5 +1,5 @@
-// The part of Member that looks after images and the space they take.
-#include "node/host/core/member.h"
+#include "node/host/core/member_images.h"
+
 #include "node/host/core/node_names.h"
 #include "node/host/images/spool.h"
 #include "node/host/sys/heap.h"
@@ -19,76 +19,53 @@ constexpr std::chrono::minutes kIdleBlobsWhenShort{15};  // of space; longer tha
 
 }  // namespace
 
-images::Supply::World Member::supply_world() {
-    return {.cluster = [this]() -> const ClusterView& { return cluster(); },
-            .name_of = [this](const NodeId& node) { return display_name(cluster(), node); },
-            .ask = [this](const NodeId& node, const http::Request& request,
-                          http::Forwarded done) { ask(node, request, std::move(done)); },
-            .disks = birth_.disks};
+MemberImages::MemberImages(asio::io_context& loop, std::string spool_path,
+                           const std::string& data_dir, Dependencies dependencies)
+    : loop_(loop),
+      spool_path_(std::move(spool_path)),
+      dependencies_(std::move(dependencies)),
+      supply_(loop, spool_path_, images::Logins{data_dir + "/registry-logins"}, supply_world()),
+      tidying_(loop) {}
+
+images::Supply::World MemberImages::supply_world() {
+    return {.cluster = dependencies_.cluster,
+            .name_of =
+                [this](const NodeId& node) { return display_name(dependencies_.cluster(), node); },
+            .ask =
+                [this](const NodeId& node, const http::Request& request, http::Forwarded done) {
+                    dependencies_.peers.ask(node, request, std::move(done));
+                },
+            .disks = dependencies_.disks};
 }
 
-void Member::begin_housekeeping() {
-    volumes_.empty();
-    const auto folders = [this] {
-        std::vector<WatchedFolder> out{{birth_.data_dir, birth_.state_path + "/CURRENT"}};
-        if (auto* all = images()) out.push_back({all->storage()});
-        return out;
-    };
-    space_ = std::make_unique<SpaceWatch>(
-        loop_, birth_.disks,
-        SpaceWatch::World{.folders = folders,
-                          .changed = [this](const std::string& wrong) { space_changed(wrong); },
-                          .oldest_write = [this] { return journal_->waiting_since(); }});
-    space_->begin();
-    tidy();
-}
-
-void Member::begin_images() {
-    auto* all = images();
-    if (all == nullptr) return;
+void MemberImages::begin(Runtime& runtime) {
+    store_ = runtime.images();
+    pretends_ = store_ == nullptr;
+    if (pretends_) return;
+    const auto log = [](const std::string& line) { spdlog::info("{}", line); };
     keeper_ = std::make_unique<images::Keeper>(
-        loop_, cluster(), *all, images::Keeper::Settings{},
+        loop_, dependencies_.cluster(), *store_, images::Keeper::Settings{},
         images::Keeper::World{
-            .tell = [this](agent::HostFacts facts) { machine_->feed(std::move(facts)); },
-            .log = [](const std::string& line) { spdlog::info("{}", line); },
-            .is_short_of_space = [this] { return space_->is_short(); }});
+            .tell = [this](agent::HostFacts facts) { dependencies_.feed(std::move(facts)); },
+            .log = log,
+            .is_short_of_space = [this] { return !has_room(); }});
     keeper_->begin();
-    supply_->begin(*all,
-                   {.has_room = [this] { return space_->is_roomy(); },
-                    .log = [](const std::string& line) { spdlog::info("{}", line); }},
-                   [this](const placement::ContainerReport& report) {
-                       machine_->feed(agent::RuntimeReported{report});
-                   });
+    supply_.begin(*store_,
+                  {.has_room = [this] { return dependencies_.space.is_roomy(); }, .log = log},
+                  [this](const placement::ContainerReport& report) {
+                      dependencies_.feed(agent::RuntimeReported{report});
+                  });
 }
 
-// What a client or a transfer left half way, or free, would otherwise take its room for ever.
-void Member::tidy() {
-    uploads_.expire(std::chrono::steady_clock::now());
-    const auto idle = space_->is_short() ? kIdleBlobsWhenShort : kIdleBlobs;
-    const auto sweep = [spool = birth_.spool_path, idle]() -> Result<void> {
+void MemberImages::tidy() {
+    const auto idle = has_room() ? kIdleBlobs : kIdleBlobsWhenShort;
+    const auto sweep = [spool = spool_path_, idle]() -> Result<void> {
         images::remove_idle_blobs(spool, idle, std::filesystem::file_time_type::clock::now());
         return {};
     };
-    birth_.disks->run({birth_.spool_path, "removing idle blobs"}, sweep, [](const auto&) {});
+    dependencies_.disks->run({spool_path_, "removing idle blobs"}, sweep, [](const auto&) {});
     give_back_memory();
     tidying_.set_in(kTidyEvery, [this] { tidy(); });
-}
-
-void Member::space_changed(const std::string& wrong) {
-    machine_->feed(agent::DiskSpace{wrong});
-    if (wrong.empty()) {
-        warnings_.erase("space");
-        tell("notice", "", "the disks of this node answer and have room again; it bids again");
-        return;
-    }
-    warn("space", "this node " + wrong + ": it bids for nothing more until that is over");
-}
-
-void Member::ask(const NodeId& node, const http::Request& request, http::Forwarded done) {
-    open_relay(node, [this, request, done = std::move(done)](Result<std::shared_ptr<Pipe>> pipe) {
-        if (!pipe) return done(fail(pipe.error()));
-        http::forward(loop_, std::move(*pipe), request, {}, done);
-    });
 }
 
 }  // namespace shoal::host

@@ -4,6 +4,8 @@
 #include "node/base/utf8.h"
 #include "node/base/version.h"
 #include "node/host/core/own_address.h"
+#include "node/host/core/peers.h"
+#include "node/host/core/seeds.h"
 #include "node/host/identity/token.h"
 #include "node/host/identity/unfinished.h"
 #include "node/host/net/advertise.h"
@@ -108,6 +110,11 @@ Result<std::unique_ptr<Node>> Node::open(asio::io_context& loop, const Clock& cl
 void Node::observe(Observer observer) {
     events_.observer = std::move(observer);
     if (member_ && events_.observer.begin) events_.observer.begin(*member_);
+}
+
+// Nobody would look after the shared ports and the tunnel of this host any more.
+void Node::leave_network() {
+    if (member_ && member_->runtime() != nullptr) member_->runtime()->serve({});
 }
 
 void Node::drop_member() {
@@ -280,7 +287,7 @@ Result<Node::Entered> Node::look_for(const std::vector<std::string>& seeds) {
         const bool founded = read_lines(seeds_path()).empty();
         const auto kept = founded ? Result<void>{} : write_lines(seeds_path(), seeds);
         if (!kept) return fail(kept.error());
-        member_->look_for(seeds);
+        member_->peers().look_for(seeds);
     }
     return Entered{membership_->cluster, false};
 }
@@ -296,7 +303,7 @@ Result<std::vector<std::string>> Node::reset() {
                                         std::to_string(member_->cluster().ledger().all().size()) +
                                         " replicas");
     }
-    if (member_) member_->leave_network();
+    leave_network();
     drop_member();
     leaving_ = false;
     return clear();
@@ -306,7 +313,7 @@ Result<std::vector<std::string>> Node::reset() {
 // it, too.
 Result<void> Node::leave(bool now, Duration deadline) {
     if (!member_) return fail(Errc::Conflict, "this node is in no cluster");
-    if (member_->is_last()) {
+    if (member_->cluster().is_last()) {
         return fail(Errc::Conflict,
                     "no other node of the cluster is here to stay, so its jobs and values would go "
                     "with this one; `shoal reset` deletes them, once nothing runs");
@@ -332,7 +339,7 @@ void Node::go_on_leaving() {
     }
     leave_again_.set_in(kLeaveAgain, [this, how = *how] {
         if (!member_) return;
-        if (member_->alone()) return go_on_leaving();
+        if (member_->cluster().is_alone()) return go_on_leaving();
         const auto grace = api::parse_number<std::uint32_t>(how);
         member_->leave(how == "now", std::chrono::milliseconds{grace.value_or(30'000)});
     });
@@ -383,9 +390,9 @@ void Node::ended(const membership::MustStop& why) {
                            "one of the two and join again");
         return;
     }
-    member_->leave_network();
+    leave_network();
     // All nodes are leaving at once, or the others have gone down meanwhile.
-    if (member_->is_last()) {
+    if (member_->cluster().is_last()) {
         const auto stays = forget_doing(data_.path(), Doing::Leaving);
         if (!stays) spdlog::warn("the next start will leave again: {}", stays.error().detail);
         events_.end(1,

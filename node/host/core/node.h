@@ -99,6 +99,7 @@ private:
     [[nodiscard]] placement::NodeFacts facts() const;
     [[nodiscard]] Member::MakeRuntimeFor runtime_maker(const ClusterId& cluster,
                                                        const std::shared_ptr<Disks>& disks);
+    void leave_network();
     void drop_member();
     void ended(const membership::MustStop& why);
     // Deletes what belongs to the cluster, while nobody looks after its logs.

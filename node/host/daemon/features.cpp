@@ -23,7 +23,7 @@ std::unique_ptr<Features> make_features(asio::io_context& loop, Node& node) {
     all.push_back(std::make_unique<JobsFeature>());
     all.push_back(std::make_unique<ReplicasFeature>());
     all.push_back(std::make_unique<ServicesFeature>(loop, node));
-    all.push_back(std::make_unique<ImagesFeature>());
+    all.push_back(std::make_unique<ImagesFeature>(loop));
     all.push_back(std::make_unique<ValuesFeature>());
     all.push_back(std::make_unique<VolumesFeature>());
     for (const Face* face : all_faces()) {

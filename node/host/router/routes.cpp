@@ -1,6 +1,8 @@
 #include "node/host/router/routes.h"
 
+#include "node/host/core/member_images.h"
 #include "node/host/core/node_names.h"
+#include "node/host/core/peers.h"
 #include "node/host/http/client.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/as_of.h"
@@ -48,7 +50,7 @@ std::optional<Response> refuse(const Route& route, const Request& request, Node&
         return http::json_error(403, "forbidden",
                                 request.path + " is answered on the UNIX socket only");
     }
-    if (route.who == Who::Holder && node.member()->images() == nullptr) {
+    if (route.who == Who::Holder && node.member()->images().store() == nullptr) {
         return http::json_error(409, "no-runtime",
                                 "this node runs no containers and holds no images",
                                 "ask one that does: --node NAME; shoal node ls lists them");
@@ -124,9 +126,9 @@ void Routes::relay(Request request, const std::string& name, const Respond& pass
         respond(http::json_error(403, "forbidden", "a relayed request is not relayed again"));
         return;
     }
-    member->open_relay(*to, [this, request = std::move(request), name, pass_on, respond,
-                             shown = display_name(member->cluster(), *to)](
-                                Result<std::shared_ptr<Pipe>> pipe) {
+    member->peers().open_relay(*to, [this, request = std::move(request), name, pass_on, respond,
+                                     shown = display_name(member->cluster(), *to)](
+                                        Result<std::shared_ptr<Pipe>> pipe) {
         if (!pipe) {
             respond(error(Errc::Unavailable, "node " + shown + " cannot be reached from here: " +
                                                  pipe.error().detail));

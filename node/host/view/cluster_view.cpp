@@ -2,6 +2,8 @@
 
 #include "node/agent/agent.h"
 
+#include <algorithm>
+
 namespace shoal::host {
 
 NodeId ClusterView::self() const {
@@ -46,6 +48,23 @@ std::vector<placement::Verdict> ClusterView::verdicts(const std::string& job) co
 
 std::string ClusterView::sentence(const std::string& job) const {
     return agent_->placement().sentence(job);
+}
+
+bool ClusterView::is_alone() const {
+    const auto members = membership().members();
+    return std::none_of(members.begin(), members.end(), [&](const auto& member) {
+        return member.claim.about != self() && present(member.standing);
+    });
+}
+
+bool ClusterView::is_last() const {
+    const auto& facts = view().facts;
+    const auto members = membership().members();
+    return std::none_of(members.begin(), members.end(), [&](const auto& member) {
+        const auto known = facts.find(member.claim.about);
+        const bool leaves = known != facts.end() && known->second.draining;
+        return member.claim.about != self() && present(member.standing) && !leaves;
+    });
 }
 
 }  // namespace shoal::host

@@ -39,6 +39,10 @@ public:
 
     // Whether this node has learned enough since its start to coordinate jobs and to bid.
     [[nodiscard]] bool settled() const;
+    // Whether no other member is present.
+    [[nodiscard]] bool is_alone() const;
+    // Whether no other member is present, except for those that are leaving too.
+    [[nodiscard]] bool is_last() const;
 
     [[nodiscard]] std::vector<placement::JobSummary> jobs() const;
     [[nodiscard]] placement::JobSummary summary_of(const job::Spec& spec) const;

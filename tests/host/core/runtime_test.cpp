@@ -1,4 +1,5 @@
 // A member whose containers cannot be run: it goes on, says why, and begins once they can.
+#include "node/host/core/member_images.h"
 #include "node/host/core/node.h"
 #include "node/host/runtime/fake_runtime.h"
 #include "tests/host/net/net_pair.h"
@@ -70,10 +71,10 @@ TEST_F(MissingRuntime, IsSaidByAMemberWhichBeginsOnceItIsThere) {
     ASSERT_NE((*node)->member(), nullptr);
     const auto warnings = [&] { return (*node)->member()->warnings(); };
     EXPECT_THAT(warnings(), Contains(HasSubstr("no container can be started here: no nft")));
-    EXPECT_FALSE((*node)->member()->pretends());
+    EXPECT_FALSE((*node)->member()->images().pretends());
     why_.clear();
     EXPECT_TRUE(run_until(loop_, [&] { return warnings().empty(); }));
-    EXPECT_TRUE((*node)->member()->pretends()) << "it has the runtime of this test";
+    EXPECT_TRUE((*node)->member()->images().pretends()) << "it has the runtime of this test";
 }
 
 }  // namespace

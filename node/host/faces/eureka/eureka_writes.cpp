@@ -2,6 +2,7 @@
 
 #include "node/catalog/revocations.h"
 #include "node/host/core/node_names.h"
+#include "node/host/core/peers.h"
 #include "node/host/faces/callers.h"
 #include "node/host/faces/eureka/eureka_changes.h"
 #include "node/host/faces/eureka/eureka_registration.h"
@@ -88,16 +89,17 @@ void pass_on(const FaceCall& call, const catalog::Lease& lease, const InstanceCh
         request.body =
             nlohmann::json{{"change", change.kind}, {"parameters", change.parameters}}.dump();
     }
-    call.node.member()->ask(lease.node, request,
-                            [change, node = display_name(call.cluster(), lease.node),
-                             respond = call.respond](const Result<http::Response>& got) {
-                                if (!got) {
-                                    return respond(holder_unavailable(
-                                        change, node, "does not answer: " + got.error().detail));
-                                }
-                                if (got->status == 200) return respond({.status = 200});
-                                respond({.status = got->status, .body = got->body});
-                            });
+    call.node.member()->peers().ask(
+        lease.node, request,
+        [change, node = display_name(call.cluster(), lease.node),
+         respond = call.respond](const Result<http::Response>& got) {
+            if (!got) {
+                return respond(
+                    holder_unavailable(change, node, "does not answer: " + got.error().detail));
+            }
+            if (got->status == 200) return respond({.status = 200});
+            respond({.status = got->status, .body = got->body});
+        });
 }
 
 // A change without a kind cancels the instance.

@@ -94,7 +94,8 @@ double as_double(std::uint64_t number) {
 
 void add_container(Samples& out, Member& member, const placement::ContainerId& id,
                    const placement::Promise& promise, WallTime now) {
-    const auto usage = member.usage(id);
+    if (member.runtime() == nullptr) return;
+    const auto usage = member.runtime()->usage(id);
     if (!usage) return;
     const std::string project{job::project_of(id.slot.job)};
     const std::string service{job::service_of(id.slot.job)};

@@ -5,6 +5,7 @@
 #include "node/host/features/images/upload_routes.h"
 
 #include <array>
+#include <chrono>
 
 namespace shoal::host {
 namespace {
@@ -39,16 +40,27 @@ constexpr auto kImageRoutes = std::to_array<Route>({
 
 }  // namespace
 
-ImagesFeature::ImagesFeature() : Feature(kImageRoutes, kImageShapes) {}
+ImagesFeature::ImagesFeature(asio::io_context& loop)
+    : Feature(kImageRoutes, kImageShapes), expiry_(loop) {}
 
 void ImagesFeature::begin(Member& member) {
     pulls_.emplace(member.clock());
     passed_pulls_.emplace();
+    uploads_.emplace(member.birth().spool_path, images::Uploads::Limits{}, member.birth().disks);
+    expire_uploads();
 }
 
 void ImagesFeature::end() {
     pulls_.reset();
     passed_pulls_.reset();
+    expiry_.call_off();
+    uploads_.reset();
+}
+
+// An upload that its client has abandoned would otherwise take its room for ever.
+void ImagesFeature::expire_uploads() {
+    uploads_->expire(std::chrono::steady_clock::now());
+    expiry_.set_in(std::chrono::minutes{1}, [this] { expire_uploads(); });
 }
 
 }  // namespace shoal::host

@@ -3,7 +3,11 @@
 
 #include "node/host/features/images/passed_pulls.h"
 #include "node/host/features/images/pulls.h"
+#include "node/host/images/uploads.h"
 #include "node/host/router/feature.h"
+#include "node/host/sys/alarm.h"
+
+#include <asio/io_context.hpp>
 
 #include <optional>
 
@@ -11,7 +15,7 @@ namespace shoal::host {
 
 class ImagesFeature : public Feature {
 public:
-    ImagesFeature();
+    explicit ImagesFeature(asio::io_context& loop);
 
     void begin(Member& member) override;
     void end() override;
@@ -21,9 +25,15 @@ public:
 
     [[nodiscard]] PassedPulls& passed_pulls() { return *passed_pulls_; }
 
+    [[nodiscard]] images::Uploads& uploads() { return *uploads_; }
+
 private:
+    void expire_uploads();
+
     std::optional<Pulls> pulls_;
     std::optional<PassedPulls> passed_pulls_;
+    std::optional<images::Uploads> uploads_;
+    Alarm expiry_;
 };
 
 }  // namespace shoal::host

@@ -1,6 +1,7 @@
 #include "node/host/features/images/image_routes.h"
 
 #include "node/api/image_name.h"
+#include "node/host/core/member_images.h"
 #include "node/host/core/node_names.h"
 #include "node/host/features/images/feature.h"
 #include "node/host/images/fetcher.h"
@@ -70,7 +71,7 @@ std::optional<Response> refuse_to_pull(const Member& member, const std::string& 
     if (api::digest_in(image).empty() || !images::is_from_registry(member.cluster(), image)) {
         return not_found("no registry is known to have an image '" + image + "'");
     }
-    if (!member.has_room()) return error(Errc::Full, "this node is short of space");
+    if (!member.images().has_room()) return error(Errc::Full, "this node is short of space");
     return std::nullopt;
 }
 
@@ -85,11 +86,11 @@ void show_image_disk(const Call& call) {
 }
 
 void prune_images(const Call& call) {
-    auto* keeper = call.member().image_keeper();
+    auto* keeper = call.member().images().keeper();
     if (keeper == nullptr) {
         return call.respond(answer({{"removed", json::array()}, {"bytes", 0}}));
     }
-    if (call.member().uploads().is_loading()) {
+    if (call.features.get<ImagesFeature>().uploads().is_loading()) {
         return call.respond(
             error(Errc::Unavailable, "an image is being loaded here; ask again when it is done"));
     }
@@ -162,10 +163,10 @@ void show_blob(const Call& call) {
     Member& member = call.member();
     const auto image = call.request.query.find("image");
     if (image == call.request.query.end()) {
-        return member.images()->read_blob(digest, *offset, *length, send);
+        return member.images().store()->read_blob(digest, *offset, *length, send);
     }
     if (const auto refused = refuse_to_pull(member, image->second)) return call.respond(*refused);
-    member.image_supply().on_demand()->read(
+    member.images().supply().on_demand()->read(
         image->second, digest, *offset, *length,
         [send, respond = call.respond](Result<BlobPiece> piece) {
             const bool comes = !piece && piece.error().code == Errc::Unavailable;

@@ -3,7 +3,9 @@
 #include "node/agent/facts.h"
 #include "node/api/image_name.h"
 #include "node/base/rendezvous.h"
+#include "node/host/core/member_images.h"
 #include "node/host/core/node_names.h"
+#include "node/host/core/peers.h"
 #include "node/host/features/images/login_json.h"
 #include "node/host/images/records.h"
 #include "node/host/router/answers.h"
@@ -57,13 +59,13 @@ void tell(Member& member, const std::string& host, bool kept) {
 }
 
 Result<void> keep_here(Member& member, const std::string& host, const images::KeptLogin& login) {
-    auto kept = member.image_supply().puller().logins().keep(host, login);
+    auto kept = member.images().supply().puller().logins().keep(host, login);
     if (kept) tell(member, host, true);
     return kept;
 }
 
 Result<void> forget_here(Member& member, const std::string& host) {
-    auto gone = member.image_supply().puller().logins().forget(host);
+    auto gone = member.images().supply().puller().logins().forget(host);
     if (gone) tell(member, host, false);
     return gone;
 }
@@ -90,11 +92,12 @@ void hand_on(Member& member, const std::string& host, const images::KeptLogin& l
     Request request{.method = "PUT", .path = path_of(host), .body = body.dump()};
     request.headers["content-type"] = "application/json";
     request.query[kOnlyHere] = "1";
-    member.ask(*other, request, [&member, host, other, respond](const Result<Response>& kept) {
-        std::vector<NodeId> nodes{member.cluster().self()};
-        if (kept && kept->status == 200) nodes.push_back(*other);
-        respond(answer({{"host", host}, {"nodes", names_of(member.cluster(), nodes)}}));
-    });
+    member.peers().ask(
+        *other, request, [&member, host, other, respond](const Result<Response>& kept) {
+            std::vector<NodeId> nodes{member.cluster().self()};
+            if (kept && kept->status == 200) nodes.push_back(*other);
+            respond(answer({{"host", host}, {"nodes", names_of(member.cluster(), nodes)}}));
+        });
 }
 
 // Everywhere it is kept. `left`: those that are away, and have it still.
@@ -110,12 +113,12 @@ public:
         for (const auto& node : keepers) {
             if (node == member_.cluster().self()) continue;
             ++open_;
-            member_.ask(node, request,
-                        [self = shared_from_this(), node](const Result<Response>& gone) {
-                            const bool done = gone && gone->status == 200;
-                            (done ? self->gone_ : self->left_).push_back(node);
-                            self->one_ended();
-                        });
+            member_.peers().ask(node, request,
+                                [self = shared_from_this(), node](const Result<Response>& gone) {
+                                    const bool done = gone && gone->status == 200;
+                                    (done ? self->gone_ : self->left_).push_back(node);
+                                    self->one_ended();
+                                });
         }
         const auto here = forget_here(member_, host_);
         if (!here) return respond_(error(here.error()));
@@ -156,7 +159,7 @@ void log_in(const Call& call) {
         const auto kept = keep_here(member, *host, login);
         return call.respond(kept ? answer({{"host", *host}}) : error(kept.error()));
     }
-    member.image_supply().puller().log_in(
+    member.images().supply().puller().log_in(
         *host, login,
         [&member, host = *host, login, respond = call.respond](const Result<void>& taken) {
             if (!taken) return respond(error(taken.error()));

@@ -2,7 +2,9 @@
 
 #include "node/api/image_name.h"
 #include "node/base/rendezvous.h"
+#include "node/host/core/member_images.h"
 #include "node/host/core/node_names.h"
+#include "node/host/core/peers.h"
 #include "node/host/features/images/pulls.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
@@ -48,11 +50,11 @@ std::string text_of(const json& body, const char* key) {
 
 bool PassedPulls::begin(const Call& call, const std::function<void()>& here) {
     Member& member = call.member();
-    const auto* keeper = member.image_keeper();
+    const auto* keeper = member.images().keeper();
     const bool able = keeper != nullptr && !keeper->is_blind();
     // What another node has passed on is not passed on again.
     const bool from_node = std::holds_alternative<http::RelayPeer>(call.request.peer);
-    if (able || from_node || member.pretends()) return false;
+    if (able || from_node || member.images().pretends()) return false;
     const auto image = api::parse_image_name(text_of(call.body, "image"));
     if (!image) return false;
     const auto name = kept_name(*image);
@@ -61,14 +63,14 @@ bool PassedPulls::begin(const Call& call, const std::function<void()>& here) {
     const auto now = steady_clock::now();
     std::erase_if(all_, [&](const auto& one) { return now - one.second.touched > kPassedKept; });
     const Pull pull{*node, name, images::named(member.cluster(), name), now};
-    member.ask(*node, call.request,
-               [this, &member, pull, respond = call.respond, here](Result<Response> got) {
-                   // It is gone, or older and knows nothing of pulls.
-                   if (!got || got->status == 404) return here();
-                   const auto id = text_of(json::parse(got->body, nullptr, false), "id");
-                   if (!id.empty()) all_[id] = pull;
-                   respond(passed_on(member.cluster(), pull.at, std::move(got)));
-               });
+    member.peers().ask(*node, call.request,
+                       [this, &member, pull, respond = call.respond, here](Result<Response> got) {
+                           // It is gone, or older and knows nothing of pulls.
+                           if (!got || got->status == 404) return here();
+                           const auto id = text_of(json::parse(got->body, nullptr, false), "id");
+                           if (!id.empty()) all_[id] = pull;
+                           respond(passed_on(member.cluster(), pull.at, std::move(got)));
+                       });
     return true;
 }
 
@@ -77,19 +79,19 @@ bool PassedPulls::tell(const Call& call) {
     if (found == all_.end()) return false;
     found->second.touched = steady_clock::now();
     Member& member = call.member();
-    member.ask(found->second.at, call.request,
-               [&member, pull = found->second, respond = call.respond](Result<Response> got) {
-                   auto body = got ? json::parse(got->body, nullptr, false) : json{};
-                   if (const auto digest = text_of(body, "digest"); !digest.empty()) {
-                       // A job that is submitted here next has to find what the name means.
-                       const auto meant = images::named(member.cluster(), pull.name);
-                       const bool heard =
-                           meant && (meant->digest == digest || meant != pull.before);
-                       if (!heard) body["state"] = "asking";
-                       got->body = body.dump();
-                   }
-                   respond(passed_on(member.cluster(), pull.at, std::move(got)));
-               });
+    member.peers().ask(
+        found->second.at, call.request,
+        [&member, pull = found->second, respond = call.respond](Result<Response> got) {
+            auto body = got ? json::parse(got->body, nullptr, false) : json{};
+            if (const auto digest = text_of(body, "digest"); !digest.empty()) {
+                // A job that is submitted here next has to find what the name means.
+                const auto meant = images::named(member.cluster(), pull.name);
+                const bool heard = meant && (meant->digest == digest || meant != pull.before);
+                if (!heard) body["state"] = "asking";
+                got->body = body.dump();
+            }
+            respond(passed_on(member.cluster(), pull.at, std::move(got)));
+        });
     return true;
 }
 

@@ -1,6 +1,7 @@
 #include "node/host/features/images/pulls.h"
 
 #include "node/api/image_name.h"
+#include "node/host/core/member_images.h"
 #include "node/host/features/images/login_json.h"
 #include "node/host/features/images/naming.h"
 #include "node/host/router/answers.h"
@@ -66,8 +67,8 @@ images::PullWish for_unknown_image(images::PullWish wish) {
 // What the image means by all that is known without its registry; empty: nothing is. A node that
 // only pretends to run containers needs no image.
 void know(Member& member, const std::string& image, const Images::Done<std::string>& done) {
-    if (member.pretends()) return done(image);
-    auto* keeper = member.image_keeper();
+    if (member.images().pretends()) return done(image);
+    auto* keeper = member.images().keeper();
     if (keeper == nullptr) return done(images::pinned_by_name(member.cluster(), image));
     keeper->resolve(image, [done](Result<std::string> known) {
         const bool unknown = !known && known.error().code == Errc::NotFound;
@@ -79,7 +80,7 @@ void know(Member& member, const std::string& image, const Images::Done<std::stri
 // others have.
 Result<std::string> without_registry(const Member& member, const std::string& written,
                                      const Error& why) {
-    if (member.image_keeper() == nullptr) return written;
+    if (member.images().keeper() == nullptr) return written;
     const auto image = api::parse_image_name(written);
     const bool may_pass = why.code == Errc::Unavailable || why.code == Errc::TimedOut;
     if (may_pass && !image->digest.empty()) return kept_name(*image);
@@ -89,13 +90,13 @@ Result<std::string> without_registry(const Member& member, const std::string& wr
 // This node is the first to have it, so that others need no registry.
 void fetch_here(Member& member, const std::string& pinned,
                 const std::function<void(Result<void>)>& done) {
-    auto* images = member.images();
+    auto* images = member.images().store();
     if (images == nullptr) return done({});
     images->get(
         pinned, [] { return true; },
         [&member, done](Result<void> here) {
             if (!here) return done(std::move(here));
-            member.image_keeper()->look([done] { done({}); });
+            member.images().keeper()->look([done] { done({}); });
         });
 }
 
@@ -123,7 +124,7 @@ void find_image(Member& member, const images::PullWish& wish, WallTime wall,
                             });
                         });
         };
-        member.image_supply().puller().look_up(for_unknown_image(wish), {}, name_it);
+        member.images().supply().puller().look_up(for_unknown_image(wish), {}, name_it);
     });
 }
 
@@ -148,11 +149,11 @@ void Pulls::begin(Member& member, const json& body, const Respond& respond) {
          [this, &member, id, wish = *wish, known_will_do](const Result<std::string>& known) {
              auto& pull = all_[id];
              pull.known = known && !known->empty();
-             if (pull.known && (known_will_do || member.pretends())) return end(id, {});
+             if (pull.known && (known_will_do || member.images().pretends())) return end(id, {});
              pull.before = images::named(member.cluster(), pull.name);
              auto asked = pull.known ? wish : for_unknown_image(wish);
              asked.known = pull.before;
-             member.image_supply().puller().look_up(
+             member.images().supply().puller().look_up(
                  asked, [this, id](const std::string& line) { all_[id].note = line; },
                  [this, &member, id](Result<images::ImageRecord> found) {
                      looked_up(member, id, std::move(found));
@@ -194,7 +195,7 @@ void Pulls::tell(const Call& call) const {
     const auto& pull = found->second;
     if (!pull.error.detail.empty()) return call.respond(error(pull.error));
     const char* state = pull.ended ? "done" : pull.named ? "pulling" : "asking";
-    const auto& downloads = call.member().image_supply().downloads();
+    const auto& downloads = call.member().images().supply().downloads();
     const auto& digest = pull.record.digest;
     const auto total = static_cast<std::uint64_t>(pull.record.total);
     const auto progress =

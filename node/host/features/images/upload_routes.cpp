@@ -1,6 +1,8 @@
 #include "node/host/features/images/upload_routes.h"
 
 #include "node/api/image_name.h"
+#include "node/host/core/member_images.h"
+#include "node/host/features/images/feature.h"
 #include "node/host/features/images/naming.h"
 #include "node/host/images/records.h"
 #include "node/host/router/answers.h"
@@ -32,7 +34,11 @@ Result<std::string> name_in(const json& body) {
     return reference->name;
 }
 
-void name_loaded(Member& member, const Clock& clock, const std::string& id,
+images::Uploads& uploads_of(const Call& call) {
+    return call.features.get<ImagesFeature>().uploads();
+}
+
+void name_loaded(Member& member, images::Uploads& uploads, const std::string& id,
                  const std::vector<HeldImage>& images) {
     std::vector<ImageMeaning> names;
     json loaded = json::array();
@@ -44,36 +50,34 @@ void name_loaded(Member& member, const Clock& clock, const std::string& id,
         }
     }
     // Told in the log before the name is, so that nobody looks for a holder in vain.
-    member.image_keeper()->look(
-        [&member, &clock, id, names = std::move(names),
-         told = loaded.dump(-1, ' ', false, json::error_handler_t::replace)]() mutable {
-            write_names(member, clock.wall(), std::move(names),
-                        [&member, id, told = std::move(told)](const Result<void>& named) {
-                            member.uploads().loaded(
-                                id, named ? Result<std::string>{told} : fail(named.error()),
-                                steady_clock::now());
-                        });
-        });
+    member.images().keeper()->look([&member, &uploads, id, names = std::move(names),
+                                    told = loaded.dump(-1, ' ', false,
+                                                       json::error_handler_t::replace)]() mutable {
+        write_names(member, member.clock().wall(), std::move(names),
+                    [&uploads, id, told = std::move(told)](const Result<void>& named) {
+                        uploads.loaded(id, named ? Result<std::string>{told} : fail(named.error()),
+                                       steady_clock::now());
+                    });
+    });
 }
 
 }  // namespace
 
 void begin_upload(const Call& call) {
     const auto id = to_hex(SubmissionId{random_u64(), random_u64()});
-    call.member().uploads().begin(
-        id, steady_clock::now(), [id, respond = call.respond](const Result<void>& begun) {
-            respond(begun ? answer({{"id", id}}, 201) : error(begun.error()));
-        });
+    uploads_of(call).begin(id, steady_clock::now(),
+                           [id, respond = call.respond](const Result<void>& begun) {
+                               respond(begun ? answer({{"id", id}}, 201) : error(begun.error()));
+                           });
 }
 
 void take_upload(const Call& call) {
     const auto offset = number_of(call.request, "offset");
     if (!offset) return call.respond(error(Errc::Malformed, "offset: a whole number of bytes"));
-    call.member().uploads().write(
-        call.name, *offset, call.request.body, steady_clock::now(),
-        [respond = call.respond](const Result<std::uint64_t>& size) {
-            respond(size ? answer({{"size", *size}}) : error(size.error()));
-        });
+    uploads_of(call).write(call.name, *offset, call.request.body, steady_clock::now(),
+                           [respond = call.respond](const Result<std::uint64_t>& size) {
+                               respond(size ? answer({{"size", *size}}) : error(size.error()));
+                           });
 }
 
 void load_upload(const Call& call) {
@@ -81,7 +85,8 @@ void load_upload(const Call& call) {
     const auto name = name_in(call.body);
     if (!name) return call.respond(error(name.error()));
     Member& member = call.member();
-    auto* found = member.uploads().find(id);
+    auto& uploads = uploads_of(call);
+    auto* found = uploads.find(id);
     if (found == nullptr) return call.respond(not_found("there is no upload " + id));
     if (found->state != State::Receiving) {
         return call.respond(error(Errc::Conflict, "upload " + id + " is being loaded already"));
@@ -91,18 +96,17 @@ void load_upload(const Call& call) {
     }
     found->state = State::Loading;
     // Told from the loop, and only while the member lives.
-    member.images()->load(
-        found->path, *name,
-        [&member, &clock = call.clock(), id](const Result<std::vector<HeldImage>>& loaded) {
-            if (loaded) return name_loaded(member, clock, id, *loaded);
+    member.images().store()->load(
+        found->path, *name, [&member, &uploads, id](const Result<std::vector<HeldImage>>& loaded) {
+            if (loaded) return name_loaded(member, uploads, id, *loaded);
             spdlog::warn("an image cannot be loaded: {}", loaded.error().detail);
-            member.uploads().loaded(id, fail(loaded.error()), steady_clock::now());
+            uploads.loaded(id, fail(loaded.error()), steady_clock::now());
         });
     call.respond(answer({{"state", "loading"}}, 202));
 }
 
 void show_upload(const Call& call) {
-    const auto* upload = call.member().uploads().find(call.name);
+    const auto* upload = uploads_of(call).find(call.name);
     if (upload == nullptr) return call.respond(not_found("there is no upload " + call.name));
     if (upload->state == State::Failed) return call.respond(error(upload->error));
     if (upload->state == State::Done) {
@@ -113,7 +117,7 @@ void show_upload(const Call& call) {
 }
 
 void drop_upload(const Call& call) {
-    call.member().uploads().drop(call.name);
+    uploads_of(call).drop(call.name);
     call.respond(answer(json::object()));
 }
 

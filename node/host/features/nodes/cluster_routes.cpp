@@ -1,6 +1,7 @@
 #include "node/host/features/nodes/cluster_routes.h"
 
 #include "node/host/core/node_names.h"
+#include "node/host/core/peers.h"
 #include "node/host/features/nodes/link_views.h"
 #include "node/host/features/nodes/node_views.h"
 #include "node/host/features/nodes/status_views.h"
@@ -138,7 +139,7 @@ void list_links(const Call& call) {
     auto out = view_links(call.member().sight());
     for (auto& link : out["links"]) {
         const auto node = parse_id<NodeTag>(link["id"].get<std::string>());
-        link["calls_from"] = call.member().calls_from(node.value_or(NodeId{}));
+        link["calls_from"] = call.member().peers().calls_from(node.value_or(NodeId{}));
     }
     call.respond(answer(out));
 }

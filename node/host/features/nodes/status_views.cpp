@@ -3,6 +3,7 @@
 #include "node/base/version.h"
 #include "node/host/core/network_views.h"
 #include "node/host/core/node_names.h"
+#include "node/host/core/peers.h"
 #include "node/host/features/jobs/views.h"
 #include "node/host/features/nodes/link_views.h"
 #include "node/host/features/nodes/node_views.h"
@@ -39,7 +40,7 @@ json view_status(const Node& node, const Features& features) {
     out["id"] = to_hex(cluster.self());
     out["cluster"] = to_hex(*node.cluster());
     out["address"] = to_string(node.advertised());
-    out["state"] = node.leaving() ? "leaving" : member->joining() ? "joining" : "member";
+    out["state"] = node.leaving() ? "leaving" : member->peers().joining() ? "joining" : "member";
     out["settled"] = cluster.settled();
     out["nodes"] = view_standings(cluster);
     out["absent"] = view_absent(member->sight());
@@ -48,8 +49,8 @@ json view_status(const Node& node, const Features& features) {
     out["lone_images"] = view_lone_images(cluster);
     add_totals(cluster, out);
     // Among others, whatever the last try found is history.
-    const bool alone = member->alone();
-    for (const auto& seed : member->seeds().tries()) {
+    const bool alone = member->cluster().is_alone();
+    for (const auto& seed : member->peers().seeds().tries()) {
         out["seeds"].push_back({{"address", seed.address},
                                 {"error", alone ? seed.error : ""},
                                 {"rejected", alone && seed.rejected}});

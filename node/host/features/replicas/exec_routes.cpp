@@ -163,7 +163,7 @@ void run_command(const Call& call) {
         return call.respond(refusal({Errc::Conflict, "it does not run on this node"}, call.name));
     }
     wish->id = *id;
-    call.member().exec(
+    call.member().runtime()->exec(
         *wish, [protocol, slot = call.name, respond = call.respond](Result<ExecBegun> begun) {
             if (!begun) return respond(refusal(begun.error(), slot));
             http::Response out{};

@@ -12,12 +12,13 @@ using nlohmann::json;
 
 void show_stats(const Call& call) {
     Member& member = call.member();
+    Runtime* runtime = member.runtime();
     const auto& query = call.request.query;
     const auto job = query.find("job");
     json containers = json::array();
     for (const auto& [id, promise] : member.cluster().ledger().all()) {
         if (job != query.end() && id.slot.job != job->second) continue;
-        const auto usage = member.usage(id);
+        const auto usage = runtime == nullptr ? std::nullopt : runtime->usage(id);
         if (!usage) continue;
         containers.push_back({{"job", id.slot.job},
                               {"index", id.slot.index},

@@ -5,11 +5,18 @@
 #include "node/host/features/values/value_views.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
+#include "store/codec.h"
 
+#include <asio/post.hpp>
+
+#include <algorithm>
 #include <cstddef>
+#include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 namespace shoal::host {
 namespace {
@@ -59,6 +66,35 @@ agent::ClientWrite write_of(const Call& call, const Wishes& wishes) {
             .only_if_absent = wishes.if_absent};
 }
 
+// Finds all remembered versions of a key, the current one first. Those that the database has
+// forgotten are bare.
+void recall(const Call& call, const std::string& key,
+            std::function<void(std::vector<store::Version>)> done) {
+    std::map<store::VersionId, store::Version> known;
+    if (const auto* held = call.member().cluster().store().map().held(key)) known = held->versions;
+    Batch bare;
+    for (const auto& [id, version] : known) {
+        if (version.bare) bare.push_back(store::erased_version_row(key, id));
+    }
+    call.member().database().read(
+        std::move(bare), [&loop = call.loop, key, known = std::move(known),
+                          done = std::move(done)](const Batch& rows) mutable {
+            for (const auto& row : rows) {
+                auto found = store::read_version(row);
+                if (found && !found->version.bare) {
+                    known[store::version_id(key, found->version)] = std::move(found->version);
+                }
+            }
+            std::vector<store::Version> out;
+            for (auto& [id, version] : known) {
+                out.push_back(std::move(version));
+            }
+            std::sort(out.begin(), out.end(),
+                      [](const auto& a, const auto& b) { return store::precedence(a, b) > 0; });
+            asio::post(loop, [out = std::move(out), done = std::move(done)] { done(out); });
+        });
+}
+
 }  // namespace
 
 void list_values(const Call& call) {
@@ -76,7 +112,7 @@ void show_value(const Call& call) {
 void show_history(const Call& call) {
     const auto key = std::string{agent::kKvPrefix} + call.name;
     if (call.member().cluster().store().find(key) == nullptr) return call.respond(no_value(call));
-    call.member().recall(key, [node = &call.node, key, respond = call.respond](const auto& all) {
+    recall(call, key, [node = &call.node, key, respond = call.respond](const auto& all) {
         if (node->member() == nullptr) return;  // it left meanwhile
         auto out = nlohmann::json::array();
         for (const auto& version : all) {

@@ -151,7 +151,11 @@ void link_volume(const Call& call) {
         folder, call.node.options().allow_bind,
         [&member = call.member(), id = *id, folder, reply](const Result<void>& allowed) {
             if (!allowed) return reply(allowed);
-            member.hold_folder(id, folder, reply);
+            member.volumes().link(id, folder,
+                                  [&member, id, folder, reply](const Result<void>& linked) {
+                                      if (linked) member.set_volume({id, folder});
+                                      reply(linked);
+                                  });
         });
 }
 
@@ -161,10 +165,11 @@ void delete_volume(const Call& call) {
     if (const auto refused = refuse_to_remove(call.member().cluster(), call.name, id)) {
         return call.respond(*refused);
     }
-    call.member().remove_volume(*id, [name = call.name, respond = call.respond](bool gone) {
+    call.member().set_volume({.volume = *id});
+    call.member().volumes().is_there(*id, [name = call.name, respond = call.respond](bool there) {
         respond(
-            gone ? answer({{"name", name}, {"removed", true}})
-                 : error(Errc::Io, "volume " + name + " could not be removed; the events say why"));
+            there ? error(Errc::Io, "volume " + name + " could not be removed; the events say why")
+                  : answer({{"name", name}, {"removed", true}}));
     });
 }
 

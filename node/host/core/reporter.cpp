@@ -1,13 +1,13 @@
-// The part of Member that tells people: the log, the events and the warnings of the status.
+#include "node/host/core/reporter.h"
+
 #include "node/agent/facts.h"
-#include "node/host/core/member.h"
 #include "node/host/core/node_names.h"
 #include "node/host/core/verdict.h"
 #include "node/host/sys/clock.h"
 
 #include <spdlog/spdlog.h>
 
-#include <algorithm>
+#include <chrono>
 #include <utility>
 
 namespace shoal::host {
@@ -24,110 +24,104 @@ std::string no_tcp_to(const std::string& name, const Endpoint& at) {
 
 }  // namespace
 
-std::vector<std::string> Member::warnings() const {
+Reporter::Reporter(const Clock& clock, EventLog& log, Endpoint advertised)
+    : clock_(clock),
+      log_(log),
+      advertised_(std::move(advertised)),
+      limited_([](const std::string& line) { spdlog::warn("{}", line); }) {}
+
+std::vector<std::string> Reporter::warnings(const ClusterView& cluster) const {
     auto out = warnings_.at(clock_.now());
-    for (const auto& member : cluster().membership().members()) {
+    for (const auto& member : cluster.membership().members()) {
         if (!member.streams_blocked || !present(member.standing)) continue;
-        out.push_back(
-            no_tcp_to(display_name(cluster(), member.claim.about), member.claim.endpoint));
+        out.push_back(no_tcp_to(display_name(cluster, member.claim.about), member.claim.endpoint));
     }
-    const auto& trouble = cluster().store().journal_trouble();
+    const auto& trouble = cluster.store().journal_trouble();
     if (!trouble.empty()) out.push_back("the journal refuses writes: " + trouble);
     return out;
 }
 
-void Member::warn(const std::string& about, const std::string& text) {
+void Reporter::warn(const std::string& about, const std::string& text) {
     warnings_.set(about, text);
     tell("notice", "", text);
 }
 
-void Member::runtime_troubled(const std::string& why) {
-    if (why.empty()) {
-        if (warnings_.erase("runtime")) tell("notice", "", "containers can be started again");
-    } else {
-        warn("runtime", why);
-    }
-    machine_->feed(agent::RuntimeTroubled{why});
+void Reporter::resolve(const std::string& about, const std::string& text) {
+    if (warnings_.erase(about)) tell("notice", "", text);
 }
 
-void Member::tell(const std::string& kind, const std::string& subject, const std::string& text) {
+void Reporter::warn_limited(const std::string& kind, const std::string& text) {
+    limited_.say(clock_.now(), kind, text);
+}
+
+void Reporter::tell(const std::string& kind, const std::string& subject, const std::string& text) {
     log_.add(clock_.wall(), kind, subject, text);
     spdlog::log(kind == "notice" ? spdlog::level::warn : spdlog::level::info, "{}", text);
 }
 
-void Member::carry(const agent::MemberChanged& effect) {
-    containers_->services_changed();
-    events_.changed("node/" + to_hex(effect.node));
-    if (effect.node == signer_.id()) return;
+void Reporter::report(const Sight& sight, const agent::MemberChanged& effect) {
+    const auto& cluster = sight.cluster;
+    if (effect.node == cluster.self()) return;
     if (remembering_) {
         news_.remembers(effect);
         return;
     }
     if (effect.after == Standing::Left) flows(effect.node);
-    const auto member = cluster().membership().find(effect.node);
-    const auto name = display_name(cluster(), effect.node);
+    const auto member = cluster.membership().find(effect.node);
+    const auto name = display_name(cluster, effect.node);
     tell_member(name, news_.changed(effect, {.name = name,
-                                             .named = is_named(cluster(), effect.node),
-                                             .joins_us = cluster().settled(),
-                                             .detail = member ? detail_of(sight(), *member) : ""}));
+                                             .named = is_named(cluster, effect.node),
+                                             .joins_us = cluster.settled(),
+                                             .detail = member ? detail_of(sight, *member) : ""}));
 }
 
-void Member::tell_member(const std::string& name, const std::string& text) {
+void Reporter::tell_member(const std::string& name, const std::string& text) {
     if (!text.empty()) tell("member", name, text);
 }
 
-void Member::flows(const NodeId& node) {
+void Reporter::flows(const NodeId& node) {
     warnings_.erase("udp " + to_hex(node));
     blocked_.erase(node);
 }
 
-void Member::carry(const agent::FactChanged& effect) {
-    if (effect.key.starts_with(agent::kClaimPrefix) ||
-        effect.key.starts_with(agent::kNetworkPrefix)) {
-        containers_->services_changed(effect.key);
-    }
-    events_.changed(effect.key);
+void Reporter::report(const ClusterView& cluster, const agent::FactChanged& effect) {
     if (effect.key != agent::kSelfFact) return;
-    const auto name = display_name(cluster(), effect.origin);
+    const auto name = display_name(cluster, effect.origin);
     tell_member(name, news_.named(effect.origin, name));
-    for (const auto& text : news_.new_clashes(name_clashes(cluster()))) {
+    for (const auto& text : news_.new_clashes(name_clashes(cluster))) {
         tell("notice", "", text);
     }
 }
 
-void Member::carry(const agent::EntryChanged& effect) {
-    // The key of a piece holds the digest of a file, which may be a secret, so no watcher sees it.
-    if (effect.key.starts_with(job::kPiecePrefix)) return containers_->files_changed();
-    if (job::is_key(effect.key)) containers_->services_changed();
-    events_.changed(effect.key);
+void Reporter::report(const ClusterView& cluster, const agent::EntryChanged& effect) {
     if (!effect.conflict) return;
     const auto whose = [&](const store::Version& version) {
         return std::string{version.tombstone ? "its deletion at " : "the change at "} +
-               display_name(cluster(), version.author) + " (" + show_time(version.wall) + ")";
+               display_name(cluster, version.author) + " (" + show_time(version.wall) + ")";
     };
     std::string text =
         effect.key + " was changed on two sides: " + whose(effect.winner) + " stands";
-    const auto losing = cluster().store().map().losing(effect.key);
+    const auto losing = cluster.store().map().losing(effect.key);
     if (!losing.empty()) text += ", " + whose(losing.front()) + " does not";
     tell("conflict", effect.key, text);
 }
 
-void Member::carry(const agent::SlotDecided& effect) {
+void Reporter::report(const agent::SlotDecided& effect) {
     using What = placement::SlotDecided::What;
     if (effect.what == What::Satisfied) return;
     const auto subject = effect.what == What::Pending ? effect.slot.job : to_string(effect.slot);
     tell("slot", subject, subject + ": " + effect.sentence);
 }
 
-void Member::carry(const membership::Notice& effect) {
+void Reporter::report(const ClusterView& cluster, const membership::Notice& effect) {
     const auto name =
-        effect.node.is_zero() ? to_string(effect.endpoint) : display_name(cluster(), effect.node);
+        effect.node.is_zero() ? to_string(effect.endpoint) : display_name(cluster, effect.node);
     std::string text;
     switch (effect.kind) {
         case membership::NoticeKind::DatagramsInBlocked:
             blocked_[effect.node] = Blocked::In;
             text = "UDP from " + name + " does not arrive here, TCP does; open port " +
-                   std::to_string(birth_.advertised.port) + "/udp on this host";
+                   std::to_string(advertised_.port) + "/udp on this host";
             break;
         case membership::NoticeKind::DatagramsOutBlocked:
             blocked_[effect.node] = Blocked::Out;
@@ -145,7 +139,7 @@ void Member::carry(const membership::Notice& effect) {
             tell("notice", name, "TCP from here to " + name + " works again");
             return;
         case membership::NoticeKind::TwinSeen:
-            twin_seen(effect.endpoint);
+            twin_seen(cluster, effect.endpoint);
             return;
         case membership::NoticeKind::SeedsSilent:
             tell("notice", name, "no seed has answered yet; still trying");
@@ -156,9 +150,9 @@ void Member::carry(const membership::Notice& effect) {
 }
 
 // Another process speaks as this node, or did before this disk was as it is now.
-void Member::twin_seen(const Endpoint& at) {
-    const auto name = display_name(cluster(), signer_.id());
-    if (at == birth_.advertised) {
+void Reporter::twin_seen(const ClusterView& cluster, const Endpoint& at) {
+    const auto name = display_name(cluster, cluster.self());
+    if (at == advertised_) {
         tell("notice", name,
              "others know a start of this node that its disk has forgotten; it goes on "
              "above that. Was its data directory restored from an old copy, or lost?");
@@ -171,8 +165,8 @@ void Member::twin_seen(const Endpoint& at) {
     tell("notice", name, text);
 }
 
-void Member::carry(const store::Notice& effect) {
-    const auto name = display_name(cluster(), effect.node);
+void Reporter::report(const ClusterView& cluster, const store::Notice& effect) {
+    const auto name = display_name(cluster, effect.node);
     switch (effect.kind) {
         case store::NoticeKind::LogRaised:
             tell("notice", name,
@@ -181,11 +175,10 @@ void Member::carry(const store::Notice& effect) {
             break;
         case store::NoticeKind::BadHead:
         case store::NoticeKind::Equivocation:
-            limited_.say(clock_.now(), "head " + name, "the log of " + name + ": " + effect.detail);
+            warn_limited("head " + name, "the log of " + name + ": " + effect.detail);
             break;
         case store::NoticeKind::OverBudget:
-            limited_.say(clock_.now(), "budget",
-                         "too many facts on this node; not published: " + effect.detail);
+            warn_limited("budget", "too many facts on this node; not published: " + effect.detail);
             break;
         case store::NoticeKind::NotHandedOver:
             tell("notice", name,

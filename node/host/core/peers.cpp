@@ -1,0 +1,162 @@
+#include "node/host/core/peers.h"
+
+#include "node/agent/envelope.h"
+
+#include <spdlog/spdlog.h>
+
+#include <utility>
+
+namespace shoal::host {
+
+Peers::Peers(asio::io_context& loop, const Options& options, Reporter& reporter,
+             Dependencies dependencies)
+    : loop_(loop),
+      self_(options.signer.id()),
+      advertised_(options.advertised),
+      is_founder_(options.seeds.empty()),
+      reporter_(reporter),
+      dependencies_(std::move(dependencies)),
+      keys_(options.key),
+      seeds_(std::make_unique<Seeds>(loop, options.seeds)),
+      transport_(loop, options.transport, keys_, options.signer, transport_events()) {}
+
+void Peers::received(const NodeId& from, const Endpoint& source, agent::Channel channel,
+                     ByteView bytes) {
+    auto message = agent::decode_message(bytes, channel);
+    if (!message) {
+        reporter_.warn_limited("undecodable " + to_hex(from),
+                               to_string(source) + " sent a message that cannot be read (" +
+                                   message.error().detail + "); does it run a newer shoal?");
+        return;
+    }
+    dependencies_.feed(agent::Receive{from, source, channel, std::move(*message)});
+}
+
+std::string Peers::calls_from(const NodeId& node) const {
+    const auto found = callers_.find(node);
+    return found == callers_.end() ? std::string{} : found->second;
+}
+
+TransportEvents Peers::transport_events() {
+    TransportEvents on;
+    on.on_datagram = [this](const NodeId& from, const Endpoint& source, const Bytes& payload) {
+        received(from, source, agent::Channel::Datagram, payload);
+    };
+    on.on_stream = [this](const NodeId& from, const Endpoint& source, const Bytes& payload) {
+        // Those who still call are soon known again.
+        constexpr std::size_t kCallersMax = 8192;
+        if (callers_.size() >= kCallersMax) callers_.clear();
+        callers_[from] = source.ip;
+        received(from, source, agent::Channel::Stream, payload);
+    };
+    on.on_stream_broken = [this](const NodeId& peer) {
+        dependencies_.feed(agent::StreamBroken{peer});
+    };
+    on.on_probe = [this](const membership::StreamProbed& answer) {
+        if (answer.question == 0) return;  // Ours, of a seed: see ResolveSeeds.
+        dependencies_.feed(agent::StreamProbed{answer.peer, answer.question, answer.reach,
+                                               answer.heard_our_datagrams});
+    };
+    on.on_reject = [this](const Endpoint& at, Reject reason, ProtoRange theirs) {
+        const auto text = describe(reason, at, theirs);
+        if (reason == Reject::Busy) {
+            seeds_->note_silent(at, text);
+        } else {
+            seeds_->note_rejected(at, text);
+        }
+        reporter_.warn_limited("reject " + to_string(at), text);
+    };
+    on.on_unreachable = [this](const Endpoint& at, const std::string& why) {
+        seeds_->note_silent(at, why);
+        spdlog::debug("{}: {}", to_string(at), why);
+    };
+    on.on_answered = [this](const Endpoint& at, const NodeId& who, bool heard) {
+        if (who == self_) {
+            return seeds_->note_rejected(at,
+                                         "it has this node's identity: a cloned disk? Delete "
+                                         "identity.key on one of the two and join again");
+        }
+        const auto& there = heard ? advertised_ : at;
+        seeds_->note_silent(at, std::string{"it answers on TCP, but UDP from "} +
+                                    (heard ? "there does not arrive here; open port "
+                                           : "here does not arrive there; open port ") +
+                                    std::to_string(there.port) +
+                                    (heard ? "/udp on this host" : "/udp on its host"));
+    };
+    on.on_wrong_node = [this](const Endpoint& at, const NodeId& wanted, const NodeId& found) {
+        reporter_.warn_limited("wrong node " + to_string(at),
+                               "at " + to_string(at) + " answers node " + to_short(found) +
+                                   ", not " + to_short(wanted));
+    };
+    on.on_stranger = [this](const Endpoint& source, Stranger kind) {
+        reporter_.warn_limited("stranger " + to_string(kind),
+                               "from " + to_string(source) + ": " + to_string(kind));
+    };
+    on.on_relay = [this](const NodeId& from, std::shared_ptr<Pipe> pipe) {
+        if (dependencies_.relay) dependencies_.relay(from, std::move(pipe));
+    };
+    return on;
+}
+
+void Peers::send(const agent::Transmit& effect) {
+    auto bytes = agent::encode_message(effect.message);
+    if (effect.channel == agent::Channel::Datagram) {
+        transport_.send_datagram(effect.to, effect.at, bytes);
+    } else {
+        transport_.send_stream(effect.to, effect.at, std::move(bytes));
+    }
+}
+
+// A datagram asks each seed to let this node in. A connection to the seed finds out why it does not
+// answer: nobody is there, the key differs, or only UDP is blocked.
+void Peers::resolve_seeds() {
+    seeds_->resolve([this](const std::vector<Endpoint>& found) {
+        if (dependencies_.cluster().is_alone()) {
+            for (const Endpoint& at : found) {
+                transport_.probe({}, at, 0);
+            }
+        }
+        dependencies_.feed(agent::SeedsResolved{found});
+    });
+}
+
+void Peers::probe(const agent::ProbeStream& effect) {
+    transport_.probe(effect.peer, effect.at, effect.question);
+}
+
+void Peers::look_for(const std::vector<std::string>& seeds) {
+    seeds_ = std::make_unique<Seeds>(loop_, seeds);
+    dependencies_.feed(agent::Seek{});
+}
+
+void Peers::open_relay(const NodeId& node, Transport::Relayed done) {
+    const auto member = dependencies_.cluster().membership().find(node);
+    if (!member) {
+        done(fail(Errc::NotFound, "no address of " + to_short(node) + " is known"));
+        return;
+    }
+    transport_.open_relay(node, member->claim.endpoint, std::move(done));
+}
+
+bool Peers::joining() const {
+    if (is_founder_) return false;
+    for (const auto& member : dependencies_.cluster().membership().members()) {
+        if (member.claim.about != self_) return false;
+    }
+    return true;
+}
+
+void Peers::ask(const NodeId& node, const http::Request& request, http::Forwarded done) {
+    // The callbacks of features refer to the member, which a reset may destroy before the answer.
+    auto if_alive = [weak = std::weak_ptr{alive_},
+                     done = std::move(done)](Result<http::Response> got) {
+        if (!weak.expired()) done(std::move(got));
+    };
+    open_relay(node, [&loop = loop_, request,
+                      answered = std::move(if_alive)](Result<std::shared_ptr<Pipe>> pipe) {
+        if (!pipe) return answered(fail(pipe.error()));
+        http::forward(loop, std::move(*pipe), request, {}, answered);
+    });
+}
+
+}  // namespace shoal::host
