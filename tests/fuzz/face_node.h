@@ -111,7 +111,8 @@ public:
         const auto request = request_in(text);
         if (!request) return std::nullopt;
         const auto answer = std::make_shared<std::optional<host::http::Response>>();
-        face({*request, *node_, *features_, writes, [answer](host::http::Response got) {
+        face({*request, *node_, *features_, host::Caller{request->peer, "fuzz", !writes},
+              [answer](host::http::Response got) {
                   SHOAL_CHECK(!answer->has_value());  // A request is answered once.
                   SHOAL_CHECK(got.content_type != "application/json" || got.body.empty() ||
                               nlohmann::json::accept(got.body));

@@ -51,7 +51,7 @@ THIRD_PARTY = {
     "github.com/containerd/": tuple(f"node/host/containerd/{name}" for name in ("client", "stream", "stubs")),
     "google/protobuf": ("node/host/containerd/",),
     "archive": ("node/host/containerd/archive.",),
-    "spdlog/": ("node/host/", "cmake/libraries/spdlog.", "tests/fuzz/"),
+    "spdlog/": ("node/host/", "cmake/libraries/spdlog.", "tests/fuzz/", "tests/host/core/access_test."),
     "ldns/": ("node/host/dns/records.",),
     "http_parser": ("node/host/http/",),
     "yaml-cpp/": ("node/host/", "node/compose/", "cli/", "tests/"),

@@ -1,6 +1,7 @@
 """Nodes with all faces, and the ways in which tests speak to them."""
 import http.client
 import json
+import re
 import subprocess
 
 from clients import NodeProgram, Scraper
@@ -52,6 +53,10 @@ class FacesTest(ProcessTest):
         got, answer, headers = self.ask(port, method, path, text, {"Accept": "application/json"})
         self.assertEqual(got, status, (method, path, body, answer))
         return json.loads(answer) if answer and headers["Content-Type"] == "application/json" else answer
+
+    def logged_writes(self, node, face):
+        """The verb and the object of each write through that API, from the node's log."""
+        return re.findall(rf" info (\S+ \S+) by 127\.0\.0\.1:\d+ through {face}$", node.read_log(), re.M)
 
     def scraper(self, program, jobs):
         out = Scraper(program, self.root, jobs)

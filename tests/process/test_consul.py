@@ -92,6 +92,19 @@ class Consul(FacesTest):
         a.start()
         until(lambda: "found 9002" in client.read_log(), "and hears what it has missed", client, a)
 
+    def test_writes_are_logged_without_their_values(self):
+        a, = self.with_faces("a")
+        self.send(a.consul, "PUT", "/v1/kv/app/password", "hunter2")
+        self.send(a.consul, "DELETE", "/v1/kv/app/?recurse")
+        self.send(a.consul, "PUT", "/v1/agent/service/register", {"Name": "users", "Check": {"TTL": "60s"}})
+        for _ in range(3):  # Only the first heartbeat changes something.
+            self.send(a.consul, "PUT", "/v1/agent/check/pass/service:users")
+        self.send(a.consul, "PUT", "/v1/agent/service/deregister/users")
+        self.assertEqual(self.logged_writes(a, "consul"), [
+            "PUT /v1/kv/app/password", "DELETE /v1/kv/app/password", "PUT /v1/services/users",
+            "POST /v1/services/users/health", "DELETE /v1/services/users"])
+        self.assertNotIn("hunter2", a.read_log())
+
     def test_times_are_read_as_go_writes_them(self):
         a, = self.with_faces("a")
         consul().Consul("127.0.0.1", a.consul).agent.service.register("users", check={"ttl": "1m30s"})

@@ -37,6 +37,13 @@ class Eureka(FacesTest):
     def instance(self, node, path):
         return self.send(node.eureka, "GET", "/eureka/apps/" + path)["instance"]
 
+    def test_writes_are_logged_and_plain_heartbeats_are_not(self):
+        a, = self.with_faces("a")
+        self.enter(a, "USERS", hostName="box7", status="UP")
+        self.send(a.eureka, "PUT", "/eureka/apps/USERS/box7?status=UP")
+        self.send(a.eureka, "DELETE", "/eureka/apps/USERS/box7")
+        self.assertEqual(self.logged_writes(a, "eureka"), ["PUT /v1/services/box7", "DELETE /v1/services/box7"])
+
     def test_an_instance_is_found_as_it_was_registered(self):
         a, = self.with_faces("a")
         sent = {"hostName": "b1.example", "ipAddr": "192.0.2.1", "vipAddress": "billing.example,pay",

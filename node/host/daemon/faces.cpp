@@ -121,7 +121,7 @@ Result<void> Faces::serve(asio::io_context& loop, Node& node, Features& features
                 return respond(http::json_error(503, "not-member", "this node is in no cluster",
                                                 "shoal init, or shoal join ADDR"));
             }
-            face->answer({request, node, features, writes,
+            face->answer({request, node, features, Caller{request.peer, face->name, !writes},
                           logging_refusals(node, log, face->name, request, respond)});
         });
     const auto at = server->listen_open(options.at);

@@ -4,6 +4,7 @@
 
 #include "node/base/endpoint.h"
 #include "node/base/result.h"
+#include "node/host/core/access.h"
 #include "node/host/dns/server.h"
 #include "node/host/features/services/feature.h"
 #include "node/host/http/message.h"
@@ -22,7 +23,7 @@ struct FaceCall {
     const http::Request& request;  // lives as long as the function runs
     Node& node;
     Features& features;
-    bool writes = false;
+    Caller caller;
     std::function<void(http::Response)> respond;
 
     [[nodiscard]] const ClusterView& cluster() const { return node.member()->cluster(); }

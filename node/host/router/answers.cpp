@@ -12,32 +12,36 @@ http::Response answer(const json& body, int status) {
             .body = body.dump(-1, ' ', false, json::error_handler_t::replace) + "\n"};
 }
 
-http::Response error(Errc code, const std::string& message) {
+http::Response error(Errc code, const std::string& message, const std::string& hint) {
     switch (code) {
         case Errc::Malformed:
-            return http::json_error(400, "malformed", message);
+            return http::json_error(400, "malformed", message, hint);
         case Errc::TooLarge:
-            return http::json_error(413, "too-large", message);
+            return http::json_error(413, "too-large", message, hint);
         case Errc::NotFound:
-            return http::json_error(404, "not-found", message);
+            return http::json_error(404, "not-found", message, hint);
         case Errc::Conflict:
-            return http::json_error(409, "conflict", message);
+            return http::json_error(409, "conflict", message, hint);
         case Errc::Refused:
         case Errc::Denied:
-            return http::json_error(403, "forbidden", message);
+            return http::json_error(403, "forbidden", message, hint);
         case Errc::Unavailable:
-            return http::json_error(503, "unavailable", message);
+            return http::json_error(503, "unavailable", message, hint);
         case Errc::TimedOut:
-            return http::json_error(504, "timeout", message);
+            return http::json_error(504, "timeout", message, hint);
         case Errc::Full:
         case Errc::Io:
-            return http::json_error(507, "disk", message);
+            return http::json_error(507, "disk", message, hint);
     }
-    return http::json_error(507, "disk", message);
+    return http::json_error(507, "disk", message, hint);
 }
 
 http::Response error(const Error& why) {
     return error(why.code, why.detail);
+}
+
+http::Response error(const OperationError& why) {
+    return error(why.code, why.detail, why.hint);
 }
 
 http::Response with_ignored(http::Response response, const std::vector<std::string>& names) {

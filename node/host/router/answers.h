@@ -2,6 +2,7 @@
 #pragma once
 
 #include "node/base/result.h"
+#include "node/host/core/operation.h"
 #include "node/host/http/message.h"
 
 #include <nlohmann/json.hpp>
@@ -11,8 +12,10 @@
 namespace shoal::host {
 
 [[nodiscard]] http::Response answer(const nlohmann::json& body, int status = 200);
-[[nodiscard]] http::Response error(Errc code, const std::string& message);
+[[nodiscard]] http::Response error(Errc code, const std::string& message,
+                                   const std::string& hint = "");
 [[nodiscard]] http::Response error(const Error& why);
+[[nodiscard]] http::Response error(const OperationError& why);
 
 // Tells the client which parts of its request had no effect, in the header X-Shoal-Ignored.
 [[nodiscard]] http::Response with_ignored(http::Response response,

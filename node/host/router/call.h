@@ -1,6 +1,7 @@
 // One request to the API, as the function behind its route gets it (route_table.h).
 #pragma once
 
+#include "node/host/core/access.h"
 #include "node/host/core/node.h"
 #include "node/host/http/message.h"
 
@@ -21,6 +22,7 @@ struct Call {
     const http::Request& request;  // lives as long as the function runs: what answers later copies
     std::string name;              // what the path has in the place of {name}
     nlohmann::json body;           // an object, where the route says what is in it; else null
+    const Caller& caller;          // lives as long as the request
     Node& node;
     asio::io_context& loop;
     Features& features;

@@ -2,7 +2,6 @@
 
 #include "node/api/quantities.h"
 #include "node/api/values.h"
-#include "node/host/core/node_names.h"
 #include "node/host/router/answers.h"
 
 #include <string_view>
@@ -35,8 +34,8 @@ Result<bool> flag_of(const Request& request, const std::string& name, bool bare)
     return fail(Errc::Malformed, name + ": true or false");
 }
 
-Result<Wishes> wishes_of(const Request& request) {
-    Wishes out;
+Result<WriteOptions> write_options_of(const Request& request) {
+    WriteOptions out;
     const auto acks = number_of(request, "acks");
     if (!acks || *acks > 1000) return fail(Errc::Malformed, "acks: a whole number up to 1000");
     out.acks = static_cast<std::uint32_t>(*acks);
@@ -44,10 +43,7 @@ Result<Wishes> wishes_of(const Request& request) {
     if (!absent) return fail(absent.error());
     out.if_absent = *absent;
     const auto submission = request.query.find("submission");
-    if (submission == request.query.end()) {
-        out.submission = {random_u64(), random_u64()};
-        return out;
-    }
+    if (submission == request.query.end()) return out;
     const auto id = parse_id<SubmissionTag>(submission->second);
     if (!id) return fail(Errc::Malformed, "submission: 32 hex digits");
     out.submission = *id;
@@ -103,53 +99,22 @@ Response bad_method(const Request& request) {
                             request.method + " is not possible on " + request.path);
 }
 
-bool was_written(const ClusterView& cluster, const std::string& key,
-                 const SubmissionId& submission) {
-    return cluster.store().map().made_by(submission, key) != nullptr;
-}
-
-Response answer_write(const Member& member, const SubmissionId& submission,
-                      const store::WriteDone& done, const std::string& label,
+Response answer_write(const OperationResult<WriteReceipt>& written, const std::string& label,
                       const std::string& name, const json& more) {
-    json missing = json::array();
-    for (const auto& node : done.missing) {
-        missing.push_back(display_name(member.cluster(), node));
-    }
-    switch (done.outcome) {
-        case store::WriteOutcome::Done: {
-            json out{{label, name},
-                     {"generation", done.gen},
-                     {"acked", done.acked},
-                     {"wanted", done.wanted},
-                     {"missing", std::move(missing)},
-                     {"submission", to_hex(submission)}};
-            out.update(more);
-            return answer(out);
-        }
-        case store::WriteOutcome::Exists:
-            return http::json_error(409, "conflict", label + " '" + name + "' " + done.why);
-        case store::WriteOutcome::NotEnough:
-            return http::json_error(
-                504, "timeout",
-                "only " + std::to_string(done.acked) + " of " + std::to_string(done.wanted) +
-                    " nodes have it on disk, missing " +
-                    missing.dump(-1, ' ', false, json::error_handler_t::replace),
-                "the write stands and keeps spreading");
-        case store::WriteOutcome::Failed:
-            return http::json_error(507, "disk", "the disk refused the write: " + done.why,
-                                    "nothing was accepted; free space on this node or ask another");
-        case store::WriteOutcome::TooLarge:
-            return http::json_error(413, "too-large", done.why);
-    }
-    return http::json_error(500, "disk", "unknown outcome");
+    if (!written) return error(written.error());
+    json out{{label, name},
+             {"generation", written->generation},
+             {"acked", written->acked},
+             {"wanted", written->wanted},
+             {"missing", written->missing},
+             {"submission", to_hex(written->submission)}};
+    out.update(more);
+    return answer(out);
 }
 
-std::function<void(const store::WriteDone&)> told_of_write(const Call& call,
-                                                           const SubmissionId& submission,
-                                                           const std::string& label) {
-    return [&member = call.member(), respond = call.respond, name = call.name, submission,
-            label](const store::WriteDone& done) {
-        respond(answer_write(member, submission, done, label, name));
+WriteCallback answering(const Call& call, const std::string& label, const std::string& name) {
+    return [respond = call.respond, label, name](const OperationResult<WriteReceipt>& written) {
+        respond(answer_write(written, label, name));
     };
 }
 

@@ -5,7 +5,6 @@
 #include "node/host/router/call.h"
 
 #include <cstdint>
-#include <functional>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
@@ -24,14 +23,8 @@ namespace shoal::host {
 [[nodiscard]] Result<bool> flag_of(const http::Request& request, const std::string& name,
                                    bool bare = true);
 
-// What a client may ask of a write, in the query.
-struct Wishes {
-    SubmissionId submission{};
-    std::uint32_t acks = 0;
-    bool if_absent = false;
-};
-
-[[nodiscard]] Result<Wishes> wishes_of(const http::Request& request);
+// What the query asks of a write.
+[[nodiscard]] Result<WriteOptions> write_options_of(const http::Request& request);
 
 // Malformed: not a JSON object.
 [[nodiscard]] Result<nlohmann::json> body_of(const http::Request& request);
@@ -40,20 +33,13 @@ struct Wishes {
 [[nodiscard]] http::Response nothing_at(const std::string& path);
 [[nodiscard]] http::Response bad_method(const http::Request& request);
 
-// True if the write was made already: a client that got no answer sends it again and has to get the
-// same answer.
-[[nodiscard]] bool was_written(const ClusterView& cluster, const std::string& key,
-                               const SubmissionId& submission);
-
-// `label` is what the answer calls the thing written: "name", "key". `more`: members it has
-// besides.
-[[nodiscard]] http::Response answer_write(const Member& member, const SubmissionId& submission,
-                                          const store::WriteDone& done, const std::string& label,
-                                          const std::string& name,
+// `label` is the field that names what was written: "name" or "key". `more` has further fields.
+[[nodiscard]] http::Response answer_write(const OperationResult<WriteReceipt>& written,
+                                          const std::string& label, const std::string& name,
                                           const nlohmann::json& more = nlohmann::json::object());
 
-// Answers the write when it is done, by the name that the path has.
-[[nodiscard]] std::function<void(const store::WriteDone&)> told_of_write(
-    const Call& call, const SubmissionId& submission, const std::string& label);
+// Returns a callback that answers the call with answer_write().
+[[nodiscard]] WriteCallback answering(const Call& call, const std::string& label,
+                                      const std::string& name);
 
 }  // namespace shoal::host

@@ -36,6 +36,7 @@ struct Route {
     const char* answer;  // of each status below 300; or what the connection goes on as
     const char* help;
     void (*answer_it)(const Call& call);
+    bool is_heartbeat = false;  // if so, it is logged at debug level unless it changes something
 };
 
 // A name for members that several routes have, or that stand within others.

@@ -10,8 +10,6 @@
 #include "node/host/router/requests.h"
 #include "node/host/router/schema.h"
 
-#include <spdlog/spdlog.h>
-
 #include <algorithm>
 #include <memory>
 #include <nlohmann/json.hpp>
@@ -27,29 +25,30 @@ using http::Request;
 using http::Response;
 using nlohmann::json;
 
-// One line, whatever a caller put into it.
-std::string in_log(const std::string& path) {
-    const auto quoted = json(path).dump(-1, ' ', true, json::error_handler_t::replace);
-    return quoted.substr(1, quoted.size() - 2);
+Audience audience_of(Who who) {
+    if (who == Who::Socket) return Audience::Socket;
+    return who == Who::NoNode ? Audience::Clients : Audience::Anybody;
 }
 
-bool is_from_node(const Request& request) {
-    return std::holds_alternative<http::RelayPeer>(request.peer);
+// Passes every request but an ordinary read to allow(), so that no route can omit it. The audience
+// of a route counts only on the node that answers.
+OperationResult<void> admit(const Caller& caller, const Request& request, const FoundRoute& found,
+                            bool is_relayed) {
+    const auto audience = found.has_method ? audience_of(found.route->who) : Audience::Anybody;
+    if (request.method == "GET" && audience == Audience::Anybody) return {};
+    return allow(caller, request.method,
+                 {.path = request.path,
+                  .audience = is_relayed ? Audience::Anybody : audience,
+                  .is_heartbeat = found.has_method && found.route->is_heartbeat});
 }
 
 bool is_for_members(const Route* route) {
     return route == nullptr || route->who == Who::Member || route->who == Who::Holder;
 }
 
-// Why whoever asks gets no answer from this node, by the row of the route.
-std::optional<Response> refuse(const Route& route, const Request& request, Node& node) {
-    if (route.who == Who::NoNode && is_from_node(request)) {
-        return http::json_error(403, "forbidden", request.path + " is not taken from another node");
-    }
-    if (route.who == Who::Socket && !std::holds_alternative<http::UnixPeer>(request.peer)) {
-        return http::json_error(403, "forbidden",
-                                request.path + " is answered on the UNIX socket only");
-    }
+// Why this node cannot answer the request, by the row of the route.
+std::optional<Response> refuse(const Route& route, const Request& request, const Caller& caller,
+                               Node& node) {
     if (route.who == Who::Holder && node.member()->images().store() == nullptr) {
         return http::json_error(409, "no-runtime",
                                 "this node runs no containers and holds no images",
@@ -58,7 +57,7 @@ std::optional<Response> refuse(const Route& route, const Request& request, Node&
     // Few routes have words for nodes alone, and reading the list is dear.
     if (std::string_view{route.query}.find('!') == std::string_view::npos) return std::nullopt;
     for (const auto& asked : parse_members(route.query)) {
-        if (asked.for_nodes && request.query.contains(asked.name) && !is_from_node(request)) {
+        if (asked.for_nodes && request.query.contains(asked.name) && !caller.is_node()) {
             return http::json_error(403, "forbidden",
                                     asked.name + ": only for other nodes of the cluster");
         }
@@ -83,18 +82,15 @@ Respond reporting_ignored(const Route& route, const Request& request, const Resp
 }  // namespace
 
 void Routes::handle(const Request& request, const Respond& respond) {
-    if (request.method != "GET" || request.path == "/v1/token") {
-        spdlog::info("{} {} by {}", request.method, in_log(request.path),
-                     http::to_string(request.peer));
-    }
+    const Caller caller{request.peer};
     const auto node = request.query.find("node");
-    if (node != request.query.end()) {
-        Request without = request;
-        without.query.erase("node");
-        relay(std::move(without), node->second, respond);
-        return;
-    }
-    answer_here(request, stamping(respond));
+    if (node == request.query.end()) return answer_here(caller, request, stamping(respond));
+    const auto admitted =
+        admit(caller, request, features_.table().find(request.method, request.path), true);
+    if (!admitted) return stamping(respond)(error(admitted.error()));
+    Request without = request;
+    without.query.erase("node");
+    relay(caller, std::move(without), node->second, respond);
 }
 
 Respond Routes::stamping(const Respond& respond) const {
@@ -105,7 +101,8 @@ Respond Routes::stamping(const Respond& respond) const {
 }
 
 // The answer of another node keeps that node's stamp.
-void Routes::relay(Request request, const std::string& name, const Respond& pass_on) {
+void Routes::relay(const Caller& caller, Request request, const std::string& name,
+                   const Respond& pass_on) {
     const auto respond = stamping(pass_on);
     Member* member = node_.member();
     if (member == nullptr) {
@@ -119,10 +116,10 @@ void Routes::relay(Request request, const std::string& name, const Respond& pass
         return;
     }
     if (*to == member->cluster().self()) {
-        answer_here(request, respond);
+        answer_here(caller, request, respond);
         return;
     }
-    if (is_from_node(request)) {
+    if (caller.is_node()) {
         respond(http::json_error(403, "forbidden", "a relayed request is not relayed again"));
         return;
     }
@@ -142,8 +139,10 @@ void Routes::relay(Request request, const std::string& name, const Respond& pass
     });
 }
 
-void Routes::answer_here(const Request& request, const Respond& respond) {
+void Routes::answer_here(const Caller& caller, const Request& request, const Respond& respond) {
     auto found = features_.table().find(request.method, request.path);
+    const auto admitted = admit(caller, request, found, false);
+    if (!admitted) return respond(error(admitted.error()));
     if (node_.member() == nullptr && is_for_members(found.route)) {
         return respond(http::json_error(409, "not-member", "this node is in no cluster",
                                         "shoal init, or shoal join ADDR"));
@@ -151,7 +150,7 @@ void Routes::answer_here(const Request& request, const Respond& respond) {
     if (found.route == nullptr) return respond(nothing_at(request.path));
     if (!found.has_method) return respond(bad_method(request));
     const Route& route = *found.route;
-    if (const auto refused = refuse(route, request, node_)) return respond(*refused);
+    if (const auto refused = refuse(route, request, caller, node_)) return respond(*refused);
     json body;
     if (takes_json(route.body)) {
         auto read = body_of(request);
@@ -161,6 +160,7 @@ void Routes::answer_here(const Request& request, const Respond& respond) {
     route.answer_it({.request = request,
                      .name = std::move(found.name),
                      .body = std::move(body),
+                     .caller = caller,
                      .node = node_,
                      .loop = loop_,
                      .features = features_,

@@ -20,8 +20,9 @@ public:
 
 private:
     [[nodiscard]] Respond stamping(const Respond& respond) const;
-    void relay(http::Request request, const std::string& name, const Respond& pass_on);
-    void answer_here(const http::Request& request, const Respond& respond);
+    void relay(const Caller& caller, http::Request request, const std::string& name,
+               const Respond& pass_on);
+    void answer_here(const Caller& caller, const http::Request& request, const Respond& respond);
 
     asio::io_context& loop_;
     Node& node_;

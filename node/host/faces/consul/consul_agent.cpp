@@ -7,7 +7,7 @@
 #include "node/host/faces/consul/consul_words.h"
 #include "node/host/features/services/check_targets.h"
 #include "node/host/features/services/kept.h"
-#include "node/host/features/services/leases.h"
+#include "node/host/features/services/operations.h"
 #include "node/host/router/field_reader.h"
 #include "node/host/router/requests.h"
 
@@ -70,11 +70,18 @@ http::Response no_service(const std::string& id) {
     return plain(404, "Unknown service ID \"" + id + "\"; register it first");
 }
 
-http::Response refusal_of(const Error& why) {
+// `why` is an Error or an OperationError.
+http::Response refusal_of(const auto& why) {
+    if (why.code == Errc::Denied) return plain(403, "Permission denied: " + why.detail);
     return plain(why.code == Errc::Conflict   ? 409
                  : why.code == Errc::TooLarge ? 429
                                               : 400,
                  why.detail);
+}
+
+// `id` is the ID of the service as the client has sent it.
+http::Response refusal_for(const std::string& id, const OperationError& why) {
+    return why.code == Errc::NotFound ? no_service(id) : refusal_of(why);
 }
 
 void confirm(const FaceCall& call, const std::string& id) {
@@ -82,7 +89,7 @@ void confirm(const FaceCall& call, const std::string& id) {
 }
 
 void take(const FaceCall& call, Registration wish) {
-    const auto id = call.leases().take(std::move(wish));
+    const auto id = services::add(call.leases(), call.caller, std::move(wish));
     if (!id) return call.respond(refusal_of(id.error()));
     confirm(call, *id);
 }
@@ -115,7 +122,8 @@ void register_service(const FaceCall& call, const std::string& /*name*/) {
 
 void deregister_service(const FaceCall& call, const std::string& id) {
     const auto own = catalog::portable_name(id);
-    if (!call.leases().drop(own)) return call.respond(no_service(id));
+    const auto removed = services::remove(call.leases(), call.caller, own);
+    if (!removed) return call.respond(refusal_for(id, removed.error()));
     confirm(call, own);
 }
 
@@ -127,7 +135,8 @@ void switch_maintenance(const FaceCall& call, const std::string& id) {
         return call.respond(plain(400, "reason: expected up to 512 bytes"));
     }
     const auto own = catalog::portable_name(id);
-    if (!call.leases().set_maintenance(own, on, reason)) return call.respond(no_service(id));
+    const auto switched = services::set_maintenance(call.leases(), call.caller, own, on, reason);
+    if (!switched) return call.respond(refusal_for(id, switched.error()));
     confirm(call, own);
 }
 
@@ -158,7 +167,7 @@ void deregister_check(const FaceCall& call, const std::string& check_id) {
         CheckList rest;
         rest.add_from(changed, [&](const std::string& id) { return id != check_id; });
         changed.set_checks(rest.checks, rest.results);
-        const auto taken = call.leases().take(std::move(changed));
+        const auto taken = services::add(call.leases(), call.caller, std::move(changed));
         if (!taken) return call.respond(refusal_of(taken.error()));
         last = *taken;
     }
@@ -176,7 +185,9 @@ void hear(const FaceCall& call, const std::string& name, Health health, const st
         return call.respond(plain(400, "Check \"" + name + "\" has no TTL: the node runs it"));
     }
     for (const auto& one : checks) {
-        call.leases().hear(one.id, health, output, one.check);
+        const auto heard = services::report_health(call.leases(), call.caller, one.id,
+                                                   {health, output}, one.check);
+        if (!heard) return call.respond(refusal_for(one.id, heard.error()));
     }
     confirm(call, checks.back().id);
 }
@@ -230,7 +241,7 @@ bool answer_agent(const FaceCall& call, const std::string& path) {
     // Old clients, such as python-consul, make these calls with GET.
     if (call.request.method == "HEAD" || call.request.method == "OPTIONS") {
         call.respond(plain(405, path + " takes PUT"));
-    } else if (!call.writes) {
+    } else if (call.caller.read_only) {
         call.respond(
             plain(403, "Permission denied: this face only reads; --face consul=ADDRESS,write"));
     } else {

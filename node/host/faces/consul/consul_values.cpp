@@ -4,11 +4,12 @@
 #include "node/api/content.h"
 #include "node/host/faces/consul/consul_parameters.h"
 #include "node/host/faces/consul/consul_words.h"
-#include "node/host/features/values/value_routes.h"
-#include "node/host/sys/secret.h"
+#include "node/host/features/values/operations.h"
 
 #include <algorithm>
 #include <array>
+#include <memory>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -108,23 +109,17 @@ void read(const FaceCall& call, const std::string& sent) {
     answer_when_new(call, {std::string{agent::kKvPrefix} + key}, make, newest);
 }
 
-// Each write, then what became of the last.
-void write(const FaceCall& call, std::vector<std::string> keys, std::optional<Blob> body) {
-    if (keys.empty()) return call.respond(to_response(true));
-    const auto left = std::make_shared<std::size_t>(keys.size());
-    const auto wrong = std::make_shared<std::string>();
-    for (const auto& key : keys) {
-        call.node.member()->write(
-            {.key = std::string{agent::kKvPrefix} + key,
-             .body = body,
-             .submission = {random_u64(), random_u64()},
-             .wall = call.node.clock().wall()},
-            [left, wrong, respond = call.respond](const store::WriteDone& done) {
-                if (done.outcome != store::WriteOutcome::Done) *wrong = done.why;
-                if (--*left > 0) return;
-                respond(wrong->empty() ? to_response(true) : plain(500, *wrong));
-            });
-    }
+// Returns a callback for `count` writes. It answers after the last one, with an error if any
+// failed.
+WriteCallback answering_after(const FaceCall& call, std::size_t count) {
+    const auto left = std::make_shared<std::size_t>(count);
+    const auto wrong = std::make_shared<std::optional<OperationError>>();
+    return [left, wrong, respond = call.respond](const OperationResult<WriteReceipt>& written) {
+        if (!written) *wrong = written.error();
+        if (--*left > 0) return;
+        if (!*wrong) return respond(to_response(true));
+        respond(plain((*wrong)->code == Errc::Denied ? 403 : 500, (*wrong)->detail));
+    };
 }
 
 void put(const FaceCall& call, const std::string& sent) {
@@ -132,15 +127,17 @@ void put(const FaceCall& call, const std::string& sent) {
         return call.respond(plain(400, "flags: values have none here; put it into the value"));
     }
     const auto key = key_meant(call, sent, false);
-    if (key.empty() || key.size() > kKeyMax) {
-        return call.respond(plain(400, "a key of 1 to " + std::to_string(kKeyMax) + " bytes"));
+    if (key.empty() || key.size() > values::kKeyMax) {
+        return call.respond(
+            plain(400, "a key of 1 to " + std::to_string(values::kKeyMax) + " bytes"));
     }
     const auto& body = call.request.body;
-    if (body.size() > kValueMax) {
+    if (body.size() > values::kValueMax) {
         return call.respond(
-            plain(413, "Value exceeds " + std::to_string(kValueMax) + " byte limit"));
+            plain(413, "Value exceeds " + std::to_string(values::kValueMax) + " byte limit"));
     }
-    write(call, {key}, Blob{to_bytes(body)});
+    values::put(*call.node.member(), call.caller, {key, to_bytes(body)}, {},
+                answering_after(call, 1));
 }
 
 void erase_values(const FaceCall& call, const std::string& sent) {
@@ -148,11 +145,12 @@ void erase_values(const FaceCall& call, const std::string& sent) {
     const auto key = key_meant(call, sent, all);
     // "//" comes of a variable that is empty, and must not delete everything.
     if (key.empty() && (!all || !sent.empty())) return call.respond(plain(400, "Missing key name"));
-    std::vector<std::string> keys;
-    for (auto& value : values_of(call.cluster(), key, all)) {
-        keys.push_back(std::move(value.key));
+    const auto found = values_of(call.cluster(), key, all);
+    if (found.empty()) return call.respond(to_response(true));
+    const auto done = answering_after(call, found.size());
+    for (const auto& value : found) {
+        values::remove(*call.node.member(), call.caller, value.key, {}, done);
     }
-    write(call, std::move(keys), std::nullopt);
 }
 
 }  // namespace
@@ -172,7 +170,7 @@ void answer_values(const FaceCall& call, const std::string& key) {
                      ": this registry has no leader that could decide who was first, so a lock "
                      "might be held by two. Use a program with a quorum for it"));
     }
-    if (!call.writes) {
+    if (call.caller.read_only) {
         return call.respond(
             plain(403, "Permission denied: this face only reads; --face consul=ADDRESS,write"));
     }

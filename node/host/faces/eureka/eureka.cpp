@@ -119,7 +119,7 @@ void change_eureka_instance(const Call& call) {
     const eureka::InstanceChange change{from.text("change"), from.text_map("parameters")};
     if (!wrong.empty()) return call.respond(error(Errc::Malformed, wrong));
     const auto id = service_id(call);
-    const auto changed = eureka::apply_change(leases_of(call), id, change);
+    const auto changed = eureka::apply_change(leases_of(call), call.caller, id, change);
     if (!changed) return call.respond(error(changed.error()));
     confirm_service(call, id);
 }
@@ -127,7 +127,7 @@ void change_eureka_instance(const Call& call) {
 // clang-format off
 
 constexpr auto kEurekaRoutes = std::to_array<Route>({
-    {"POST", "/v1/services/{id}/eureka", Who::Member, "", "change:text parameters?:{text}", "id:text", "applies a change that a client of Eureka asked another node for", change_eureka_instance},
+    {"POST", "/v1/services/{id}/eureka", Who::Member, "", "change:text parameters?:{text}", "id:text", "applies a change that a client of Eureka asked another node for", change_eureka_instance, true},
 });
 
 // clang-format on
@@ -161,7 +161,7 @@ void answer_eureka(const FaceCall& call) {
         return call.respond(
             with_ignored(read_eureka(call, root, rest), unknown_parameters(call, "")));
     }
-    if (!call.writes) {
+    if (call.caller.read_only) {
         return call.respond(http::json_error(403, "forbidden", "this face only reads",
                                              "--face eureka=ADDRESS,write"));
     }

@@ -15,24 +15,27 @@ std::string parameter_of(const InstanceChange& change, const std::string& name) 
     return found == change.parameters.end() ? std::string{} : found->second;
 }
 
-Result<void> store_changed(Leases& leases, catalog::Registration what) {
-    return leases.take(std::move(what)).map([](const std::string& /*id*/) {});
+OperationResult<void> store_changed(Leases& leases, const Caller& caller,
+                                    catalog::Registration what) {
+    const auto id = services::add(leases, caller, std::move(what));
+    if (!id) return reject(id.error());
+    return {};
 }
 
 // Takes the status that the instance itself reports, and renews its lease. Empty: it stays.
-Result<void> report_status(Leases& leases, catalog::Registration what, const std::string& text) {
+OperationResult<void> report_status(Leases& leases, const Caller& caller,
+                                    catalog::Registration what, const std::string& text) {
     auto fields = stored_fields(what.eureka);
     const auto before = text_field(fields, "status", "UP");
     const auto status = parse_status(text.empty() ? before : text);
-    if (!status) return fail(Errc::Malformed, "status: " + status.error().detail);
+    if (!status) return reject(Errc::Malformed, "status: " + status.error().detail);
     if (*status != before && !what.eureka.empty()) {
         fields["status"] = *status;
         what.eureka = fields.dump();
-        if (auto stored = store_changed(leases, what); !stored) return stored;
+        if (auto stored = store_changed(leases, caller, what); !stored) return stored;
     }
     const auto health = *status == "UP" ? catalog::Health::Passing : catalog::Health::Critical;
-    leases.hear(what.id, health, *status);
-    return {};
+    return services::report_health(leases, caller, what.id, {health, *status});
 }
 
 // Whether the client has a newer state than the one that is stored.
@@ -45,38 +48,43 @@ bool is_outdated(const catalog::Registration& what, const InstanceChange& change
     return !what.is_complete || (stored && *stored < *client);
 }
 
-Result<void> change_override(Leases& leases, const std::string& id, const InstanceChange& change) {
+OperationResult<void> change_override(Leases& leases, const Caller& caller, const std::string& id,
+                                      const InstanceChange& change) {
     const bool removes = change.kind == "remove-override";
     const auto text = parameter_of(change, "value");
     const auto value = removes && text.empty() ? text : parse_status(text);
-    if (!value) return fail(Errc::Malformed, "value: " + value.error().detail);
-    leases.set_maintenance(id, !removes && *value != "UP", removes ? "" : *value);
+    if (!value) return reject(Errc::Malformed, "value: " + value.error().detail);
+    auto switched = services::set_maintenance(leases, caller, id, !removes && *value != "UP",
+                                              removes ? "" : *value);
+    if (!switched) return switched;
     const auto& what = *leases.find(id);
     // An instance of another API keeps the health that its checks find.
     if (what.maintenance || what.eureka.empty()) return {};
-    return report_status(leases, what, *value);
+    return report_status(leases, caller, what, *value);
 }
 
 }  // namespace
 
-Result<void> apply_change(Leases& leases, const std::string& id, const InstanceChange& change) {
+OperationResult<void> apply_change(Leases& leases, const Caller& caller, const std::string& id,
+                                   const InstanceChange& change) {
     const auto* known = leases.find(id);
-    if (known == nullptr) return fail(Errc::NotFound, "no such instance");
+    if (known == nullptr) return reject(Errc::NotFound, "no such instance");
     if (change.kind == "heartbeat") {
-        if (is_outdated(*known, change)) return fail(Errc::NotFound, "register the instance again");
-        return report_status(leases, *known, parameter_of(change, "status"));
+        if (is_outdated(*known, change))
+            return reject(Errc::NotFound, "register the instance again");
+        return report_status(leases, caller, *known, parameter_of(change, "status"));
     }
     if (change.kind == "override" || change.kind == "remove-override") {
-        return change_override(leases, id, change);
+        return change_override(leases, caller, id, change);
     }
     if (change.kind != "metadata") {
-        return fail(Errc::Malformed, "change: heartbeat, override, remove-override or metadata");
+        return reject(Errc::Malformed, "change: heartbeat, override, remove-override or metadata");
     }
     auto changed = *known;
     for (const auto& [key, value] : change.parameters) {
         changed.labels[key] = value;
     }
-    return store_changed(leases, std::move(changed));
+    return store_changed(leases, caller, std::move(changed));
 }
 
 }  // namespace shoal::host::eureka

@@ -1,8 +1,7 @@
 // What clients of Eureka change in an instance. The node that holds the instance applies it.
 #pragma once
 
-#include "node/base/result.h"
-#include "node/host/features/services/leases.h"
+#include "node/host/features/services/operations.h"
 #include "node/host/http/message.h"
 
 #include <string>
@@ -16,7 +15,8 @@ struct InstanceChange {
 
 // `id`: as the catalog has it. NotFound: the client has to register again. Malformed: names the
 // parameter.
-[[nodiscard]] Result<void> apply_change(Leases& leases, const std::string& id,
-                                        const InstanceChange& change);
+[[nodiscard]] OperationResult<void> apply_change(Leases& leases, const Caller& caller,
+                                                 const std::string& id,
+                                                 const InstanceChange& change);
 
 }  // namespace shoal::host::eureka

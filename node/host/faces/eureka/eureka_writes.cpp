@@ -63,13 +63,16 @@ void register_instance(const FaceCall& call, const std::string& app) {
     if (!wish) return call.respond(error(wish.error()));
     choose_id(call, *wish);
     attribute_to_job(call, *wish);
-    const auto id = call.leases().take(*wish);
+    const auto id = services::add(call.leases(), call.caller, *wish);
     if (!id) {
-        const bool exists = id.error().code == Errc::Conflict;
-        return call.respond(error(exists ? Errc::Conflict : Errc::Malformed, id.error().detail));
+        const auto code = id.error().code;
+        const bool keeps_code = code == Errc::Conflict || code == Errc::Denied;
+        return call.respond(error(keeps_code ? code : Errc::Malformed, id.error().detail));
     }
     // An instance that registers again may have another status.
-    call.leases().hear(*id, wish->health, wish->output);
+    const auto heard =
+        services::report_health(call.leases(), call.caller, *id, {wish->health, wish->output});
+    if (!heard) return call.respond(error(heard.error()));
     answer_when_kept(call.node, *id, with_ignored({.status = 204}, ignored), call.respond);
 }
 
@@ -89,6 +92,9 @@ void pass_on(const FaceCall& call, const catalog::Lease& lease, const InstanceCh
         request.body =
             nlohmann::json{{"change", change.kind}, {"parameters", change.parameters}}.dump();
     }
+    const auto allowed = allow(call.caller, request.method,
+                               {.path = request.path, .is_heartbeat = change.kind == "heartbeat"});
+    if (!allowed) return call.respond(error(allowed.error()));
     call.node.member()->peers().ask(
         lease.node, request,
         [change, node = display_name(call.cluster(), lease.node),
@@ -108,7 +114,7 @@ void change_elsewhere(const FaceCall& call, const catalog::Lease& lease,
     const auto node = display_name(call.cluster(), lease.node);
     const bool cancels = change.kind.empty();
     if (standing_of(call.cluster(), lease.node) != Standing::Alive) {
-        if (cancels && call.leases().revoke(lease.what)) {
+        if (cancels && services::revoke(call.leases(), call.caller, lease.what)) {
             const auto key = catalog::name_of({.node = lease.node, .id = lease.what.id});
             return answer_when_kept(call.node, key, {.status = 200}, call.respond);
         }
@@ -132,11 +138,10 @@ void change_instance(const FaceCall& call, const std::string& app, const std::st
         return call.respond(error(Errc::Conflict, app + " is a job; change it with shoal itself"));
     }
     if (lease->node != call.cluster().self()) return change_elsewhere(call, *lease, change);
-    if (change.kind.empty()) {
-        call.leases().drop(lease->what.id);
-    } else if (const auto done = apply_change(call.leases(), lease->what.id, change); !done) {
-        return call.respond(error(done.error()));
-    }
+    const auto done = change.kind.empty()
+                          ? services::remove(call.leases(), call.caller, lease->what.id)
+                          : apply_change(call.leases(), call.caller, lease->what.id, change);
+    if (!done) return call.respond(error(done.error()));
     answer_when_kept(call.node, lease->what.id, {.status = 200}, call.respond);
 }
 

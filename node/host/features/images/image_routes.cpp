@@ -102,15 +102,15 @@ void prune_images(const Call& call) {
 
 // Only the name: what runs runs on, and the blobs go when nothing needs them.
 void forget_image(const Call& call) {
-    const auto wishes = wishes_of(call.request);
-    if (!wishes) return call.respond(error(wishes.error()));
+    const auto options = write_options_of(call.request);
+    if (!options) return call.respond(error(options.error()));
     const auto reference = api::parse_image_name(call.name);
     if (!reference) return call.respond(error(reference.error()));
     const auto& name = reference->name;
     Member& member = call.member();
     const auto key = images::key_of_name(member.cluster(), name);
     const auto meant = images::named(member.cluster(), name);
-    if (!meant && !was_written(member.cluster(), key, wishes->submission)) {
+    if (!meant && !was_written(member.cluster(), key, options->submission)) {
         return call.respond(
             not_found("there is no image '" + name + "'", "shoal image ls lists them"));
     }
@@ -123,13 +123,11 @@ void forget_image(const Call& call) {
                                              "shoal rm " + jobs.front() + " first"));
     }
     member.write({.key = key,
-                  .submission = wishes->submission,
+                  .submission = options->submission,
                   .wall = call.clock().wall(),
-                  .acks = wishes->acks},
-                 [&member, respond = call.respond, name,
-                  submission = wishes->submission](const store::WriteDone& done) {
-                     respond(answer_write(member, submission, done, "name", name));
-                 });
+                  .acks = options->acks},
+                 completing(member.cluster(), options->submission, "name '" + name + "'",
+                            answering(call, "name", name)));
 }
 
 // By another node if this one runs no containers.

@@ -53,8 +53,7 @@ bool PassedPulls::begin(const Call& call, const std::function<void()>& here) {
     const auto* keeper = member.images().keeper();
     const bool able = keeper != nullptr && !keeper->is_blind();
     // What another node has passed on is not passed on again.
-    const bool from_node = std::holds_alternative<http::RelayPeer>(call.request.peer);
-    if (able || from_node || member.images().pretends()) return false;
+    if (able || call.caller.is_node() || member.images().pretends()) return false;
     const auto image = api::parse_image_name(text_of(call.body, "image"));
     if (!image) return false;
     const auto name = kept_name(*image);

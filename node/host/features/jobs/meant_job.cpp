@@ -3,6 +3,7 @@
 #include "node/api/nearest.h"
 
 #include <algorithm>
+#include <optional>
 #include <string_view>
 #include <vector>
 
@@ -16,8 +17,6 @@ std::string without_capitals(std::string name) {
     });
     return name;
 }
-
-}  // namespace
 
 std::optional<std::string> meant_job(const ClusterView& cluster, const std::string& name,
                                      Guess guess) {
@@ -33,6 +32,15 @@ std::optional<std::string> meant_job(const ClusterView& cluster, const std::stri
     if (of_projects.size() == 1) return std::string{of_projects.front()};
     const auto near = guess == Guess::Near ? api::nearest(plain, all) : std::nullopt;
     return near ? std::optional{std::string{*near}} : std::nullopt;
+}
+
+}  // namespace
+
+OperationError no_such_job(const ClusterView& cluster, const std::string& name, Guess guess) {
+    const auto meant = meant_job(cluster, name, guess);
+    return {Errc::NotFound,
+            "there is no job '" + name + "'" + (meant ? "; did you mean '" + *meant + "'?" : ""),
+            "shoal job ls lists them"};
 }
 
 }  // namespace shoal::host

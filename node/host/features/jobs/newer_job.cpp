@@ -15,7 +15,7 @@ std::string version_of(const placement::NodeFacts& facts) {
     return facts.version == "0.1.0" && facts.level > kFirstLevel ? "0.2.0" : facts.version;
 }
 
-std::optional<http::Response> refuse_newer(const Sight& sight, const job::Spec& spec) {
+std::optional<OperationError> refuse_newer(const Sight& sight, const job::Spec& spec) {
     const auto& view = sight.cluster.view();
     const auto common = placement::common_level(view, sight.now);
     if (!common.held_by) return std::nullopt;
@@ -26,10 +26,10 @@ std::optional<http::Response> refuse_newer(const Sight& sight, const job::Spec& 
     const auto name = display_name(sight.cluster, *common.held_by);
     const auto facts = view.facts.find(*common.held_by);
     const auto version = facts == view.facts.end() ? std::string{} : version_of(facts->second);
-    return http::json_error(
-        409, "conflict",
+    return OperationError{
+        Errc::Conflict,
         newer.front() + ": node " + name + " runs shoal " + version + ", which does not know it",
-        "upgrade " + name + " first, or leave it out");
+        "upgrade " + name + " first, or leave it out"};
 }
 
 std::vector<std::string> upgrade_warnings(const Sight& sight) {

@@ -1,8 +1,8 @@
 // A job that says what not every node of the cluster understands.
 #pragma once
 
+#include "node/host/core/operation.h"
 #include "node/host/core/sight.h"
-#include "node/host/http/message.h"
 #include "node/job/spec.h"
 
 #include <optional>
@@ -17,7 +17,7 @@ namespace shoal::host {
 
 // Refuses it and names the node to upgrade. A job that was accepted while that node was away can
 // still be changed.
-[[nodiscard]] std::optional<http::Response> refuse_newer(const Sight& sight, const job::Spec& spec);
+[[nodiscard]] std::optional<OperationError> refuse_newer(const Sight& sight, const job::Spec& spec);
 
 // One warning for each present node that is too old for some jobs.
 [[nodiscard]] std::vector<std::string> upgrade_warnings(const Sight& sight);

@@ -17,7 +17,6 @@
 #include <cstdint>
 #include <memory>
 #include <string>
-#include <unistd.h>
 #include <vector>
 
 namespace shoal::host {
@@ -61,9 +60,8 @@ void show_events(const Call& call) {
 // Only for callers that may see it: the token contains the cluster's key, which allows everything,
 // for ever.
 void show_token(const Call& call) {
-    const auto uid = std::get<http::UnixPeer>(call.request.peer).uid;
-    const bool is_owner = uid == 0 || uid == ::geteuid();
-    if (!is_owner && !call.node.options().token_to_group) {
+    const auto audience = call.node.options().token_to_group ? Audience::Socket : Audience::Owner;
+    if (!allow(call.caller, "GET", {call.request.path, audience})) {
         return call.respond(http::json_error(
             403, "forbidden", "the token is told to root only: it is the cluster's key",
             "sudo shoal token; or start the agent with --token-to-group"));

@@ -13,9 +13,9 @@ namespace shoal::host {
 void forget_node(const Call& call) {
     const auto& cluster = call.member().cluster();
     const auto node = find_node(cluster, call.name);
-    const auto wishes = wishes_of(call.request);
-    if (!node || !wishes) {
-        const auto& wrong = !node ? node.error() : wishes.error();
+    const auto options = write_options_of(call.request);
+    if (!node || !options) {
+        const auto& wrong = !node ? node.error() : options.error();
         return call.respond(error(wrong));
     }
     const auto known = cluster.membership().find(*node);
@@ -30,13 +30,11 @@ void forget_node(const Call& call) {
     auto burial = agent::burial_of(agent::grave_of(*known, cluster.store()), cluster.view());
     call.member().write({.key = std::move(burial.key),
                          .body = std::move(burial.epitaph),
-                         .submission = wishes->submission,
+                         .submission = options->submission,
                          .wall = call.clock().wall(),
-                         .acks = wishes->acks},
-                        [&member = call.member(), shown, respond = call.respond,
-                         submission = wishes->submission](const store::WriteDone& written) {
-                            respond(answer_write(member, submission, written, "name", shown));
-                        });
+                         .acks = options->acks},
+                        completing(cluster, options->submission, "name '" + shown + "'",
+                                   answering(call, "name", shown)));
 }
 
 }  // namespace shoal::host

@@ -18,7 +18,7 @@ constexpr auto kServiceShapes = std::to_array<Shape>({
 
 constexpr auto kServiceRoutes = std::to_array<Route>({
     {"GET", "/v1/services", Who::Member, "", "", "as_of:text silent:[text] services:[Service]", "the services, and who answers for them", list_services},
-    {"POST", "/v1/services/{id}/health", Who::Member, "", "health:text output?:text", "id:text", "a registered service says how it is", tell_health},
+    {"POST", "/v1/services/{id}/health", Who::Member, "", "health:text output?:text", "id:text", "a registered service says how it is", tell_health, true},
     {"PUT", "/v1/services/{id}", Who::Member, "", "name:text address?:text port?:number tags?:[text] labels?:{text} weight?:number check?:Check", "id:text", "registers a service that shoal did not start with this node", register_service},
     {"DELETE", "/v1/services/{id}", Who::Member, "", "", "id:text", "forgets a service that was registered with this node", deregister_service},
     {"GET", "/v1/watch", Who::Member, "prefix:text since:text wait_ms:number|text", "", "next:text reset:flag changed:[text] as_of:text silent:[text]", "which keys have changed since an earlier answer", watch_registry},

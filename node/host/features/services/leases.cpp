@@ -73,7 +73,6 @@ Leases::Leases(asio::io_context& loop, Node& node) : node_(node), checker_(loop)
 
 Result<std::string> Leases::take(catalog::Registration wish) {
     if (node_.member() == nullptr) return fail(Errc::Unavailable, "this node is in no cluster");
-    if (wish.id.empty()) wish.id = wish.name;
     if (const auto good = validate(wish); !good) return fail(good.error());
     if (const auto good = validate_targets(wish); !good) return fail(good.error());
     const auto& agent = node_.member()->cluster();

@@ -5,6 +5,7 @@
 #include "node/host/features/services/feature.h"
 #include "node/host/features/services/kept.h"
 #include "node/host/features/services/known_services.h"
+#include "node/host/features/services/operations.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/as_of.h"
 #include "node/host/router/field_reader.h"
@@ -83,11 +84,6 @@ Result<catalog::Registration> registration_in(const json& body, const std::strin
     return out;
 }
 
-http::Response not_registered(const Call& call) {
-    return not_found("nobody registered '" + call.name + "' with this node",
-                     "shoal service ls says with which; ask that one: --node NAME");
-}
-
 json view_service(const catalog::Service& service) {
     json instances = json::array();
     for (const auto& instance : service.instances) {
@@ -153,7 +149,7 @@ void register_service(const Call& call) {
         const auto self = cluster.membership().find(cluster.self());
         if (self) wish->address = self->claim.endpoint.ip;
     }
-    const auto taken = leases_of(call).take(std::move(*wish));
+    const auto taken = services::add(leases_of(call), call.caller, std::move(*wish));
     if (!taken) return call.respond(error(taken.error()));
     confirm_service(call, *taken);
 }
@@ -165,15 +161,17 @@ void tell_health(const Call& call) {
          {catalog::Health::Passing, catalog::Health::Warning, catalog::Health::Critical}) {
         if (health != std::string{to_string(one)} || !output.is_string()) continue;
         const auto id = service_id(call);
-        const bool known = leases_of(call).hear(id, one, output.get<std::string>());
-        return known ? confirm_service(call, id) : call.respond(not_registered(call));
+        const auto heard = services::report_health(leases_of(call), call.caller, id,
+                                                   {one, output.get<std::string>()});
+        return heard ? confirm_service(call, id) : call.respond(error(heard.error()));
     }
     call.respond(error(Errc::Malformed, "health: passing, warning or critical"));
 }
 
 void deregister_service(const Call& call) {
     const auto id = service_id(call);
-    if (!leases_of(call).drop(id)) return call.respond(not_registered(call));
+    const auto removed = services::remove(leases_of(call), call.caller, id);
+    if (!removed) return call.respond(error(removed.error()));
     confirm_service(call, id);
 }
 

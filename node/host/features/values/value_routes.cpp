@@ -2,6 +2,7 @@
 
 #include "node/agent/facts.h"
 #include "node/api/content.h"
+#include "node/host/features/values/operations.h"
 #include "node/host/features/values/value_views.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
@@ -10,7 +11,6 @@
 #include <asio/post.hpp>
 
 #include <algorithm>
-#include <cstddef>
 #include <functional>
 #include <map>
 #include <optional>
@@ -21,15 +21,6 @@
 namespace shoal::host {
 namespace {
 
-http::Response too_large(const std::string& what, std::size_t bytes, std::size_t most) {
-    return error(Errc::TooLarge,
-                 what + ": " + std::to_string(bytes) + " bytes; at most " + std::to_string(most));
-}
-
-http::Response no_value(const Call& call) {
-    return not_found("there is no value '" + call.name + "'", "shoal kv ls lists them");
-}
-
 // Nothing: the body has no value, or something besides.
 std::optional<Bytes> value_in(const nlohmann::json& body) {
     if (body.size() != 1 || !body.begin()->is_string()) return std::nullopt;
@@ -38,32 +29,6 @@ std::optional<Bytes> value_in(const nlohmann::json& body) {
     if (!body.contains("value_base64")) return std::nullopt;
     const auto plain = api::from_base64(text);
     return plain ? std::optional{to_bytes(*plain)} : std::nullopt;
-}
-
-// The answer to somebody who wants to change the value as he has read it, if it is another by now.
-// Two nodes may accept such changes at one moment: then both versions are kept, as a conflict.
-std::optional<http::Response> changed_since(const Call& call, const SubmissionId& submission) {
-    if (!call.request.query.contains("if_generation")) return std::nullopt;
-    const auto wanted = number_of(call.request, "if_generation");
-    if (!wanted) return error(Errc::Malformed, "if_generation: a number; 0 for a new key");
-    const auto& cluster = call.member().cluster();
-    const auto key = std::string{agent::kKvPrefix} + call.name;
-    if (was_written(cluster, key, submission)) return std::nullopt;
-    const auto* known = cluster.store().find(key);
-    const auto now = known == nullptr || known->tombstone ? 0 : known->gen;
-    if (now == *wanted) return std::nullopt;
-    return http::json_error(409, "conflict",
-                            "'" + call.name + "' has generation " + std::to_string(now) +
-                                " by now, not " + std::to_string(*wanted),
-                            "read it again");
-}
-
-agent::ClientWrite write_of(const Call& call, const Wishes& wishes) {
-    return {.key = std::string{agent::kKvPrefix} + call.name,
-            .submission = wishes.submission,
-            .wall = call.clock().wall(),
-            .acks = wishes.acks,
-            .only_if_absent = wishes.if_absent};
 }
 
 // Finds all remembered versions of a key, the current one first. Those that the database has
@@ -106,12 +71,13 @@ void list_values(const Call& call) {
 
 void show_value(const Call& call) {
     const auto found = view_value(call.member().cluster(), call.name);
-    call.respond(found ? answer(*found) : no_value(call));
+    call.respond(found ? answer(*found) : error(values::no_such_value(call.name)));
 }
 
 void show_history(const Call& call) {
     const auto key = std::string{agent::kKvPrefix} + call.name;
-    if (call.member().cluster().store().find(key) == nullptr) return call.respond(no_value(call));
+    if (call.member().cluster().store().find(key) == nullptr)
+        return call.respond(error(values::no_such_value(call.name)));
     recall(call, key, [node = &call.node, key, respond = call.respond](const auto& all) {
         if (node->member() == nullptr) return;  // it left meanwhile
         auto out = nlohmann::json::array();
@@ -123,34 +89,29 @@ void show_history(const Call& call) {
 }
 
 void put_value(const Call& call) {
-    const auto wishes = wishes_of(call.request);
-    if (!wishes) return call.respond(error(wishes.error()));
+    const auto options = write_options_of(call.request);
+    if (!options) return call.respond(error(options.error()));
     auto value = value_in(call.body);
     if (!value) {
         return call.respond(
             error(Errc::Malformed, "expected {\"value\": TEXT} or {\"value_base64\": BASE64}"));
     }
-    if (call.name.size() > kKeyMax) {
-        return call.respond(too_large("key", call.name.size(), kKeyMax));
+    values::PutRequest request{call.name, std::move(*value)};
+    if (call.request.query.contains("if_generation")) {
+        request.if_generation = number_of(call.request, "if_generation");
+        if (!request.if_generation) {
+            return call.respond(error(Errc::Malformed, "if_generation: a number; 0 for a new key"));
+        }
     }
-    if (value->size() > kValueMax) {
-        return call.respond(too_large("value", value->size(), kValueMax));
-    }
-    if (const auto changed = changed_since(call, wishes->submission)) return call.respond(*changed);
-    auto write = write_of(call, *wishes);
-    write.body = Blob{std::move(*value)};
-    call.member().write(std::move(write), told_of_write(call, wishes->submission, "key"));
+    values::put(call.member(), call.caller, std::move(request), *options,
+                answering(call, "key", call.name));
 }
 
 void delete_value(const Call& call) {
-    const auto wishes = wishes_of(call.request);
-    if (!wishes) return call.respond(error(wishes.error()));
-    auto write = write_of(call, *wishes);
-    const auto& cluster = call.member().cluster();
-    if (!view_value(cluster, call.name) && !was_written(cluster, write.key, wishes->submission)) {
-        return call.respond(no_value(call));
-    }
-    call.member().write(std::move(write), told_of_write(call, wishes->submission, "key"));
+    const auto options = write_options_of(call.request);
+    if (!options) return call.respond(error(options.error()));
+    values::remove(call.member(), call.caller, call.name, *options,
+                   answering(call, "key", call.name));
 }
 
 }  // namespace shoal::host

@@ -130,9 +130,9 @@ void link_volume(const Call& call) {
                                   "path, without '.' and '..'"));
     }
     const auto folder = path->get<std::string>();
-    const bool trusted = std::holds_alternative<http::UnixPeer>(call.request.peer);
     const std::vector<job::Mount> wish{{.kind = job::MountKind::Bind, .source = folder}};
-    if (!trusted && !job::forbidden_bind(wish, call.node.options().allow_bind).empty()) {
+    if (!call.caller.is_trusted() &&
+        !job::forbidden_bind(wish, call.node.options().allow_bind).empty()) {
         return call.respond(http::json_error(
             403, "forbidden", "this node gives " + folder + " to nobody who asks from elsewhere",
             "ask on that node itself, or let its agent allow it: --allow-bind " + folder));

@@ -1,0 +1,206 @@
+#include "node/host/features/jobs/operations.h"
+
+#include "node/api/image_name.h"
+#include "node/api/quantities.h"
+#include "node/api/stopped.h"
+#include "node/host/features/images/pulls.h"
+#include "node/host/features/jobs/meant_job.h"
+#include "node/host/features/jobs/newer_job.h"
+#include "node/host/images/records.h"
+#include "node/host/images/unkept.h"
+#include "node/job/port_range.h"
+#include "placement/implied.h"
+#include "placement/level.h"
+#include "placement/older_nodes.h"
+#include "placement/publishing.h"
+#include "placement/waiting.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace shoal::host::jobs {
+namespace {
+
+std::string subject_of(const std::string& name) {
+    return "name '" + name + "'";
+}
+
+agent::ClientJob client_job(const Member& member, job::Spec spec, const WriteOptions& options) {
+    return {.spec = std::move(spec),
+            .submission = options.submission,
+            .wall = member.clock().wall(),
+            .acks = options.acks,
+            .only_if_absent = options.if_absent};
+}
+
+// Who may use this node's socket is as good as root here: what the job reaches beyond its
+// containers it may reach on this node, unless agents take such jobs from everybody.
+void permit(Member& member, const job::Spec& spec) {
+    const auto reach = job::reach_of(spec.container.process);
+    const auto& nodes = member.cluster().view().facts;
+    const bool is_allowed = std::any_of(nodes.begin(), nodes.end(),
+                                        [](const auto& node) { return node.second.privileged; });
+    const auto key = std::string{agent::kPermitPrefix} + spec.name;
+    if (!reach.empty() && !is_allowed) {
+        member.publish({{{key, Blob{placement::encode_permit({reach})}}}});
+        return;
+    }
+    const auto& permits = member.cluster().view().permits;
+    if (reach.empty() && permits.find(spec.name, member.cluster().self()) != nullptr) {
+        member.publish({{{key, std::nullopt}}});  // It needs none any more.
+    }
+}
+
+// The job fits with its files, but its sealed form does not.
+void make_room_for_seal(agent::ClientJob& job, const Signer& signer) {
+    for (job::File& file : job.spec.container.files) {
+        const auto pieces = job::store_file(file, signer);
+        job.pieces.insert(job.pieces.end(), pieces.begin(), pieces.end());
+    }
+}
+
+// While the image is known: the node that runs a replica chooses ports of its host for it before it
+// has the image, and who submits the job can still be told what it would lose.
+void submit_pinned(Member& member, agent::ClientJob job, bool trusted, const SubmitCallback& done) {
+    auto& spec = job.spec;
+    // From here on the job is compared with the stored one, so it must have the same form.
+    job.pieces = job::store_files(spec, member.sight().signer);
+    const auto image = images::told_of(member.cluster(), api::digest_in(spec.container.image));
+    const auto& view = member.cluster().view();
+    const auto* before = view.spec(spec.name);
+    if (before != nullptr) job::keep_port_notation(spec, *before);
+    if (image) job::imply_ports(spec, image->exposed);
+    placement::imply(spec, {.before = before,
+                            .folders = images::folders_to_keep(image, before, spec.container),
+                            .submission = job.submission});
+    placement::share_ports(spec, before, placement::can_share_ports(view, member.sight().now));
+    // The digest of its image or an implied volume may have made the job too large.
+    if (job.pieces.empty()) job.pieces = job::store_files(spec, member.sight().signer);
+    if (!placement::stored_form(view, spec)) make_room_for_seal(job, member.sight().signer);
+    if (auto refused = job.pieces.empty() ? std::nullopt : refuse_newer(member.sight(), spec)) {
+        return done(reject(std::move(*refused)), {});
+    }
+    std::vector<std::string> unkept;
+    if (image) unkept = images::unkept(image->volumes, spec.container);
+    const auto finish = [&member, done, unkept, trusted,
+                         spec](const OperationResult<WriteReceipt>& written) {
+        // A write that too few other nodes have confirmed in time is still in effect.
+        const bool stands = written || written.error().code == Errc::TimedOut;
+        if (trusted && stands) permit(member, spec);
+        done(written, unkept);
+    };
+    auto completion = completing(member.cluster(), job.submission, subject_of(spec.name), finish);
+    member.submit(std::move(job), std::move(completion));
+}
+
+const char* path_suffix_of(Action action) {
+    switch (action) {
+        case Action::Scale:
+            return "/scale";
+        case Action::Stop:
+            return "/stop";
+        case Action::Start:
+            return "/start";
+        case Action::Restart:
+            break;
+    }
+    return "/restart";
+}
+
+// The number of replicas that a job had before it was stopped; 1 if that is not known.
+std::uint32_t replicas_before_stop(const job::Spec& spec) {
+    const auto stopped = spec.container.labels.find(api::kStoppedLabel);
+    if (stopped == spec.container.labels.end()) return 1;
+    return api::parse_number<std::uint32_t>(stopped->second).value_or(1);
+}
+
+OperationResult<job::Spec> changed_spec(job::Spec spec, const ChangeRequest& request) {
+    if (spec.global && (request.action == Action::Scale || request.action == Action::Stop)) {
+        return reject(Errc::Malformed,
+                      "'" + request.name + "' is global: it has one replica on each node");
+    }
+    auto& labels = spec.container.labels;
+    switch (request.action) {
+        case Action::Scale:
+            if (!request.replicas || *request.replicas > job::kReplicasMax) {
+                return reject(Errc::Malformed, "expected {\"replicas\": N} with N from 0 to " +
+                                                   std::to_string(job::kReplicasMax));
+            }
+            spec.replicas = *request.replicas;
+            labels.erase(api::kStoppedLabel);
+            break;
+        case Action::Stop:
+            if (spec.replicas != 0) labels[api::kStoppedLabel] = std::to_string(spec.replicas);
+            spec.replicas = 0;
+            break;
+        case Action::Start:
+            if (spec.replicas == 0) spec.replicas = replicas_before_stop(spec);
+            labels.erase(api::kStoppedLabel);
+            break;
+        case Action::Restart:
+            ++spec.template_gen;  // The replicas are replaced as in an update.
+            break;
+    }
+    return spec;
+}
+
+}  // namespace
+
+void submit(Member& member, const Caller& caller, job::Spec spec, const WriteOptions& options,
+            const SubmitCallback& done) {
+    const auto allowed = allow(caller, "PUT", {"/v1/jobs/" + spec.name});
+    if (!allowed) return done(reject(allowed.error()), {});
+    const auto& view = member.cluster().view();
+    const auto ordered = placement::check_order(view, spec);
+    if (!ordered) return done(reject(ordered.error()), {});
+    // Older nodes do not know this value, and publish ports in no other way.
+    const auto common = placement::common_level(view, member.sight().now);
+    auto& publish = spec.container.publish;
+    if (common.level < kOneNetworkLevel && publish == job::Publish::Host) {
+        publish = job::Publish::Usual;
+    }
+    if (common.level < kReservationLevel) job::expand_port_ranges(spec);
+    if (auto refused = refuse_newer(member.sight(), spec)) {
+        return done(reject(std::move(*refused)), {});
+    }
+    const images::PullWish wish{.image = spec.container.image};
+    find_image(member, wish, member.clock().wall(),
+               [&member, job = client_job(member, std::move(spec), options),
+                trusted = caller.is_trusted(), done](Result<std::string> pinned) mutable {
+                   if (!pinned) return done(reject(pinned.error()), {});
+                   job.spec.container.image = std::move(*pinned);
+                   submit_pinned(member, std::move(job), trusted, done);
+               });
+}
+
+void change(Member& member, const Caller& caller, const ChangeRequest& request,
+            const WriteOptions& options, const WriteCallback& done) {
+    const auto allowed =
+        allow(caller, "POST", {"/v1/jobs/" + request.name + path_suffix_of(request.action)});
+    if (!allowed) return done(reject(allowed.error()));
+    const auto& cluster = member.cluster();
+    const auto* known = cluster.view().spec(request.name);
+    if (known == nullptr) return done(reject(no_such_job(cluster, request.name, Guess::Near)));
+    auto spec = changed_spec(*known, request);
+    if (!spec) return done(reject(spec.error()));
+    member.submit(client_job(member, std::move(*spec), options),
+                  completing(cluster, options.submission, subject_of(request.name), done));
+}
+
+void remove(Member& member, const Caller& caller, const std::string& name,
+            const WriteOptions& options, const WriteCallback& done) {
+    const auto allowed = allow(caller, "DELETE", {"/v1/jobs/" + name});
+    if (!allowed) return done(reject(allowed.error()));
+    const auto& cluster = member.cluster();
+    const auto key = job::key_of(name);
+    if (cluster.view().spec(name) == nullptr && !was_written(cluster, key, options.submission)) {
+        return done(reject(no_such_job(cluster, name, Guess::Sure)));
+    }
+    member.write({.key = key,
+                  .submission = options.submission,
+                  .wall = member.clock().wall(),
+                  .acks = options.acks},
+                 completing(cluster, options.submission, subject_of(name), done));
+}
+
+}  // namespace shoal::host::jobs

@@ -1,0 +1,40 @@
+// Submits, changes and removes jobs, for any API.
+#pragma once
+
+#include "node/host/core/access.h"
+#include "node/host/core/member.h"
+#include "node/job/spec.h"
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace shoal::host::jobs {
+
+// `unkept` lists the directories that the image declares as volumes, and that no volume keeps.
+using SubmitCallback = std::function<void(const OperationResult<WriteReceipt>& written,
+                                          const std::vector<std::string>& unkept)>;
+
+// Creates or replaces a job. Pins its image to the digest that the image's name has now.
+void submit(Member& member, const Caller& caller, job::Spec spec, const WriteOptions& options,
+            const SubmitCallback& done);
+
+enum class Action : std::uint8_t { Scale, Stop, Start, Restart };
+
+struct ChangeRequest {
+    std::string name{};
+    Action action = Action::Restart;
+    std::optional<std::uint32_t> replicas{};  // required by Action::Scale
+};
+
+// Writes an existing job again with one change. NotFound: there is no such job.
+void change(Member& member, const Caller& caller, const ChangeRequest& request,
+            const WriteOptions& options, const WriteCallback& done);
+
+// NotFound: there is no such job.
+void remove(Member& member, const Caller& caller, const std::string& name,
+            const WriteOptions& options, const WriteCallback& done);
+
+}  // namespace shoal::host::jobs
