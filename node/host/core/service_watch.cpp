@@ -8,7 +8,7 @@
 namespace shoal::host {
 namespace {
 
-constexpr std::chrono::milliseconds kCrowd{20};
+constexpr std::chrono::milliseconds kLookSoon{20};
 // How long a replica still serves after its end was announced. Usually all nodes have heard of it,
 // and changed their rules, in a fifth of that; busy nodes need longer.
 constexpr std::chrono::milliseconds kParting{1000};
@@ -61,7 +61,7 @@ void ServiceWatch::changed(const std::string& key) {
         if (of) readdressed_.insert(of->slot.job);
     }
     if (!begun_ || std::exchange(waiting_, true)) return;
-    alarm_.set_in(kCrowd, [this] {
+    alarm_.set_in(kLookSoon, [this] {
         waiting_ = false;
         look();
     });
