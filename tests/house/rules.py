@@ -7,60 +7,10 @@ import os
 import re
 
 import classes
+from layers import PURE, agent_users, floors, folder_sizes, impure_by_design, layers, writers
+from sources import SOURCES, files, within
 
-SOURCES = (".h", ".cpp")
-TEXTS = SOURCES + (".py", ".sh", ".md", ".txt", ".cmake", ".json", ".yaml", ".yml", "")
 LINES_MAX = 500
-SKIPPED = {".git", ".cache", "build", "__pycache__"}
-
-# Each folder and the folders of ours it may include; the longest match counts.
-LAYERS = {
-    "node/base/": ("node/base/",),
-    "membership/": ("membership/", "node/base/"),
-    "store/": ("store/", "node/base/"),
-    "node/job/": ("node/job/", "node/base/"),
-    "placement/": ("placement/", "node/job/", "node/base/"),
-    "node/agent/": ("node/agent/", "membership/", "store/", "placement/", "node/job/", "node/base/"),
-    "node/catalog/": ("node/catalog/", "placement/", "node/job/", "node/base/"),
-    "node/api/": ("node/api/", "node/job/", "node/base/"),
-    "node/compose/": ("node/compose/", "node/api/", "node/job/", "node/base/"),
-    "node/host/": ("node/", "membership/", "store/", "placement/"),
-    "chaos/": ("chaos/", "node/agent/", "node/catalog/", "membership/", "store/", "placement/", "node/job/",
-               "node/base/"),
-    "cli/": ("cli/", "node/api/", "node/compose/", "node/job/", "node/base/"),
-    # The one command that starts the daemon; it knows no more of the host than that door, and hands
-    # it the runtime the host does not link.
-    "cli/agent_command": ("cli/", "node/base/", "node/host/daemon/", "node/host/containerd/make_"),
-}
-
-# The machines: no clock, no socket, no thread, no chance. What is not listed is not allowed.
-PURE = ("node/base/", "node/job/", "membership/", "store/", "placement/", "node/agent/", "node/catalog/")
-PURE_HEADERS = set("""algorithm array bit bitset cctype charconv chrono cinttypes cmath compare concepts
-    cstddef cstdint cstdio cstdlib cstring deque functional initializer_list iterator limits list map
-    memory numeric optional queue set span stdexcept string string_view tuple type_traits utility
-    variant vector""".split())
-# A library, and the only places that may include it.
-THIRD_PARTY = {
-    "msgpack": ("node/base/wire.", "tests/"),
-    "tl/": ("node/base/result.h", "node/host/"),
-    "rocksdb/": ("store/rocks_", "tests/rocks/"),
-    "asio": ("node/host/", "tests/"),
-    "sodium": ("node/host/", "tests/"),
-    "grpc": ("node/host/containerd/", "tests/containerd/fake_containerd."),
-    # Generated at build time, and slow to compile.
-    "github.com/containerd/": tuple(f"node/host/containerd/{name}" for name in ("client", "stream", "stubs")),
-    "google/protobuf": ("node/host/containerd/",),
-    "archive": ("node/host/containerd/archive.",),
-    "spdlog/": ("node/host/", "cmake/libraries/spdlog.", "tests/fuzz/", "tests/host/core/access_test."),
-    "ldns/": ("node/host/dns/records.",),
-    "http_parser": ("node/host/http/",),
-    "yaml-cpp/": ("node/host/", "node/compose/", "cli/", "tests/"),
-    "valijson/": ("node/compose/schema.",),
-    "nlohmann/": ("node/host/", "node/api/", "node/compose/", "cli/", "tests/"),
-    "CLI/": ("cli/", "chaos/", "node/host/daemon/"),
-    "curl/": ("cli/", "node/host/registry/"),
-    "toml++/": ("node/host/registry/toml.h",),
-}
 # Words of others, kept as they wrote them.
 STRANGERS = ("tests/fixtures/", "node/compose/specification/")
 # A name without a registry means one that the program has to know. This file spells it for all others.
@@ -120,54 +70,9 @@ _WORDS = {  # Spelt in halves, so that this file keeps its own rules.
 }
 
 
-def files(root, endings=TEXTS):
-    """(path relative to root, lines) of every text file, in a fixed order."""
-    for folder, folders, names in os.walk(root):
-        folders[:] = sorted(f for f in folders if f not in SKIPPED)
-        for name in sorted(names):
-            if os.path.splitext(name)[1] not in endings or name == "LICENSE" or name in SKIPPED:
-                continue
-            path = os.path.join(folder, name)
-            with open(path, encoding="utf-8", errors="replace") as file:
-                yield os.path.relpath(path, root), file.read().split("\n")
-
-
-def _within(path, folders):
-    return any(path.startswith(folder) for folder in folders)
-
-
-def _includes(lines):
-    for number, line in enumerate(lines, 1):
-        found = re.match(r'\s*#\s*include\s*([<"])([^">]+)', line)
-        if found:
-            yield number, found.group(1) == '"', found.group(2)
-
-
-def _impure_by_design(path):
-    return path.startswith("store/rocks_")
-
-
-def layers(root):
-    """Siblings are strangers; the machines know nothing of the world."""
-    for path, lines in files(root, SOURCES):
-        layer = max((f for f in LAYERS if path.startswith(f)), key=len, default=None)
-        for number, ours, header in _includes(lines):
-            where = f"{path}:{number}: "
-            if ours:
-                if layer and not _within(header, LAYERS[layer]):
-                    yield f"{where}{layer} may not include {header}"
-                continue
-            library = next((name for name in THIRD_PARTY if header.startswith(name)), None)
-            if library:
-                if not _within(path, THIRD_PARTY[library]):
-                    yield f"{where}<{header}> belongs in {', '.join(THIRD_PARTY[library])}"
-            elif _within(path, PURE) and not _impure_by_design(path) and header not in PURE_HEADERS:
-                yield f"{where}<{header}> does not belong in a machine; return an Effect"
-
-
 def determinism(root):
     for path, lines in files(root, SOURCES):
-        if not _within(path, PURE + ("chaos/",)) or _impure_by_design(path):
+        if not within(path, PURE + ("chaos/",)) or impure_by_design(path):
             continue
         for number, line in enumerate(lines, 1):
             code = line.split("//")[0]
@@ -274,4 +179,5 @@ def links(root):
                     yield f"{where}{named} does not exist"
 
 
-ALL = (layers, determinism, disks, sizes, class_sizes, headers, words, readmes, references, links)
+ALL = (layers, floors, agent_users, writers, folder_sizes, determinism, disks, sizes, class_sizes, headers, words,
+       readmes, references, links)

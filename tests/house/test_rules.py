@@ -27,11 +27,15 @@ class Planted(unittest.TestCase):
     HEADER = "// What it is.\n#pragma once\n"
 
     def complaints(self, rule, path, text):
+        return self.complaints_of_tree(rule, {path: text})
+
+    def complaints_of_tree(self, rule, texts):
         with tempfile.TemporaryDirectory() as root:
-            file = os.path.join(root, path)
-            os.makedirs(os.path.dirname(file), exist_ok=True)
-            with open(file, "w", encoding="utf-8") as out:
-                out.write(text)
+            for path, text in texts.items():
+                file = os.path.join(root, path)
+                os.makedirs(os.path.dirname(file), exist_ok=True)
+                with open(file, "w", encoding="utf-8") as out:
+                    out.write(text)
             return list(rule(root))
 
     def expect(self, rule, path, bad, good):
@@ -64,6 +68,48 @@ class Planted(unittest.TestCase):
         daemon = '#include "node/host/daemon/agent_main.h"\n'
         self.assertEqual([], self.complaints(rules.layers, "cli/agent_command.cpp", daemon))
         self.assertEqual([], self.complaints(rules.layers, "store/rocks_journal.cpp", "#include <rocksdb/db.h>\n"))
+
+    def test_a_folder_includes_only_lower_floors(self):
+        for top, folder, bad, good in (
+                ("node/host", "sys", "net", "sys"), ("node/host", "net", "http", "sys"),
+                ("node/host", "runtime", "images", "oci"), ("node/host", "images", "core", "registry"),
+                ("node/host", "containerd/helpers", "images", "containerd"),
+                ("node/host", "core", "router", "images"), ("node/host", "router", "features/jobs", "core"),
+                ("node/host", "features/images", "features/jobs", "router"),
+                ("node/host", "features/jobs", "features/nodes", "features/images"),
+                ("node/host", "features/nodes", "features/values", "features/jobs"),
+                ("node/host", "features/new", "features/jobs", "features/new"),
+                ("node/host", "features/services", "faces", "core"),
+                ("node/host", "faces", "faces/consul", "features/new"),
+                ("node/host", "faces/new", "faces/consul", "faces"),
+                ("node/host", "faces/consul", "daemon", "features/values"),
+                ("node/host", "daemon", "new", "faces/new"),
+                ("cli", "text", "client", "text"), ("cli", "frame", "data", "client"),
+                ("cli", "jobs", "deploy", "data"), ("cli", "deploy", "", "nodes")):
+            bad, good = (f'#include "{os.path.join(top, one, "b.h")}"\n' for one in (bad, good))
+            self.expect(rules.floors, f"{top}/{folder}/a.cpp", bad, good)
+        for path in ("node/host/new/a.cpp", "node/host/a.cpp", "cli/new/a.h"):
+            self.assertEqual(1, len(self.complaints(rules.floors, path, "")), path)
+
+    def test_the_host_does_not_include_the_agent(self):
+        agent = '#include "node/agent/agent.h"\n'
+        self.expect(rules.agent_users, "node/host/core/member.h", agent, '#include "placement/view.h"\n')
+        self.assertEqual([], self.complaints(rules.agent_users, "node/host/core/machine.cpp", agent))
+        indirect = {"node/host/features/jobs/a.cpp": '#include "node/agent/b.h"\n',
+                    "node/agent/b.h": '#include "placement/coordinator.h"\n'}
+        self.assertEqual(1, len(self.complaints_of_tree(rules.agent_users, indirect)))
+
+    def test_only_features_write(self):
+        for bad in ("call.node.member()->write({});\n", "member.submit(job, done);\n", "member.publish({});\n",
+                    "call.leases().take(service);\n"):
+            self.expect(rules.writers, "node/host/faces/new/a.cpp", bad, "jobs::submit(member, caller);\n")
+            self.assertEqual([], self.complaints(rules.writers, "node/host/features/new/a.cpp", bad))
+
+    def test_folder_sizes(self):
+        for folder, count, wrong in (("cli/jobs", 40, 0), ("cli/jobs", 41, 1), ("node/host/core", 41, 1),
+                                     ("placement", 41, 0), ("node/host/containerd", 41, 0)):
+            texts = {f"{folder}/a{i}.cpp": "" for i in range(count)}
+            self.assertEqual(wrong, len(self.complaints_of_tree(rules.folder_sizes, texts)), (folder, count))
 
     def test_clocks_chance_and_hash_order_are_found_in_code_and_not_in_comments(self):
         for bad in ("auto t = std::chrono::steady_clock::now();", "std::random_device device;",

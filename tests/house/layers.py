@@ -1,0 +1,178 @@
+"""Which folder may include which, and how many sources a folder may have. rules.py lists these rules."""
+import collections
+import os
+import re
+
+from sources import SOURCES, files, within
+
+# Each folder and the folders of ours it may include; the longest match counts.
+LAYERS = {
+    "node/base/": ("node/base/",),
+    "membership/": ("membership/", "node/base/"),
+    "store/": ("store/", "node/base/"),
+    "node/job/": ("node/job/", "node/base/"),
+    "placement/": ("placement/", "node/job/", "node/base/"),
+    "node/agent/": ("node/agent/", "membership/", "store/", "placement/", "node/job/", "node/base/"),
+    "node/catalog/": ("node/catalog/", "placement/", "node/job/", "node/base/"),
+    "node/api/": ("node/api/", "node/job/", "node/base/"),
+    "node/compose/": ("node/compose/", "node/api/", "node/job/", "node/base/"),
+    "node/host/": ("node/", "membership/", "store/", "placement/"),
+    "chaos/": ("chaos/", "node/agent/", "node/catalog/", "membership/", "store/", "placement/", "node/job/",
+               "node/base/"),
+    "cli/": ("cli/", "node/api/", "node/compose/", "node/job/", "node/base/"),
+    # The one command that starts the daemon; it knows no more of the host than that door, and hands
+    # it the runtime the host does not link.
+    "cli/agent_command": ("cli/", "node/base/", "node/host/daemon/", "node/host/containerd/make_"),
+}
+
+# The machines: no clock, no socket, no thread, no chance. What is not listed is not allowed.
+PURE = ("node/base/", "node/job/", "membership/", "store/", "placement/", "node/agent/", "node/catalog/")
+PURE_HEADERS = set("""algorithm array bit bitset cctype charconv chrono cinttypes cmath compare concepts
+    cstddef cstdint cstdio cstdlib cstring deque functional initializer_list iterator limits list map
+    memory numeric optional queue set span stdexcept string string_view tuple type_traits utility
+    variant vector""".split())
+# A library, and the only places that may include it.
+THIRD_PARTY = {
+    "msgpack": ("node/base/wire.", "tests/"),
+    "tl/": ("node/base/result.h", "node/host/"),
+    "rocksdb/": ("store/rocks_", "tests/rocks/"),
+    "asio": ("node/host/", "tests/"),
+    "sodium": ("node/host/", "tests/"),
+    "grpc": ("node/host/containerd/", "tests/containerd/fake_containerd."),
+    # Generated at build time, and slow to compile.
+    "github.com/containerd/": tuple(f"node/host/containerd/{name}" for name in ("client", "stream", "stubs")),
+    "google/protobuf": ("node/host/containerd/",),
+    "archive": ("node/host/containerd/archive.",),
+    "spdlog/": ("node/host/", "cmake/libraries/spdlog.", "tests/fuzz/", "tests/host/core/access_test."),
+    "ldns/": ("node/host/dns/records.",),
+    "http_parser": ("node/host/http/",),
+    "yaml-cpp/": ("node/host/", "node/compose/", "cli/", "tests/"),
+    "valijson/": ("node/compose/schema.",),
+    "nlohmann/": ("node/host/", "node/api/", "node/compose/", "cli/", "tests/"),
+    "CLI/": ("cli/", "chaos/", "node/host/daemon/"),
+    "curl/": ("cli/", "node/host/registry/"),
+    "toml++/": ("node/host/registry/toml.h",),
+}
+
+# The folders inside node/host and cli, from the lowest floor up. A folder includes only itself and lower floors, so
+# no cycle is possible. "features/*" stands for each folder in features/, and "" for the top folder.
+HOST_ADAPTERS = ("sys", "dns http identity logs net network oci volumes", "registry runtime view", "containerd images")
+FLOORS = {
+    "node/host/": HOST_ADAPTERS + ("core", "router", "features/*", "faces", "faces/*", "daemon"),
+    "cli/": ("text", "client", "frame", "data", "jobs", "images", "nodes", "deploy", ""),
+}
+# The only includes within a floor: each of these may include those before it.
+FEATURE_ORDER = ("features/images", "features/jobs", "features/nodes")
+
+# The host reads the agent through ClusterView, so a private change in these headers recompiles only two sources.
+AGENT_HEADERS = ("node/agent/agent.h", "placement/placement.h", "placement/coordinator.h")
+AGENT_USERS = ("node/host/core/machine.cpp", "node/host/view/cluster_view.cpp")
+
+# The functions of Member and of Leases that change the cluster state.
+_WRITE = re.compile(r"(?:\.|->)(write|submit|publish|set_volume|hear|drop|revoke|set_maintenance|take)\(")
+_NO_WRITERS = tuple(f"node/host/{name}/" for name in ("core", "router", "faces", "daemon"))
+# These call functions of other classes that have the same names.
+_OWN_WRITES = {("node/host/core/member.cpp", "write"), ("node/host/core/machine.cpp", "take")}
+
+FOLDER_SOURCES_MAX = 40
+LARGE_FOLDERS = ("placement/", "node/compose/") + tuple(
+    f"node/host/{name}/" for name in " ".join(HOST_ADAPTERS).split())
+
+
+def _includes(lines):
+    for number, line in enumerate(lines, 1):
+        found = re.match(r'\s*#\s*include\s*([<"])([^">]+)', line)
+        if found:
+            yield number, found.group(1) == '"', found.group(2)
+
+
+def impure_by_design(path):
+    return path.startswith("store/rocks_")
+
+
+def layers(root):
+    """Siblings are strangers; the machines know nothing of the world."""
+    for path, lines in files(root, SOURCES):
+        layer = max((f for f in LAYERS if path.startswith(f)), key=len, default=None)
+        for number, ours, header in _includes(lines):
+            where = f"{path}:{number}: "
+            if ours:
+                if layer and not within(header, LAYERS[layer]):
+                    yield f"{where}{layer} may not include {header}"
+                continue
+            library = next((name for name in THIRD_PARTY if header.startswith(name)), None)
+            if library:
+                if not within(path, THIRD_PARTY[library]):
+                    yield f"{where}<{header}> belongs in {', '.join(THIRD_PARTY[library])}"
+            elif within(path, PURE) and not impure_by_design(path) and header not in PURE_HEADERS:
+                yield f"{where}<{header}> does not belong in a machine; return an Effect"
+
+
+def _floor_of(top, path):
+    """(folder, number of its floor) of a file below `top`. The number is None if the folder has no floor."""
+    parts = path[len(top):].split("/")[:-1]
+    candidates = [("/".join(parts[:2]), parts[0] + "/*")] if len(parts) > 1 else []
+    candidates.append(("".join(parts[:1]),) * 2)
+    for folder, row in candidates:
+        for number, floor in enumerate(FLOORS[top]):
+            if row in floor.split(" "):
+                return folder, number
+    return "/".join(parts), None
+
+
+def _may_include(own, other):
+    if own[0] in FEATURE_ORDER and other[0] in FEATURE_ORDER:
+        return FEATURE_ORDER.index(other[0]) <= FEATURE_ORDER.index(own[0])
+    return own == other or (other[1] is not None and other[1] < own[1])
+
+
+def floors(root):
+    """Inside node/host and cli, a folder includes only the floors below it."""
+    for path, lines in files(root, SOURCES):
+        top = next((one for one in FLOORS if path.startswith(one)), None)
+        if top is None:
+            continue
+        own = _floor_of(top, path)
+        if own[1] is None:
+            yield f"{path}: its folder has no floor: give it one in tests/house/layers.py"
+            continue
+        for number, ours, header in _includes(lines):
+            if ours and header.startswith(top) and not _may_include(own, _floor_of(top, header)):
+                yield f"{path}:{number}: {header} is not on a lower floor: move what both need further down"
+
+
+def agent_users(root):
+    """No other file of the host includes the agent, directly or through other headers."""
+    includers = collections.defaultdict(list)
+    for path, lines in files(root, SOURCES):
+        for _, ours, header in _includes(lines):
+            if ours:
+                includers[header].append(path)
+    reached, todo = {}, list(AGENT_HEADERS)
+    while todo:
+        header = todo.pop()
+        for path in includers[header]:
+            if path not in reached:
+                reached[path] = header
+                todo.append(path)
+    for path, header in sorted(reached.items()):
+        if path.startswith("node/host/") and path not in AGENT_USERS:
+            yield f"{path}: includes the agent or the coordinator through {header}: use ClusterView"
+
+
+def writers(root):
+    """Only features change the cluster state. Others call an operation, which passes allow()."""
+    for path, lines in files(root, SOURCES):
+        if not within(path, _NO_WRITERS):
+            continue
+        for number, line in enumerate(lines, 1):
+            for name in _WRITE.findall(line.split("//")[0]):
+                if (path, name) not in _OWN_WRITES:
+                    yield f"{path}:{number}: only features call {name}(): call an operation of a feature"
+
+
+def folder_sizes(root):
+    counts = collections.Counter(os.path.dirname(path) + "/" for path, _ in files(root, (".cpp",)))
+    for folder, count in sorted(counts.items()):
+        if count > FOLDER_SOURCES_MAX and not within(folder, LARGE_FOLDERS):
+            yield f"{folder}: has {count} sources (at most {FOLDER_SOURCES_MAX}): split it by subject"
