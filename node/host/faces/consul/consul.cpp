@@ -28,7 +28,7 @@ constexpr std::string_view kOnlyLocal =
 constexpr std::string_view kOneCluster = "shoal has no peers, namespaces or partitions";
 constexpr std::string_view kOwnCommands = "Nodes are managed with the shoal command";
 
-// Consul's endpoints that are not implemented. The first match counts.
+// Consul's endpoints that shoal does not support, with the reason. The first match counts.
 constexpr auto kUnsupported = std::to_array<UnsupportedEndpoint>(
     {{"session/", kNoQuorum},
      {"txn", kNoQuorum},

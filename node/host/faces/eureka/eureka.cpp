@@ -127,7 +127,7 @@ void change_eureka_instance(const Call& call) {
 // clang-format off
 
 constexpr auto kEurekaRoutes = std::to_array<Route>({
-    {"POST", "/v1/services/{id}/eureka", Who::Member, "", "change:text parameters?:{text}", "id:text", "applies a change that a client of Eureka asked another node for", change_eureka_instance, true},
+    {"POST", "/v1/services/{id}/eureka", Who::Member, "", "change:text parameters?:{text}", "id:text", "applies a change that another node received from a Eureka client", change_eureka_instance, true},
 });
 
 // clang-format on

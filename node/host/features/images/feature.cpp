@@ -20,20 +20,20 @@ constexpr auto kImageShapes = std::to_array<Shape>({
 });
 
 constexpr auto kImageRoutes = std::to_array<Route>({
-    {"GET", "/v1/images", Who::Member, "", "", "[Image]", "the images, and who holds them", list_images},
-    {"GET", "/v1/images/disk", Who::Member, "", "", "[DiskUse]", "what images take on each node's disk", show_image_disk},
-    {"POST", "/v1/images/prune", Who::Member, "", "", "removed:[text] bytes:number", "removes images of this node that nothing needs", prune_images},
-    {"DELETE", "/v1/images/{name}", Who::Member, kOfWrite, "", "Written name:text", "forgets the name of an image", forget_image},
-    {"POST", "/v1/pulls", Who::Member, "", "image:text login?:Login insecure?:flag if_unknown?:flag", "id:text", "gets an image from its registry", begin_pull},
-    {"GET", "/v1/pulls/{id}", Who::Member, "", "", "state:text name:text digest:text size:number bytes:number progress:text", "how far that is", show_pull},
-    {"PUT", "/v1/logins/{registry}", Who::Member, "copy!:number", "Login insecure?:flag", "host:text nodes?:[text]", "keeps a login at a registry that takes it", log_in},
-    {"DELETE", "/v1/logins/{registry}", Who::Member, "copy!:number", "", "host:text nodes?:[text] left?:[text]", "forgets the login at a registry", log_out},
-    {"POST", "/v1/uploads", Who::Holder, "", "", "id:text", "begins to take in an archive of images", begin_upload},
-    {"PUT", "/v1/uploads/{id}", Who::Holder, "offset:number", "bytes", "size:number", "takes a piece of the archive", take_upload},
-    {"POST", "/v1/uploads/{id}/load", Who::Holder, "", "name?:text", "state:text", "unpacks the archive", load_upload},
-    {"GET", "/v1/uploads/{id}", Who::Holder, "", "", "state:text size?:number images?:[LoadedImage]", "how far that is", show_upload},
-    {"DELETE", "/v1/uploads/{id}", Who::Holder, "", "", "{}", "throws away what was sent", drop_upload},
-    {"GET", "/v1/blobs/{digest}", Who::Holder, "offset:number length:number image!:text", "", "bytes", "a piece of an image: how nodes fetch from one another", show_blob},
+    {"GET", "/v1/images", Who::Member, "", "", "[Image]", "lists the images and the nodes that hold them", list_images},
+    {"GET", "/v1/images/disk", Who::Member, "", "", "[DiskUse]", "returns the disk usage of images on each node", show_image_disk},
+    {"POST", "/v1/images/prune", Who::Member, "", "", "removed:[text] bytes:number", "removes the unused images of this node", prune_images},
+    {"DELETE", "/v1/images/{name}", Who::Member, kOfWrite, "", "Written name:text", "removes the name of an image", forget_image},
+    {"POST", "/v1/pulls", Who::Member, "", "image:text login?:Login insecure?:flag if_unknown?:flag", "id:text", "starts to pull an image from its registry", begin_pull},
+    {"GET", "/v1/pulls/{id}", Who::Member, "", "", "state:text name:text digest:text size:number bytes:number progress:text", "returns the progress of a pull", show_pull},
+    {"PUT", "/v1/logins/{registry}", Who::Member, "copy!:number", "Login insecure?:flag", "host:text nodes?:[text]", "verifies and stores a registry login", log_in},
+    {"DELETE", "/v1/logins/{registry}", Who::Member, "copy!:number", "", "host:text nodes?:[text] left?:[text]", "removes a registry login", log_out},
+    {"POST", "/v1/uploads", Who::Holder, "", "", "id:text", "starts the upload of an image archive", begin_upload},
+    {"PUT", "/v1/uploads/{id}", Who::Holder, "offset:number", "bytes", "size:number", "appends a chunk to an upload", take_upload},
+    {"POST", "/v1/uploads/{id}/load", Who::Holder, "", "name?:text", "state:text", "loads the images of an uploaded archive", load_upload},
+    {"GET", "/v1/uploads/{id}", Who::Holder, "", "", "state:text size?:number images?:[LoadedImage]", "returns the progress of an upload", show_upload},
+    {"DELETE", "/v1/uploads/{id}", Who::Holder, "", "", "{}", "cancels an upload", drop_upload},
+    {"GET", "/v1/blobs/{digest}", Who::Holder, "offset:number length:number image!:text", "", "bytes", "returns a part of an image blob, for transfers between nodes", show_blob},
 });
 
 // clang-format on

@@ -24,16 +24,16 @@ constexpr auto kJobShapes = std::to_array<Shape>({
 });
 
 constexpr auto kJobRoutes = std::to_array<Route>({
-    {"GET", "/v1/jobs", Who::Member, "", "", "[JobLine]", "the jobs", list_jobs},
-    {"GET", "/v1/jobs/{name}/explain", Who::Member, "", "", "name:text coordinator:text wanted:number healthy:number pending:[Pending] nodes:[Bid] remark?:text", "why replicas of a job have no place", explain_job},
-    {"GET", "/v1/jobs/{name}", Who::Member, "", "", "Job generation:number conflict:flag losing:[Losing] healthy:number slots:[Slot]", "one job, and where its replicas are", show_job},
-    {"PUT", "/v1/jobs/{name}", Who::Member, kOfNewWrite, "NewJob", "Written name:text unkept:[text]", "submits a job, or changes it", put_job},
+    {"GET", "/v1/jobs", Who::Member, "", "", "[JobLine]", "lists the jobs", list_jobs},
+    {"GET", "/v1/jobs/{name}/explain", Who::Member, "", "", "name:text coordinator:text wanted:number healthy:number pending:[Pending] nodes:[Bid] remark?:text", "explains why replicas of a job are not placed", explain_job},
+    {"GET", "/v1/jobs/{name}", Who::Member, "", "", "Job generation:number conflict:flag losing:[Losing] healthy:number slots:[Slot]", "returns a job and its replicas", show_job},
+    {"PUT", "/v1/jobs/{name}", Who::Member, kOfNewWrite, "NewJob", "Written name:text unkept:[text]", "creates or updates a job", put_job},
     {"DELETE", "/v1/jobs/{name}", Who::Member, kOfWrite, "", "Written name:text", "removes a job", delete_job},
-    {"POST", "/v1/jobs/{name}/scale", Who::Member, kOfNewWrite, "replicas:number", "Written name:text", "changes how many replicas a job has", scale_job},
-    {"POST", "/v1/jobs/{name}/stop", Who::Member, kOfWrite, "{}", "Written name:text", "ends a job's replicas, and keeps in mind how many there were", stop_job},
-    {"POST", "/v1/jobs/{name}/start", Who::Member, kOfWrite, "{}", "Written name:text", "brings back the replicas of a job that was stopped", start_job},
+    {"POST", "/v1/jobs/{name}/scale", Who::Member, kOfNewWrite, "replicas:number", "Written name:text", "sets the number of replicas of a job", scale_job},
+    {"POST", "/v1/jobs/{name}/stop", Who::Member, kOfWrite, "{}", "Written name:text", "stops a job's replicas and remembers their number", stop_job},
+    {"POST", "/v1/jobs/{name}/start", Who::Member, kOfWrite, "{}", "Written name:text", "starts the replicas of a stopped job", start_job},
     {"POST", "/v1/jobs/{name}/restart", Who::Member, kOfWrite, "{}", "Written name:text", "replaces a job's replicas, one after another", restart_job},
-    {"GET", "/v1/slots", Who::Member, "ending:flag|number", "", "[JobSlot|EndingSlot]", "the replicas of all jobs, or what is left of removed ones", list_slots},
+    {"GET", "/v1/slots", Who::Member, "ending:flag|number", "", "[JobSlot|EndingSlot]", "lists the replicas of all jobs, or the replicas that are still stopping", list_slots},
 });
 
 // clang-format on

@@ -29,19 +29,19 @@ constexpr auto kNodeShapes = std::to_array<Shape>({
 });
 
 constexpr auto kNodeRoutes = std::to_array<Route>({
-    {"GET", "/v1/openapi.json", Who::Everybody, "", "", "{}", "this list, for programs", show_openapi},
-    {"GET", "/v1/version", Who::Everybody, "", "", "version:text proto_min:number proto_max:number", "the version of the agent", show_version},
-    {"GET", "/v1/status", Who::Everybody, "", "", "node:text id:text|null state:text cluster:text|null address:text|null version:text uptime_s:number data_dir:text runtime:text seeds:[Seed] warnings:[text] network?:Network|null settled?:flag nodes?:{number} absent?:[Absent] lone_images?:[LoneImage] jobs?:number replicas_wanted?:number replicas_healthy?:number capacity?:Resources committed?:Resources", "how the node is, and its cluster as it sees it", show_status},
-    {"GET", "/v1/events", Who::Everybody, "since:number wait_ms:number|text", "", "next:number events:[Event]", "what happened, as this node saw it", show_events},
-    {"GET", "/v1/token", Who::Socket, "", "", "token:text address:text", "what lets other nodes into the cluster", show_token},
-    {"POST", "/v1/init", Who::NoNode, "", "{}", "cluster:text created:flag address:text", "founds a cluster", found_cluster},
-    {"POST", "/v1/join", Who::NoNode, "", "seeds:[text] token:text", "cluster:text joined:flag state:text", "enters the cluster of other nodes", join_cluster},
-    {"POST", "/v1/leave", Who::Everybody, "", "now?:flag deadline_ms?:number|text", "state:text", "stops what runs here, leaves, and ends the agent", leave_cluster},
-    {"POST", "/v1/reset", Who::NoNode, "", "{}", "deleted:[text]", "forgets the cluster and all that belongs to it", reset_node},
-    {"GET", "/v1/nodes", Who::Member, "", "", "[Node]", "the nodes, this one first", list_nodes},
-    {"GET", "/v1/nodes/{name}", Who::Member, "", "", "Node slots:[NodeSlot]", "one node, and what runs there", show_node},
-    {"DELETE", "/v1/nodes/{name}", Who::Member, kOfWrite, "", "Written name:text", "gives up a node that will not come back", forget_node},
-    {"GET", "/v1/links", Who::Member, "", "", "node:text id:text links:[LinkTo]", "how this node reaches the others", list_links},
+    {"GET", "/v1/openapi.json", Who::Everybody, "", "", "{}", "returns this API as an OpenAPI document", show_openapi},
+    {"GET", "/v1/version", Who::Everybody, "", "", "version:text proto_min:number proto_max:number", "returns the version of the agent", show_version},
+    {"GET", "/v1/status", Who::Everybody, "", "", "node:text id:text|null state:text cluster:text|null address:text|null version:text uptime_s:number data_dir:text runtime:text seeds:[Seed] warnings:[text] network?:Network|null settled?:flag nodes?:{number} absent?:[Absent] lone_images?:[LoneImage] jobs?:number replicas_wanted?:number replicas_healthy?:number capacity?:Resources committed?:Resources", "returns the status of the node and its view of the cluster", show_status},
+    {"GET", "/v1/events", Who::Everybody, "since:number wait_ms:number|text", "", "next:number events:[Event]", "lists the events that this node has seen", show_events},
+    {"GET", "/v1/token", Who::Socket, "", "", "token:text address:text", "returns the join token", show_token},
+    {"POST", "/v1/init", Who::NoNode, "", "{}", "cluster:text created:flag address:text", "creates a cluster", found_cluster},
+    {"POST", "/v1/join", Who::NoNode, "", "seeds:[text] token:text", "cluster:text joined:flag state:text", "joins an existing cluster", join_cluster},
+    {"POST", "/v1/leave", Who::Everybody, "", "now?:flag deadline_ms?:number|text", "state:text", "stops the node's replicas, leaves the cluster and exits the agent", leave_cluster},
+    {"POST", "/v1/reset", Who::NoNode, "", "{}", "deleted:[text]", "deletes all data of the cluster from this node", reset_node},
+    {"GET", "/v1/nodes", Who::Member, "", "", "[Node]", "lists the nodes, this one first", list_nodes},
+    {"GET", "/v1/nodes/{name}", Who::Member, "", "", "Node slots:[NodeSlot]", "returns a node and its replicas", show_node},
+    {"DELETE", "/v1/nodes/{name}", Who::Member, kOfWrite, "", "Written name:text", "forgets a node that will not come back", forget_node},
+    {"GET", "/v1/links", Who::Member, "", "", "node:text id:text links:[LinkTo]", "lists this node's connections to the other nodes", list_links},
 });
 
 // clang-format on

@@ -11,17 +11,17 @@ namespace {
 
 constexpr auto kServiceShapes = std::to_array<Shape>({
     {"Door", "port:number protocol:text at:number published:flag"},
-    {"Check", "kind:text target?:text every_ms?:number|text timeout_ms?:number|text drop_after_ms?:number|text"},
+    {"Check", "kind:text target?:text every_ms?:number|text timeout_ms?:number|text drop_after_ms?:number|text headers?:[text] insecure?:flag"},
     {"Instance", "replica:text node:text zone:text address:text ports:[Door] answers:flag state:text since:text tags:[text] labels:{text} weight:number detail:text"},
     {"Service", "name:text plain_name:text registered:flag labels:{text} instances:[Instance]"},
 });
 
 constexpr auto kServiceRoutes = std::to_array<Route>({
-    {"GET", "/v1/services", Who::Member, "", "", "as_of:text silent:[text] services:[Service]", "the services, and who answers for them", list_services},
-    {"POST", "/v1/services/{id}/health", Who::Member, "", "health:text output?:text", "id:text", "a registered service says how it is", tell_health, true},
-    {"PUT", "/v1/services/{id}", Who::Member, "", "name:text address?:text port?:number tags?:[text] labels?:{text} weight?:number check?:Check", "id:text", "registers a service that shoal did not start with this node", register_service},
-    {"DELETE", "/v1/services/{id}", Who::Member, "", "", "id:text", "forgets a service that was registered with this node", deregister_service},
-    {"GET", "/v1/watch", Who::Member, "prefix:text since:text wait_ms:number|text", "", "next:text reset:flag changed:[text] as_of:text silent:[text]", "which keys have changed since an earlier answer", watch_registry},
+    {"GET", "/v1/services", Who::Member, "", "", "as_of:text silent:[text] services:[Service]", "lists the services and their endpoints", list_services},
+    {"POST", "/v1/services/{id}/health", Who::Member, "", "health:text output?:text", "id:text", "reports the health of a registered service", tell_health, true},
+    {"PUT", "/v1/services/{id}", Who::Member, "", "name:text address?:text port?:number tags?:[text] labels?:{text} weight?:number check?:Check", "id:text", "registers an external service with this node", register_service},
+    {"DELETE", "/v1/services/{id}", Who::Member, "", "", "id:text", "deregisters a service from this node", deregister_service},
+    {"GET", "/v1/watch", Who::Member, "prefix:text since:text wait_ms:number|text", "", "next:text reset:flag changed:[text] as_of:text silent:[text]", "lists the keys that have changed since an earlier response", watch_registry},
 });
 
 // clang-format on

@@ -16,9 +16,9 @@ constexpr auto kValueShapes = std::to_array<Shape>({
 });
 
 constexpr auto kValueRoutes = std::to_array<Route>({
-    {"GET", "/v1/kv", Who::Member, "prefix:text", "", "[ValueLine]", "the keys of the registry", list_values},
-    {"GET", "/v1/kv/{key}", Who::Member, "", "", "ValueFacts value?:text value_base64?:text", "a value", show_value},
-    {"GET", "/v1/history/{key}", Who::Member, "", "", "[PastValue]", "a value as it is and was", show_history},
+    {"GET", "/v1/kv", Who::Member, "prefix:text", "", "[ValueLine]", "lists the keys of the key-value store", list_values},
+    {"GET", "/v1/kv/{key}", Who::Member, "", "", "ValueFacts value?:text value_base64?:text", "returns a value", show_value},
+    {"GET", "/v1/history/{key}", Who::Member, "", "", "[PastValue]", "returns the current and earlier versions of a value", show_history},
     {"PUT", "/v1/kv/{key}", Who::Member, "acks:number submission:text if_absent:number if_generation:number", "value?:text value_base64?:text", "Written key:text", "writes a value", put_value},
     {"DELETE", "/v1/kv/{key}", Who::Member, kOfWrite, "", "Written key:text", "removes a value", delete_value},
 });

@@ -14,9 +14,9 @@ constexpr auto kVolumeShapes = std::to_array<Shape>({
 });
 
 constexpr auto kVolumeRoutes = std::to_array<Route>({
-    {"GET", "/v1/volumes", Who::Member, "", "", "[Volume]", "the volumes, and who holds them", list_volumes},
-    {"PUT", "/v1/volumes/{name}", Who::Member, "", "path:text", "name:text node:text path:text", "lets containers have a folder of this node as a volume", link_volume},
-    {"DELETE", "/v1/volumes/{name}", Who::Member, "", "", "name:text removed:flag", "removes a volume of this node, and all that is in it", delete_volume},
+    {"GET", "/v1/volumes", Who::Member, "", "", "[Volume]", "lists the volumes and their nodes", list_volumes},
+    {"PUT", "/v1/volumes/{name}", Who::Member, "", "path:text", "name:text node:text path:text", "uses a directory of this node as a volume", link_volume},
+    {"DELETE", "/v1/volumes/{name}", Who::Member, "", "", "name:text removed:flag", "removes a volume of this node and its data", delete_volume},
 });
 
 // clang-format on
