@@ -76,7 +76,7 @@ class Cluster(ProcessTest):
         self.all_see([a], b, "left")
         last = a.cli("leave", "-y")
         self.assertEqual(last.code, 6, last)
-        self.assertIn("no other node of the cluster is here", last.err)
+        self.assertIn("no other node would remain", last.err)
 
     def test_of_the_last_two_that_leave_at_once_one_keeps_what_the_cluster_had(self):
         a, b = self.cluster("a", "b")

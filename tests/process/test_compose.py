@@ -287,7 +287,7 @@ services:
         self.assertIn("shop/web.0 crashes again and again", ran.err)
         slot = self.job(a, "shop%2Fweb")["slots"][0]
         self.assertEqual((slot["state"], slot["outdated"]), ("healthy", True), "the old one serves on")
-        self.assertIn("runs as the job was before it changed", a.cli("ps", "shop/web").out)
+        self.assertIn("runs the previous version of the job", a.cli("ps", "shop/web").out)
 
         self.up(a, text.replace(b"example/web", b"example/web:2"))
         slot = self.job(a, "shop%2Fweb")["slots"][0]

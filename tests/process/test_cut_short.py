@@ -60,7 +60,7 @@ class CutShort(ProcessTest):
         b.kill()
         b.start(wait=False)
         self.assertEqual(b.process.wait(60), 0, b.read_log())
-        self.assertIn("it goes on with that", b.read_log())
+        self.assertIn("it continues to leave", b.read_log())
         self.all_see([a, c], b, "left")
         until(lambda: len(self.healthy_on(a, "web")) == 3, "others run what it ran", a, c)
         b.kill()

@@ -48,9 +48,9 @@ class Damage(ProcessTest):
         for said in (node.read_log(), " ".join(node.api("GET", "/v1/status")[1]["warnings"])):
             self.assertIn(f"{db} is damaged", said)
             self.assertIn(why, said)
-            self.assertIn(f"a damaged journal is kept in {aside}", said)
+            self.assertIn(f"a damaged database is kept in {aside}", said)
         self.shows(node, ["status"], "db is damaged")
-        self.shows(node, ["doctor"], "a damaged journal is kept in")
+        self.shows(node, ["doctor"], "a damaged database is kept in")
         self.assertEqual(node.api("GET", "/v1/status")[1]["id"], self.id)
         # Nobody knows the job any more. What it runs is left alone, and taken over once it is known again.
         self.assertIsNone(self.job(node, "web"))
@@ -133,8 +133,8 @@ class Damage(ProcessTest):
         a.start()
         status = a.api("GET", "/v1/status")[1]
         self.assertEqual(status["id"], self.id)
-        self.assertIn("was damaged and stands where it was", " ".join(status["warnings"]))
-        self.assertIn("was damaged and stands where it was", a.read_log())
+        self.assertIn("was damaged and was recovered", " ".join(status["warnings"]))
+        self.assertIn("was damaged and was recovered", a.read_log())
         keys = [v["key"] for v in a.api("GET", "/v1/kv")[1]]
         self.assertEqual(keys, [f"k{i}" for i in range(len(keys))], "a beginning, without gaps")
         self.assertLess(len(keys), 8)
@@ -195,7 +195,7 @@ class Full(ProcessTest):
         return {v["key"] for v in values}
 
     def journal_warning(self, node):
-        return [w for w in node.api("GET", "/v1/status")[1]["warnings"] if "the journal refuses writes" in w]
+        return [w for w in node.api("GET", "/v1/status")[1]["warnings"] if "the database refuses writes" in w]
 
     def test_a_lone_node_refuses_lives_on_and_recovers_when_there_is_space(self):
         a = self.node("a").start()
@@ -212,7 +212,7 @@ class Full(ProcessTest):
         self.limit(a, None)
         until(lambda: self.put(a, "refused")[0] == 200, "the node accepts again", a)
         until(lambda: not self.journal_warning(a), "the warning is gone", a)
-        self.assertIn("the journal refused a write", a.read_log())
+        self.assertIn("the database refused a write", a.read_log())
         # And all that was ever acknowledged outlives a kill.
         a.kill()
         a.start()

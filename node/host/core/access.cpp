@@ -31,7 +31,7 @@ OperationResult<void> apply_access_rules(const Caller& caller, std::string_view 
                       "--face " + std::string{caller.face} + "=ADDRESS,write");
     }
     if (object.audience == Audience::Clients && caller.is_node()) {
-        return reject(Errc::Denied, object.path + " is not taken from another node");
+        return reject(Errc::Denied, object.path + " is not accepted from another node");
     }
     if (object.audience == Audience::Socket && !caller.is_trusted()) {
         return reject(Errc::Denied, object.path + " is answered on the UNIX socket only");

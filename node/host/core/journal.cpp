@@ -71,15 +71,14 @@ Result<Journal> open_journal(const std::string& path, WallTime now) {
     }
     if (!journal) return journal;
     for (const auto& aside : all_aside(path)) {
-        journal->remarks[aside] = "a damaged journal is kept in " + aside +
-                                  ": what no other node had is in there alone; delete it when "
-                                  "nothing is missed";
+        journal->remarks[aside] =
+            "a damaged database is kept in " + aside +
+            ": it may hold data that no other node has; delete it if nothing is missing";
     }
     if (!damage.empty()) {
-        journal->remarks["damage"] =
-            damage +
-            ". This node goes on with an empty journal and fetches the registry from the "
-            "other nodes";
+        journal->remarks["damage"] = damage +
+                                     ". This node continues with an empty database and fetches the "
+                                     "cluster state from the other nodes";
     }
     return journal;
 }

@@ -46,11 +46,9 @@ Result<std::unique_ptr<Member>> Member::start(asio::io_context& loop, const Cloc
     std::unique_ptr<Member> out{
         new Member{loop, clock, std::move(birth), signer, log, std::move(events)}};
     if (out->birth_.lost_journal) {
-        out->reporter_.warn(
-            "journal",
-            "there was no journal at " + out->birth_.state_path +
-                ": this node fetches the registry from the others, and what no other has is "
-                "lost");
+        out->reporter_.warn("journal", "there was no database at " + out->birth_.state_path +
+                                           ": this node fetches the cluster state from the other "
+                                           "nodes; data that only this node had is lost");
     }
     if (const auto opened = out->open(key); !opened) return fail(opened.error());
     return out;
@@ -73,10 +71,9 @@ Result<void> Member::open(const Secret& key) {
         reporter_.warn(about, text);
     }
     if (journal_->cut_short()) {
-        reporter_.warn("journal",
-                       birth_.state_path +
-                           " was damaged and stands where it was some time before the end: what "
-                           "this node wrote last is lost unless others have it");
+        reporter_.warn("journal", birth_.state_path +
+                                      " was damaged and was recovered to an earlier state: this "
+                                      "node's latest writes are lost unless other nodes have them");
     }
     std::optional<Recorder> recorder;
     if (!birth_.record.empty()) {
@@ -148,10 +145,11 @@ void Member::space_changed(const std::string& wrong) {
     machine_->feed(agent::DiskSpace{wrong});
     if (wrong.empty()) {
         reporter_.resolve("space",
-                          "the disks of this node answer and have room again; it bids again");
+                          "the disks of this node respond and have free space again; it accepts "
+                          "new replicas again");
     } else {
-        reporter_.warn("space",
-                       "this node " + wrong + ": it bids for nothing more until that is over");
+        reporter_.warn(
+            "space", "this node " + wrong + ": it accepts no new replicas until that is resolved");
     }
 }
 
@@ -185,7 +183,7 @@ void Member::carry(const agent::Persist& effect) {
                 (*self)->machine_->feed(agent::Persisted{token});
                 return;
             }
-            (*self)->reporter_.warn_limited("journal", "the journal refused a write: " + *refused);
+            (*self)->reporter_.warn_limited("journal", "the database refused a write: " + *refused);
             (*self)->machine_->feed(agent::PersistFailed{token, *refused});
         });
     });

@@ -21,7 +21,7 @@ std::string lost_subnet_text(const std::string& whose, const agent::SubnetClaim&
 std::string why_no_peer(const ClusterView& cluster, const NodeId& node,
                         const placement::NodeFacts& facts) {
     if (facts.level < kOneNetworkLevel) return "it runs an older shoal, which has no tunnel";
-    if (!facts.routes) return "its containers have the network of their host";
+    if (!facts.routes) return "its containers use the host network";
     const auto& view = cluster.view();
     const auto claims = agent::subnet_claims(cluster.store(), cluster.self());
     if (agent::has_lost_subnet(view, claims))
@@ -29,7 +29,7 @@ std::string why_no_peer(const ClusterView& cluster, const NodeId& node,
     if (claims.contains(node) && !agent::subnet_owners(view, claims).contains(node)) {
         return lost_subnet_text("its", claims.at(node));
     }
-    return "the two nodes have not told one another their subnets yet";
+    return "the two nodes have not exchanged their subnets yet";
 }
 
 }  // namespace

@@ -83,8 +83,8 @@ Result<std::unique_ptr<Node>> Node::open(asio::io_context& loop, const Clock& cl
     if (!data) return fail(data.error());
     if (const auto& migrated = data->migrated()) {
         spdlog::info(
-            "{} was of format {} and is of format {} now; what it was is kept in {}, to delete "
-            "when no older shoal shall run here again",
+            "{} was migrated from format {} to format {}; a backup is in {}, which can be deleted "
+            "once no downgrade is planned",
             data->path(), migrated->from, migrated->to, migrated->backup);
     }
     if (!data->finished().empty()) spdlog::warn("{}", data->finished());
@@ -99,8 +99,8 @@ Result<std::unique_ptr<Node>> Node::open(asio::io_context& loop, const Clock& cl
     if (!begun) return fail(begun.error());
     if (nameless) {
         spdlog::warn(
-            "identity.key was missing in {}: to the others this is a new node from now on, {}; "
-            "restore the file from a backup to be the old one again",
+            "identity.key was missing in {}: this node now has the new identity {}; restore the "
+            "file from a backup to get the old identity back",
             out->data_.path(), to_short(out->signer_->id()));
     }
     out->go_on_leaving();
@@ -249,7 +249,7 @@ Result<Node::Entered> Node::enter(Membership wanted, const std::vector<std::stri
         drop_member();
     }
     if (const auto ended = data_.end_entering(); !ended) {
-        spdlog::warn("the next start will look at this again: {}", ended.error().detail);
+        spdlog::warn("the next start will check this again: {}", ended.error().detail);
     }
     if (!entered) return fail(entered.error());
     return Entered{cluster, true};
@@ -315,8 +315,8 @@ Result<void> Node::leave(bool now, Duration deadline) {
     if (!member_) return fail(Errc::Conflict, "this node is in no cluster");
     if (member_->cluster().is_last()) {
         return fail(Errc::Conflict,
-                    "no other node of the cluster is here to stay, so its jobs and values would go "
-                    "with this one; `shoal reset` deletes them, once nothing runs");
+                    "no other node would remain in the cluster, so its jobs and values would be "
+                    "lost; `shoal reset` deletes them, once nothing runs");
     }
     leaving_ = true;
     const auto grace = std::chrono::duration_cast<std::chrono::milliseconds>(deadline).count();
@@ -335,7 +335,7 @@ void Node::go_on_leaving() {
     if (!how || !member_) return;
     if (!std::exchange(leaving_, true)) {
         spdlog::warn(
-            "this node was told to leave and ended before it had left; it goes on with that");
+            "the agent exited while this node was leaving the cluster; it continues to leave");
     }
     leave_again_.set_in(kLeaveAgain, [this, how = *how] {
         if (!member_) return;
@@ -381,13 +381,13 @@ void Node::announce_restart() {
 void Node::ended(const membership::MustStop& why) {
     if (member_ && !why.twin && !promised().empty()) {
         spdlog::warn(
-            "left although {} containers still run here: whatever runs them did not end them",
+            "left the cluster although {} containers still run here: the runtime did not stop them",
             promised().size());
     }
     if (why.twin) {
         events_.end(1, "another process uses this node's identity, at " + to_string(why.other) +
-                           "; it runs on, this one stops. A cloned disk? Delete identity.key on "
-                           "one of the two and join again");
+                           "; that process keeps running, and this one stops. Was the disk cloned? "
+                           "Delete identity.key on one of the two and join again");
         return;
     }
     leave_network();
@@ -396,8 +396,8 @@ void Node::ended(const membership::MustStop& why) {
         const auto stays = forget_doing(data_.path(), Doing::Leaving);
         if (!stays) spdlog::warn("the next start will leave again: {}", stays.error().detail);
         events_.end(1,
-                    "left, but no other node of the cluster stayed: its jobs and values are "
-                    "kept here, and the next start goes on with them");
+                    "left, but no other node of the cluster stayed: its jobs and values are kept "
+                    "here, and the next start continues with them");
         return;
     }
     drop_member();

@@ -21,7 +21,7 @@ OperationResult<WriteReceipt> result_of_write(const store::WriteDone& written, W
                 "only " + std::to_string(written.acked) + " of " + std::to_string(written.wanted) +
                     " nodes have it on disk, missing " +
                     json(receipt.missing).dump(-1, ' ', false, json::error_handler_t::replace),
-                "the write stands and keeps spreading");
+                "the write is in effect and continues to replicate");
         case store::WriteOutcome::TooLarge:
             return reject(Errc::TooLarge, written.why);
         case store::WriteOutcome::Failed:

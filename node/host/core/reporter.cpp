@@ -37,7 +37,7 @@ std::vector<std::string> Reporter::warnings(const ClusterView& cluster) const {
         out.push_back(no_tcp_to(display_name(cluster, member.claim.about), member.claim.endpoint));
     }
     const auto& trouble = cluster.store().journal_trouble();
-    if (!trouble.empty()) out.push_back("the journal refuses writes: " + trouble);
+    if (!trouble.empty()) out.push_back("the database refuses writes: " + trouble);
     return out;
 }
 
@@ -99,10 +99,9 @@ void Reporter::report(const ClusterView& cluster, const agent::EntryChanged& eff
         return std::string{version.tombstone ? "its deletion at " : "the change at "} +
                display_name(cluster, version.author) + " (" + show_time(version.wall) + ")";
     };
-    std::string text =
-        effect.key + " was changed on two sides: " + whose(effect.winner) + " stands";
+    std::string text = effect.key + " was changed concurrently: " + whose(effect.winner) + " wins";
     const auto losing = cluster.store().map().losing(effect.key);
-    if (!losing.empty()) text += ", " + whose(losing.front()) + " does not";
+    if (!losing.empty()) text += ", " + whose(losing.front()) + " loses";
     tell("conflict", effect.key, text);
 }
 
@@ -154,8 +153,8 @@ void Reporter::twin_seen(const ClusterView& cluster, const Endpoint& at) {
     const auto name = display_name(cluster, cluster.self());
     if (at == advertised_) {
         tell("notice", name,
-             "others know a start of this node that its disk has forgotten; it goes on "
-             "above that. Was its data directory restored from an old copy, or lost?");
+             "other nodes know of a later start of this node than its disk records; it continues "
+             "from there. Was its data directory restored from an old copy, or lost?");
         return;
     }
     const auto text = "this node's identity is known at " + to_string(at) +
@@ -170,8 +169,8 @@ void Reporter::report(const ClusterView& cluster, const store::Notice& effect) {
     switch (effect.kind) {
         case store::NoticeKind::LogRaised:
             tell("notice", name,
-                 "this node's journal is older than what others hold of it; "
-                 "publishing everything anew");
+                 "this node's database is older than the copy that other nodes have; publishing "
+                 "its state again");
             break;
         case store::NoticeKind::BadHead:
         case store::NoticeKind::Equivocation:
@@ -182,8 +181,8 @@ void Reporter::report(const ClusterView& cluster, const store::Notice& effect) {
             break;
         case store::NoticeKind::NotHandedOver:
             tell("notice", name,
-                 "leaves although no other node could be told for " + effect.detail +
-                     " what was written here: what only this node held is lost");
+                 "leaving although no other node was reachable for " + effect.detail +
+                     ": data that only this node had is lost");
             break;
     }
 }

@@ -93,7 +93,7 @@ std::string detail_of(Standing standing, const std::optional<Verdict>& verdict,
         case Standing::AgentDown:
             return voted ? to_sentence(*verdict) : "its host refuses our connection";
         case Standing::Unreachable:
-            return "silent to us, which is our opinion alone" +
+            return "silent to this node, which other nodes have not confirmed" +
                    (jury ? ": " + missing_votes(*jury) : "");
         case Standing::Dead:
             return voted ? to_sentence(*verdict) : "certified by other nodes";

@@ -119,7 +119,7 @@ private:
         contain("ending", [status = status_] {
             std::thread{[status] {
                 std::this_thread::sleep_for(kEndsWithin);
-                spdlog::error("ends although a disk or containerd has not answered");
+                spdlog::error("exiting although a disk or containerd has not responded");
                 std::_Exit(status);
             }}.detach();
         });
@@ -202,11 +202,11 @@ private:
         signals_.async_wait([this](const std::error_code& error, int number) {
             if (error) return;
             if (number == SIGHUP) {
-                spdlog::info("SIGHUP: nothing to read again; settings change with a restart");
+                spdlog::info("ignoring SIGHUP; restart the agent to change its settings");
                 await_signal();
                 return;
             }
-            spdlog::info("stopping; what runs here runs on");
+            spdlog::info("stopping; containers keep running");
             node_->announce_restart();
             end(0, "");
         });

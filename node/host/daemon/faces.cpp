@@ -126,8 +126,8 @@ Result<void> Faces::serve(asio::io_context& loop, Node& node, Features& features
         });
     const auto at = server->listen_open(options.at);
     if (!at) return fail(at.error());
-    spdlog::info("{} answers at {} whoever asks{}", options.name, to_string(*at),
-                 options.writes ? ", and lets him write" : "");
+    spdlog::info("the {} API listens at {} without authentication{}", options.name, to_string(*at),
+                 options.writes ? ", and accepts writes" : "");
     servers_.push_back(std::move(server));
     return {};
 }

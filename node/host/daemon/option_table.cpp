@@ -25,7 +25,7 @@ struct Entry {
 };
 
 Result<void> bad(const std::string& word, const std::string& value, const std::string& valid) {
-    const auto found = is_utf8(value) ? "'" + value + "'" : "a value that is no UTF-8 text";
+    const auto found = is_utf8(value) ? "'" + value + "'" : "a value that is not UTF-8";
     return fail(Errc::Malformed, word + ": " + found + " is not valid; expected " + valid);
 }
 
@@ -72,7 +72,8 @@ Result<void> apply_bind(AgentOptions& options, const std::string& value) {
 }
 
 Result<void> apply_domain(AgentOptions& options, const std::string& value) {
-    if (!job::is_host_name(value)) return bad("domain", value, "a name as shoal.internal");
+    if (!job::is_host_name(value))
+        return bad("domain", value, "a domain name such as shoal.internal");
     options.domain = value;
     return {};
 }
@@ -177,59 +178,60 @@ Apply text(std::string AgentOptions::*member) {
 
 const std::vector<Entry>& entries() {
     static const std::vector<Entry> table = {
-        {{"data-dir", "DIR", "where this node keeps its identity and data"},
+        {{"data-dir", "DIR", "directory for this node's identity and data"},
          text(&AgentOptions::data_dir)},
         {{"socket", "PATH", "the UNIX socket of the API"}, text(&AgentOptions::socket)},
-        {{"bind", "ADDRESS", "listen on and call from this address only (default: all)"},
+        {{"bind", "ADDRESS", "address to listen on and to connect from (default: all addresses)"},
          text(&AgentOptions::bind)},
-        {{"advertise", "ADDRESS", "the address other nodes reach this one at"},
+        {{"advertise", "ADDRESS", "address at which other nodes reach this node"},
          text(&AgentOptions::advertise)},
         {{"port", "PORT", "UDP and TCP port between nodes"}, apply_port},
-        {{"tunnel-port", "PORT", "UDP port of the tunnel between containers; 0: none"},
+        {{"tunnel-port", "PORT",
+          "UDP port of the tunnel between containers; 0 disables the tunnel"},
          apply_tunnel_port},
-        {{"name", "NAME", "this node's name (default: the host's)"}, apply_name},
-        {{"zone", "ZONE", "failure domain this node stands in"}, apply_zone},
+        {{"name", "NAME", "name of this node (default: the host name)"}, apply_name},
+        {{"zone", "ZONE", "failure domain of this node"}, apply_zone},
         {{"label", "KEY=VALUE", "label for constraints; repeatable", true}, apply_label},
-        {{"capacity", "cpus=N,memory=SIZE", "what this node offers (default: the host less 10 %)"},
+        {{"capacity", "cpus=N,memory=SIZE",
+          "resources that this node offers to jobs (default: 90 % of the host's)"},
          apply_capacity},
-        {{"runtime", "none|containerd|fake", "what runs containers"}, apply_runtime},
+        {{"runtime", "none|containerd|fake", "container runtime"}, apply_runtime},
         {{"containerd-socket", "PATH", "the UNIX socket of containerd"},
          text(&AgentOptions::containerd_socket)},
         {{"containerd-namespace", "NAME",
-          "containerd's namespace of this node; nodes on one host need one each"},
+          "containerd namespace of this node; each node on a host needs its own"},
          apply_namespace},
         {{"network", "bridge|host",
-          "a network for each container, or the host's for all; with containerd"},
+          "network mode with containerd: a bridge network, or the host's network for all "
+          "containers"},
          apply_network},
         {{"bridge-subnet", "SUBNET",
-          "for containers, for example 10.210.4.0/24 (default: a free one)"},
+          "subnet for containers, for example 10.210.4.0/24 (default: a free subnet)"},
          text(&AgentOptions::bridge_subnet)},
-        {{"service-subnet", "SUBNET", "for the addresses of services (default: a free one)"},
+        {{"service-subnet", "SUBNET", "subnet for service addresses (default: a free subnet)"},
          text(&AgentOptions::service_subnet)},
         {{"allow-forwarding", "",
-          "where the agent makes this host forward packets, let it do so for others than "
-          "containers"},
+          "if the agent enables IP forwarding on this host, also forward packets that are not for "
+          "or from containers"},
          boolean("allow-forwarding", &AgentOptions::allow_forwarding)},
-        {{"allow-privileged", "",
-          "take jobs that ask for capabilities or devices beyond their container"},
+        {{"allow-privileged", "", "accept jobs that request extra capabilities or host devices"},
          boolean("allow-privileged", &AgentOptions::allow_privileged)},
         {{"allow-bind", "PATH",
-          "containers may mount this folder of the host, and what is below; repeatable", true},
+          "allow containers to mount this host directory and its subdirectories; repeatable", true},
          apply_bind},
-        {{"token-to-group", "",
-          "tell the join token to all who may use the socket, not to root alone"},
+        {{"token-to-group", "", "show the join token to all users of the socket, not only to root"},
          boolean("token-to-group", &AgentOptions::token_to_group)},
         {{"http", "ADDRESS:PORT", "also serve the API on TCP, with a bearer token"},
          text(&AgentOptions::http)},
         {{"face", "NAME=ADDRESS[:PORT][,write]",
-          "answer programs in the words of " + face_names() + ", without a token; repeatable",
-          true},
+          "serve a compatible API without authentication: " + face_names() + "; repeatable", true},
          apply_face},
-        {{"domain", "NAME", "what names of services end in, for --face dns"}, apply_domain},
+        {{"domain", "NAME", "DNS domain of service names, for --face dns"}, apply_domain},
         {{"log-level", "LEVEL", "debug, info, warn or error"}, apply_log_level},
-        {{"init", "", "found a new cluster if this node is in none", false, false},
+        {{"init", "", "create a new cluster unless this node is already in one", false, false},
          boolean("init", &AgentOptions::init)},
-        {{"join", "HOST[:PORT]", "join through this node if in no cluster; repeatable", true,
+        {{"join", "HOST[:PORT]",
+          "join the cluster of this host unless this node is already in one; repeatable", true,
           false},
          [](AgentOptions& options, const std::string& value) -> Result<void> {
              options.join.push_back(value);

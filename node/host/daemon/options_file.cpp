@@ -50,17 +50,17 @@ const OptionWord* find_word(const std::string& name) {
 Result<void> apply_line(AgentOptions& options, const YAML::Node& key, const YAML::Node& value,
                         const std::string& path, std::set<std::string>& seen) {
     const auto where = place(path, key.Mark());
-    if (!key.IsScalar()) return fail(Errc::Malformed, where + "expected 'word: value'");
+    if (!key.IsScalar()) return fail(Errc::Malformed, where + "expected 'setting: value'");
     const auto* word = find_word(key.Scalar());
     if (word == nullptr) {
         return fail(Errc::NotFound, where + "no such setting: " + key.Scalar() +
-                                        "; the words are those of `shoal agent --help`");
+                                        "; `shoal agent --help` lists the settings");
     }
     if (!word->in_file) {
         return fail(Errc::Malformed, where + word->name + " belongs on the command line");
     }
     if (!seen.insert(word->name).second) {
-        return fail(Errc::Malformed, where + word->name + " is there twice; which one counts?");
+        return fail(Errc::Malformed, where + word->name + " is set twice");
     }
     return apply_value(options, *word, value, path);
 }
@@ -68,7 +68,7 @@ Result<void> apply_line(AgentOptions& options, const YAML::Node& key, const YAML
 Result<void> apply_root(AgentOptions& options, const YAML::Node& root, const std::string& path) {
     if (root.IsNull()) return {};
     if (!root.IsMap()) {
-        return fail(Errc::Malformed, place(path, root.Mark()) + "expected 'word: value' lines");
+        return fail(Errc::Malformed, place(path, root.Mark()) + "expected 'setting: value' lines");
     }
     std::set<std::string> seen;
     for (const auto& line : root) {

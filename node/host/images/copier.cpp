@@ -100,16 +100,16 @@ void Copier::copy(const std::string& image) {
     const auto wanted = [this, image, weak = std::weak_ptr{alive_}] {
         return !weak.expired() && alone_since_.contains(image);
     };
-    images_.get(image, wanted,
-                [this, image, weak = std::weak_ptr{alive_}](const Result<void>& how) {
-                    if (weak.expired()) return;
-                    copying_.clear();
-                    if (!how) {
-                        alone_since_.erase(image);  // Others have their turn meanwhile.
-                        return world_.log("no copy of image " + image + ": " + how.error().detail);
-                    }
-                    world_.log("has a copy of image " + image + " now, which one node alone had");
-                });
+    images_.get(
+        image, wanted, [this, image, weak = std::weak_ptr{alive_}](const Result<void>& how) {
+            if (weak.expired()) return;
+            copying_.clear();
+            if (!how) {
+                alone_since_.erase(image);  // Others have their turn meanwhile.
+                return world_.log("cannot copy image " + image + ": " + how.error().detail);
+            }
+            world_.log("fetched a second copy of image " + image + ", which only one node had");
+        });
 }
 
 }  // namespace shoal::host::images

@@ -146,7 +146,7 @@ private:
     // for only as long as it makes progress.
     void comes(const NodeId& node, const std::string& so_far) {
         if (std::exchange(so_far_, so_far) == so_far) {
-            return failed(node, "it gets no further with the registry");
+            return failed(node, "its download from the registry makes no progress");
         }
         asio::post(loop_, [self = shared_from_this()] { self->next_piece(); });
     }

@@ -178,16 +178,16 @@ void Keeper::remove(std::vector<HeldImage> doomed, std::shared_ptr<Pruned> so_fa
     doomed.pop_back();
     std::erase_if(
         held_, [&](const HeldImage& image) { return image.target.digest == next.target.digest; });
-    images_.remove(next.target.digest,
-                   [this, weak = std::weak_ptr{alive_}, doomed = std::move(doomed), so_far, next,
-                    done = std::move(done)](Result<void> gone) mutable {
-                       if (weak.expired()) return;
-                       if (!gone) return done(fail(gone.error()));
-                       world_.log("image " + next.names.front() + " is used by nobody and removed");
-                       so_far->digests.push_back(next.target.digest);
-                       so_far->bytes += alone_in(next);
-                       remove(std::move(doomed), so_far, std::move(done));
-                   });
+    images_.remove(
+        next.target.digest, [this, weak = std::weak_ptr{alive_}, doomed = std::move(doomed), so_far,
+                             next, done = std::move(done)](Result<void> gone) mutable {
+            if (weak.expired()) return;
+            if (!gone) return done(fail(gone.error()));
+            world_.log("image " + next.names.front() + " was removed because it is unused");
+            so_far->digests.push_back(next.target.digest);
+            so_far->bytes += alone_in(next);
+            remove(std::move(doomed), so_far, std::move(done));
+        });
 }
 
 }  // namespace shoal::host::images

@@ -25,7 +25,7 @@ Result<Logins::ByHost> Logins::all() const {
     if (!read) return fail(read.error());
     const auto parsed = json::parse(*read, nullptr, false);
     if (!parsed.is_object()) {
-        return fail(Errc::Malformed, path_ + " is no JSON object; remove it and log in again");
+        return fail(Errc::Malformed, path_ + " is not a JSON object; remove it and log in again");
     }
     ByHost out;
     for (const auto& [host, login] : parsed.items()) {

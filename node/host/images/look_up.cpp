@@ -28,7 +28,7 @@ public:
     Result<void> begin(const std::string& folder) {
         auto made = folder + "/look-XXXXXX";
         if (::mkdtemp(made.data()) == nullptr) {
-            return fail(Errc::Io, folder + ": no folder can be made in it");
+            return fail(Errc::Io, folder + ": cannot create a directory in it");
         }
         folder_ = std::move(made);
         return {};

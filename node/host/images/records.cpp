@@ -75,7 +75,7 @@ Result<ImageRecord> decode_record(ByteView bytes) {
         record->total <= kBytesMax && record->media_type.size() <= 255 &&
         record->exposed.size() <= job::kPortsMax && record->volumes.size() <= job::kMountsMax &&
         record->parts.size() <= kPartsMax;
-    if (!sane) return fail(Errc::Malformed, "a record of an image that cannot be");
+    if (!sane) return fail(Errc::Malformed, "an invalid image record");
     return record;
 }
 

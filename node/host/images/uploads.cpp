@@ -133,7 +133,7 @@ Result<std::uint64_t> Uploads::goes_on(const std::string& id, std::uint64_t offs
     auto* upload = find(id);
     if (upload == nullptr) return fail(Errc::NotFound, "there is no upload " + id);
     if (upload->state != State::Receiving) {
-        return fail(Errc::Conflict, "upload " + id + " takes nothing more");
+        return fail(Errc::Conflict, "upload " + id + " accepts no more data");
     }
     upload->touched = now;
     // The answer to an earlier attempt was lost.

@@ -136,10 +136,12 @@ json schema_of_object() {
     const auto see = [&]<class Form>(const job::Member& member, const Form& how,
                                      const auto& field) {
         if constexpr (std::same_as<Form, form::Content>) {
-            add("content", "what is in it; never told again", typed("string"));
-            add("content_base64", "the same, of what is no text", typed("string"));
-            add("size", "told instead of the content", {{"type", "integer"}, {"readOnly", true}});
-            add("digest", "told instead of the content", {{"type", "string"}, {"readOnly", true}});
+            add("content", "the content of the file; never returned", typed("string"));
+            add("content_base64", "the content in Base64, for binary files", typed("string"));
+            add("size", "returned instead of the content",
+                {{"type", "integer"}, {"readOnly", true}});
+            add("digest", "returned instead of the content",
+                {{"type", "string"}, {"readOnly", true}});
         } else {
             add(member.name, member.help, shape_of(how, field));
         }

@@ -37,7 +37,7 @@ json parameters_of(const Route& route) {
     }
     for (const auto& asked : parse_members(route.query)) {
         json one{{"name", asked.name}, {"in", "query"}, {"schema", schema_of_type(asked.type)}};
-        if (asked.for_nodes) one["description"] = "for other nodes of the cluster alone";
+        if (asked.for_nodes) one["description"] = "only for other nodes of the cluster";
         out.push_back(std::move(one));
     }
     const bool relayed = route.who != Who::NoNode && route.who != Who::Socket;
@@ -51,11 +51,12 @@ json content_of(std::string_view text) {
 }
 
 json responses_of(const Route& route) {
-    json out{{"default", {{"description", "what is wrong"}, {"content", content_of("Error")}}}};
+    json out{{"default", {{"description", "an error"}, {"content", content_of("Error")}}}};
     if (const std::string_view answer = route.answer; answer == api::kExecProtocol) {
-        out["101"] = {{"description", "the connection goes on as " + std::string{answer}}};
+        out["101"] = {{"description", "the connection switches to " + std::string{answer}}};
     } else {
-        out["2XX"] = {{"description", "done, or begun"}, {"content", content_of(answer)}};
+        out["2XX"] = {{"description", "the request has succeeded or was accepted"},
+                      {"content", content_of(answer)}};
     }
     return out;
 }
@@ -88,7 +89,7 @@ json view_openapi(const RouteTable& table) {
     }
     const json node{{"name", "node"},
                     {"in", "query"},
-                    {"description", "the node that is to answer instead of the one asked"},
+                    {"description", "the node to which the request is relayed"},
                     {"schema", schema_of_type("text")}};
     return {{"openapi", "3.0.3"},
             {"info", {{"title", "shoal"}, {"version", build_version()}}},

@@ -50,9 +50,9 @@ bool is_for_members(const Route* route) {
 std::optional<Response> refuse(const Route& route, const Request& request, const Caller& caller,
                                Node& node) {
     if (route.who == Who::Holder && node.member()->images().store() == nullptr) {
-        return http::json_error(409, "no-runtime",
-                                "this node runs no containers and holds no images",
-                                "ask one that does: --node NAME; shoal node ls lists them");
+        return http::json_error(
+            409, "no-runtime", "this node runs no containers and holds no images",
+            "select a node that does with --node NAME; shoal node ls lists them");
     }
     // Few routes have words for nodes alone, and reading the list is dear.
     if (std::string_view{route.query}.find('!') == std::string_view::npos) return std::nullopt;

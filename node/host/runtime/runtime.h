@@ -42,7 +42,7 @@ public:
     // Runs a command in a container for a person. It goes on without the container's lane, and ends
     // with the container.
     virtual void exec(const ExecWish& /*wish*/, ExecAnswer done) {
-        done(fail(Errc::Refused, "containers are only pretended here"));
+        done(fail(Errc::Refused, "the fake runtime cannot run commands in containers"));
     }
 
     // Null: it has none, and takes any name for one.

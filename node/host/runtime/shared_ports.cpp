@@ -84,7 +84,7 @@ public:
             if (taken_by_) {
                 one.why_not = "job " + *taken_by_ + " has that port on this node";
             } else if (one.port == kSsh && use.promised.empty()) {
-                one.why_not = "a node without a replica leaves port 22 to its ssh";
+                one.why_not = "a node without a replica keeps port 22 for its SSH server";
             }
             if (!taken_by_) taken_by_ = one.service.name;
             one.everywhere = one.ipv6 || !use.promised.empty();

@@ -115,7 +115,7 @@ TEST(Verdict, WithoutOneItIsSaidWhoseOpinionItIsAndWhoseVotesLack) {
     EXPECT_EQ(detail(Standing::AgentDown, kVerdict), to_sentence(kVerdict));
     EXPECT_EQ(detail(Standing::AgentDown), "its host refuses our connection");
     EXPECT_EQ(detail(Standing::Suspect, Verdict{"ann", {}}), "accused by ann, may still refute");
-    const std::string opinion = "silent to us, which is our opinion alone: ";
+    const std::string opinion = "silent to this node, which other nodes have not confirmed: ";
     EXPECT_EQ(detail(Standing::Unreachable, {}, Jury{}),
               opinion + "there are no other nodes to ask");
     EXPECT_EQ(detail(Standing::Unreachable, {}, Jury{{"ann"}, {"ann"}, 1}),

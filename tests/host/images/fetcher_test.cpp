@@ -190,7 +190,8 @@ TEST_F(FetcherTest, WhoAsksTheRegistryIsWaitedForWhileItGetsOn) {
     const auto given_up = fetch(large());
     ASSERT_FALSE(given_up);
     EXPECT_EQ(given_up.error().code, Errc::NotFound) << "and the registry is asked from here";
-    EXPECT_THAT(given_up.error().detail, HasSubstr("ann: it gets no further with the registry"));
+    EXPECT_THAT(given_up.error().detail,
+                HasSubstr("ann: its download from the registry makes no progress"));
 }
 
 TEST_F(FetcherTest, WhatNobodyWaitsForLeavesTheWireToOthers) {

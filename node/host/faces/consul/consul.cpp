@@ -19,8 +19,8 @@ struct UnsupportedEndpoint {
 };
 
 constexpr std::string_view kNoQuorum =
-    "Sessions, locks and transactions need a quorum, which this registry does not have: two "
-    "clients might both be told that they lead";
+    "Sessions, locks and transactions need a quorum, which shoal does not have: two clients might "
+    "both be told that they lead";
 constexpr std::string_view kNoMesh = "shoal has no service mesh";
 constexpr std::string_view kNoTokens = "shoal has no ACL system for this API";
 constexpr std::string_view kOnlyLocal =
@@ -36,7 +36,7 @@ constexpr auto kUnsupported = std::to_array<UnsupportedEndpoint>(
      {"acl/", kNoTokens},
      {"agent/token/", kNoTokens},
      {"agent/connect/", kNoMesh},
-     {"agent/metrics", "Metrics are at the prometheus face"},
+     {"agent/metrics", "Metrics are served by --face prometheus"},
      {"agent/maintenance", "Nodes have no maintenance mode; use /v1/agent/service/maintenance/ID"},
      {"agent/host", kOwnCommands},
      {"agent/join/", kOwnCommands},

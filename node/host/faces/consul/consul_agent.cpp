@@ -242,8 +242,9 @@ bool answer_agent(const FaceCall& call, const std::string& path) {
     if (call.request.method == "HEAD" || call.request.method == "OPTIONS") {
         call.respond(plain(405, path + " takes PUT"));
     } else if (call.caller.read_only) {
-        call.respond(
-            plain(403, "Permission denied: this face only reads; --face consul=ADDRESS,write"));
+        call.respond(plain(403,
+                           "Permission denied: this API is read-only; enable writes with --face "
+                           "consul=ADDRESS,write"));
     } else {
         found->answer(with_parameters(call, found->parameters), path.substr(found->path.size()));
     }

@@ -45,9 +45,10 @@ std::optional<http::Response> refuse_scope(const FaceCall& call) {
 std::optional<http::Response> refuse_parameters(const FaceCall& call) {
     if (auto refusal = refuse_scope(call)) return refusal;
     if (!call.word("filter").empty()) {
-        return plain(400, "filter: not known here; choose by name, tag, node-meta and passing");
+        return plain(400, "filter: not supported; select by name, tag, node-meta and passing");
     }
-    if (!call.word("hash").empty()) return plain(400, "hash: not known here; block with index");
+    if (!call.word("hash").empty())
+        return plain(400, "hash: not supported; use index for blocking queries");
     // Spring begins with the index -1.
     const auto index = call.word("index");
     if (!index.empty() && index != "-1" && !api::parse_number<std::uint64_t>(index)) {

@@ -254,7 +254,7 @@ bool answer_read(const FaceCall& call, const std::string& path) {
     });
     if (read == kReads.end() && !by_id && !path.starts_with(kByName)) return false;
     if (call.request.method != "GET" && call.request.method != "HEAD") {
-        call.respond(plain(405, path + " is only read"));
+        call.respond(plain(405, path + " is read-only"));
     } else if (read == kReads.end()) {
         with_parameters(call, "format")
             .respond(local_health(call, path.substr((by_id ? kById : kByName).size()), by_id));

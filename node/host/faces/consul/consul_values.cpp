@@ -124,7 +124,7 @@ WriteCallback answering_after(const FaceCall& call, std::size_t count) {
 
 void put(const FaceCall& call, const std::string& sent) {
     if (call.has("flags") && call.word("flags") != "0") {
-        return call.respond(plain(400, "flags: values have none here; put it into the value"));
+        return call.respond(plain(400, "flags: not supported; put the information into the value"));
     }
     const auto key = key_meant(call, sent, false);
     if (key.empty() || key.size() > values::kKeyMax) {
@@ -166,13 +166,14 @@ void answer_values(const FaceCall& call, const std::string& key) {
     for (const auto* word : {"cas", "acquire", "release"}) {
         if (!call.has(word)) continue;
         return call.respond(plain(
-            501, std::string{word} +
-                     ": this registry has no leader that could decide who was first, so a lock "
-                     "might be held by two. Use a program with a quorum for it"));
+            501,
+            std::string{word} + ": shoal has no leader that could order writes, so two clients "
+                                "might hold the same lock. Use a store with a quorum for this"));
     }
     if (call.caller.read_only) {
-        return call.respond(
-            plain(403, "Permission denied: this face only reads; --face consul=ADDRESS,write"));
+        return call.respond(plain(403,
+                                  "Permission denied: this API is read-only; enable writes with "
+                                  "--face consul=ADDRESS,write"));
     }
     if (method == "PUT") return put(with_parameters(call, "flags"), key);
     erase_values(with_parameters(call, "recurse"), key);

@@ -162,7 +162,7 @@ void answer_eureka(const FaceCall& call) {
             with_ignored(read_eureka(call, root, rest), unknown_parameters(call, "")));
     }
     if (call.caller.read_only) {
-        return call.respond(http::json_error(403, "forbidden", "this face only reads",
+        return call.respond(http::json_error(403, "forbidden", "this API is read-only",
                                              "--face eureka=ADDRESS,write"));
     }
     if (root != "apps" || rest.empty()) return call.respond({.status = 405});

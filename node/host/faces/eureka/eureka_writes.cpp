@@ -121,8 +121,9 @@ void change_elsewhere(const FaceCall& call, const catalog::Lease& lease,
         return call.respond(holder_unavailable(change, node, "does not answer"));
     }
     if (!cancels && !lease.what.is_complete) {
-        return call.respond(
-            holder_unavailable(change, node, "an older shoal registered it; ask that node"));
+        return call.respond(holder_unavailable(
+            change, node,
+            "an older version of shoal registered it; send the request to that node"));
     }
     pass_on(call, lease, change);
 }

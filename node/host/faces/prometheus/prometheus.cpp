@@ -97,7 +97,7 @@ const Face kPrometheusFace{.name = "prometheus", .port = 9273, .answer = answer_
 void answer_prometheus(const FaceCall& call) {
     const auto& path = call.request.path;
     if (call.request.method != "GET" && call.request.method != "HEAD") {
-        return call.respond(http::json_error(405, "method-not-allowed", "this only reads"));
+        return call.respond(http::json_error(405, "method-not-allowed", "this API is read-only"));
     }
     if (path == "/metrics") {
         return call.respond({.content_type = "text/plain; version=0.0.4; charset=utf-8",

@@ -91,8 +91,8 @@ void prune_images(const Call& call) {
         return call.respond(answer({{"removed", json::array()}, {"bytes", 0}}));
     }
     if (call.features.get<ImagesFeature>().uploads().is_loading()) {
-        return call.respond(
-            error(Errc::Unavailable, "an image is being loaded here; ask again when it is done"));
+        return call.respond(error(Errc::Unavailable,
+                                  "an image is being loaded on this node; retry when it is done"));
     }
     keeper->prune([respond = call.respond](const Result<images::Keeper::Pruned>& gone) {
         respond(gone ? answer({{"removed", gone->digests}, {"bytes", gone->bytes}})

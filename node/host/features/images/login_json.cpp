@@ -15,7 +15,7 @@ Result<registry::Login> parse_login(const nlohmann::json& login) {
         const auto found = login.find(key);
         if (found == login.end()) continue;
         if (!found->is_string()) {
-            return fail(Errc::Malformed, "login." + std::string{key} + ": a text");
+            return fail(Errc::Malformed, "login." + std::string{key} + ": expected a string");
         }
         *into = found->get<std::string>();
     }

@@ -40,7 +40,7 @@ Result<std::string> registry_in(const std::string& text) {
         return api::place_of(name->name).host;
     }
     return fail(Errc::Malformed,
-                "'" + text + "' is no registry; expected hub.example or host:5000");
+                "'" + text + "' is not a registry; expected hub.example or host:5000");
 }
 
 json names_of(const ClusterView& cluster, const std::vector<NodeId>& nodes) {

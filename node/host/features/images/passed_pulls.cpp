@@ -36,8 +36,9 @@ std::optional<NodeId> stand_in(const ClusterView& cluster, const std::string& im
 
 Response passed_on(const ClusterView& cluster, const NodeId& node, Result<Response> got) {
     if (got) return std::move(*got);
-    return error(got.error().code, "node " + display_name(cluster, node) +
-                                       ", which pulls it for this one: " + got.error().detail);
+    return error(got.error().code,
+                 "node " + display_name(cluster, node) +
+                     ", which pulls the image for this node: " + got.error().detail);
 }
 
 // Empty: there is none.

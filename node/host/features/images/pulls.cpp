@@ -27,7 +27,7 @@ constexpr std::chrono::minutes kRemembered{15};
 Result<std::string> text_in(const json& body, const char* key) {
     const auto found = body.find(key);
     if (found == body.end()) return std::string{};
-    if (!found->is_string()) return fail(Errc::Malformed, std::string{key} + ": a text");
+    if (!found->is_string()) return fail(Errc::Malformed, std::string{key} + ": expected a string");
     return found->get<std::string>();
 }
 
@@ -139,7 +139,7 @@ void Pulls::begin(Member& member, const json& body, const Respond& respond) {
         std::count_if(all_.begin(), all_.end(), [](const auto& one) { return !one.second.ended; });
     if (open >= kOpenMax || all_.size() >= kKnownMax) {
         return respond(
-            error(Errc::Unavailable, "too many images are being pulled here; ask again"));
+            error(Errc::Unavailable, "too many images are being pulled on this node; retry later"));
     }
     const auto id = to_hex(SubmissionId{random_u64(), random_u64()});
     all_[id] = {.name = kept_name(*api::parse_image_name(wish->image)), .touched = now};

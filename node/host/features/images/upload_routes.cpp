@@ -27,7 +27,7 @@ using State = images::Uploads::State;
 Result<std::string> name_in(const json& body) {
     const auto wished = body.find("name");
     if (wished == body.end()) return std::string{};
-    if (!wished->is_string()) return fail(Errc::Malformed, "name: a text");
+    if (!wished->is_string()) return fail(Errc::Malformed, "name: expected a string");
     const auto reference = api::parse_image_name(wished->get<std::string>());
     if (!reference) return fail(reference.error());
     if (!reference->digest.empty()) return fail(Errc::Malformed, "name: without a digest");

@@ -48,8 +48,7 @@ std::vector<std::string> JobsFeature::warnings(const Member& member) const {
     const auto level = placement::common_level(sight.cluster.view(), sight.now);
     if (level.held_by) {
         out.push_back(display_name(sight.cluster, *level.held_by) +
-                      " runs an older shoal: until it is upgraded, jobs cannot say what only newer "
-                      "ones know");
+                      " runs an older shoal: until it is upgraded, jobs cannot use newer features");
     }
     return out;
 }

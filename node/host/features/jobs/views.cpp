@@ -97,7 +97,7 @@ json view_claim(const ClusterView& agent, const Held& held) {
 // If the running replica is outdated, says so, and how far its successor is.
 void tell_successor(const ClusterView& agent, std::vector<Held> claims, json& slot) {
     slot["outdated"] = true;
-    std::string detail = "runs as the job was before it changed";
+    std::string detail = "runs the previous version of the job";
     const auto& view = agent.view();
     std::erase_if(claims, [&](const Held& held) { return view.is_outdated(held.claim); });
     const Held* next = speaking_claim(agent, claims);
@@ -105,7 +105,7 @@ void tell_successor(const ClusterView& agent, std::vector<Held> claims, json& sl
         slot["successor"] = view_claim(agent, *next);
         detail += "; its successor is " + std::string{to_string(next->claim.state)} + " on " +
                   display_name(agent, next->node);
-        if (next->claim.on_trial) detail += " and has to stay so for a moment";
+        if (next->claim.on_trial) detail += " and must stay so for a short time";
         if (!next->claim.detail.empty()) detail += ": " + next->claim.detail;
     }
     if (slot["detail"] == "") slot["detail"] = detail;
@@ -315,7 +315,8 @@ placement::Verdict with_current_constraints(placement::Verdict verdict, const pl
         verdict.price = 0;
     }
     if (dropped > 0 && reasons.empty()) {
-        reasons.push_back({kConstraint, 0, 0, "satisfies them now, and has not been asked since"});
+        reasons.push_back(
+            {kConstraint, 0, 0, "satisfies the constraints now, but has not been asked again"});
     }
     return verdict;
 }

@@ -63,7 +63,7 @@ void show_token(const Call& call) {
     const auto audience = call.node.options().token_to_group ? Audience::Socket : Audience::Owner;
     if (!allow(call.caller, "GET", {call.request.path, audience})) {
         return call.respond(http::json_error(
-            403, "forbidden", "the token is told to root only: it is the cluster's key",
+            403, "forbidden", "the token is shown to root only: it is the cluster's key",
             "sudo shoal token; or start the agent with --token-to-group"));
     }
     const auto token = call.node.token();

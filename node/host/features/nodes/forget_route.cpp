@@ -21,11 +21,10 @@ void forget_node(const Call& call) {
     const auto known = cluster.membership().find(*node);
     const auto shown = display_name(cluster, *node);
     if (*node == cluster.self() || !known || present(known->standing)) {
-        return call.respond(
-            http::json_error(409, "conflict",
-                             *node == cluster.self() ? "a node does not forget itself"
-                                                     : "node " + shown + " is here",
-                             "to take it out of the cluster: shoal leave, on that node"));
+        return call.respond(http::json_error(
+            409, "conflict",
+            *node == cluster.self() ? "a node cannot forget itself" : "node " + shown + " is here",
+            "to take it out of the cluster: shoal leave, on that node"));
     }
     auto burial = agent::burial_of(agent::grave_of(*known, cluster.store()), cluster.view());
     call.member().write({.key = std::move(burial.key),

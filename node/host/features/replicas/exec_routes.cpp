@@ -34,14 +34,14 @@ Result<std::vector<std::string>> words_in(const json& body, const char* name) {
     const auto found = body.find(name);
     if (found == body.end()) return std::vector<std::string>{};
     const bool good = found->is_array() && std::all_of(found->begin(), found->end(), is_word);
-    if (!good) return malformed(std::string{name} + ": a list of texts");
+    if (!good) return malformed(std::string{name} + ": expected a list of strings");
     return found->get<std::vector<std::string>>();
 }
 
 Result<std::string> word_in(const json& body, const char* name) {
     const auto found = body.find(name);
     if (found == body.end()) return std::string{};
-    if (!is_word(*found)) return malformed(std::string{name} + ": a text");
+    if (!is_word(*found)) return malformed(std::string{name} + ": expected a string");
     return found->get<std::string>();
 }
 
@@ -139,13 +139,14 @@ http::Response refusal(const Error& why, const std::string& slot) {
 http::Response not_offered(const Call& call) {
     const auto* node = std::get_if<http::RelayPeer>(&call.request.peer);
     if (node == nullptr) {
-        return http::json_error(426, "unsupported",
-                                "this goes on in another protocol, which the request has to offer",
-                                "Connection: Upgrade, Upgrade: shoal-exec");
+        return http::json_error(
+            426, "unsupported",
+            "this route requires a protocol upgrade, which the request must offer",
+            "Connection: Upgrade, Upgrade: shoal-exec");
     }
     const auto name = display_name(call.member().cluster(), node->node);
     return http::json_error(426, "unsupported",
-                            "node " + name + " is older than this and cannot pass it on",
+                            "node " + name + " runs an older shoal and cannot relay this request",
                             "update shoal there, or ask another node");
 }
 

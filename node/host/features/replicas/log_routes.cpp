@@ -65,7 +65,7 @@ Result<std::optional<std::uint64_t>> since_of(const http::Request& request, Wall
 
 Result<Asked> read_question(const http::Request& request, const std::string& name, WallTime now) {
     if (!job::is_name(name)) {
-        return fail(Errc::Malformed, "'" + name.substr(0, 64) + "' is no name of a job");
+        return fail(Errc::Malformed, "'" + name.substr(0, 64) + "' is not a valid job name");
     }
     const auto slot = number(request, "slot", std::numeric_limits<std::uint32_t>::max());
     if (!slot) return fail(slot.error());

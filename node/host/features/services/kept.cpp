@@ -29,7 +29,7 @@ void give_when_kept(Node& node, const HeldAnswer& held) {
         return held.respond(
             http::json_error(503, "unavailable",
                              "this node has not written the change to its disk, and keeps trying",
-                             "shoal status says what is wrong; ask again"));
+                             "shoal status shows the problem; retry the request"));
     }
     auto& changes = node.changes();
     changes.await({std::string{agent::kServicePrefix}}, changes.now(), left,

@@ -82,7 +82,7 @@ Result<std::string> Leases::take(catalog::Registration wish) {
     }
     const auto known = all_.find(wish.id);
     if (!has_room(wish)) {
-        return fail(Errc::TooLarge, "this node looks after as many services as it can, " +
+        return fail(Errc::TooLarge, "this node has reached its limit of registered services, " +
                                         std::to_string(kMost) + " or " +
                                         std::to_string(kBytesMost / 1024) +
                                         " KiB of them; register with another node");

@@ -63,7 +63,7 @@ void Leases::tend(Lease& lease, std::size_t check, Time now) {
     if (probe.check.kind == Check::Kind::None || probe.next > now || probe.asking) return;
     if (!probe.is_looked_at()) {
         if (probe.found.health != Health::Critical) {
-            judge(lease, check, {Health::Critical, "it has not said for too long that it is well"});
+            judge(lease, check, {Health::Critical, "no heartbeat was received within the TTL"});
         }
         return;
     }

@@ -11,8 +11,8 @@ std::string service_path(const std::string& id) {
 
 OperationResult<void> require_registered(bool is_registered_here, const std::string& id) {
     if (is_registered_here) return {};
-    return reject(Errc::NotFound, "nobody registered '" + id + "' with this node",
-                  "shoal service ls says with which; ask that one: --node NAME");
+    return reject(Errc::NotFound, "no service '" + id + "' is registered with this node",
+                  "shoal service ls shows its node; select that node with --node NAME");
 }
 
 bool changes_result(const catalog::Registration* known, std::size_t check,

@@ -32,9 +32,9 @@ ValuesFeature::ValuesFeature() : Feature(kValueRoutes, kValueShapes) {}
 std::vector<std::string> ValuesFeature::warnings(const Member& member) const {
     const auto& store = member.cluster().store();
     if (store.bytes() <= store.bytes_max() / 8 * 7) return {};
-    return {"the registry is nearly full: " + std::to_string(store.bytes() >> 20U) + " of " +
+    return {"the cluster state is nearly full: " + std::to_string(store.bytes() >> 20U) + " of " +
             std::to_string(store.bytes_max() >> 20U) +
-            " MiB; new values are refused soon, delete some: shoal kv rm"};
+            " MiB; new values will soon be refused; delete some with 'shoal kv rm'"};
 }
 
 }  // namespace shoal::host

@@ -87,7 +87,7 @@ std::optional<Response> refuse_to_remove(const ClusterView& cluster, const std::
     const auto* own = id ? cluster.volumes().find(*id) : nullptr;
     if (own == nullptr) {
         return not_found("this node holds no volume '" + name + "'",
-                         "shoal volume ls says which node does: --node NAME");
+                         "shoal volume ls shows its node; select that node with --node NAME");
     }
     for (const auto& [container, promise] : cluster.ledger().all()) {
         const auto used = job::volumes_of(promise.spec.container.mounts, container.slot.index);
@@ -126,16 +126,16 @@ void link_volume(const Call& call) {
     const bool has_path = path != call.body.end() && path->is_string();
     if (!id || !has_path || !job::is_plain_path(path->get<std::string>())) {
         return call.respond(error(Errc::Malformed,
-                                  "a volume is named as shop_data.0, and \"path\" is an absolute "
-                                  "path, without '.' and '..'"));
+                                  "expected a volume name such as shop_data.0, and \"path\" as an "
+                                  "absolute path without '.' and '..'"));
     }
     const auto folder = path->get<std::string>();
     const std::vector<job::Mount> wish{{.kind = job::MountKind::Bind, .source = folder}};
     if (!call.caller.is_trusted() &&
         !job::forbidden_bind(wish, call.node.options().allow_bind).empty()) {
         return call.respond(http::json_error(
-            403, "forbidden", "this node gives " + folder + " to nobody who asks from elsewhere",
-            "ask on that node itself, or let its agent allow it: --allow-bind " + folder));
+            403, "forbidden", "this node does not allow " + folder + " for remote callers",
+            "run the command on that node, or start its agent with --allow-bind " + folder));
     }
     const auto holder = cluster.view().holder(*id);
     if (holder && *holder != cluster.self()) {
