@@ -51,10 +51,6 @@ private:
     os::Process::Started process_;
 };
 
-std::FILE* pipe_;
-bool worked_ = false;
-};
-
 enum class PathKind : std::uint8_t { Missing, Folder, Other };
 
 // Adds the cause and a hint if tar in a container has failed because a file is a mount point.

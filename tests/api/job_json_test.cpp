@@ -23,7 +23,7 @@ void tell_all(const job::File& file, nlohmann::ordered_json& out) {
 }
 
 json shown(const job::Spec& spec) {
-    return to_json(spec, tell_all);
+    return api::to_json(spec, tell_all);
 }
 
 json job_with(const char* member, json value) {

@@ -1,10 +1,12 @@
 #include "node/host/core/node.h"
 
 #include "node/api/quantities.h"
+#include "node/base/ascii.h"
 #include "node/base/utf8.h"
 #include "node/base/version.h"
 #include "node/host/core/own_address.h"
-#include "node/host/faces/face.h"
+#include "node/host/core/peers.h"
+#include "node/host/core/seeds.h"
 #include "node/host/identity/token.h"
 #include "node/host/identity/unfinished.h"
 #include "node/host/net/advertise.h"
@@ -82,8 +84,8 @@ Result<std::unique_ptr<Node>> Node::open(asio::io_context& loop, const Clock& cl
     if (!data) return fail(data.error());
     if (const auto& migrated = data->migrated()) {
         spdlog::info(
-            "{} was of format {} and is of format {} now; what it was is kept in {}, to delete "
-            "when no older shoal shall run here again",
+            "{} was migrated from format {} to format {}; a backup is in {}, which can be deleted "
+            "once no downgrade is planned",
             data->path(), migrated->from, migrated->to, migrated->backup);
     }
     if (!data->finished().empty()) spdlog::warn("{}", data->finished());
@@ -98,12 +100,29 @@ Result<std::unique_ptr<Node>> Node::open(asio::io_context& loop, const Clock& cl
     if (!begun) return fail(begun.error());
     if (nameless) {
         spdlog::warn(
-            "identity.key was missing in {}: to the others this is a new node from now on, {}; "
-            "restore the file from a backup to be the old one again",
+            "identity.key was missing in {}: this node now has the new identity {}; restore the "
+            "file from a backup to get the old identity back",
             out->data_.path(), to_short(out->signer_->id()));
     }
     out->go_on_leaving();
     return out;
+}
+
+void Node::observe(Observer observer) {
+    events_.observer = std::move(observer);
+    if (member_ && events_.observer.begin) events_.observer.begin(*member_);
+}
+
+// Nobody would look after the shared ports and the tunnel of this host any more.
+void Node::leave_network() {
+    if (member_ && member_->runtime() != nullptr) member_->runtime()->serve({});
+}
+
+void Node::drop_member() {
+    if (!member_) return;
+    member_.reset();
+    membership_.reset();
+    if (events_.observer.end) events_.observer.end();
 }
 
 std::optional<ClusterId> Node::cluster() const {
@@ -197,7 +216,7 @@ Result<void> Node::become_member(Membership membership, std::vector<std::string>
                         .advertised = advertised_,
                         .seeds = std::move(seeds),
                         .facts = facts(),
-                        .environment = face_environment(options_.faces),
+                        .environment = options_.container_environment,
                         .disks = std::make_shared<Disks>(loop_.get_executor())};
     birth.make_runtime = runtime_maker(membership.cluster, birth.disks);
     auto member = Member::start(
@@ -209,6 +228,7 @@ Result<void> Node::become_member(Membership membership, std::vector<std::string>
     if (!member) return fail(member.error());
     member_ = std::move(*member);
     membership_ = std::move(membership);
+    if (events_.observer.begin) events_.observer.begin(*member_);
     // An address that is guessed while the host lacks its usual one holds for this start alone.
     const bool told = is_told(options_.advertise) || is_told(options_.bind);
     if (before == std::vector{*address} || (!before.empty() && !told)) return {};
@@ -227,11 +247,10 @@ Result<Node::Entered> Node::enter(Membership wanted, const std::vector<std::stri
     if (entered) entered = write_lines(seeds_path(), seeds);
     if (entered) entered = data_.enter(written);
     if (!entered) {
-        member_.reset();
-        membership_.reset();
+        drop_member();
     }
     if (const auto ended = data_.end_entering(); !ended) {
-        spdlog::warn("the next start will look at this again: {}", ended.error().detail);
+        spdlog::warn("the next start will check this again: {}", ended.error().detail);
     }
     if (!entered) return fail(entered.error());
     return Entered{cluster, true};
@@ -269,7 +288,7 @@ Result<Node::Entered> Node::look_for(const std::vector<std::string>& seeds) {
         const bool founded = read_lines(seeds_path()).empty();
         const auto kept = founded ? Result<void>{} : write_lines(seeds_path(), seeds);
         if (!kept) return fail(kept.error());
-        member_->look_for(seeds);
+        member_->peers().look_for(seeds);
     }
     return Entered{membership_->cluster, false};
 }
@@ -280,15 +299,13 @@ Result<std::string> Node::token() const {
 }
 
 Result<std::vector<std::string>> Node::reset() {
-    if (member_ && !member_->agent().placement().ledger().all().empty()) {
-        return fail(Errc::Conflict,
-                    "this node runs " +
-                        std::to_string(member_->agent().placement().ledger().all().size()) +
-                        " replicas");
+    if (member_ && !member_->cluster().ledger().all().empty()) {
+        return fail(Errc::Conflict, "this node runs " +
+                                        std::to_string(member_->cluster().ledger().all().size()) +
+                                        " replicas");
     }
-    if (member_) member_->leave_network();
-    member_.reset();
-    membership_.reset();
+    leave_network();
+    drop_member();
     leaving_ = false;
     return clear();
 }
@@ -297,10 +314,10 @@ Result<std::vector<std::string>> Node::reset() {
 // it, too.
 Result<void> Node::leave(bool now, Duration deadline) {
     if (!member_) return fail(Errc::Conflict, "this node is in no cluster");
-    if (member_->is_last()) {
+    if (member_->cluster().is_last()) {
         return fail(Errc::Conflict,
-                    "no other node of the cluster is here to stay, so its jobs and values would go "
-                    "with this one; `shoal reset` deletes them, once nothing runs");
+                    "no other node would remain in the cluster, so its jobs and values would be "
+                    "lost; `shoal reset` deletes them, once nothing runs");
     }
     leaving_ = true;
     const auto grace = std::chrono::duration_cast<std::chrono::milliseconds>(deadline).count();
@@ -319,12 +336,12 @@ void Node::go_on_leaving() {
     if (!how || !member_) return;
     if (!std::exchange(leaving_, true)) {
         spdlog::warn(
-            "this node was told to leave and ended before it had left; it goes on with that");
+            "the agent exited while this node was leaving the cluster; it continues to leave");
     }
     leave_again_.set_in(kLeaveAgain, [this, how = *how] {
         if (!member_) return;
-        if (member_->alone()) return go_on_leaving();
-        const auto grace = api::parse_number<std::uint32_t>(how);
+        if (member_->cluster().is_alone()) return go_on_leaving();
+        const auto grace = parse_number<std::uint32_t>(how);
         member_->leave(how == "now", std::chrono::milliseconds{grace.value_or(30'000)});
     });
 }
@@ -333,7 +350,7 @@ void Node::keep_logs() {
     // The keeper is made anew after a member has run, so it never reads a second ledger.
     const auto live = [this, position = std::uint64_t{0}]() mutable {
         if (!member_) return logs::LiveNews{};
-        return logs::news_of(member_->agent().placement().ledger(), position);
+        return logs::news_of(member_->cluster().ledger(), position);
     };
     logs_.emplace(loop_, logs::Keeper::Birth{.root = data_.log_path(),
                                              .live = live,
@@ -352,7 +369,7 @@ Result<std::vector<std::string>> Node::clear() {
 logs::Containers Node::promised() const {
     logs::Containers out;
     if (!member_) return out;
-    for (const auto& [id, promise] : member_->agent().placement().ledger().all()) {
+    for (const auto& [id, promise] : member_->cluster().ledger().all()) {
         out.insert(id);
     }
     return out;
@@ -365,27 +382,26 @@ void Node::announce_restart() {
 void Node::ended(const membership::MustStop& why) {
     if (member_ && !why.twin && !promised().empty()) {
         spdlog::warn(
-            "left although {} containers still run here: whatever runs them did not end them",
+            "left the cluster although {} containers still run here: the runtime did not stop them",
             promised().size());
     }
     if (why.twin) {
         events_.end(1, "another process uses this node's identity, at " + to_string(why.other) +
-                           "; it runs on, this one stops. A cloned disk? Delete identity.key on "
-                           "one of the two and join again");
+                           "; that process keeps running, and this one stops. Was the disk cloned? "
+                           "Delete identity.key on one of the two and join again");
         return;
     }
-    member_->leave_network();
+    leave_network();
     // All nodes are leaving at once, or the others have gone down meanwhile.
-    if (member_->is_last()) {
+    if (member_->cluster().is_last()) {
         const auto stays = forget_doing(data_.path(), Doing::Leaving);
         if (!stays) spdlog::warn("the next start will leave again: {}", stays.error().detail);
         events_.end(1,
-                    "left, but no other node of the cluster stayed: its jobs and values are "
-                    "kept here, and the next start goes on with them");
+                    "left, but no other node of the cluster stayed: its jobs and values are kept "
+                    "here, and the next start continues with them");
         return;
     }
-    member_.reset();
-    membership_.reset();
+    drop_member();
     const auto gone = clear();
     events_.end(gone ? 0 : 1, gone ? "" : gone.error().detail);
 }

@@ -1,6 +1,7 @@
 #include "node/host/daemon/ready.h"
 
 #include "node/api/quantities.h"
+#include "node/base/ascii.h"
 
 #include <spdlog/spdlog.h>
 
@@ -56,7 +57,7 @@ bool send_to(const std::string& path, std::string_view text) {
 
 Starter::Starter(asio::io_context& loop) : alarm_(loop) {
     path_ = take("NOTIFY_SOCKET");
-    const auto patience = api::parse_number<std::uint32_t>(take("WATCHDOG_USEC"));
+    const auto patience = parse_number<std::uint32_t>(take("WATCHDOG_USEC"));
     const auto whom = take("WATCHDOG_PID");
     const bool us = whom.empty() || whom == std::to_string(::getpid());
     if (us && patience.value_or(0) > 0) patience_ = std::chrono::microseconds{*patience};

@@ -4,7 +4,6 @@
 #include "node/catalog/answers.h"
 #include "node/host/core/network_views.h"
 #include "node/host/sys/address.h"
-#include "node/host/sys/contain.h"
 
 #include <algorithm>
 #include <variant>
@@ -18,15 +17,15 @@ std::string caller_ip(const FaceCall& call) {
 }
 
 bool comes_from(const FaceCall& call, const job::Spec& spec, const catalog::Candidate& replica) {
-    const auto& agent = call.agent();
+    const auto& cluster = call.cluster();
     const auto ip = caller_ip(call);
     if (is_local_caller(call)) {
-        return spec.container.process.host_network && *replica.node == agent.self();
+        return spec.container.process.host_network && *replica.node == cluster.self();
     }
     // A container's connection to another node has the address of its own node.
-    const auto* node = agent.membership().endpoint_of(*replica.node);
+    const auto* node = cluster.membership().endpoint_of(*replica.node);
     return !ip.empty() && ((node != nullptr && node->ip == ip) ||
-                           view_address(agent, {*replica.node, *replica.claim}) == ip);
+                           view_address(cluster, {*replica.node, *replica.claim}) == ip);
 }
 
 }  // namespace
@@ -37,25 +36,17 @@ bool is_local_caller(const FaceCall& call) {
     if (!address) return false;
     const auto& faces = call.node.options().faces;
     return address->is_loopback() || ip == call.node.advertised().ip ||
-           std::any_of(faces.begin(), faces.end(), [&](const std::string& text) {
-               const auto face = parse_face(text);
-               return face && face->at.ip == ip;
-           });
+           std::any_of(faces.begin(), faces.end(),
+                       [&](const FaceOptions& face) { return face.at.ip == ip; });
 }
 
 void attribute_to_job(const FaceCall& call, catalog::Registration& wish) {
-    const auto& view = call.agent().placement().view();
-    for (const auto& name : jobs_named(call.agent(), wish.name)) {
+    const auto& view = call.cluster().view();
+    for (const auto& name : jobs_named(call.cluster(), wish.name)) {
         for (const auto& replica : catalog::candidates_for(view, name)) {
             if (comes_from(call, *view.spec(name), replica)) wish.job = name;
         }
     }
-}
-
-http::Response with_ignored(http::Response response, const std::vector<std::string>& names) {
-    const auto list = join(names, ", ");
-    if (!list.empty()) response.headers["X-Shoal-Ignored"] = in_one_line(list);
-    return response;
 }
 
 std::vector<std::string> unknown_parameters(const FaceCall& call, const std::string& known) {

@@ -1,6 +1,7 @@
 #include "node/host/router/field_reader.h"
 
 #include "node/api/values.h"
+#include "node/base/ascii.h"
 #include "node/host/http/text.h"
 
 #include <algorithm>
@@ -12,7 +13,7 @@ namespace {
 using nlohmann::json;
 
 std::string canonical_field(std::string_view name) {
-    auto out = http::lower(name);
+    auto out = lower(name);
     std::erase(out, '_');
     return out;
 }

@@ -19,8 +19,8 @@ struct UnsupportedEndpoint {
 };
 
 constexpr std::string_view kNoQuorum =
-    "Sessions, locks and transactions need a quorum, which this registry does not have: two "
-    "clients might both be told that they lead";
+    "Sessions, locks and transactions need a quorum, which shoal does not have: two clients might "
+    "both be told that they lead";
 constexpr std::string_view kNoMesh = "shoal has no service mesh";
 constexpr std::string_view kNoTokens = "shoal has no ACL system for this API";
 constexpr std::string_view kOnlyLocal =
@@ -28,7 +28,7 @@ constexpr std::string_view kOnlyLocal =
 constexpr std::string_view kOneCluster = "shoal has no peers, namespaces or partitions";
 constexpr std::string_view kOwnCommands = "Nodes are managed with the shoal command";
 
-// Consul's endpoints that are not implemented. The first match counts.
+// Consul's endpoints that shoal does not support, with the reason. The first match counts.
 constexpr auto kUnsupported = std::to_array<UnsupportedEndpoint>(
     {{"session/", kNoQuorum},
      {"txn", kNoQuorum},
@@ -36,7 +36,7 @@ constexpr auto kUnsupported = std::to_array<UnsupportedEndpoint>(
      {"acl/", kNoTokens},
      {"agent/token/", kNoTokens},
      {"agent/connect/", kNoMesh},
-     {"agent/metrics", "Metrics are at the prometheus face"},
+     {"agent/metrics", "Metrics are served by --face prometheus"},
      {"agent/maintenance", "Nodes have no maintenance mode; use /v1/agent/service/maintenance/ID"},
      {"agent/host", kOwnCommands},
      {"agent/join/", kOwnCommands},
@@ -81,7 +81,17 @@ bool answer_endpoint(const FaceCall& call, const std::string& path) {
     return false;
 }
 
+Face::Variables consul_variables(const std::string& address) {
+    return {{"CONSUL_HTTP_ADDR", address}};
+}
+
 }  // namespace
+
+const Face kConsulFace{.name = "consul",
+                       .port = 8500,
+                       .can_write = true,
+                       .variables = consul_variables,
+                       .answer = answer_consul};
 
 void answer_consul(const FaceCall& call) {
     if (auto refusal = consul::refuse_parameters(call)) return call.respond(std::move(*refusal));

@@ -3,9 +3,11 @@
 // two would be told that they are.
 #pragma once
 
-#include "node/host/daemon/faces.h"
+#include "node/host/faces/face.h"
 
 namespace shoal::host {
+
+extern const Face kConsulFace;
 
 void answer_consul(const FaceCall& call);
 

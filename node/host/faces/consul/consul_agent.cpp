@@ -1,13 +1,14 @@
 #include "node/host/faces/consul/consul_agent.h"
 
 #include "node/api/quantities.h"
+#include "node/base/ascii.h"
 #include "node/host/faces/callers.h"
 #include "node/host/faces/consul/consul_parameters.h"
 #include "node/host/faces/consul/consul_registration.h"
 #include "node/host/faces/consul/consul_words.h"
 #include "node/host/features/services/check_targets.h"
 #include "node/host/features/services/kept.h"
-#include "node/host/features/services/leases.h"
+#include "node/host/features/services/operations.h"
 #include "node/host/router/field_reader.h"
 #include "node/host/router/requests.h"
 
@@ -60,7 +61,7 @@ std::vector<Leases::CheckOf> checks_called(Leases& leases, const std::string& na
     if (own != nullptr) return {{own->id}};
     const auto colon = id.rfind(':');
     if (colon == std::string::npos) return {};
-    const auto place = api::parse_number<std::size_t>(id.substr(colon + 1)).value_or(0);
+    const auto place = parse_number<std::size_t>(id.substr(colon + 1)).value_or(0);
     own = leases.find(catalog::portable_name(id.substr(0, colon)));
     if (own == nullptr || place == 0 || place > own->checks().size()) return {};
     return {{own->id, place - 1}};
@@ -70,11 +71,18 @@ http::Response no_service(const std::string& id) {
     return plain(404, "Unknown service ID \"" + id + "\"; register it first");
 }
 
-http::Response refusal_of(const Error& why) {
+// `why` is an Error or an OperationError.
+http::Response refusal_of(const auto& why) {
+    if (why.code == Errc::Denied) return plain(403, "Permission denied: " + why.detail);
     return plain(why.code == Errc::Conflict   ? 409
                  : why.code == Errc::TooLarge ? 429
                                               : 400,
                  why.detail);
+}
+
+// `id` is the ID of the service as the client has sent it.
+http::Response refusal_for(const std::string& id, const OperationError& why) {
+    return why.code == Errc::NotFound ? no_service(id) : refusal_of(why);
 }
 
 void confirm(const FaceCall& call, const std::string& id) {
@@ -82,7 +90,7 @@ void confirm(const FaceCall& call, const std::string& id) {
 }
 
 void take(const FaceCall& call, Registration wish) {
-    const auto id = call.leases.take(std::move(wish));
+    const auto id = services::add(call.leases(), call.caller, std::move(wish));
     if (!id) return call.respond(refusal_of(id.error()));
     confirm(call, *id);
 }
@@ -106,7 +114,7 @@ void register_service(const FaceCall& call, const std::string& /*name*/) {
     if (wish->address.empty()) wish->address = call.node.advertised().ip;
     if (!is_local_caller(call)) forbid_loopback(*wish);
     attribute_to_job(call, *wish);
-    const auto* known = call.leases.find(wish->id);
+    const auto* known = call.leases().find(wish->id);
     if (known != nullptr && !is_on(call, "replace-existing-checks")) {
         keep_named_checks(*wish, *known);
     }
@@ -115,7 +123,8 @@ void register_service(const FaceCall& call, const std::string& /*name*/) {
 
 void deregister_service(const FaceCall& call, const std::string& id) {
     const auto own = catalog::portable_name(id);
-    if (!call.leases.drop(own)) return call.respond(no_service(id));
+    const auto removed = services::remove(call.leases(), call.caller, own);
+    if (!removed) return call.respond(refusal_for(id, removed.error()));
     confirm(call, own);
 }
 
@@ -127,7 +136,8 @@ void switch_maintenance(const FaceCall& call, const std::string& id) {
         return call.respond(plain(400, "reason: expected up to 512 bytes"));
     }
     const auto own = catalog::portable_name(id);
-    if (!call.leases.set_maintenance(own, on, reason)) return call.respond(no_service(id));
+    const auto switched = services::set_maintenance(call.leases(), call.caller, own, on, reason);
+    if (!switched) return call.respond(refusal_for(id, switched.error()));
     confirm(call, own);
 }
 
@@ -138,7 +148,7 @@ void register_check(const FaceCall& call, const std::string& /*name*/) {
         return call.respond(
             plain(501, "Checks of nodes are not kept; name a service in ServiceID"));
     }
-    const auto* known = call.leases.find(catalog::portable_name(one->service));
+    const auto* known = call.leases().find(catalog::portable_name(one->service));
     if (known == nullptr) return call.respond(no_service(one->service));
     if (one->check.id.empty()) return call.respond(plain(400, "check: name: the check needs one"));
     if (!is_local_caller(call)) forbid_loopback(one->check);
@@ -153,12 +163,12 @@ void register_check(const FaceCall& call, const std::string& /*name*/) {
 // Consul documents that an unknown check is no error.
 void deregister_check(const FaceCall& call, const std::string& check_id) {
     std::string last;
-    for (const auto& found : call.leases.with_check(check_id)) {
-        auto changed = *call.leases.find(found.id);
+    for (const auto& found : call.leases().with_check(check_id)) {
+        auto changed = *call.leases().find(found.id);
         CheckList rest;
         rest.add_from(changed, [&](const std::string& id) { return id != check_id; });
         changed.set_checks(rest.checks, rest.results);
-        const auto taken = call.leases.take(std::move(changed));
+        const auto taken = services::add(call.leases(), call.caller, std::move(changed));
         if (!taken) return call.respond(refusal_of(taken.error()));
         last = *taken;
     }
@@ -166,17 +176,19 @@ void deregister_check(const FaceCall& call, const std::string& check_id) {
 }
 
 void hear(const FaceCall& call, const std::string& name, Health health, const std::string& output) {
-    auto checks = checks_called(call.leases, name);
+    auto checks = checks_called(call.leases(), name);
     if (checks.empty()) return call.respond(plain(404, "Unknown check ID \"" + name + "\""));
     std::erase_if(checks, [&](const Leases::CheckOf& one) {
-        const auto kind = call.leases.find(one.id)->checks()[one.check].kind;
+        const auto kind = call.leases().find(one.id)->checks()[one.check].kind;
         return kind == Check::Kind::Http || kind == Check::Kind::Tcp;
     });
     if (checks.empty()) {
         return call.respond(plain(400, "Check \"" + name + "\" has no TTL: the node runs it"));
     }
     for (const auto& one : checks) {
-        call.leases.hear(one.id, health, output, one.check);
+        const auto heard = services::report_health(call.leases(), call.caller, one.id,
+                                                   {health, output}, one.check);
+        if (!heard) return call.respond(refusal_for(one.id, heard.error()));
     }
     confirm(call, checks.back().id);
 }
@@ -230,9 +242,10 @@ bool answer_agent(const FaceCall& call, const std::string& path) {
     // Old clients, such as python-consul, make these calls with GET.
     if (call.request.method == "HEAD" || call.request.method == "OPTIONS") {
         call.respond(plain(405, path + " takes PUT"));
-    } else if (!call.writes) {
-        call.respond(
-            plain(403, "Permission denied: this face only reads; --face consul=ADDRESS,write"));
+    } else if (call.caller.read_only) {
+        call.respond(plain(403,
+                           "Permission denied: this API is read-only; enable writes with --face "
+                           "consul=ADDRESS,write"));
     } else {
         found->answer(with_parameters(call, found->parameters), path.substr(found->path.size()));
     }

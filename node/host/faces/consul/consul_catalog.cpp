@@ -1,5 +1,6 @@
 #include "node/host/faces/consul/consul_catalog.h"
 
+#include "node/base/ascii.h"
 #include "node/catalog/tags.h"
 #include "node/host/faces/consul/consul_nodes.h"
 #include "node/host/faces/consul/consul_words.h"
@@ -131,7 +132,7 @@ std::string health_of(const catalog::Instance& instance) {
 bool has_tags(const json& tags, const std::vector<std::string>& wanted) {
     return std::all_of(wanted.begin(), wanted.end(), [&](const std::string& tag) {
         return std::any_of(tags.begin(), tags.end(), [&](const json& own) {
-            return http::lower(own.get<std::string>()) == http::lower(tag);
+            return lower(own.get<std::string>()) == lower(tag);
         });
     });
 }
@@ -139,21 +140,21 @@ bool has_tags(const json& tags, const std::vector<std::string>& wanted) {
 // The nodes that a selection allows, each made once.
 class SelectedNodes {
 public:
-    SelectedNodes(const agent::Agent& agent, const Selection& selection)
-        : agent_(agent), selection_(selection) {}
+    SelectedNodes(const ClusterView& cluster, const Selection& selection)
+        : cluster_(cluster), selection_(selection) {}
 
     // Null: the node is not selected.
     const json& of(const NodeId& id) {
         const auto [at, is_new] = known_.try_emplace(id);
         if (is_new) {
-            auto node = node_of(agent_, id);
+            auto node = node_of(cluster_, id);
             if (is_selected(node, selection_)) at->second = std::move(node);
         }
         return at->second;
     }
 
 private:
-    const agent::Agent& agent_;
+    const ClusterView& cluster_;
     const Selection& selection_;
     std::map<NodeId, json> known_;
 };
@@ -161,8 +162,8 @@ private:
 }  // namespace
 
 bool is_named(const json& node, const std::string& name) {
-    const auto wanted = http::lower(name);
-    return http::lower(node["Node"].get<std::string>()) == wanted || node["ID"] == wanted;
+    const auto wanted = lower(name);
+    return lower(node["Node"].get<std::string>()) == wanted || node["ID"] == wanted;
 }
 
 bool is_selected(const json& node, const Selection& selection) {
@@ -176,13 +177,13 @@ bool is_selected(const json& node, const Selection& selection) {
     });
 }
 
-std::vector<Entry> entries_of(const agent::Agent& agent, const Services& services,
+std::vector<Entry> entries_of(const ClusterView& cluster, const Services& services,
                               const Selection& selection) {
-    SelectedNodes nodes{agent, selection};
-    const auto name = http::lower(selection.service);
+    SelectedNodes nodes{cluster, selection};
+    const auto name = lower(selection.service);
     std::vector<Entry> out;
     for (const auto& service : services) {
-        if (!name.empty() && http::lower(plain_name(service)) != name) continue;
+        if (!name.empty() && lower(plain_name(service)) != name) continue;
         const auto tags = tags_of(service);
         for (const auto* instance : listed_instances(service)) {
             Entry entry{.node = nodes.of(instance->node), .status = health_of(*instance)};
@@ -202,8 +203,8 @@ std::vector<Entry> entries_of(const agent::Agent& agent, const Services& service
     return out;
 }
 
-json names_of(const agent::Agent& agent, const Services& services, const Selection& selection) {
-    SelectedNodes nodes{agent, selection};
+json names_of(const ClusterView& cluster, const Services& services, const Selection& selection) {
+    SelectedNodes nodes{cluster, selection};
     std::map<std::string, std::set<std::string>> out;
     for (const auto& service : services) {
         const auto name = plain_name(service);

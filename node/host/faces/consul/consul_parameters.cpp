@@ -1,9 +1,11 @@
 #include "node/host/faces/consul/consul_parameters.h"
 
 #include "node/api/quantities.h"
+#include "node/base/ascii.h"
 #include "node/host/faces/callers.h"
 #include "node/host/faces/consul/consul_words.h"
 #include "node/host/http/text.h"
+#include "node/host/router/answers.h"
 
 #include <cstdint>
 #include <string>
@@ -20,7 +22,7 @@ std::string header_or_parameter(const FaceCall& call, const std::string& name) {
 
 std::optional<http::Response> refuse_scope(const FaceCall& call) {
     for (const auto* name : {"dc", "datacenter"}) {
-        const auto wanted = http::lower(call.word(name));
+        const auto wanted = lower(call.word(name));
         if (wanted.empty() || wanted == kDatacenter) continue;
         return plain(500, std::string{"No path to datacenter: this cluster is "} + kDatacenter);
     }
@@ -44,12 +46,13 @@ std::optional<http::Response> refuse_scope(const FaceCall& call) {
 std::optional<http::Response> refuse_parameters(const FaceCall& call) {
     if (auto refusal = refuse_scope(call)) return refusal;
     if (!call.word("filter").empty()) {
-        return plain(400, "filter: not known here; choose by name, tag, node-meta and passing");
+        return plain(400, "filter: not supported; select by name, tag, node-meta and passing");
     }
-    if (!call.word("hash").empty()) return plain(400, "hash: not known here; block with index");
+    if (!call.word("hash").empty())
+        return plain(400, "hash: not supported; use index for blocking queries");
     // Spring begins with the index -1.
     const auto index = call.word("index");
-    if (!index.empty() && index != "-1" && !api::parse_number<std::uint64_t>(index)) {
+    if (!index.empty() && index != "-1" && !parse_number<std::uint64_t>(index)) {
         return plain(400, "Invalid index: expected a number");
     }
     for (const std::string name : {"passing", "enable", "replace-existing-checks"}) {

@@ -1,5 +1,6 @@
 #include "node/host/faces/consul/consul_registration.h"
 
+#include "node/base/ascii.h"
 #include "node/catalog/services.h"
 #include "node/host/faces/consul/consul_words.h"
 #include "node/host/http/text.h"
@@ -73,7 +74,7 @@ void read_kind(FieldReader& from, Check& out) {
 }
 
 void read_request(FieldReader& from, Check& out) {
-    const auto method = http::lower(from.text("method"));
+    const auto method = lower(from.text("method"));
     if (!method.empty() && method != "get" && method != "head") {
         from.refuse("method", "expected GET or HEAD");
     }

@@ -4,11 +4,12 @@
 #include "node/api/content.h"
 #include "node/host/faces/consul/consul_parameters.h"
 #include "node/host/faces/consul/consul_words.h"
-#include "node/host/features/values/value_routes.h"
-#include "node/host/sys/secret.h"
+#include "node/host/features/values/operations.h"
 
 #include <algorithm>
 #include <array>
+#include <memory>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -31,11 +32,11 @@ std::uint64_t modify_index_of(const store::Version& version) {
 }
 
 // That one, or all that begin like it. `newest` gets the highest index, also of deleted ones.
-std::vector<Value> values_of(const agent::Agent& agent, const std::string& key, bool all,
+std::vector<Value> values_of(const ClusterView& cluster, const std::string& key, bool all,
                              std::uint64_t* newest = nullptr) {
     std::vector<Value> out;
     const std::string from = std::string{agent::kKvPrefix} + key;
-    const auto& map = agent.store().map();
+    const auto& map = cluster.store().map();
     for (auto at = map.all().lower_bound(from);
          at != map.all().end() && at->first.starts_with(from); ++at) {
         if (!all && at->first != from) break;
@@ -74,7 +75,7 @@ json keys_of(const std::vector<Value>& values, const std::string& prefix,
 // Go's clients put "/app/cfg" behind "/v1/kv/", and Consul drops that slash. A stored key that
 // begins with one is still found.
 std::string key_meant(const FaceCall& call, const std::string& key, bool all) {
-    if (!key.starts_with('/') || !values_of(call.agent(), key, all).empty()) return key;
+    if (!key.starts_with('/') || !values_of(call.cluster(), key, all).empty()) return key;
     return key.substr(std::min(key.find_first_not_of('/'), key.size()));
 }
 
@@ -83,14 +84,14 @@ void read(const FaceCall& call, const std::string& sent) {
     const bool all = names || is_on(call, "recurse");
     auto key = key_meant(call, sent, all);
     // Consul also takes "a//b" for "a/b". Writes do not: they would change another key.
-    if (key.find("//") != std::string::npos && values_of(call.agent(), key, all).empty() &&
-        !values_of(call.agent(), single_slashes(key), all).empty()) {
+    if (key.find("//") != std::string::npos && values_of(call.cluster(), key, all).empty() &&
+        !values_of(call.cluster(), single_slashes(key), all).empty()) {
         key = single_slashes(key);
     }
     if (key.empty() && !all) return call.respond(plain(400, "Missing key name"));
     const auto make = [&node = call.node, key, all, names, raw = !all && is_on(call, "raw"),
                        separator = call.word("separator")]() -> http::Response {
-        const auto values = values_of(node.member()->agent(), key, all);
+        const auto values = values_of(node.member()->cluster(), key, all);
         if (values.empty()) return plain(404, "");
         if (names) return to_response(keys_of(values, key, separator));
         if (raw) {
@@ -104,43 +105,39 @@ void read(const FaceCall& call, const std::string& sent) {
         return to_response(out);
     };
     std::uint64_t newest = 0;
-    if (call.has("index")) values_of(call.agent(), key, all, &newest);
+    if (call.has("index")) values_of(call.cluster(), key, all, &newest);
     answer_when_new(call, {std::string{agent::kKvPrefix} + key}, make, newest);
 }
 
-// Each write, then what became of the last.
-void write(const FaceCall& call, std::vector<std::string> keys, std::optional<Blob> body) {
-    if (keys.empty()) return call.respond(to_response(true));
-    const auto left = std::make_shared<std::size_t>(keys.size());
-    const auto wrong = std::make_shared<std::string>();
-    for (const auto& key : keys) {
-        call.node.member()->write(
-            {.key = std::string{agent::kKvPrefix} + key,
-             .body = body,
-             .submission = {random_u64(), random_u64()},
-             .wall = call.node.clock().wall()},
-            [left, wrong, respond = call.respond](const store::WriteDone& done) {
-                if (done.outcome != store::WriteOutcome::Done) *wrong = done.why;
-                if (--*left > 0) return;
-                respond(wrong->empty() ? to_response(true) : plain(500, *wrong));
-            });
-    }
+// Returns a callback for `count` writes. It answers after the last one, with an error if any
+// failed.
+WriteCallback answering_after(const FaceCall& call, std::size_t count) {
+    const auto left = std::make_shared<std::size_t>(count);
+    const auto wrong = std::make_shared<std::optional<OperationError>>();
+    return [left, wrong, respond = call.respond](const OperationResult<WriteReceipt>& written) {
+        if (!written) *wrong = written.error();
+        if (--*left > 0) return;
+        if (!*wrong) return respond(to_response(true));
+        respond(plain((*wrong)->code == Errc::Denied ? 403 : 500, (*wrong)->detail));
+    };
 }
 
 void put(const FaceCall& call, const std::string& sent) {
     if (call.has("flags") && call.word("flags") != "0") {
-        return call.respond(plain(400, "flags: values have none here; put it into the value"));
+        return call.respond(plain(400, "flags: not supported; put the information into the value"));
     }
     const auto key = key_meant(call, sent, false);
-    if (key.empty() || key.size() > kKeyMax) {
-        return call.respond(plain(400, "a key of 1 to " + std::to_string(kKeyMax) + " bytes"));
+    if (key.empty() || key.size() > values::kKeyMax) {
+        return call.respond(
+            plain(400, "a key of 1 to " + std::to_string(values::kKeyMax) + " bytes"));
     }
     const auto& body = call.request.body;
-    if (body.size() > kValueMax) {
+    if (body.size() > values::kValueMax) {
         return call.respond(
-            plain(413, "Value exceeds " + std::to_string(kValueMax) + " byte limit"));
+            plain(413, "Value exceeds " + std::to_string(values::kValueMax) + " byte limit"));
     }
-    write(call, {key}, Blob{to_bytes(body)});
+    values::put(*call.node.member(), call.caller, {key, to_bytes(body)}, {},
+                answering_after(call, 1));
 }
 
 void erase_values(const FaceCall& call, const std::string& sent) {
@@ -148,11 +145,12 @@ void erase_values(const FaceCall& call, const std::string& sent) {
     const auto key = key_meant(call, sent, all);
     // "//" comes of a variable that is empty, and must not delete everything.
     if (key.empty() && (!all || !sent.empty())) return call.respond(plain(400, "Missing key name"));
-    std::vector<std::string> keys;
-    for (auto& value : values_of(call.agent(), key, all)) {
-        keys.push_back(std::move(value.key));
+    const auto found = values_of(call.cluster(), key, all);
+    if (found.empty()) return call.respond(to_response(true));
+    const auto done = answering_after(call, found.size());
+    for (const auto& value : found) {
+        values::remove(*call.node.member(), call.caller, value.key, {}, done);
     }
-    write(call, std::move(keys), std::nullopt);
 }
 
 }  // namespace
@@ -168,13 +166,14 @@ void answer_values(const FaceCall& call, const std::string& key) {
     for (const auto* word : {"cas", "acquire", "release"}) {
         if (!call.has(word)) continue;
         return call.respond(plain(
-            501, std::string{word} +
-                     ": this registry has no leader that could decide who was first, so a lock "
-                     "might be held by two. Use a program with a quorum for it"));
+            501,
+            std::string{word} + ": shoal has no leader that could order writes, so two clients "
+                                "might hold the same lock. Use a store with a quorum for this"));
     }
-    if (!call.writes) {
-        return call.respond(
-            plain(403, "Permission denied: this face only reads; --face consul=ADDRESS,write"));
+    if (call.caller.read_only) {
+        return call.respond(plain(403,
+                                  "Permission denied: this API is read-only; enable writes with "
+                                  "--face consul=ADDRESS,write"));
     }
     if (method == "PUT") return put(with_parameters(call, "flags"), key);
     erase_values(with_parameters(call, "recurse"), key);

@@ -2,6 +2,7 @@
 
 #include "node/api/quantities.h"
 #include "node/api/values.h"
+#include "node/base/ascii.h"
 #include "node/host/faces/consul/consul_contact.h"
 
 #include <algorithm>
@@ -15,12 +16,12 @@ using std::chrono::milliseconds;
 constexpr milliseconds kWaitMost{60'000};  // clients take an early answer for what it is
 
 Contact contact_at(const Node& node) {
-    const auto& agent = node.member()->agent();
-    const auto& peers = agent.placement().view().peers;
+    const auto& cluster = node.member()->cluster();
+    const auto& peers = cluster.view().peers;
     const bool all_answer = std::all_of(peers.begin(), peers.end(), [](const auto& peer) {
         return peer.second.standing == Standing::Alive || peer.second.standing == Standing::Left;
     });
-    return all_answer ? Contact{} : contact_of(agent.membership().members(), node.clock().now());
+    return all_answer ? Contact{} : contact_of(cluster.membership().members(), node.clock().now());
 }
 
 http::Response read_now(const Node& node, const std::function<http::Response()>& make,
@@ -81,7 +82,7 @@ void answer_when_new(const FaceCall& call, Changes::Prefixes prefixes,
                      std::function<http::Response()> make, std::uint64_t modify_index) {
     auto& changes = call.node.changes();
     const auto now = changes.last(prefixes);
-    const auto seen = api::parse_number<std::uint64_t>(call.word("index")).value_or(0);
+    const auto seen = parse_number<std::uint64_t>(call.word("index")).value_or(0);
     const auto asked = call.has("wait") ? parse_wait(call.word("wait")) : kWaitMost;
     if (!asked) {
         return call.respond(plain(400, "Invalid wait time: expected a duration, as 30s or 1m30s"));

@@ -3,6 +3,7 @@
 
 #include "node/host/core/node.h"
 #include "node/host/dns/server.h"
+#include "node/host/faces/face.h"
 #include "node/host/sys/alarm.h"
 
 #include <cstdint>
@@ -12,6 +13,8 @@
 #include <string>
 
 namespace shoal::host {
+
+extern const Face kDnsFace;
 
 class Names {
 public:
@@ -28,13 +31,13 @@ private:
         friend bool operator==(const Nodes&, const Nodes&) = default;
     };
 
-    [[nodiscard]] static Nodes nodes_of(const agent::Agent& agent);
+    [[nodiscard]] static Nodes nodes_of(const ClusterView& cluster);
 
     void update_and_wait();
-    void update(const agent::Agent& agent);
+    void update(const ClusterView& cluster);
     // Returns the part of the registered services. `jobs` gets those whose replicas have changed
     // their own registrations.
-    [[nodiscard]] catalog::Zone read_registrations(const agent::Agent& agent,
+    [[nodiscard]] catalog::Zone read_registrations(const ClusterView& cluster,
                                                    std::set<std::string>& jobs);
     // Starts a zone that has the nodes alone.
     [[nodiscard]] dns::Known begin_zone();

@@ -1,11 +1,17 @@
 #include "node/host/faces/eureka/eureka.h"
 
+#include "node/base/ascii.h"
 #include "node/host/faces/callers.h"
+#include "node/host/faces/eureka/eureka_changes.h"
 #include "node/host/faces/eureka/eureka_shapes.h"
 #include "node/host/faces/eureka/eureka_writes.h"
+#include "node/host/features/services/service_routes.h"
 #include "node/host/http/text.h"
+#include "node/host/router/answers.h"
+#include "node/host/router/field_reader.h"
 
 #include <algorithm>
+#include <array>
 #include <string_view>
 #include <utility>
 
@@ -36,7 +42,7 @@ http::Response all_shown(const FaceCall& call, const Services& services) {
         return shown(call, eureka::applications_json(eureka::applications_of(services))).body;
     };
     return in_wanted_type(call,
-                          call.directory.text(wants_json(call) ? "apps.json" : "apps.xml", make));
+                          call.directory().text(wants_json(call) ? "apps.json" : "apps.xml", make));
 }
 
 // Removes the first segment from the path, and returns it.
@@ -50,9 +56,9 @@ std::string next_segment(std::string_view& path) {
 
 // An instance may have several virtual addresses, separated by commas.
 bool has_vip(const json& instance, const char* field, const std::string& vip) {
-    auto list = "," + http::lower(eureka::text_field(instance, field, "")) + ",";
+    auto list = "," + lower(eureka::text_field(instance, field, "")) + ",";
     std::erase(list, ' ');
-    auto wanted = "," + http::lower(vip) + ",";
+    auto wanted = "," + lower(vip) + ",";
     std::erase(wanted, ' ');
     return list.find(wanted) != std::string::npos;
 }
@@ -68,14 +74,14 @@ http::Response by_vip(const FaceCall& call, const Services& services, const char
         return shown(call, eureka::applications_json(std::move(all))).body;
     };
     const auto key = std::string{field} + (wants_json(call) ? ".json " : ".xml ") + vip;
-    return in_wanted_type(call, call.directory.text(key, make));
+    return in_wanted_type(call, call.directory().text(key, make));
 }
 
 // In any application, if `app` is empty.
 http::Response by_id(const FaceCall& call, const Services& services, const std::string& app,
                      const std::string& id) {
     for (const auto& service : services) {
-        if (!app.empty() && http::lower(plain_name(service)) != http::lower(app)) continue;
+        if (!app.empty() && lower(plain_name(service)) != lower(app)) continue;
         for (const auto* instance : listed_instances(service)) {
             if (listed_id(service, *instance) != id) continue;
             return shown(call, {{"instance", eureka::instance_json(service, *instance)}});
@@ -85,7 +91,7 @@ http::Response by_id(const FaceCall& call, const Services& services, const std::
 }
 
 http::Response read_eureka(const FaceCall& call, const std::string& root, std::string_view rest) {
-    const auto known = call.directory.services();
+    const auto known = call.directory().services();
     if (rest.empty())
         return root == "apps" ? all_shown(call, *known) : http::Response{.status = 404};
     if (root == "instances") return by_id(call, *known, "", std::string{rest});
@@ -101,7 +107,40 @@ http::Response read_eureka(const FaceCall& call, const std::string& root, std::s
     return shown(call, {{"application", {{"name", name}, {"instance", instances}}}});
 }
 
+Face::Variables eureka_variables(const std::string& address) {
+    const auto url = "http://" + address + "/eureka/";
+    // Spring lowers the first name, and then looks for the key "defaultZone" in vain.
+    return {{"EUREKA_CLIENT_SERVICEURL_DEFAULTZONE", url},
+            {"eureka.client.serviceUrl.defaultZone", url}};
+}
+
+void change_eureka_instance(const Call& call) {
+    std::string wrong;
+    FieldReader from{call.body, wrong};
+    const eureka::InstanceChange change{from.text("change"), from.text_map("parameters")};
+    if (!wrong.empty()) return call.respond(error(Errc::Malformed, wrong));
+    const auto id = service_id(call);
+    const auto changed = eureka::apply_change(leases_of(call), call.caller, id, change);
+    if (!changed) return call.respond(error(changed.error()));
+    confirm_service(call, id);
+}
+
+// clang-format off
+
+constexpr auto kEurekaRoutes = std::to_array<Route>({
+    {"POST", "/v1/services/{id}/eureka", Who::Member, "", "change:text parameters?:{text}", "id:text", "applies a change that another node received from a Eureka client", change_eureka_instance, true},
+});
+
+// clang-format on
+
 }  // namespace
+
+const Face kEurekaFace{.name = "eureka",
+                       .port = 8761,
+                       .can_write = true,
+                       .variables = eureka_variables,
+                       .answer = answer_eureka,
+                       .routes = kEurekaRoutes};
 
 void answer_eureka(const FaceCall& call) {
     std::string_view rest = call.request.path;
@@ -123,8 +162,8 @@ void answer_eureka(const FaceCall& call) {
         return call.respond(
             with_ignored(read_eureka(call, root, rest), unknown_parameters(call, "")));
     }
-    if (!call.writes) {
-        return call.respond(http::json_error(403, "forbidden", "this face only reads",
+    if (call.caller.read_only) {
+        return call.respond(http::json_error(403, "forbidden", "this API is read-only",
                                              "--face eureka=ADDRESS,write"));
     }
     if (root != "apps" || rest.empty()) return call.respond({.status = 405});

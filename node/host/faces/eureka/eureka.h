@@ -2,9 +2,11 @@
 // JSON or XML. Lists of changes alone are not given: clients then take the whole.
 #pragma once
 
-#include "node/host/daemon/faces.h"
+#include "node/host/faces/face.h"
 
 namespace shoal::host {
+
+extern const Face kEurekaFace;
 
 void answer_eureka(const FaceCall& call);
 

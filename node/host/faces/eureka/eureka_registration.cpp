@@ -1,6 +1,7 @@
 #include "node/host/faces/eureka/eureka_registration.h"
 
 #include "node/api/quantities.h"
+#include "node/base/ascii.h"
 #include "node/host/faces/eureka/eureka_shapes.h"
 #include "node/host/http/text.h"
 #include "node/host/router/field_reader.h"
@@ -25,7 +26,7 @@ std::uint64_t number_in(FieldReader& from, std::string_view name, std::uint64_t 
                         std::uint64_t otherwise = 0) {
     const auto text = scalar_in(from, name);
     if (text.empty()) return otherwise;
-    const auto number = api::parse_number<std::uint64_t>(text);
+    const auto number = parse_number<std::uint64_t>(text);
     if (number && *number <= max) return *number;
     from.refuse(name, "expected a number from 0 to " + std::to_string(max));
     return otherwise;
@@ -147,7 +148,7 @@ Result<catalog::Registration> registration_in(const json& body, const std::strin
     }
     std::string error;
     FieldReader from{*instance, error};
-    if (const auto own = from.text("app"); !own.empty() && http::lower(own) != http::lower(app)) {
+    if (const auto own = from.text("app"); !own.empty() && lower(own) != lower(app)) {
         from.refuse("app", "expected " + app + ", as in the path");
     }
     auto fields = read_plain_fields(from);
@@ -161,7 +162,7 @@ Result<catalog::Registration> registration_in(const json& body, const std::strin
     if (out.address.empty()) out.address = host;
     if (out.address.empty()) from.refuse("ipAddr", "the instance needs it, or a hostName");
     // Eureka writes names in capitals; others look for them in lower case.
-    out.identify(id.empty() ? http::lower(app) : id, http::lower(app));
+    out.identify(id.empty() ? lower(app) : id, lower(app));
     read_ports_and_status(from, fields, out);
     if (!error.empty()) return fail(Errc::Malformed, error);
     ignored = from.unread();

@@ -1,10 +1,12 @@
 #include "node/host/faces/eureka/eureka_writes.h"
 
+#include "node/base/ascii.h"
 #include "node/catalog/revocations.h"
+#include "node/host/core/node_names.h"
+#include "node/host/core/peers.h"
 #include "node/host/faces/callers.h"
 #include "node/host/faces/eureka/eureka_changes.h"
 #include "node/host/faces/eureka/eureka_registration.h"
-#include "node/host/features/nodes/node_views.h"
 #include "node/host/features/services/kept.h"
 #include "node/host/http/text.h"
 #include "node/host/router/answers.h"
@@ -22,18 +24,18 @@ namespace {
 // a node that answers.
 std::optional<catalog::Lease> find_instance(const FaceCall& call, const std::string& app,
                                             const std::string& id) {
-    const auto is_meant = [name = http::lower(app)](const catalog::Registration& what) {
+    const auto is_meant = [name = lower(app)](const catalog::Registration& what) {
         // Release 0.2.0 named an instance by its virtual address, and so lost its application.
-        return http::lower(what.client_name()) == name ||
+        return lower(what.client_name()) == name ||
                (!what.is_complete && what.check.kind == catalog::Check::Kind::Ttl);
     };
-    for (const auto* own : call.leases.with_client_id(id)) {
-        if (is_meant(*own)) return catalog::Lease{call.agent().self(), *own};
+    for (const auto* own : call.leases().with_client_id(id)) {
+        if (is_meant(*own)) return catalog::Lease{call.cluster().self(), *own};
     }
     std::optional<catalog::Lease> out;
-    for (auto& lease : call.leases.elsewhere(id)) {
+    for (auto& lease : call.leases().elsewhere(id)) {
         if (!is_meant(lease.what)) continue;
-        if (!out || standing_of(call.agent(), lease.node) == Standing::Alive)
+        if (!out || standing_of(call.cluster(), lease.node) == Standing::Alive)
             out = std::move(lease);
     }
     return out;
@@ -44,8 +46,8 @@ void choose_id(const FaceCall& call, catalog::Registration& wish) {
     const auto id = wish.client_id();
     const auto known = find_instance(call, wish.client_name(), id);
     if (known) wish.id = known->what.id;
-    const bool is_own = known && known->node == call.agent().self();
-    if (!is_own && call.leases.find(wish.id) != nullptr) {
+    const bool is_own = known && known->node == call.cluster().self();
+    if (!is_own && call.leases().find(wish.id) != nullptr) {
         wish.id = catalog::portable_name(id, wish.name);
     }
     wish.sent_id = wish.id == id ? "" : id;
@@ -62,13 +64,16 @@ void register_instance(const FaceCall& call, const std::string& app) {
     if (!wish) return call.respond(error(wish.error()));
     choose_id(call, *wish);
     attribute_to_job(call, *wish);
-    const auto id = call.leases.take(*wish);
+    const auto id = services::add(call.leases(), call.caller, *wish);
     if (!id) {
-        const bool exists = id.error().code == Errc::Conflict;
-        return call.respond(error(exists ? Errc::Conflict : Errc::Malformed, id.error().detail));
+        const auto code = id.error().code;
+        const bool keeps_code = code == Errc::Conflict || code == Errc::Denied;
+        return call.respond(error(keeps_code ? code : Errc::Malformed, id.error().detail));
     }
     // An instance that registers again may have another status.
-    call.leases.hear(*id, wish->health, wish->output);
+    const auto heard =
+        services::report_health(call.leases(), call.caller, *id, {wish->health, wish->output});
+    if (!heard) return call.respond(error(heard.error()));
     answer_when_kept(call.node, *id, with_ignored({.status = 204}, ignored), call.respond);
 }
 
@@ -88,33 +93,38 @@ void pass_on(const FaceCall& call, const catalog::Lease& lease, const InstanceCh
         request.body =
             nlohmann::json{{"change", change.kind}, {"parameters", change.parameters}}.dump();
     }
-    call.node.member()->ask(lease.node, request,
-                            [change, node = display_name(call.agent(), lease.node),
-                             respond = call.respond](const Result<http::Response>& got) {
-                                if (!got) {
-                                    return respond(holder_unavailable(
-                                        change, node, "does not answer: " + got.error().detail));
-                                }
-                                if (got->status == 200) return respond({.status = 200});
-                                respond({.status = got->status, .body = got->body});
-                            });
+    const auto allowed = allow(call.caller, request.method,
+                               {.path = request.path, .is_heartbeat = change.kind == "heartbeat"});
+    if (!allowed) return call.respond(error(allowed.error()));
+    call.node.member()->peers().ask(
+        lease.node, request,
+        [change, node = display_name(call.cluster(), lease.node),
+         respond = call.respond](const Result<http::Response>& got) {
+            if (!got) {
+                return respond(
+                    holder_unavailable(change, node, "does not answer: " + got.error().detail));
+            }
+            if (got->status == 200) return respond({.status = 200});
+            respond({.status = got->status, .body = got->body});
+        });
 }
 
 // A change without a kind cancels the instance.
 void change_elsewhere(const FaceCall& call, const catalog::Lease& lease,
                       const InstanceChange& change) {
-    const auto node = display_name(call.agent(), lease.node);
+    const auto node = display_name(call.cluster(), lease.node);
     const bool cancels = change.kind.empty();
-    if (standing_of(call.agent(), lease.node) != Standing::Alive) {
-        if (cancels && call.leases.revoke(lease.what)) {
+    if (standing_of(call.cluster(), lease.node) != Standing::Alive) {
+        if (cancels && services::revoke(call.leases(), call.caller, lease.what)) {
             const auto key = catalog::name_of({.node = lease.node, .id = lease.what.id});
             return answer_when_kept(call.node, key, {.status = 200}, call.respond);
         }
         return call.respond(holder_unavailable(change, node, "does not answer"));
     }
     if (!cancels && !lease.what.is_complete) {
-        return call.respond(
-            holder_unavailable(change, node, "an older shoal registered it; ask that node"));
+        return call.respond(holder_unavailable(
+            change, node,
+            "an older version of shoal registered it; send the request to that node"));
     }
     pass_on(call, lease, change);
 }
@@ -123,18 +133,17 @@ void change_instance(const FaceCall& call, const std::string& app, const std::st
                      const InstanceChange& change) {
     const auto lease = find_instance(call, app, id);
     if (!lease) {
-        const auto name = http::lower(app);
+        const auto name = lower(app);
         const bool is_replica = change.kind != "heartbeat" && id.starts_with(name + "-") &&
-                                !jobs_named(call.agent(), name).empty();
+                                !jobs_named(call.cluster(), name).empty();
         if (!is_replica) return call.respond({.status = 404});
         return call.respond(error(Errc::Conflict, app + " is a job; change it with shoal itself"));
     }
-    if (lease->node != call.agent().self()) return change_elsewhere(call, *lease, change);
-    if (change.kind.empty()) {
-        call.leases.drop(lease->what.id);
-    } else if (const auto done = apply_change(call.leases, lease->what.id, change); !done) {
-        return call.respond(error(done.error()));
-    }
+    if (lease->node != call.cluster().self()) return change_elsewhere(call, *lease, change);
+    const auto done = change.kind.empty()
+                          ? services::remove(call.leases(), call.caller, lease->what.id)
+                          : apply_change(call.leases(), call.caller, lease->what.id, change);
+    if (!done) return call.respond(error(done.error()));
     answer_when_kept(call.node, lease->what.id, {.status = 200}, call.respond);
 }
 

@@ -1,6 +1,7 @@
 #include "node/host/faces/prometheus/metrics.h"
 
 #include "node/base/version.h"
+#include "node/host/core/node_names.h"
 #include "node/host/features/jobs/views.h"
 
 #include <fmt/format.h>
@@ -33,26 +34,29 @@ struct Meaning {
 // Of all that is told, and in this order.
 constexpr std::array kMeanings{
     Meaning{"shoal_build_info", "The version of this agent."},
-    Meaning{"shoal_node_up", "Whether this node hears that one."},
-    Meaning{"shoal_node_standing", "What this node thinks of that one."},
-    Meaning{"shoal_service_replicas_wanted", "Replicas that shall run; told by one node."},
-    Meaning{"shoal_service_replicas_healthy", "Replicas that are healthy; told by one node."},
+    Meaning{"shoal_node_up", "Whether that node is reachable from this node."},
+    Meaning{"shoal_node_standing", "The status of that node as this node sees it."},
+    Meaning{"shoal_service_replicas_wanted",
+            "Desired number of replicas; reported by one node only."},
+    Meaning{"shoal_service_replicas_healthy",
+            "Number of healthy replicas; reported by one node only."},
     Meaning{"shoal_replica_healthy", "Whether a replica of this node is healthy."},
     Meaning{"shoal_replica_restarts_total", "How often a replica of this node was started again."},
-    Meaning{"shoal_replica_last_exit_code", "What a replica of this node last ended with."},
-    Meaning{"shoal_registry_bytes", "Memory that values take."},
-    Meaning{"shoal_registry_max_bytes", "Memory that values may take."},
+    Meaning{"shoal_replica_last_exit_code", "Last exit code of a replica of this node."},
+    Meaning{"shoal_registry_bytes", "Memory used by the cluster state."},
+    Meaning{"shoal_registry_max_bytes", "Memory limit of the cluster state."},
     Meaning{"container_last_seen", "When the container was last seen."},
-    Meaning{"container_cpu_usage_seconds_total", "Time of processors used."},
-    Meaning{"container_cpu_cfs_periods_total", "Periods in which it had work."},
-    Meaning{"container_cpu_cfs_throttled_periods_total", "Those in which it had to wait."},
-    Meaning{"container_memory_working_set_bytes", "Memory without what can be dropped."},
-    Meaning{"container_memory_cache", "Memory that can be dropped."},
+    Meaning{"container_cpu_usage_seconds_total", "CPU time used."},
+    Meaning{"container_cpu_cfs_periods_total", "CPU periods in which the container was runnable."},
+    Meaning{"container_cpu_cfs_throttled_periods_total",
+            "CPU periods in which the container was throttled."},
+    Meaning{"container_memory_working_set_bytes", "Memory in use, without reclaimable cache."},
+    Meaning{"container_memory_cache", "Reclaimable cache memory."},
     Meaning{"container_memory_usage_bytes", "All memory."},
-    Meaning{"container_spec_memory_limit_bytes", "Memory it may have; 0: no limit."},
-    Meaning{"container_oom_events_total", "Processes killed for want of memory."},
+    Meaning{"container_spec_memory_limit_bytes", "Memory limit; 0 means no limit."},
+    Meaning{"container_oom_events_total", "Processes killed because memory ran out."},
     Meaning{"container_processes", "Processes and threads."},
-    Meaning{"container_start_time_seconds", "When it began."},
+    Meaning{"container_start_time_seconds", "Start time of the container."},
     Meaning{"container_fs_reads_bytes_total", "Read from disks."},
     Meaning{"container_fs_writes_bytes_total", "Written to disks."},
     Meaning{"container_network_receive_bytes_total", "Received through its own network."},
@@ -93,7 +97,8 @@ double as_double(std::uint64_t number) {
 
 void add_container(Samples& out, Member& member, const placement::ContainerId& id,
                    const placement::Promise& promise, WallTime now) {
-    const auto usage = member.usage(id);
+    if (member.runtime() == nullptr) return;
+    const auto usage = member.runtime()->usage(id);
     if (!usage) return;
     const std::string project{job::project_of(id.slot.job)};
     const std::string service{job::service_of(id.slot.job)};
@@ -127,9 +132,9 @@ void add_container(Samples& out, Member& member, const placement::ContainerId& i
     out.add("container_network_transmit_bytes_total", labels, as_double(usage->sent_bytes));
 }
 
-void add_replicas(Samples& out, const agent::Agent& agent) {
-    const auto& view = agent.placement().view();
-    for (const auto& [id, promise] : agent.placement().ledger().all()) {
+void add_replicas(Samples& out, const ClusterView& cluster) {
+    const auto& view = cluster.view();
+    for (const auto& [id, promise] : cluster.ledger().all()) {
         const auto& claims = view.claims_at(id.slot);
         const auto claim = claims.find({view.self, id.epoch});
         if (claim == claims.end()) continue;
@@ -146,31 +151,31 @@ void add_replicas(Samples& out, const agent::Agent& agent) {
 }  // namespace
 
 std::string metrics_of(Member& member, WallTime now) {
-    const auto& agent = member.agent();
-    const auto& view = agent.placement().view();
+    const auto& cluster = member.cluster();
+    const auto& view = cluster.view();
     Samples out;
     out.add("shoal_build_info", {{"version", build_version()}}, 1);
-    for (const auto& [id, promise] : agent.placement().ledger().all()) {
+    for (const auto& [id, promise] : cluster.ledger().all()) {
         add_container(out, member, id, promise, now);
     }
-    add_replicas(out, agent);
+    add_replicas(out, cluster);
     // Each job by one node: with many nodes, all would say the same otherwise.
-    for (const auto& job : agent.placement().jobs()) {
+    for (const auto& job : cluster.jobs()) {
         if (coordinator_of(view, job.name) != view.self) continue;
         const Labels labels{{"project", std::string{job::project_of(job.name)}},
                             {"service", std::string{job::service_of(job.name)}}};
         out.add("shoal_service_replicas_wanted", labels, job.wanted);
         out.add("shoal_service_replicas_healthy", labels, job.healthy);
     }
-    for (const auto& one : agent.membership().members()) {
+    for (const auto& one : cluster.membership().members()) {
         if (one.standing == Standing::Left) continue;
-        const auto name = display_name(agent, one.claim.about);
+        const auto name = display_name(cluster, one.claim.about);
         out.add("shoal_node_up", {{"node", name}}, present(one.standing) ? 1 : 0);
         out.add("shoal_node_standing",
                 {{"node", name}, {"standing", std::string{to_string(one.standing)}}}, 1);
     }
-    out.add("shoal_registry_bytes", {}, as_double(agent.store().bytes()));
-    out.add("shoal_registry_max_bytes", {}, as_double(agent.store().bytes_max()));
+    out.add("shoal_registry_bytes", {}, as_double(cluster.store().bytes()));
+    out.add("shoal_registry_max_bytes", {}, as_double(cluster.store().bytes_max()));
     return out.text();
 }
 

@@ -1,8 +1,8 @@
 #include "node/host/faces/prometheus/prometheus.h"
 
 #include "node/base/ascii.h"
+#include "node/host/core/node_names.h"
 #include "node/host/faces/prometheus/metrics.h"
-#include "node/host/features/nodes/node_views.h"
 #include "node/host/features/services/known_services.h"
 #include "node/host/router/answers.h"
 
@@ -72,42 +72,43 @@ json service_targets(const Services& services, bool all) {
 }
 
 // Also those that are away: Prometheus is to notice, too.
-json node_targets(const agent::Agent& agent, std::uint16_t port) {
+json node_targets(const ClusterView& cluster, std::uint16_t port) {
     json out = json::array();
-    for (const auto& member : agent.membership().members()) {
+    for (const auto& member : cluster.membership().members()) {
         if (member.standing == Standing::Left) continue;
         out.push_back({{"targets", {to_string(Endpoint{member.claim.endpoint.ip, port})}},
-                       {"labels", {{"node", display_name(agent, member.claim.about)}}}});
+                       {"labels", {{"node", display_name(cluster, member.claim.about)}}}});
     }
     return out;
 }
 
 // Where the other nodes have this face: at the port of this one.
 std::uint16_t own_port(const Node& node) {
-    for (const auto& text : node.options().faces) {
-        const auto face = parse_face(text);
-        if (face && face->name == "prometheus") return face->at.port;
+    for (const auto& face : node.options().faces) {
+        if (face.name == kPrometheusFace.name) return face.at.port;
     }
     return 0;
 }
 
 }  // namespace
 
+const Face kPrometheusFace{.name = "prometheus", .port = 9273, .answer = answer_prometheus};
+
 void answer_prometheus(const FaceCall& call) {
     const auto& path = call.request.path;
     if (call.request.method != "GET" && call.request.method != "HEAD") {
-        return call.respond(http::json_error(405, "method-not-allowed", "this only reads"));
+        return call.respond(http::json_error(405, "method-not-allowed", "this API is read-only"));
     }
     if (path == "/metrics") {
         return call.respond({.content_type = "text/plain; version=0.0.4; charset=utf-8",
                              .body = metrics_of(*call.node.member(), call.node.clock().wall())});
     }
     if (path == "/targets")
-        return call.respond(answer(service_targets(*call.directory.services(), false)));
+        return call.respond(answer(service_targets(*call.directory().services(), false)));
     if (path == "/targets/all")
-        return call.respond(answer(service_targets(*call.directory.services(), true)));
+        return call.respond(answer(service_targets(*call.directory().services(), true)));
     if (path == "/targets/nodes") {
-        return call.respond(answer(node_targets(call.agent(), own_port(call.node))));
+        return call.respond(answer(node_targets(call.cluster(), own_port(call.node))));
     }
     call.respond(http::json_error(404, "not-found", "there is no " + path,
                                   "/metrics, /targets, /targets/all or /targets/nodes"));

@@ -3,8 +3,10 @@
 #include "node/agent/facts.h"
 #include "node/api/image_name.h"
 #include "node/base/rendezvous.h"
+#include "node/host/core/member_images.h"
+#include "node/host/core/node_names.h"
+#include "node/host/core/peers.h"
 #include "node/host/features/images/login_json.h"
-#include "node/host/features/jobs/views.h"
 #include "node/host/images/records.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
@@ -38,13 +40,13 @@ Result<std::string> registry_in(const std::string& text) {
         return api::place_of(name->name).host;
     }
     return fail(Errc::Malformed,
-                "'" + text + "' is no registry; expected hub.example or host:5000");
+                "'" + text + "' is not a registry; expected hub.example or host:5000");
 }
 
-json names_of(const agent::Agent& agent, const std::vector<NodeId>& nodes) {
+json names_of(const ClusterView& cluster, const std::vector<NodeId>& nodes) {
     json out = json::array();
     for (const auto& node : nodes) {
-        out.push_back(display_name(agent, node));
+        out.push_back(display_name(cluster, node));
     }
     return out;
 }
@@ -57,22 +59,22 @@ void tell(Member& member, const std::string& host, bool kept) {
 }
 
 Result<void> keep_here(Member& member, const std::string& host, const images::KeptLogin& login) {
-    auto kept = member.image_supply().puller().logins().keep(host, login);
+    auto kept = member.images().supply().puller().logins().keep(host, login);
     if (kept) tell(member, host, true);
     return kept;
 }
 
 Result<void> forget_here(Member& member, const std::string& host) {
-    auto gone = member.image_supply().puller().logins().forget(host);
+    auto gone = member.images().supply().puller().logins().forget(host);
     if (gone) tell(member, host, false);
     return gone;
 }
 
-std::optional<NodeId> second_node(const agent::Agent& agent, const std::string& host) {
-    const auto& view = agent.placement().view();
+std::optional<NodeId> second_node(const ClusterView& cluster, const std::string& host) {
+    const auto& view = cluster.view();
     std::optional<NodeId> out;
     for (const auto& [node, facts] : view.facts) {
-        if (node == agent.self() || !facts.runtime || !view.is_present(node)) continue;
+        if (node == cluster.self() || !facts.runtime || !view.is_present(node)) continue;
         if (!out || rendezvous_score(host, node) > rendezvous_score(host, *out)) out = node;
     }
     return out;
@@ -81,20 +83,21 @@ std::optional<NodeId> second_node(const agent::Agent& agent, const std::string& 
 // To one node more. That it cannot is no failure: this one has it.
 void hand_on(Member& member, const std::string& host, const images::KeptLogin& login,
              const Respond& respond) {
-    const auto& agent = member.agent();
-    const auto other = second_node(agent, host);
+    const auto& cluster = member.cluster();
+    const auto other = second_node(cluster, host);
     if (!other)
-        return respond(answer({{"host", host}, {"nodes", names_of(agent, {agent.self()})}}));
+        return respond(answer({{"host", host}, {"nodes", names_of(cluster, {cluster.self()})}}));
     auto body = to_json(login.login);
     body["insecure"] = login.insecure;
     Request request{.method = "PUT", .path = path_of(host), .body = body.dump()};
     request.headers["content-type"] = "application/json";
     request.query[kOnlyHere] = "1";
-    member.ask(*other, request, [&member, host, other, respond](const Result<Response>& kept) {
-        std::vector<NodeId> nodes{member.agent().self()};
-        if (kept && kept->status == 200) nodes.push_back(*other);
-        respond(answer({{"host", host}, {"nodes", names_of(member.agent(), nodes)}}));
-    });
+    member.peers().ask(
+        *other, request, [&member, host, other, respond](const Result<Response>& kept) {
+            std::vector<NodeId> nodes{member.cluster().self()};
+            if (kept && kept->status == 200) nodes.push_back(*other);
+            respond(answer({{"host", host}, {"nodes", names_of(member.cluster(), nodes)}}));
+        });
 }
 
 // Everywhere it is kept. `left`: those that are away, and have it still.
@@ -108,18 +111,18 @@ public:
         request.query[kOnlyHere] = "1";
         open_ = 1;
         for (const auto& node : keepers) {
-            if (node == member_.agent().self()) continue;
+            if (node == member_.cluster().self()) continue;
             ++open_;
-            member_.ask(node, request,
-                        [self = shared_from_this(), node](const Result<Response>& gone) {
-                            const bool done = gone && gone->status == 200;
-                            (done ? self->gone_ : self->left_).push_back(node);
-                            self->one_ended();
-                        });
+            member_.peers().ask(node, request,
+                                [self = shared_from_this(), node](const Result<Response>& gone) {
+                                    const bool done = gone && gone->status == 200;
+                                    (done ? self->gone_ : self->left_).push_back(node);
+                                    self->one_ended();
+                                });
         }
         const auto here = forget_here(member_, host_);
         if (!here) return respond_(error(here.error()));
-        if (keepers.contains(member_.agent().self())) gone_.push_back(member_.agent().self());
+        if (keepers.contains(member_.cluster().self())) gone_.push_back(member_.cluster().self());
         one_ended();
     }
 
@@ -127,8 +130,8 @@ private:
     void one_ended() {
         if (--open_ > 0) return;
         respond_(answer({{"host", host_},
-                         {"nodes", names_of(member_.agent(), gone_)},
-                         {"left", names_of(member_.agent(), left_)}}));
+                         {"nodes", names_of(member_.cluster(), gone_)},
+                         {"left", names_of(member_.cluster(), left_)}}));
     }
 
     Member& member_;
@@ -156,7 +159,7 @@ void log_in(const Call& call) {
         const auto kept = keep_here(member, *host, login);
         return call.respond(kept ? answer({{"host", *host}}) : error(kept.error()));
     }
-    member.image_supply().puller().log_in(
+    member.images().supply().puller().log_in(
         *host, login,
         [&member, host = *host, login, respond = call.respond](const Result<void>& taken) {
             if (!taken) return respond(error(taken.error()));
@@ -173,7 +176,7 @@ void log_out(const Call& call) {
         const auto gone = forget_here(member, *host);
         return call.respond(gone ? answer({{"host", *host}}) : error(gone.error()));
     }
-    const auto keepers = images::logged_in(member.agent(), *host);
+    const auto keepers = images::logged_in(member.cluster(), *host);
     if (keepers.empty()) {
         return call.respond(not_found("no node keeps a login at " + *host, "shoal login " + *host));
     }

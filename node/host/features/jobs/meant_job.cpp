@@ -4,6 +4,7 @@
 #include "node/base/ascii.h"
 
 #include <algorithm>
+#include <optional>
 #include <string_view>
 #include <vector>
 
@@ -16,14 +17,12 @@ std::string without_capitals(std::string name) {
     return lower(name);
 }
 
-}  // namespace
-
-std::optional<std::string> meant_job(const agent::Agent& agent, const std::string& name,
+std::optional<std::string> meant_job(const ClusterView& cluster, const std::string& name,
                                      Guess guess) {
     const auto plain = without_capitals(name);
     std::vector<std::string_view> all;
     std::vector<std::string_view> of_projects;
-    for (const auto& [job, known] : agent.placement().view().jobs) {
+    for (const auto& [job, known] : cluster.view().jobs) {
         if (!known.spec) continue;
         if (job == plain) return job;
         all.push_back(job);
@@ -32,6 +31,15 @@ std::optional<std::string> meant_job(const agent::Agent& agent, const std::strin
     if (of_projects.size() == 1) return std::string{of_projects.front()};
     const auto near = guess == Guess::Near ? api::nearest(plain, all) : std::nullopt;
     return near ? std::optional{std::string{*near}} : std::nullopt;
+}
+
+}  // namespace
+
+OperationError no_such_job(const ClusterView& cluster, const std::string& name, Guess guess) {
+    const auto meant = meant_job(cluster, name, guess);
+    return {Errc::NotFound,
+            "there is no job '" + name + "'" + (meant ? "; did you mean '" + *meant + "'?" : ""),
+            "shoal job ls lists them"};
 }
 
 }  // namespace shoal::host

@@ -1,8 +1,12 @@
 #include "node/host/features/nodes/cluster_routes.h"
 
+#include "node/host/core/node_names.h"
+#include "node/host/core/peers.h"
 #include "node/host/features/nodes/link_views.h"
 #include "node/host/features/nodes/node_views.h"
+#include "node/host/features/nodes/status_views.h"
 #include "node/host/router/answers.h"
+#include "node/host/router/feature.h"
 #include "node/host/router/field_reader.h"
 #include "node/host/router/openapi.h"
 #include "node/host/router/requests.h"
@@ -13,7 +17,6 @@
 #include <cstdint>
 #include <memory>
 #include <string>
-#include <unistd.h>
 #include <vector>
 
 namespace shoal::host {
@@ -21,7 +24,7 @@ namespace shoal::host {
 using nlohmann::json;
 
 void show_openapi(const Call& call) {
-    call.respond(answer(view_openapi()));
+    call.respond(answer(view_openapi(call.features.table())));
 }
 
 void show_version(const Call& call) {
@@ -29,7 +32,7 @@ void show_version(const Call& call) {
 }
 
 void show_status(const Call& call) {
-    call.respond(answer(view_status(call.node)));
+    call.respond(answer(view_status(call.node, call.features)));
 }
 
 void show_events(const Call& call) {
@@ -57,11 +60,10 @@ void show_events(const Call& call) {
 // Only for callers that may see it: the token contains the cluster's key, which allows everything,
 // for ever.
 void show_token(const Call& call) {
-    const auto uid = std::get<http::UnixPeer>(call.request.peer).uid;
-    const bool is_owner = uid == 0 || uid == ::geteuid();
-    if (!is_owner && !call.node.options().token_to_group) {
+    const auto audience = call.node.options().token_to_group ? Audience::Socket : Audience::Owner;
+    if (!allow(call.caller, "GET", {call.request.path, audience})) {
         return call.respond(http::json_error(
-            403, "forbidden", "the token is told to root only: it is the cluster's key",
+            403, "forbidden", "the token is shown to root only: it is the cluster's key",
             "sudo shoal token; or start the agent with --token-to-group"));
     }
     const auto token = call.node.token();
@@ -100,7 +102,7 @@ void join_cluster(const Call& call) {
     if (!entered) return call.respond(error(entered.error()));
     call.respond(answer({{"cluster", to_hex(entered->cluster)},
                          {"joined", entered->changed},
-                         {"state", view_status(call.node)["state"]}},
+                         {"state", view_status(call.node, call.features)["state"]}},
                         entered->changed ? 202 : 200));
 }
 
@@ -127,7 +129,7 @@ void list_nodes(const Call& call) {
 }
 
 void show_node(const Call& call) {
-    const auto node = find_node(call.member().agent(), call.name);
+    const auto node = find_node(call.member().cluster(), call.name);
     call.respond(node ? answer(view_node(call.member().sight(), *node)) : error(node.error()));
 }
 
@@ -135,7 +137,7 @@ void list_links(const Call& call) {
     auto out = view_links(call.member().sight());
     for (auto& link : out["links"]) {
         const auto node = parse_id<NodeTag>(link["id"].get<std::string>());
-        link["calls_from"] = call.member().calls_from(node.value_or(NodeId{}));
+        link["calls_from"] = call.member().peers().calls_from(node.value_or(NodeId{}));
     }
     call.respond(answer(out));
 }

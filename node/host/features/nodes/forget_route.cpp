@@ -2,8 +2,7 @@
 
 #include "node/agent/epitaph.h"
 #include "node/agent/undertaker.h"
-#include "node/host/features/jobs/views.h"
-#include "node/host/features/nodes/node_views.h"
+#include "node/host/core/node_names.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
 
@@ -12,32 +11,29 @@
 namespace shoal::host {
 
 void forget_node(const Call& call) {
-    const auto& agent = call.member().agent();
-    const auto node = find_node(agent, call.name);
-    const auto wishes = wishes_of(call.request);
-    if (!node || !wishes) {
-        const auto& wrong = !node ? node.error() : wishes.error();
+    const auto& cluster = call.member().cluster();
+    const auto node = find_node(cluster, call.name);
+    const auto options = write_options_of(call.request);
+    if (!node || !options) {
+        const auto& wrong = !node ? node.error() : options.error();
         return call.respond(error(wrong));
     }
-    const auto known = agent.membership().find(*node);
-    const auto shown = display_name(agent, *node);
-    if (*node == agent.self() || !known || present(known->standing)) {
+    const auto known = cluster.membership().find(*node);
+    const auto shown = display_name(cluster, *node);
+    if (*node == cluster.self() || !known || present(known->standing)) {
         return call.respond(http::json_error(
             409, "conflict",
-            *node == agent.self() ? "a node does not forget itself" : "node " + shown + " is here",
+            *node == cluster.self() ? "a node cannot forget itself" : "node " + shown + " is here",
             "to take it out of the cluster: shoal leave, on that node"));
     }
-    auto burial =
-        agent::burial_of(agent::grave_of(*known, agent.store()), agent.placement().view());
+    auto burial = agent::burial_of(agent::grave_of(*known, cluster.store()), cluster.view());
     call.member().write({.key = std::move(burial.key),
                          .body = std::move(burial.epitaph),
-                         .submission = wishes->submission,
+                         .submission = options->submission,
                          .wall = call.clock().wall(),
-                         .acks = wishes->acks},
-                        [&member = call.member(), shown, respond = call.respond,
-                         submission = wishes->submission](const store::WriteDone& written) {
-                            respond(answer_write(member, submission, written, "name", shown));
-                        });
+                         .acks = options->acks},
+                        completing(cluster, options->submission, "name '" + shown + "'",
+                                   answering(call, "name", shown)));
 }
 
 }  // namespace shoal::host

@@ -1,7 +1,8 @@
 #include "node/host/features/replicas/exec_routes.h"
 
 #include "node/api/quantities.h"
-#include "node/host/features/nodes/node_views.h"
+#include "node/base/ascii.h"
+#include "node/host/core/node_names.h"
 #include "node/host/router/answers.h"
 #include "node/host/runtime/exec.h"
 
@@ -34,14 +35,14 @@ Result<std::vector<std::string>> words_in(const json& body, const char* name) {
     const auto found = body.find(name);
     if (found == body.end()) return std::vector<std::string>{};
     const bool good = found->is_array() && std::all_of(found->begin(), found->end(), is_word);
-    if (!good) return malformed(std::string{name} + ": a list of texts");
+    if (!good) return malformed(std::string{name} + ": expected a list of strings");
     return found->get<std::vector<std::string>>();
 }
 
 Result<std::string> word_in(const json& body, const char* name) {
     const auto found = body.find(name);
     if (found == body.end()) return std::string{};
-    if (!is_word(*found)) return malformed(std::string{name} + ": a text");
+    if (!is_word(*found)) return malformed(std::string{name} + ": expected a string");
     return found->get<std::string>();
 }
 
@@ -80,9 +81,9 @@ std::optional<placement::ContainerId> find_container(const Member& member, const
                                                      std::optional<std::uint64_t> epoch) {
     const auto dot = name.rfind('.');
     if (dot == std::string::npos) return std::nullopt;
-    const auto index = api::parse_number<std::uint32_t>(name.substr(dot + 1));
+    const auto index = parse_number<std::uint32_t>(name.substr(dot + 1));
     std::optional<placement::ContainerId> out;
-    for (const auto& [id, promise] : member.agent().placement().ledger().all()) {
+    for (const auto& [id, promise] : member.cluster().ledger().all()) {
         const bool same = id.slot.job == name.substr(0, dot) && id.slot.index == index;
         if (same && (!epoch || id.epoch == *epoch) && (!out || out->epoch < id.epoch)) out = id;
     }
@@ -139,13 +140,14 @@ http::Response refusal(const Error& why, const std::string& slot) {
 http::Response not_offered(const Call& call) {
     const auto* node = std::get_if<http::RelayPeer>(&call.request.peer);
     if (node == nullptr) {
-        return http::json_error(426, "unsupported",
-                                "this goes on in another protocol, which the request has to offer",
-                                "Connection: Upgrade, Upgrade: shoal-exec");
+        return http::json_error(
+            426, "unsupported",
+            "this route requires a protocol upgrade, which the request must offer",
+            "Connection: Upgrade, Upgrade: shoal-exec");
     }
-    const auto name = display_name(call.member().agent(), node->node);
+    const auto name = display_name(call.member().cluster(), node->node);
     return http::json_error(426, "unsupported",
-                            "node " + name + " is older than this and cannot pass it on",
+                            "node " + name + " runs an older shoal and cannot relay this request",
                             "update shoal there, or ask another node");
 }
 
@@ -163,7 +165,7 @@ void run_command(const Call& call) {
         return call.respond(refusal({Errc::Conflict, "it does not run on this node"}, call.name));
     }
     wish->id = *id;
-    call.member().exec(
+    call.member().runtime()->exec(
         *wish, [protocol, slot = call.name, respond = call.respond](Result<ExecBegun> begun) {
             if (!begun) return respond(refusal(begun.error(), slot));
             http::Response out{};

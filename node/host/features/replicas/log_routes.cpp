@@ -3,11 +3,13 @@
 #include "node/api/content.h"
 #include "node/api/quantities.h"
 #include "node/api/values.h"
+#include "node/base/ascii.h"
 #include "node/base/utf8.h"
-#include "node/host/features/jobs/views.h"
+#include "node/host/core/node_names.h"
 #include "node/host/logs/layout.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
+#include "node/host/sys/clock.h"
 #include "node/job/spec.h"
 
 #include <asio/steady_timer.hpp>
@@ -43,7 +45,7 @@ Result<std::optional<std::uint64_t>> number(const http::Request& request, const 
                                             std::uint64_t max) {
     const auto found = request.query.find(name);
     if (found == request.query.end()) return std::nullopt;
-    const auto value = api::parse_number<std::uint64_t>(found->second);
+    const auto value = parse_number<std::uint64_t>(found->second);
     if (value && *value <= max) return value;
     return fail(Errc::Malformed, name + ": a whole number from 0 to " + std::to_string(max));
 }
@@ -64,7 +66,7 @@ Result<std::optional<std::uint64_t>> since_of(const http::Request& request, Wall
 
 Result<Asked> read_question(const http::Request& request, const std::string& name, WallTime now) {
     if (!job::is_name(name)) {
-        return fail(Errc::Malformed, "'" + name.substr(0, 64) + "' is no name of a job");
+        return fail(Errc::Malformed, "'" + name.substr(0, 64) + "' is not a valid job name");
     }
     const auto slot = number(request, "slot", std::numeric_limits<std::uint32_t>::max());
     if (!slot) return fail(slot.error());
@@ -158,7 +160,7 @@ private:
             const auto* member = node_.member();
             const auto name = member == nullptr
                                   ? std::string{}
-                                  : display_name(member->agent(), member->agent().self());
+                                  : display_name(member->cluster(), member->cluster().self());
             respond_(answer(view_page(name, question_, page)));
             return;
         }

@@ -1,6 +1,6 @@
 #include "node/host/features/replicas/stats_route.h"
 
-#include "node/host/features/jobs/views.h"
+#include "node/host/core/node_names.h"
 #include "node/host/router/answers.h"
 
 #include <chrono>
@@ -12,12 +12,13 @@ using nlohmann::json;
 
 void show_stats(const Call& call) {
     Member& member = call.member();
+    Runtime* runtime = member.runtime();
     const auto& query = call.request.query;
     const auto job = query.find("job");
     json containers = json::array();
-    for (const auto& [id, promise] : member.agent().placement().ledger().all()) {
+    for (const auto& [id, promise] : member.cluster().ledger().all()) {
         if (job != query.end() && id.slot.job != job->second) continue;
-        const auto usage = member.usage(id);
+        const auto usage = runtime == nullptr ? std::nullopt : runtime->usage(id);
         if (!usage) continue;
         containers.push_back({{"job", id.slot.job},
                               {"index", id.slot.index},
@@ -35,7 +36,7 @@ void show_stats(const Call& call) {
     // answers.
     const auto now = std::chrono::steady_clock::now().time_since_epoch();
     call.respond(
-        answer({{"node", display_name(member.agent(), member.agent().self())},
+        answer({{"node", display_name(member.cluster(), member.cluster().self())},
                 {"at_ns", std::chrono::duration_cast<std::chrono::nanoseconds>(now).count()},
                 {"containers", std::move(containers)}}));
 }

@@ -1,6 +1,7 @@
 #include "node/host/features/services/check_targets.h"
 
 #include "node/api/quantities.h"
+#include "node/base/ascii.h"
 #include "node/host/http/text.h"
 #include "node/host/sys/address.h"
 
@@ -34,7 +35,7 @@ AddressScope scope_of(const std::string& ip) {
 std::string written_host(const catalog::Check& check) {
     const auto url = url_of(check).value_or("");
     if (url.find("://") == std::string::npos) return {};
-    auto host = http::lower(url.substr(url.find("://") + 3));
+    auto host = lower(url.substr(url.find("://") + 3));
     host.resize(std::min(host.find_first_of("/?#"), host.size()));
     if (const auto at = host.rfind('@'); at != std::string::npos) host.erase(0, at + 1);
     if (host.starts_with('[')) return host.substr(1, host.find(']') - 1);
@@ -58,7 +59,7 @@ Result<std::string> url_of(const catalog::Check& check) {
     if (check.kind != catalog::Check::Kind::Tcp) return std::string{};
     const auto& target = check.target;
     const auto colon = target.rfind(':');
-    if (colon == std::string::npos || !api::parse_number<std::uint16_t>(target.substr(colon + 1))) {
+    if (colon == std::string::npos || !parse_number<std::uint16_t>(target.substr(colon + 1))) {
         return fail(Errc::Malformed, "expected HOST:PORT");
     }
     // Go's programs mean their own host by ":8080".

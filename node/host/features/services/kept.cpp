@@ -20,7 +20,7 @@ struct HeldAnswer {
 
 void give_when_kept(Node& node, const HeldAnswer& held) {
     const auto* member = node.member();
-    if (member == nullptr || !member->agent().store().is_pending(held.key)) {
+    if (member == nullptr || !member->cluster().store().is_pending(held.key)) {
         return held.respond(held.answer);
     }
     const auto left =
@@ -29,7 +29,7 @@ void give_when_kept(Node& node, const HeldAnswer& held) {
         return held.respond(
             http::json_error(503, "unavailable",
                              "this node has not written the change to its disk, and keeps trying",
-                             "shoal status says what is wrong; ask again"));
+                             "shoal status shows the problem; retry the request"));
     }
     auto& changes = node.changes();
     changes.await({std::string{agent::kServicePrefix}}, changes.now(), left,

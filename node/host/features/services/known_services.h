@@ -31,12 +31,14 @@ public:
     [[nodiscard]] const std::string& text(const std::string& question,
                                           const std::function<std::string()>& make);
 
+    // Forgets the services of a cluster that the node has left.
+    void clear() { known_.reset(); }
+
 private:
     static constexpr std::size_t kTextsMost = std::size_t{16} * 1024 * 1024;
 
     Node& node_;
-    const Member* member_ = nullptr;  // whose these are,
-    std::uint64_t number_ = 0;        // as of this change
+    std::uint64_t number_ = 0;  // of the change that the services are as of
     std::shared_ptr<const Services> known_;
     std::map<std::string, std::string> texts_{};  // of these; question -> answer
     std::size_t texts_bytes_ = 0;
@@ -46,17 +48,17 @@ private:
 [[nodiscard]] std::vector<std::string> service_prefixes();
 
 // All that was registered with any node, as these say it; or what has that id alone.
-[[nodiscard]] std::vector<catalog::Lease> leases_in(const agent::Agent& agent,
+[[nodiscard]] std::vector<catalog::Lease> leases_in(const ClusterView& cluster,
                                                     const std::string& id = "");
 
 // The registrations that have not been revoked.
-[[nodiscard]] std::vector<catalog::Lease> leases_in_force(const agent::Agent& agent);
+[[nodiscard]] std::vector<catalog::Lease> leases_in_force(const ClusterView& cluster);
 
 // Removes the registered services that have the name of a job.
-void drop_hidden_by_jobs(const agent::Agent& agent, Services& services);
+void drop_hidden_by_jobs(const ClusterView& cluster, Services& services);
 
 // The jobs that are called so, here or by clients that know no projects.
-[[nodiscard]] std::set<std::string> jobs_named(const agent::Agent& agent, const std::string& name);
+[[nodiscard]] std::set<std::string> jobs_named(const ClusterView& cluster, const std::string& name);
 
 // What clients that know no projects call a service: "shop-web" for "shop/web", or what its label
 // `shoal.name` says.

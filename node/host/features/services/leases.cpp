@@ -30,12 +30,12 @@ std::string key_of(const std::string& id) {
     return std::string{agent::kServicePrefix} + id;
 }
 
-catalog::ServiceFacts service_facts(const agent::Agent& agent, const std::string& id = "") {
+catalog::ServiceFacts service_facts(const ClusterView& agent, const std::string& id = "") {
     return agent::facts_below(agent.store(), agent.self(), key_of(id));
 }
 
 // Replicas need their room in this node's log, however many services it has ended.
-bool has_room_to_revoke(const agent::Agent& agent) {
+bool has_room_to_revoke(const ClusterView& agent) {
     constexpr std::size_t kRevokedBytesMost = std::size_t{128} * 1024;
     const std::string prefix{agent::kServicePrefix};
     const auto& records = agent.store().own_log().records();
@@ -67,24 +67,20 @@ void keep_maintenance(catalog::Registration& wish, const catalog::Registration* 
 
 }  // namespace
 
-Leases::Leases(asio::io_context& loop, Node& node) : node_(node), checker_(loop), alarm_(loop) {
-    tend();
-}
+Leases::Leases(asio::io_context& loop, Node& node) : node_(node), checker_(loop), alarm_(loop) {}
 
 Result<std::string> Leases::take(catalog::Registration wish) {
-    resume();
     if (node_.member() == nullptr) return fail(Errc::Unavailable, "this node is in no cluster");
-    if (wish.id.empty()) wish.id = wish.name;
     if (const auto good = validate(wish); !good) return fail(good.error());
     if (const auto good = validate_targets(wish); !good) return fail(good.error());
-    const auto& agent = node_.member()->agent();
+    const auto& agent = node_.member()->cluster();
     const auto jobs = jobs_named(agent, wish.name);
     if (!jobs.empty() && !jobs.contains(wish.job)) {
         return fail(Errc::Conflict, "a job has the name '" + wish.name + "'; choose another");
     }
     const auto known = all_.find(wish.id);
     if (!has_room(wish)) {
-        return fail(Errc::TooLarge, "this node looks after as many services as it can, " +
+        return fail(Errc::TooLarge, "this node has reached its limit of registered services, " +
                                         std::to_string(kMost) + " or " +
                                         std::to_string(kBytesMost / 1024) +
                                         " KiB of them; register with another node");
@@ -127,7 +123,6 @@ void Leases::keep(catalog::Registration what) {
 }
 
 bool Leases::set_maintenance(const std::string& id, bool on, const std::string& reason) {
-    resume();
     const auto found = all_.find(id);
     if (found == all_.end()) return false;
     auto& what = found->second.what;
@@ -139,7 +134,6 @@ bool Leases::set_maintenance(const std::string& id, bool on, const std::string& 
 }
 
 bool Leases::drop(const std::string& id) {
-    resume();
     const auto gone = all_.extract(id);
     if (!gone) return false;
     if (node_.member() == nullptr) return true;
@@ -149,28 +143,26 @@ bool Leases::drop(const std::string& id) {
 }
 
 bool Leases::revoke(const catalog::Registration& ended) {
-    const auto& agent = node_.member()->agent();
+    const auto& agent = node_.member()->cluster();
     return publish_revocations(
-        catalog::revocations_for(agent.placement().view(), service_facts(agent, ended.id), ended));
+        catalog::revocations_for(agent.view(), service_facts(agent, ended.id), ended));
 }
 
 bool Leases::publish_revocations(const std::vector<catalog::Revocation>& revocations) {
     auto& member = *node_.member();
     for (const auto& one : revocations) {
-        if (!has_room_to_revoke(member.agent())) return false;
+        if (!has_room_to_revoke(member.cluster())) return false;
         member.publish({{{key_of(catalog::name_of(one)), Blob{catalog::encode_revocation(one)}}}});
     }
     return true;
 }
 
-const catalog::Registration* Leases::find(const std::string& id) {
-    resume();
+const catalog::Registration* Leases::find(const std::string& id) const {
     const auto found = all_.find(id);
     return found == all_.end() ? nullptr : &found->second.what;
 }
 
-std::vector<const catalog::Registration*> Leases::with_client_id(const std::string& id) {
-    resume();
+std::vector<const catalog::Registration*> Leases::with_client_id(const std::string& id) const {
     const auto prefix = catalog::portable_prefix(id);
     std::vector<const catalog::Registration*> out;
     for (auto at = all_.lower_bound(prefix); at != all_.end() && at->first.starts_with(prefix);
@@ -181,8 +173,8 @@ std::vector<const catalog::Registration*> Leases::with_client_id(const std::stri
 }
 
 std::vector<catalog::Lease> Leases::elsewhere(const std::string& client_id) const {
-    const auto& agent = node_.member()->agent();
-    const auto& view = agent.placement().view();
+    const auto& agent = node_.member()->cluster();
+    const auto& view = agent.view();
     const auto all =
         catalog::leases_in_force(view, service_facts(agent, catalog::portable_prefix(client_id)));
     std::vector<catalog::Lease> out;
@@ -192,8 +184,7 @@ std::vector<catalog::Lease> Leases::elsewhere(const std::string& client_id) cons
     return out;
 }
 
-std::vector<Leases::CheckOf> Leases::with_check(const std::string& check_id) {
-    resume();
+std::vector<Leases::CheckOf> Leases::with_check(const std::string& check_id) const {
     std::vector<CheckOf> out;
     for (const auto& [id, lease] : all_) {
         for (std::size_t i = 0; i < lease.probes.size(); ++i) {
@@ -206,10 +197,9 @@ std::vector<Leases::CheckOf> Leases::with_check(const std::string& check_id) {
 // What stands in this node's log since an earlier start is its own still.
 void Leases::resume() {
     const auto* member = node_.member();
-    if (member == std::exchange(resumed_, member)) return;
     all_.clear();
     const auto* log =
-        member == nullptr ? nullptr : member->agent().store().log(member->agent().self());
+        member == nullptr ? nullptr : member->cluster().store().log(member->cluster().self());
     if (log == nullptr) return;
     const auto now = std::chrono::steady_clock::now();
     const std::string prefix{agent::kServicePrefix};
@@ -236,13 +226,13 @@ void Leases::resume() {
 void Leases::share() {
     auto* member = node_.member();
     if (member == nullptr) return;
-    const bool settled = member->agent().placement().settled();
+    const bool settled = member->cluster().settled();
     const auto now = node_.clock().now();
     const auto number =
         node_.changes().last({std::string{agent::kServicePrefix}, std::string{kNodes}});
     if (!takeover_.is_due(now, settled, number)) return;
-    auto plan = catalog::plan_takeover(now, member->agent().placement().view(),
-                                       service_facts(member->agent()),
+    auto plan = catalog::plan_takeover(now, member->cluster().view(),
+                                       service_facts(member->cluster()),
                                        {.settled = settled,
                                         .find = [this](const std::string& id) { return find(id); },
                                         .is_host_bound = checks_loopback});

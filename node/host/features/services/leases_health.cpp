@@ -15,9 +15,18 @@ constexpr std::chrono::seconds kTendEvery{1};
 
 }  // namespace
 
+void Leases::begin() {
+    resume();
+    tend();
+}
+
+void Leases::end() {
+    alarm_.call_off();
+    all_.clear();
+}
+
 bool Leases::hear(const std::string& id, Health health, const std::string& output,
                   std::size_t check) {
-    resume();
     const auto found = all_.find(id);
     if (found == all_.end() || check >= found->second.probes.size()) return false;
     Probe& probe = found->second.probes[check];
@@ -29,7 +38,6 @@ bool Leases::hear(const std::string& id, Health health, const std::string& outpu
 }
 
 void Leases::tend() {
-    resume();
     const auto now = std::chrono::steady_clock::now();
     share();
     std::vector<std::string> gone;
@@ -51,7 +59,7 @@ void Leases::tend(Lease& lease, std::size_t check, Time now) {
     if (probe.check.kind == Check::Kind::None || probe.next > now || probe.asking) return;
     if (!probe.is_looked_at()) {
         if (probe.found.health != Health::Critical) {
-            judge(lease, check, {Health::Critical, "it has not said for too long that it is well"});
+            judge(lease, check, {Health::Critical, "no heartbeat was received within the TTL"});
         }
         return;
     }

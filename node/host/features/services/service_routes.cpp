@@ -1,16 +1,17 @@
 #include "node/host/features/services/service_routes.h"
 
 #include "node/api/quantities.h"
+#include "node/base/ascii.h"
 #include "node/host/core/changes.h"
-#include "node/host/faces/eureka/eureka_changes.h"
-#include "node/host/features/jobs/views.h"
+#include "node/host/features/services/feature.h"
 #include "node/host/features/services/kept.h"
 #include "node/host/features/services/known_services.h"
-#include "node/host/features/services/leases.h"
+#include "node/host/features/services/operations.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/as_of.h"
 #include "node/host/router/field_reader.h"
 #include "node/host/router/requests.h"
+#include "node/host/sys/clock.h"
 
 #include <chrono>
 #include <map>
@@ -84,22 +85,6 @@ Result<catalog::Registration> registration_in(const json& body, const std::strin
     return out;
 }
 
-http::Response not_registered(const Call& call) {
-    return not_found("nobody registered '" + call.name + "' with this node",
-                     "shoal service ls says with which; ask that one: --node NAME");
-}
-
-// The catalog's ID for the one in the path, which may be as a client of a face sent it.
-std::string service_id(const Call& call) {
-    if (call.leases.find(call.name) != nullptr) return call.name;
-    const auto found = call.leases.with_client_id(call.name);
-    return found.empty() ? call.name : found.front()->id;
-}
-
-void confirm_service(const Call& call, const std::string& id) {
-    answer_when_kept(call.node, id, answer({{"id", call.name}}), call.respond);
-}
-
 json view_service(const catalog::Service& service) {
     json instances = json::array();
     for (const auto& instance : service.instances) {
@@ -125,14 +110,28 @@ json view_changes(const NodeId& self, const Changes& changes, const Changes::Pre
 std::optional<std::uint64_t> number_in(const std::string& token, const NodeId& self) {
     const auto own = to_short(self) + "-";
     if (!token.starts_with(own)) return std::nullopt;
-    return api::parse_number<std::uint64_t>(std::string_view{token}.substr(own.size()));
+    return parse_number<std::uint64_t>(std::string_view{token}.substr(own.size()));
 }
 
 }  // namespace
 
+Leases& leases_of(const Call& call) {
+    return call.features.get<ServicesFeature>().leases();
+}
+
+std::string service_id(const Call& call) {
+    if (leases_of(call).find(call.name) != nullptr) return call.name;
+    const auto found = leases_of(call).with_client_id(call.name);
+    return found.empty() ? call.name : found.front()->id;
+}
+
+void confirm_service(const Call& call, const std::string& id) {
+    answer_when_kept(call.node, id, answer({{"id", call.name}}), call.respond);
+}
+
 void list_services(const Call& call) {
     json services = json::array();
-    const auto known = call.directory.services();
+    const auto known = call.features.get<ServicesFeature>().directory().services();
     for (const auto& service : *known) {
         services.push_back(view_service(service));
         if (service.self_registered.empty()) continue;
@@ -146,12 +145,12 @@ void list_services(const Call& call) {
 void register_service(const Call& call) {
     auto wish = registration_in(call.body, call.name);
     if (!wish) return call.respond(error(wish.error()));
-    const auto& agent = call.member().agent();
+    const auto& cluster = call.member().cluster();
     if (wish->address.empty()) {
-        const auto self = agent.membership().find(agent.self());
+        const auto self = cluster.membership().find(cluster.self());
         if (self) wish->address = self->claim.endpoint.ip;
     }
-    const auto taken = call.leases.take(std::move(*wish));
+    const auto taken = services::add(leases_of(call), call.caller, std::move(*wish));
     if (!taken) return call.respond(error(taken.error()));
     confirm_service(call, *taken);
 }
@@ -163,26 +162,17 @@ void tell_health(const Call& call) {
          {catalog::Health::Passing, catalog::Health::Warning, catalog::Health::Critical}) {
         if (health != std::string{to_string(one)} || !output.is_string()) continue;
         const auto id = service_id(call);
-        const bool known = call.leases.hear(id, one, output.get<std::string>());
-        return known ? confirm_service(call, id) : call.respond(not_registered(call));
+        const auto heard = services::report_health(leases_of(call), call.caller, id,
+                                                   {one, output.get<std::string>()});
+        return heard ? confirm_service(call, id) : call.respond(error(heard.error()));
     }
     call.respond(error(Errc::Malformed, "health: passing, warning or critical"));
 }
 
 void deregister_service(const Call& call) {
     const auto id = service_id(call);
-    if (!call.leases.drop(id)) return call.respond(not_registered(call));
-    confirm_service(call, id);
-}
-
-void change_eureka_instance(const Call& call) {
-    std::string wrong;
-    FieldReader from{call.body, wrong};
-    const eureka::InstanceChange change{from.text("change"), from.text_map("parameters")};
-    if (!wrong.empty()) return call.respond(error(Errc::Malformed, wrong));
-    const auto id = service_id(call);
-    const auto changed = eureka::apply_change(call.leases, id, change);
-    if (!changed) return call.respond(error(changed.error()));
+    const auto removed = services::remove(leases_of(call), call.caller, id);
+    if (!removed) return call.respond(error(removed.error()));
     confirm_service(call, id);
 }
 
@@ -197,7 +187,7 @@ void watch_registry(const Call& call) {
     };
     auto& changes = call.node.changes();
     const Changes::Prefixes prefixes{word("prefix")};
-    const auto self = call.member().agent().self();
+    const auto self = call.member().cluster().self();
     const auto since = number_in(word("since"), self);
     const auto known = view_changes(self, changes, prefixes, since);
     if (*wait == 0 || known["reset"] == true || !known["changed"].empty()) {

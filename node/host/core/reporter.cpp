@@ -1,0 +1,190 @@
+#include "node/host/core/reporter.h"
+
+#include "node/agent/facts.h"
+#include "node/host/core/node_names.h"
+#include "node/host/core/verdict.h"
+#include "node/host/sys/clock.h"
+
+#include <spdlog/spdlog.h>
+
+#include <chrono>
+#include <utility>
+
+namespace shoal::host {
+namespace {
+
+// How long the warning of a twin (another process with this identity) stays after it was last seen.
+// One that runs is seen more often than that.
+constexpr std::chrono::minutes kTwinWarned{2};
+
+std::string no_tcp_to(const std::string& name, const Endpoint& at) {
+    return "TCP from here does not arrive at " + name + ", UDP does; open port " +
+           std::to_string(at.port) + "/tcp on its host";
+}
+
+}  // namespace
+
+Reporter::Reporter(const Clock& clock, EventLog& log, Endpoint advertised)
+    : clock_(clock),
+      log_(log),
+      advertised_(std::move(advertised)),
+      limited_([](const std::string& line) { spdlog::warn("{}", line); }) {}
+
+std::vector<std::string> Reporter::warnings(const ClusterView& cluster) const {
+    auto out = warnings_.at(clock_.now());
+    for (const auto& member : cluster.membership().members()) {
+        if (!member.streams_blocked || !present(member.standing)) continue;
+        out.push_back(no_tcp_to(display_name(cluster, member.claim.about), member.claim.endpoint));
+    }
+    const auto& trouble = cluster.store().journal_trouble();
+    if (!trouble.empty()) out.push_back("the database refuses writes: " + trouble);
+    return out;
+}
+
+void Reporter::warn(const std::string& about, const std::string& text) {
+    warnings_.set(about, text);
+    tell("notice", "", text);
+}
+
+void Reporter::resolve(const std::string& about, const std::string& text) {
+    if (warnings_.erase(about)) tell("notice", "", text);
+}
+
+void Reporter::warn_limited(const std::string& kind, const std::string& text) {
+    limited_.say(clock_.now(), kind, text);
+}
+
+void Reporter::tell(const std::string& kind, const std::string& subject, const std::string& text) {
+    log_.add(clock_.wall(), kind, subject, text);
+    spdlog::log(kind == "notice" ? spdlog::level::warn : spdlog::level::info, "{}", text);
+}
+
+void Reporter::report(const Sight& sight, const agent::MemberChanged& effect) {
+    const auto& cluster = sight.cluster;
+    if (effect.node == cluster.self()) return;
+    if (remembering_) {
+        news_.remembers(effect);
+        return;
+    }
+    if (effect.after == Standing::Left) flows(effect.node);
+    const auto member = cluster.membership().find(effect.node);
+    const auto name = display_name(cluster, effect.node);
+    tell_member(name, news_.changed(effect, {.name = name,
+                                             .named = is_named(cluster, effect.node),
+                                             .joins_us = cluster.settled(),
+                                             .detail = member ? detail_of(sight, *member) : ""}));
+}
+
+void Reporter::tell_member(const std::string& name, const std::string& text) {
+    if (!text.empty()) tell("member", name, text);
+}
+
+void Reporter::flows(const NodeId& node) {
+    warnings_.erase("udp " + to_hex(node));
+    blocked_.erase(node);
+}
+
+void Reporter::report(const ClusterView& cluster, const agent::FactChanged& effect) {
+    if (effect.key != agent::kSelfFact) return;
+    const auto name = display_name(cluster, effect.origin);
+    tell_member(name, news_.named(effect.origin, name));
+    for (const auto& text : news_.new_clashes(name_clashes(cluster))) {
+        tell("notice", "", text);
+    }
+}
+
+void Reporter::report(const ClusterView& cluster, const agent::EntryChanged& effect) {
+    if (!effect.conflict) return;
+    const auto whose = [&](const store::Version& version) {
+        return std::string{version.tombstone ? "its deletion at " : "the change at "} +
+               display_name(cluster, version.author) + " (" + show_time(version.wall) + ")";
+    };
+    std::string text = effect.key + " was changed concurrently: " + whose(effect.winner) + " wins";
+    const auto losing = cluster.store().map().losing(effect.key);
+    if (!losing.empty()) text += ", " + whose(losing.front()) + " loses";
+    tell("conflict", effect.key, text);
+}
+
+void Reporter::report(const agent::SlotDecided& effect) {
+    using What = placement::SlotDecided::What;
+    if (effect.what == What::Satisfied) return;
+    const auto subject = effect.what == What::Pending ? effect.slot.job : to_string(effect.slot);
+    tell("slot", subject, subject + ": " + effect.sentence);
+}
+
+void Reporter::report(const ClusterView& cluster, const membership::Notice& effect) {
+    const auto name =
+        effect.node.is_zero() ? to_string(effect.endpoint) : display_name(cluster, effect.node);
+    std::string text;
+    switch (effect.kind) {
+        case membership::NoticeKind::DatagramsInBlocked:
+            blocked_[effect.node] = Blocked::In;
+            text = "UDP from " + name + " does not arrive here, TCP does; open port " +
+                   std::to_string(advertised_.port) + "/udp on this host";
+            break;
+        case membership::NoticeKind::DatagramsOutBlocked:
+            blocked_[effect.node] = Blocked::Out;
+            text = "UDP from here does not arrive at " + name + ", TCP does; open port " +
+                   std::to_string(effect.endpoint.port) + "/udp on its host";
+            break;
+        case membership::NoticeKind::DatagramsFlow:
+            flows(effect.node);
+            tell("notice", name, "UDP to and from " + name + " works again");
+            return;
+        case membership::NoticeKind::StreamsBlocked:
+            tell("notice", name, no_tcp_to(name, effect.endpoint));
+            return;
+        case membership::NoticeKind::StreamsFlow:
+            tell("notice", name, "TCP from here to " + name + " works again");
+            return;
+        case membership::NoticeKind::TwinSeen:
+            twin_seen(cluster, effect.endpoint);
+            return;
+        case membership::NoticeKind::SeedsSilent:
+            tell("notice", name, "no seed has answered yet; still trying");
+            return;
+    }
+    warnings_.set("udp " + to_hex(effect.node), text);
+    tell("notice", name, text);
+}
+
+// Another process speaks as this node, or did before this disk was as it is now.
+void Reporter::twin_seen(const ClusterView& cluster, const Endpoint& at) {
+    const auto name = display_name(cluster, cluster.self());
+    if (at == advertised_) {
+        tell("notice", name,
+             "other nodes know of a later start of this node than its disk records; it continues "
+             "from there. Was its data directory restored from an old copy, or lost?");
+        return;
+    }
+    const auto text = "this node's identity is known at " + to_string(at) +
+                      ", too: a cloned disk? Then delete identity.key on one of the two and join "
+                      "again. After a restore from a backup there is nothing to do";
+    warnings_.set("twin", text, clock_.now() + kTwinWarned);
+    tell("notice", name, text);
+}
+
+void Reporter::report(const ClusterView& cluster, const store::Notice& effect) {
+    const auto name = display_name(cluster, effect.node);
+    switch (effect.kind) {
+        case store::NoticeKind::LogRaised:
+            tell("notice", name,
+                 "this node's database is older than the copy that other nodes have; publishing "
+                 "its state again");
+            break;
+        case store::NoticeKind::BadHead:
+        case store::NoticeKind::Equivocation:
+            warn_limited("head " + name, "the log of " + name + ": " + effect.detail);
+            break;
+        case store::NoticeKind::OverBudget:
+            warn_limited("budget", "too many facts on this node; not published: " + effect.detail);
+            break;
+        case store::NoticeKind::NotHandedOver:
+            tell("notice", name,
+                 "leaving although no other node was reachable for " + effect.detail +
+                     ": data that only this node had is lost");
+            break;
+    }
+}
+
+}  // namespace shoal::host

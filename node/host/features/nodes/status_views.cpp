@@ -1,0 +1,76 @@
+#include "node/host/features/nodes/status_views.h"
+
+#include "node/base/version.h"
+#include "node/host/core/network_views.h"
+#include "node/host/core/node_names.h"
+#include "node/host/core/peers.h"
+#include "node/host/features/jobs/views.h"
+#include "node/host/features/nodes/link_views.h"
+#include "node/host/features/nodes/node_views.h"
+#include "node/host/sys/clock.h"
+
+#include <utility>
+
+namespace shoal::host {
+
+using nlohmann::json;
+
+json view_version() {
+    return {{"version", build_version()}, {"proto_min", kProto.min}, {"proto_max", kProto.max}};
+}
+
+json view_status(const Node& node, const Features& features) {
+    const auto& options = node.options();
+    json out{{"node", options.name},
+             {"id", nullptr},
+             {"state", "idle"},
+             {"cluster", nullptr},
+             {"address", nullptr},
+             {"version", build_version()},
+             {"uptime_s", static_cast<double>(node.clock().now().time_since_epoch().count()) / 1e6},
+             {"data_dir", options.data_dir},
+             {"runtime", to_string(options.runtime)},
+             {"network", nullptr},
+             {"seeds", json::array()},
+             {"warnings", json::array()}};
+    const Member* member = node.member();
+    if (member == nullptr) return out;
+    const auto& cluster = member->cluster();
+    out["node"] = display_name(cluster, cluster.self());
+    out["id"] = to_hex(cluster.self());
+    out["cluster"] = to_hex(*node.cluster());
+    out["address"] = to_string(node.advertised());
+    out["state"] = node.leaving() ? "leaving" : member->peers().joining() ? "joining" : "member";
+    out["settled"] = cluster.settled();
+    out["nodes"] = view_standings(cluster);
+    out["absent"] = view_absent(member->sight());
+    out["network"] = view_network(member->sight());
+    out["warnings"] = features.warnings(*member);
+    out["lone_images"] = view_lone_images(cluster);
+    add_totals(cluster, out);
+    // Among others, whatever the last try found is history.
+    const bool alone = member->cluster().is_alone();
+    for (const auto& seed : member->peers().seeds().tries()) {
+        out["seeds"].push_back({{"address", seed.address},
+                                {"error", alone ? seed.error : ""},
+                                {"rejected", alone && seed.rejected}});
+    }
+    return out;
+}
+
+json view_events(const EventLog& log, std::uint64_t since) {
+    json all = json::array();
+    std::uint64_t next = since;
+    for (const Event& event : log.last(1000)) {
+        next = event.sequence;
+        if (event.sequence <= since) continue;
+        all.push_back({{"sequence", event.sequence},
+                       {"at", show_time(event.at)},
+                       {"kind", event.kind},
+                       {"subject", event.subject},
+                       {"text", event.text}});
+    }
+    return {{"next", next}, {"events", std::move(all)}};
+}
+
+}  // namespace shoal::host
