@@ -35,7 +35,7 @@ class Tables(FacesTest):
             self.assertGreater(len(text), 15, "it gives a reason")
             self.assertIn(name.lower(), text.lower())
             return
-        self.assertIn(treatment, ("obeyed", "returned", "no effect", "ignored"))
+        self.assertIn(treatment, ("supported", "returned", "no effect", "ignored"))
         self.assertIn(status, (200, 204), text)
         self.assertEqual("X-Shoal-Ignored" in headers, treatment == "ignored")
 
