@@ -14,10 +14,10 @@ groups:
         annotations: {summary: "{{ $labels.project }}/{{ $labels.service }} has {{ $value }} healthy replicas, too few"}
       - alert: ShoalReplicaRestarts
         expr: increase(shoal_replica_restarts_total[10m]) > 3
-        annotations: {summary: "{{ $labels.project }}/{{ $labels.service }}.{{ $labels.replica }} ends again and again"}
+        annotations: {summary: "{{ $labels.project }}/{{ $labels.service }}.{{ $labels.replica }} restarts repeatedly"}
       - alert: ShoalContainerOutOfMemory
         expr: increase(container_oom_events_total{project!=""}[5m]) > 0
-        annotations: {summary: "{{ $labels.name }} was killed for want of memory"}
+        annotations: {summary: "{{ $labels.name }} ran out of memory and was killed"}
       - alert: ShoalContainerMemoryHigh
         expr: container_memory_working_set_bytes / (container_spec_memory_limit_bytes > 0) > 0.8
         for: 5m
@@ -27,7 +27,7 @@ groups:
           rate(container_cpu_cfs_throttled_periods_total[5m])
           / (rate(container_cpu_cfs_periods_total[5m]) > 0) > 0.25
         for: 15m
-        annotations: {summary: "{{ $labels.name }} waits for processors {{ $value | humanizePercentage }} of the time"}
+        annotations: {summary: "{{ $labels.name }} waits for CPU {{ $value | humanizePercentage }} of the time"}
       - alert: ShoalRegistryFull
         expr: max(shoal_registry_bytes / shoal_registry_max_bytes) > 0.8
-        annotations: {summary: "the registry is nearly full: shoal kv rm"}
+        annotations: {summary: "the cluster state is nearly full; delete values with shoal kv rm"}
