@@ -40,7 +40,8 @@ public:
     using rocksdb::Logger::Logv;
 
     void Logv(const char* format, va_list /*arguments*/) override {
-        if (std::string_view{format}.find("Point in time recovered") != std::string_view::npos) {
+        // RocksDB 7 writes "Point in time recovered to log", and RocksDB 9 "Recovered to log".
+        if (std::string_view{format}.find("ecovered to log #") != std::string_view::npos) {
             cut_short_ = true;
         }
     }

@@ -198,13 +198,15 @@ TEST_F(UnixSocketTest, LeavesALiveSocketAloneEvenIfItsQueueIsFull) {
     busy.bind(path);
     busy.listen(0);
     std::vector<asio::local::stream_protocol::socket> queue;
-    asio::error_code full;
-    while (!full) {
+    // Newer versions of asio report success when the queue is full, so the system is asked.
+    const auto at = busy.local_endpoint();
+    do {
         queue.emplace_back(loop);
         queue.back().open();
         queue.back().non_blocking(true);
-        queue.back().connect(path, full);
-    }
+    } while (::connect(queue.back().native_handle(), at.data(),
+                       static_cast<socklen_t>(at.size())) == 0);
+    ASSERT_EQ(errno, EAGAIN);
     const auto second = listen();
     ASSERT_FALSE(second);
     EXPECT_EQ(second.error().code, Errc::Conflict);
