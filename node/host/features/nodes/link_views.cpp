@@ -2,6 +2,7 @@
 
 #include "node/host/core/network_views.h"
 #include "node/host/core/node_names.h"
+#include "node/host/core/verdict.h"
 
 #include <algorithm>
 #include <cstddef>
