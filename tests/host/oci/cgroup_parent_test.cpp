@@ -35,7 +35,7 @@ const MemberCase kCases[] = {
 
 TEST(CgroupParent, IsTheUnitThatIsHandedOverOrTheRoot) {
     for (const auto& [title, own, there, parent] : kCases) {
-        const tests::Folder folder;
+        const shoal::tests::Folder folder;
         const auto own_file = folder.path() / "own";
         std::ofstream{own_file} << own;
         std::filesystem::create_directories(folder.path() / "cgroup" / there);

@@ -24,12 +24,12 @@ struct Departed : testing::Test {
     }
 
     void is(const store::Author& node, Health health) {
-        const auto word = tests::spoken({.about = node.id(),
-                                         .incarnation = 1,
-                                         .health = health,
-                                         .boot = 7,
-                                         .endpoint = agent::at(node.id())},
-                                        node.signer());
+        const auto word = shoal::tests::spoken({.about = node.id(),
+                                                .incarnation = 1,
+                                                .health = health,
+                                                .boot = 7,
+                                                .endpoint = agent::at(node.id())},
+                                               node.signer());
         (void)lone.synced(lone.hears(node.id(), membership::Message{membership::Gossip{{word}}}));
     }
 
