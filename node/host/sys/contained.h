@@ -5,6 +5,7 @@
 #include "node/base/result.h"
 #include "node/host/sys/contain.h"
 
+#include <new>
 #include <string>
 #include <type_traits>
 
@@ -17,7 +18,11 @@ std::invoke_result_t<What> contained(std::string_view work, What&& what) {
         return what();
     } catch (...) {
         log_exception(work);
-        return fail(Errc::Io, std::string{work} + " failed: see this node's log for the cause");
+        try {
+            return fail(Errc::Io, std::string{work} + " failed: see this node's log for the cause");
+        } catch (const std::bad_alloc&) {
+            return fail(Errc::Io, "out of memory");  // This text is too short to be allocated.
+        }
     }
 }
 

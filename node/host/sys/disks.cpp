@@ -8,6 +8,7 @@
 #include <condition_variable>
 #include <deque>
 #include <mutex>
+#include <new>
 #include <system_error>
 #include <thread>
 
@@ -15,6 +16,7 @@ namespace shoal::host {
 namespace {
 
 constexpr std::chrono::seconds kLastMoment{1};
+constexpr std::chrono::milliseconds kRetryAfter{10};
 
 std::atomic<std::size_t> busy_threads{0};
 
@@ -42,11 +44,22 @@ struct Disks::Threads {
             piece.task();
             piece.task = {};  // With the files it may have open.
             lock.lock();
-            if (!closed) piece.tell();
+            report(piece, lock);
         }
         places.erase(place);
         --busy_threads;
         left.notify_all();
+    }
+
+    // Posting the result needs memory, and the caller waits for it, so a shortage is waited out.
+    void report(const Piece& piece, std::unique_lock<std::mutex>& lock) {
+        while (!closed) {
+            try {
+                return piece.tell();
+            } catch (const std::bad_alloc&) {
+                left.wait_for(lock, kRetryAfter);
+            }
+        }
     }
 
     // False: the system gives no thread for it.
