@@ -71,8 +71,9 @@ std::vector<Reason> Coordinator::unfit(Instant now, const NodeId& node,
         out.push_back({Filter::Constraint, 0, 0, std::string{kNoRoutes}});
     }
     if (const auto bind = forbidden_bind(spec.container.mounts, facts.binds); !bind.empty()) {
-        out.push_back({Filter::Bind, 0, 0,
-                       "lets no container mount " + bind + " (its agent's --allow-bind)"});
+        out.push_back(
+            {Filter::Bind, 0, 0,
+             "does not allow containers to mount " + bind + " (its agent's --allow-bind)"});
     }
     const auto failed = failed_on_.find({spec.name, spec.template_gen, node});
     if (failed != failed_on_.end() && failed->second.until > now) {

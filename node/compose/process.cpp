@@ -307,9 +307,10 @@ private:
             return;
         }
         out_.oom_score_adj = static_cast<std::int32_t>(*score);
-        if (*score < 0)
+        if (*score < 0) {
             needs_privilege(value.mark,
                             "oom_score_adj: makes the kernel kill other processes first");
+        }
     }
 
     void read_tmpfs() {

@@ -278,9 +278,11 @@ private:
                 const auto who = "services." + service.name + ": ";
                 const auto what = " has a volume " + shown(mount.source) + " of its own";
                 if (job.global && mount.shared) {
-                    problems_.add(service.mark, who + "the service is global, so each node" + what +
-                                                    ", but a volume that is external or used by a "
-                                                    "replicated service exists on one node only");
+                    problems_.add(service.mark,
+                                  (who + "the service is global, so each node")
+                                      .append(what)
+                                      .append(", but a volume that is external or used by a "
+                                              "replicated service exists on one node only"));
                 } else if (job.global) {
                     out_.remarks.push_back({service.mark, who + "each node" + what});
                 } else if (!mount.shared && job.replicas > 1) {

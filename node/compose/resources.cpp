@@ -52,9 +52,10 @@ private:
         if (!is_said(value)) return 0;
         const auto text = value.text.starts_with('.') ? "0" + value.text : value.text;
         const auto milli = value.is_scalar() ? api::parse_cpus(text) : std::nullopt;
-        if (!milli)
+        if (!milli) {
             problems_.unfit(value, key,
                             "a number of CPUs with at most three decimals, such as 2 or 0.5");
+        }
         return milli.value_or(0);
     }
 

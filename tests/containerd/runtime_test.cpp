@@ -90,7 +90,7 @@ TEST_F(ContainerdTest, SaysThatMemoryRanOutForAChildAndBlamesItForNothingElse) {
     std::ofstream{"/proc/" + std::to_string(pid_of(slot(1))) + "/root/tmp/go"} << "go";
     const auto end = next_report();
     EXPECT_EQ(end.exit_code, 3);
-    EXPECT_THAT(end.detail, StartsWith("exited with status 3; before that, a process"));
+    EXPECT_THAT(end.detail, StartsWith("exited with status 3; before that, one of its processes"));
 }
 
 TEST_F(ContainerdTest, ABadCommandFailsToStartAndLeavesNothing) {

@@ -172,7 +172,7 @@ class Specification(unittest.TestCase):
         self.until(lambda: len(self.running("life/other")) == 1, "the one before has ended")
         self.assertNotEqual(self.running("life/other"), other)
         self.assertEqual(self.running("life/same"), same)
-        self.assertTrue(self.up("life", changed, "-d").out.startswith("project life is as "))
+        self.assertTrue(self.up("life", changed, "-d").out.startswith("project life is up to date with "))
         self.first.shoal("down", "-y", self.write("life", changed))
         self.assertEqual(self.running("life/same") | self.running("life/other"), set())
         self.assertEqual(self.jobs("life"), [])
@@ -219,7 +219,7 @@ class Specification(unittest.TestCase):
             if again:
                 self.first.shoal("down", "-y", folder)
             out = self.first.shoal("up", "-y", "-d", folder).out
-            self.assertEqual(out.startswith("project writes is as "), not again, out)
+            self.assertEqual(out.startswith("project writes is up to date with "), not again, out)
             self.says("writes/entry", "sh -c 'echo more >> /volumes/note.txt && head -n 1 /volumes/note.txt'", "kept")
 
     def test_a_volume_is_shared_by_services_stays_after_down_and_goes_if_that_is_asked_for(self):

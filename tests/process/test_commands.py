@@ -91,7 +91,7 @@ class Commands(ProcessTest):
         process.send_signal(signal.SIGINT)
         said += process.communicate(timeout=60)[1]
         self.assertEqual(process.returncode, 130, said)
-        self.assertIn(b"stopped waiting; big goes on", said)
+        self.assertIn(b"stopped waiting; big continues in the background", said)
         self.assertIsNotNone(self.job(a, "big"))
 
     def test_run_rm_removes_its_job_after_a_signal_that_is_not_ignored(self):

@@ -135,7 +135,7 @@ services:
         self.assertIn("    changes  restart, after\n", plan)
         self.assertIn("    changes  labels.traefik.enable; its containers are replaced\n", plan)
         self.assertEqual([name for name, now in containers().items() if now != before[name]], ["private", "labelled"])
-        self.assertIn("project old is as ", a.cli("up", "-y", path).out)
+        self.assertIn("project old is up to date with ", a.cli("up", "-y", path).out)
 
     def test_down_ends_when_all_has_stopped(self):
         a, b = self.cluster("a", "b")

@@ -33,11 +33,11 @@ class Config(ProcessTest):
                 ("label:\n  - a=1\n  - b\n", "3:5", "KEY=VALUE"),
                 ("name:\n  first: a\n", "2:3", "expected a plain value"),
                 ("port: [1, 2]\n", "1:7", "not a list"),
-                ("zone: a\nzone: b\n", "2:1", "is there twice"),
+                ("zone: a\nzone: b\n", "2:1", "is set twice"),
                 ("init: true\n", "1:1", "belongs on the command line"),
-                ("- port\n", "1:1", "'word: value'"),
+                ("- port\n", "1:1", "'setting: value'"),
                 ("zone: [a\n", "2:1", "end of sequence"),
-                ("? [a]\n: b\n", "1:3", "'word: value'")):
+                ("? [a]\n: b\n", "1:3", "'setting: value'")):
             with self.subTest(text):
                 ran = self.print_config(text)
                 self.assertEqual(ran.code, 1, ran)

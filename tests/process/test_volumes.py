@@ -140,7 +140,7 @@ class Volumes(ProcessTest):
         ran = node.cli("up", "-y", "-", "-p", "shop", stdin=text, env={"KEY": "hunter2"})
         self.assertEqual(ran.code, 0, ran)
         again = node.cli("up", "-y", "-d", "-", "-p", "shop", stdin=text, env={"KEY": "hunter2"})
-        self.assertIn("project shop is as standard input says", again.out)
+        self.assertIn("project shop is up to date with standard input", again.out)
         told = [node.api("GET", path)[1] for path in ("/v1/jobs", "/v1/jobs/shop%2Fweb", "/v1/events")]
         for word in ("hunter2", "aHVudGVyMg"):
             self.assertNotIn(word, repr(told) + node.read_log() + ran.out + ran.err)

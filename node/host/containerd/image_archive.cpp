@@ -158,9 +158,10 @@ Result<ArchivedImage> take_saved(const Contents& contents, const Json& saved, Im
     std::vector<const File*> wanted{config};
     for (const Json& path : layers) {
         const File* layer = find(path);
-        if (layer == nullptr)
+        if (layer == nullptr) {
             return fail(Errc::Malformed,
                         "manifest.json refers to a layer that is not in the archive");
+        }
         manifest["layers"].push_back({{"mediaType", kLayerType + layer->compression},
                                       {"digest", layer->digest},
                                       {"size", layer->size}});

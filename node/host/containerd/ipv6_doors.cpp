@@ -137,9 +137,10 @@ void Ipv6Doors::open(const std::set<std::uint16_t>& ports, network::Ipv4 gateway
                                       tcp::endpoint{asio::ip::address_v4{gateway.value}, port});
         asio::post(*thread_, [this, door, port] {
             const auto error = door->listen();
-            if (error)
+            if (error) {
                 tell_("port " + std::to_string(port) +
                       " is not reachable over IPv6: " + error.message());
+            }
         });
     }
 }

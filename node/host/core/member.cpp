@@ -15,15 +15,14 @@
 
 namespace shoal::host {
 
-Member::Member(asio::io_context& loop, const Clock& clock, Birth birth, const SodiumSigner& signer,
-               EventLog& log, Events events)
-    : loop_(loop),
-      clock_(clock),
+Member::Member(const Dependencies& dependencies, Birth birth, Events events)
+    : loop_(dependencies.loop),
+      clock_(dependencies.clock),
       birth_(std::move(birth)),
-      signer_(signer),
+      signer_(dependencies.signer),
       events_(std::move(events)),
-      reporter_(clock, log, birth_.advertised),
-      volumes_(loop, birth_.volume_path, birth_.disks),
+      reporter_(clock_, dependencies.log, birth_.advertised),
+      volumes_(loop_, birth_.volume_path, birth_.disks),
       alive_(std::make_shared<Member*>(this)) {}
 
 // The journal ends last: it still answers for what it has to write, and by then nobody may be
@@ -39,12 +38,9 @@ Member::~Member() {
     journal_.reset();
 }
 
-Result<std::unique_ptr<Member>> Member::start(asio::io_context& loop, const Clock& clock,
-                                              Birth birth, const Secret& key,
-                                              const SodiumSigner& signer, EventLog& log,
-                                              Events events) {
-    std::unique_ptr<Member> out{
-        new Member{loop, clock, std::move(birth), signer, log, std::move(events)}};
+Result<std::unique_ptr<Member>> Member::start(const Dependencies& dependencies, Birth birth,
+                                              const Secret& key, Events events) {
+    std::unique_ptr<Member> out{new Member{dependencies, std::move(birth), std::move(events)}};
     if (out->birth_.lost_journal) {
         out->reporter_.warn("journal", "there was no database at " + out->birth_.state_path +
                                            ": this node fetches the cluster state from the other "
@@ -61,8 +57,8 @@ Result<std::unique_ptr<Member>> Member::start(asio::io_context& loop, const Cloc
 Result<void> Member::open(const Secret& key) {
     const auto boot = random_u64();
     make_parts(key, boot);
-    if (const auto listening = peers_->start(); !listening) return listening;
-    const auto able = containers_->open();
+    if (auto listening = peers_->start(); !listening) return listening;
+    auto able = containers_->open();
     if (!able && !birth_.returns) return able;
     auto journal = open_journal(birth_.state_path, clock_.wall());
     if (!journal) return fail(journal.error());

@@ -62,11 +62,16 @@ public:
         std::function<void(const std::string& key)> changed{};
     };
 
-    // `key` and `signer` must outlive the member, and so must `loop`, `clock` and `events`.
-    static Result<std::unique_ptr<Member>> start(asio::io_context& loop, const Clock& clock,
-                                                 Birth birth, const Secret& key,
-                                                 const SodiumSigner& signer, EventLog& log,
-                                                 Events events);
+    // All of these must outlive the member.
+    struct Dependencies {
+        asio::io_context& loop;
+        const Clock& clock;
+        const SodiumSigner& signer;
+        EventLog& log;
+    };
+
+    static Result<std::unique_ptr<Member>> start(const Dependencies& dependencies, Birth birth,
+                                                 const Secret& key, Events events);
     ~Member();
     Member(const Member&) = delete;
     Member& operator=(const Member&) = delete;
@@ -112,8 +117,7 @@ private:
         std::map<std::uint64_t, Written> waiting{};
     };
 
-    Member(asio::io_context& loop, const Clock& clock, Birth birth, const SodiumSigner& signer,
-           EventLog& log, Events events);
+    Member(const Dependencies& dependencies, Birth birth, Events events);
 
     Result<void> open(const Secret& key);
     void make_parts(const Secret& key, std::uint64_t boot);

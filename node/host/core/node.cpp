@@ -220,7 +220,7 @@ Result<void> Node::become_member(Membership membership, std::vector<std::string>
                         .disks = std::make_shared<Disks>(loop_.get_executor())};
     birth.make_runtime = runtime_maker(membership.cluster, birth.disks);
     auto member = Member::start(
-        loop_, clock_, std::move(birth), membership.key, *signer_, log_,
+        {loop_, clock_, *signer_, log_}, std::move(birth), membership.key,
         {.must_stop = [this](const membership::MustStop& why) { ended(why); },
          .relay = [this](const NodeId& from,
                          std::shared_ptr<Pipe> pipe) { events_.relay(from, std::move(pipe)); },
@@ -271,8 +271,8 @@ Result<Node::Entered> Node::join(const std::vector<std::string>& seeds, std::str
         if (membership_->cluster == parsed->cluster) {
             if (membership_->key.same_as(parsed->key)) return look_for(seeds);
             return fail(Errc::Conflict, "this node is in cluster " + to_hex(parsed->cluster) +
-                                            " already, but under another key than the token's; "
-                                            "`shoal reset` first");
+                                            " already, but with a different key than the token's; "
+                                            "run 'shoal reset' first");
         }
         return fail(Errc::Conflict, "this node is in cluster " + to_hex(membership_->cluster) +
                                         ", the token is for cluster " + to_hex(parsed->cluster));
@@ -300,9 +300,10 @@ Result<std::string> Node::token() const {
 
 Result<std::vector<std::string>> Node::reset() {
     if (member_ && !member_->cluster().ledger().all().empty()) {
-        return fail(Errc::Conflict, "this node runs " +
-                                        std::to_string(member_->cluster().ledger().all().size()) +
-                                        " replicas");
+        return fail(
+            Errc::Conflict,
+            "this node runs " + std::to_string(member_->cluster().ledger().all().size()) +
+                " replicas; run 'shoal leave' to move them to other nodes, or remove their jobs");
     }
     leave_network();
     drop_member();

@@ -37,6 +37,21 @@ std::string Peers::calls_from(const NodeId& node) const {
     return found == callers_.end() ? std::string{} : found->second;
 }
 
+// A seed has answered on TCP although it has not let this node in.
+void Peers::seed_answered(const Endpoint& at, const NodeId& who, bool heard) {
+    if (who == self_) {
+        return seeds_->note_rejected(at,
+                                     "it has this node's identity: a cloned disk? Delete "
+                                     "identity.key on one of the two and join again");
+    }
+    const auto& there = heard ? advertised_ : at;
+    seeds_->note_silent(at, std::string{"it answers on TCP, but UDP from "} +
+                                (heard ? "there does not arrive here; open port "
+                                       : "here does not arrive there; open port ") +
+                                std::to_string(there.port) +
+                                (heard ? "/udp on this host" : "/udp on its host"));
+}
+
 TransportEvents Peers::transport_events() {
     TransportEvents on;
     on.on_datagram = [this](const NodeId& from, const Endpoint& source, const Bytes& payload) {
@@ -71,17 +86,7 @@ TransportEvents Peers::transport_events() {
         spdlog::debug("{}: {}", to_string(at), why);
     };
     on.on_answered = [this](const Endpoint& at, const NodeId& who, bool heard) {
-        if (who == self_) {
-            return seeds_->note_rejected(at,
-                                         "it has this node's identity: a cloned disk? Delete "
-                                         "identity.key on one of the two and join again");
-        }
-        const auto& there = heard ? advertised_ : at;
-        seeds_->note_silent(at, std::string{"it answers on TCP, but UDP from "} +
-                                    (heard ? "there does not arrive here; open port "
-                                           : "here does not arrive there; open port ") +
-                                    std::to_string(there.port) +
-                                    (heard ? "/udp on this host" : "/udp on its host"));
+        seed_answered(at, who, heard);
     };
     on.on_wrong_node = [this](const Endpoint& at, const NodeId& wanted, const NodeId& found) {
         reporter_.warn_limited("wrong node " + to_string(at),

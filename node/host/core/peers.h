@@ -69,6 +69,7 @@ public:
 
 private:
     [[nodiscard]] TransportEvents transport_events();
+    void seed_answered(const Endpoint& at, const NodeId& who, bool heard);
     void received(const NodeId& from, const Endpoint& source, agent::Channel channel,
                   ByteView bytes);
 

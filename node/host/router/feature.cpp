@@ -1,5 +1,6 @@
 #include "node/host/router/feature.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace shoal::host {
@@ -15,9 +16,7 @@ Features::Features(Node& node, std::vector<std::unique_ptr<Feature>> all)
         }
     };
     const auto end_all = [this] {
-        for (auto feature = all_.rbegin(); feature != all_.rend(); ++feature) {
-            (*feature)->end();
-        }
+        std::for_each(all_.rbegin(), all_.rend(), [](const auto& feature) { feature->end(); });
     };
     node_.observe({.begin = begin_all, .end = end_all});
 }

@@ -81,7 +81,7 @@ TEST_F(Compose, UpFindsAFolderWhereItWasFirst) {
     node_.answers("PUT /v1/jobs/notes%2Fdb", answer_for("notes/db"));
     const auto ran = run({"up", "-y", "-d", file});
     EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
-    EXPECT_THAT(ran.err, HasSubstr("/srv/bob/notes/data of b -> /data"));
+    EXPECT_THAT(ran.err, HasSubstr("/srv/bob/notes/data on b -> /data"));
     EXPECT_THAT(writes(), ElementsAre("PUT /v1/jobs/notes%2Fdb"));
     EXPECT_EQ(mounts_sent(node_)[0]["source"], "notes.data");
 }

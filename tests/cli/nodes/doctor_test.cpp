@@ -197,7 +197,7 @@ TEST_F(Doctor, PassesOnWhatTheAgentSaysOfThePort) {
     EXPECT_EQ(deaf.state, State::Warning);
     EXPECT_EQ(deaf.finding,
               "UDP from b does not arrive here, TCP does\n1 node cannot be reached from here");
-    EXPECT_THAT(deaf.fix, HasSubstr("UDP and TCP 7373"));
+    EXPECT_THAT(deaf.fix, HasSubstr("UDP and TCP port 7373"));
     const auto taken = after("port", [](Patient& patient) {
         patient.status = nullptr;
         patient.facts.port_free = false;

@@ -135,7 +135,7 @@ TEST_F(OneNetworkTable, PortsOfSshAndOfOtherContainersAreLeftAlone) {
     publish("web", 80);
     publish("old", 80, false);
     promise("old");
-    EXPECT_THAT(table().shared.at(0).why_not, HasSubstr("ssh"));
+    EXPECT_THAT(table().shared.at(0).why_not, HasSubstr("SSH"));
     EXPECT_THAT(table().shared.at(1).why_not, HasSubstr("job old has"));
     promise("forge");
     EXPECT_EQ(table().shared.at(0).why_not, "");

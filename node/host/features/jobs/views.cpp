@@ -136,6 +136,20 @@ std::string out_of_place(const ClusterView& agent, const job::Spec& spec, const 
     return wrong;
 }
 
+// Describes a replica whose node is not present. `waits`: which volume it waits for, if any.
+void describe_absent(const ClusterView& cluster, const Held& held, const std::string& waits,
+                     json& out) {
+    const auto name = display_name(cluster, held.node);
+    const auto standing = standing_of(cluster, held.node);
+    out["epoch"] = held.claim.epoch;
+    out["restarts"] = held.claim.restarts;
+    out["since"] = show_time(held.claim.since);
+    if (standing != Standing::Left) out["last_node"] = name;
+    out["detail"] = !waits.empty()
+                        ? waits
+                        : "was on " + name + ", which is " + std::string{to_string(standing)};
+}
+
 json view_slot(const ClusterView& agent, const std::string& job, std::uint32_t index,
                Beside& beside) {
     json out{{"index", index},      {"state", "pending"},     {"node", ""},
@@ -159,17 +173,7 @@ json view_slot(const ClusterView& agent, const std::string& job, std::uint32_t i
     const auto& claim = held->claim;
     const bool over = spec != nullptr && placement::is_over(claim, *spec);
     if (!over && !view.is_present(held->node)) {
-        out["epoch"] = claim.epoch;
-        out["restarts"] = claim.restarts;
-        out["since"] = show_time(claim.since);
-        if (standing_of(agent, held->node) != Standing::Left) {
-            out["last_node"] = display_name(agent, held->node);
-        }
-        const auto waits = volume_away(agent, job, index);
-        out["detail"] = !waits.empty()
-                            ? waits
-                            : "was on " + display_name(agent, held->node) + ", which is " +
-                                  std::string{to_string(standing_of(agent, held->node))};
+        describe_absent(agent, *held, volume_away(agent, job, index), out);
         return out;
     }
     out.update(view_claim(agent, *held));

@@ -21,6 +21,15 @@ using job::VolumeId;
 using nlohmann::json;
 using placement::VolumeRecord;
 
+void add_slots_mounting(const placement::View& view, const job::Spec& spec, const job::Mount& mount,
+                        const VolumeId& id, std::vector<std::string>& out) {
+    for (const auto& wanted : placement::wanted_slots(view, spec)) {
+        if ((mount.shared ? 0 : wanted.index) != id.index) continue;
+        auto slot = to_string(placement::SlotId{spec.name, wanted.index});
+        if (out.empty() || out.back() != slot) out.push_back(std::move(slot));
+    }
+}
+
 // Slots of jobs that are wanted and need the volume.
 std::vector<std::string> slots_using(const ClusterView& cluster, const VolumeId& id) {
     std::vector<std::string> out;
@@ -29,11 +38,7 @@ std::vector<std::string> slots_using(const ClusterView& cluster, const VolumeId&
         if (!job.spec) continue;
         for (const auto& mount : job.spec->container.mounts) {
             if (mount.kind != job::MountKind::Volume || mount.source != id.name) continue;
-            for (const auto& wanted : placement::wanted_slots(view, *job.spec)) {
-                if ((mount.shared ? 0 : wanted.index) != id.index) continue;
-                auto slot = to_string(placement::SlotId{name, wanted.index});
-                if (out.empty() || out.back() != slot) out.push_back(std::move(slot));
-            }
+            add_slots_mounting(view, *job.spec, mount, id, out);
         }
     }
     return out;
