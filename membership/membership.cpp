@@ -230,7 +230,14 @@ void Membership::on(Instant now, const SeedsResolved& resolved, Effects& out) {
         if (seed == self_claim_->endpoint) continue;
         out.push_back(Send{NodeId{}, seed, membership::Join{self_claim_}});
     }
-    if (!seeds_notice_given_ && now - seeks_since_ >= seconds{10}) {
+    // A repeated join names seeds that are members already, and those are not silent.
+    const auto& known = roster_.entries();
+    const bool answered = std::any_of(known.begin(), known.end(), [&](const Entry& entry) {
+        const auto& seeds = resolved.seeds;
+        return standing_of(entry) == Standing::Alive &&
+               std::find(seeds.begin(), seeds.end(), entry.claim->endpoint) != seeds.end();
+    });
+    if (!answered && !seeds_notice_given_ && now - seeks_since_ >= seconds{10}) {
         seeds_notice_given_ = true;
         const Endpoint first = resolved.seeds.empty() ? Endpoint{} : resolved.seeds.front();
         out.push_back(Notice{NoticeKind::SeedsSilent, NodeId{}, first});

@@ -88,8 +88,8 @@ Outcome<std::vector<Json>> volumes_named(Context& context, const std::string& wa
     if (!volumes) return failed(volumes.error());
     std::erase_if(*volumes, [&](const Json& volume) { return !is_named(volume, name); });
     if (volumes->empty()) {
-        return failed({Exit::Failed, wanted, "there is no volume '" + name + "'",
-                       "shoal volume ls lists them"});
+        return failed(
+            {Exit::Failed, wanted, "there is no volume '" + name + "'", "shoal volume ls"});
     }
     return volumes;
 }

@@ -13,7 +13,8 @@ constexpr std::string_view kImagesAreMade =
     "build the image with another tool, then pull or load it";
 constexpr std::string_view kStop = "shoal stop web (keeps the job), shoal rm web (deletes it)";
 constexpr std::string_view kJobs = "shoal ls (jobs), shoal ps (their replicas)";
-constexpr std::string_view kLeaves = "when a node leaves, its jobs move to other nodes";
+constexpr std::string_view kLeaves =
+    "temporary draining is not supported; 'shoal leave' removes a node permanently";
 constexpr std::string_view kLeave = "shoal leave, on that node";
 constexpr std::string_view kForget =
     "shoal leave, on that node; if it is permanently down: shoal node forget NAME";
@@ -47,8 +48,10 @@ constexpr std::array kHabits = {
     Habit{"push", kImagesCome, kLoad},
     Habit{"remove", {}, "shoal rm web"},
     Habit{"rmi", {}, "shoal image rm NAME"},
+    Habit{"rollback", "shoal keeps no history of a job", "shoal up FILE, with the previous file"},
     Habit{"save", "save an image with the tool that built it", "docker save -o web.tar web:1"},
     Habit{"search", kImagesCome, "shoal image ls"},
+    Habit{"secret", "secrets are defined under 'secrets:' in a Compose file", "shoal up FILE"},
     Habit{"services", {}, kJobs},
     Habit{"stack", {}, "shoal up FILE, shoal down FILE"},
     Habit{"swarm", {}, "shoal init, shoal join, shoal status"},
@@ -78,7 +81,7 @@ constexpr std::array kHabits = {
     Habit{"node rm", {}, kForget},
     Habit{"node status", {}, "shoal node ls, shoal node inspect NAME"},
     Habit{"node update", "labels are settings of a node's agent",
-          "shoal agent --label KEY=VALUE; to drain: shoal leave"},
+          "shoal agent --label KEY=VALUE; to remove the node permanently: shoal leave"},
     Habit{"service create", {}, "shoal run --name web IMAGE"},
     Habit{"service logs", {}, "shoal logs web"},
     Habit{"service ps", {}, "shoal ps web"},

@@ -41,7 +41,7 @@ Outcome<void> add_folder(const std::string& folder, ComposePlace& out) {
         return failed({Exit::Failed, "read a Compose file",
                        "there is none in " + folder + ": no " +
                            join({kUsualNames.begin(), kUsualNames.end()}, ", "),
-                       "specify a file: shoal config FILE"});
+                       "specify a file, as in shoal up FILE or shoal config FILE"});
     }
     out.files.push_back(usual.front());
     auto overrides = those_in(folder, kOverrides);

@@ -108,8 +108,7 @@ struct Verb {
 constexpr Verb kStop{"stop", "stopped",
                      "stop all replicas of jobs and keep the jobs; 'start' runs them again"};
 constexpr Verb kStart{"start", "started", "start the replicas of stopped jobs"};
-constexpr Verb kRestart{"restart", "restarting",
-                        "restart jobs by replacing their replicas one after another"};
+constexpr Verb kRestart{"restart", "restarting", "restart jobs with a rolling update"};
 
 // `stop`, `start` and `restart`.
 Outcome<Exit> turn(Context& context, const Verb& verb, const ScaleArguments& arguments) {

@@ -18,11 +18,22 @@ namespace {
 
 using States = std::map<std::string, std::uint64_t>;
 
-// How many slots are in each state that is not well, by job.
+constexpr const char* kFailingUpdate = "failing to update";
+
+bool has_failing_successor(const Json& slot) {
+    const auto state = text_at(member(slot, "successor"), "state");
+    return state == "failed" || state == "backoff" || state == "unhealthy";
+}
+
+// How many slots are in each state that is not well, or wait for an update, by job.
 std::map<std::string, States> troubles_of(const Json& slots) {
     std::map<std::string, States> out;
     for (const auto& slot : slots) {
-        if (!is_well(slot)) ++out[text_at(slot, "job")][text_at(slot, "state")];
+        if (!is_well(slot)) {
+            ++out[text_at(slot, "job")][text_at(slot, "state")];
+        } else if (is_set(slot, "outdated")) {
+            ++out[text_at(slot, "job")][has_failing_successor(slot) ? kFailingUpdate : "outdated"];
+        }
     }
     return out;
 }
@@ -44,7 +55,8 @@ Cell note_of(const Json& job, const States& troubles, std::uint64_t done) {
         parts.push_back(fmt::format("{} {}", count, state));
     }
     const bool bad = is_set(job, "conflict") || troubles.contains("failed") ||
-                     troubles.contains("unhealthy") || troubles.contains("backoff");
+                     troubles.contains("unhealthy") || troubles.contains("backoff") ||
+                     troubles.contains(kFailingUpdate);
     const bool fine = !is_set(job, "conflict") && troubles.empty();
     return {join(parts, ", "), fine ? Tone::Plain : bad ? Tone::Bad : Tone::Warning};
 }

@@ -49,7 +49,7 @@ public:
             if (settling_.stage() == Stage::Settled) return Exit::Ok;
             if (settling_.stage() == Stage::Crashing) return failed(crashing());
             look_into_pending();
-            if (is_hopeless()) return failed(not_placed());
+            if (is_hopeless()) return failed(not_settled(Exit::NotPlaced));
             if (now() >= deadline) return failed(too_late());
             if (!context_.world.pause(kPollEvery)) return interrupted();
         }
@@ -90,6 +90,17 @@ private:
         if (ending_ != Ending::Project) return "shoal rm " + names(" ");
         const auto& name = awaited_.front().name;
         return "shoal down -p " + name.substr(0, name.find('/'));
+    }
+
+    // The number of healthy replicas that an update has yet to replace.
+    [[nodiscard]] std::uint64_t still_serving() const {
+        std::uint64_t count = 0;
+        for (const auto& job : jobs_) {
+            for (const auto& slot : items_at(job, "slots")) {
+                if (is_set(slot, "outdated") && text_at(slot, "state") == "healthy") ++count;
+            }
+        }
+        return count;
     }
 
     [[nodiscard]] std::string hint() const {
@@ -165,6 +176,39 @@ private:
                reasons_.nobody_bids();
     }
 
+    // Adds a line for each replica of the job at `index` that is not healthy.
+    void add_problems(std::size_t index, std::vector<std::string>& lines) const {
+        const auto& name = awaited_[index].name;
+        for (const auto& slot : items_at(ahead_[index], "slots")) {
+            if (is_well(slot)) continue;
+            const auto line = progress_line(name, slot, reasons_.sentence(name, slot));
+            lines.push_back(line.name + " " + line.text);
+        }
+    }
+
+    // The previous version still serves, so the advice is to roll back and never to remove.
+    [[nodiscard]] Failure stuck_update(Exit exit, const std::string& headline,
+                                       const std::string& command) const {
+        std::vector<std::string> unfinished;
+        std::vector<std::string> lines{headline};
+        for (std::size_t i = 0; i < ahead_.size(); ++i) {
+            const auto updated = count_well(ahead_[i]);
+            const auto all = count_at(ahead_[i], "replicas");
+            if (updated >= all) continue;
+            unfinished.push_back(awaited_[i].name);
+            lines.push_back(fmt::format("{}: {} of {} updated", awaited_[i].name, updated,
+                                        counted(all, "replica")));
+            add_problems(i, lines);
+        }
+        const auto serving = still_serving();
+        lines.push_back(fmt::format("{} of the previous version still {}",
+                                    counted(serving, "replica"),
+                                    serving == 1 ? "serves" : "serve"));
+        return {exit, "update " + join(unfinished, ", "), join(lines, "\n"),
+                fmt::format("{}; to roll back, run 'shoal {}' with the previous file", command,
+                            ending_ == Ending::Project ? "up" : "job apply")};
+    }
+
     // "web: 1 of 2 replicas healthy" and a line for each that is not.
     [[nodiscard]] std::string state_of_things() const {
         std::vector<std::string> lines;
@@ -172,12 +216,7 @@ private:
             lines.push_back(fmt::format("{}: {} of {} healthy", awaited_[i].name,
                                         count_well(ahead_[i]),
                                         counted(count_at(ahead_[i], "replicas"), "replica")));
-            for (const auto& slot : items_at(ahead_[i], "slots")) {
-                if (is_well(slot)) continue;
-                const auto line = progress_line(awaited_[i].name, slot,
-                                                reasons_.sentence(awaited_[i].name, slot));
-                lines.push_back(line.name + " " + line.text);
-            }
+            add_problems(i, lines);
         }
         return join(lines, "\n");
     }
@@ -197,33 +236,42 @@ private:
         const auto slot = slot_named(name);
         const bool once = count_at(slot, "restarts") == 0 && text_at(slot, "state") == "failed";
         const bool orderly = text_at(slot, "detail").starts_with(kOrderlyEnd);
-        auto more = fmt::format("shoal logs {0}; {1}", name, hint());
+        const auto headline = name + (once      ? " has failed"
+                                      : orderly ? " exits with status 0 and is restarted repeatedly"
+                                                : " keeps crashing");
+        const auto output =
+            slot.is_object() ? last_words(context_, replica_word(name).job, slot) : std::string{};
+        if (still_serving() > 0) {
+            return stuck_update(Exit::Unhealthy, "the update failed: " + headline + output,
+                                "shoal logs " + name);
+        }
+        auto more = fmt::format("shoal logs {}; {}", name,
+                                once ? "to clean up, run '" + removal() + "'" : hint());
         if (orderly) more += "\nto run a command once: shoal run --rm, or --restart on-failure";
-        return {Exit::Unhealthy, wanted(),
-                name +
-                    (once      ? " has failed\n"
-                     : orderly ? " exits with status 0 and is restarted repeatedly\n"
-                               : " keeps crashing\n") +
-                    state_of_things() +
-                    (slot.is_object() ? last_words(context_, replica_word(name).job, slot)
-                                      : std::string{}),
+        return {Exit::Unhealthy, wanted(), headline + "\n" + state_of_things() + output,
                 std::move(more)};
     }
 
-    Failure not_placed() { return {Exit::NotPlaced, wanted(), state_of_things(), hint()}; }
+    [[nodiscard]] Failure not_settled(Exit exit) const {
+        if (still_serving() == 0) return {exit, wanted(), state_of_things(), hint()};
+        return stuck_update(exit,
+                            exit == Exit::TimedOut
+                                ? "the update has not finished, and continues in the background"
+                                : "the update failed",
+                            "shoal explain " + lacking());
+    }
 
     // Was it never placed, does it not get well, or is it only slow?
     Failure too_late() {
         reasons_.ask(ahead_);
-        if (settling_.pending_since()) return not_placed();
-        Failure failure{Exit::TimedOut, wanted(), state_of_things(), hint()};
+        if (settling_.pending_since()) return not_settled(Exit::NotPlaced);
         for (const auto& job : ahead_) {
             for (const auto& slot : items_at(job, "slots")) {
                 const auto state = text_at(slot, "state");
-                if (state == "unhealthy" || state == "failed") failure.exit = Exit::Unhealthy;
+                if (state == "unhealthy" || state == "failed") return not_settled(Exit::Unhealthy);
             }
         }
-        return failure;
+        return not_settled(Exit::TimedOut);
     }
 
     Exit interrupted() {

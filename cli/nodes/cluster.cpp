@@ -141,7 +141,13 @@ Outcome<Exit> reset(Context& context) {
     if (!sure) return failed(sure.error());
     const auto answer = context.client.call(
         {.wanted = wanted, .method = "POST", .path = "/v1/reset", .body = Json::object()});
-    if (!answer) return failed(answer.error());
+    if (!answer) {
+        auto failure = answer.error();
+        if (failure.exit == Exit::Conflict && failure.hint.empty()) {
+            failure.hint = "shoal leave (moves the replicas and removes this node permanently)";
+        }
+        return failed(std::move(failure));
+    }
     const auto deleted = texts_at(answer->body, "deleted");
     View view{answer->body, deleted, {}, ""};
     for (const auto& name : deleted) {
@@ -166,7 +172,9 @@ void add_cluster_commands(Program& program) {
                         [arguments](Context& context) { return leave(context, *arguments); });
     leaving.add_flag("--now", arguments->now,
                      "kill containers instead of stopping them gracefully");
-    leaving.add_option("--deadline", arguments->deadline, "maximum time for containers to stop")
+    leaving
+        .add_option("--deadline", arguments->deadline,
+                    "maximum time for containers to stop (default 30s)")
         .type_name("DURATION");
     program.command(root, "reset",
                     "delete this node's cluster state so that it can join another cluster", reset);

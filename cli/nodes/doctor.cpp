@@ -56,7 +56,7 @@ MachineQuestion question_for(const Context& context, const DoctorArguments& argu
     return {.agent_socket = local_socket(context.client),
             .data_dir = first({arguments.data_dir, text_at(status, "data_dir"),
                                world.variable("SHOAL_DATA_DIR"), kDataDir}),
-            .containerd_socket = kContainerd,
+            .containerd_socket = first({text_at(status, "containerd_socket"), kContainerd}),
             .port = port ? *port : port_in(world.variable("SHOAL_PORT")).value_or(kPort)};
 }
 

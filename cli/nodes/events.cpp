@@ -132,14 +132,14 @@ private:
 
 void add_events_command(Program& program) {
     auto following = std::make_shared<bool>(false);
-    auto command =
-        program.command(program.root(), "events", "show recent events, as seen by this node",
-                        [following](Context& context) {
-                            // Watching what happens is following it.
-                            const bool on = *following || context.flags.watch;
-                            return on ? EventFollower{context}.run() : show(context, events_view);
-                        },
-                        {.watch = true});
+    auto command = program.command(
+        program.root(), "events", "show this node's recent events; use --node for another node",
+        [following](Context& context) {
+            // Watching what happens is following it.
+            const bool on = *following || context.flags.watch;
+            return on ? EventFollower{context}.run() : show(context, events_view);
+        },
+        {.watch = true});
     command.add_flag("-f,--follow", *following, "follow new events");
 }
 

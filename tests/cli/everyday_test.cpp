@@ -54,6 +54,14 @@ TEST_F(Everyday, LsIsOneLineAJobWithWhatIsWrong) {
     EXPECT_EQ(run({"ls", "-w", "-q"}).out, "db\nweb\n\ndb\nweb\n");
 }
 
+TEST_F(Everyday, LsShowsAnUpdateThatIsStuck) {
+    node_.answers("GET /v1/slots", R"([
+        {"job": "web", "state": "healthy", "outdated": true, "successor": {"state": "backoff"}},
+        {"job": "web", "state": "healthy", "outdated": true}])");
+    (void)run({"ls"});  // This consumes the fixture's answer.
+    EXPECT_THAT(run({"ls"}).out, HasSubstr("1 failing to update, 1 outdated\n"));
+}
+
 TEST_F(Everyday, PsListsTheReplicasOfAllJobs) {
     EXPECT_EQ(run({"ps"}).out,
               "REPLICA   NODE   STATE     AGE   RESTARTS   PORTS   DETAIL\n"

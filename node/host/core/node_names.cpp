@@ -88,6 +88,10 @@ Result<NodeId> find_node(const ClusterView& cluster, const std::string& name) {
         names.insert(shown);
     }
     if (fit.size() == 1) return fit.front();
+    if (!fit.empty()) names.clear();  // An ambiguous name lists only its matches.
+    for (const auto& node : fit) {
+        names.insert(display_name(cluster, node));
+    }
     std::string known;
     for (const auto& shown : names) {
         known += (known.empty() ? "" : ", ") + shown;
@@ -95,7 +99,7 @@ Result<NodeId> find_node(const ClusterView& cluster, const std::string& name) {
     if (fit.empty()) {
         return fail(Errc::NotFound, "there is no node '" + name + "'; there are " + known);
     }
-    return fail(Errc::Conflict, "'" + name + "' could be several nodes; there are " + known);
+    return fail(Errc::Conflict, "'" + name + "' could be several nodes: " + known);
 }
 
 }  // namespace shoal::host

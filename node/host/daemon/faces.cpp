@@ -64,8 +64,8 @@ Result<void> add_face(AgentOptions& options, const std::string& text) {
     const auto malformed = [] {
         return fail(Errc::Malformed,
                     "NAME=ADDRESS[:PORT], NAME being " + face_names() +
-                        ", as consul=127.0.0.1:8500; ',write' behind it lets clients register and "
-                        "write");
+                        ", as consul=127.0.0.1:8500; append ',write' to let clients register and "
+                        "write, and quote the value in a YAML list");
     };
     const auto equals = text.find('=');
     const Face* face = find_face(text.substr(0, equals));

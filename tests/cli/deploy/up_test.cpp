@@ -184,7 +184,27 @@ TEST_F(Compose, ReplicasFromBeforeAChangeAreNotWaitedFor) {
     EXPECT_EQ(ran.exit, Exit::TimedOut) << ran.out;
     EXPECT_THAT(ran.err, AllOf(HasSubstr("shop/db.0 outdated on a\n"),
                                HasSubstr("shop/db.0 starting on b\n"),
-                               HasSubstr("shop/db: 0 of 1 replica healthy\n")));
+                               HasSubstr("shop/db: 0 of 1 replica updated\n"),
+                               HasSubstr("the update has not finished")));
+}
+
+TEST_F(Compose, AFailedUpdateSaysWhatStillServesAndHowToRollBack) {
+    auto jobs = running(jobs_of(kShop));
+    node_has(jobs);
+    node_takes_everything();
+    auto& slot = jobs[1]["slots"][0];
+    slot["outdated"] = true;
+    node_.answers("GET /v1/jobs/shop%2Fdb", jobs[1].dump());
+    slot["successor"] = {{"state", "failed"}, {"node", "b"}, {"detail", "exited with status 2"}};
+    node_.answers("GET /v1/jobs/shop%2Fdb", jobs[1].dump());
+    const auto ran =
+        run({"up", "-y", "-"}, std::string{kShop}.replace(kShop.find("redis"), 5, "redis:8"));
+    EXPECT_EQ(ran.exit, Exit::Unhealthy) << ran.err;
+    EXPECT_THAT(ran.err, AllOf(HasSubstr("cannot update shop/db\n"),
+                               HasSubstr("the update failed: shop/db.0 has failed\n"),
+                               HasSubstr("1 replica of the previous version still serves\n"),
+                               HasSubstr("to roll back, run 'shoal up' with the previous file"),
+                               testing::Not(HasSubstr("shoal down"))));
 }
 
 TEST_F(Compose, OneWarningIsSaidOnceHoweverManyWritesItConcerns) {

@@ -41,6 +41,7 @@ Json good_status() {
             {"version", "0.1.0"},
             {"address", "10.0.0.1:7400"},
             {"data_dir", "/data"},
+            {"containerd_socket", "/run/c"},
             {"runtime", "containerd"},
             {"nodes", {{"alive", 3}, {"unreachable", 0}}},
             {"seeds", Json::array()},
@@ -88,6 +89,7 @@ TEST_F(Doctor, AFitMachineIsAllOk) {
               "10 checks: 0 failed, 0 warnings\n");
     EXPECT_EQ(examined_.port, 7400) << "the agent knows better than the default";
     EXPECT_EQ(examined_.data_dir, "/data");
+    EXPECT_EQ(examined_.containerd_socket, "/run/c");
     EXPECT_EQ(run({"doctor", "-q"}).out, "") << "the exit status says it";
     EXPECT_THAT(run({"doctor", "-o", "name"}).out, HasSubstr("agent\ndata\nclock\n"));
 }

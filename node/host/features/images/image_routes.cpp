@@ -111,8 +111,7 @@ void forget_image(const Call& call) {
     const auto key = images::key_of_name(member.cluster(), name);
     const auto meant = images::named(member.cluster(), name);
     if (!meant && !was_written(member.cluster(), key, options->submission)) {
-        return call.respond(
-            not_found("there is no image '" + name + "'", "shoal image ls lists them"));
+        return call.respond(not_found("there is no image '" + name + "'", "shoal image ls"));
     }
     const auto jobs =
         meant ? images::jobs_using(member.cluster(), meant->digest) : std::vector<std::string>{};

@@ -59,7 +59,8 @@ Error unknown_here(const api::ImageName& image, const Error& why) {
 
 images::PullWish for_unknown_image(images::PullWish wish) {
     if (const auto image = api::parse_image_name(wish.image)) {
-        wish.last_resort = "out of an archive: shoal image load FILE --name " + image->name;
+        wish.last_resort =
+            "to load it from an archive: shoal image load FILE --name " + image->name;
     }
     return wish;
 }

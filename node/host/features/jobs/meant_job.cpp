@@ -39,7 +39,7 @@ OperationError no_such_job(const ClusterView& cluster, const std::string& name, 
     const auto meant = meant_job(cluster, name, guess);
     return {Errc::NotFound,
             "there is no job '" + name + "'" + (meant ? "; did you mean '" + *meant + "'?" : ""),
-            "shoal job ls lists them"};
+            "shoal ls"};
 }
 
 }  // namespace shoal::host

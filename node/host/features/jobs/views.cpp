@@ -95,6 +95,12 @@ json view_claim(const ClusterView& agent, const Held& held) {
     return out;
 }
 
+std::string progress_of_successor(ClaimState state) {
+    if (state == ClaimState::Backoff) return "keeps crashing";
+    if (state == ClaimState::Failed) return "has failed";
+    return "is " + std::string{to_string(state)};
+}
+
 // If the running replica is outdated, says so, and how far its successor is.
 void tell_successor(const ClusterView& agent, std::vector<Held> claims, json& slot) {
     slot["outdated"] = true;
@@ -104,12 +110,14 @@ void tell_successor(const ClusterView& agent, std::vector<Held> claims, json& sl
     const Held* next = speaking_claim(agent, claims);
     if (next != nullptr && view.is_present(next->node)) {
         slot["successor"] = view_claim(agent, *next);
-        detail += "; its successor is " + std::string{to_string(next->claim.state)} + " on " +
-                  display_name(agent, next->node);
+        detail += "; its replacement on " + display_name(agent, next->node) + " " +
+                  progress_of_successor(next->claim.state);
         if (next->claim.on_trial) detail += " and must stay so for a short time";
         if (!next->claim.detail.empty()) detail += ": " + next->claim.detail;
     }
-    if (slot["detail"] == "") slot["detail"] = detail;
+    // A problem of the running replica takes precedence, but an agent restart is not a problem.
+    const auto own = slot["detail"].get<std::string>();
+    if (own.empty() || own.starts_with("adopted")) slot["detail"] = detail;
 }
 
 // Whether a volume that does not go along keeps a replica where it is.

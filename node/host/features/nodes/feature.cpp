@@ -31,7 +31,7 @@ constexpr auto kNodeShapes = std::to_array<Shape>({
 constexpr auto kNodeRoutes = std::to_array<Route>({
     {"GET", "/v1/openapi.json", Who::Everybody, "", "", "{}", "returns this API as an OpenAPI document", show_openapi},
     {"GET", "/v1/version", Who::Everybody, "", "", "version:text proto_min:number proto_max:number", "returns the version of the agent", show_version},
-    {"GET", "/v1/status", Who::Everybody, "", "", "node:text id:text|null state:text cluster:text|null address:text|null version:text uptime_s:number data_dir:text runtime:text seeds:[Seed] warnings:[text] network?:Network|null settled?:flag nodes?:{number} absent?:[Absent] lone_images?:[LoneImage] jobs?:number replicas_wanted?:number replicas_healthy?:number capacity?:Resources committed?:Resources", "returns the status of the node and its view of the cluster", show_status},
+    {"GET", "/v1/status", Who::Everybody, "", "", "node:text id:text|null state:text cluster:text|null address:text|null version:text uptime_s:number data_dir:text runtime:text containerd_socket?:text seeds:[Seed] warnings:[text] network?:Network|null settled?:flag nodes?:{number} absent?:[Absent] lone_images?:[LoneImage] jobs?:number replicas_wanted?:number replicas_healthy?:number capacity?:Resources committed?:Resources", "returns the status of the node and its view of the cluster", show_status},
     {"GET", "/v1/events", Who::Everybody, "since:number wait_ms:number|text", "", "next:number events:[Event]", "lists the events that this node has seen", show_events},
     {"GET", "/v1/token", Who::Socket, "", "", "token:text address:text", "returns the join token", show_token},
     {"POST", "/v1/init", Who::NoNode, "", "{}", "cluster:text created:flag address:text", "creates a cluster", found_cluster},

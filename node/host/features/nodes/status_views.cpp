@@ -30,6 +30,7 @@ json view_status(const Node& node, const Features& features) {
              {"uptime_s", static_cast<double>(node.clock().now().time_since_epoch().count()) / 1e6},
              {"data_dir", options.data_dir},
              {"runtime", to_string(options.runtime)},
+             {"containerd_socket", options.containerd_socket},
              {"network", nullptr},
              {"seeds", json::array()},
              {"warnings", json::array()}};

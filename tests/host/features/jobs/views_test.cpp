@@ -77,6 +77,35 @@ TEST_F(JobView, CountsNoReplicaThatHasToMoveAsUpdated) {
     EXPECT_EQ(view.at("release").dump(), R"({"healthy":2,"steady":false,"updated":2,"wanted":3})");
 }
 
+TEST_F(JobView, ShowsAFailedUpdateOfAnAdoptedReplica) {
+    auto spec = agent::job(1);
+    placement::Claim claim{.slot = {spec.name, 0},
+                           .epoch = 1,
+                           .template_gen = 1,
+                           .template_hash = job::template_hash(spec.container),
+                           .state = placement::ClaimState::Healthy};
+    claim.detail = "adopted";
+    says(placement::claim_key(claim.slot, claim.epoch), placement::encode_claim(claim));
+    (void)lone.submits(spec);
+    const auto detail = [&] {
+        const auto view = view_job(lone.agent(), "web", WallTime{}).value();
+        return view.at("slots").at(0).at("detail").get<std::string>();
+    };
+    EXPECT_EQ(detail(), "adopted");
+
+    spec.container.environment = {{"VERSION", "2"}};
+    (void)lone.submits(spec);
+    claim.epoch = 2;
+    claim.template_gen = 2;
+    claim.template_hash = job::template_hash(spec.container);
+    claim.state = placement::ClaimState::Backoff;
+    claim.detail = "exited with status 2";
+    says(placement::claim_key(claim.slot, claim.epoch), placement::encode_claim(claim));
+    EXPECT_EQ(detail(),
+              "runs the previous version of the job; its replacement on ann keeps crashing: "
+              "exited with status 2");
+}
+
 // Whoever waits for the job to be as it is written would wait for ever.
 TEST_F(JobView, WaitsForNobodyToMoveWhoseVolumeDoesNot) {
     says("volume/data/0", placement::encode_volume({.used = true}));
