@@ -80,8 +80,8 @@ Outcome<void> read_variables(Json& environment, const std::string& path, const W
         const auto name = variable.substr(0, variable.find('='));
         if (const auto blank = name.find_first_of(" \t"); blank != std::string::npos) {
             // As "export A=b" and "A = b", which other readers of such files take.
-            return failed(
-                usage(where + ": '" + name + "' is not a valid variable name", "KEY=VALUE"));
+            return failed(usage(fmt::format("{}: '{}' is not a valid variable name", where, name),
+                                "KEY=VALUE"));
         }
         warn_if_compose_differs(variable, where, world);
         if (auto done = set_variable(environment, variable, where, world); !done) return done;
