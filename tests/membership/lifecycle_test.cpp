@@ -66,6 +66,16 @@ TEST(ComingUp, TriesItsSeedsForEverAndMoreSlowly) {
     EXPECT_EQ(notices[0].kind, NoticeKind::SeedsSilent);
 }
 
+TEST(ComingUp, DoesNotCallASeedSilentThatIsAMember) {
+    Lone lone;
+    (void)lone.starts(true);
+    (void)lone.step(Seek{});
+    (void)lone.waits(seconds{11});
+    (void)lone.hears(kAnn, Welcome{{claim(kAnn)}});
+    EXPECT_TRUE(all<Notice>(lone.step(SeedsResolved{{at(kAnn)}})).empty());
+    EXPECT_EQ(all<Notice>(lone.step(SeedsResolved{{at(kBob)}})).size(), 1U);
+}
+
 TEST(ComingUp, LeavesItsSeedsInPeaceOnceSomebodyIsHere) {
     Lone lone;
     (void)lone.starts(true);

@@ -299,11 +299,11 @@ Result<std::string> Node::token() const {
 }
 
 Result<std::vector<std::string>> Node::reset() {
-    if (member_ && !member_->cluster().ledger().all().empty()) {
-        return fail(
-            Errc::Conflict,
-            "this node runs " + std::to_string(member_->cluster().ledger().all().size()) +
-                " replicas; run 'shoal leave' to move them to other nodes, or remove their jobs");
+    if (const auto count = member_ ? member_->cluster().ledger().all().size() : 0; count > 0) {
+        return fail(Errc::Conflict,
+                    "this node runs " + std::to_string(count) +
+                        (count == 1 ? " replica" : " replicas") +
+                        "; run 'shoal leave' to move its work to other nodes, or remove the jobs");
     }
     leave_network();
     drop_member();

@@ -80,7 +80,7 @@ TEST_F(Doctor, AFitMachineIsAllOk) {
               "data         ok      /data, mode 0700, owned by root\n"
               "clock        ok      synchronized to within 3 ms\n"
               "port         ok      the nodes reach each other over UDP and TCP\n"
-              "containerd   ok      /run/containerd/containerd.sock, version 1.6.20~ds1\n"
+              "containerd   ok      /run/c, version 1.6.20~ds1\n"
               "cgroups      ok      v2\n"
               "network      ok      /usr/sbin/nft; IP forwarding is enabled\n"
               "disk         ok      20 GiB of 40 GiB free under /data\n"
