@@ -225,14 +225,22 @@ class Registered(FacesTest):
     def register_a_thousand(self, node, network):
         """Fifty at a time: what comes together is signed and checked together."""
         connections = [UnixConnection(node.socket, 60) for _ in range(50)]
-        for first in range(0, 1000, len(connections)):
-            for number, connection in enumerate(connections, first):
+        waiting, retries = list(range(1000)), 0
+        while waiting:
+            batch, waiting = list(zip(waiting, connections)), waiting[len(connections):]
+            for number, connection in batch:
                 body = {"name": "many", "address": f"127.{network}.{number // 250}.{number % 250 + 1}", "port": 80}
                 connection.request("PUT", f"/v1/services/{node.name}-{number}", json.dumps(body),
                                    {"Content-Type": "application/json"})
-            for connection in connections:
+            for number, connection in batch:
                 answer = connection.getresponse()
-                self.assertEqual(answer.status, 200, answer.read())
+                text = answer.read()
+                # A slow disk is not a fault: the agent then asks the client to retry.
+                if answer.status == 503 and b"retry the request" in text and retries < 1000:
+                    waiting.append(number)
+                    retries += 1
+                else:
+                    self.assertEqual(answer.status, 200, text)
         for connection in connections:
             connection.close()
 

@@ -125,7 +125,8 @@ void LogStream::rotate_keeping(std::uint64_t unread) {
 }
 
 bool LogStream::make_empty(const std::string& path) const {
-    return os::Descriptor{::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600)}.open();
+    return os::Descriptor{::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600)}
+        .open();
 }
 
 void LogStream::rotate(std::uint64_t generation_max) {

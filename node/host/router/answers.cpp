@@ -1,7 +1,6 @@
 #include "node/host/router/answers.h"
 
 #include "node/base/ascii.h"
-
 #include "node/host/sys/contain.h"
 
 namespace shoal::host {

@@ -1,7 +1,7 @@
 // The routes of the API, one row for each method and path. The features contribute the rows.
 //
 // The table decides who gets an answer (routes.cpp), and `GET /v1/openapi.json` and the table in
-// docs/reference/api.md are generated from it. tests/process/test_routes.py requires an example of each row.
+// docs/reference/api.md are generated from it. tests/process/test_routes.py tries each row.
 #pragma once
 
 #include "node/host/router/call.h"

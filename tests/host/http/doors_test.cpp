@@ -204,8 +204,8 @@ TEST_F(UnixSocketTest, LeavesALiveSocketAloneEvenIfItsQueueIsFull) {
         queue.emplace_back(loop);
         queue.back().open();
         queue.back().non_blocking(true);
-    } while (::connect(queue.back().native_handle(), at.data(),
-                       static_cast<socklen_t>(at.size())) == 0);
+    } while (
+        ::connect(queue.back().native_handle(), at.data(), static_cast<socklen_t>(at.size())) == 0);
     ASSERT_EQ(errno, EAGAIN);
     const auto second = listen();
     ASSERT_FALSE(second);

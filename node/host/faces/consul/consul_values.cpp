@@ -165,10 +165,10 @@ void answer_values(const FaceCall& call, const std::string& key) {
     if (method != "PUT" && method != "DELETE") return call.respond(plain(405, "GET, PUT, DELETE"));
     for (const auto* word : {"cas", "acquire", "release"}) {
         if (!call.has(word)) continue;
-        return call.respond(plain(
-            501,
-            std::string{word} + ": shoal has no leader that could order writes, so two clients "
-                                "might hold the same lock. Use a store with a quorum for this"));
+        return call.respond(
+            plain(501, std::string{word} +
+                           ": shoal has no leader that could order writes, so two clients "
+                           "might hold the same lock. Use a store with a quorum for this"));
     }
     if (call.caller.read_only) {
         return call.respond(plain(403,

@@ -231,11 +231,11 @@ void Leases::share() {
     const auto number =
         node_.changes().last({std::string{agent::kServicePrefix}, std::string{kNodes}});
     if (!takeover_.is_due(now, settled, number)) return;
-    auto plan = catalog::plan_takeover(now, member->cluster().view(),
-                                       service_facts(member->cluster()),
-                                       {.settled = settled,
-                                        .find = [this](const std::string& id) { return find(id); },
-                                        .is_host_bound = checks_loopback});
+    auto plan =
+        catalog::plan_takeover(now, member->cluster().view(), service_facts(member->cluster()),
+                               {.settled = settled,
+                                .find = [this](const std::string& id) { return find(id); },
+                                .is_host_bound = checks_loopback});
     for (auto& what : plan.reclaim) {
         keep(std::move(what));
     }
