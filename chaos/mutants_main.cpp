@@ -60,7 +60,7 @@ const std::vector<Case>& cases() {
         {Mutant::SkipFloorCheck, "SkipFloorCheck", {"S5", "L2", "S4"}},
         {Mutant::AckBeforeSync, "AckBeforeSync", {"S15"}},
         {Mutant::LowerVersionWins, "LowerVersionWins", {"S4", "L2", "S15"}},
-        {Mutant::ReuseSeqAfterRollback, "ReuseSeqAfterRollback", {"S2", "S4", "S5", "L2"}},
+        {Mutant::ReuseSeqAfterRollback, "ReuseSeqAfterRollback", {"S2", "S4", "S5", "L2"}, 4},
         {Mutant::AcceptUnsignedHead, "AcceptUnsignedHead", {"S2", "S5", "L2", "L4", "L5"}, 2},
         {Mutant::NeverSync, "NeverSync", {"L2", "L3"}},
         {Mutant::StartBeforeSync, "StartBeforeSync", {"S6"}},
