@@ -4,4 +4,6 @@ if(TARGET cli_tests)
     target_sources(cli_tests PRIVATE ${PROJECT_SOURCE_DIR}/tests/os/process_test.cpp)
     # compose_test reads the files of tests/fixtures/compose.
     target_compile_definitions(cli_tests PRIVATE SHOAL_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
+    add_test(NAME os.unit COMMAND cli_tests --gtest_brief=1 --gtest_filter=Descriptor.*:MemoryFile.*:Process.*)
+    set_tests_properties(os.unit PROPERTIES LABELS unit TIMEOUT 900)
 endif()
