@@ -1,0 +1,203 @@
+#include "node/api/job_diff.h"
+
+#include "node/api/content.h"
+#include "node/api/job_json.h"
+#include "node/base/ascii.h"
+#include "node/job/members.h"
+
+#include <algorithm>
+#include <array>
+#include <functional>
+#include <string_view>
+#include <utility>
+
+namespace shoal::api {
+namespace {
+
+using nlohmann::json;
+using Visibility = FieldChange::Visibility;
+
+struct ComparedField {
+    std::string name{};
+    bool replaces_containers = false;
+};
+
+// A field replaces containers if it is stored in the job's template. `mode` does so too, because
+// the replicas get other numbers.
+std::vector<ComparedField> compared_fields() {
+    const job::Spec spec{};
+    const void* begin = &spec.container;
+    const void* end = &spec.container + 1;
+    std::vector<ComparedField> out;
+    job::each_member(spec, [&](const job::Member& row, const auto& /*form*/, const auto& field) {
+        const std::less<> precedes{};
+        const void* address = &field;
+        const bool in_template = !precedes(address, begin) && precedes(address, end);
+        out.push_back({row.name, in_template || std::string_view{row.name} == "mode"});
+    });
+    return out;
+}
+
+const json& entry_or_null(const json& object, std::string_view name) {
+    static const json kAbsent;
+    const auto found = object.find(name);
+    return found == object.end() ? kAbsent : *found;
+}
+
+// Variables, labels, files and commands can contain passwords. So can any list or object that is
+// not named here.
+Visibility visibility_of(std::string_view field, const json& before, const json& after) {
+    constexpr auto kPrivate = std::to_array<std::string_view>({"environment", "labels", "files"});
+    constexpr auto kPublic =
+        std::to_array<std::string_view>({"ports", "expose", "aliases", "networks", "constraints",
+                                         "spread", "mounts", "after", "process"});
+    if (std::ranges::find(kPrivate, field) != kPrivate.end()) return Visibility::OnRequest;
+    if (std::ranges::find(kPublic, field) != kPublic.end()) return Visibility::Always;
+    return before.is_structured() || after.is_structured() ? Visibility::OnRequest
+                                                           : Visibility::Always;
+}
+
+// Removes what must not be shown of a file.
+void redact_file(FieldChange& change) {
+    if (entry_or_null(change.before, "secret") == true ||
+        entry_or_null(change.after, "secret") == true) {
+        change.visibility = Visibility::Never;
+        change.before = nullptr;
+        change.after = nullptr;
+    }
+    for (json* file : {&change.before, &change.after}) {
+        if (!file->is_object()) continue;
+        for (const char* key : {"target", "secret", "content", "content_base64"}) {
+            file->erase(key);
+        }
+    }
+}
+
+FieldChange change_between(const ComparedField& field, const json& before, const json& after) {
+    FieldChange out;
+    out.field = field.name;
+    if (before.is_null()) out.kind = FieldChange::Kind::Added;
+    if (after.is_null()) out.kind = FieldChange::Kind::Removed;
+    out.visibility = visibility_of(field.name, before, after);
+    out.replaces_containers = field.replaces_containers;
+    out.before = before;
+    out.after = after;
+    if (field.name == "files") redact_file(out);
+    return out;
+}
+
+// The entries of a field by name, if they have names. A file is named by its target.
+json named_entries(const std::string& field, const json& value) {
+    if (field != "files") return value.is_object() ? value : json::object();
+    auto out = json::object();
+    for (const auto& file : value) {
+        const auto& target = entry_or_null(file, "target");
+        if (target.is_string()) out[target.get<std::string>()] = file;
+    }
+    return out;
+}
+
+void add_field_changes(const ComparedField& field, const json& before, const json& after,
+                       std::vector<FieldChange>& out) {
+    const auto old_entries = named_entries(field.name, before);
+    const auto new_entries = named_entries(field.name, after);
+    auto all = old_entries;
+    all.update(new_entries);
+    const auto count = out.size();
+    for (const auto& entry : all.items()) {
+        const auto& old_value = entry_or_null(old_entries, entry.key());
+        const auto& new_value = entry_or_null(new_entries, entry.key());
+        if (old_value == new_value) continue;
+        out.push_back(change_between(field, old_value, new_value));
+        out.back().field.append(".").append(entry.key());
+    }
+    if (out.size() > count) return;
+    // If no file differs, their order does.
+    const auto order_of = [](const json& files) {
+        auto targets = json::array();
+        for (const auto& file : files) {
+            targets.push_back(entry_or_null(file, "target"));
+        }
+        return targets;
+    };
+    out.push_back(field.name == "files" ? change_between(field, order_of(before), order_of(after))
+                                        : change_between(field, before, after));
+}
+
+void add_file_digest(const job::File& file, nlohmann::ordered_json& out) {
+    out["size"] = file.size();
+    out["digest"] = file.is_stored() ? hex_encode(file.stored.digest.bytes)
+                                     : digest_of(to_text(file.content.view()));
+}
+
+json comparable_json(const job::Spec& spec) {
+    return api::to_json(spec, add_file_digest);
+}
+
+bool shows_values(const FieldChange& change, bool requested) {
+    return change.visibility == Visibility::Always ||
+           (change.visibility == Visibility::OnRequest && requested);
+}
+
+const char* word_of_change(FieldChange::Kind kind) {
+    if (kind == FieldChange::Kind::Added) return "added";
+    return kind == FieldChange::Kind::Removed ? "removed" : "changed";
+}
+
+std::string text_of_value(const FieldChange& change, const json& value) {
+    if (!value.is_string() || value == "" || change.visibility != Visibility::Always) {
+        return value.dump(-1, ' ', false, json::error_handler_t::replace);
+    }
+    constexpr std::string_view kDigestMark = "@sha256:";
+    constexpr std::size_t kDigitsShown = 12;
+    auto text = value.get<std::string>();
+    const auto mark = change.field == "image" ? text.find(kDigestMark) : std::string::npos;
+    if (mark == std::string::npos) return text;
+    return text.substr(0, mark + kDigestMark.size() + kDigitsShown);
+}
+
+}  // namespace
+
+std::vector<FieldChange> diff_jobs(const json& before, const json& after) {
+    static const auto kCompared = compared_fields();
+    static const json kDefaults = comparable_json(job::Spec{});
+    std::vector<FieldChange> out;
+    for (const auto& field : kCompared) {
+        if (!after.contains(field.name)) continue;
+        const auto& stated = entry_or_null(before, field.name);
+        const auto& old_value = stated.is_null() ? entry_or_null(kDefaults, field.name) : stated;
+        const auto& new_value = entry_or_null(after, field.name);
+        if (old_value != new_value) add_field_changes(field, old_value, new_value, out);
+    }
+    return out;
+}
+
+std::vector<FieldChange> diff_specs(const job::Spec& before, const job::Spec& after) {
+    return diff_jobs(comparable_json(before), comparable_json(after));
+}
+
+std::string change_text(const FieldChange& change, bool show_values) {
+    const auto head = change.field + ": ";
+    const std::string word = word_of_change(change.kind);
+    if (!shows_values(change, show_values)) {
+        return head + word + (change.visibility == Visibility::Never ? " (secret)" : "");
+    }
+    const auto before = text_of_value(change, change.before);
+    const auto after = text_of_value(change, change.after);
+    if (change.kind == FieldChange::Kind::Changed) return head + before + " -> " + after;
+    return head + word + " " + (change.kind == FieldChange::Kind::Added ? after : before);
+}
+
+nlohmann::ordered_json change_json(const FieldChange& change, bool show_values) {
+    auto out = nlohmann::ordered_json::object();
+    out["field"] = change.field;
+    out["change"] = word_of_change(change.kind);
+    out["replaces_containers"] = change.replaces_containers;
+    if (shows_values(change, show_values)) {
+        out["before"] = nlohmann::ordered_json(change.before);
+        out["after"] = nlohmann::ordered_json(change.after);
+    }
+    return out;
+}
+
+}  // namespace shoal::api

@@ -1,0 +1,77 @@
+#include "node/api/job_diff.h"
+
+#include <gmock/gmock.h>
+
+#include <string>
+#include <vector>
+
+namespace shoal::api {
+namespace {
+
+struct JobDiff : testing::Test {
+    JobDiff() {
+        before.name = "web";
+        before.container.image = "web:1";
+        after = before;
+    }
+
+    [[nodiscard]] std::vector<std::string> lines(bool show_values) const {
+        std::vector<std::string> out;
+        for (const auto& change : diff_specs(before, after)) {
+            out.push_back(change_text(change, show_values));
+        }
+        return out;
+    }
+
+    job::Spec before;
+    job::Spec after;
+};
+
+TEST_F(JobDiff, ListsTheChangedFieldsInTheOrderOfTheTable) {
+    EXPECT_THAT(lines(true), testing::IsEmpty());
+    after.restart = job::RestartPolicy::Never;
+    after.container.image = "web:2@sha256:0123456789abcdef0123";
+    after.container.process.user = "app";
+    EXPECT_THAT(lines(false),
+                testing::ElementsAre("image: web:1 -> web:2@sha256:0123456789ab",
+                                     "restart: always -> never", "process.user: added app"));
+    const auto changes = diff_specs(before, after);
+    EXPECT_TRUE(changes.at(0).replaces_containers);
+    EXPECT_FALSE(changes.at(1).replaces_containers);
+    EXPECT_TRUE(changes.at(2).replaces_containers);
+}
+
+TEST_F(JobDiff, ShowsVariablesAndCommandsOnlyOnRequest) {
+    before.container.environment = {{"A", "1"}, {"B", "2"}};
+    after.container.environment = {{"A", "3"}, {"C", "4"}};
+    after.container.command = {"--password=x"};
+    EXPECT_THAT(lines(false),
+                testing::ElementsAre("command: changed", "environment.A: changed",
+                                     "environment.B: removed", "environment.C: added"));
+    EXPECT_THAT(
+        lines(true),
+        testing::ElementsAre(R"(command: [] -> ["--password=x"])", R"(environment.A: "1" -> "3")",
+                             R"(environment.B: removed "2")", R"(environment.C: added "4")"));
+    const auto change = diff_specs(before, after).at(1);
+    EXPECT_FALSE(change_json(change, false).contains("after"));
+    EXPECT_EQ(change_json(change, true).at("after"), "3");
+}
+
+TEST_F(JobDiff, NeverDescribesASecret) {
+    before.container.files.push_back({.target = "/key", .content = to_blob("old"), .secret = true});
+    after.container.files.push_back({.target = "/key", .content = to_blob("new")});
+    EXPECT_THAT(lines(true), testing::ElementsAre("files./key: changed (secret)"));
+    const auto change = diff_specs(before, after).at(0);
+    EXPECT_TRUE(change.before.is_null() && change.after.is_null());
+    EXPECT_FALSE(change_json(change, true).contains("before"));
+}
+
+TEST_F(JobDiff, TakesTheDefaultForAFieldThatAnOlderNodeOmits) {
+    const auto old_job = nlohmann::json::parse(R"({"image": "a", "replicas": 3})");
+    EXPECT_TRUE(
+        diff_jobs(old_job, nlohmann::json::parse(R"({"image": "a", "ttl_ms": 0})")).empty());
+    EXPECT_EQ(diff_jobs(old_job, nlohmann::json::parse(R"({"ttl_ms": 5})")).size(), 1U);
+}
+
+}  // namespace
+}  // namespace shoal::api
