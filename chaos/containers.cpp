@@ -79,6 +79,9 @@ void Oracles::effect(const Machine& m, const agent::StopContainer& e) {
             good = deleted ||
                    (known && !placement::may_have(*job->second.spec, e.id.slot.index, m.id));
             break;
+        case StopReason::Expired:
+            good = deleted || (known && view.is_expired(*job->second.spec));
+            break;
         case StopReason::ConstraintBroken:
             good = known && !deleted && job->second.spec->global &&
                    !placement::is_meant(*job->second.spec, m.facts);

@@ -280,11 +280,16 @@ std::optional<std::string> Oracles::l4_nothing_waits() const {
     return std::nullopt;
 }
 
-// L8: and no job is left that was to go after its end.
+// L8: and no job is left that was to go after its end. While a member is lost and not forgotten,
+// such a job stays, because it may have been changed there (S71).
 std::optional<std::string> Oracles::l8_ended_jobs_are_gone() const {
     for (const auto& m : cluster_.machines()) {
         if (!m->runs()) continue;
         const auto& view = m->agent->placement().view();
+        const auto is_away = [&](const auto& peer) {
+            return !view.is_present(peer.first) && !view.has_left(peer.first);
+        };
+        if (std::any_of(view.peers.begin(), view.peers.end(), is_away)) continue;
         for (const auto& [name, job] : view.jobs) {
             const auto& spec = job.spec;
             if (!spec || spec->remove_after_ms == 0) continue;

@@ -7,6 +7,7 @@
 //
 //     shoal-mutants [BUG | --share K/N]      one bug, or every N-th of them from the K-th on
 #include "chaos/apart.h"
+#include "chaos/expiry_run.h"
 #include "chaos/older_node.h"
 #include "chaos/run.h"
 #include "node/base/mutant.h"
@@ -34,6 +35,7 @@ struct Case {
     std::uint32_t nodes = 3;
     bool everyday = false;  // whether the run goes on with everyday use, where alone the bug shows
     bool older = false;     // whether it is a run beside an older node instead
+    std::optional<Violation> (*scenario)(std::uint64_t) = nullptr;  // another run instead
 };
 
 constexpr std::uint64_t kSeeds = 200;
@@ -99,6 +101,8 @@ const std::vector<Case>& cases() {
         {Mutant::RunOnceTwice, "RunOnceTwice", {"S30"}},
         {Mutant::RemoveTooSoon, "RemoveTooSoon", {"S39"}},
         {Mutant::KeepEndedJobs, "KeepEndedJobs", {"L8"}},
+        {Mutant::RemoveInACut, "RemoveInACut", {"S71"}, 3, false, false, run_with_expiring_jobs},
+        {Mutant::ExpireByWall, "ExpireByWall", {"S70"}, 3, false, false, run_with_expiring_jobs},
         {Mutant::IgnoreOrder, "IgnoreOrder", {"S20"}},
         {Mutant::ForgetSlotOwner, "ForgetSlotOwner", {"L3"}},
         {Mutant::KeepBuriedLogs, "KeepBuriedLogs", {"S25", "L2"}},
@@ -131,7 +135,9 @@ std::string outcome(const Case& one, std::uint64_t seed) {
         if (std::freopen("/dev/null", "w", stderr) == nullptr) _exit(3);
         active_mutant = one.mutant;
         const RunOptions options{.nodes = one.nodes, .seed = seed, .everyday = one.everyday};
-        const auto violation = one.older ? run_beside_older_node(seed) : run(options).violation;
+        const auto violation = one.scenario != nullptr ? one.scenario(seed)
+                               : one.older             ? run_beside_older_node(seed)
+                                                       : run(options).violation;
         Name out{};
         if (violation) violation->invariant.copy(out.data(), out.size() - 1);
         return out;

@@ -91,6 +91,10 @@ std::vector<Reason> Executor::reasons_against(Instant now, const BidRequest& req
     if (!trouble_.empty() && !ignored) out.push_back({Filter::NoRuntime, 0, 0, trouble_});
     if (draining_) out.push_back({Filter::Draining, 0, 0, "drains"});
     if (!listed_ || !settled_) out.push_back({Filter::NotSettled, 0, 0, "has just started"});
+    if (const job::Spec* known = view_.spec(request.job);
+        known != nullptr && view_.is_expired(*known)) {
+        out.push_back({Filter::NotSettled, 0, 0, "considers the job expired"});
+    }
     if (now < disk_trusted_at_) {
         out.push_back({Filter::Disk, 0, 0, "its disk refused a write a moment ago"});
     }

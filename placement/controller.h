@@ -18,6 +18,7 @@ namespace shoal::placement {
 struct ViewChanges {
     std::set<std::string> jobs{};  // the job itself or one of its claims
     bool nodes = false;            // the status or the facts of any node
+    std::set<VolumeId> volumes{};  // the records of this node's own volumes
 };
 
 class Controller {

@@ -71,6 +71,7 @@ public:
     void volume_moved(Instant now, const VolumeId& id, Effects& out);
     void own_volume_seen(const VolumeSeen& seen, Effects& out) const;
     void remove_volume(const VolumeId& id, Effects& out);
+    void set_volume_expiry(const VolumeId& id, WallTime expires, Effects& out);
     // The folder `path` of this host is the volume from now on.
     void hold_volume(const VolumeId& id, const std::string& path, Effects& out);
     void roster_changed(Instant now, Effects& out);

@@ -64,6 +64,15 @@ void Executor::remove_volume(const VolumeId& id, Effects& out) {
     out.push_back(DeleteVolume{id});
 }
 
+void Executor::set_volume_expiry(const VolumeId& id, WallTime expires, Effects& out) {
+    const VolumeRecord* known = volumes_.find(id);
+    if (known == nullptr) return;
+    VolumeRecord record = *known;
+    record.expires = expires;
+    out.push_back(Persist{++last_token_, {volumes_.put(id, record)}});
+    out.push_back(PublishVolume{id, record});
+}
+
 void Executor::hold_volume(const VolumeId& id, const std::string& path, Effects& out) {
     // Whatever is in the folder is data: the volume counts as used before anything ran with it.
     VolumeRecord record{.used = true, .since = wall_, .path = path};
@@ -107,7 +116,8 @@ bool Executor::must_not_have(const job::Spec& spec, std::uint32_t index) const {
 void Executor::take_volumes(const Promise& promise, Batch& rows) {
     for (const VolumeId& id : volumes_of(promise)) {
         const VolumeRecord* own = volumes_.find(id);
-        VolumeRecord record = own != nullptr ? *own : VolumeRecord{.since = wall_};
+        VolumeRecord record =
+            own != nullptr ? *own : VolumeRecord{.since = wall_, .expires = promise.spec.expires};
         bool behind = own == nullptr;
         if (record.job.empty()) {
             record.job = owner_of(promise, id);

@@ -1,10 +1,12 @@
 #include "placement/placement.h"
 
 #include "node/base/overloaded.h"
+#include "placement/expiry/expiry.h"
 #include "placement/removal/removal.h"
 #include "placement/slots.h"
 
 #include <algorithm>
+#include <functional>
 #include <memory>
 #include <set>
 #include <utility>
@@ -17,6 +19,16 @@ Placement::Placement(NodeId self, const Config& config, Random random, const Sna
       coordinator_(view_, config.coordinator, random.fork()),
       config_(config) {
     controllers_.push_back(std::make_unique<RemovalController>(view_, config.coordinator));
+    ExpiryActions actions;
+    actions.expire_job = [this](Instant now, const job::Spec& spec, Effects& out) {
+        view_.expired[spec.name] = spec.expires;
+        executor_.job_changed(now, spec.name, out);
+        coordinator_.wake(spec.name);
+    };
+    actions.set_volume_expiry = std::bind_front(&Executor::set_volume_expiry, &executor_);
+    actions.remove_volume = std::bind_front(&Executor::remove_volume, &executor_);
+    controllers_.push_back(std::make_unique<ExpiryController>(
+        view_, executor_.volumes(), config.coordinator, std::move(actions)));
 }
 
 Placement::~Placement() = default;
@@ -133,6 +145,7 @@ void Placement::on(Instant now, const ClaimsSeen& seen, Effects& out) {
 void Placement::on(Instant now, const VolumeSeen& seen, Effects& out) {
     view_.see(seen);
     if (seen.node == view_.self) executor_.own_volume_seen(seen, out);
+    if (seen.node == view_.self) changes_.volumes.insert(seen.volume);
     executor_.volume_moved(now, seen.volume, out);
     const auto users = view_.users.find(seen.volume.name);
     if (users == view_.users.end()) return;
@@ -178,13 +191,16 @@ void Placement::on(Instant now, const PeerChanged& changed, Effects& out) {
     coordinator_.peer_changed(now, changed);
     view_.see(now, changed);
     if (was_here && present(changed.standing)) return;  // Alive or suspect: no slot moves.
+    view_.unsynced.erase(changed.peer);
+    if (present(changed.standing)) view_.unsynced[changed.peer] = now;
     executor_.roster_changed(now, out);
     restart_alone(now, out);
     coordinator_.wake_all();
     changes_.nodes = true;
 }
 
-void Placement::on(Instant now, const SyncedWith& /*synced*/, Effects& out) {
+void Placement::on(Instant now, const SyncedWith& synced, Effects& out) {
+    if (view_.unsynced.erase(synced.peer) != 0) changes_.nodes = true;
     settle(now, out);
 }
 

@@ -56,6 +56,7 @@ bool may_have(const job::Spec& spec, std::uint32_t index, const NodeId& node) {
 
 std::vector<WantedSlot> wanted_slots(const View& view, const job::Spec& spec) {
     std::vector<WantedSlot> out;
+    if (view.is_expired(spec)) return out;
     if (!spec.global) {
         out.resize(spec.replicas);
         for (std::uint32_t index = 0; index < spec.replicas; ++index) {

@@ -22,7 +22,7 @@ struct WantedSlot {
 };
 
 // The slots of the job. A global job has those of present nodes that could run it, in the order of
-// their names.
+// their names. A job that has expired has none.
 [[nodiscard]] std::vector<WantedSlot> wanted_slots(const View& view, const job::Spec& spec);
 
 // True if the node may have that slot as far as the job says.

@@ -41,6 +41,7 @@ std::optional<StopReason> Executor::evidence(Instant now, const ContainerId& id,
         return std::nullopt;
     }
     const job::Spec& spec = *job;
+    if (view_.is_expired(spec)) return StopReason::Expired;
     if (!may_have(spec, id.slot.index, view_.self)) return StopReason::ScaledDown;
     if (spec.global && !is_meant(spec, facts_)) return StopReason::ConstraintBroken;
     if (stop_all_) return StopReason::Draining;

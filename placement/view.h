@@ -62,6 +62,9 @@ struct View {
     std::size_t staying = 0;                                     // how many of them have not left
     std::map<NodeId, NodeFacts> facts{};
     std::map<NodeId, std::uint32_t> older{};  // the levels of other nodes that are below kLevel
+    // The present members that this node has not synchronized with since they came, and since when.
+    std::map<NodeId, Instant> unsynced{};
+    std::map<std::string, WallTime> expired{};  // job -> the `expires` that has run out here
     Permits permits{};
     std::optional<HostDevices> devices{};  // of this node, once its host has told
     std::uint64_t roster_version = 0;      // changes with the presence or the level of any node
@@ -107,6 +110,7 @@ struct View {
         changed_jobs.note(job);
         jobs.erase(job);
         begun.erase(job);
+        expired.erase(job);
         highest.erase(highest.lower_bound({job, 0}),
                       highest.upper_bound({job, std::numeric_limits<std::uint32_t>::max()}));
         return true;
@@ -294,6 +298,12 @@ struct View {
         const auto found = jobs.find(placed.name);
         return found != jobs.end() && !found->second.spec &&
                found->second.gen >= placed.template_gen;
+    }
+
+    // True if the job's time to live has run out by this node's countdown (placement/expiry).
+    [[nodiscard]] bool is_expired(const job::Spec& spec) const {
+        const auto found = expired.find(spec.name);
+        return spec.ttl_ms != 0 && found != expired.end() && found->second == spec.expires;
     }
 
     [[nodiscard]] const job::Spec* spec(const std::string& job) const {

@@ -29,11 +29,12 @@ struct VolumeRecord {
     WallTime since{};
     std::string job{};   // deleted with this job; empty: stays until a person removes it
     std::string path{};  // a folder of the host that counts for the volume; empty: one of shoal's
+    WallTime expires{};  // if only jobs with a time to live have mounted it; 0: never
     friend bool operator==(const VolumeRecord&, const VolumeRecord&) = default;
 };
 
 auto fields(Is<VolumeRecord> auto& v) {
-    return std::tie(v.version, v.used, v.since, v.job, v.path);
+    return std::tie(v.version, v.used, v.since, v.job, v.path, v.expires);
 }
 
 [[nodiscard]] std::string volume_key(const VolumeId& id);

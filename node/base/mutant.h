@@ -79,6 +79,8 @@ enum class Mutant : std::uint8_t {
     RunOnceTwice,        // what must not run twice does, when only the agent above it died
     RemoveTooSoon,       // a job that goes after its end goes while it runs
     KeepEndedJobs,       // a job that goes after its end stays
+    RemoveInACut,        // a controller deletes a job while a member is away
+    ExpireByWall,        // a job expires when the wall clock of a running node steps forward
     MissRoom,            // a job without a place is not asked for again when a replica has ended
     MissNewcomers,       // a job without a place is not asked for again when a node comes
     MissNewFacts,        // a job without a place is not asked for again when a node's facts change

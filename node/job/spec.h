@@ -6,6 +6,7 @@
 #include "node/base/fields.h"
 #include "node/base/rest.h"
 #include "node/base/result.h"
+#include "node/base/time.h"
 #include "node/job/after.h"
 #include "node/job/files.h"
 #include "node/job/health.h"
@@ -174,15 +175,25 @@ struct Spec {
     // of shoal may compute it differently. 0: written before there was a hash.
     std::uint64_t template_hash = 0;
     std::uint32_t remove_after_ms = 0;  // after all its replicas have ended; 0: it stays
+    std::uint32_t ttl_ms = 0;           // the job is removed this long after its last renewal
+    WallTime expires{};                 // set by the accepting node, with set_ttl()
     Rest rest{};
     friend bool operator==(const Spec&, const Spec&) = default;
+
+    static constexpr std::size_t kReleasedFields = 16;  // see fields_in_use()
 };
 
 auto fields(Is<Spec> auto& v) {
     return std::tie(v.name, v.replicas, v.container, v.constraints, v.per_node_max, v.restart,
                     v.on_partition, v.reconcile, v.template_gen, v.spread, v.naming,
                     v.on_volume_loss, v.after, v.global, v.template_hash, v.remove_after_ms,
-                    v.rest);
+                    v.ttl_ms, v.expires, v.rest);
+}
+
+// Starts the job's time to live at `now`. A `ttl_ms` of 0 makes the job permanent.
+inline void set_ttl(Spec& spec, std::uint32_t ttl_ms, WallTime now) {
+    spec.ttl_ms = ttl_ms;
+    spec.expires = ttl_ms == 0 ? WallTime{} : WallTime{now.ms + ttl_ms};
 }
 
 inline constexpr std::uint32_t kReplicasMax = 10'000;

@@ -11,6 +11,10 @@
 namespace shoal::placement {
 namespace {
 
+// In a large cluster a node does not synchronize with every member soon. After this time, a
+// member's changes have reached it through other members.
+constexpr Duration kChangesSpreadWithin = std::chrono::seconds{30};
+
 // From when on a slot counts as ended, if the view stays as it is: one replica has finished, and
 // all others that may still run are on lost nodes.
 Instant slot_ends_at(const View& view, const Delays& delays, const job::Spec& spec,
@@ -38,6 +42,18 @@ Instant job_ends_at(const View& view, const Delays& delays, const job::Spec& spe
 
 }  // namespace
 
+Instant deletion_allowed_at(const View& view) {
+    Instant out{};
+    if (SHOAL_MUTANT(RemoveInACut)) return out;
+    for (const auto& [node, peer] : view.peers) {
+        if (peer.standing != Standing::Left && !present(peer.standing)) return kNever;
+    }
+    for (const auto& [node, since] : view.unsynced) {
+        out = std::max(out, since + kChangesSpreadWithin);
+    }
+    return out;
+}
+
 void RemovalController::step(Instant now, WallTime /*wall*/, const ViewChanges& changes,
                              Effects& out) {
     for (const auto& name : changes.jobs) {
@@ -64,6 +80,8 @@ void RemovalController::check(Instant now, const job::Spec& spec, Job& job, Effe
     const Instant ended_at = job.ended_at.value_or(now);
     job.ended_at = ended_at;
     job.check_at = ended_at + std::chrono::milliseconds{spec.remove_after_ms};
+    if (job.check_at > now) return;
+    job.check_at = deletion_allowed_at(view_);
     if (job.check_at > now) return;
     job.check_at = now + retry_after_;
     if (job.rank.is_first()) {

@@ -12,6 +12,11 @@
 
 namespace shoal::placement {
 
+// From when on a controller may delete a job or a volume, if the view stays as it is. A deletion
+// overrides a concurrent change, so every member must be present, and its changes must have
+// arrived.
+[[nodiscard]] Instant deletion_allowed_at(const View& view);
+
 class RemovalController final : public Controller {
 public:
     // `view` must outlive the controller.

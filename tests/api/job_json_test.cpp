@@ -69,7 +69,7 @@ TEST(JobJson, ComesBackAsItWent) {
         "cpu_reservation": 0.25, "memory_reservation": 33554432, "templates": true,
         "constraints": ["node.labels.disk == ssd", "node.zone != west", "node.labels.gpu"],
         "max_replicas_per_node": 2, "restart": "on-failure", "remove_after_ms": 60000,
-        "on_partition": "keep", "reconcile": "newest",
+        "ttl_ms": 7200000, "on_partition": "keep", "reconcile": "newest",
         "stop_grace_ms": 500, "init": true, "spread": ["node.zone"],
         "process": {"user": "1000:1000", "ulimits": {"nofile": {"soft": 5, "hard": -1}}, "oom_score_adj": -5},
         "mounts": [{"type": "volume", "source": "d", "target": "/d", "read_only": false, "shared": true,

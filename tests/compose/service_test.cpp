@@ -370,7 +370,8 @@ TEST(Job, HasEveryMemberInTheFormOfTheApi) {
             R"("cpu_reservation":0.0,"memory_reservation":0,"ports":["8080:80"],)"
             R"("publish":"default","expose":[],"aliases":["Web.App"],"links":{},"networks":[],)"
             R"("isolated":false,"internal":false,"endpoint_mode":"vip",)"
-            R"("constraints":[],"max_replicas_per_node":0,"restart":"on-failure","remove_after_ms":0,"on_partition":"replace",)"
+            R"("constraints":[],"max_replicas_per_node":0,"restart":"on-failure","remove_after_ms":0,)"
+            R"("ttl_ms":0,"on_partition":"replace",)"
             R"("reconcile":"oldest","stop_grace_ms":10000,"init":false,"templates":false,"process":{},"spread":[],)"
             R"("mounts":[],"files":[],"on_volume_node_loss":"wait","health":{},"after":[]})"));
 }

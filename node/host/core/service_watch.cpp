@@ -33,7 +33,8 @@ ServiceSources sources_of(const ClusterView& cluster) {
 void ServiceWatch::part(const agent::StopContainer& what, std::function<void()> stop) {
     // If the whole job ends, no other replica takes over, and a container that is to be killed at
     // once does not wait.
-    const bool whole = what.reason == placement::StopReason::JobDeleted;
+    const bool whole = what.reason == placement::StopReason::JobDeleted ||
+                       what.reason == placement::StopReason::Expired;
     const bool missed = !whole && what.grace_ms > 0 && index_.has_successors(what.id);
     if (!missed) return stop();
     parting_.emplace_back(std::chrono::steady_clock::now() + kParting, std::move(stop));

@@ -103,23 +103,33 @@ TEST_F(Removal, DoesNotBeginBeforeTheNodeIsSettled) {
     EXPECT_EQ(wait(seconds{6}), deletion());
 }
 
-TEST_F(Removal, WaitsForADuplicateUntilItsNodeIsLost) {
+TEST_F(Removal, WaitsForADuplicateUntilItsNodeHasLeft) {
     (void)step(PeerChanged{kBob, Standing::Alive});
     (void)report(0, ClaimState::Healthy, kBob);
     submit();
     complete_all();
     EXPECT_THAT(wait(seconds{10}), testing::IsEmpty());
-    (void)step(PeerChanged{kBob, Standing::Dead});
-    EXPECT_THAT(wait(Delays{}.dead + milliseconds{4900}), testing::IsEmpty());
+    (void)step(PeerChanged{kBob, Standing::Left});
+    EXPECT_THAT(wait(milliseconds{4900}), testing::IsEmpty());
     EXPECT_EQ(wait(milliseconds{200}), deletion());
 }
 
-TEST_F(Removal, IsLeftToTheFirstNodeWhileThatIsPresent) {
+TEST_F(Removal, IsLeftToTheFirstNodeWhileThatIsAMember) {
     spec.name = name_with_rank(1, {kAnn});
     submit();
     complete_all();
     EXPECT_THAT(wait(seconds{6}), testing::IsEmpty());
-    EXPECT_EQ(step(PeerChanged{kAnn, Standing::Dead}), deletion()) << "the delay has passed";
+    EXPECT_EQ(step(PeerChanged{kAnn, Standing::Left}), deletion()) << "the delay has passed";
+}
+
+TEST_F(Removal, WaitsUntilEveryMemberIsBackAndItsChangesHaveSpread) {
+    (void)step(PeerChanged{kBob, Standing::Unreachable});
+    submit();
+    complete_all();
+    EXPECT_THAT(wait(seconds{120}), testing::IsEmpty());
+    EXPECT_THAT(step(PeerChanged{kBob, Standing::Alive}), testing::IsEmpty());
+    EXPECT_THAT(wait(seconds{29}), testing::IsEmpty());
+    EXPECT_EQ(wait(seconds{2}), deletion());
 }
 
 }  // namespace

@@ -103,6 +103,23 @@ void restart_job(const Call& call) {
     change_job(call, jobs::Action::Restart);
 }
 
+void renew_job(const Call& call) {
+    const auto options = write_options_of(call.request);
+    if (!options) return call.respond(error(options.error()));
+    jobs::ChangeRequest request{.name = call.name, .action = jobs::Action::Renew};
+    if (!call.body.empty()) {
+        const auto ttl = call.body.find("ttl_ms");
+        const bool is_number = ttl != call.body.end() && ttl->is_number_unsigned();
+        const std::uint64_t ms = is_number ? ttl->get<std::uint64_t>() : 0;
+        if (call.body.size() != 1 || ms == 0 || !std::in_range<std::uint32_t>(ms)) {
+            return call.respond(error(
+                Errc::Malformed, R"(expected {} or {"ttl_ms": N} with N from 1 to 4294967295)"));
+        }
+        request.ttl_ms = static_cast<std::uint32_t>(ms);
+    }
+    jobs::change(call.member(), call.caller, request, *options, answering(call, "name", call.name));
+}
+
 void delete_job(const Call& call) {
     const auto options = write_options_of(call.request);
     if (!options) return call.respond(error(options.error()));

@@ -22,6 +22,12 @@
 namespace shoal::host::jobs {
 namespace {
 
+// A time to live deletes data, so only a job that was created with one can have one.
+OperationError no_ttl_error(const std::string& name) {
+    return {Errc::Conflict, "ttl_ms: job '" + name + "' exists without a time to live",
+            "use another name, or remove the job first"};
+}
+
 std::string subject_of(const std::string& name) {
     return "name '" + name + "'";
 }
@@ -69,6 +75,10 @@ void submit_pinned(Member& member, agent::ClientJob job, bool trusted, const Sub
     const auto image = images::told_of(member.cluster(), api::digest_in(spec.container.image));
     const auto& view = member.cluster().view();
     const auto* before = view.spec(spec.name);
+    if (before != nullptr && before->ttl_ms == 0 && spec.ttl_ms != 0) {
+        return done(reject(no_ttl_error(spec.name)), {});
+    }
+    job::set_ttl(spec, spec.ttl_ms, member.clock().wall());
     if (before != nullptr) job::keep_port_notation(spec, *before);
     if (image) job::imply_ports(spec, image->exposed);
     placement::imply(spec, {.before = before,
@@ -102,6 +112,8 @@ const char* path_suffix_of(Action action) {
             return "/stop";
         case Action::Start:
             return "/start";
+        case Action::Renew:
+            return "/renew";
         case Action::Restart:
             break;
     }
@@ -115,7 +127,8 @@ std::uint32_t replicas_before_stop(const job::Spec& spec) {
     return parse_number<std::uint32_t>(stopped->second).value_or(1);
 }
 
-OperationResult<job::Spec> changed_spec(job::Spec spec, const ChangeRequest& request) {
+OperationResult<job::Spec> changed_spec(job::Spec spec, const ChangeRequest& request,
+                                        WallTime now) {
     if (spec.global && (request.action == Action::Scale || request.action == Action::Stop)) {
         return reject(Errc::Malformed,
                       "'" + request.name + "' is global: it has one replica on each node");
@@ -140,6 +153,10 @@ OperationResult<job::Spec> changed_spec(job::Spec spec, const ChangeRequest& req
             break;
         case Action::Restart:
             ++spec.template_gen;  // The replicas are replaced as in an update.
+            break;
+        case Action::Renew:
+            if (spec.ttl_ms == 0) return reject(no_ttl_error(spec.name));
+            job::set_ttl(spec, request.ttl_ms.value_or(spec.ttl_ms), now);
             break;
     }
     return spec;
@@ -182,7 +199,7 @@ void change(Member& member, const Caller& caller, const ChangeRequest& request,
     const auto& cluster = member.cluster();
     const auto* known = cluster.view().spec(request.name);
     if (known == nullptr) return done(reject(no_such_job(cluster, request.name, Guess::Near)));
-    auto spec = changed_spec(*known, request);
+    auto spec = changed_spec(*known, request, member.clock().wall());
     if (!spec) return done(reject(spec.error()));
     member.submit(client_job(member, std::move(*spec), options),
                   completing(cluster, options.submission, subject_of(request.name), done));

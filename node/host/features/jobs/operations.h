@@ -21,12 +21,13 @@ using SubmitCallback = std::function<void(const OperationResult<WriteReceipt>& w
 void submit(Member& member, const Caller& caller, job::Spec spec, const WriteOptions& options,
             const SubmitCallback& done);
 
-enum class Action : std::uint8_t { Scale, Stop, Start, Restart };
+enum class Action : std::uint8_t { Scale, Stop, Start, Restart, Renew };
 
 struct ChangeRequest {
     std::string name{};
     Action action = Action::Restart;
     std::optional<std::uint32_t> replicas{};  // required by Action::Scale
+    std::optional<std::uint32_t> ttl_ms{};    // for Action::Renew; default: the job's
 };
 
 // Writes an existing job again with one change. NotFound: there is no such job.

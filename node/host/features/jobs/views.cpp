@@ -213,6 +213,12 @@ bool in_conflict(const ClusterView& agent, const std::string& key) {
     return agent.store().map().conflict(key);
 }
 
+void add_expiry(const placement::View& view, const job::Spec& spec, json& out) {
+    if (spec.ttl_ms == 0) return;
+    out["expires"] = show_time(spec.expires);
+    out["expired"] = view.is_expired(spec);
+}
+
 // The versions of a key that lost against the winner: who wrote each, and when.
 json losing(const ClusterView& agent, const std::string& key) {
     json out = json::array();
@@ -268,6 +274,7 @@ json view_jobs(const ClusterView& agent) {
                        {"generation", agent.view().jobs.at(job.name).gen},
                        {"conflict", in_conflict(agent, job::key_of(job.name))}});
         if (agent.view().jobs.at(job.name).sealed_at != 0) out.back()["sealed"] = true;
+        add_expiry(agent.view(), job.spec, out.back());
     }
     return out;
 }
@@ -290,6 +297,7 @@ std::optional<json> view_job(const ClusterView& agent, const std::string& name, 
     out["generation"] = agent.view().jobs.at(name).gen;
     out["conflict"] = in_conflict(agent, job::key_of(name));
     out["losing"] = losing(agent, job::key_of(name));
+    add_expiry(agent.view(), *spec, out);
     out["healthy"] = agent.summary_of(*spec).healthy;
     out["slots"] = slots_of(agent, name, *spec);
     out["replicas"] = out["slots"].size();

@@ -10,7 +10,7 @@ namespace {
 // clang-format off
 
 constexpr auto kVolumeShapes = std::to_array<Shape>({
-    {"Volume", "name:text volume:text index:number node:text standing:text holder:flag used:flag since:text job:text slots:[text] path?:text size?:number size_is_whole?:flag"},
+    {"Volume", "name:text volume:text index:number node:text standing:text holder:flag used:flag since:text job:text slots:[text] path?:text expires?:text size?:number size_is_whole?:flag"},
 });
 
 constexpr auto kVolumeRoutes = std::to_array<Route>({

@@ -60,6 +60,7 @@ json view_volume(const ClusterView& cluster, const VolumeId& id, const NodeId& n
                 {"job", record.job},
                 {"slots", slots_using(cluster, id)}};
     if (!record.path.empty()) out["path"] = record.path;
+    if (record.expires != WallTime{}) out["expires"] = show_time(record.expires);
     return out;
 }
 
