@@ -37,6 +37,15 @@ std::string listed_name(const Service& service) {
     return name ? name->name : image_of(service);
 }
 
+bool needs_build(const Service& service, const std::map<std::string, KnownImage>& known,
+                 bool build_all) {
+    if (!service.build) return false;
+    const auto found = known.find(listed_name(service));
+    // One from a registry may be on its way.
+    const bool there = found != known.end() && (found->second.held || found->second.from_registry);
+    return !there || build_all || service.pull_policy == "build";
+}
+
 std::string shown_call(const BuildCommands& commands) {
     return printable(shell_line(commands.build));
 }
@@ -214,6 +223,16 @@ std::vector<WantedImage> images_to_pull(const compose::Project& project, bool an
     return out;
 }
 
+std::vector<std::string> images_to_build(const compose::Project& project,
+                                         const std::map<std::string, KnownImage>& known,
+                                         bool build_all) {
+    std::vector<std::string> out;
+    for (const auto& service : project.services) {
+        if (needs_build(service, known, build_all)) out.push_back(listed_name(service));
+    }
+    return out;
+}
+
 Outcome<void> build_images(Context& context, const ComposeFile& file, bool build_all) {
     const auto services = compose::in_order(file.project.services);
     if (std::none_of(services.begin(), services.end(),
@@ -224,16 +243,10 @@ Outcome<void> build_images(Context& context, const ComposeFile& file, bool build
     if (!known) return failed(known.error());
     Building building{context, file};
     for (const auto* service : services) {
-        if (!service->build) continue;
-        const auto name = listed_name(*service);
-        const auto found = known->find(name);
-        // One from a registry may be on its way.
-        const bool there =
-            found != known->end() && (found->second.held || found->second.from_registry);
-        if (there && !build_all && service->pull_policy != "build") continue;
+        if (!needs_build(*service, *known, build_all)) continue;
         const auto built = building.build(*service);
         if (!built) return failed(built.error());
-        (*known)[name].held = true;
+        (*known)[listed_name(*service)].held = true;
     }
     return {};
 }

@@ -6,6 +6,8 @@
 #include "cli/images/pull.h"
 #include "cli/jobs/compose_file.h"
 
+#include <map>
+#include <string>
 #include <vector>
 
 namespace shoal::cli {
@@ -14,6 +16,11 @@ namespace shoal::cli {
 // that is to be built in any case.
 [[nodiscard]] std::vector<WantedImage> images_to_pull(const compose::Project& project, bool anew,
                                                       bool build_all);
+
+// The images that build_images() builds if no registry provides them first.
+[[nodiscard]] std::vector<std::string> images_to_build(
+    const compose::Project& project, const std::map<std::string, KnownImage>& known,
+    bool build_all);
 
 // Builds what no node has, and what is to be built in any case. Nothing else is changed, also where
 // it fails.

@@ -79,7 +79,8 @@ void add_config_command(Program& program) {
     auto command = program.command(
         program.root(), "config",
         "validate and print the resolved Compose file, and report ignored and unsupported keys",
-        [arguments](Context& context) { return config(context, *arguments); }, {.local = true});
+        [arguments](Context& context) { return config(context, *arguments); },
+        {.local = true, .needs_node = [arguments] { return !arguments->words.env_kv.empty(); }});
     add_file_options(command, arguments->words);
     add_service_arguments(command, arguments->words);
     add_key_options(command, arguments->words);

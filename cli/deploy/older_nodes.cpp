@@ -82,7 +82,10 @@ void add_refusals(const compose::Service& service, const std::string& node,
     for (const auto& name : unreleased_members(service.job)) {
         out.push_back(fmt::format(
             "services.{}: {}: node {} runs an older shoal, which does not support it", service.name,
-            name == "templates" ? "a template in 'hostname'" : name, node));
+            name == "templates" ? "a template in 'hostname'"
+            : name == "ttl_ms"  ? "--ttl"
+                                : name,
+            node));
     }
 }
 

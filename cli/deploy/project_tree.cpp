@@ -74,13 +74,18 @@ void branch(std::string& out, std::string_view what, const std::vector<std::stri
 
 // "restart, environment.MODE; its containers are replaced"
 std::vector<std::string> changes_of(const Step& step) {
-    auto out = step.differences;
+    std::vector<std::string> out;
+    out.reserve(step.differences.size());
+    for (const auto& change : step.differences) {
+        out.push_back(change.field);
+    }
+    const bool has_constraints = std::ranges::find(out, "constraints") != out.end();
     if (out.size() > kPlacesMax) {
         out.resize(kPlacesMax);
         out.push_back(fmt::format("and {} more", step.differences.size() - kPlacesMax));
     }
     if (replaces_containers(step)) out.back() += "; its containers are replaced";
-    if (std::ranges::find(step.differences, "constraints") != step.differences.end()) {
+    if (has_constraints) {
         out.back() += is_global(step.job) ? "; replicas on excluded nodes stop"
                                           : "; replicas on excluded nodes move";
         const bool has_volume = !is_global(step.job) && !volume_mounts(step.job).empty();
@@ -127,7 +132,7 @@ std::map<std::string, std::string> protocols_of(const compose::Project& project,
 }  // namespace
 
 std::string project_tree(const ComposeFile& file, const std::vector<Step>& steps,
-                         const std::vector<HostFolder>& folders) {
+                         const std::vector<HostFolder>& folders, bool show_values) {
     auto out = printable(fmt::format("project {}, from {}", file.project.name, file.file)) + "\n";
     const auto kept = count_kept(steps);
     const bool too_many = kept > kKeptShownMax;
@@ -141,6 +146,9 @@ std::string project_tree(const ComposeFile& file, const std::vector<Step>& steps
             branch(out, "volumes", mounts_of(job, folders));
         }
         branch(out, "changes", changes_of(step));
+        for (const auto& change : step.differences) {
+            branch(out, "", {api::change_text(change, show_values)});
+        }
         branch(out, "now on", nodes_of(step.there));
     }
     if (too_many) out += fmt::format("  keep {} others unchanged\n", kept);

@@ -7,10 +7,12 @@
 
 #include "cli/data/host_folders.h"
 #include "cli/deploy/build.h"
+#include "cli/deploy/dry_run.h"
 #include "cli/deploy/neighbours.h"
 #include "cli/deploy/older_nodes.h"
 #include "cli/deploy/project_selection.h"
 #include "cli/deploy/project_tree.h"
+#include "cli/deploy/project_ttl.h"
 #include "cli/deploy/project_upgrade.h"
 #include "cli/deploy/project_warnings.h"
 #include "cli/frame/commands.h"
@@ -42,11 +44,16 @@ struct UpArguments {
     bool pull = false;                 // ask the registries of images that are known, too
     bool build = false;                // also what some node has
     std::vector<std::string> scale{};  // SERVICE=N
+    bool dry_run = false;
+    bool show_values = false;
+    std::string ttl{};
+    bool has_ttl = false;
 };
 
 struct Plan {
     std::vector<Step> steps{};
     std::vector<HostFolder> folders{};
+    ProjectTtl ttl{};
 };
 
 // `is_partial`: the command names services, so jobs that have left the file stay.
@@ -60,11 +67,13 @@ Outcome<Plan> plan(Context& context, const ComposeFile& file, bool is_partial) {
         const auto same = check_folder(*existing, project.name, folder);
         if (!same) return failed(same.error());
     }
+    auto ttl = ttl_of_project(project, *existing);
     const FolderOwner owner{project.name, file.folder};
     std::vector<Json> wanted;
     // In that order none is ever written before what it waits for.
     for (const auto* service : compose::in_order(project.services)) {
         auto job = compose::job_of(project, *service, folder);
+        job["ttl_ms"] = ttl.ms;
         if (!service->says_replicas) job = as_scaled(std::move(job), *existing, project.name);
         const auto kept = keep_written_files(context, service->travelling, owner, job);
         if (!kept) return failed(kept.error());
@@ -89,7 +98,7 @@ Outcome<Plan> plan(Context& context, const ComposeFile& file, bool is_partial) {
     if (is_partial) {
         std::erase_if(*steps, [](const Step& step) { return step.kind == Step::Kind::Remove; });
     }
-    return Plan{std::move(*steps), std::move(*folders)};
+    return Plan{std::move(*steps), std::move(*folders), std::move(ttl)};
 }
 
 // Before anything is written: whether a node would ever take what reaches beyond its containers.
@@ -262,6 +271,7 @@ Outcome<ComposeFile> load_for_up(Context& context, const UpArguments& arguments)
     }
     auto done = scale_services(*file, arguments.scale);
     if (done) done = validate_jobs(*file);
+    if (done && arguments.has_ttl) done = apply_ttl_flag(context, file->project, arguments.ttl);
     if (done) done = resolve_node_ids(context, file->project);
     if (done) done = adapt_to_older_nodes(context, *file);
     if (!done) return failed(done.error());
@@ -271,9 +281,10 @@ Outcome<ComposeFile> load_for_up(Context& context, const UpArguments& arguments)
 }
 
 void show_plan(Context& context, const ComposeFile& file, const Plan& planned,
-               const std::vector<std::string>& privileges) {
+               const std::vector<std::string>& privileges, bool show_values) {
     tell_what_is_ignored(context, file);
-    context.world.err << project_tree(file, planned.steps, planned.folders) << std::flush;
+    context.world.err << project_tree(file, planned.steps, planned.folders, show_values)
+                      << std::flush;
     for (const auto& line : privileges) {
         context.world.err << printable(line) << '\n';
     }
@@ -295,6 +306,20 @@ Outcome<Exit> conclude_up(Context& context, const ComposeFile& file, const UpArg
     return settled;
 }
 
+Outcome<Exit> dry_run_up(Context& context, const ComposeFile& file, const UpArguments& arguments,
+                         const std::vector<std::string>& privileges) {
+    const auto planned = plan(context, file, !arguments.words.services.empty());
+    if (!planned) return failed(planned.error());
+    if (context.talkative()) tell_what_is_ignored(context, file);
+    for (const auto& line : privileges) {
+        warn(context, line);
+    }
+    warn_of_plan(context, planned->steps);
+    const auto tree = project_tree(file, planned->steps, planned->folders, arguments.show_values);
+    return print_dry_run(context, file, planned->steps, tree,
+                         {arguments.pull, arguments.build, arguments.show_values, planned->ttl.ms});
+}
+
 Outcome<Exit> up(Context& context, UpArguments arguments) {
     arguments.words = with_service_arguments(std::move(arguments.words));
     const auto file = load_for_up(context, arguments);
@@ -302,6 +327,7 @@ Outcome<Exit> up(Context& context, UpArguments arguments) {
     const auto wanted = bringing_up(*file);
     const auto reaching = check_privileges(context, *file, wanted);
     if (!reaching) return failed(reaching.error());
+    if (arguments.dry_run) return dry_run_up(context, *file, arguments, *reaching);
     const auto known =
         know_images(context, images_to_pull(file->project, arguments.pull, arguments.build));
     if (!known) return failed(known.error());
@@ -312,14 +338,18 @@ Outcome<Exit> up(Context& context, UpArguments arguments) {
     const auto& steps = planned->steps;
     if (!changes_anything(steps) && (arguments.detach || is_done(context, steps))) {
         warn_of_plan(context, steps);
+        const auto renewed = renew_project(context, file->project.name, planned->ttl, steps);
+        if (!renewed) return failed(renewed.error());
         return tell_nothing_to_do(context, *file, steps, arguments.words, !arguments.detach);
     }
-    if (context.talkative()) show_plan(context, *file, *planned, *reaching);
+    if (context.talkative()) show_plan(context, *file, *planned, *reaching, arguments.show_values);
     warn_of_plan(context, steps);
     if (ends_something(steps)) {
         const auto sure = confirm(context, wanted, consequence(steps));
         if (!sure) return failed(sure.error());
     }
+    const auto renewed = renew_project(context, file->project.name, planned->ttl, steps);
+    if (!renewed) return failed(renewed.error());
     const auto given = give_folders(context, planned->folders);
     if (!given) return failed(given.error());
     const auto done = carry_out(context, steps);
@@ -343,6 +373,17 @@ void add_up_command(Program& program) {
         .one_value();
     raising.add_flag("-d,--detach", arguments->detach,
                      "do not wait until the services are healthy");
+    raising.add_flag("--dry-run", arguments->dry_run,
+                     "print what would change, and write, build and pull nothing");
+    raising.add_flag(
+        "--show-values", arguments->show_values,
+        "show changed variables, labels, commands and file details in the plan; never secrets");
+    raising
+        .add_option(
+            "--ttl", arguments->ttl,
+            "remove the project and the volumes that it creates this long after the last 'up'")
+        .type_name("TIME")
+        .when_given([raw = arguments.get()] { raw->has_ttl = true; });
     raising.add_flag("--build", arguments->build, "rebuild images even if a node already has them");
     raising.add_flag("--pull", arguments->pull,
                      "check the registries for newer images with the same tags");

@@ -147,7 +147,8 @@ Outcome<Exit> Program::carry_out(const Entry& command) {
     settings.node = flags->node;
     if (flags->timeout) settings.timeout = *flags->timeout;
     settings.notice = [this](const std::string& line) { world_.err << printable(line) << '\n'; };
-    if (!command.traits.local) {
+    const auto& traits = command.traits;
+    if (!traits.local || (traits.needs_node && traits.needs_node())) {
         auto addresses = parse_addresses(world_.variable("SHOAL_ADDR"));
         if (!addresses) return failed(usage("SHOAL_ADDR: " + addresses.error().detail, {}));
         auto token = bearer(world_);

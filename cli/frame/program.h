@@ -26,6 +26,7 @@ struct Traits {
     bool local = false;  // asks no node
     bool tail = false;   // what follows its first argument is not ours to read (cli/frame/tail.h)
     Objects objects = Objects::None;
+    std::function<bool()> needs_node{};  // whether the flags make a local command ask a node
 };
 
 class Program {

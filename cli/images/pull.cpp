@@ -109,10 +109,6 @@ private:
     Progress progress_;
 };
 
-bool may_have_changed(const WantedImage& image, const std::string& name, const KnownImage& known) {
-    return image.anew || (known.from_registry && name.ends_with(":latest"));
-}
-
 // A digest needs no look-up, but the node needs the user's login to fetch the image. The job may be
 // accepted even if this fails.
 void send_login(Context& context, const std::string& image) {
@@ -146,6 +142,10 @@ Outcome<std::map<std::string, KnownImage>> known_images(Context& context) {
                                        !items_at(image, "nodes").empty()};
     }
     return out;
+}
+
+bool may_have_changed(const WantedImage& image, const std::string& name, const KnownImage& known) {
+    return image.anew || (known.from_registry && name.ends_with(":latest"));
 }
 
 Outcome<void> know_images(Context& context, const std::vector<WantedImage>& images) {

@@ -33,6 +33,11 @@ struct KnownImage {
 
 Outcome<std::map<std::string, KnownImage>> known_images(Context& context);
 
+// Whether the registry of a known image is asked again. `name` is the image's name as nodes list
+// it.
+[[nodiscard]] bool may_have_changed(const WantedImage& image, const std::string& name,
+                                    const KnownImage& known);
+
 // Before jobs are written: what their images mean is known to the cluster afterwards. Asked are the
 // registries of those nobody knows, and of `latest` where a registry said what that is. One that
 // does not answer fails only an image that nobody knows.

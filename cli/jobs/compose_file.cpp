@@ -1,6 +1,7 @@
 #include "cli/jobs/compose_file.h"
 
 #include "cli/jobs/compose_place.h"
+#include "cli/jobs/env_kv.h"
 #include "cli/jobs/refused_keys.h"
 #include "cli/text/files.h"
 #include "cli/text/text.h"
@@ -76,11 +77,15 @@ Outcome<compose::Source> source_of(Context& context, const ComposeWords& words,
     for (const auto& text : words.allowed) {  // judge_keys() reports a malformed one.
         if (auto path = compose::parse_path(text)) ignored.push_back(std::move(*path));
     }
+    auto stored = read_kv_variables(context, words.env_kv);
+    if (!stored) return failed(stored.error());
+    auto environment = context.world.environment;
+    environment.merge(*stored);  // The shell's variables take precedence.
     return compose::Source{
         .text = std::move(texts.front().text),
         .folder = folder.filename().string(),
         .project = words.project,
-        .environment = context.world.environment,
+        .environment = std::move(environment),
         .env_files = std::move(env_files),
         .profiles = {words.profiles.begin(), words.profiles.end()},
         .read = [locate](const std::string& path) { return read_file(locate(path).string()); },
@@ -121,6 +126,9 @@ void add_file_options(Command& command, ComposeWords& words, const char* names) 
         "project name (default: 'name' in the Compose file, or the name of its directory)", "NAME");
     add("--env-file", words.env_files, "read variables from this file instead of .env; repeatable",
         "FILE");
+    add("--env-kv", words.env_kv,
+        "read variables from the keys below this prefix of the key-value store; repeatable",
+        "PREFIX");
 }
 
 void add_key_options(Command& command, ComposeWords& words) {

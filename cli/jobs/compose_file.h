@@ -21,6 +21,7 @@ struct ComposeWords {
     std::vector<std::string> allowed{};   // paths of refused keys to go without
     bool strict = false;                  // refuse what is harmless too
     std::vector<std::string> services{};  // those that the command is about; none: all
+    std::vector<std::string> env_kv{};    // prefixes in the key-value store
 };
 
 struct ComposeFile {

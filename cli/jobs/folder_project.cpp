@@ -56,8 +56,8 @@ bool matches_files(Context& context, compose::Source source, const Json& job) {
     const auto steps = plan_project(wanted, existing, *digests, project->name);
     if (wanted.empty() || !steps || steps->empty()) return false;
     const auto& differences = steps->front().differences;
-    return std::none_of(differences.begin(), differences.end(), [](const std::string& path) {
-        const auto key = path.substr(0, path.find('.'));
+    return std::none_of(differences.begin(), differences.end(), [](const auto& change) {
+        const auto key = change.field.substr(0, change.field.find('.'));
         return key == "image" || key == "entrypoint" || key == "command" || key == "environment" ||
                key == "ports";
     });

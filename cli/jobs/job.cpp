@@ -7,16 +7,19 @@
 #include "cli/jobs/conflict.h"
 #include "cli/jobs/named_jobs.h"
 #include "cli/jobs/replicas.h"
+#include "cli/text/duration.h"
 #include "cli/text/human.h"
 #include "cli/text/text.h"
 #include "cli/text/tones.h"
 #include "node/api/job_json.h"
+#include "node/api/values.h"
 #include "node/base/ascii.h"
 #include "node/job/members.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <chrono>
 #include <memory>
 #include <string_view>
 #include <utility>
@@ -36,7 +39,8 @@ Outcome<View> job_list(Context& context) {
                    replicas_cell(count_at(job, "healthy"), count_at(job, "replicas")),
                    {std::to_string(pending), pending > 0 ? Tone::Warning : Tone::Plain},
                    {std::to_string(count_at(job, "generation"))},
-                   {is_set(job, "conflict") ? "CONFLICT" : "", Tone::Bad}});
+                   is_set(job, "conflict") ? Cell{"CONFLICT", Tone::Bad}
+                                           : Cell{expiry_note(job, context.world.wall())}});
     }
     return View{jobs, texts_of(jobs, "name"), context.printed(table), {}};
 }
@@ -124,6 +128,7 @@ std::string detail(const Context& context, const Json& job) {
         table.row(
             {{"conflict"}, {"CONFLICT: " + conflict_of(job, context.world.wall()), Tone::Bad}});
     }
+    if (job.contains("expires")) table.row({{"expires"}, {text_at(job, "expires")}});
     for (const char* shown : members_to_show(job)) {
         auto text = setting_of(job, shown);
         if (!text.empty()) table.row({{shown}, {std::move(text)}});
@@ -180,6 +185,13 @@ std::string job_word(std::string word) {
 const Json& usual(const char* name) {
     static const Json all = api::to_json(job::Spec{}, [](const auto&...) {});
     return member(all, name);
+}
+
+std::string expiry_note(const Json& job, WallTime now) {
+    const auto expires = api::parse_time(text_at(job, "expires"));
+    if (!expires) return {};
+    if (is_set(job, "expired")) return "expired";
+    return "expires in " + time_span(std::chrono::milliseconds{expires->ms - now.ms});
 }
 
 std::string job_path(const std::string& name) {

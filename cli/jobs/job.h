@@ -37,6 +37,9 @@ struct ReplicaWord {
 // What a job is where it does not say so, member by member; null for one that has to be said.
 [[nodiscard]] const Json& usual(const char* member);
 
+// "expires in 1h59m" or "expired"; empty for a job without a time to live.
+[[nodiscard]] std::string expiry_note(const Json& job, WallTime now);
+
 struct ScaleWord {
     std::string name{};
     std::uint64_t replicas = 0;

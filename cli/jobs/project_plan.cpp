@@ -9,7 +9,6 @@
 #include "node/compose/render.h"
 
 #include <algorithm>
-#include <array>
 #include <utility>
 
 namespace shoal::cli {
@@ -25,16 +24,16 @@ const Json* find_job(const std::vector<Json>& jobs, const std::string& name) {
     return found == jobs.end() ? nullptr : &*found;
 }
 
-// "web" as it was written and "web:latest@sha256:..." as a node answers, while web is still that.
-// Taken for another where in doubt: writing the same again changes nothing.
-bool is_same_image(const std::string& wanted, const std::string& existing, const Digests& digests) {
-    if (wanted == existing) return true;
+// A node answers "web:latest@sha256:..." for a job that was submitted with "web". Returns `wanted`
+// in that form if both have the same name, with the digest that the name has now.
+std::string pinned_like(const std::string& wanted, const std::string& existing,
+                        const Digests& digests) {
     const auto at = existing.find('@');
-    if (at == std::string::npos || wanted.find('@') != std::string::npos) return false;
+    if (at == std::string::npos || wanted.find('@') != std::string::npos) return wanted;
     const auto name = existing.substr(0, at);
-    if (name != wanted && name != wanted + ":latest") return false;
+    if (name != wanted && name != wanted + ":latest") return wanted;
     const auto now = digests.find(name);
-    return now == digests.end() || now->second == existing.substr(at + 1);
+    return now == digests.end() ? existing : name + "@" + now->second;
 }
 
 // No node tells what is in a file, only a digest, and of a secret each node another one.
@@ -49,56 +48,17 @@ Json as_told(Json files, const Json& there) {
     return files;
 }
 
-// Members in whatever order.
-bool is_same(const Json& a, const Json& b) {
-    return nlohmann::json(a) == nlohmann::json(b);
-}
-
-// The entries of a member by name, where it has names: variables, labels, files by their targets.
-nlohmann::json entries_by_name(const std::string& key, const Json& value) {
-    if (key != "files") return value.is_object() ? nlohmann::json(value) : nlohmann::json::object();
-    auto out = nlohmann::json::object();
-    for (const auto& file : value) {
-        out[text_at(file, "target")] = nlohmann::json(file);
+// Compares the jobs after giving `wanted` the notation that a node answers in.
+std::vector<api::FieldChange> differences_of(Json wanted, const Json& existing,
+                                             const Digests& digests) {
+    wanted["image"] = pinned_like(text_at(wanted, "image"), text_at(existing, "image"), digests);
+    for (const char* key : {"ports", "expose"}) {
+        if (name_same_ports(items_at(wanted, key), items_at(existing, key))) wanted.erase(key);
     }
-    return out;
-}
-
-// Names what differs in a member. Values are never shown, since they may be passwords.
-void add_differences(const std::string& key, const Json& wanted, const Json& there,
-                     std::vector<std::string>& out) {
-    const auto a = entries_by_name(key, wanted);
-    const auto b = entries_by_name(key, there);
-    auto all = a;
-    all.update(b);
-    const auto before = out.size();
-    for (const auto& entry : all.items()) {
-        const auto& name = entry.key();
-        if (a.contains(name) && b.contains(name) && a[name] == b[name]) continue;
-        out.push_back(key);
-        out.back() += "." + name;
+    if (wanted.contains("files")) {
+        wanted["files"] = as_told(member(wanted, "files"), member(existing, "files"));
     }
-    if (out.size() == before) out.push_back(key);
-}
-
-// Only the members we say are compared; what else a node knows of the job is its own.
-std::vector<std::string> differences_of(const Json& wanted, const Json& existing,
-                                        const Digests& digests) {
-    std::vector<std::string> out;
-    if (!is_same_image(text_at(wanted, "image"), text_at(existing, "image"), digests)) {
-        out.emplace_back("image");
-    }
-    for (const auto& item : wanted.items()) {
-        if (item.key() == "image") continue;
-        const auto& told = member(existing, item.key().c_str());
-        // An older node does not tell what it does not know.
-        const auto& there = told.is_null() ? usual(item.key().c_str()) : told;
-        const bool lists_ports = item.key() == "ports" || item.key() == "expose";
-        if (lists_ports && name_same_ports(item.value(), there)) continue;
-        const auto said = item.key() == "files" ? as_told(item.value(), there) : item.value();
-        if (!is_same(said, there)) add_differences(item.key(), said, there, out);
-    }
-    return out;
+    return api::diff_jobs(nlohmann::json(existing), nlohmann::json(wanted));
 }
 
 // Keeps the folder that a project was first brought up from. Another folder in its label would be
@@ -200,7 +160,8 @@ Outcome<std::vector<Step>> plan_project(const std::vector<Json>& wanted,
         }
         auto next = with_folder_of(job, *there);
         auto differences = differences_of(next, *there, digests);
-        const bool same = differences.empty() && !is_set(*there, "conflict");
+        const bool same =
+            differences.empty() && !is_set(*there, "conflict") && !is_set(*there, "expired");
         out.push_back({same ? Step::Kind::Keep : Step::Kind::Change, name, std::move(next),
                        count_at(*there, "generation"), *there, std::move(differences)});
     }
@@ -213,16 +174,8 @@ Outcome<std::vector<Step>> plan_project(const std::vector<Json>& wanted,
 }
 
 bool replaces_containers(const Step& step) {
-    // The members of job::Template, as the API calls them.
-    constexpr auto kOfContainer = std::to_array<std::string_view>(
-        {"image", "entrypoint", "command", "environment", "labels", "cpus", "memory", "ports",
-         "expose", "stop_grace_ms", "init", "process", "mounts", "files", "health", "templates",
-         "cpu_reservation", "memory_reservation", "publish"});
-    return std::any_of(step.differences.begin(), step.differences.end(), [&](const auto& name) {
-        const auto key = name.substr(0, name.find('.'));
-        if (key == "mode") return true;  // The slots get other numbers.
-        return std::find(kOfContainer.begin(), kOfContainer.end(), key) != kOfContainer.end();
-    });
+    return std::any_of(step.differences.begin(), step.differences.end(),
+                       [](const api::FieldChange& change) { return change.replaces_containers; });
 }
 
 std::size_t count_kept(const std::vector<Step>& steps) {

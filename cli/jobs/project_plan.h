@@ -2,6 +2,7 @@
 #pragma once
 
 #include "cli/frame/context.h"
+#include "node/api/job_diff.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -15,12 +16,12 @@ struct Step {
     enum class Kind : std::uint8_t { Create, Change, Keep, Remove };
 
     Kind kind = Kind::Create;
-    std::string name{};            // of the job
-    Json job{};                    // as it shall be; as it is for one that goes
-    std::uint64_t generation = 0;  // of the job that is there
-    Json there{};                  // that job; nothing for a new one
-    // For a change, the members that differ: "restart", "environment.MODE", "files./etc/a.conf".
-    std::vector<std::string> differences{};
+    std::string name{};                           // of the job
+    Json job{};                                   // as it shall be; as it is for one that goes
+    std::uint64_t generation = 0;                 // of the job that is there
+    Json there{};                                 // that job; nothing for a new one
+    std::vector<api::FieldChange> differences{};  // for a change
+};
 };
 
 // "create", "change", "keep", "remove"

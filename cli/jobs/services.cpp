@@ -1,5 +1,6 @@
 // `shoal ls`: what runs, one line each. `job ls` is the exact form.
 #include "cli/frame/commands.h"
+#include "cli/jobs/job.h"
 #include "cli/jobs/replicas.h"
 #include "cli/jobs/settling.h"
 #include "cli/text/human.h"
@@ -47,13 +48,14 @@ States done_of(const Json& slots) {
     return out;
 }
 
-Cell note_of(const Json& job, const States& troubles, std::uint64_t done) {
+Cell note_of(const Json& job, const States& troubles, std::uint64_t done, WallTime now) {
     std::vector<std::string> parts;
     if (done > 0) parts.push_back(fmt::format("{} complete", done));
     if (is_set(job, "conflict")) parts.emplace_back("CONFLICT");
     for (const auto& [state, count] : troubles) {
         parts.push_back(fmt::format("{} {}", count, state));
     }
+    if (const auto expiry = expiry_note(job, now); !expiry.empty()) parts.push_back(expiry);
     const bool bad = is_set(job, "conflict") || troubles.contains("failed") ||
                      troubles.contains("unhealthy") || troubles.contains("backoff") ||
                      troubles.contains(kFailingUpdate);
@@ -81,7 +83,7 @@ Outcome<View> service_list(Context& context) {
             replicas_cell(count_at(job, "healthy") + done, count_at(job, "replicas")),
             {ports_of(job)}};
         if (context.wide()) row.push_back({std::to_string(count_at(job, "generation"))});
-        row.push_back(note_of(job, troubles[text_at(job, "name")], done));
+        row.push_back(note_of(job, troubles[text_at(job, "name")], done, context.world.wall()));
         table.row(std::move(row));
     }
     return View{jobs, texts_of(jobs, "name"), context.printed(table), {}};

@@ -1,6 +1,7 @@
 // `shoal status`: one screen of what the answering node sees.
 #include "cli/frame/commands.h"
 #include "cli/jobs/conflict.h"
+#include "cli/nodes/clocks.h"
 #include "cli/nodes/network_words.h"
 #include "cli/nodes/node.h"
 #include "cli/text/duration.h"
@@ -99,9 +100,20 @@ std::string remarks(const Json& status) {
 Outcome<View> status_view(Context& context) {
     auto answer = context.client.call({.wanted = "read the status", .path = "/v1/status"});
     if (!answer) return failed(answer.error());
-    const auto& status = answer->body;
+    auto& status = answer->body;
+    const auto& shape = context.flags.shape;
+    const bool shows_warnings = !shape.quiet && shape.format != Format::Names;
+    const bool has_peers = count_at(member(status, "nodes"), "alive") > 1;
+    const auto clocks = shows_warnings && has_peers ? check_clocks(context) : ClockCheck{};
+    for (const auto& warning : clocks.warnings) {
+        if (member(status, "warnings").is_array()) status["warnings"].push_back(warning);
+    }
     View view{status, {text_at(status, "node")}, context.printed(table_of(status)), {}};
     view.text += remarks(status);
+    if (clocks.skipped > 0) {
+        view.text += fmt::format("the clocks of {} were not checked in time\n",
+                                 counted(clocks.skipped, "node"));
+    }
     if (context.talkative() && count_at(status, "jobs") > 0) {
         for (const auto& conflict : conflicts(context)) {
             view.text += "warning: " + printable(conflict) + "\n";

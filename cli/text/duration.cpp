@@ -39,4 +39,14 @@ std::string short_age(std::chrono::milliseconds age) {
     return fmt::format("{}{}", ms / unit->ms, unit->name);
 }
 
+std::string time_span(std::chrono::milliseconds span) {
+    const auto ms = span.count();
+    for (auto i = kUnits.size() - 1; i > 1; --i) {
+        if (ms < kUnits.at(i).ms) continue;
+        const std::chrono::milliseconds rest{ms % kUnits.at(i).ms};
+        return short_age(span) + (rest.count() >= kUnits.at(i - 1).ms ? short_age(rest) : "");
+    }
+    return short_age(span);
+}
+
 }  // namespace shoal::cli

@@ -15,4 +15,7 @@ namespace shoal::cli {
 // One unit, rounded down, as a column of ages wants it: "350ms", "12s", "3m", "5h", "2d".
 [[nodiscard]] std::string short_age(std::chrono::milliseconds age);
 
+// At most two units, rounded down: "45s", "2h", "1h59m".
+[[nodiscard]] std::string time_span(std::chrono::milliseconds span);
+
 }  // namespace shoal::cli

@@ -1,5 +1,5 @@
 // A library for LD_PRELOAD. Once the file that DAY_LATER_FILE names exists, the monotonic clock of
-// the process is 25 hours ahead.
+// the process is 25 hours ahead. If DAY_LATER_WALL is set, the wall clock is instead.
 #include <cerrno>
 #include <cstdlib>
 #include <ctime>
@@ -10,7 +10,8 @@
 extern "C" int clock_gettime(clockid_t clock, timespec* time) noexcept {
     constexpr time_t kJump = time_t{25} * 3600;
     const auto result = static_cast<int>(::syscall(SYS_clock_gettime, clock, time));
-    if (result != 0 || clock != CLOCK_MONOTONIC) return result;
+    const bool wall = std::getenv("DAY_LATER_WALL") != nullptr;
+    if (result != 0 || clock != (wall ? CLOCK_REALTIME : CLOCK_MONOTONIC)) return result;
     const int error = errno;
     const char* file = std::getenv("DAY_LATER_FILE");
     if (file != nullptr && ::access(file, F_OK) == 0) time->tv_sec += kJump;

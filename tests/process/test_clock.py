@@ -1,4 +1,7 @@
 """Machines whose clocks have nothing in common: instants never leave a process, so nobody minds."""
+import os
+import pathlib
+
 from harness import ProcessTest, main, until
 
 YEAR = 365 * 24 * 3600
@@ -39,6 +42,15 @@ class Clock(ProcessTest):
             self.all_see(nodes, node, "alive")
             until(lambda: len(self.healthy_on(node, "web")) == 6, f"{node.name} sees the job run", node)
         self.assertLess(b.api("GET", "/v1/status")[1]["uptime_s"], 3600)
+
+    def test_status_warns_of_a_wall_clock_that_differs(self):
+        day = pathlib.Path(self.root, "day")
+        shifted = ["env", "LD_PRELOAD=" + os.environ["SHOAL_DAY_LATER"], f"DAY_LATER_FILE={day}", "DAY_LATER_WALL=1"]
+        a, _ = self.joined(self.node("a"), self.node("b", inside=shifted))
+        self.assertNotIn("the clock of node", a.cli("status").out)
+        day.touch()
+        self.shows(a, ["status"], "warning: the clock of node b is 1d", "ahead of the clock of node a")
+        self.shows(a, ["status", "-o", "json"], "the clock of node b is 1d")
 
 
 if __name__ == "__main__":

@@ -161,6 +161,13 @@ class Routes(RouteTest):
         self.ask(a, "PUT /v1/volumes/{name}", "shop.folder.0", body={"path": folder})
         self.settles(a, "GET /v1/volumes", lambda volumes: folder in [one.get("path") for one in volumes])
 
+        mounts = [{"type": "volume", "source": "scratch", "target": "/scratch"}]
+        self.apply(a, name="preview", image="x", ttl_ms=3_600_000, mounts=mounts)
+        self.ask(a, "POST /v1/jobs/{name}/renew", "preview", body={"ttl_ms": 7_200_000})
+        self.assertEqual(self.ask(a, "GET /v1/jobs/{name}", "preview")["ttl_ms"], 7_200_000)
+        self.settles(a, "GET /v1/jobs", lambda jobs: any("expires" in job for job in jobs))
+        self.settles(a, "GET /v1/volumes", lambda volumes: any("expires" in one for one in volumes))
+
         # The old version runs on while the one that is to follow it fails.
         self.ask(a, "PUT /v1/jobs/{name}", "api", body={"name": "api", "image": "example/api"})
         self.settles(a, "GET /v1/jobs/{name}", lambda job: job["healthy"] == 1, name="api")
