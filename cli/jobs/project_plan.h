@@ -22,7 +22,6 @@ struct Step {
     Json there{};                                 // that job; nothing for a new one
     std::vector<api::FieldChange> differences{};  // for a change
 };
-};
 
 // "create", "change", "keep", "remove"
 [[nodiscard]] std::string_view to_string(Step::Kind kind);
