@@ -166,6 +166,8 @@ std::string_view to_string(StopReason reason) {
             return "stopped so that its replacement can start";
         case StopReason::Unhealthy:
             return "its health check fails";
+        case StopReason::Expired:
+            return "job expired";
     }
     return "unknown";
 }
