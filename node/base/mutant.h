@@ -91,6 +91,11 @@ enum class Mutant : std::uint8_t {
     NeverSealLate,       // a job stays without a seal when a node joins that is too old for it
     WaitForOlder,        // the others leave a job to a coordinator that is too old for it
     KeepChosenPorts,     // a port that the node chose stays although a job names it
+    // schedules and batches
+    RepeatTheHour,      // a local time that occurs twice is due twice
+    IgnoreParallelism,  // all replicas of a batch are placed at once
+    ForgetAttempts,     // an agent that restarts grants a replica all its retries again
+    IgnoreTimeout,      // an attempt runs for as long as it takes
     // subnets
     OwnSubnetFirst,      // of two claims of a subnet every node prefers its own
     ForgetSubnetRank,    // a node that restarts claims its subnet as a newcomer would

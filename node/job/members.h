@@ -119,6 +119,20 @@ void each_member(Is<After> auto& after, auto&& see) {
     see(Member{"required", "if false, do not wait for a job that does not exist"}, form::Plain{}, after.required);
 }
 
+void each_member(Is<Schedule> auto& schedule, auto&& see) {
+    see(Member{"cron", "run on a schedule: five fields such as '30 2 * * mon-fri', a shortcut such as @daily, or '@every 10m'", "--cron", "SCHEDULE", 4}, form::Plain{}, schedule.cron);
+    see(Member{"timezone", "IANA time zone of the schedule, such as Europe/Berlin; default UTC", "--timezone", "ZONE", 4}, form::Plain{}, schedule.timezone);
+    see(Member{"concurrency", "what to do if a run is due while the previous one is in progress: forbid skips it (default), queue starts it afterwards", "--concurrency", "POLICY", 4}, form::words<Concurrency>({{"forbid", Concurrency::Forbid}, {"queue", Concurrency::Queue}}), schedule.concurrency);
+    see(Member{"missed_fires", "what to do about runs that were due while no node could start them: one starts the newest (default), skip starts none", "--missed-fires", "POLICY", 4}, form::words<MissedFires>({{"one", MissedFires::One}, {"skip", MissedFires::Skip}}), schedule.missed_fires);
+}
+
+void each_member(Is<BatchOptions> auto& batch, auto&& see) {
+    see(Member{"enabled", "run each replica to completion, with SHOAL_INDEX and SHOAL_COUNT; implied by the other batch settings and by a schedule", "--batch", "", 4}, form::Plain{}, batch.enabled);
+    see(Member{"parallelism", "maximum number of replicas that run at the same time; default: all", "--parallelism", "N", 4}, form::Plain{}, batch.parallelism);
+    see(Member{"retries", "number of times that each replica is started again after a failure; default 0", "--retries", "N", 4}, form::Plain{}, batch.retries);
+    see(Member{"timeout_ms", "time after which an attempt is stopped and counts as failed; default: no limit", "--attempt-timeout", "TIME", 4}, form::Span{}, batch.timeout_ms);
+}
+
 // Of a mount that is told, the members of its kind alone; all may be read.
 void each_member(Is<Mount> auto& mount, auto&& see) {
     constexpr bool kRead = !std::is_const_v<std::remove_reference_t<decltype(mount)>>;
@@ -176,6 +190,9 @@ void each_member(Is<Spec> auto& spec, auto&& see) {
     see(Member{"max_replicas_per_node", "maximum number of replicas on one node; 0 means no limit", "--replicas-max-per-node", "N"}, kPlain, spec.per_node_max);
     see(Member{"restart", "restart policy: always, on-failure or never; 'run' defaults to always with --publish, --replicas or --global, and otherwise to on-failure, so a command that exits with 0 is not restarted", "--restart", "POLICY"}, form::words<RestartPolicy>({{"always", RestartPolicy::Always}, {"on-failure", RestartPolicy::OnFailure}, {"never", RestartPolicy::Never}}), spec.restart);
     see(Member{"remove_after_ms", "remove the job this long after all its replicas have exited; 0 keeps it", "--remove-after", "TIME", 2}, form::Span{}, spec.remove_after_ms);
+    see(Member{"schedule", "schedules on which the job runs, see below", "", "", 4}, kPlain, spec.schedule);
+    see(Member{"manual", "whether a user can start a run: allowed (default), only for a job that runs on request only, or forbidden", "--manual", "POLICY", 4}, form::words<ManualStart>({{"allowed", ManualStart::Allowed}, {"only", ManualStart::Only}, {"forbidden", ManualStart::Forbidden}}), spec.manual);
+    see(Member{"batch", "settings of a job that runs to completion, see below"}, form::Sparse{}, spec.batch);
     see(Member{"on_partition", "whether a replica on an unreachable node is replaced: replace or keep", "--on-partition", "POLICY"}, form::words<OnPartition>({{"replace", OnPartition::Replace}, {"keep", OnPartition::Keep}}), spec.on_partition);
     see(Member{"reconcile", "which copy to keep when a replica runs twice: oldest or newest", "--reconcile", "POLICY"}, form::words<Reconcile>({{"oldest", Reconcile::Oldest}, {"newest", Reconcile::Newest}}), spec.reconcile);
     see(Member{"stop_grace_ms", "time to wait after the stop signal before killing the container; default 10s", "--stop-timeout", "TIME"}, form::Span{}, container.stop_grace_ms);

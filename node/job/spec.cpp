@@ -196,6 +196,7 @@ Result<void> validate(const Spec& spec) {
         }
     }
     if (auto good = validate(container.health); !good) return good;
+    if (auto good = validate_batch(spec); !good) return good;
     return validate_after(spec);
 }
 

@@ -7,6 +7,7 @@
 #include "node/base/rest.h"
 #include "node/base/result.h"
 #include "node/job/after.h"
+#include "node/job/batch.h"
 #include "node/job/files.h"
 #include "node/job/health.h"
 #include "node/job/mounts.h"
@@ -174,15 +175,20 @@ struct Spec {
     // of shoal may compute it differently. 0: written before there was a hash.
     std::uint64_t template_hash = 0;
     std::uint32_t remove_after_ms = 0;  // after all its replicas have ended; 0: it stays
+    std::vector<Schedule> schedule{};
+    ManualStart manual = ManualStart::Allowed;
+    BatchOptions batch{};
     Rest rest{};
     friend bool operator==(const Spec&, const Spec&) = default;
+
+    static constexpr std::size_t kReleasedFields = 16;  // see fields_in_use()
 };
 
 auto fields(Is<Spec> auto& v) {
     return std::tie(v.name, v.replicas, v.container, v.constraints, v.per_node_max, v.restart,
                     v.on_partition, v.reconcile, v.template_gen, v.spread, v.naming,
                     v.on_volume_loss, v.after, v.global, v.template_hash, v.remove_after_ms,
-                    v.rest);
+                    v.schedule, v.manual, v.batch, v.rest);
 }
 
 inline constexpr std::uint32_t kReplicasMax = 10'000;

@@ -69,6 +69,7 @@ TEST(JobJson, ComesBackAsItWent) {
         "cpu_reservation": 0.25, "memory_reservation": 33554432, "templates": true,
         "constraints": ["node.labels.disk == ssd", "node.zone != west", "node.labels.gpu"],
         "max_replicas_per_node": 2, "restart": "on-failure", "remove_after_ms": 60000,
+        "schedule": [], "manual": "allowed", "batch": {},
         "on_partition": "keep", "reconcile": "newest",
         "stop_grace_ms": 500, "init": true, "spread": ["node.zone"],
         "process": {"user": "1000:1000", "ulimits": {"nofile": {"soft": 5, "hard": -1}}, "oom_score_adj": -5},
@@ -84,6 +85,20 @@ TEST(JobJson, ComesBackAsItWent) {
     const auto read = parse_job(job);
     ASSERT_TRUE(read) << read.error().detail;
     EXPECT_EQ(shown(*read), job);
+}
+
+TEST(JobJson, OfABatchIsNeverRestartedAndHasValidSchedules) {
+    const auto schedule = json::parse(R"([{"cron": "@daily", "timezone": "Asia/Tokyo",
+                                           "concurrency": "queue", "missed_fires": "skip"}])");
+    const auto read = parse_job(job_with("schedule", schedule));
+    ASSERT_TRUE(read) << read.error().detail;
+    EXPECT_EQ(read->restart, job::RestartPolicy::Never);
+    EXPECT_EQ(shown(*read)["schedule"], schedule);
+    EXPECT_THAT(complaint("schedule", R"([{"cron": "61 * * * *"}])"),
+                HasSubstr("schedule[0].cron: '61 * * * *': minute '61'"));
+    EXPECT_THAT(complaint("schedule", R"([{"cron": "@daily", "timezone": "localtime"}])"),
+                HasSubstr("schedule[0].timezone: 'localtime' is not a time zone"));
+    EXPECT_THAT(complaint("batch", R"({"retries": 101})"), HasSubstr("batch.retries"));
 }
 
 TEST(JobJson, HoldsWhateverAProcessMayBe) {
@@ -202,7 +217,8 @@ TEST(Manual, HasTheMembersOfAJob) {
     const std::string manual{std::istreambuf_iterator<char>{file}, {}};
     for (const auto& table :
          {table_of<job::Spec>(), table_of<job::ProcessWish>(), table_of<job::Mount>(),
-          table_of<job::File>(), table_of<job::HealthCheck>(), table_of<job::After>()}) {
+          table_of<job::File>(), table_of<job::HealthCheck>(), table_of<job::After>(),
+          table_of<job::Schedule>(), table_of<job::BatchOptions>()}) {
         EXPECT_THAT(manual, HasSubstr(table)) << "docs/reference/api.md lacks this table:\n"
                                               << table;
     }
