@@ -9,6 +9,28 @@ namespace shoal::chaos {
 
 using placement::ContainerId;
 
+namespace {
+
+// An agent that has restarted measures by its wall clock, which it reads twice a second.
+bool has_timed_out(const Machine& m, const ContainerId& id, Instant now) {
+    const auto* promise = m.agent->placement().ledger().find(id);
+    const auto found = m.containers.find(id);
+    if (promise == nullptr || found == m.containers.end()) return true;
+    const std::chrono::milliseconds timeout{promise->spec.batch.timeout_ms};
+    return timeout.count() != 0 && now + std::chrono::seconds{1} >= found->second.up_at + timeout;
+}
+
+// The replica runs an earlier version of a job that is a batch now.
+bool is_outdated_in_batch(const Machine& m, const ContainerId& id) {
+    const auto* promise = m.agent->placement().ledger().find(id);
+    const auto* spec = m.agent->placement().view().spec(id.slot.job);
+    return promise != nullptr && spec != nullptr && job::is_batch(*spec) &&
+           (promise->spec.template_gen != spec->template_gen ||
+            promise->spec.template_hash != spec->template_hash);
+}
+
+}  // namespace
+
 // S40: a container reaches no further than somebody on the node let its job. S41: no node takes a
 // job whose device it does not have.
 //
@@ -65,6 +87,12 @@ void Oracles::effect(const Machine& m, const agent::StopContainer& e) {
         }
         return;
     }
+    if (e.reason == StopReason::TimedOut) {
+        if (!has_timed_out(m, e.id, cluster_.now())) {
+            fail("S9", m.facts.name + " stops " + to_string(e.id.slot) + " before its timeout");
+        }
+        return;
+    }
     if (!disk_of(m).stopped.insert(e.id).second) return;
     const auto& view = m.agent->placement().view();
     const auto job = view.jobs.find(e.id.slot.job);
@@ -85,6 +113,7 @@ void Oracles::effect(const Machine& m, const agent::StopContainer& e) {
             break;
         case StopReason::Superseded:
         case StopReason::LostToWinner:
+            good = e.reason == StopReason::Superseded && is_outdated_in_batch(m, e.id);
             for (const auto& held : view.claims_of(e.id.slot)) {
                 const bool other = held.node != m.id || held.claim.epoch != e.id.epoch;
                 const bool done = e.reason == StopReason::Superseded &&
@@ -101,6 +130,7 @@ void Oracles::effect(const Machine& m, const agent::StopContainer& e) {
             break;
         case StopReason::NoLedgerEntry:
         case StopReason::Unhealthy:
+        case StopReason::TimedOut:
             break;  // Nothing in this version stops for these.
     }
     if (!good) {

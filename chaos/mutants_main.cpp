@@ -7,6 +7,7 @@
 //
 //     shoal-mutants [BUG | --share K/N]      one bug, or every N-th of them from the K-th on
 #include "chaos/apart.h"
+#include "chaos/batches.h"
 #include "chaos/older_node.h"
 #include "chaos/run.h"
 #include "node/base/mutant.h"
@@ -34,6 +35,7 @@ struct Case {
     std::uint32_t nodes = 3;
     bool everyday = false;  // whether the run goes on with everyday use, where alone the bug shows
     bool older = false;     // whether it is a run beside an older node instead
+    std::optional<Violation> (*scenario)(std::uint64_t seed) = nullptr;  // or this run of its own
 };
 
 constexpr std::uint64_t kSeeds = 200;
@@ -116,6 +118,9 @@ const std::vector<Case>& cases() {
         {Mutant::NeverSealLate, "NeverSealLate", {"S46"}, 4, false, true},
         {Mutant::WaitForOlder, "WaitForOlder", {"L14"}, 4, false, true},
         {Mutant::KeepChosenPorts, "KeepChosenPorts", {"S43"}},
+        {Mutant::IgnoreParallelism, "IgnoreParallelism", {"S70"}, 3, false, false, run_batches},
+        {Mutant::ForgetAttempts, "ForgetAttempts", {"S71"}, 3, false, false, run_batches},
+        {Mutant::IgnoreTimeout, "IgnoreTimeout", {"L25"}, 3, false, false, run_batches},
         {Mutant::OwnSubnetFirst, "OwnSubnetFirst", {"L13"}},
         {Mutant::ForgetSubnetRank, "ForgetSubnetRank", {"S44"}},
         {Mutant::KeepDisputedSubnet, "KeepDisputedSubnet", {"L13"}, 5},
@@ -131,7 +136,8 @@ std::string outcome(const Case& one, std::uint64_t seed) {
         if (std::freopen("/dev/null", "w", stderr) == nullptr) _exit(3);
         active_mutant = one.mutant;
         const RunOptions options{.nodes = one.nodes, .seed = seed, .everyday = one.everyday};
-        const auto violation = one.older ? run_beside_older_node(seed) : run(options).violation;
+        const auto scenario = one.older ? run_beside_older_node : one.scenario;
+        const auto violation = scenario != nullptr ? scenario(seed) : run(options).violation;
         Name out{};
         if (violation) violation->invariant.copy(out.data(), out.size() - 1);
         return out;

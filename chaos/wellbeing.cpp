@@ -49,7 +49,9 @@ void Oracles::check_not_over(const Machine& m, const placement::ContainerId& id)
     if (end == ended.end() || promise == nullptr) return;
     const auto restart = promise->spec.restart;
     if (restart == RestartPolicy::Always) return;
-    if (restart == RestartPolicy::OnFailure && end->second != 0) return;
+    // S71 limits the retries of a batch.
+    const bool retries = restart == RestartPolicy::OnFailure || promise->spec.batch.retries != 0;
+    if (retries && end->second != 0) return;
     fail("S28", m.facts.name + " starts " + placement::claim_key(id.slot, id.epoch) +
                     " again, which ran to its end");
 }

@@ -45,6 +45,11 @@ void Executor::listed(Instant now, const std::vector<ContainerReport>& container
     for (const ContainerId& id : over) {
         release(id, out);  // Its successor starts with the other idle promises.
     }
+    for (const ContainerId& id : idle()) {
+        // The last agent stopped the container, and did not hear the answer.
+        const bool timed_out = ledger_.find(id)->attempts.phase == AttemptPhase::TimedOut;
+        if (timed_out) exited(now, id, {.id = id, .state = ContainerState::Gone}, out);
+    }
     move_displaced_ports(out);
     if (may_restart_) {
         may_restart(now, out);

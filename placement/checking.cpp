@@ -1,7 +1,9 @@
 // The executor and the health of what it runs: when its check is due, and what follows from it.
 #include "node/base/mutant.h"
+#include "placement/batch/batch.h"
 #include "placement/executor.h"
 
+#include <algorithm>
 #include <string>
 
 namespace shoal::placement {
@@ -36,6 +38,10 @@ void Executor::runs_now(Instant now, const ContainerReport& report, const std::s
     const bool adopted = run.state == ClaimState::Awarded;
     run.running = true;
     if (run.stopping) return;
+    if (const auto left = time_attempt(*ledger_.find(id), wall_)) {
+        run.times_out = std::min(run.times_out, now + *left);
+        out.push_back(Persist{++last_token_, {ledger_.row(*ledger_.find(id))}});
+    }
     const auto check = resolve(ledger_.find(id)->spec.container.health, report.image_check);
     if (!asks(check) || SHOAL_MUTANT(HealthyOnStart)) {
         got_well(now, id, detail, out);

@@ -88,10 +88,11 @@ enum class StopReason : std::uint8_t {
     NoLedgerEntry = 6,  // in our namespace, without complete labels
     Replaced = 7,       // its replacement waits here for what both need
     Unhealthy = 8,      // its check fails; it is started again
+    TimedOut = 9,       // an attempt of a batch has exceeded its timeout; a retry may follow
 };
 
 [[nodiscard]] constexpr bool valid(StopReason reason) {
-    return reason <= StopReason::Unhealthy;
+    return reason <= StopReason::TimedOut;
 }
 
 [[nodiscard]] std::string_view to_string(StopReason reason);

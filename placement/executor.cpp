@@ -2,6 +2,7 @@
 
 #include "node/base/check.h"
 #include "node/base/mutant.h"
+#include "placement/batch/batch.h"
 #include "placement/publishing.h"
 
 #include <algorithm>
@@ -25,6 +26,8 @@ Executor::Executor(const View& view, const ExecutorConfig& config, Random random
         Run run;
         run.synced = true;
         run.stopping = promise.draining;
+        if (SHOAL_MUTANT(ForgetAttempts)) ledger_.find(id)->attempts = {};
+        run.restarts = promise.attempts.failed;
         if (promise.draining) run.state = ClaimState::Draining;
         runs_.change(id) = run;
     }
@@ -38,7 +41,8 @@ bool Executor::is_synced(const ContainerId& id) const {
 }
 
 Instant Executor::Run::due() const {
-    return std::min({act_at, trial_ends, watch.due(), stopping ? kNever : yields_at});
+    return std::min(
+        {act_at, trial_ends, watch.due(), stopping ? kNever : std::min(yields_at, times_out)});
 }
 
 Instant Executor::wakeup() const {
@@ -148,7 +152,7 @@ void Executor::own_claim_seen(const ClaimSeen& seen, Effects& out) {
 // ---- containers
 
 void Executor::launch(Instant now, const ContainerId& id, Effects& out) {
-    const Promise* promise = ledger_.find(id);
+    Promise* promise = ledger_.find(id);
     Run& run = runs_.change(id);
     SHOAL_CHECK(promise != nullptr && run.synced);
     run.act_at = kNever;
@@ -166,7 +170,8 @@ void Executor::launch(Instant now, const ContainerId& id, Effects& out) {
     }
     if (waits_for_another(now, id, out)) return;
     set_state(now, id, ClaimState::Starting, "", out);
-    out.push_back(StartContainer{id, promise->spec.container, promise->host_ports});
+    if (begin_attempt(*promise)) out.push_back(Persist{++last_token_, {ledger_.row(*promise)}});
+    out.push_back(StartContainer{id, container_to_start(*promise), promise->host_ports});
 }
 
 void Executor::reported(Instant now, const ContainerReport& report, Effects& out) {
@@ -236,7 +241,20 @@ bool Executor::starts_again(const ContainerReport& report) const {
 
 void Executor::exited(Instant now, const ContainerId& id, const ContainerReport& report,
                       Effects& out) {
-    runs_.change(id).detail = report.detail;
+    Run& run = runs_.change(id);
+    if (Promise& promise = *ledger_.find(id); job::is_batch(promise.spec)) {
+        const auto result = end_attempt(promise, report);
+        if (!result) return;
+        run.times_out = kNever;
+        run.exit_code = result->exit_code;
+        run.detail = result->detail;
+        if (result->state != ClaimState::Backoff) return give_up(id, result->state, false, out);
+        out.push_back(Persist{++last_token_, {ledger_.row(promise)}});
+        // After a start of the agent, the retry waits until another node was heard.
+        if (run.state != ClaimState::Awarded) try_again(now, id, false, out);
+        return;
+    }
+    run.detail = report.detail;
     if (!starts_again(report)) {
         give_up(id, is_clean(report) ? ClaimState::Complete : ClaimState::Failed, false, out);
         return;
@@ -251,7 +269,8 @@ void Executor::try_again(Instant now, const ContainerId& id, bool hopeless, Effe
     const bool stable = run.well_since != Instant{} && now - run.well_since >= config_.stable_after;
     run.fast_failures = stable ? 1 : run.fast_failures + 1;
     run.well_since = Instant{};
-    if (hopeless || run.fast_failures > config_.fast_failures_max) {
+    const bool has_own_limit = job::is_batch(ledger_.find(id)->spec);
+    if (hopeless || (run.fast_failures > config_.fast_failures_max && !has_own_limit)) {
         give_up(id, ClaimState::Failed, hopeless, out);
         return;
     }

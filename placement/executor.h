@@ -123,6 +123,7 @@ private:
         HealthWatch watch{};          // of a running replica that has a check
         Instant act_at = kNever;      // back-off over, or ask again to stop
         Instant yields_at = kNever;   // stops then if another replica is still the winner
+        Instant times_out = kNever;   // an attempt of a batch is stopped then
         WallTime since{};
     };
 

@@ -24,6 +24,24 @@
 
 namespace shoal::placement {
 
+enum class AttemptPhase : std::uint8_t { Running = 0, TimedOut = 1, Ended = 2 };
+
+[[nodiscard]] constexpr bool valid(AttemptPhase phase) {
+    return phase <= AttemptPhase::Ended;
+}
+
+// The progress of a batch's replica (placement/batch/batch.h).
+struct Attempts {
+    std::uint32_t failed = 0;
+    AttemptPhase phase = AttemptPhase::Running;  // of the last attempt
+    std::optional<WallTime> started{};           // recorded only if the batch has a timeout
+    friend bool operator==(const Attempts&, const Attempts&) = default;
+};
+
+auto fields(Is<Attempts> auto& v) {
+    return std::tie(v.failed, v.phase, v.started);
+}
+
 // One promise as the journal keeps it.
 struct Promise {
     SlotId slot{};
@@ -37,12 +55,15 @@ struct Promise {
     // The epoch of the replica that has to end on this node before this one starts; 0: none. Until
     // then the two together hold what the larger one needs.
     Epoch after = 0;
+    Attempts attempts{};
     friend bool operator==(const Promise&, const Promise&) = default;
+
+    static constexpr std::size_t kReleasedFields = 9;  // see fields_in_use()
 };
 
 auto fields(Is<Promise> auto& v) {
     return std::tie(v.slot, v.epoch, v.spec, v.token, v.host_ports, v.replaces, v.draining,
-                    v.reason, v.after);
+                    v.reason, v.after, v.attempts);
 }
 
 [[nodiscard]] Bytes encode_promise(const Promise& promise);

@@ -2,6 +2,7 @@
 // be replaced because the job has changed or no longer wants them where they are.
 #include "node/base/mutant.h"
 #include "node/base/rendezvous.h"
+#include "placement/batch/batch.h"
 #include "placement/coordinator.h"
 #include "placement/older_nodes.h"
 #include "placement/slots.h"
@@ -218,7 +219,7 @@ std::vector<Need> Coordinator::needs(Instant now, const job::Spec& spec, Job& jo
     job.waiting.clear();
     job.staying.clear();
     const auto wanted = wanted_slots(view_, spec);
-    for (const WantedSlot& slot : wanted) {
+    for (const WantedSlot& slot : admitted_slots(view_, spec, wanted)) {
         if (!open.contains(slot.index)) look_at(slot, survey);
     }
     if (survey.missing.empty()) job.not_placed.clear();

@@ -38,7 +38,7 @@ bool says_it_serves(const job::Spec& spec) {
 // neither port nor check, and a change of its image would replace it, too.
 bool ends_where_it_began(const View& view, const job::Spec& spec) {
     if (!runs_once(view, spec)) return false;
-    return job::project_of(spec.name).empty() ||
+    return job::is_batch(spec) || job::project_of(spec.name).empty() ||
            is_awaited(view, spec.name, After::Condition::Complete);
 }
 
@@ -50,12 +50,14 @@ bool is_meant(const job::Spec& spec, const NodeFacts& facts) {
 }
 
 bool may_have(const job::Spec& spec, std::uint32_t index, const NodeId& node) {
+    if (job::has_trigger(spec)) return false;
     if (spec.global && SHOAL_MUTANT(ForgetSlotOwner)) return true;
     return spec.global ? index == slot_of(node) : index < spec.replicas;
 }
 
 std::vector<WantedSlot> wanted_slots(const View& view, const job::Spec& spec) {
     std::vector<WantedSlot> out;
+    if (job::has_trigger(spec)) return out;
     if (!spec.global) {
         out.resize(spec.replicas);
         for (std::uint32_t index = 0; index < spec.replicas; ++index) {
@@ -103,6 +105,7 @@ std::string out_of_place_at(const View& view, const job::Spec& spec, const NodeI
 
 bool runs_once(const View& view, const job::Spec& spec) {
     if (spec.restart != RestartPolicy::Never) return false;
+    if (job::is_batch(spec)) return true;
     if (is_awaited(view, spec.name, After::Condition::Complete)) return true;
     return !says_it_serves(spec) && !is_awaited(view, spec.name, After::Condition::Healthy);
 }

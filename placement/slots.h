@@ -22,7 +22,7 @@ struct WantedSlot {
 };
 
 // The slots of the job. A global job has those of present nodes that could run it, in the order of
-// their names.
+// their names. A job with a trigger has none between its runs.
 [[nodiscard]] std::vector<WantedSlot> wanted_slots(const View& view, const job::Spec& spec);
 
 // True if the node may have that slot as far as the job says.
@@ -44,7 +44,7 @@ struct WantedSlot {
 // jobs that are never restarted and are no servers: a job that has ports, a check or several
 // replicas is one, and so is one that others wait for to be healthy. (Compose files of servers
 // often leave `restart` out, and then they are never restarted either.) If others wait for the job
-// to complete, it runs once whatever it looks like.
+// to complete, or if it is a batch, it runs once whatever it looks like.
 [[nodiscard]] bool runs_once(const View& view, const job::Spec& spec);
 
 // Whether a second replica has to wait because the first may still run under an agent that is down.

@@ -71,7 +71,10 @@ std::optional<StopReason> Executor::outdone(Instant now, const Promise& promise,
         return held.node == view_.self && held.claim.epoch == promise.epoch;
     };
     const auto is_wanted = [&](const Claim& claim) { return !view_.is_outdated(claim); };
-    if (!is_wanted(ours) && is_done(promise.slot, spec)) return StopReason::Superseded;
+    // Two versions of a batch never run at once, so the old one does not wait for its successor.
+    if (!is_wanted(ours) && (job::is_batch(spec) || is_done(promise.slot, spec))) {
+        return StopReason::Superseded;
+    }
     bool wanted_stands = false;
     for (const Held& held : others) {
         if (!stands(held.claim)) continue;
@@ -224,6 +227,14 @@ void Executor::tick(Instant now, Effects& out) {
         if (run.trial_ends <= now) {
             run.trial_ends = kNever;
             say(id, out);
+        }
+        if (run.times_out <= now) {
+            Promise& promise = *ledger_.find(id);
+            promise.attempts.phase = AttemptPhase::TimedOut;
+            run.times_out = now + config_.stop_retry;
+            out.push_back(Persist{++last_token_, {ledger_.row(promise)}});
+            out.push_back(
+                StopContainer{id, StopReason::TimedOut, promise.spec.container.stop_grace_ms});
         }
         ask_if_well(now, id, out);
         if (run.restarting && run.act_at <= now) {

@@ -251,6 +251,7 @@ void Agent::on(Instant now, const ClientJob& job, Effects& out) {
     if (known != nullptr && !known->tombstone) {
         const auto before = job::open(known->body.view(), facts_.level);
         if (before && job::template_hash(before->spec.container) == spec.template_hash &&
+            !job::changes_batch(before->spec, spec) &&
             job.spec.template_gen <= before->spec.template_gen) {
             spec.template_gen = before->spec.template_gen;
             spec.template_hash = before->spec.template_hash;
