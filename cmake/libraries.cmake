@@ -38,6 +38,12 @@ list(REMOVE_DUPLICATES grpc_STATIC_LIBRARIES)
 shoal_external(grpc grpc++_unsecure grpc_unsecure gpr upb address_sorting cares protobuf ${grpc_STATIC_LIBRARIES}
     SHARED ZLIB::ZLIB Threads::Threads)
 
+# Time zones are read with Abseil too.
+pkg_check_modules(timezone REQUIRED QUIET absl_time)
+list(FILTER timezone_STATIC_LIBRARIES INCLUDE REGEX "^absl_")
+list(REMOVE_DUPLICATES timezone_STATIC_LIBRARIES)
+shoal_external(timezone ${timezone_STATIC_LIBRARIES} SHARED Threads::Threads)
+
 # These two are compiled once from their headers.
 foreach(name fmt spdlog)
     add_library(external_${name} STATIC ${CMAKE_CURRENT_LIST_DIR}/libraries/${name}.cpp)

@@ -88,7 +88,7 @@ set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 # Without netbase, nft lists protocols by number instead of by name.
 # containerd.io is Docker's package: it conflicts with Debian's two, and provides them without a version,
 # which satisfies no dependency that names one.
-set(CPACK_DEBIAN_PACKAGE_DEPENDS "adduser, nftables, netbase, iproute2, wireguard-tools, ca-certificates, \
+set(CPACK_DEBIAN_PACKAGE_DEPENDS "adduser, nftables, netbase, iproute2, wireguard-tools, ca-certificates, tzdata, \
 containerd (>= 1.6) | containerd.io (>= 1.6), runc | containerd.io")
 # For kernels without WireGuard. Debian's have it.
 set(CPACK_DEBIAN_PACKAGE_SUGGESTS wireguard-go)

@@ -43,11 +43,17 @@ std::string updated_state(const Document& slot) {
     return state;
 }
 
+// A replica of a batch is not finished while it runs.
+template <class Document>
+bool has_reached_goal(const Document& slot, const std::string& state) {
+    return slot.contains("attempt") ? state == "complete" : is_healthy_or_complete(state);
+}
+
 template <class Document>
 bool is_steady_slot(const Document& slot, WallTime now) {
     if (flag_field(slot, "outdated")) return false;
     const auto state = text_field(slot, "state");
-    if (state != "healthy") return state == "complete";
+    if (state != "healthy" || slot.contains("attempt")) return state == "complete";
     const auto since = parse_time(text_field(slot, "since"));
     return since && now.ms - since->ms >= kSteadyAfter.count();
 }
@@ -63,7 +69,7 @@ ReleaseStatus release_status(const Document& job, WallTime now) {
     for (std::size_t i = 0; i < listed; ++i) {
         const auto state = updated_state(slots[i]);
         if (!state.empty()) ++out.updated;
-        if (is_healthy_or_complete(state)) ++out.healthy;
+        if (has_reached_goal(slots[i], state)) ++out.healthy;
         if (is_steady_slot(slots[i], now)) ++steady;
     }
     out.wanted = std::max<std::uint64_t>(out.wanted, listed);

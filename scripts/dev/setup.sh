@@ -10,7 +10,7 @@ build_packages=(g++ cmake ninja-build pkg-config ccache mold git
 test_packages=(libgtest-dev libgmock-dev librapidcheck-dev python3 valgrind
     openssl clang libclang-rt-dev clang-tidy binutils mmdebstrap debian-archive-keyring
     shellcheck flake8 mypy
-    nftables netbase wireguard-tools wireguard-go iproute2 iptables bind9-dnsutils
+    nftables netbase tzdata wireguard-tools wireguard-go iproute2 iptables bind9-dnsutils
     containerd runc busybox-static musl-tools)
 bench_packages=(iproute2 python3)
 # Making and judging the Debian package; the root it is tried in.

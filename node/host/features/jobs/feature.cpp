@@ -3,9 +3,11 @@
 #include "node/host/core/node_names.h"
 #include "node/host/features/jobs/job_routes.h"
 #include "node/host/features/jobs/newer_job.h"
+#include "node/host/features/jobs/time_zones.h"
 #include "placement/level.h"
 
 #include <array>
+#include <utility>
 
 namespace shoal::host {
 namespace {
@@ -13,11 +15,11 @@ namespace {
 // clang-format off
 
 constexpr auto kJobShapes = std::to_array<Shape>({
-    {"JobLine", "name:text image:text mode:text replicas:number healthy:number pending:number ports:[text] generation:number conflict:flag sealed?:flag"},
+    {"JobLine", "name:text image:text mode:text replicas:number healthy:number pending:number ports:[text] generation:number conflict:flag sealed?:flag trigger?:text next_run?:text"},
     {"Release", "wanted:number updated:number healthy:number steady:flag"},
     {"Losing", "author:text at:text deleted:flag"},
     {"Replica", "state:text node:text epoch:number restarts:number since:text detail:text ports:[number] health:text check_failures:number check_output:text address?:text exit_code?:number"},
-    {"Slot", "Replica index:number of?:text outdated?:flag successor?:Replica last_node?:text"},
+    {"Slot", "Replica index:number of?:text outdated?:flag successor?:Replica last_node?:text attempt?:number"},
     {"JobSlot", "Slot job:text"},
     {"EndingSlot", "job:text index:number node:text standing:text reachable:flag state:text since:text detail:text of?:text"},
     {"Pending", "index:number sentence:text of?:text"},
@@ -27,7 +29,7 @@ constexpr auto kJobShapes = std::to_array<Shape>({
 constexpr auto kJobRoutes = std::to_array<Route>({
     {"GET", "/v1/jobs", Who::Member, "", "", "[JobLine]", "lists the jobs", list_jobs},
     {"GET", "/v1/jobs/{name}/explain", Who::Member, "", "", "name:text coordinator:text wanted:number healthy:number pending:[Pending] nodes:[Bid] remark?:text", "explains why replicas of a job are not placed", explain_job},
-    {"GET", "/v1/jobs/{name}", Who::Member, "", "", "Job generation:number conflict:flag losing:[Losing] healthy:number release:Release slots:[Slot]", "returns a job and its replicas", show_job},
+    {"GET", "/v1/jobs/{name}", Who::Member, "", "", "Job generation:number conflict:flag losing:[Losing] healthy:number release:Release slots:[Slot] trigger?:text next_run?:text timezone_outdated:flag", "returns a job and its replicas", show_job},
     {"PUT", "/v1/jobs/{name}", Who::Member, kOfNewWrite, "NewJob", "Written name:text unkept:[text]", "creates or updates a job", put_job},
     {"DELETE", "/v1/jobs/{name}", Who::Member, kOfWrite, "", "Written name:text", "removes a job", delete_job},
     {"POST", "/v1/jobs/{name}/scale", Who::Member, kOfNewWrite, "replicas:number", "Written name:text", "sets the number of replicas of a job", scale_job},
@@ -35,6 +37,7 @@ constexpr auto kJobRoutes = std::to_array<Route>({
     {"POST", "/v1/jobs/{name}/start", Who::Member, kOfWrite, "{}", "Written name:text", "starts the replicas of a stopped job", start_job},
     {"POST", "/v1/jobs/{name}/restart", Who::Member, kOfWrite, "{}", "Written name:text", "replaces a job's replicas with a rolling update", restart_job},
     {"GET", "/v1/slots", Who::Member, "ending:flag|number", "", "[JobSlot|EndingSlot]", "lists the replicas of all jobs, or the replicas that are still stopping", list_slots},
+    {"GET", "/v1/timezones/{name}", Who::Member, "", "", "name:text now:text", "returns the time in a time zone, if this node knows the zone", show_time_zone},
 });
 
 // clang-format on
@@ -46,6 +49,9 @@ JobsFeature::JobsFeature() : Feature(kJobRoutes, kJobShapes) {}
 std::vector<std::string> JobsFeature::warnings(const Member& member) const {
     const auto sight = member.sight();
     auto out = upgrade_warnings(sight);
+    for (auto& warning : time_zone_warnings(sight.cluster.view(), member.clock().wall())) {
+        out.push_back(std::move(warning));
+    }
     const auto level = placement::common_level(sight.cluster.view(), sight.now);
     if (level.held_by) {
         out.push_back(display_name(sight.cluster, *level.held_by) +

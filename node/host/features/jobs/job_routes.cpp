@@ -1,9 +1,11 @@
 #include "node/host/features/jobs/job_routes.h"
 
 #include "node/api/job_json.h"
+#include "node/host/features/jobs/batch_views.h"
 #include "node/host/features/jobs/ending_view.h"
 #include "node/host/features/jobs/meant_job.h"
 #include "node/host/features/jobs/operations.h"
+#include "node/host/features/jobs/time_zones.h"
 #include "node/host/features/jobs/views.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
@@ -45,7 +47,21 @@ void change_job(const Call& call, jobs::Action action, std::optional<std::uint32
 }  // namespace
 
 void list_jobs(const Call& call) {
-    call.respond(answer(view_jobs(call.member().cluster())));
+    const auto& cluster = call.member().cluster();
+    json lines = view_jobs(cluster);
+    for (auto& line : lines) {
+        const auto* spec = cluster.view().spec(line["name"].get<std::string>());
+        if (spec != nullptr) add_trigger(*spec, call.clock().wall(), line);
+    }
+    call.respond(answer(lines));
+}
+
+void show_time_zone(const Call& call) {
+    const WallTime now = call.clock().wall();
+    const auto table = read_time_zone(call.name, now);
+    if (!table) return call.respond(error(table.error()));
+    const json body{{"name", call.name}, {"now", job::format_time(now.ms / 1000, *table)}};
+    call.respond(answer(body));
 }
 
 void list_slots(const Call& call) {

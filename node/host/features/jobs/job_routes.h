@@ -9,6 +9,7 @@ void list_jobs(const Call& call);
 void list_slots(const Call& call);
 void explain_job(const Call& call);
 void show_job(const Call& call);
+void show_time_zone(const Call& call);
 
 void put_job(const Call& call);
 void scale_job(const Call& call);

@@ -7,6 +7,7 @@
 #include "node/host/features/images/pulls.h"
 #include "node/host/features/jobs/meant_job.h"
 #include "node/host/features/jobs/newer_job.h"
+#include "node/host/features/jobs/time_zones.h"
 #include "node/host/images/records.h"
 #include "node/host/images/unkept.h"
 #include "node/job/port_range.h"
@@ -163,6 +164,9 @@ void submit(Member& member, const Caller& caller, job::Spec spec, const WriteOpt
     if (common.level < kReservationLevel) job::expand_port_ranges(spec);
     if (auto refused = refuse_newer(member.sight(), spec)) {
         return done(reject(std::move(*refused)), {});
+    }
+    if (const auto zoned = store_time_zones(spec, member.clock().wall()); !zoned) {
+        return done(reject(zoned.error()), {});
     }
     const images::PullWish wish{.image = spec.container.image};
     find_image(member, wish, member.clock().wall(),

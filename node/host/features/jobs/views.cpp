@@ -5,7 +5,9 @@
 #include "node/base/rendezvous.h"
 #include "node/host/core/network_views.h"
 #include "node/host/core/node_names.h"
+#include "node/host/features/jobs/batch_views.h"
 #include "node/host/features/jobs/job_json.h"
+#include "node/host/features/jobs/time_zones.h"
 #include "node/host/images/copier.h"
 #include "node/host/sys/clock.h"
 #include "node/job/text.h"
@@ -202,6 +204,7 @@ json slots_of(const ClusterView& agent, const std::string& name, const job::Spec
         if (node) slot["of"] = display_name(agent, *node);
         out.push_back(std::move(slot));
     }
+    add_batch_progress(agent.view(), spec, out);
     return out;
 }
 
@@ -294,6 +297,10 @@ std::optional<json> view_job(const ClusterView& agent, const std::string& name, 
     out["slots"] = slots_of(agent, name, *spec);
     out["replicas"] = out["slots"].size();
     out["release"] = api::release_json(api::release_status(out, now));
+    // A job with a trigger has no replicas between its runs, and keeps their number.
+    if (job::has_trigger(*spec) && !spec->global) out["replicas"] = spec->replicas;
+    add_trigger(*spec, now, out);
+    out["timezone_outdated"] = has_outdated_time_zone(*spec, now);
     return out;
 }
 

@@ -1,0 +1,40 @@
+#include "node/host/features/jobs/batch_views.h"
+
+#include "placement/batch/batch.h"
+
+#include <cstdint>
+#include <set>
+#include <string>
+
+namespace shoal::host {
+
+void add_batch_progress(const placement::View& view, const job::Spec& spec, nlohmann::json& slots) {
+    if (!job::is_batch(spec)) return;
+    std::set<std::uint32_t> admitted;
+    for (const auto& slot : admitted_slots(view, spec, placement::wanted_slots(view, spec))) {
+        admitted.insert(slot.index);
+    }
+    const std::string reason =
+        admitted.empty()
+            ? "waiting for the replicas of the previous version to stop"
+            : "waiting for its turn: parallelism is " + std::to_string(spec.batch.parallelism);
+    for (auto& slot : slots) {
+        const bool has_node = !slot["node"].get<std::string>().empty();
+        slot["attempt"] = has_node ? slot["restarts"].get<std::uint64_t>() + 1 : 0;
+        if (slot["state"] == "pending" && !admitted.contains(slot["index"].get<std::uint32_t>())) {
+            slot["state"] = "waiting";
+            slot["detail"] = reason;
+        }
+    }
+}
+
+void add_trigger(const job::Spec& spec, WallTime now, nlohmann::json& out) {
+    if (!job::has_trigger(spec)) return;
+    out["trigger"] = spec.schedule.empty() ? "manual" : "schedule";
+    const bool is_stopped = !spec.global && spec.replicas == 0;
+    if (const auto tick = job::next_tick(spec.schedule, now.ms / 1000); tick && !is_stopped) {
+        out["next_run"] = job::format_time(tick->time, tick->schedule->offsets);
+    }
+}
+
+}  // namespace shoal::host
