@@ -149,7 +149,7 @@ Outcome<void> check_names(const ComposeFile& file, const std::vector<std::string
 // What of the build is refused; the rest of the file matters to `up`.
 Outcome<void> check_keys(const ComposeFile& file, const Service& service) {
     for (const auto& finding : file.refused) {
-        if (!compose::lies_within(finding.path, {"services", service.name, "build"})) continue;
+        if (!compose::lies_within(finding.path, {"*", service.name, "build"})) continue;
         return failed({Exit::Failed, "build " + service.name,
                        compose::to_string(finding.path) + ": " + finding.why,
                        "to ignore this key: --allow-ignored " + compose::to_string(finding.path)});

@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <concepts>
 #include <filesystem>
+#include <string_view>
 #include <system_error>
 #include <utility>
 
@@ -216,6 +217,7 @@ Result<Json> restart_policy(const std::string& word) {
 }
 
 std::string title_of(const std::string& object) {
+    if (object == "schedule" || object == "batch") return "Schedule and batch options";
     return object == "process"  ? "Container options"
            : object == "health" ? "Health check options"
                                 : "Options";
@@ -232,9 +234,17 @@ struct JobFlags::Collector {
         job::each_member(field, Collector{flags, member.name});
     }
 
+    // The flags describe one object, of which apply_batch_flags() makes the list.
+    void operator()(const job::Member& member, form::Plain /*how*/,
+                    const std::vector<job::Schedule>& /*field*/) const {
+        const job::Schedule any;
+        job::each_member(any, Collector{flags, member.name});
+    }
+
     void operator()(const job::Member& member, const auto& how, const auto& field) const {
         if (*member.flag == '\0') return;
-        auto [read, repeats] = taken(how, field);
+        auto [read, repeats] =
+            std::string_view{member.name} == "cron" ? texts() : taken(how, field);
         flags.push_back({.object = object,
                          .member = member.name,
                          .names = member.flag,

@@ -33,8 +33,7 @@ void deactivate_others(ComposeFile& file, const std::set<std::string>& selected)
     }
     std::erase_if(project.services, [&](const auto& one) { return !selected.contains(one.name); });
     const auto is_of_another = [&](const compose::Finding& finding) {
-        const auto& path = finding.path;
-        return path.size() > 1 && path[0] == "services" && !selected.contains(path[1]);
+        return is_of_a_service(finding) && !selected.contains(finding.path[1]);
     };
     std::erase_if(file.refused, is_of_another);
     std::erase_if(file.ignored, is_of_another);

@@ -138,6 +138,7 @@ std::string project_tree(const ComposeFile& file, const std::vector<Step>& steps
                            replicas_of(step), printable(short_image(text_at(job, "image"))));
         if (step.kind != Step::Kind::Remove) {
             branch(out, "ports", texts_at(job, "ports"));
+            branch(out, "schedule", texts_of(items_at(job, "schedule"), "cron"));
             branch(out, "volumes", mounts_of(job, folders));
         }
         branch(out, "changes", changes_of(step));

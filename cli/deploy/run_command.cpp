@@ -157,10 +157,14 @@ void add_options(Command& command, RunWords& words) {
     };
     add("--name", words.name, "name of the job (default: generated from the image name)", "NAME");
     auto replicas = add("--replicas", words.replicas, "number of replicas (default 1)", "N");
+    auto completions =
+        add("--completions", words.completions, "run a batch of N replicas to completion", "N");
+    completions.not_with(replicas);
     command
         .add_flag("--global", words.global,
                   "run one replica on every node, including nodes that join later")
-        .not_with(replicas);
+        .not_with(replicas)
+        .not_with(completions);
     add("-e,--env", words.environment,
         "set an environment variable; K alone copies it from the current environment; repeatable",
         "K=V");

@@ -1,5 +1,6 @@
 #include "cli/deploy/run_job.h"
 
+#include "cli/deploy/schedules.h"
 #include "cli/text/files.h"
 #include "cli/text/text.h"
 #include "node/api/encoding.h"
@@ -143,6 +144,7 @@ Outcome<Json> job_of(const RunWords& words, const World& world) {
     job["restart"] = default_restart(words);
     if (words.remove && words.detach) job["remove_after_ms"] = kLogsKeptMs;
     if (auto done = words.flags.put_into(job); !done) return failed(done.error());
+    if (auto done = apply_batch_flags(words, job); !done) return failed(done.error());
     if (auto done = check_memory(words.flags, "memory", "--memory"); !done) {
         return failed(done.error());
     }

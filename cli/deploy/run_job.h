@@ -24,7 +24,8 @@ struct RunWords {
     JobFlags flags{};   // of all other members of a job
     bool pull = false;  // ask the image's registry, although it is known
     bool detach = false;
-    bool remove = false;  // run once, and remove the job afterwards
+    bool remove = false;        // run once, and remove the job afterwards
+    std::string completions{};  // the replicas of a batch
 };
 
 // What has a port, or is wanted more than once, is there to serve: it is started again whatever it

@@ -309,7 +309,8 @@ private:
 
 bool wants_exact_output(const Context& context, const Json& job) {
     const auto format = context.flags.shape.format;
-    return count_at(job, "replicas") == 1 && !context.world.out_is_terminal &&
+    const bool starts_once = number_at(member(job, "batch"), "retries") == 0;
+    return count_at(job, "replicas") == 1 && starts_once && !context.world.out_is_terminal &&
            (format == Format::Columns || format == Format::WideColumns);
 }
 

@@ -13,6 +13,7 @@
 #include "cli/deploy/project_tree.h"
 #include "cli/deploy/project_upgrade.h"
 #include "cli/deploy/project_warnings.h"
+#include "cli/deploy/schedules.h"
 #include "cli/frame/commands.h"
 #include "cli/frame/write.h"
 #include "cli/jobs/compose_file.h"
@@ -159,7 +160,7 @@ Exit tell_nothing_to_do(Context& context, const ComposeFile& file, const std::ve
         if (with_jobs) view.document.push_back(step.there);
         view.names.push_back(step.name);
         well += count_well(step.there);
-        all += count_at(step.there, "replicas");
+        if (!step.there.contains("trigger")) all += count_at(step.there, "replicas");
     }
     const auto subject = words.services.empty() ? "project " + file.project.name + " is"
                          : steps.size() == 1    ? view.names.front() + " is"
@@ -264,6 +265,7 @@ Outcome<ComposeFile> load_for_up(Context& context, const UpArguments& arguments)
     if (done) done = validate_jobs(*file);
     if (done) done = resolve_node_ids(context, file->project);
     if (done) done = adapt_to_older_nodes(context, *file);
+    if (done) done = check_time_zones(context, *file);
     if (!done) return failed(done.error());
     warn_of_ignored_keys(context, *file);
     warn_of_project(context, file->project);

@@ -88,6 +88,7 @@ std::vector<std::string> differences_of(const Json& wanted, const Json& existing
     if (!is_same_image(text_at(wanted, "image"), text_at(existing, "image"), digests)) {
         out.emplace_back("image");
     }
+    if (is_set(existing, "timezone_outdated")) out.emplace_back("time zone rules");
     for (const auto& item : wanted.items()) {
         if (item.key() == "image") continue;
         const auto& told = member(existing, item.key().c_str());

@@ -1,5 +1,6 @@
 // `shoal ls`: what runs, one line each. `job ls` is the exact form.
 #include "cli/frame/commands.h"
+#include "cli/jobs/batches.h"
 #include "cli/jobs/replicas.h"
 #include "cli/jobs/settling.h"
 #include "cli/text/human.h"
@@ -49,6 +50,7 @@ States done_of(const Json& slots) {
 
 Cell note_of(const Json& job, const States& troubles, std::uint64_t done) {
     std::vector<std::string> parts;
+    if (job.contains("trigger")) parts.push_back(describe_trigger(job));
     if (done > 0) parts.push_back(fmt::format("{} complete", done));
     if (is_set(job, "conflict")) parts.emplace_back("CONFLICT");
     for (const auto& [state, count] : troubles) {

@@ -1,5 +1,6 @@
 #include "cli/jobs/settling.h"
 
+#include "cli/jobs/batches.h"
 #include "node/api/release_status.h"
 #include "node/api/replicas.h"
 
@@ -56,7 +57,7 @@ bool Settling::note(milliseconds now, const std::string& name, const Json& slot)
     auto& known = at->second;
     const bool same =
         !first && known.state == state && known.epoch == epoch && known.restarts == restarts;
-    if (!first) {
+    if (!first && !is_batch_replica(slot)) {  // A batch has its own limit of retries.
         const auto before = known.epoch == epoch ? known.restarts : 0;
         known.crashes += restarts > before ? restarts - before : 0;
     }

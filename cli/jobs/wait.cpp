@@ -1,5 +1,6 @@
 #include "cli/jobs/wait.h"
 
+#include "cli/jobs/batches.h"
 #include "cli/jobs/job.h"
 #include "cli/jobs/last_words.h"
 #include "cli/jobs/progress.h"
@@ -7,6 +8,7 @@
 #include "cli/jobs/replicas.h"
 #include "cli/text/human.h"
 #include "cli/text/text.h"
+#include "node/api/release_status.h"
 
 #include <fmt/format.h>
 
@@ -43,13 +45,14 @@ public:
           ahead_(awaited_.size()) {}
 
     Outcome<Exit> run() {
-        const auto deadline = now() + context_.flags.timeout.value_or(kWait);
+        auto deadline = now() + context_.flags.timeout.value_or(kWait);
         for (;;) {
             if (auto polled = poll(); !polled) return failed(polled.error());
             if (settling_.stage() == Stage::Settled) return Exit::Ok;
             if (settling_.stage() == Stage::Crashing) return failed(crashing());
             look_into_pending();
             if (is_hopeless()) return failed(not_settled(Exit::NotPlaced));
+            deadline = extended_for_batches(deadline);
             if (now() >= deadline) return failed(too_late());
             if (!context_.world.pause(kPollEvery)) return interrupted();
         }
@@ -69,6 +72,12 @@ public:
 
 private:
     [[nodiscard]] milliseconds now() const { return context_.world.now(); }
+
+    // Without --timeout, the time does not run out while a replica of a batch is at work.
+    [[nodiscard]] milliseconds extended_for_batches(milliseconds deadline) const {
+        if (context_.flags.timeout || !is_any_batch_running(jobs_)) return deadline;
+        return std::max(deadline, now() + kWait);
+    }
 
     [[nodiscard]] std::string names(std::string_view separator) const {
         return join(names(), separator);
@@ -149,7 +158,7 @@ private:
         std::uint64_t well = 0;
         std::uint64_t all = 0;
         for (std::size_t i = 0; i < ahead_.size(); ++i) {
-            all += count_at(ahead_[i], "replicas");
+            all += api::read_release(ahead_[i], WallTime{}).wanted;
             well += count_well(ahead_[i]);
             for (const auto& slot : items_at(ahead_[i], "slots")) {
                 lines.push_back(progress_line(awaited_[i].name, slot,
@@ -157,8 +166,9 @@ private:
             }
         }
         const bool steady = settling_.stage() == Stage::Steady;
-        progress_.show(fmt::format("{}: {} of {} healthy{}", names(", "), well,
-                                   counted(all, "replica"), steady ? "; confirming for 5 s" : ""),
+        progress_.show(fmt::format("{}: {} of {} {}{}", names(", "), well, counted(all, "replica"),
+                                   ahead_.size() == 1 ? goal_of(ahead_.front()) : "healthy",
+                                   steady ? "; confirming for 5 s" : ""),
                        steady ? Progress::Summary::Remark : Progress::Summary::Passing, lines);
     }
 
@@ -194,7 +204,7 @@ private:
         for (std::size_t i = 0; i < ahead_.size(); ++i) {
             const auto updated = count_well(ahead_[i]);
             const auto all = count_at(ahead_[i], "replicas");
-            if (updated >= all) continue;
+            if (updated >= all || ahead_[i].contains("trigger")) continue;
             unfinished.push_back(awaited_[i].name);
             lines.push_back(fmt::format("{}: {} of {} updated", awaited_[i].name, updated,
                                         counted(all, "replica")));
@@ -213,9 +223,10 @@ private:
     [[nodiscard]] std::string state_of_things() const {
         std::vector<std::string> lines;
         for (std::size_t i = 0; i < ahead_.size(); ++i) {
-            lines.push_back(fmt::format("{}: {} of {} healthy", awaited_[i].name,
-                                        count_well(ahead_[i]),
-                                        counted(count_at(ahead_[i], "replicas"), "replica")));
+            if (ahead_[i].contains("trigger")) continue;
+            lines.push_back(fmt::format("{}: {} of {} {}", awaited_[i].name, count_well(ahead_[i]),
+                                        counted(count_at(ahead_[i], "replicas"), "replica"),
+                                        goal_of(ahead_[i])));
             add_problems(i, lines);
         }
         return join(lines, "\n");
@@ -234,7 +245,8 @@ private:
     Failure crashing() {
         const auto& name = settling_.crashing();
         const auto slot = slot_named(name);
-        const bool once = count_at(slot, "restarts") == 0 && text_at(slot, "state") == "failed";
+        const bool once = (count_at(slot, "restarts") == 0 || is_batch_replica(slot)) &&
+                          text_at(slot, "state") == "failed";
         const bool orderly = text_at(slot, "detail").starts_with(kOrderlyEnd);
         const auto headline = name + (once      ? " has failed"
                                       : orderly ? " exits with status 0 and is restarted repeatedly"
@@ -314,6 +326,12 @@ void show_jobs(Context& context, const Waiting& waiting, Ending ending) {
               replica_table(context, slots) + waiting.reasons().tables(),
               {}};
     print(view, context.flags.shape, context.world.out);
+    for (const auto& job : jobs) {
+        if (!context.talkative() || !job.contains("trigger")) continue;
+        context.world.out << printable(
+                                 text_at(job, "name").append(": ").append(describe_trigger(job)))
+                          << '\n';
+    }
 }
 
 }  // namespace

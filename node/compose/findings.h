@@ -25,6 +25,12 @@ struct Finding {
     return finding.treatment == Treatment::Refused || finding.treatment == Treatment::NotYet;
 }
 
+// If so, the second key of its path is the name of the service or job.
+[[nodiscard]] inline bool is_of_a_service(const Finding& finding) {
+    const auto& path = finding.path;
+    return path.size() > 1 && (path[0] == "services" || path[0] == "jobs");
+}
+
 // Keys nobody knows become problems.
 std::vector<Finding> find_unhonoured(const Value& root, Problems& problems);
 

@@ -21,6 +21,13 @@ std::string_view take_part(std::string_view& pattern) {
     return part;
 }
 
+// An entry of `jobs` has the keys of a service, so the patterns for those apply to it too.
+std::string_view key_for(std::string_view pattern, const Path& path, const std::string& key) {
+    const bool is_job = &key == &path.front() && key == "jobs";
+    return is_job && pattern.starts_with("services.*.") ? std::string_view{"services"}
+                                                        : std::string_view{key};
+}
+
 bool is_extension(const Path& path) {
     return std::any_of(path.begin(), path.end(), [](const std::string& key) {
         return key.starts_with(kExtension) && key != kOurs;
@@ -50,8 +57,9 @@ std::span<const KeyRule> key_rules() {
 }
 
 bool matches(std::string_view pattern, const Path& path) {
-    for (const auto& key : path) {
+    for (const auto& written : path) {
         if (pattern.empty()) return false;
+        const auto key = key_for(pattern, path, written);
         const auto part = take_part(pattern);
         if (part == kBelow) return true;
         if (part != "*" && part != key) return false;
@@ -72,7 +80,8 @@ std::vector<std::string_view> known_keys(const Path& parent) {
     for (const auto& rule : kKeyRules) {
         auto rest = rule.pattern;
         auto fits = true;
-        for (const auto& key : parent) {
+        for (const auto& written : parent) {
+            const auto key = key_for(rest, parent, written);
             const auto part = take_part(rest);
             if (part == "*" ? key == kItem : part != key) fits = false;
         }

@@ -86,6 +86,8 @@ constexpr auto kMergeRules = std::to_array<MergeRule>({
     {"services.*.command", Merging::Later},
     {"services.*.entrypoint", Merging::Later},
     {"services.*.healthcheck.test", Merging::Later},
+    {"services.*.x-shoal.schedule", Merging::Later},
+    {"jobs.*.triggers.schedule", Merging::Later},
 
     {"services.*.environment", Merging::Settings},
     {"services.*.labels", Merging::Settings},

@@ -19,7 +19,7 @@ using SharedVariables = std::shared_ptr<const Variables>;
 constexpr std::size_t kIncludedDepthMax = 32;
 
 // What of an included file becomes part of the one that includes it.
-constexpr std::array<std::string_view, 6> kResources{"services", "volumes", "networks",
+constexpr std::array<std::string_view, 7> kResources{"services", "jobs",    "volumes", "networks",
                                                      "secrets",  "configs", "models"};
 
 // What one item of `include` says.
@@ -156,8 +156,10 @@ private:
         auto out = sum(std::move(roots), wanted.folder, variables);
         way_.pop_back();
         if (out && *variables != *outer) {
-            for (const auto& service : at(out->root, "services").members) {
-                out->variables.emplace(service.key, variables);
+            for (const auto* group : {"services", "jobs"}) {
+                for (const auto& service : at(out->root, group).members) {
+                    out->variables.emplace(service.key, variables);
+                }
             }
         }
         return out;

@@ -1,6 +1,7 @@
 #include "node/compose/project.h"
 
 #include "node/base/ascii.h"
+#include "node/compose/batch.h"
 #include "node/compose/first_release.h"
 #include "node/compose/model.h"
 #include "node/compose/mount_sources.h"
@@ -55,7 +56,9 @@ public:
         if (!read_root() || !resolve_name()) return failed();
         const auto unhonoured = find_unhonoured(out_.root, problems_);
         out_.findings.insert(out_.findings.end(), unhonoured.begin(), unhonoured.end());
+        move_jobs_to_services(out_.root, problems_);
         read_services();
+        check_batches(out_, problems_);
         revert_first_release_keys(out_, as_before_);
         if (problems_.empty()) {
             if (auto problem = hold_against_schema(out_.root)) problems_.add(std::move(*problem));
@@ -225,9 +228,8 @@ private:
         share_volumes();
         settle_order(out_.services, {out_.inactive.begin(), out_.inactive.end()}, problems_);
         std::erase_if(out_.findings, [&](const Finding& finding) {
-            return finding.path.size() > 1 && finding.path[0] == "services" &&
-                   std::find(out_.inactive.begin(), out_.inactive.end(), finding.path[1]) !=
-                       out_.inactive.end();
+            return is_of_a_service(finding) && std::find(out_.inactive.begin(), out_.inactive.end(),
+                                                         finding.path[1]) != out_.inactive.end();
         });
     }
 

@@ -156,11 +156,12 @@ Json resolved(const Project& project) {
             out[member.key] = escaped(to_json(member.value));
             continue;
         }
-        auto services = Json::object();
+        out["services"] = Json::object();
         for (const auto& service : project.services) {
-            services[service.name] = resolved_service(service, *member.value.find(service.name));
+            const Value& keys = *member.value.find(service.name);
+            const char* group = keys.find("triggers") == nullptr ? "services" : "jobs";
+            out[group][service.name] = resolved_service(service, keys);
         }
-        out["services"] = std::move(services);
     }
     return out;
 }

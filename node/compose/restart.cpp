@@ -22,6 +22,7 @@ void imply_restart(Project& project) {
             is_said(at(deploy, "replicas")) || mode == "replicated" || mode == "global";
         const bool has_policy =
             !at(keys, "restart").text.empty() || is_said(at(deploy, "restart_policy"));
+        if (job::is_batch(service.job)) continue;
         if (!implies || has_policy || awaited.contains(service.name)) continue;
         service.job.restart = job::RestartPolicy::OnFailure;
         project.remarks.push_back(

@@ -36,6 +36,7 @@ struct Compiled {
         service["exclude_from_hc"] = Document::object();
         // And younger ones of the specification itself.
         service["pre_start"] = Document::object();
+        service["triggers"] = Document::object();  // of the entries of `jobs` (batch.h)
         for (auto& form : service["build"]["oneOf"]) {
             if (form.contains("properties")) {
                 form["properties"]["no_cache_filter"] = Document::object();

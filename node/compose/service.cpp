@@ -4,6 +4,7 @@
 #include "node/api/replicas.h"
 #include "node/base/ascii.h"
 #include "node/base/no_words.h"
+#include "node/compose/batch.h"
 #include "node/compose/environment.h"
 #include "node/compose/health.h"
 #include "node/compose/mounts.h"
@@ -119,6 +120,7 @@ public:
         read_placement(at(at(from_, "deploy"), "placement"), out_, problems_, remarks_);
         read_service_labels();
         read_restart();
+        read_batch(from_, around_, out_, problems_, remarks_);
         read_grace();
         container_.health = read_health(at(from_, "healthcheck"), problems_);
         out_.after = read_dependencies(at(from_, "depends_on"), at(from_, "links"), problems_);

@@ -166,9 +166,9 @@ TEST(Findings, AreOnePerPlace) {
               "unsupported services.web.uts 4:5\nignored services.web.attach 5:5\n");
     EXPECT_EQ(findings("    security_opt: ['no-new-privileges:true', 'seccomp:mine.json']\n"),
               "unsupported services.web.security_opt[1] 4:46\n");
-    EXPECT_EQ(
-        findings("    deploy: {mode: global-job, update_config: {parallelism: 2}}\n"),
-        "not yet services.web.deploy.mode 4:14\nwarning services.web.deploy.update_config 4:32\n");
+    EXPECT_EQ(findings("    deploy: {mode: every-node, update_config: {parallelism: 2}}\n"),
+              "unsupported services.web.deploy.mode 4:14\nwarning "
+              "services.web.deploy.update_config 4:32\n");
     EXPECT_EQ(findings("networks: {a: {driver: bridge}, b: {attachable: true}}\n"),
               "ignored networks.b.attachable 4:37\n");
     EXPECT_EQ(findings("    ports: [{target: 80, name: http}]\n"),

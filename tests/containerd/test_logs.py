@@ -19,6 +19,15 @@ class Logs(OneNode):
         self.assertEqual(ran.code, 0, ran)
         return ran.out
 
+    def test_a_batch_numbers_its_containers_and_retries_one_that_times_out(self):
+        script = 'echo "part $SHOAL_INDEX of $SHOAL_COUNT"; [ "$SHOAL_INDEX" = 0 ] || sleep 1000'
+        self.apply(self.agent, name="work", image="test/busybox:1", replicas=2, command=["sh", "-c", script],
+                   stop_grace_ms=100, batch={"retries": 1, "timeout_ms": 2000})
+        until(lambda: [slot.get("exit_code") for slot in self.job(self.agent, "work")["slots"]] == [0, 124],
+              "one is complete, and the other has timed out", self.agent)
+        until(lambda: self.logs("work").count("part 1 of 2") == 2, "both attempts are in the log", self.agent)
+        self.assertEqual(self.logs("work").count("part 0 of 2"), 1)
+
     def test_three_replicas_are_merged_followed_over_a_restart_and_read_when_gone(self):
         # Each says something at once, and something more for every file that appears in its /tmp.
         self.run_script("web", 3, 'echo "$SHOAL_SLOT is here"; echo "$SHOAL_SLOT complains" >&2; '

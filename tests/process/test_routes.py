@@ -120,6 +120,7 @@ class Routes(RouteTest):
         self.ask(a, "POST /v1/init", body={})
         self.ask(b, "POST /v1/join", body={"seeds": [a.address], "token": self.token_of(a)})
         self.jobs(a)
+        self.batches(a)
         self.values(a)
         self.services(a)
         self.images()
@@ -186,6 +187,14 @@ class Routes(RouteTest):
         self.settles(a, "GET /v1/jobs/{name}", lambda job: job["healthy"] == 3, name="slow")
         self.ask(a, "DELETE /v1/jobs/{name}", "slow")
         self.settles(a, "GET /v1/slots", len, query="?ending=1")
+
+    def batches(self, a):
+        self.ask(a, "GET /v1/timezones/{name}", "Europe/Berlin")
+        self.apply(a, name="leap", image="x", schedule=[{"cron": "0 0 29 2 *"}], batch={"retries": 1})
+        self.ask(a, "GET /v1/jobs")
+        self.ask(a, "GET /v1/jobs/{name}", "leap")
+        self.apply(a, name="work", image="fake/exit:0", batch={"enabled": True})
+        self.settles(a, "GET /v1/jobs/{name}", lambda job: job["slots"][0]["attempt"] == 1, name="work")
 
     def values(self, a):
         self.ask(a, "PUT /v1/kv/{key}", "a/b", body={"value": "text"})

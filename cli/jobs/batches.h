@@ -1,0 +1,39 @@
+// What the commands that list and wait for jobs need to know of batches and scheduled jobs.
+#pragma once
+
+#include "cli/text/json.h"
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+namespace shoal::cli {
+
+// An agent reports `attempt` for the replicas of a batch only.
+[[nodiscard]] inline bool is_batch_replica(const Json& slot) {
+    return slot.contains("attempt");
+}
+
+// The state that the job's replicas are to reach.
+[[nodiscard]] inline const char* goal_of(const Json& job) {
+    const auto& slots = items_at(job, "slots");
+    return std::any_of(slots.begin(), slots.end(), is_batch_replica) ? "complete" : "healthy";
+}
+
+[[nodiscard]] inline bool is_any_batch_running(const std::vector<Json>& jobs) {
+    return std::any_of(jobs.begin(), jobs.end(), [](const Json& job) {
+        const auto& slots = items_at(job, "slots");
+        return std::any_of(slots.begin(), slots.end(), [](const Json& slot) {
+            return is_batch_replica(slot) && text_at(slot, "state") == "healthy";
+        });
+    });
+}
+
+// When the job runs next; empty for a job without a trigger.
+[[nodiscard]] inline std::string describe_trigger(const Json& job) {
+    if (job.contains("next_run")) return "next run " + text_at(job, "next_run");
+    if (!job.contains("trigger")) return {};
+    return text_at(job, "trigger") == "manual" ? "no schedule" : "schedule suspended";
+}
+
+}  // namespace shoal::cli
