@@ -168,6 +168,8 @@ std::string_view to_string(StopReason reason) {
             return "its health check fails";
         case StopReason::Expired:
             return "job expired";
+        case StopReason::TimedOut:
+            return "timed out";
     }
     return "unknown";
 }

@@ -89,10 +89,11 @@ enum class StopReason : std::uint8_t {
     Replaced = 7,       // its replacement waits here for what both need
     Unhealthy = 8,      // its check fails; it is started again
     Expired = 9,        // the job's time to live has run out
+    TimedOut = 10,      // an attempt of a batch has exceeded its timeout; a retry may follow
 };
 
 [[nodiscard]] constexpr bool valid(StopReason reason) {
-    return reason <= StopReason::Expired;
+    return reason <= StopReason::TimedOut;
 }
 
 [[nodiscard]] std::string_view to_string(StopReason reason);

@@ -58,7 +58,15 @@ std::vector<api::FieldChange> differences_of(Json wanted, const Json& existing,
     if (wanted.contains("files")) {
         wanted["files"] = as_told(member(wanted, "files"), member(existing, "files"));
     }
-    return api::diff_jobs(nlohmann::json(existing), nlohmann::json(wanted));
+    auto out = api::diff_jobs(nlohmann::json(existing), nlohmann::json(wanted));
+    if (is_set(existing, "timezone_outdated")) {
+        // Submitting the job again stores the current rules. No container is replaced.
+        out.push_back({.field = "timezone_rules",
+                       .visibility = api::FieldChange::Visibility::Always,
+                       .before = "outdated",
+                       .after = "current"});
+    }
+    return out;
 }
 
 // Keeps the folder that a project was first brought up from. Another folder in its label would be

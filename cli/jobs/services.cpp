@@ -1,5 +1,6 @@
 // `shoal ls`: what runs, one line each. `job ls` is the exact form.
 #include "cli/frame/commands.h"
+#include "cli/jobs/batches.h"
 #include "cli/jobs/job.h"
 #include "cli/jobs/replicas.h"
 #include "cli/jobs/settling.h"
@@ -53,6 +54,7 @@ Cell note_of(const Json& job, const States& troubles, std::uint64_t done, WallTi
     if (text_at(job, "mode") == "replicated" && count_at(job, "replicas") == 0) {
         parts.emplace_back("stopped");
     }
+    if (job.contains("trigger")) parts.push_back(describe_trigger(job));
     if (done > 0) parts.push_back(fmt::format("{} complete", done));
     if (is_set(job, "conflict")) parts.emplace_back("CONFLICT");
     for (const auto& [state, count] : troubles) {

@@ -8,6 +8,7 @@
 #include "node/base/result.h"
 #include "node/base/time.h"
 #include "node/job/after.h"
+#include "node/job/batch.h"
 #include "node/job/files.h"
 #include "node/job/health.h"
 #include "node/job/mounts.h"
@@ -177,6 +178,9 @@ struct Spec {
     std::uint32_t remove_after_ms = 0;  // after all its replicas have ended; 0: it stays
     std::uint32_t ttl_ms = 0;           // the job is removed this long after its last renewal
     WallTime expires{};                 // set by the accepting node, with set_ttl()
+    std::vector<Schedule> schedule{};
+    ManualStart manual = ManualStart::Allowed;
+    BatchOptions batch{};
     Rest rest{};
     friend bool operator==(const Spec&, const Spec&) = default;
 
@@ -187,7 +191,7 @@ auto fields(Is<Spec> auto& v) {
     return std::tie(v.name, v.replicas, v.container, v.constraints, v.per_node_max, v.restart,
                     v.on_partition, v.reconcile, v.template_gen, v.spread, v.naming,
                     v.on_volume_loss, v.after, v.global, v.template_hash, v.remove_after_ms,
-                    v.ttl_ms, v.expires, v.rest);
+                    v.ttl_ms, v.expires, v.schedule, v.manual, v.batch, v.rest);
 }
 
 // Starts the job's time to live at `now`. A `ttl_ms` of 0 makes the job permanent.

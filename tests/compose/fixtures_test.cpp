@@ -33,6 +33,16 @@ void expect_file(const std::filesystem::path& path, const std::string& text) {
                                       << "SHOAL_REWRITE=1 compose_tests";
 }
 
+// Leaves out the newer fields that have their default, so that a new field changes no fixture.
+Json without_newer_defaults(Json spec) {
+    const auto defaults =
+        Json::parse(R"({"ttl_ms": 0, "schedule": [], "manual": "allowed", "batch": {}})");
+    for (const auto& field : defaults.items()) {
+        if (spec.at(field.key()) == field.value()) spec.erase(field.key());
+    }
+    return spec;
+}
+
 std::string verdict_on(const Fixture& fixture) {
     const auto project = load(source_of(fixture));
     if (!project) return lines_of(project.error());
@@ -48,7 +58,7 @@ std::string verdict_on(const Fixture& fixture) {
         for (const auto& problem : service.privileges) {
             out += "needs privilege: " + problem.what + "\n";
         }
-        out += job_of(*project, service, "").dump(2) + "\n";
+        out += without_newer_defaults(job_of(*project, service, "")).dump(2) + "\n";
     }
     return out;
 }
