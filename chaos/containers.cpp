@@ -1,6 +1,7 @@
 // Invariants of containers that start, run and stop: S6, S7, S9, S19, S26, S40, S41 and S43.
 #include "chaos/oracles.h"
 #include "chaos/ports.h"
+#include "node/agent/node_settings.h"
 #include "placement/slots.h"
 
 #include <algorithm>
@@ -98,6 +99,9 @@ void Oracles::effect(const Machine& m, const agent::StopContainer& e) {
             break;
         case StopReason::Replaced:
             good = m.agent->placement().ledger().successor(e.id) != nullptr;
+            break;
+        case StopReason::DrainDeadline:
+            good = agent::read_settings(m.agent->store(), m.id).mode.deadline.has_value();
             break;
         case StopReason::NoLedgerEntry:
         case StopReason::Unhealthy:

@@ -7,6 +7,7 @@
 //
 //     shoal-mutants [BUG | --share K/N]      one bug, or every N-th of them from the K-th on
 #include "chaos/apart.h"
+#include "chaos/maintenance.h"
 #include "chaos/older_node.h"
 #include "chaos/run.h"
 #include "node/base/mutant.h"
@@ -34,6 +35,7 @@ struct Case {
     std::uint32_t nodes = 3;
     bool everyday = false;  // whether the run goes on with everyday use, where alone the bug shows
     bool older = false;     // whether it is a run beside an older node instead
+    std::optional<Violation> (*own_run)(std::uint64_t seed) = nullptr;  // or this run
 };
 
 constexpr std::uint64_t kSeeds = 200;
@@ -116,6 +118,14 @@ const std::vector<Case>& cases() {
         {Mutant::NeverSealLate, "NeverSealLate", {"S46"}, 4, false, true},
         {Mutant::WaitForOlder, "WaitForOlder", {"L14"}, 4, false, true},
         {Mutant::KeepChosenPorts, "KeepChosenPorts", {"S43"}},
+        {Mutant::DrainStopsFirst,
+         "DrainStopsFirst",
+         {"S70", "S9"},
+         4,
+         false,
+         false,
+         run_maintenance},
+        {Mutant::ForgetCordon, "ForgetCordon", {"S71"}, 4, false, false, run_maintenance},
         {Mutant::OwnSubnetFirst, "OwnSubnetFirst", {"L13"}},
         {Mutant::ForgetSubnetRank, "ForgetSubnetRank", {"S44"}},
         {Mutant::KeepDisputedSubnet, "KeepDisputedSubnet", {"L13"}, 5},
@@ -131,7 +141,8 @@ std::string outcome(const Case& one, std::uint64_t seed) {
         if (std::freopen("/dev/null", "w", stderr) == nullptr) _exit(3);
         active_mutant = one.mutant;
         const RunOptions options{.nodes = one.nodes, .seed = seed, .everyday = one.everyday};
-        const auto violation = one.older ? run_beside_older_node(seed) : run(options).violation;
+        const auto own_run = one.older ? run_beside_older_node : one.own_run;
+        const auto violation = own_run != nullptr ? own_run(seed) : run(options).violation;
         Name out{};
         if (violation) violation->invariant.copy(out.data(), out.size() - 1);
         return out;

@@ -17,6 +17,7 @@ std::string tell(const agent::Input& input) {
         Overloaded{
             [](const agent::Start&) { return std::string{"starts"}; },
             [](const agent::Leave&) { return std::string{"is told to leave"}; },
+            [](const agent::PrepareShutdown&) { return std::string{"prepares to shut down"}; },
             [](const agent::PersistFailed& e) {
                 return "journal refuses batch " + std::to_string(e.token);
             },

@@ -20,6 +20,12 @@ bool is_doubted(const placement::Placement& placement, Instant now, const NodeId
     return peer->second.standing == Standing::Suspect || placement.flaps().damped(now, node);
 }
 
+// Such a node bids for the successors of its own replicas only.
+bool is_cordoned(const placement::View& view, const NodeId& node) {
+    const auto facts = view.facts.find(node);
+    return facts != view.facts.end() && !facts->second.availability.is_open();
+}
+
 // Whether two nodes saw many lost at one time: their turns then begin together.
 bool keep_time(const placement::Brake& one, const placement::Brake& other, Instant now) {
     if (!one.holds(now) || !other.holds(now)) return false;
@@ -101,6 +107,7 @@ void Oracles::check_takers(const Machine& m, const agent::Effects& effects) {
             if (!verdict.bids || !asked[e->slot.job].second.contains(other)) continue;
             if (takers[e->slot.job].contains(other)) continue;
             if (!placement.view().is_present(other)) continue;
+            if (is_cordoned(placement.view(), other)) continue;
             if (is_doubted(placement, cluster_.now(), other)) continue;
             if (awards.is_at_limit(cluster_.now(), placement.view(), *spec, other)) continue;
             fail("S23", m.facts.name + " awards " + to_string(e->slot) + " to " +

@@ -2,6 +2,7 @@
 // the other promised ones again once it has heard from another node.
 #include "node/base/mutant.h"
 #include "placement/executor.h"
+#include "placement/maintenance/cordon.h"
 
 #include <algorithm>
 #include <utility>
@@ -146,7 +147,7 @@ void Executor::may_restart(Instant now, Effects& out) {
         const job::Spec* wanted = view_.spec(id.slot.job);
         const bool done = wanted != nullptr && is_done(id.slot, *wanted);
         if (done || later_runs(id) || healthy_elsewhere(view_, id.slot) ||
-            must_not_have(spec, id.slot.index)) {
+            must_not_have(spec, id.slot.index) || is_evicted(facts_.availability, spec)) {
             set_state(now, id, ClaimState::Lost, done ? "has already completed" : "runs elsewhere",
                       out);
             release(id, out);

@@ -3,6 +3,7 @@
 #include "node/base/mutant.h"
 #include "node/job/text.h"
 #include "placement/executor.h"
+#include "placement/maintenance/cordon.h"
 #include "placement/older_nodes.h"
 #include "placement/publishing.h"
 #include "placement/slots.h"
@@ -90,6 +91,9 @@ std::vector<Reason> Executor::reasons_against(Instant now, const BidRequest& req
     const bool ignored = SHOAL_MUTANT(BidInTrouble);
     if (!trouble_.empty() && !ignored) out.push_back({Filter::NoRuntime, 0, 0, trouble_});
     if (draining_) out.push_back({Filter::Draining, 0, 0, "drains"});
+    if (!may_bid(facts_.availability, view_.spec(request.job), ledger_, volumes_)) {
+        out.push_back({Filter::Draining, 0, 0, closed_reason(facts_)});
+    }
     if (!listed_ || !settled_) out.push_back({Filter::NotSettled, 0, 0, "has just started"});
     if (now < disk_trusted_at_) {
         out.push_back({Filter::Disk, 0, 0, "its disk refused a write a moment ago"});
@@ -195,7 +199,9 @@ std::optional<RefusedSlot> Executor::refusal(const Award& award, const AwardedSl
         no.why = why;
         return no;
     };
-    if (draining_) return because(Refusal::Draining);
+    if (draining_ || !may_accept(facts_.availability, view_.self, award.spec, wanted, volumes_)) {
+        return because(Refusal::Draining);
+    }
     if (view_.is_deleted(award.spec)) return because(Refusal::Deleted);
     if (const job::Spec* spec = view_.spec(award.spec.name)) {
         no.template_gen = spec->template_gen;

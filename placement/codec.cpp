@@ -2,6 +2,7 @@
 
 #include "node/base/wire.h"
 #include "placement/ledger.h"
+#include "placement/maintenance/settings.h"
 #include "placement/types.h"
 
 #include <algorithm>
@@ -38,6 +39,14 @@ Bytes encode_facts(const NodeFacts& facts) {
 
 Result<NodeFacts> decode_facts(ByteView bytes) {
     return wire::decode<NodeFacts>(bytes);
+}
+
+Bytes encode_settings(const NodeSettings& settings) {
+    return wire::encode(settings);
+}
+
+Result<NodeSettings> decode_settings(ByteView bytes) {
+    return wire::decode<NodeSettings>(bytes);
 }
 
 Bytes encode_volume(const VolumeRecord& record) {

@@ -88,10 +88,11 @@ enum class StopReason : std::uint8_t {
     NoLedgerEntry = 6,  // in our namespace, without complete labels
     Replaced = 7,       // its replacement waits here for what both need
     Unhealthy = 8,      // its check fails; it is started again
+    DrainDeadline = 9,  // the node is drained, and the deadline that an operator set has passed
 };
 
 [[nodiscard]] constexpr bool valid(StopReason reason) {
-    return reason <= StopReason::Unhealthy;
+    return reason <= StopReason::DrainDeadline;
 }
 
 [[nodiscard]] std::string_view to_string(StopReason reason);

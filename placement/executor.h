@@ -73,6 +73,7 @@ public:
     void remove_volume(const VolumeId& id, Effects& out);
     // The folder `path` of this host is the volume from now on.
     void hold_volume(const VolumeId& id, const std::string& path, Effects& out);
+    void set_facts(Instant now, const NodeFacts& facts, Effects& out);
     void roster_changed(Instant now, Effects& out);
     void asked(Instant now, const BidRequest& request, NodeId from, Effects& out);
     void awarded(Instant now, const Award& award, NodeId from, Effects& out);

@@ -159,6 +159,15 @@ auto fields(Is<FactsSeen> auto& v) {
     return std::tie(v.node, v.facts);
 }
 
+// This node's own facts have changed. Unlike FactsSeen, this does not wait for the disk.
+struct OwnFacts {
+    NodeFacts facts{};
+};
+
+auto fields(Is<OwnFacts> auto& v) {
+    return std::tie(v.facts);
+}
+
 struct PeerChanged {
     NodeId peer{};
     Standing standing = Standing::Alive;
@@ -254,10 +263,10 @@ auto fields(Is<Forget> auto& v) {
     return std::tie(v.jobs, v.peers);
 }
 
-using Input =
-    Choice<std::variant<Start, RuntimeListed, RuntimeReported, JobChanged, ClaimsSeen, FactsSeen,
-                        PeerChanged, SyncedWith, Receive, Drain, Persisted, PersistFailed, Tick,
-                        DiskSpace, RuntimeTroubled, VolumeSeen, SetVolume, CheckReport, ImageSeen,
-                        LocalHealth, ClaimRefused, ImageWeighed, Forget, PermitSeen, HostDevices>>;
+using Input = Choice<
+    std::variant<Start, RuntimeListed, RuntimeReported, JobChanged, ClaimsSeen, FactsSeen,
+                 PeerChanged, SyncedWith, Receive, Drain, Persisted, PersistFailed, Tick, DiskSpace,
+                 RuntimeTroubled, VolumeSeen, SetVolume, CheckReport, ImageSeen, LocalHealth,
+                 ClaimRefused, ImageWeighed, Forget, PermitSeen, HostDevices, OwnFacts>>;
 
 }  // namespace shoal::placement

@@ -3,6 +3,7 @@
 #include "node/job/text.h"
 #include "placement/coordinator.h"
 #include "placement/executor.h"
+#include "placement/maintenance/cordon.h"
 #include "placement/older_nodes.h"
 #include "placement/publishing.h"
 #include "placement/slots.h"
@@ -35,6 +36,34 @@ Duration Coordinator::retry_after(std::uint32_t failures) {
     return wait - Duration{static_cast<Duration::rep>(random_.below(half + 1))};
 }
 
+std::vector<Reason> unfit_by_facts(const View& view, const NodeId& node, const job::Spec& spec) {
+    std::vector<Reason> out;
+    const NodeFacts& facts = view.facts.at(node);
+    if (!facts.runtime) out.push_back({Filter::NoRuntime, 0, 0, std::string{kNoRuntime}});
+    if (facts.draining) out.push_back({Filter::Draining, 0, 0, "drains"});
+    if (is_too_old(view, node, spec.name)) {
+        out.push_back({Filter::Constraint, 0, 0, std::string{kNeedsUpgrade}});
+    }
+    for (const Constraint& constraint : spec.constraints) {
+        if (!holds(constraint, facts)) {
+            out.push_back({Filter::Constraint, 0, 0, "lacks " + to_string(constraint)});
+        }
+    }
+    if (needs_privilege(spec.container.process) && !facts.privileged &&
+        !view.permits.cover(spec, node)) {
+        out.push_back({Filter::Privilege, 0, 0, std::string{kNoPrivilege}});
+    }
+    if (facts.runtime && !facts.routes && any_shared(spec.container.ports)) {
+        out.push_back({Filter::Constraint, 0, 0, std::string{kNoRoutes}});
+    }
+    if (const auto bind = forbidden_bind(spec.container.mounts, facts.binds); !bind.empty()) {
+        out.push_back(
+            {Filter::Bind, 0, 0,
+             "does not allow containers to mount " + bind + " (its agent's --allow-bind)"});
+    }
+    return out;
+}
+
 // Why a node is not even asked, by what is known of it here.
 std::vector<Reason> Coordinator::unfit(Instant now, const NodeId& node,
                                        const job::Spec& spec) const {
@@ -47,34 +76,11 @@ std::vector<Reason> Coordinator::unfit(Instant now, const NodeId& node,
         out.push_back({Filter::Unreachable, 0, 0, "is " + std::string{what}});
         return out;
     }
-    const auto known = view_.facts.find(node);
-    if (known == view_.facts.end()) {
+    if (!view_.facts.contains(node)) {
         out.push_back({Filter::NotSettled, 0, 0, "has not reported its capacity yet"});
         return out;
     }
-    const NodeFacts& facts = known->second;
-    if (!facts.runtime) out.push_back({Filter::NoRuntime, 0, 0, std::string{kNoRuntime}});
-    if (facts.draining) out.push_back({Filter::Draining, 0, 0, "drains"});
-    if (is_too_old(view_, node, spec.name)) {
-        out.push_back({Filter::Constraint, 0, 0, std::string{kNeedsUpgrade}});
-    }
-    for (const Constraint& constraint : spec.constraints) {
-        if (!holds(constraint, facts)) {
-            out.push_back({Filter::Constraint, 0, 0, "lacks " + to_string(constraint)});
-        }
-    }
-    if (needs_privilege(spec.container.process) && !facts.privileged &&
-        !view_.permits.cover(spec, node)) {
-        out.push_back({Filter::Privilege, 0, 0, std::string{kNoPrivilege}});
-    }
-    if (facts.runtime && !facts.routes && any_shared(spec.container.ports)) {
-        out.push_back({Filter::Constraint, 0, 0, std::string{kNoRoutes}});
-    }
-    if (const auto bind = forbidden_bind(spec.container.mounts, facts.binds); !bind.empty()) {
-        out.push_back(
-            {Filter::Bind, 0, 0,
-             "does not allow containers to mount " + bind + " (its agent's --allow-bind)"});
-    }
+    out = unfit_by_facts(view_, node, spec);
     const auto failed = failed_on_.find({spec.name, spec.template_gen, node});
     if (failed != failed_on_.end() && failed->second.until > now) {
         out.push_back({Filter::Backoff, 0, 0, "failed to run it a moment ago"});
@@ -96,6 +102,7 @@ std::vector<NodeId> Coordinator::candidates(Instant now, const job::Spec& spec, 
     std::vector<NodeId> doubtful;
     const auto weigh = [&](const NodeId& node) {
         auto reasons = unfit(now, node, spec);
+        add_closed_reason(view_, node, spec, missing, reasons);
         if (spec.global && !wanted.contains(node)) {
             if (reasons.empty())
                 reasons.push_back({Filter::PerNodeMax, 1, 1, "already has its replica"});
@@ -260,6 +267,7 @@ void Coordinator::clear(Instant now, const job::Spec& spec, Job& job, Effects& o
         for (const auto& [node, bid] : round.bids) {
             if (!view_.is_present(node)) continue;  // Lost since it bid.
             if ((only && *only != node) || (instead && instead != round.instead)) continue;
+            if (!only && !is_open_for(view_, node, spec, need)) continue;
             const auto taken = picks[node].size();
             if (taken >= bid.prices.size() || taken >= kSlotsPerAward) continue;
             // A replica that takes the place of another does not raise their number.

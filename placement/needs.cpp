@@ -3,6 +3,7 @@
 #include "node/base/mutant.h"
 #include "node/base/rendezvous.h"
 #include "placement/coordinator.h"
+#include "placement/maintenance/cordon.h"
 #include "placement/older_nodes.h"
 #include "placement/slots.h"
 
@@ -163,7 +164,7 @@ void Coordinator::tell_unseen(const Holding& holding, Survey& survey) const {
 // template, and where the job wants it?
 void Coordinator::look_at(const Holding& holding, Survey& survey) const {
     const Claim& claim = *holding.claim;
-    const bool moves = is_to_move(holding, survey);
+    const bool moves = is_to_move(holding, survey) || move_target(view_, *holding.node, claim);
     if (!holding.is_current || moves) {
         const auto facts = view_.facts.find(*holding.node);
         const bool may_stay = !holding.is_current &&

@@ -7,7 +7,9 @@
 #include "node/base/level.h"
 #include "node/base/result.h"
 #include "placement/job_words.h"
+#include "placement/maintenance/availability.h"
 
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <string>
@@ -18,13 +20,15 @@ namespace shoal::placement {
 
 // What a node says of itself (fact "node/self" of its origin log).
 struct NodeFacts {
+    static constexpr std::size_t kReleasedFields = 13;  // see fields_in_use()
+
     std::string name{};
     std::string zone{};
     std::string version{};
     std::map<std::string, std::string> labels{};
     Resources capacity{};
-    bool runtime = false;  // false: bids nothing (--runtime none)
-    bool draining = false;
+    bool runtime = false;   // false: bids nothing (--runtime none)
+    bool draining = false;  // it leaves the cluster
     std::vector<Endpoint> addresses{};
     bool privileged = false;            // runs jobs that need privileges (--allow-privileged)
     std::vector<std::string> binds{};   // folders that containers may mount, and all below them
@@ -32,12 +36,14 @@ struct NodeFacts {
     // How often a device came that a job had lacked here: then others ask this node again.
     std::uint64_t devices_came = 0;
     bool routes = false;  // its containers have networks of their own, so they can share a port
+    Availability availability{};
     friend bool operator==(const NodeFacts&, const NodeFacts&) = default;
 };
 
 auto fields(Is<NodeFacts> auto& v) {
     return std::tie(v.name, v.zone, v.version, v.labels, v.capacity, v.runtime, v.draining,
-                    v.addresses, v.privileged, v.binds, v.level, v.devices_came, v.routes);
+                    v.addresses, v.privileged, v.binds, v.level, v.devices_came, v.routes,
+                    v.availability);
 }
 
 [[nodiscard]] Bytes encode_facts(const NodeFacts& facts);

@@ -28,6 +28,7 @@ Effects Placement::step(Instant now, const Input& input) {
                    [&](const LocalHealth& health) { executor_.set_unwell(health.bad); },
                    [&](const ImageSeen& seen) { executor_.images().seen(seen); },
                    [&](const ImageWeighed& weighed) { executor_.images().weighed(weighed); },
+                   [&](const OwnFacts& own) { executor_.set_facts(now, own.facts, out); },
                    [&](const auto& event) { on(now, event, out); },
                },
                input);

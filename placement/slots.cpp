@@ -3,6 +3,7 @@
 #include "node/base/mutant.h"
 #include "node/job/text.h"
 #include "placement/executor.h"
+#include "placement/maintenance/cordon.h"
 #include "placement/older_nodes.h"
 
 #include <algorithm>
@@ -84,18 +85,23 @@ std::string shown(const View& view, const job::Spec& spec, std::uint32_t index) 
     return spec.name + " on a node that is not known any more";
 }
 
+bool is_movable(const View& view, const job::Spec& spec) {
+    return !spec.global && !ends_where_it_began(view, spec);
+}
+
 std::string out_of_place_at(const View& view, const job::Spec& spec, const NodeId& node,
                             std::uint32_t beside) {
     const auto facts = view.facts.find(node);
     // Replicas of global jobs are stopped by their executors. Of a node that is away nothing is
     // known.
-    const bool is_asked = !spec.global && !ends_where_it_began(view, spec) &&
-                          facts != view.facts.end() && view.is_present(node);
+    const bool is_asked =
+        is_movable(view, spec) && facts != view.facts.end() && view.is_present(node);
     if (!is_asked || SHOAL_MUTANT(StayAnywhere)) return {};
     if (is_too_old(view, node, spec.name)) return std::string{kNeedsUpgrade};
     for (const Constraint& constraint : spec.constraints) {
         if (!holds(constraint, facts->second)) return "lacks " + to_string(constraint);
     }
+    if (facts->second.availability.is_drained()) return closed_reason(facts->second);
     if (spec.per_node_max == 0 || beside < spec.per_node_max) return {};
     return "already has " + std::to_string(beside) + " of at most " +
            std::to_string(spec.per_node_max) + " replicas";

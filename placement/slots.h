@@ -34,6 +34,13 @@ struct WantedSlot {
 // True if the node is one of those a job is for: they hold all its constraints.
 [[nodiscard]] bool is_meant(const job::Spec& spec, const NodeFacts& facts);
 
+// Why a node cannot run the job according to its facts, which must be known.
+[[nodiscard]] std::vector<Reason> unfit_by_facts(const View& view, const NodeId& node,
+                                                 const job::Spec& spec);
+
+// False for global jobs, and for jobs that are left to finish on the node where they began.
+[[nodiscard]] bool is_movable(const View& view, const job::Spec& spec);
+
 // Why the job no longer wants its replica on that node, as in "lacks node.zone == west"; empty if
 // it does. `beside`: how many other replicas of the job the node has. A job that runs once may
 // end where it began, unless it is a service of a project and nobody waits for it to complete.

@@ -1,6 +1,7 @@
 // When the executor stops what it runs, and how: only on the evidence listed in StopReason.
 #include "node/base/mutant.h"
 #include "placement/executor.h"
+#include "placement/maintenance/cordon.h"
 #include "placement/slots.h"
 
 #include <algorithm>
@@ -44,6 +45,7 @@ std::optional<StopReason> Executor::evidence(Instant now, const ContainerId& id,
     if (!may_have(spec, id.slot.index, view_.self)) return StopReason::ScaledDown;
     if (spec.global && !is_meant(spec, facts_)) return StopReason::ConstraintBroken;
     if (stop_all_) return StopReason::Draining;
+    if (is_evicted(facts_.availability, spec)) return StopReason::DrainDeadline;
     return outdone(now, promise, spec, run);
 }
 
@@ -163,6 +165,18 @@ void Executor::claims_changed(Instant now, const SlotId& slot, Effects& out) {
         const bool over = at->second.state == ClaimState::Failed && is_done_better(at->second);
         if (over) out.push_back(PublishClaim{slot, at->first.epoch, std::nullopt});
         at = over ? given_up_.erase(at) : std::next(at);
+    }
+}
+
+void Executor::set_facts(Instant now, const NodeFacts& facts, Effects& out) {
+    const NodeFacts before = std::exchange(facts_, facts);
+    if (before.labels == facts.labels && before.availability == facts.availability) return;
+    std::vector<ContainerId> all;
+    for (const auto& [id, run] : runs_.all()) {
+        all.push_back(id);
+    }
+    for (const ContainerId& id : all) {
+        reconsider(now, id, out);
     }
 }
 

@@ -3,6 +3,7 @@
 #include "node/base/mutant.h"
 #include "placement/coordinator.h"
 #include "placement/implied.h"
+#include "placement/maintenance/cordon.h"
 #include "placement/publishing.h"
 #include "placement/slots.h"
 
@@ -71,7 +72,8 @@ std::string Coordinator::only_there(Instant now, const job::Spec& spec, const Ne
     if (need.stop_first && need.only) {
         return "its replica on " + view_.name_of(*need.only) + " is replaced in place";
     }
-    return pins_.of(now, spec, need.index).why;
+    const auto why = pins_.of(now, spec, need.index).why;
+    return why.empty() && need.only ? "the replica moves to " + view_.name_of(*need.only) : why;
 }
 
 // How a replica is replaced. The new one starts first if the two can run beside one another, on the
@@ -83,6 +85,7 @@ Need Coordinator::update_of(Instant now, const job::Spec& spec, const Job& job, 
     Need need{.index = index,
               .replaces = Replaces{old.node, old.claim.epoch, ReplaceKind::Moved},
               .only = spec.global ? old.node : pinned};
+    if (!need.only && !stays) need.only = move_target(view_, old.node, old.claim);
     // If the rounds before were about other replicas, this one still gets rounds of its own.
     const auto patience = config_.patience + (others_missing ? 2U : 0U);
     // If the new template failed to start, lack of room is not the reason. Then the old replica

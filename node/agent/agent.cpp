@@ -2,6 +2,7 @@
 
 #include "node/agent/epitaph.h"
 #include "node/agent/facts.h"
+#include "node/agent/node_settings.h"
 #include "node/agent/tokens.h"
 #include "node/agent/undertaker.h"
 #include "node/base/check.h"
@@ -27,6 +28,15 @@ constexpr Duration kHandOverMax = std::chrono::seconds{60};
 constexpr Duration kWallEvery = std::chrono::minutes{1};
 constexpr Duration kTellTimeEvery = std::chrono::milliseconds{500};
 
+// Whether this node is the only one. If it has met others, their standing decides, not the seeds.
+bool starts_alone(const membership::Membership& membership, const NodeId& self, bool has_seeds) {
+    const auto members = membership.members();
+    if (members.size() <= 1) return !has_seeds;
+    return std::all_of(members.begin(), members.end(), [&](const membership::Member& member) {
+        return member.claim.about == self || member.standing == Standing::Left;
+    });
+}
+
 }  // namespace
 
 Agent::Agent(Identity identity, const Config& config, Random random, const Signer& signer,
@@ -49,13 +59,26 @@ Effects Agent::step(Instant now, const Input& input) {
     if (!tells_time) tell_time(now);
     std::visit([&](const auto& event) { on(now, event, out); }, input);
     run_errands(now, out);
+    if (maintenance_.advance(now, placement_.view())) {
+        if (leaving_.step == Leaving::Draining && maintenance_.has_departed()) {
+            on(now, Leave{false, leaving_.deadline}, out);
+        } else {
+            publish_facts();
+        }
+        run_errands(now, out);
+    }
+    // A step of leaving may be done as soon as it begins: a node alone has nothing to hand over.
+    while (tells_time && leaving_.next_by <= now) {
+        follow_leave(now, out);
+        run_errands(now, out);
+    }
     return out;
 }
 
 Instant Agent::wakeup() const {
     const Instant next =
-        std::min({membership_.wakeup(), store_.wakeup(), placement_.wakeup(), leave_by_});
-    return std::min(next, wall_read_at_ + kWallEvery);
+        std::min({membership_.wakeup(), store_.wakeup(), placement_.wakeup(), leaving_.next_by});
+    return std::min({next, maintenance_.wakeup(), wall_read_at_ + kWallEvery});
 }
 
 // The wall time, from the last reading and the time that has passed since.
@@ -88,8 +111,8 @@ void Agent::run_errands(Instant now, Effects& out) {
                        },
                        [&](const store::Input& in) {
                            carry_all(store_.step(now, in));
-                           if (leaving_ == Leaving::HandingOver && store_.is_handed_over()) {
-                               leave_by_ = std::min(leave_by_, now);
+                           if (leaving_.step == Leaving::HandingOver && store_.is_handed_over()) {
+                               leaving_.next_by = std::min(leaving_.next_by, now);
                            }
                        },
                        [&](const placement::Input& in) { carry_all(placement_.step(now, in)); },
@@ -104,26 +127,21 @@ void Agent::on(Instant now, const Start& start, Effects& out) {
     errands_.push_back(
         membership::Input{membership::Start{start.advertised, start.has_seeds, start.facts.zone}});
     run_errands(now, out);  // Now membership has its incarnation and its old roster.
-    errands_.push_back(
-        placement::Input{placement::Start{start.facts, is_alone(start), start.volumes}});
+    maintenance_.start(now, wall_, read_settings(store_, self_));
+    errands_.push_back(placement::Input{
+        placement::Start{maintenance_.applied_to(start.facts),
+                         starts_alone(membership_, self_, start.has_seeds), start.volumes}});
     errands_.push_back(placement::Input{placement::Tick{wall_}});
     errands_.push_back(store::Input{store::Start{membership_.incarnation(), boot_}});
     facts_ = start.facts;
     publish_facts();
 }
 
-// Whether this node is the only one. If it has met others, their standing decides, not the seeds.
-bool Agent::is_alone(const Start& start) const {
-    const auto members = membership_.members();
-    if (members.size() <= 1) return !start.has_seeds;
-    return std::all_of(members.begin(), members.end(), [&](const membership::Member& member) {
-        return member.claim.about == self_ || member.standing == Standing::Left;
-    });
-}
-
 void Agent::publish_facts() {
-    const Blob facts{placement::encode_facts(facts_)};
+    placement::OwnFacts own{maintenance_.applied_to(facts_)};
+    const Blob facts{placement::encode_facts(own.facts)};
     errands_.push_back(store::Input{store::Publish{{{kSelfFact, facts}}}});
+    errands_.push_back(placement::Input{std::move(own)});
 }
 
 void Agent::on(Instant now, const Receive& receive, Effects& /*out*/) {
@@ -216,7 +234,7 @@ void Agent::on(Instant /*now*/, const CheckReported& reported, Effects& /*out*/)
 }
 
 void Agent::on(Instant /*now*/, const ClientWrite& write, Effects& out) {
-    if (leaving_ == Leaving::HandingOver) {
+    if (leaving_.step == Leaving::HandingOver) {
         out.push_back(WriteDone{.request = write.request,
                                 .outcome = store::WriteOutcome::Failed,
                                 .key = write.key,
@@ -273,14 +291,23 @@ void Agent::on(Instant now, const ClientJob& job, Effects& out) {
 // dead.
 void Agent::on(Instant now, const Leave& leave, Effects& /*out*/) {
     const Duration grace = leave.now ? Duration{0} : leave.deadline;
-    if (leaving_ == Leaving::HandingOver) return;  // Nothing runs here any more.
-    leaving_ = Leaving::Stopping;
-    leave_by_ = SHOAL_MUTANT(LeaveRunning) ? now : now + grace + kDeathsMax;
+    if (leaving_.step == Leaving::HandingOver) return;  // Nothing runs here any more.
     facts_.draining = true;
+    if (!leave.now && leave.drain_ms != 0 && leaving_.step != Leaving::Stopping) {
+        leaving_ = {.step = Leaving::Draining, .deadline = leave.deadline};
+        maintenance_.depart(now, std::chrono::milliseconds{leave.drain_ms});
+        return;
+    }
+    leaving_.step = Leaving::Stopping;
+    leaving_.next_by = SHOAL_MUTANT(LeaveRunning) ? now : now + grace + kDeathsMax;
     publish_facts();
     const auto grace_ms = std::chrono::duration_cast<std::chrono::milliseconds>(grace).count();
     errands_.push_back(
         placement::Input{placement::Drain{true, static_cast<std::uint32_t>(grace_ms)}});
+}
+
+void Agent::on(Instant now, const PrepareShutdown& shutdown, Effects& /*out*/) {
+    maintenance_.depart(now, std::chrono::milliseconds{shutdown.drain_ms});
 }
 
 void Agent::on(Instant /*now*/, const Restarting& /*restarting*/, Effects& /*out*/) {
@@ -293,10 +320,10 @@ void Agent::on(Instant /*now*/, const Seek& /*seek*/, Effects& /*out*/) {
 
 // Begins the next step of leaving, because the last one is done or its time is over.
 void Agent::follow_leave(Instant now, Effects& out) {
-    leave_by_ = kNever;
-    if (leaving_ == Leaving::Stopping && !SHOAL_MUTANT(TakeAlong)) {
-        leaving_ = Leaving::HandingOver;
-        leave_by_ = now + kHandOverMax;
+    leaving_.next_by = kNever;
+    if (leaving_.step == Leaving::Stopping && !SHOAL_MUTANT(TakeAlong)) {
+        leaving_.step = Leaving::HandingOver;
+        leaving_.next_by = now + kHandOverMax;
         errands_.push_back(store::Input{store::HandOver{}});
         return;
     }
@@ -307,7 +334,7 @@ void Agent::follow_leave(Instant now, Effects& out) {
     errands_.push_back(membership::Input{membership::Leave{}});
 }
 
-void Agent::on(Instant now, const Tick& tick, Effects& out) {
+void Agent::on(Instant now, const Tick& tick, Effects& /*out*/) {
     wall_ = tick.wall;
     wall_read_at_ = time_told_at_ = now;
     if (membership_.wakeup() <= now) errands_.push_back(membership::Input{membership::Tick{}});
@@ -320,12 +347,6 @@ void Agent::on(Instant now, const Tick& tick, Effects& out) {
     }
     for (auto& deletion : files_.collect(now, wall_)) {
         errands_.push_back(store::Input{std::move(deletion)});
-    }
-    run_errands(now, out);
-    // A step of leaving may be done as soon as it begins: a node alone has nothing to hand over.
-    while (leave_by_ <= now) {
-        follow_leave(now, out);
-        run_errands(now, out);
     }
 }
 

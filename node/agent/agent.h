@@ -16,6 +16,7 @@
 #include "node/agent/types.h"
 #include "node/base/random.h"
 #include "node/base/signer.h"
+#include "placement/maintenance/node_maintenance.h"
 #include "placement/placement.h"
 #include "store/store.h"
 
@@ -80,6 +81,7 @@ private:
     void on(Instant now, const ClientWrite& write, Effects& out);
     void on(Instant now, const ClientJob& job, Effects& out);
     void on(Instant now, const Leave& leave, Effects& out);
+    void on(Instant now, const PrepareShutdown& shutdown, Effects& out);
     void on(Instant now, const Restarting& restarting, Effects& out);
     void on(Instant now, const Seek& seek, Effects& out);
     void on(Instant now, const Tick& tick, Effects& out);
@@ -98,7 +100,6 @@ private:
     void tell_refused(const std::string& key);
     void tell_placement(const store::FactChanged& changed);
     void tell_placement(const store::EntryChanged& changed);
-    [[nodiscard]] bool is_alone(const Start& start) const;
     void publish_facts();
     [[nodiscard]] WallTime wall_at(Instant now) const;
     void tell_time(Instant now);
@@ -113,14 +114,22 @@ private:
     Instant last_step_ = Instant::min();
     WallTime wall_{};  // as it was read last
     Instant wall_read_at_{};
-    Instant time_told_at_{};  // to placement
-    placement::NodeFacts facts_{};
+    Instant time_told_at_{};        // to placement
+    placement::NodeFacts facts_{};  // without what maintenance_ applies to them
+    placement::NodeMaintenance maintenance_{};
     bool unwell_ = false;  // as placement was told last
 
-    // The steps of leaving: stop what runs here, hand over what was written here, then go.
-    enum class Leaving : std::uint8_t { No, Stopping, HandingOver };
-    Leaving leaving_ = Leaving::No;
-    Instant leave_by_ = kNever;  // the next step of leaving begins then at the latest
+    // The steps of leaving: move replicas away, stop what still runs here, hand over what was
+    // written here, then go.
+    enum class Leaving : std::uint8_t { No, Draining, Stopping, HandingOver };
+
+    struct LeaveProgress {
+        Leaving step = Leaving::No;
+        Instant next_by = kNever;  // the next step begins then at the latest
+        Duration deadline{};       // for stopping, once the drain has ended
+    };
+
+    LeaveProgress leaving_{};
     Instant graves_looked_for_{};
 
     struct Asking {

@@ -4,6 +4,7 @@
 #include "node/agent/facts.h"
 #include "node/agent/grave.h"
 #include "node/agent/image_weight.h"
+#include "node/agent/node_settings.h"
 #include "node/agent/tokens.h"
 #include "node/base/hash.h"
 #include "node/base/mutant.h"
@@ -127,6 +128,9 @@ void Agent::carry(Instant now, const store::Effect& effect, Effects& out) {
                    },
                    [&](const store::EntryChanged& e) {
                        if (const auto grave = parse_grave(e.key)) bury(*grave, e.winner.body);
+                       if (is_settings_key(e.key, self_)) {
+                           maintenance_.apply(now, wall_at(now), read_settings(store_, self_));
+                       }
                        tell_placement(e);
                        out.push_back(e);
                    },
@@ -188,7 +192,7 @@ void Agent::carry(Instant now, const placement::Effect& effect, Effects& out) {
                 }
             },
             [&](const placement::Drained&) {
-                if (leaving_ == Leaving::Stopping) leave_by_ = now;
+                if (leaving_.step == Leaving::Stopping) leaving_.next_by = now;
             },
             [&](const auto& e) { out.push_back(e); },
         },

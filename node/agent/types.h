@@ -131,13 +131,25 @@ inline constexpr Duration kLeaveDeadlineMax = std::chrono::hours{24};
 
 // Leave the cluster for good: drain, then say LEFT, then MustStop. `now`: stop the containers at
 // once; otherwise they get their grace within `deadline`, which is none to kLeaveDeadlineMax.
+// Before that, replicas have `drain_ms` to move to other nodes.
 struct Leave {
     bool now = false;
     Duration deadline{};
+    std::uint32_t drain_ms = 0;
 };
 
 auto fields(Is<Leave> auto& v) {
-    return std::tie(v.now, v.deadline);
+    return std::tie(v.now, v.deadline, v.drain_ms);
+}
+
+// The host is about to shut down: move replicas away for at most `drain_ms`, and accept no new ones
+// until the agent starts again.
+struct PrepareShutdown {
+    std::uint32_t drain_ms = 0;
+};
+
+auto fields(Is<PrepareShutdown> auto& v) {
+    return std::tie(v.drain_ms);
 }
 
 struct Tick {
@@ -161,10 +173,11 @@ auto fields(Is<HostFacts> auto& v) {
 }
 
 // A new kind of input is added last: recordings name them by their place.
-using Input = Choice<std::variant<Start, Receive, SeedsResolved, StreamBroken, StreamProbed,
-                                  Persisted, PersistFailed, RuntimeListed, RuntimeReported,
-                                  ClientWrite, ClientJob, Leave, Restarting, Tick, HostFacts,
-                                  DiskSpace, RuntimeTroubled, SetVolume, CheckReported, Seek>>;
+using Input =
+    Choice<std::variant<Start, Receive, SeedsResolved, StreamBroken, StreamProbed, Persisted,
+                        PersistFailed, RuntimeListed, RuntimeReported, ClientWrite, ClientJob,
+                        Leave, Restarting, Tick, HostFacts, DiskSpace, RuntimeTroubled, SetVolume,
+                        CheckReported, Seek, PrepareShutdown>>;
 
 // ---- effects, in the order they are to be carried out
 

@@ -91,6 +91,9 @@ enum class Mutant : std::uint8_t {
     NeverSealLate,       // a job stays without a seal when a node joins that is too old for it
     WaitForOlder,        // the others leave a job to a coordinator that is too old for it
     KeepChosenPorts,     // a port that the node chose stays although a job names it
+    // maintenance
+    DrainStopsFirst,  // a drained node stops its replicas before others replace them
+    ForgetCordon,     // a node that starts ignores the mode that was stored for it
     // subnets
     OwnSubnetFirst,      // of two claims of a subnet every node prefers its own
     ForgetSubnetRank,    // a node that restarts claims its subnet as a newcomer would

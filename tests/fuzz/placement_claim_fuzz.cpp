@@ -1,6 +1,7 @@
 // What nodes write where everybody reads: claims and their keys, facts, specs; and promises, which
 // come back from a disk that may have gone bad.
 #include "placement/ledger.h"
+#include "placement/maintenance/settings.h"
 #include "tests/fuzz/feed.h"
 
 #include <string>
@@ -25,6 +26,13 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     fuzz::fuzz_decoder<placement::NodeFacts>(
         data, size, [](const auto& v) { return placement::encode_facts(v); },
         [](ByteView bytes) { return placement::decode_facts(bytes); });
+    fuzz::fuzz_decoder<placement::NodeSettings>(
+        data, size, [](const auto& v) { return placement::encode_settings(v); },
+        [](ByteView bytes) {
+            auto settings = placement::decode_settings(bytes);
+            if (settings) (void)placement::check_labels(settings->labels);
+            return settings;
+        });
     fuzz::fuzz_decoder<job::Spec>(
         data, size, [](const auto& v) { return job::encode(v); },
         [](ByteView bytes) {
