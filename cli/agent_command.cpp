@@ -3,13 +3,16 @@
 // times.
 #include "cli/agent_command.h"
 
+#include "cli/nodes/drain.h"
 #include "node/host/containerd/make_containerd_runtime.h"
 #include "node/host/daemon/daemon.h"
 #include "node/host/daemon/option_table.h"
 
+#include <chrono>
 #include <filesystem>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -22,6 +25,7 @@ struct Arguments {
     std::string config{};
     bool print_config = false;
     bool end_containers = false;
+    bool drain = false;
     std::map<std::string, std::vector<std::string>> values{};  // by word
     std::map<std::string, bool> switches{};
 };
@@ -60,16 +64,32 @@ Outcome<host::AgentOptions> options_from(const Arguments& arguments, const World
     return options;
 }
 
-// What is wrong with the settings keeps an agent from starting, not its containers from ending:
-// they run by what was written there before.
-Outcome<Exit> end_containers(Context& context, Arguments arguments) {
+// An invalid configuration file must not prevent a shutdown: the agent and its containers run with
+// what the file contained before.
+Outcome<host::AgentOptions> options_for_shutdown(Context& context, Arguments arguments,
+                                                 const std::string& looking_for) {
     auto options = options_from(arguments, context.world);
     if (!options && options.error().exit == Exit::Failed) {
-        warn(context,
-             options.error().happened + "; looking for containers with the default settings");
+        warn(context, options.error().happened + "; looking for " + looking_for +
+                          " with the default settings");
         arguments.config = "/dev/null";
         options = options_from(arguments, context.world);
     }
+    return options;
+}
+
+Outcome<Exit> drain_this_node(Context& context, const Arguments& arguments) {
+    const auto options = options_for_shutdown(context, arguments, "the agent");
+    if (!options) return failed(options.error());
+    std::optional<std::chrono::milliseconds> limit;
+    if (!arguments.values.at("drain-on-shutdown").empty()) {
+        limit = std::chrono::milliseconds{options->drain_on_shutdown_ms};
+    }
+    return drain_before_shutdown(context, options->socket, limit);
+}
+
+Outcome<Exit> end_containers(Context& context, const Arguments& arguments) {
+    const auto options = options_for_shutdown(context, arguments, "containers");
     if (!options) return failed(options.error());
     const auto run_folder = std::filesystem::path{options->socket}.parent_path().string();
     const auto ended = host::ctrd::end_containers(
@@ -86,6 +106,7 @@ Outcome<Exit> end_containers(Context& context, Arguments arguments) {
 }
 
 Outcome<Exit> run(Context& context, const Arguments& arguments) {
+    if (arguments.drain) return drain_this_node(context, arguments);
     if (arguments.end_containers) return end_containers(context, arguments);
     const auto options = options_from(arguments, context.world);
     if (!options) return failed(options.error());
@@ -123,9 +144,15 @@ void add_agent_command(Program& program) {
         .shown_default(kConfigFile);
     command.add_flag("--print-config", arguments->print_config,
                      "print the effective configuration (file, environment and flags) and exit");
-    command.add_flag("--end-containers", arguments->end_containers,
-                     "stop all containers on this node, as before a shutdown, and exit; the next "
-                     "agent restarts them");
+    const auto ending = command.add_flag(
+        "--end-containers", arguments->end_containers,
+        "stop all containers on this node, as before a shutdown, and exit; the next "
+        "agent restarts them");
+    command
+        .add_flag("--drain", arguments->drain,
+                  "make the running agent move its replicas to other nodes, as before a "
+                  "shutdown, and exit")
+        .not_with(ending);
 }
 
 }  // namespace shoal::cli

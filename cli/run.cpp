@@ -11,6 +11,7 @@ void add_commands(Program& program) {
     add_join_command(program);
     add_status_command(program);
     add_node_commands(program);
+    add_rebalance_command(program);
     add_config_command(program);
     add_build_command(program);
     add_up_command(program);

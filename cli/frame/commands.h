@@ -9,6 +9,7 @@ void add_cluster_commands(Program& program);  // init, token, leave, reset
 void add_join_command(Program& program);
 void add_status_command(Program& program);
 void add_node_commands(Program& program);
+void add_rebalance_command(Program& program);
 void add_config_command(Program& program);
 void add_build_command(Program& program);
 void add_up_command(Program& program);

@@ -13,9 +13,6 @@ constexpr std::string_view kImagesAreMade =
     "build the image with another tool, then pull or load it";
 constexpr std::string_view kStop = "shoal stop web (keeps the job), shoal rm web (deletes it)";
 constexpr std::string_view kJobs = "shoal ls (jobs), shoal ps (their replicas)";
-constexpr std::string_view kLeaves =
-    "temporary draining is not supported; 'shoal leave' removes a node permanently";
-constexpr std::string_view kLeave = "shoal leave, on that node";
 constexpr std::string_view kForget =
     "shoal leave, on that node; if it is permanently down: shoal node forget NAME";
 
@@ -28,16 +25,18 @@ constexpr std::array kHabits = {
     Habit{"container", {}, kJobs},
     Habit{"context", "SHOAL_ADDR selects the node to connect to",
           "export SHOAL_ADDR=ssh://USER@HOST"},
+    Habit{"cordon", {}, "shoal node cordon NAME"},
     Habit{"create", {}, "shoal run -d IMAGE, shoal up -d FILE"},
     Habit{"delete", {}, "shoal rm web"},
     Habit{"deploy", {}, "shoal up FILE"},
     Habit{"describe", {}, "shoal inspect web, shoal explain web, shoal node inspect NAME"},
-    Habit{"drain", kLeaves, kLeave},
+    Habit{"drain", {}, "shoal node drain NAME"},
     Habit{"get", {}, "shoal ls, shoal ps, shoal node ls, shoal inspect web"},
     Habit{"images", {}, "shoal image ls"},
     Habit{"import", {}, "shoal image load FILE"},
     Habit{"info", {}, "shoal status, shoal doctor"},
     Habit{"kill", {}, kStop},
+    Habit{"label", {}, "shoal node label NAME KEY=VALUE"},
     Habit{"list", {}, kJobs},
     Habit{"load", {}, "shoal image load FILE"},
     Habit{"members", {}, "shoal node ls"},
@@ -59,6 +58,7 @@ constexpr std::array kHabits = {
     Habit{"tag", kImagesAreMade,
           "docker tag web:1 web:2 && docker save web:2 | shoal image load -"},
     Habit{"top", {}, "shoal stats"},
+    Habit{"uncordon", {}, "shoal node uncordon NAME"},
     Habit{"unpause", {}, "shoal start web"},
     Habit{"update", {}, "shoal up FILE, shoal scale web=3"},
     Habit{"wait", "run, up and scale already wait for the job",
@@ -74,14 +74,12 @@ constexpr std::array kHabits = {
     Habit{"job run", {}, "shoal job apply FILE (JSON), shoal run IMAGE"},
     Habit{"job status", {}, "shoal ps web, shoal ls"},
     Habit{"job stop", {}, kStop},
-    Habit{"node drain", kLeaves, kLeave},
     Habit{"node list", {}, "shoal node ls"},
     Habit{"node ps", {}, "shoal node inspect NAME"},
     Habit{"node remove", {}, kForget},
     Habit{"node rm", {}, kForget},
     Habit{"node status", {}, "shoal node ls, shoal node inspect NAME"},
-    Habit{"node update", "labels are settings of a node's agent",
-          "shoal agent --label KEY=VALUE; to remove the node permanently: shoal leave"},
+    Habit{"node update", {}, "shoal node label NAME KEY=VALUE, shoal node drain NAME"},
     Habit{"service create", {}, "shoal run --name web IMAGE"},
     Habit{"service logs", {}, "shoal logs web"},
     Habit{"service ps", {}, "shoal ps web"},

@@ -13,7 +13,7 @@ struct Habit {
     std::string_view hint{};  // what to type instead
 };
 
-// `word` is one word, or two as "node drain". Nothing for what nobody is used to.
+// `word` is one word, or two as "node list". Nothing for what nobody is used to.
 [[nodiscard]] std::optional<Habit> habit_of(std::string_view word);
 
 // The same for a flag that a command of theirs takes, and ours of that name does not.

@@ -28,7 +28,7 @@ Images and data
   volume, kv                       manage volumes and the key-value store
 Cluster
   init, token, join, leave, reset  create, join or leave a cluster
-  node, doctor, agent              manage nodes; check this host; run the agent
+  node, rebalance, doctor, agent   manage nodes; check this host; run the agent
 Other commands: version, completion
 
 Run 'shoal help COMMAND' for one command, or 'man shoal' for the full reference.

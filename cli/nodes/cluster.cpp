@@ -118,9 +118,10 @@ Outcome<Exit> leave(Context& context, const LeaveArguments& arguments) {
         body["deadline_ms"] = deadline->count();
     }
     warn_of_bound(context);
-    const auto sure = confirm(context, wanted,
-                              "this node stops its containers and deletes its copy of the cluster "
-                              "state, and its agent exits");
+    const auto sure =
+        confirm(context, wanted,
+                "this node moves or stops its replicas and deletes its copy of the cluster "
+                "state, and its agent exits");
     if (!sure) return failed(sure.error());
     const auto answer = context.client.call(
         {.wanted = wanted, .method = "POST", .path = "/v1/leave", .body = std::move(body)});
@@ -171,10 +172,10 @@ void add_cluster_commands(Program& program) {
         program.command(root, "leave", "remove this node from its cluster permanently",
                         [arguments](Context& context) { return leave(context, *arguments); });
     leaving.add_flag("--now", arguments->now,
-                     "kill containers instead of stopping them gracefully");
+                     "kill containers instead of moving and stopping them gracefully");
     leaving
         .add_option("--deadline", arguments->deadline,
-                    "maximum time for containers to stop (default 30s)")
+                    "maximum time for the containers that did not move to stop (default 30s)")
         .type_name("DURATION");
     program.command(root, "reset",
                     "delete this node's cluster state so that it can join another cluster", reset);

@@ -55,10 +55,18 @@ std::string blocked(const Json& node) {
     return way == "in" ? "no UDP from it" : way == "out" ? "no UDP to it" : "";
 }
 
+// An older agent sends none of these fields.
+std::string maintenance_note(const Json& node) {
+    if (is_set(node, "draining")) return "draining";
+    const auto shutdown = text_at(node, "shutdown");
+    if (shutdown == "draining" || shutdown == "finished") return "shutting down";
+    const auto mode = text_at(node, "mode");
+    return mode == "open" ? "" : mode;
+}
+
 std::string notes(const Json& node, std::string_view separator = ", ") {
     std::vector<std::string> out;
-    for (const auto& note :
-         {std::string{is_set(node, "draining") ? "draining" : ""}, health(node), blocked(node)}) {
+    for (const auto& note : {maintenance_note(node), health(node), blocked(node)}) {
         if (!note.empty()) out.push_back(note);
     }
     return join(out, separator);
@@ -116,6 +124,7 @@ std::string detail(const Context& context, const Json& node) {
     };
     unusual("why", text_at(node, "detail"));
     unusual("note", notes(node));
+    unusual("deadline", text_at(node, "drain_deadline"));
     table.row({{"address"}, {text_at(node, "address")}});
     table.row({{"round trip"}, {round_trip(node)}});
     table.row({{"zone"}, {text_at(node, "zone")}});
@@ -180,6 +189,7 @@ void add_node_commands(Program& program) {
                         {.watch = true, .objects = Objects::Nodes});
     inspect.add_option("NAME", *name, "node name, ID or ID prefix").required();
     add_reachability_command(program, group);
+    add_maintenance_commands(program, group);
     add_forget_command(program, group);
 }
 

@@ -123,6 +123,7 @@ class Routes(RouteTest):
         self.values(a)
         self.services(a)
         self.images()
+        self.maintenance(a, b, c)
         self.nodes_that_go(a, b, c)
         # These are asked of a node with containers by the tests with containerd.
         for operation in self.routes.operations:
@@ -229,6 +230,22 @@ class Routes(RouteTest):
         self.ask(node, "DELETE /v1/images/{name}", image)
         self.ask(node, "DELETE /v1/logins/{registry}", registry.host)
         self.ask(node, "POST /v1/reset", body={})
+
+    def maintenance(self, a, b, c):
+        self.ask(a, "GET /v1/ready")
+        self.ask(a, "POST /v1/nodes/{name}/labels", "b", body={"set": {"disk": "ssd"}, "remove": ["gpu"]})
+        for node in (b, c):
+            self.ask(a, "POST /v1/nodes/{name}/cordon", node.name, body={})
+            self.settles(a, "GET /v1/nodes/{name}", lambda seen: seen["applied"], name=node.name)
+        self.apply(a, name="pair", image="x", replicas=2)
+        self.settles(a, "GET /v1/jobs/{name}", lambda job: job["healthy"] == 2, name="pair")
+        self.assertTrue(self.ask(a, "GET /v1/nodes/{name}/drain", "a")["replicas"])
+        self.ask(a, "POST /v1/nodes/{name}/drain", "c", body={"deadline_ms": "1h"})
+        for node in (b, c):
+            self.ask(a, "POST /v1/nodes/{name}/uncordon", node.name, body={})
+        self.settles(a, "GET /v1/rebalance", lambda plan: plan["moves"], query="?jobs=pair")
+        self.ask(a, "POST /v1/rebalance/moves", body=self.ask(a, "GET /v1/rebalance", query="?jobs=pair")["moves"][0])
+        self.ask(b, "POST /v1/shutdown/drain", body={"drain_ms": 0})
 
     def nodes_that_go(self, a, b, c):
         self.ask(a, "GET /v1/nodes")

@@ -284,8 +284,12 @@ void Member::set_volume(agent::SetVolume change) {
     machine_->feed(std::move(change));
 }
 
-void Member::leave(bool now, Duration deadline) {
-    machine_->feed(agent::Leave{now, deadline});
+void Member::leave(bool now, Duration deadline, std::uint32_t drain_ms) {
+    machine_->feed(agent::Leave{now, deadline, drain_ms});
+}
+
+void Member::prepare_shutdown(std::uint32_t drain_ms) {
+    machine_->feed(agent::PrepareShutdown{drain_ms});
 }
 
 void Member::announce_restart() {

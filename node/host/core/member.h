@@ -97,7 +97,8 @@ public:
     void publish(agent::HostFacts facts);
     void set_volume(agent::SetVolume change);
 
-    void leave(bool now, Duration deadline);
+    void leave(bool now, Duration deadline, std::uint32_t drain_ms);
+    void prepare_shutdown(std::uint32_t drain_ms);
     void announce_restart();
 
     [[nodiscard]] Peers& peers() const { return *peers_; }

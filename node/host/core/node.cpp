@@ -326,7 +326,7 @@ Result<void> Node::leave(bool now, Duration deadline) {
         note_doing(data_.path(), Doing::Leaving, now ? "now" : std::to_string(grace));
     if (!noted)
         spdlog::warn("a restart would forget that this node leaves: {}", noted.error().detail);
-    member_->leave(now, deadline);
+    member_->leave(now, deadline, options_.drain_on_shutdown_ms);
     return {};
 }
 
@@ -343,7 +343,8 @@ void Node::go_on_leaving() {
         if (!member_) return;
         if (member_->cluster().is_alone()) return go_on_leaving();
         const auto grace = parse_number<std::uint32_t>(how);
-        member_->leave(how == "now", std::chrono::milliseconds{grace.value_or(30'000)});
+        member_->leave(how == "now", std::chrono::milliseconds{grace.value_or(30'000)},
+                       options_.drain_on_shutdown_ms);
     });
 }
 

@@ -57,7 +57,7 @@ public:
     Result<std::string> token() const;
     // Deletes everything of the cluster from this node. Conflict: containers run.
     Result<std::vector<std::string>> reset();
-    // Bids no more, stops what runs, says LEFT; then Events::end(0). Conflict: in no cluster, or
+    // Drains, stops what still runs, says LEFT; then Events::end(0). Conflict: in no cluster, or
     // the last one there.
     Result<void> leave(bool now, Duration deadline);
     void announce_restart();

@@ -74,6 +74,7 @@ struct AgentOptions {
     std::string token_file{};         // "-": standard input; empty: SHOAL_TOKEN
     std::string record{};             // write a recording of this run here
     std::string log_level = "info";
+    std::uint32_t drain_on_shutdown_ms = 30'000;  // also before a leave; 0: no drain
 };
 
 }  // namespace shoal::host

@@ -1,9 +1,11 @@
 #include "node/host/core/reporter.h"
 
 #include "node/agent/facts.h"
+#include "node/agent/node_settings.h"
 #include "node/host/core/node_names.h"
 #include "node/host/core/verdict.h"
 #include "node/host/sys/clock.h"
+#include "placement/maintenance/cordon.h"
 
 #include <spdlog/spdlog.h>
 
@@ -88,12 +90,34 @@ void Reporter::report(const ClusterView& cluster, const agent::FactChanged& effe
     if (effect.key != agent::kSelfFact) return;
     const auto name = display_name(cluster, effect.origin);
     tell_member(name, news_.named(effect.origin, name));
+    tell_availability(cluster, effect.origin);
     for (const auto& text : news_.new_clashes(name_clashes(cluster))) {
         tell("notice", "", text);
     }
 }
 
+void Reporter::tell_availability(const ClusterView& cluster, const NodeId& node) {
+    const auto facts = cluster.view().facts.find(node);
+    const bool known = facts != cluster.view().facts.end();
+    std::string state = "accepts new replicas again";
+    if (!known || facts->second.availability.is_open()) {
+        if (closed_.erase(node) == 0 || !known) return;
+    } else {
+        state = placement::closed_reason(facts->second);
+        if (facts->second.availability.evicting) state += ", and the deadline has passed";
+        if (std::exchange(closed_[node], state) == state) return;
+    }
+    const auto name = display_name(cluster, node);
+    if (!remembering_) tell("node", name, name + " " + state);
+}
+
 void Reporter::report(const ClusterView& cluster, const agent::EntryChanged& effect) {
+    if (const auto node = agent::node_of_labels_key(effect.key); node && !remembering_) {
+        const auto name = display_name(cluster, *node);
+        tell("node", name,
+             "the labels of " + name + " were changed through " +
+                 display_name(cluster, effect.winner.author));
+    }
     if (!effect.conflict) return;
     const auto whose = [&](const store::Version& version) {
         return std::string{version.tombstone ? "its deletion at " : "the change at "} +

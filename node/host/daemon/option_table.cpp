@@ -161,6 +161,15 @@ Result<void> apply_log_level(AgentOptions& options, const std::string& value) {
     return bad("log-level", value, "debug, info, warn or error");
 }
 
+Result<void> apply_drain_on_shutdown(AgentOptions& options, const std::string& value) {
+    const auto limit = api::parse_duration(value, std::chrono::days{1});
+    if (!limit) {
+        return bad("drain-on-shutdown", value, "a duration of at most a day, such as 30s, or 0");
+    }
+    options.drain_on_shutdown_ms = static_cast<std::uint32_t>(limit->count());
+    return {};
+}
+
 Apply boolean(const char* word, bool AgentOptions::*member) {
     return [word, member](AgentOptions& options, const std::string& value) -> Result<void> {
         const auto on = api::parse_bool(value);
@@ -232,6 +241,10 @@ const std::vector<Entry>& entries() {
           true},
          apply_face},
         {{"domain", "NAME", "DNS domain of service names, for --face dns"}, apply_domain},
+        {{"drain-on-shutdown", "DURATION",
+          "maximum time to move replicas away before a shutdown or a leave; 0 moves none (default "
+          "30s)"},
+         apply_drain_on_shutdown},
         {{"log-level", "LEVEL", "debug, info, warn or error"}, apply_log_level},
         {{"init", "", "create a new cluster unless this node is already in one", false, false},
          boolean("init", &AgentOptions::init)},
@@ -339,6 +352,9 @@ std::string print_config(const AgentOptions& options) {
     }
     list("face", faces);
     line("domain", options.domain);
+    const auto drain_ms = options.drain_on_shutdown_ms;
+    line("drain-on-shutdown", drain_ms % 1000 == 0 ? std::to_string(drain_ms / 1000) + "s"
+                                                   : std::to_string(drain_ms) + "ms");
     line("log-level", options.log_level);
     out << YAML::EndMap;
     return std::string{out.c_str()} + "\n";

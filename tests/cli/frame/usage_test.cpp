@@ -136,7 +136,7 @@ TEST_F(Usage, CommandsOfOthersAreAnsweredWithOurs) {
 
 TEST_F(Usage, CommandsOfTwoWordsAreAnsweredWithOurs) {
     const std::pair<std::vector<std::string>, std::string> rows[] = {
-        {{"node", "drain", "n2"}, "try: shoal leave, on that node"},
+        {{"drain", "n2"}, "try: shoal node drain NAME"},
         {{"node", "rm", "n2"}, "shoal node forget NAME"},
         {{"job", "status"}, "try: shoal ps web"},
         {{"volume", "create", "data"}, "a volume is created when it is first used"},

@@ -4,6 +4,8 @@
 #include "node/host/core/node_names.h"
 #include "node/host/features/nodes/cluster_routes.h"
 #include "node/host/features/nodes/forget_route.h"
+#include "node/host/features/nodes/maintenance_routes.h"
+#include "node/host/features/nodes/maintenance_views.h"
 
 #include <array>
 #include <utility>
@@ -24,7 +26,10 @@ constexpr auto kNodeShapes = std::to_array<Shape>({
     {"LinkTo", "Link id:text calls_from:text"},
     {"Vote", "witness:text found:text"},
     {"Verdict", "accuser:text votes:[Vote]"},
-    {"Node", "Link name:text id:text self:flag address:text zone:text labels:{text} version:text level:number counts_for_level:flag incarnation:number draining:flag capacity:Resources committed:Resources replicas:number runtime:flag routes:flag privileged:flag binds:[text] detail:text verdict:Verdict|null"},
+    {"Maintenance", "mode:text drain_deadline:text|null applied:flag shutdown:text"},
+    {"RemainingReplica", "job:text index:number epoch:number state:text detail:text"},
+    {"Move", "job:text index:number epoch:number from:text to:text"},
+    {"Node", "Link Maintenance name:text id:text self:flag address:text zone:text labels:{text} version:text level:number counts_for_level:flag incarnation:number draining:flag capacity:Resources committed:Resources replicas:number runtime:flag routes:flag privileged:flag binds:[text] detail:text verdict:Verdict|null"},
     {"NodeSlot", "job:text index:number state:text epoch:number restarts:number detail:text"},
 });
 
@@ -32,16 +37,25 @@ constexpr auto kNodeRoutes = std::to_array<Route>({
     {"GET", "/v1/openapi.json", Who::Everybody, "", "", "{}", "returns this API as an OpenAPI document", show_openapi},
     {"GET", "/v1/version", Who::Everybody, "", "", "version:text proto_min:number proto_max:number", "returns the version of the agent", show_version},
     {"GET", "/v1/status", Who::Everybody, "", "", "node:text id:text|null state:text cluster:text|null address:text|null version:text uptime_s:number data_dir:text runtime:text containerd_socket?:text seeds:[Seed] warnings:[text] network?:Network|null settled?:flag nodes?:{number} absent?:[Absent] lone_images?:[LoneImage] jobs?:number replicas_wanted?:number replicas_healthy?:number capacity?:Resources committed?:Resources", "returns the status of the node and its view of the cluster", show_status},
+    {"GET", "/v1/ready", Who::Everybody, "", "", "ready:flag", "tells a load balancer whether to send requests to this node", show_ready},
     {"GET", "/v1/events", Who::Everybody, "since:number wait_ms:number|text", "", "next:number events:[Event]", "lists the events that this node has seen", show_events},
     {"GET", "/v1/token", Who::Socket, "", "", "token:text address:text", "returns the join token", show_token},
     {"POST", "/v1/init", Who::NoNode, "", "{}", "cluster:text created:flag address:text", "creates a cluster", found_cluster},
     {"POST", "/v1/join", Who::NoNode, "", "seeds:[text] token:text", "cluster:text joined:flag state:text", "joins an existing cluster", join_cluster},
-    {"POST", "/v1/leave", Who::Everybody, "", "now?:flag deadline_ms?:number|text", "state:text", "stops the node's replicas, leaves the cluster and exits the agent", leave_cluster},
+    {"POST", "/v1/leave", Who::Everybody, "", "now?:flag deadline_ms?:number|text", "state:text", "moves or stops the node's replicas, leaves the cluster and exits the agent", leave_cluster},
     {"POST", "/v1/reset", Who::NoNode, "", "{}", "deleted:[text]", "deletes all data of the cluster from this node", reset_node},
+    {"POST", "/v1/shutdown/drain", Who::NoNode, "", "drain_ms?:number|text", "id:text|null drain_ms:number", "drains this node until its agent restarts", drain_for_shutdown},
     {"GET", "/v1/nodes", Who::Member, "", "", "[Node]", "lists the nodes, this one first", list_nodes},
+    {"GET", "/v1/nodes/{name}/drain", Who::Member, "", "", "Maintenance name:text standing:text remark:text replicas:[RemainingReplica]", "returns the progress of a drain", show_drain},
+    {"POST", "/v1/nodes/{name}/drain", Who::Member, kOfWrite, "deadline_ms?:number|text", "Written name:text", "cordons a node and moves its replicas to other nodes", drain_node},
+    {"POST", "/v1/nodes/{name}/cordon", Who::Member, kOfWrite, "{}", "Written name:text", "stops placing new replicas on a node", cordon_node},
+    {"POST", "/v1/nodes/{name}/uncordon", Who::Member, kOfWrite, "{}", "Written name:text", "ends the cordon or the drain of a node", uncordon_node},
+    {"POST", "/v1/nodes/{name}/labels", Who::Member, kOfWrite, "set?:{text} remove?:[text]", "Written name:text", "sets and removes labels of a node", label_node},
     {"GET", "/v1/nodes/{name}", Who::Member, "", "", "Node slots:[NodeSlot]", "returns a node and its replicas", show_node},
     {"DELETE", "/v1/nodes/{name}", Who::Member, kOfWrite, "", "Written name:text", "forgets a node that will not come back", forget_node},
     {"GET", "/v1/links", Who::Member, "", "", "node:text id:text links:[LinkTo]", "lists this node's connections to the other nodes", list_links},
+    {"GET", "/v1/rebalance", Who::Member, "jobs:text", "", "moves:[Move] truncated:flag skipped:[text]", "returns the moves that would load the nodes evenly", show_rebalance_plan},
+    {"POST", "/v1/rebalance/moves", Who::Member, kOfWrite, "job:text index:number epoch:number to:text from?:text", "Written name:text", "moves one replica to another node", move_replica},
 });
 
 // clang-format on
@@ -53,6 +67,9 @@ NodesFeature::NodesFeature() : Feature(kNodeRoutes, kNodeShapes) {}
 std::vector<std::string> NodesFeature::warnings(const Member& member) const {
     auto out = name_clashes(member.cluster());
     for (auto& warning : network_warnings(member.sight())) {
+        out.push_back(std::move(warning));
+    }
+    for (auto& warning : maintenance_warnings(member.cluster())) {
         out.push_back(std::move(warning));
     }
     return out;

@@ -5,6 +5,7 @@
 #include "node/host/features/jobs/job_json.h"
 #include "node/host/features/jobs/newer_job.h"
 #include "node/host/features/nodes/link_views.h"
+#include "node/host/features/nodes/maintenance_views.h"
 #include "placement/level.h"
 
 #include <algorithm>
@@ -40,6 +41,7 @@ json outline(const Sight& sight, const membership::Member& member) {
     out["counts_for_level"] =
         all.contains(node) && placement::is_counted_on(cluster.view(), node, sight.now);
     out["draining"] = facts.draining;
+    out.update(view_maintenance(cluster, node));
     out["runtime"] = facts.runtime;
     out["routes"] = facts.routes;
     out["privileged"] = facts.privileged;

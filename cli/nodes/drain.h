@@ -1,0 +1,48 @@
+// Waiting for a node to apply its settings and to give up replicas.
+#pragma once
+
+#include "cli/frame/context.h"
+#include "cli/frame/program.h"
+
+#include <chrono>
+#include <functional>
+#include <optional>
+#include <string>
+
+namespace shoal::cli {
+
+// Rewords the error of an agent that does not have the route yet.
+[[nodiscard]] Failure naming_older_agent(Failure failure);
+
+// Sends POST /v1/nodes/NAME/VERB. `wanted` is used in failures.
+Outcome<Json> change_node(Context& context, const std::string& wanted, const std::string& node,
+                          const std::string& verb, Json body);
+
+// Reads the drain status of a node until `is_over` accepts it, and returns that status. Fails after
+// `limit`, if there is one.
+Outcome<Json> await_node(Context& context, const std::string& wanted, const std::string& node,
+                         std::optional<std::chrono::milliseconds> limit,
+                         const std::function<bool(const Json&)>& is_over);
+
+// Whether the status says that the node does not respond.
+[[nodiscard]] bool is_node_absent(const Json& status);
+
+// Warns that an absent node applies the change later.
+void warn_if_absent(Context& context, const Json& status);
+
+// "web.1", of an object with the fields `job` and `index`.
+[[nodiscard]] std::string replica_label(const Json& replica);
+
+// The entry of a drain status that has the job, index and epoch of `replica`; null if it is gone.
+[[nodiscard]] const Json* find_remaining(const Json& status, const Json& replica);
+
+// The node on which the replica is now; empty if it has none.
+[[nodiscard]] std::string current_node_of(Context& context, const Json& replica);
+
+// `shoal agent --drain`. Without a `limit`, the agent's own setting counts.
+Outcome<Exit> drain_before_shutdown(Context& context, const std::string& socket,
+                                    std::optional<std::chrono::milliseconds> limit);
+
+void add_drain_command(Program& program, CLI::App& group);
+
+}  // namespace shoal::cli

@@ -1,0 +1,258 @@
+#include "node/host/features/nodes/maintenance_routes.h"
+
+#include "node/agent/node_settings.h"
+#include "node/base/ascii.h"
+#include "node/host/core/node_names.h"
+#include "node/host/features/jobs/newer_job.h"
+#include "node/host/features/nodes/maintenance_views.h"
+#include "node/host/router/answers.h"
+#include "node/host/router/field_reader.h"
+#include "node/host/router/requests.h"
+#include "placement/level.h"
+#include "placement/maintenance/occupancy.h"
+#include "placement/maintenance/rebalance.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <set>
+#include <string>
+#include <utility>
+
+namespace shoal::host {
+namespace {
+
+using nlohmann::json;
+using placement::NodeMode;
+
+OperationResult<void> require_maintenance_at(const ClusterView& cluster, const NodeId& node) {
+    const auto facts = cluster.view().facts.find(node);
+    if (facts == cluster.view().facts.end()) return {};
+    if (facts->second.level >= placement::kMaintenanceLevel) return {};
+    const auto name = display_name(cluster, node);
+    return reject(Errc::Conflict,
+                  fmt::format("node {} runs shoal {}, which does not support this", name,
+                              version_of(facts->second)),
+                  "upgrade " + name + " first");
+}
+
+// Any node may coordinate a job, so all of them have to know cordons, drains and moves.
+OperationResult<void> require_maintenance_everywhere(const Call& call) {
+    const auto& cluster = call.member().cluster();
+    const auto oldest = placement::common_level(cluster.view(), call.clock().now()).held_by;
+    return oldest ? require_maintenance_at(cluster, *oldest) : OperationResult<void>{};
+}
+
+OperationResult<NodeId> find_member(const ClusterView& cluster, const std::string& name) {
+    const auto node = find_node(cluster, name);
+    if (!node) return reject(node.error());
+    if (standing_of(cluster, *node) != Standing::Left) return *node;
+    return reject(Errc::Conflict, "node " + display_name(cluster, *node) + " has left the cluster");
+}
+
+void write_node_settings(const Call& call, const NodeId& node, std::string key,
+                         const placement::NodeSettings& settings) {
+    const auto options = write_options_of(call.request);
+    if (!options) return call.respond(error(options.error()));
+    const auto& cluster = call.member().cluster();
+    const auto shown = display_name(cluster, node);
+    call.member().write({.key = std::move(key),
+                         .body = Blob{placement::encode_settings(settings)},
+                         .submission = options->submission,
+                         .wall = call.clock().wall(),
+                         .acks = options->acks},
+                        completing(cluster, options->submission, "node '" + shown + "'",
+                                   answering(call, "name", shown)));
+}
+
+void set_node_mode(const Call& call, NodeMode mode) {
+    const auto& cluster = call.member().cluster();
+    const auto node = find_member(cluster, call.name);
+    if (!node) return call.respond(error(node.error()));
+    placement::ModeSetting setting{.value = mode};
+    std::string wrong;
+    FieldReader body{call.body, wrong};
+    if (mode == NodeMode::Drained) {
+        // A repeated drain keeps its deadline unless it sets a new one.
+        setting.deadline = agent::read_settings(cluster.store(), *node).mode.deadline;
+        if (!body.value("deadline_ms").is_null()) {
+            setting.deadline = WallTime{call.clock().wall().ms + body.milliseconds("deadline_ms")};
+        }
+    }
+    body.refuse_unread();
+    if (!wrong.empty()) return call.respond(error(Errc::Malformed, wrong));
+    if (mode != NodeMode::Open) {
+        auto supported = require_maintenance_at(cluster, *node);
+        if (supported) supported = require_maintenance_everywhere(call);
+        if (!supported) return call.respond(error(supported.error()));
+    }
+    write_node_settings(call, *node, agent::mode_key(*node), {.mode = setting});
+}
+
+// A removal is stored, because the label may also be in the node's configuration.
+Result<placement::LabelSettings> changed_labels(placement::LabelSettings labels, const json& body) {
+    std::string wrong;
+    FieldReader reader{body, wrong};
+    const auto added = reader.text_map("set");
+    const auto removed = reader.texts("remove");
+    reader.refuse_unread();
+    if (!wrong.empty()) return fail(Errc::Malformed, wrong);
+    if (added.empty() && removed.empty()) {
+        return fail(Errc::Malformed, R"(expected {"set": {KEY: VALUE}, "remove": [KEY]})");
+    }
+    if (const auto good = placement::check_labels({added, removed}); !good) {
+        return fail(good.error());
+    }
+    for (const auto& key : removed) {
+        if (added.contains(key)) {
+            return fail(Errc::Malformed, fmt::format("label '{}' is both set and removed", key));
+        }
+        labels.set.erase(key);
+        std::erase(labels.removed, key);
+        labels.removed.push_back(key);
+    }
+    for (const auto& [key, value] : added) {
+        std::erase(labels.removed, key);
+        labels.set[key] = value;
+    }
+    while (labels.removed.size() > placement::kNodeLabelsMax) {
+        labels.removed.erase(labels.removed.begin());
+    }
+    if (const auto good = placement::check_labels(labels); !good) return fail(good.error());
+    return labels;
+}
+
+// Returns the node that the replica is on, if the move is possible now.
+OperationResult<NodeId> source_of_move(const ClusterView& cluster,
+                                       const placement::ReplicaMove& move) {
+    const auto& view = cluster.view();
+    const job::Spec* spec = view.spec(move.slot.job);
+    if (spec == nullptr) return reject(Errc::NotFound, "there is no job '" + move.slot.job + "'");
+    if (const auto why = placement::rebalance_obstacle(view, *spec); !why.empty()) {
+        return reject(Errc::Conflict, "job " + spec->name + " " + why + ", so it is not moved");
+    }
+    const auto& claims = view.claims_at(move.slot);
+    const auto found = std::find_if(claims.begin(), claims.end(), [&](const auto& item) {
+        return item.first.second == move.epoch && placement::stands(item.second) &&
+               view.is_present(item.first.first);
+    });
+    if (found == claims.end()) {
+        return reject(Errc::Conflict,
+                      placement::to_string(move.slot) + " was replaced, or is not healthy",
+                      "shoal rebalance makes a new plan");
+    }
+    const NodeId from = found->first.first;
+    std::string why = from == move.to ? "already runs it" : "is not available";
+    if (from != move.to && view.is_present(move.to) && view.facts.contains(move.to)) {
+        why = placement::Occupancy{view}.obstacle(move.to, *spec);
+    }
+    if (why.empty()) return from;
+    return reject(Errc::Conflict, "node " + display_name(cluster, move.to) + " " + why);
+}
+
+}  // namespace
+
+void cordon_node(const Call& call) {
+    set_node_mode(call, NodeMode::Cordoned);
+}
+
+void drain_node(const Call& call) {
+    set_node_mode(call, NodeMode::Drained);
+}
+
+void uncordon_node(const Call& call) {
+    set_node_mode(call, NodeMode::Open);
+}
+
+void label_node(const Call& call) {
+    const auto& cluster = call.member().cluster();
+    const auto node = find_member(cluster, call.name);
+    if (!node) return call.respond(error(node.error()));
+    const auto supported = require_maintenance_at(cluster, *node);
+    if (!supported) return call.respond(error(supported.error()));
+    auto labels = changed_labels(agent::read_settings(cluster.store(), *node).labels, call.body);
+    if (!labels) return call.respond(error(labels.error()));
+    write_node_settings(call, *node, agent::labels_key(*node), {.labels = std::move(*labels)});
+}
+
+void show_drain(const Call& call) {
+    const auto& cluster = call.member().cluster();
+    const auto node = find_node(cluster, call.name);
+    call.respond(node ? answer(view_drain(cluster, *node)) : error(node.error()));
+}
+
+void drain_for_shutdown(const Call& call) {
+    std::string wrong;
+    FieldReader body{call.body, wrong};
+    const auto drain_ms = body.milliseconds("drain_ms", call.node.options().drain_on_shutdown_ms);
+    body.refuse_unread();
+    if (!wrong.empty()) return call.respond(error(Errc::Malformed, wrong));
+    json out{{"id", nullptr}, {"drain_ms", drain_ms}};
+    if (Member* member = call.node.member()) {
+        member->prepare_shutdown(drain_ms);
+        out["id"] = to_hex(member->cluster().self());
+    }
+    call.respond(answer(out, 202));
+}
+
+void show_ready(const Call& call) {
+    call.respond(answer_ready(call.node));
+}
+
+void show_rebalance_plan(const Call& call) {
+    const auto supported = require_maintenance_everywhere(call);
+    if (!supported) return call.respond(error(supported.error()));
+    const auto& cluster = call.member().cluster();
+    std::set<std::string> jobs;
+    if (const auto named = call.request.query.find("jobs"); named != call.request.query.end()) {
+        for (const auto name : split(named->second, ',')) {
+            jobs.emplace(name);
+        }
+    }
+    json skipped = json::array();
+    for (const auto& name : jobs) {
+        const job::Spec* spec = cluster.view().spec(name);
+        if (spec == nullptr) {
+            return call.respond(not_found(fmt::format("there is no job '{}'", name), "shoal ls"));
+        }
+        const auto why = placement::rebalance_obstacle(cluster.view(), *spec);
+        if (!why.empty()) skipped.push_back(fmt::format("{} stays: it {}", name, why));
+    }
+    const auto plan = placement::plan_rebalance(cluster.view(), jobs);
+    json moves = json::array();
+    for (const auto& move : plan.moves) {
+        moves.push_back({{"job", move.slot.job},
+                         {"index", move.slot.index},
+                         {"epoch", move.epoch},
+                         {"from", display_name(cluster, move.from)},
+                         {"to", display_name(cluster, move.to)}});
+    }
+    call.respond(answer({{"moves", moves}, {"truncated", plan.truncated}, {"skipped", skipped}}));
+}
+
+void move_replica(const Call& call) {
+    std::string wrong;
+    FieldReader body{call.body, wrong};
+    placement::ReplicaMove move{.slot = {body.text("job"), body.number("index", job::kReplicasMax)},
+                                .requested = call.clock().wall()};
+    const auto& epoch = body.value("epoch");
+    const auto target = body.text("to");
+    body.skip({"from"});  // so that a move of the plan can be sent as it is
+    body.refuse_unread();
+    if (wrong.empty() && (move.slot.job.empty() || target.empty() || !epoch.is_number_unsigned())) {
+        wrong = R"(expected {"job": NAME, "index": NUMBER, "epoch": NUMBER, "to": NODE})";
+    }
+    if (!wrong.empty()) return call.respond(error(Errc::Malformed, wrong));
+    const auto supported = require_maintenance_everywhere(call);
+    if (!supported) return call.respond(error(supported.error()));
+    const auto to = find_member(call.member().cluster(), target);
+    if (!to) return call.respond(error(to.error()));
+    move.epoch = epoch.get<std::uint64_t>();
+    move.to = *to;
+    const auto from = source_of_move(call.member().cluster(), move);
+    if (!from) return call.respond(error(from.error()));
+    write_node_settings(call, *from, agent::move_key(*from), {.move = std::move(move)});
+}
+
+}  // namespace shoal::host
