@@ -64,7 +64,8 @@ add_custom_target(package_files DEPENDS ${words} shoal)
 
 target_link_options(shoal PRIVATE -Wl,-z,relro,-z,now)
 install(TARGETS shoal RUNTIME DESTINATION /usr/bin)
-install(FILES ${parts}/shoal.service ${parts}/shoal-containers.service DESTINATION /usr/lib/systemd/system)
+install(FILES ${parts}/shoal.service ${parts}/shoal-containers.service ${parts}/shoal-drain.service
+    DESTINATION /usr/lib/systemd/system)
 install(FILES ${parts}/agent.yaml DESTINATION /etc/shoal)
 install(FILES ${made}/shoal.1.gz DESTINATION /usr/share/man/man1)
 install(FILES ${made}/copyright ${made}/changelog.Debian.gz ${made}/changelog.gz ${made}/third-party-notices.gz

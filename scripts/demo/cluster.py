@@ -3,6 +3,7 @@ import contextlib
 import glob
 import os
 import signal
+import subprocess
 import urllib.request
 from collections.abc import Callable, Sequence
 from typing import Any
@@ -85,6 +86,20 @@ class Member:
             if shim or inside:
                 out.append(int(os.path.basename(path)))
         return out
+
+    def shut_down(self) -> None:
+        """Does what the package's units do at shutdown: it drains, stops the agent, and stops the containers."""
+        environment = {key: value for key, value in os.environ.items() if not key.startswith("SHOAL_")}
+
+        def run(flag: str) -> None:
+            ran = subprocess.run(self.agent.command(flag), stdin=subprocess.DEVNULL, capture_output=True, text=True,
+                                 env=environment, check=False)
+            if ran.returncode != 0:
+                raise Failed(f"shoal agent {flag} on {self.name}: {ran.stderr}")
+
+        run("--drain")
+        self.agent.terminate()
+        run("--end-containers")
 
     def kill_tree(self) -> int:
         """All of them in one blow; how many that were."""

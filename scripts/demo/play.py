@@ -18,6 +18,7 @@ from harness import until
 REPLICAS = 6
 APIS = 2
 PATIENCE = 2.0  # seconds that a caller waits for an answer
+DRAIN_PATIENCE = 10.0  # the same where no request may be lost, however busy the machine is
 # The shells end when told to, which a server as a first process would not.
 COMPOSE = f"""
 name: {PROJECT}
@@ -36,6 +37,7 @@ services:
         httpd -f -p 8000 -h /tmp & wait
     ports: ["8000", "{ENTRANCE}:8000"]  # one for each replica, and one that every node has
     restart: always
+    healthcheck: {{test: "busybox netstat -ltn | grep -q :8000", start_period: 1m, start_interval: 250ms}}
     deploy: {{replicas: {REPLICAS}}}
   api:
     image: {make_image.NAME}
@@ -177,6 +179,25 @@ class Play:
         say(f"partition healed: all three nodes are alive, exactly {REPLICAS}/{REPLICAS} run")
         return took
 
+    def drain(self) -> None:
+        """Drains the fullest node, then rebalances. The demo fails if a request is lost meanwhile."""
+        self.entrances()
+        node = max(self.members, key=lambda member: len(member.containers()))
+        visitors = [Caller.from_outside(member.host.address, ENTRANCE, DRAIN_PATIENCE) for member in self.members]
+        print(self.third.shoal("node", "drain", node.name).out.rstrip(), flush=True)
+        if node.containers():
+            raise Failed(f"{node.name} is drained, but runs {node.containers()}")
+        self.third.shoal("node", "uncordon", node.name)
+        self.all_run()
+        moves = self.third.ask("rebalance", "-y")["moves"]
+        visits = [one for caller in visitors for one in caller.requests()]
+        lost = [one.failure for one in visits if one.failure]
+        if lost:
+            raise Failed(f"{len(lost)} of {len(visits)} requests were lost during the drain: {lost}")
+        self.all_run()
+        say(f"{node.name} was drained and uncordoned, and a rebalance moved {len(moves)} replicas; "
+            f"requests from outside meanwhile: {len(visits)} sent, 0 lost")
+
     def remove(self) -> int:
         self.third.shoal("down", "-y", "-p", PROJECT)
         try:
@@ -195,6 +216,7 @@ def main() -> None:
     play.boot()
     play.load()
     figures: dict[str, float] = {"running": play.submit(), "pages": play.pages()}
+    play.drain()
     play.kill_agent()
     figures["tree"] = play.kill_tree()
     figures["cut"] = play.cut_host()

@@ -13,6 +13,7 @@ from typing import Any
 
 import cgroups
 import database
+import drain
 import make_image
 import shutdown
 import tunnel
@@ -207,6 +208,8 @@ class Play:
         tunnel.join(self.guest)
         speed = tunnel.measure(self.guest)
         say(f"two agents in two network namespaces: {speed}")
+        print(drain.reboot(self.guest))
+        say("rebooted beside the second node: the replica moved there before the agent stopped")
         tunnel.end_second(self.guest)
         self.remove()
         return speed

@@ -73,6 +73,6 @@ def measure(guest: Guest) -> str:
 
 def end_second(guest: Guest) -> None:
     """It stays a member, so the installed one keeps its tunnel and routes for the removal of the package to end."""
-    guest.run("shoal down -y -p pair && systemctl stop second && ip netns delete second")
+    guest.run("shoal rm -y front && systemctl disable --now second && ip netns delete second")
     if not guest.run("wg show interfaces") or not guest.run("ip route show proto 115"):
         raise Failed("there is no tunnel, or no route, for the removal of the package to end")

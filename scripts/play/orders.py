@@ -42,6 +42,12 @@ def _kill(member: Member) -> str:
     return f"{member.name}: its agent was killed; its containers keep running"
 
 
+def _shut_down(member: Member) -> str:
+    _running(member)
+    member.shut_down()
+    return f"{member.name}: drained and shut down; start-node {member.name} boots it"
+
+
 def _power_off(member: Member) -> str:
     count = member.kill_tree()
     return f"{member.name}: all its {count} processes were killed; start-node {member.name} boots it"
@@ -60,7 +66,7 @@ def _heal(member: Member) -> str:
 # By the names that order.py gives them.
 ORDERS: dict[str, Callable[[Member], str]] = {
     "kill-node": _kill, "stop-node": _stop, "power-off": _power_off, "start-node": _start,
-    "cut-node": _cut, "heal-node": _heal}
+    "shut-down": _shut_down, "cut-node": _cut, "heal-node": _heal}
 
 
 class Orders:
