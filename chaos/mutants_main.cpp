@@ -9,6 +9,7 @@
 #include "chaos/apart.h"
 #include "chaos/batches.h"
 #include "chaos/expiry_run.h"
+#include "chaos/maintenance.h"
 #include "chaos/older_node.h"
 #include "chaos/run.h"
 #include "node/base/mutant.h"
@@ -123,6 +124,8 @@ const std::vector<Case>& cases() {
         {Mutant::IgnoreParallelism, "IgnoreParallelism", {"S73"}, 3, false, run_batches},
         {Mutant::ForgetAttempts, "ForgetAttempts", {"S74"}, 3, false, run_batches},
         {Mutant::IgnoreTimeout, "IgnoreTimeout", {"L25"}, 3, false, run_batches},
+        {Mutant::DrainStopsFirst, "DrainStopsFirst", {"S75", "S9"}, 4, false, run_maintenance},
+        {Mutant::ForgetCordon, "ForgetCordon", {"S76"}, 4, false, run_maintenance},
         {Mutant::OwnSubnetFirst, "OwnSubnetFirst", {"L13"}},
         {Mutant::ForgetSubnetRank, "ForgetSubnetRank", {"S44"}},
         {Mutant::KeepDisputedSubnet, "KeepDisputedSubnet", {"L13"}, 5},

@@ -85,15 +85,16 @@ enum class StopReason : std::uint8_t {
     LostToWinner = 3,
     Draining = 4,
     ConstraintBroken = 5,
-    NoLedgerEntry = 6,  // in our namespace, without complete labels
-    Replaced = 7,       // its replacement waits here for what both need
-    Unhealthy = 8,      // its check fails; it is started again
-    Expired = 9,        // the job's time to live has run out
-    TimedOut = 10,      // an attempt of a batch has exceeded its timeout; a retry may follow
+    NoLedgerEntry = 6,   // in our namespace, without complete labels
+    Replaced = 7,        // its replacement waits here for what both need
+    Unhealthy = 8,       // its check fails; it is started again
+    Expired = 9,         // the job's time to live has run out
+    TimedOut = 10,       // an attempt of a batch has exceeded its timeout; a retry may follow
+    DrainDeadline = 11,  // the node is drained, and the deadline that an operator set has passed
 };
 
 [[nodiscard]] constexpr bool valid(StopReason reason) {
-    return reason <= StopReason::TimedOut;
+    return reason <= StopReason::DrainDeadline;
 }
 
 [[nodiscard]] std::string_view to_string(StopReason reason);

@@ -74,6 +74,7 @@ public:
     void set_volume_expiry(const VolumeId& id, WallTime expires, Effects& out);
     // The folder `path` of this host is the volume from now on.
     void hold_volume(const VolumeId& id, const std::string& path, Effects& out);
+    void set_facts(Instant now, const NodeFacts& facts, Effects& out);
     void roster_changed(Instant now, Effects& out);
     void asked(Instant now, const BidRequest& request, NodeId from, Effects& out);
     void awarded(Instant now, const Award& award, NodeId from, Effects& out);

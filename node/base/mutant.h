@@ -98,6 +98,9 @@ enum class Mutant : std::uint8_t {
     IgnoreParallelism,  // all replicas of a batch are placed at once
     ForgetAttempts,     // an agent that restarts grants a replica all its retries again
     IgnoreTimeout,      // an attempt runs for as long as it takes
+    // maintenance
+    DrainStopsFirst,  // a drained node stops its replicas before others replace them
+    ForgetCordon,     // a node that starts ignores the mode that was stored for it
     // subnets
     OwnSubnetFirst,      // of two claims of a subnet every node prefers its own
     ForgetSubnetRank,    // a node that restarts claims its subnet as a newcomer would
