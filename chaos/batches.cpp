@@ -38,9 +38,7 @@ public:
     }
 
     std::optional<Violation> run() {
-        for (Host host = 0; host < kBatchHosts; ++host) {
-            cluster_.boot(host);
-        }
+        cluster_.boot_all();
         cluster_.run_for(std::chrono::seconds{5});
         for (const job::Spec& spec : jobs_) {
             workload_.submit(any_host(), spec);

@@ -97,6 +97,12 @@ WallTime Cluster::wall(const Machine& machine) const {
 
 // ---- machines
 
+void Cluster::boot_all() {
+    for (const auto& each : machines_) {
+        boot(each->host);
+    }
+}
+
 void Cluster::boot(Host host) {
     Machine& m = machine(host);
     if (m.runs() || m.left || m.lost) return;

@@ -90,6 +90,7 @@ public:
     // ---- what can be done to machines
 
     void boot(Host host);  // (re)start the agent; the host comes up if it was down
+    void boot_all();
     // Lets a node that has left join again: a new node to all, on the same host, with the volumes
     // it had. False while it has not left.
     bool join_anew(Host host);

@@ -31,9 +31,7 @@ public:
     }
 
     std::optional<Violation> run() {
-        for (Host host = 0; host < kExpiryHosts; ++host) {
-            cluster_.boot(host);
-        }
+        cluster_.boot_all();
         cluster_.run_for(std::chrono::seconds{15});
         create_jobs();
         step_clocks();

@@ -140,9 +140,7 @@ public:
 
 private:
     void deploy() {
-        for (Host host = 0; host < kMaintainedNodes; ++host) {
-            cluster_.boot(host);
-        }
+        cluster_.boot_all();
         cluster_.run_for(seconds{5});
         for (const auto* name : {"web", "single", "slow", "data", "logs"}) {
             workload_.submit(0, maintained_job(name, 0));
@@ -228,9 +226,7 @@ private:
             if (!has_departed(host)) oracles_.fail("S77", "a node waits although all shut down");
             cluster_.kill_host(host);
         }
-        for (Host host = 0; host < kMaintainedNodes; ++host) {
-            cluster_.boot(host);
-        }
+        cluster_.boot_all();
         settle();
         if (running() != before) oracles_.fail("S77", "a replica moved although all shut down");
     }

@@ -50,7 +50,7 @@ Visibility visibility_of(std::string_view field, const json& before, const json&
     constexpr auto kPrivate = std::to_array<std::string_view>({"environment", "labels", "files"});
     constexpr auto kPublic =
         std::to_array<std::string_view>({"ports", "expose", "aliases", "networks", "constraints",
-                                         "spread", "mounts", "after", "process"});
+                                         "spread", "mounts", "after", "process", "schedule"});
     if (std::ranges::find(kPrivate, field) != kPrivate.end()) return Visibility::OnRequest;
     if (std::ranges::find(kPublic, field) != kPublic.end()) return Visibility::Always;
     return before.is_structured() || after.is_structured() ? Visibility::OnRequest
@@ -124,6 +124,26 @@ void add_field_changes(const ComparedField& field, const json& before, const jso
                                         : change_between(field, before, after));
 }
 
+// The JSON form of job::is_batch().
+bool describes_batch(const json& object) {
+    const auto& manual = entry_or_null(object, "manual");
+    return !entry_or_null(object, "batch").empty() || !entry_or_null(object, "schedule").empty() ||
+           (manual.is_string() && manual != "allowed");
+}
+
+// Marks the changes that replace containers according to job::changes_batch().
+void mark_batch_changes(const json& before, const json& after, std::vector<FieldChange>& changes) {
+    const bool is_batch = describes_batch(after);
+    const bool converts = describes_batch(before) != is_batch;
+    for (auto& change : changes) {
+        const bool is_batch_field = change.field.starts_with("batch") ||
+                                    change.field == "schedule" || change.field == "manual";
+        if ((converts && is_batch_field) || (is_batch && change.field == "replicas")) {
+            change.replaces_containers = true;
+        }
+    }
+}
+
 void add_file_digest(const job::File& file, nlohmann::ordered_json& out) {
     out["size"] = file.size();
     out["digest"] = file.is_stored() ? hex_encode(file.stored.digest.bytes)
@@ -169,6 +189,7 @@ std::vector<FieldChange> diff_jobs(const json& before, const json& after) {
         const auto& new_value = entry_or_null(after, field.name);
         if (old_value != new_value) add_field_changes(field, old_value, new_value, out);
     }
+    mark_batch_changes(before, after, out);
     return out;
 }
 

@@ -5,6 +5,7 @@
 // is the caller's decision, and it is what lets the simulator run an hour in a second.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <compare>
 #include <cstdint>
@@ -33,5 +34,13 @@ struct WallTime {
 
     friend constexpr auto operator<=>(const WallTime&, const WallTime&) = default;
 };
+
+// The time from `wall` to `deadline`, between zero and `max_ms`.
+[[nodiscard]] constexpr Duration time_until(WallTime deadline, WallTime wall,
+                                            std::uint64_t max_ms) {
+    if (deadline <= wall) return Duration{};
+    const auto ms = static_cast<std::uint64_t>(deadline.ms) - static_cast<std::uint64_t>(wall.ms);
+    return std::chrono::milliseconds{static_cast<std::int64_t>(std::min(ms, max_ms))};
+}
 
 }  // namespace shoal

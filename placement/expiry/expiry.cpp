@@ -14,13 +14,6 @@ namespace {
 // A job that the node sees within this time after it has settled may have been written long ago.
 constexpr Duration kExpiryStartup = std::chrono::seconds{5};
 
-Duration time_until(WallTime expires, WallTime wall, std::uint32_t max_ms) {
-    if (expires <= wall) return {};
-    const auto ms = static_cast<std::uint64_t>(expires.ms) - static_cast<std::uint64_t>(wall.ms);
-    return std::chrono::milliseconds{
-        static_cast<std::int64_t>(std::min<std::uint64_t>(ms, max_ms))};
-}
-
 bool has_running_replica(const View& view, const std::string& name) {
     for (auto at = view.claims.lower_bound({name, 0});
          at != view.claims.end() && at->first.job == name; ++at) {

@@ -13,13 +13,7 @@ namespace {
 
 constexpr Duration kDepartureCheckEvery = std::chrono::milliseconds{100};
 
-// The wall clock is read only here, so a later step of the clock does not move the deadline.
-Duration time_until(WallTime wall, WallTime deadline) {
-    constexpr std::uint64_t kYearMs = 365ULL * 24 * 60 * 60 * 1000;
-    if (deadline <= wall) return Duration{};
-    const auto ms = static_cast<std::uint64_t>(deadline.ms) - static_cast<std::uint64_t>(wall.ms);
-    return std::chrono::milliseconds{static_cast<std::int64_t>(std::min(ms, kYearMs))};
-}
+constexpr std::uint64_t kDrainDeadlineMaxMs = 365ULL * 24 * 60 * 60 * 1000;
 
 bool has_open_peer(const View& view) {
     return std::any_of(view.facts.begin(), view.facts.end(), [&](const auto& item) {
@@ -76,7 +70,9 @@ void NodeMaintenance::apply(Instant now, WallTime wall, NodeSettings settings) {
     if (settings.mode != settings_.mode) {
         const ModeSetting& mode = settings.mode;
         const bool evicts = mode.value == NodeMode::Drained && mode.deadline.has_value();
-        const Instant deadline = evicts ? now + time_until(wall, *mode.deadline) : kNever;
+        // The wall clock is read only here, so a later step of it does not move the deadline.
+        const Instant deadline =
+            evicts ? now + time_until(*mode.deadline, wall, kDrainDeadlineMaxMs) : kNever;
         state_.mode = mode.value;
         state_.evicting = deadline <= now;
         evict_at_ = state_.evicting ? kNever : deadline;

@@ -66,6 +66,17 @@ TEST_F(JobDiff, NeverDescribesASecret) {
     EXPECT_FALSE(change_json(change, true).contains("before"));
 }
 
+TEST_F(JobDiff, KnowsWhichChangesOfABatchReplaceContainers) {
+    after.batch.retries = 1;
+    EXPECT_TRUE(diff_specs(before, after).at(0).replaces_containers);
+    before = after;
+    after.batch.retries = 2;
+    EXPECT_FALSE(diff_specs(before, after).at(0).replaces_containers);
+    before = after;
+    ++after.replicas;
+    EXPECT_TRUE(diff_specs(before, after).at(0).replaces_containers);
+}
+
 TEST_F(JobDiff, TakesTheDefaultForAFieldThatAnOlderNodeOmits) {
     const auto old_job = nlohmann::json::parse(R"({"image": "a", "replicas": 3})");
     EXPECT_TRUE(
