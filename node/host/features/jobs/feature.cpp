@@ -4,6 +4,7 @@
 #include "node/host/features/jobs/job_routes.h"
 #include "node/host/features/jobs/newer_job.h"
 #include "node/host/features/jobs/time_zones.h"
+#include "node/host/features/jobs/volume_remarks.h"
 #include "placement/level.h"
 
 #include <array>
@@ -57,6 +58,9 @@ std::vector<std::string> JobsFeature::warnings(const Member& member) const {
     if (level.held_by) {
         out.push_back(display_name(sight.cluster, *level.held_by) +
                       " runs an older shoal: until it is upgraded, jobs cannot use newer features");
+    }
+    for (auto& warning : stale_copy_warnings(sight.cluster)) {
+        out.push_back(std::move(warning));
     }
     return out;
 }

@@ -8,6 +8,7 @@
 #include "node/host/features/jobs/batch_views.h"
 #include "node/host/features/jobs/job_json.h"
 #include "node/host/features/jobs/time_zones.h"
+#include "node/host/features/jobs/volume_remarks.h"
 #include "node/host/images/copier.h"
 #include "node/host/sys/clock.h"
 #include "node/job/text.h"
@@ -44,22 +45,6 @@ const Held* speaking_claim(const ClusterView& agent, const std::vector<Held>& cl
         if (best == nullptr || weight(held) > weight(*best)) best = &held;
     }
     return best;
-}
-
-// Why a slot cannot start anywhere else than on a node that is away; empty if it can.
-std::string volume_away(const ClusterView& agent, const std::string& job, std::uint32_t index) {
-    const auto& view = agent.view();
-    const auto* spec = view.spec(job);
-    if (spec == nullptr || spec->on_volume_loss == job::OnVolumeLoss::Recreate) return {};
-    for (const auto& id : job::volumes_of(spec->container.mounts, index)) {
-        const auto holder = view.holder(id);
-        if (!holder || view.is_present(*holder)) continue;
-        return "waiting for " + display_name(agent, *holder) + ", which holds volume " +
-               to_string(id) + " and is " + std::string{to_string(standing_of(agent, *holder))} +
-               "; if it is gone for good, 'shoal node forget " + display_name(agent, *holder) +
-               "' lets it start elsewhere, with an empty one";
-    }
-    return {};
 }
 
 // Lists every published host port. If they are too many, a range is represented by its first port.
@@ -155,9 +140,11 @@ void describe_absent(const ClusterView& cluster, const Held& held, const std::st
     out["restarts"] = held.claim.restarts;
     out["since"] = show_time(held.claim.since);
     if (standing != Standing::Left) out["last_node"] = name;
-    out["detail"] = !waits.empty()
-                        ? waits
-                        : "was on " + name + ", which is " + std::string{to_string(standing)};
+    auto was = "was on " + name + ", which is " + std::string{to_string(standing)};
+    if (standing == Standing::AgentDown && is_live(held.claim.state)) {
+        was += "; the container may still be running";
+    }
+    out["detail"] = waits.empty() ? was : waits;
 }
 
 json view_slot(const ClusterView& agent, const std::string& job, std::uint32_t index,
@@ -399,7 +386,8 @@ std::optional<json> view_explain(const ClusterView& agent, Instant now, const st
              {"healthy", agent.summary_of(*spec).healthy},
              {"pending", std::move(pending)},
              {"nodes", std::move(nodes)}};
-    if (out["pending"].empty() && !sentence.empty()) out["remark"] = sentence;
+    const auto remark = with_stale_copies(agent, *spec, sentence);
+    if (out["pending"].empty() && !remark.empty()) out["remark"] = remark;
     return out;
 }
 
