@@ -48,6 +48,14 @@ Result<VolumeRecord> decode_volume(ByteView bytes) {
     return wire::decode<VolumeRecord>(bytes);
 }
 
+Bytes encode_note(const Note& note) {
+    return wire::encode(note);
+}
+
+Result<Note> decode_note(ByteView bytes) {
+    return wire::decode<Note>(bytes);
+}
+
 Bytes encode_promise(const Promise& promise) {
     return wire::encode(promise);
 }

@@ -9,6 +9,7 @@
 #include "placement/container.h"
 #include "placement/job_words.h"
 #include "placement/messages.h"
+#include "placement/notes/note.h"
 #include "placement/volume.h"
 
 #include <cstdint>
@@ -114,9 +115,9 @@ auto fields(Is<Drained> auto& /*v*/) {
     return std::tie();
 }
 
-using Effect =
-    Choice<std::variant<Send, Persist, PublishClaim, StartContainer, StopContainer, SlotDecided,
-                        Drained, PublishVolume, DeleteVolume, CheckContainer, WriteJob>>;
+using Effect = Choice<
+    std::variant<Send, Persist, PublishClaim, StartContainer, StopContainer, SlotDecided, Drained,
+                 PublishVolume, DeleteVolume, CheckContainer, WriteJob, PublishNote>>;
 using Effects = std::vector<Effect>;
 
 }  // namespace shoal::placement

@@ -13,6 +13,7 @@
 #include "placement/job_words.h"
 #include "placement/messages.h"
 #include "placement/node_facts.h"
+#include "placement/notes/note.h"
 #include "placement/permit.h"
 #include "placement/volume.h"
 
@@ -254,10 +255,10 @@ auto fields(Is<Forget> auto& v) {
     return std::tie(v.jobs, v.peers);
 }
 
-using Input =
-    Choice<std::variant<Start, RuntimeListed, RuntimeReported, JobChanged, ClaimsSeen, FactsSeen,
-                        PeerChanged, SyncedWith, Receive, Drain, Persisted, PersistFailed, Tick,
-                        DiskSpace, RuntimeTroubled, VolumeSeen, SetVolume, CheckReport, ImageSeen,
-                        LocalHealth, ClaimRefused, ImageWeighed, Forget, PermitSeen, HostDevices>>;
+using Input = Choice<
+    std::variant<Start, RuntimeListed, RuntimeReported, JobChanged, ClaimsSeen, FactsSeen,
+                 PeerChanged, SyncedWith, Receive, Drain, Persisted, PersistFailed, Tick, DiskSpace,
+                 RuntimeTroubled, VolumeSeen, SetVolume, CheckReport, ImageSeen, LocalHealth,
+                 ClaimRefused, ImageWeighed, Forget, PermitSeen, HostDevices, NoteSeen>>;
 
 }  // namespace shoal::placement

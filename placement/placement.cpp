@@ -28,6 +28,12 @@ Effects Placement::step(Instant now, const Input& input) {
                    [&](const LocalHealth& health) { executor_.set_unwell(health.bad); },
                    [&](const ImageSeen& seen) { executor_.images().seen(seen); },
                    [&](const ImageWeighed& weighed) { executor_.images().weighed(weighed); },
+                   [&](const NoteSeen& seen) {
+                       changes_.jobs.insert(seen.job);
+                       if (!view_.see(seen)) return;
+                       executor_.job_changed(now, seen.job, out);
+                       coordinator_.wake(seen.job);
+                   },
                    [&](const auto& event) { on(now, event, out); },
                },
                input);
@@ -50,6 +56,7 @@ Effects Placement::step(Instant now, const Input& input) {
 
 void Placement::step_controllers(Instant now, Effects& out) {
     if (!settled()) return;
+    notes_.step(changes_, out);
     for (const auto& controller : controllers_) {
         controller->step(now, wall_, changes_, out);
     }
@@ -178,13 +185,15 @@ void Placement::on(Instant now, const PeerChanged& changed, Effects& out) {
     coordinator_.peer_changed(now, changed);
     view_.see(now, changed);
     if (was_here && present(changed.standing)) return;  // Alive or suspect: no slot moves.
+    if (present(changed.standing)) notes_.peer_returned(now, changed.peer);
     executor_.roster_changed(now, out);
     restart_alone(now, out);
     coordinator_.wake_all();
     changes_.nodes = true;
 }
 
-void Placement::on(Instant now, const SyncedWith& /*synced*/, Effects& out) {
+void Placement::on(Instant now, const SyncedWith& synced, Effects& out) {
+    notes_.synced_with(synced.peer);
     settle(now, out);
 }
 

@@ -11,6 +11,7 @@
 #include "placement/controller.h"
 #include "placement/coordinator.h"
 #include "placement/executor.h"
+#include "placement/notes/note_keeper.h"
 #include "placement/types.h"
 #include "placement/view.h"
 
@@ -109,6 +110,7 @@ private:
     View view_;
     Executor executor_;
     Coordinator coordinator_;
+    NoteKeeper notes_{view_};
     std::vector<std::unique_ptr<Controller>> controllers_;
     ViewChanges changes_;  // since the controllers were last stepped
     WallTime wall_{};

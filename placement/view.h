@@ -66,6 +66,7 @@ struct View {
     std::optional<HostDevices> devices{};  // of this node, once its host has told
     std::uint64_t roster_version = 0;      // changes with the presence or the level of any node
     ChangedJobs changed_jobs{};            // in `jobs` or in `claims`
+    Notes notes{};
 
     void see(const JobChanged& job) {
         changed_jobs.note(job.job);
@@ -96,6 +97,9 @@ struct View {
             networks[network].insert(job.job);
         }
     }
+
+    // Returns true if the note of a job that exists has changed.
+    bool see(const NoteSeen& seen) { return notes.see(seen) && spec(seen.job) != nullptr; }
 
     // False, and nothing is forgotten, while the job exists or some node claims to run a replica of
     // it.

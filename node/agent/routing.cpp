@@ -46,6 +46,24 @@ std::optional<store::Write> write_of(const placement::WriteJob& wish, const stor
         .makes_room = !wish.spec};
 }
 
+// Nothing if the fact is no note, or does not decode.
+std::optional<placement::NoteSeen> note_in(const store::FactChanged& changed) {
+    if (!changed.key.starts_with(placement::kNotePrefix)) return std::nullopt;
+    placement::NoteSeen seen{.node = changed.origin,
+                             .job = changed.key.substr(placement::kNotePrefix.size())};
+    if (!changed.value) return seen;
+    auto note = placement::decode_note(changed.value->view());
+    if (!note) return std::nullopt;
+    seen.note = std::move(*note);
+    return seen;
+}
+
+store::Publish publication_of(const placement::PublishNote& effect) {
+    std::optional<Blob> value;
+    if (effect.note) value = Blob{placement::encode_note(*effect.note)};
+    return store::Publish{{{std::string{placement::kNotePrefix} + effect.job, value}}};
+}
+
 }  // namespace
 
 void Agent::send_stream(NodeId to, Message message, Effects& out) {
@@ -122,6 +140,9 @@ void Agent::carry(Instant now, const store::Effect& effect, Effects& out) {
                        out.push_back(Persist{agent_token(Owner::Store, e.token), e.sync, e.batch});
                    },
                    [&](const store::FactChanged& e) {
+                       if (auto note = note_in(e)) {
+                           errands_.push_back(placement::Input{std::move(*note)});
+                       }
                        tell_placement(e);
                        out.push_back(e);
                    },
@@ -181,6 +202,9 @@ void Agent::carry(Instant now, const placement::Effect& effect, Effects& out) {
                 if (e.record) value = Blob{placement::encode_volume(*e.record)};
                 errands_.push_back(
                     store::Input{store::Publish{{{placement::volume_key(e.volume), value}}}});
+            },
+            [&](const placement::PublishNote& e) {
+                errands_.push_back(store::Input{publication_of(e)});
             },
             [&](const placement::WriteJob& e) {
                 if (auto write = write_of(e, store_, wall_)) {

@@ -15,6 +15,8 @@ inline constexpr std::uint32_t kFirstLevel = 1;  // shoal 0.1.0, which tells non
 inline constexpr std::uint32_t kOneNetworkLevel = 3;
 // Level 4 knows reservations, templates, port ranges and files that are stored by their digest.
 inline constexpr std::uint32_t kReservationLevel = 4;
+// It also knows notes, update settings and rollbacks.
+inline constexpr std::uint32_t kReleaseLevel = 4;
 inline constexpr std::uint32_t kLevel = kReservationLevel;
 
 }  // namespace shoal

@@ -91,6 +91,15 @@ enum class Mutant : std::uint8_t {
     NeverSealLate,       // a job stays without a seal when a node joins that is too old for it
     WaitForOlder,        // the others leave a job to a coordinator that is too old for it
     KeepChosenPorts,     // a port that the node chose stays although a job names it
+    // notes and releases
+    NoteDiesWithNode,       // no other node republishes a coordinator's note
+    LoneNodeProves,         // a proven verdict wins, however few members its author saw
+    VerdictForAnyTemplate,  // a verdict applies to later templates too
+    RollBackAsNew,          // a rollback gives the last good template a new generation
+    BeforeIsPrevious,       // the previous template counts as good, proven or not
+    LostNodeStumbles,       // the loss of a node counts as a failure of its new replica
+    BeforeOnNewData,        // the last good version opens a volume that a newer one has used
+    AlwaysStartFirst,       // `order: stop-first` is ignored
     // subnets
     OwnSubnetFirst,      // of two claims of a subnet every node prefers its own
     ForgetSubnetRank,    // a node that restarts claims its subnet as a newcomer would

@@ -35,6 +35,16 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     fuzz::fuzz_decoder<placement::Promise>(
         data, size, [](const auto& v) { return placement::encode_promise(v); },
         [](ByteView bytes) { return placement::decode_promise(bytes); });
+    fuzz::fuzz_decoder<placement::Note>(
+        data, size, [](const auto& v) { return placement::encode_note(v); },
+        [](ByteView bytes) {
+            auto note = placement::decode_note(bytes);
+            if (note) {
+                const auto joined = placement::join(*note, {});
+                SHOAL_CHECK(placement::join(joined, *note) == joined);
+            }
+            return note;
+        });
     key(std::string{data, data + size});
     key("alloc/" + std::string{data, data + size});
     fuzz::Feed feed{data, size};

@@ -50,6 +50,7 @@ public:
             case 7:
                 return change_job();
             case 8:
+                if (feed_.chance(4)) return does(feed_.any<NoteSeen>(words()));
                 return does(feed_.any<ClaimsSeen>(words()));
             case 9:
                 return does(FactsSeen{feed_.pick(words().nodes), facts()});

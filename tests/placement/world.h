@@ -220,6 +220,12 @@ private:
         }
     }
 
+    void carry(std::size_t i, const PublishNote& said) {
+        for (std::size_t j = 0; j < nodes_.size(); ++j) {
+            queue_.push_back({j, NoteSeen{nodes_[i]->id, said.job, said.note}});
+        }
+    }
+
     void carry(std::size_t /*i*/, const DeleteVolume& /*volume*/) {}
 
     void carry(std::size_t /*i*/, const SlotDecided& /*decided*/) {}

@@ -1,0 +1,103 @@
+// A note is what the cluster has found out about a job. Users write the job, and nodes write its
+// note, under "note/JOB" in their origin logs. See README.md in this directory.
+#pragma once
+
+#include "node/base/bytes.h"
+#include "node/base/fields.h"
+#include "node/base/id.h"
+#include "node/base/result.h"
+#include "placement/claim.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <vector>
+
+namespace shoal::placement {
+
+inline constexpr std::string_view kNotePrefix = "note/";
+inline constexpr std::size_t kVerdictsKept = 8;
+inline constexpr std::size_t kVerdictReasonMax = 400;
+
+// The outcome of the release of one template.
+struct ReleaseVerdict {
+    std::uint64_t generation = 0;  // with `hash`, the template that it is about
+    std::uint64_t hash = 0;
+    std::uint32_t sees = 0;  // how many members were present for the node that judged
+    bool proven = false;     // false: the release failed
+    std::string why{};       // of a failure: "web.0 on n2: its check failed 2 times"
+    // The replica that `why` names.
+    std::uint32_t index = 0;
+    Epoch epoch = 0;
+    NodeId node{};
+    friend bool operator==(const ReleaseVerdict&, const ReleaseVerdict&) = default;
+};
+
+auto fields(Is<ReleaseVerdict> auto& v) {
+    return std::tie(v.generation, v.hash, v.sees, v.proven, v.why, v.index, v.epoch, v.node);
+}
+
+struct Note {
+    std::vector<ReleaseVerdict> verdicts{};  // one for each template, the newest first
+    friend bool operator==(const Note&, const Note&) = default;
+};
+
+auto fields(Is<Note> auto& v) {
+    return std::tie(v.verdicts);
+}
+
+// Merges two notes field by field. The result depends neither on the order of the notes nor on
+// repetitions, and its size is bounded.
+[[nodiscard]] Note join(const Note& a, const Note& b);
+
+[[nodiscard]] Bytes encode_note(const Note& note);
+[[nodiscard]] Result<Note> decode_note(ByteView bytes);
+
+// An input: the copy of a note in some node's log, which may be this node's, or its removal.
+struct NoteSeen {
+    NodeId node{};
+    std::string job{};
+    std::optional<Note> note{};
+};
+
+auto fields(Is<NoteSeen> auto& v) {
+    return std::tie(v.node, v.job, v.note);
+}
+
+// An effect: publish the note in this node's log. Without a note, remove it from there.
+struct PublishNote {
+    std::string job{};
+    std::optional<Note> note{};
+    friend bool operator==(const PublishNote&, const PublishNote&) = default;
+};
+
+auto fields(Is<PublishNote> auto& v) {
+    return std::tie(v.job, v.note);
+}
+
+// The copies of all notes that this node knows.
+class Notes {
+public:
+    // Returns true if the job's joined note has changed.
+    bool see(const NoteSeen& seen);
+
+    // These return an empty note if there is none.
+    [[nodiscard]] const Note& joined(const std::string& job) const;
+    [[nodiscard]] const Note& copy(const std::string& job, const NodeId& node) const;
+
+    [[nodiscard]] bool contains(const std::string& job) const { return jobs_.contains(job); }
+
+private:
+    struct Copies {
+        std::map<NodeId, Note> by_node{};
+        Note joined{};
+    };
+
+    std::map<std::string, Copies> jobs_{};
+};
+
+}  // namespace shoal::placement
