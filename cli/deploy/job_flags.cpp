@@ -141,6 +141,10 @@ Taken taken(form::Cores /*cores*/, const auto& /*field*/) {
     return text();
 }
 
+Taken taken(form::Ratio /*0.25*/, const auto& /*field*/) {
+    return text();
+}
+
 Taken taken(form::Size /*bytes*/, const auto& /*field*/) {
     return one([](const std::string& word) -> Result<Json> {
         const auto bytes = api::parse_memory(word);
@@ -216,6 +220,7 @@ Result<Json> restart_policy(const std::string& word) {
 }
 
 std::string title_of(const std::string& object) {
+    if (object == "update" || object == "rollback") return "Update options";
     return object == "process"  ? "Container options"
            : object == "health" ? "Health check options"
                                 : "Options";

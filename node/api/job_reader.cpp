@@ -143,6 +143,13 @@ Result<void> read(form::Cores /*cores*/, const Said& said, std::uint32_t& out) {
     return {};
 }
 
+Result<void> read(form::Ratio /*millionths*/, const Said& said, std::uint32_t& out) {
+    const auto ratio = job::parse_ratio(quantity(said.value));
+    if (!ratio) return expected(said, "a number from 0 to 1, such as 0.25");
+    out = *ratio;
+    return {};
+}
+
 Result<void> read(form::Size /*bytes*/, const Said& said, std::uint64_t& out) {
     const auto bytes = parse_memory(quantity(said.value));
     if (!bytes) return expected(said, "a number of bytes or a size, such as \"64MiB\"");

@@ -38,6 +38,10 @@ json show(form::Cores /*cores*/, std::uint32_t milli) {
     return static_cast<double>(milli) / 1000.0;
 }
 
+json show(form::Ratio /*millionths*/, std::uint32_t ratio) {
+    return static_cast<double>(ratio) / static_cast<double>(job::kRatioOne);
+}
+
 json show(form::Size /*bytes*/, std::uint64_t bytes) {
     return bytes;
 }

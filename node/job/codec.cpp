@@ -22,6 +22,7 @@ Result<Opened> open(ByteView bytes, std::uint32_t level) {
     inner->container.labels = std::move(stored->container.labels);
     inner->template_gen = stored->template_gen;
     inner->template_hash = stored->template_hash;
+    inner->before = std::move(stored->before);
     return Opened{std::move(*inner), sealed_at};
 }
 

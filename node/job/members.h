@@ -48,6 +48,8 @@ struct Octal {};  // "0644"
 
 struct Span {};  // milliseconds; behind a flag "1m30s"
 
+struct Ratio {};  // 0.25
+
 struct Content {};  // of a file: text or base64
 
 struct CheckTest {};  // ["CMD", PROGRAM, WORD...]
@@ -111,6 +113,28 @@ void each_member(Is<HealthCheck> auto& check, auto&& see) {
     see(Member{"retries", "consecutive failures before a replica is unhealthy; default 3", "--health-retries", "N"}, form::Plain{}, check.retries);
     see(Member{"start_period_ms", "time after the start during which failures are not counted; default 0s", "--health-start-period", "TIME"}, form::Span{}, check.start_period_ms);
     see(Member{"start_interval_ms", "time between checks while a replica is starting; default 5s", "--health-start-interval", "TIME"}, form::Span{}, check.start_interval_ms);
+}
+
+void each_member(Is<UpdatePolicy> auto& policy, auto&& see) {
+    see(Member{"parallelism", "number of replicas that are replaced at a time, or 0 for all; default: a quarter", "--update-parallelism", "N", 4}, form::Plain{}, policy.parallelism);
+    see(Member{"order", "start-first, or stop-first to stop a replica before its replacement starts; default start-first", "--update-order", "ORDER", 4}, form::words<UpdateOrder>({{"default", UpdateOrder::Default}, {"start-first", UpdateOrder::StartFirst}, {"stop-first", UpdateOrder::StopFirst}}), policy.order);
+    see(Member{"delay_ms", "time for which a new replica must be healthy before the update continues; default 5s", "--update-delay", "TIME", 4}, form::Span{}, policy.delay_ms);
+    see(Member{"monitor_ms", "time for which each new replica is monitored for failures; default 5s", "--update-monitor", "TIME", 4}, form::Span{}, policy.monitor_ms);
+    see(Member{"max_failure_ratio", "share of the replicas that may fail, from 0 to 1; default 0", "--update-max-failure-ratio", "RATIO", 4}, form::Ratio{}, policy.max_failure_ratio);
+    see(Member{"failure_action", "what happens when more replicas fail: pause, continue or rollback; default pause", "--update-failure-action", "ACTION", 4}, form::words<FailureAction>({{"default", FailureAction::Default}, {"pause", FailureAction::Pause}, {"continue", FailureAction::Continue}, {"rollback", FailureAction::Rollback}}), policy.failure_action);
+}
+
+void each_member(Is<RollbackPolicy> auto& policy, auto&& see) {
+    see(Member{"parallelism", "number of replicas that are rolled back at a time, or 0 for all; default 0", "--rollback-parallelism", "N", 4}, form::Plain{}, policy.settings.parallelism);
+    see(Member{"order", "start-first or stop-first; default: the order of updates", "--rollback-order", "ORDER", 4}, form::words<UpdateOrder>({{"default", UpdateOrder::Default}, {"start-first", UpdateOrder::StartFirst}, {"stop-first", UpdateOrder::StopFirst}}), policy.settings.order);
+    see(Member{"delay_ms", "time for which a restored replica must be healthy before the rollback continues; default 0s", "--rollback-delay", "TIME", 4}, form::Span{}, policy.settings.delay_ms);
+    see(Member{"monitor_ms", "time for which each restored replica is monitored for failures; default 0s", "--rollback-monitor", "TIME", 4}, form::Span{}, policy.settings.monitor_ms);
+    see(Member{"max_failure_ratio", "share of the restored replicas that may fail, from 0 to 1; default 0", "--rollback-max-failure-ratio", "RATIO", 4}, form::Ratio{}, policy.settings.max_failure_ratio);
+    see(Member{"failure_action", "what happens when more replicas fail: pause until they are healthy, or continue; default pause", "--rollback-failure-action", "ACTION", 4}, form::words<FailureAction>({{"default", FailureAction::Default}, {"pause", FailureAction::Pause}, {"continue", FailureAction::Continue}}), policy.settings.failure_action);
+}
+
+void each_member(Is<Hold> auto& hold, auto&& see) {
+    see(Member{"paused", "replace no further replicas until the job is resumed", "", "", 4}, form::Plain{}, hold.paused);
 }
 
 void each_member(Is<After> auto& after, auto&& see) {
@@ -188,6 +212,9 @@ void each_member(Is<Spec> auto& spec, auto&& see) {
     see(Member{"on_volume_node_loss", "what to do while the node that holds a volume is unavailable: wait, or recreate the volume empty", "--on-volume-node-loss", "POLICY"}, form::words<OnVolumeLoss>({{"wait", OnVolumeLoss::Wait}, {"recreate", OnVolumeLoss::Recreate}}), spec.on_volume_loss);
     see(Member{"health", "health check of the replicas; default: the image's"}, form::Sparse{}, container.health);
     see(Member{"after", "jobs to wait for before this job is first placed"}, kPlain, spec.after);
+    see(Member{"update", "how replicas are replaced when the containers change, see below"}, form::Sparse{}, spec.update);
+    see(Member{"rollback", "how replicas return to the last good version, see below"}, form::Sparse{}, spec.rollback);
+    see(Member{"hold", "whether the release that is under way is paused, see below"}, form::Sparse{}, spec.hold);
 }
 
 // clang-format on

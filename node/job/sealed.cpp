@@ -44,6 +44,7 @@ Spec outline_of(const Spec& spec) {
 std::optional<Spec> seal(const Spec& spec, std::uint32_t level) {
     Spec inner = spec;
     inner.container.labels.clear();
+    inner.before.reset();
     File file;
     file.target = kSealedFile;
     file.content = Blob{encode(inner)};
@@ -53,6 +54,7 @@ std::optional<Spec> seal(const Spec& spec, std::uint32_t level) {
     out.constraints.push_back(
         {"node.name", Constraint::Op::Equals, std::string{kSealMark} + std::to_string(level)});
     if (encode(out).size() > kSealedBytesMax) return std::nullopt;
+    out.before = spec.before;  // It does not count towards the size of the job.
     return out;
 }
 

@@ -117,6 +117,12 @@ Result<void> validate_after(const Spec& spec) {
     return {};
 }
 
+Result<void> validate_release(const Spec& spec) {
+    if (auto good = validate(spec.update, spec.rollback); !good) return good;
+    if (!spec.before) return {};
+    return validate(with_template(spec, *spec.before));
+}
+
 }  // namespace
 
 bool is_name(const std::string& name) {
@@ -196,6 +202,7 @@ Result<void> validate(const Spec& spec) {
         }
     }
     if (auto good = validate(container.health); !good) return good;
+    if (auto good = validate_release(spec); !good) return good;
     return validate_after(spec);
 }
 
@@ -206,6 +213,14 @@ std::uint64_t template_hash(const Template& container) {
     TraceHash hash;
     hash.add(shape);
     return hash.value();
+}
+
+Spec with_template(Spec spec, const Before& before) {
+    spec.container = before.container;
+    spec.template_gen = before.template_gen;
+    spec.template_hash = before.template_hash;
+    spec.before.reset();
+    return spec;
 }
 
 std::size_t text_size(const Spec& spec) {

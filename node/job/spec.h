@@ -12,10 +12,12 @@
 #include "node/job/mounts.h"
 #include "node/job/names.h"
 #include "node/job/process.h"
+#include "node/job/release.h"
 
 #include <compare>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <tuple>
 #include <vector>
@@ -152,6 +154,19 @@ enum class OnVolumeLoss : std::uint8_t { Wait = 0, Recreate = 1 };
     return policy <= OnVolumeLoss::Recreate;
 }
 
+// The last template that is known to be good, to which a failed release returns.
+struct Before {
+    Template container{};
+    std::uint64_t template_gen = 0;
+    std::uint64_t template_hash = 0;
+    Rest rest{};
+    friend bool operator==(const Before&, const Before&) = default;
+};
+
+auto fields(Is<Before> auto& v) {
+    return std::tie(v.container, v.template_gen, v.template_hash, v.rest);
+}
+
 struct Spec {
     std::string name{};
     std::uint32_t replicas = 1;
@@ -174,15 +189,21 @@ struct Spec {
     // of shoal may compute it differently. 0: written before there was a hash.
     std::uint64_t template_hash = 0;
     std::uint32_t remove_after_ms = 0;  // after all its replicas have ended; 0: it stays
+    UpdatePolicy update{};
+    RollbackPolicy rollback{};
+    Hold hold{};
+    std::optional<Before> before{};  // set by the accepting node; it has a size limit of its own
     Rest rest{};
     friend bool operator==(const Spec&, const Spec&) = default;
+
+    static constexpr std::size_t kReleasedFields = 16;  // see fields_in_use()
 };
 
 auto fields(Is<Spec> auto& v) {
     return std::tie(v.name, v.replicas, v.container, v.constraints, v.per_node_max, v.restart,
                     v.on_partition, v.reconcile, v.template_gen, v.spread, v.naming,
                     v.on_volume_loss, v.after, v.global, v.template_hash, v.remove_after_ms,
-                    v.rest);
+                    v.update, v.rollback, v.hold, v.before, v.rest);
 }
 
 inline constexpr std::uint32_t kReplicasMax = 10'000;
@@ -202,6 +223,9 @@ inline constexpr Resources kNeedMax{10'000'000,
 [[nodiscard]] Result<void> validate(const Spec& spec);
 
 [[nodiscard]] std::uint64_t template_hash(const Template& container);
+
+// Returns the job with that template in place of its own, and without `before`.
+[[nodiscard]] Spec with_template(Spec spec, const Before& before);
 
 // What counts towards kSpecTextMax.
 [[nodiscard]] std::size_t text_size(const Spec& spec);

@@ -22,11 +22,15 @@ std::vector<std::string> piece_keys(const StoredContent& content) {
 
 std::vector<std::string> piece_keys(const Spec& spec) {
     std::vector<std::string> out;
-    for (const File& file : spec.container.files) {
-        if (!file.is_stored()) continue;
-        const auto keys = piece_keys(file.stored);
-        out.insert(out.end(), keys.begin(), keys.end());
-    }
+    const auto add = [&](const Template& container) {
+        for (const File& file : container.files) {
+            if (!file.is_stored()) continue;
+            const auto keys = piece_keys(file.stored);
+            out.insert(out.end(), keys.begin(), keys.end());
+        }
+    };
+    add(spec.container);
+    if (spec.before) add(spec.before->container);
     return out;
 }
 

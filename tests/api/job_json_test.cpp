@@ -80,6 +80,9 @@ TEST(JobJson, ComesBackAsItWent) {
                    "content_base64": "AP8="}],
         "on_volume_node_loss": "recreate",
         "health": {"test": ["CMD", "curl", "x"], "interval_ms": 1000},
+        "update": {"parallelism": 1, "order": "stop-first", "delay_ms": 0, "monitor_ms": 30000,
+                   "max_failure_ratio": 0.25, "failure_action": "rollback"},
+        "rollback": {"parallelism": 0, "failure_action": "continue"}, "hold": {"paused": true},
         "after": [{"job": "db", "condition": "healthy", "required": false}]})");
     const auto read = parse_job(job);
     ASSERT_TRUE(read) << read.error().detail;
@@ -148,6 +151,10 @@ TEST(JobJson, SaysWhatIsWrongAndWhere) {
         {"expose", "[80]",
          R"(expose: expected "PORT[/tcp|udp]" or a range, such as "80-89", got 80)"},
         {"constraints", R"(["node.zone=x"])", "ATTRIBUTE == VALUE"},
+        {"update", R"({"max_failure_ratio": 1.5})",
+         "update.max_failure_ratio: expected a number from 0 to 1"},
+        {"update", R"({"order": "random"})", "update.order: expected one of"},
+        {"before", "{}", "before: unknown field"},
         {"process", "[]", "process: expected an object"},
         {"process", R"({"user": 1})", "process.user: expected a string"},
         {"process", R"({"tty": "yes"})", "process.tty: expected true or false"},
@@ -202,7 +209,8 @@ TEST(Manual, HasTheMembersOfAJob) {
     const std::string manual{std::istreambuf_iterator<char>{file}, {}};
     for (const auto& table :
          {table_of<job::Spec>(), table_of<job::ProcessWish>(), table_of<job::Mount>(),
-          table_of<job::File>(), table_of<job::HealthCheck>(), table_of<job::After>()}) {
+          table_of<job::File>(), table_of<job::HealthCheck>(), table_of<job::After>(),
+          table_of<job::UpdatePolicy>(), table_of<job::RollbackPolicy>(), table_of<job::Hold>()}) {
         EXPECT_THAT(manual, HasSubstr(table)) << "docs/reference/api.md lacks this table:\n"
                                               << table;
     }

@@ -86,6 +86,10 @@ json shape_of(form::Cores /*2 or "500m"*/, const auto& /*field*/) {
     return either(typed("number"), typed("string"));
 }
 
+json shape_of(form::Ratio /*0.25 or "0.25"*/, const auto& /*field*/) {
+    return either(typed("number"), typed("string"));
+}
+
 json shape_of(form::Size /*bytes or "64MiB"*/, const auto& /*field*/) {
     return either(typed("integer"), typed("string"));
 }

@@ -1,0 +1,51 @@
+#include "node/job/release.h"
+
+#include "node/base/ascii.h"
+#include "node/job/spec.h"
+
+#include <cstddef>
+#include <string>
+
+namespace shoal::job {
+namespace {
+
+Result<void> validate_policy(const UpdatePolicy& policy, const std::string& name) {
+    if (set_or(policy.parallelism, 0) > kReplicasMax) {
+        return fail(Errc::Malformed, name + ".parallelism: expected 0 (all replicas) to 10000");
+    }
+    if (set_or(policy.delay_ms, 0) > kReleaseSpanMax) {
+        return fail(Errc::Malformed, name + ".delay_ms: expected at most 24h, such as 10s");
+    }
+    if (set_or(policy.monitor_ms, 0) > kReleaseSpanMax) {
+        return fail(Errc::Malformed, name + ".monitor_ms: expected at most 24h, such as 30s");
+    }
+    if (set_or(policy.max_failure_ratio, 0) > kRatioOne) {
+        return fail(Errc::Malformed, name + ".max_failure_ratio: expected 0 to 1, such as 0.25");
+    }
+    return {};
+}
+
+}  // namespace
+
+std::optional<std::uint32_t> parse_ratio(std::string_view text) {
+    constexpr std::size_t kDecimals = 6;
+    const auto dot = text.find('.');
+    const auto whole = text.substr(0, dot);
+    std::string decimals{dot == std::string_view::npos ? std::string_view{} : text.substr(dot + 1)};
+    if (whole.empty() && decimals.empty()) return std::nullopt;
+    if (decimals.find_first_not_of("0123456789") != std::string::npos) return std::nullopt;
+    decimals.resize(kDecimals, '0');
+    const auto ratio = parse_number<std::uint32_t>(std::string{whole} + decimals);
+    if (!ratio || *ratio > kRatioOne) return std::nullopt;
+    return ratio;
+}
+
+Result<void> validate(const UpdatePolicy& update, const RollbackPolicy& rollback) {
+    if (rollback.settings.failure_action == FailureAction::Rollback) {
+        return fail(Errc::Malformed, "rollback.failure_action: expected pause or continue");
+    }
+    if (auto good = validate_policy(update, "update"); !good) return good;
+    return validate_policy(rollback.settings, "rollback");
+}
+
+}  // namespace shoal::job

@@ -1,0 +1,80 @@
+// How a job's replicas are replaced when its template changes, and what happens if that fails.
+#pragma once
+
+#include "node/base/fields.h"
+#include "node/base/rest.h"
+#include "node/base/result.h"
+
+#include <cstdint>
+#include <limits>
+#include <optional>
+#include <string_view>
+#include <tuple>
+
+namespace shoal::job {
+
+// The value of a number that the job does not set. 0 has a meaning of its own.
+inline constexpr std::uint32_t kUnset = std::numeric_limits<std::uint32_t>::max();
+inline constexpr std::uint32_t kDefaultTrialMs = 5'000;  // of an update's delay and monitor period
+inline constexpr std::uint32_t kReleaseSpanMax = 24U * 3'600'000U;
+inline constexpr std::uint32_t kRatioOne = 1'000'000;  // ratios are counted in millionths
+
+enum class UpdateOrder : std::uint8_t { Default = 0, StartFirst = 1, StopFirst = 2 };
+
+[[nodiscard]] constexpr bool valid(UpdateOrder order) {
+    return order <= UpdateOrder::StopFirst;
+}
+
+enum class FailureAction : std::uint8_t { Default = 0, Pause = 1, Continue = 2, Rollback = 3 };
+
+[[nodiscard]] constexpr bool valid(FailureAction action) {
+    return action <= FailureAction::Rollback;
+}
+
+struct UpdatePolicy {
+    std::uint32_t parallelism = kUnset;  // 0: all replicas at once
+    UpdateOrder order = UpdateOrder::Default;
+    std::uint32_t delay_ms = kUnset;
+    std::uint32_t monitor_ms = kUnset;
+    std::uint32_t max_failure_ratio = kUnset;
+    FailureAction failure_action = FailureAction::Default;
+    Rest rest{};
+    friend bool operator==(const UpdatePolicy&, const UpdatePolicy&) = default;
+};
+
+auto fields(Is<UpdatePolicy> auto& v) {
+    return std::tie(v.parallelism, v.order, v.delay_ms, v.monitor_ms, v.max_failure_ratio,
+                    v.failure_action, v.rest);
+}
+
+// The same settings for the way back. It is a type of its own because it has other flags.
+struct RollbackPolicy {
+    UpdatePolicy settings{};
+    friend bool operator==(const RollbackPolicy&, const RollbackPolicy&) = default;
+};
+
+auto fields(Is<RollbackPolicy> auto& v) {
+    return std::tie(v.settings);
+}
+
+// How a user holds back the release that is under way.
+struct Hold {
+    bool paused = false;
+    Rest rest{};
+    friend bool operator==(const Hold&, const Hold&) = default;
+};
+
+auto fields(Is<Hold> auto& v) {
+    return std::tie(v.paused, v.rest);
+}
+
+[[nodiscard]] constexpr std::uint32_t set_or(std::uint32_t value, std::uint32_t otherwise) {
+    return value == kUnset ? otherwise : value;
+}
+
+// Reads a decimal number from 0 to 1, such as "0.25", as millionths.
+[[nodiscard]] std::optional<std::uint32_t> parse_ratio(std::string_view text);
+
+[[nodiscard]] Result<void> validate(const UpdatePolicy& update, const RollbackPolicy& rollback);
+
+}  // namespace shoal::job
