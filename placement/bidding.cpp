@@ -5,6 +5,7 @@
 #include "placement/executor.h"
 #include "placement/older_nodes.h"
 #include "placement/publishing.h"
+#include "placement/releases/rules.h"
 #include "placement/slots.h"
 
 #include <algorithm>
@@ -199,7 +200,7 @@ std::optional<RefusedSlot> Executor::refusal(const Award& award, const AwardedSl
     if (view_.is_deleted(award.spec)) return because(Refusal::Deleted);
     if (const job::Spec* spec = view_.spec(award.spec.name)) {
         no.template_gen = spec->template_gen;
-        const bool stale = spec->template_gen > award.spec.template_gen ||
+        const bool stale = is_stale_template(view_, *spec, award.spec, wanted.index) ||
                            !(may_have(*spec, wanted.index, view_.self) ||
                              may_have(award.spec, wanted.index, view_.self));
         if (stale) return because(Refusal::StaleSpec);
@@ -228,7 +229,9 @@ std::optional<RefusedSlot> Executor::refusal(const Award& award, const AwardedSl
         const bool newer_runs =
             held.claim.state == ClaimState::Healthy && view_.is_present(held.node) &&
             held.claim.template_gen > award.spec.template_gen && !view_.is_outdated(held.claim);
-        if (newer_runs) return because(Refusal::StaleSpec);
+        // A release that is held moves a replica of its new template back to the last good one.
+        const bool moves_back = replaced(held.claim.epoch) && view_.release(slot.job).fallback;
+        if (newer_runs && !moves_back) return because(Refusal::StaleSpec);
         if (replaced(held.claim.epoch)) continue;
         const auto peer = view_.peers.find(held.node);
         const bool gone = peer != view_.peers.end() && (peer->second.standing == Standing::Dead ||
@@ -293,12 +296,15 @@ void Executor::awarded(Instant now, const Award& award, NodeId from, Effects& ou
             pending.refused.push_back(std::move(*no));
             continue;
         }
+        const bool waits_elsewhere =
+            wanted.stop_first && wanted.replaces && wanted.replaces->node != view_.self;
         const Promise& promise = ledger_.add({.slot = id.slot,
                                               .epoch = id.epoch,
                                               .spec = award.spec,
                                               .token = random_.next(),
                                               .replaces = wanted.replaces,
-                                              .after = predecessor(award, wanted)});
+                                              .after = predecessor(award, wanted),
+                                              .stop_first = waits_elsewhere});
         runs_.change(id).since = wall_;
         pending.accepted.push_back({wanted.index, wanted.epoch, promise.token});
         rows.push_back(ledger_.row(promise));

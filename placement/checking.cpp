@@ -6,18 +6,6 @@
 
 namespace shoal::placement {
 
-// Whether the replica is part of an update: others of its job still run another template.
-bool Executor::is_update(const Promise& promise) const {
-    const auto& job = promise.slot.job;
-    for (auto at = view_.claims.lower_bound({job, 0});
-         at != view_.claims.end() && at->first.job == job; ++at) {
-        for (const auto& [owner, claim] : at->second) {
-            if (is_live(claim.state) && !is_of(claim, promise.spec)) return true;
-        }
-    }
-    return false;
-}
-
 // The replica is healthy now. During an update it is on trial first, before an old replica ends for
 // it: a program that crashes after three seconds was healthy, too. Without an update there is no
 // trial.
@@ -25,7 +13,10 @@ void Executor::got_well(Instant now, const ContainerId& id, const std::string& d
                         Effects& out) {
     Run& run = runs_.change(id);
     run.well_since = now;
-    run.trial_ends = is_update(*ledger_.find(id)) ? now + config_.trial : kNever;
+    const job::Spec& spec = ledger_.find(id)->spec;
+    const Duration trial = trial_length(view_, spec);
+    run.trial_ends = trial > Duration{} ? now + trial : kNever;
+    run.monitor.begin(now, view_, spec);
     set_state(now, id, ClaimState::Healthy, detail, out);
 }
 
@@ -83,6 +74,7 @@ void Executor::became(Instant now, const ContainerId& id, Health health, Effects
     }
     std::string why = "its check failed " + std::to_string(run.watch.failures()) + " times";
     if (!run.watch.output().empty()) why += ": " + run.watch.output();
+    runs_.change(id).monitor.fail(view_, ledger_.find(id)->spec, why, false);
     const bool stays = ledger_.find(id)->spec.restart == RestartPolicy::Never;
     if (stays) why = "keeps running because its restart policy is never; " + why;
     set_state(now, id, ClaimState::Unhealthy, std::move(why), out);

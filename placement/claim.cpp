@@ -166,6 +166,8 @@ std::string_view to_string(StopReason reason) {
             return "gives way to its replacement";
         case StopReason::Unhealthy:
             return "its check fails";
+        case StopReason::Cancelled:
+            return "its update was cancelled";
     }
     return "unknown";
 }

@@ -132,6 +132,9 @@ struct Claim {
     bool on_trial = false;             // healthy, but too shortly for what it replaces to end
     bool of_node = false;              // it failed because the node could start nothing at all
     std::vector<std::uint16_t> host_port_counts{};  // for each of host_ports; empty without a range
+    bool watched = false;         // healthy, and within the monitor period of its release
+    std::string stumbled{};       // how it first failed while it was monitored; this never clears
+    bool waits_for_stop = false;  // it starts when the replica in `replaces` has stopped
     friend bool operator==(const Claim&, const Claim&) = default;
 };
 
@@ -139,7 +142,7 @@ auto fields(Is<Claim> auto& v) {
     return std::tie(v.slot, v.epoch, v.template_gen, v.template_hash, v.replaces, v.state, v.since,
                     v.token, v.need, v.host_ports, v.restarts, v.exit_code, v.detail, v.serves,
                     v.health, v.check_failures, v.check_output, v.on_trial, v.of_node,
-                    v.host_port_counts);
+                    v.host_port_counts, v.watched, v.stumbled, v.waits_for_stop);
 }
 
 // Returns the published host ports. A claim does not say their protocols, so all count as TCP.

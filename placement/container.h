@@ -86,12 +86,13 @@ enum class StopReason : std::uint8_t {
     Draining = 4,
     ConstraintBroken = 5,
     NoLedgerEntry = 6,  // in our namespace, without complete labels
-    Replaced = 7,       // its replacement waits here for what both need
+    Replaced = 7,       // its replacement waits until it has stopped
     Unhealthy = 8,      // its check fails; it is started again
+    Cancelled = 9,      // its release failed or was reverted, or its predecessor's node is lost
 };
 
 [[nodiscard]] constexpr bool valid(StopReason reason) {
-    return reason <= StopReason::Unhealthy;
+    return reason <= StopReason::Cancelled;
 }
 
 [[nodiscard]] std::string_view to_string(StopReason reason);

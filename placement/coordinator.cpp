@@ -157,7 +157,8 @@ Instant Coordinator::stands_down_until(const Job& job) const {
 // whenever one of them changes.
 bool Coordinator::may_begin(const job::Spec& spec, Job& job, Effects& out) const {
     auto reason = waits_for(view_, spec);
-    job.waits = reason.has_value();
+    // The last good template is placed while the one in force may still wait.
+    job.waits = reason.has_value() || &spec != view_.spec(spec.name);
     if (!reason || SHOAL_MUTANT(IgnoreOrder)) return true;
     job.rank.refresh(view_, spec.name);
     if (job.rank.is_first()) say_missing(spec, job, std::move(*reason), out);
@@ -176,7 +177,9 @@ void Coordinator::consider(Instant now, const std::string& name, Job& job, Effec
     seal_late(view_, name, job.rank, out);
     // The job has changed, so earlier rounds in vain say nothing of it.
     const std::uint64_t gen = view_.jobs.at(name).gen;
-    if (std::exchange(job.gen, gen) != gen) {
+    const bool has_other_template =
+        std::exchange(job.template_gen, spec.template_gen) != spec.template_gen;
+    if (std::exchange(job.gen, gen) != gen || has_other_template) {
         job.failures = 0;
         wake_from_rest(name, job);
     }
@@ -192,7 +195,8 @@ void Coordinator::consider(Instant now, const std::string& name, Job& job, Effec
         tell_waiting(name, spec, job, out);
         return;
     }
-    if (!may_begin(spec, job, out)) return;
+    const job::Spec& to_place = spec_to_place(view_, name, missing);
+    if (!may_begin(to_place, job, out)) return;
     if (!may_act(now, name, job, out)) {
         job.look_at = std::min(job.look_at, again);
         return;
@@ -201,7 +205,7 @@ void Coordinator::consider(Instant now, const std::string& name, Job& job, Effec
         job.look_at = std::min(again, job.rest->until);
         return;
     }
-    solicit(now, spec, job, missing, out);
+    solicit(now, to_place, job, missing, out);
 }
 
 }  // namespace shoal::placement

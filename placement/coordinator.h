@@ -15,6 +15,7 @@
 #include "placement/flaps.h"
 #include "placement/pins.h"
 #include "placement/rank.h"
+#include "placement/releases/rules.h"
 #include "placement/rollout.h"
 #include "placement/room_news.h"
 #include "placement/slots.h"
@@ -91,12 +92,18 @@ private:
         Job& job;
         std::vector<Need> missing{};
         std::vector<Due> due{};
-        bool under_way = false;  // a replica starts, or has failed for good
-        bool slowed = false;     // a slot waits for its turn (brake.h)
+        std::size_t starting = 0;  // replicas that start, or have failed for good
+        bool slowed = false;       // a slot waits for its turn (brake.h)
         std::size_t on_trial = 0;
         std::map<NodeId, std::uint32_t> beside{};  // replicas on each node so far
         std::optional<Instant> takeover{};
         Instant again = kNever;  // when time alone changes something
+        RolloutRules rules{};
+
+        // The job as a new replica of that slot gets it.
+        [[nodiscard]] const job::Spec& spec_for(const View& view, std::uint32_t index) const {
+            return rules.held ? held_template(view, spec, index) : spec;
+        }
     };
 
     struct Round {
@@ -142,10 +149,11 @@ private:
         // When the job needs attention next, should nothing change before.
         [[nodiscard]] Instant due() const;
 
-        Instant look_at{};           // when all its slots are looked at again
-        std::uint64_t gen = 0;       // the job's, at the last look
-        std::uint32_t failures = 0;  // rounds in a row that left something unplaced
-        bool change_next = false;    // the last one was for slots without a replica
+        Instant look_at{};               // when all its slots are looked at again
+        std::uint64_t gen = 0;           // the job's, at the last look
+        std::uint64_t template_gen = 0;  // the one in force then, which a rollback changes
+        std::uint32_t failures = 0;      // rounds in a row that left something unplaced
+        bool change_next = false;        // the last one was for slots without a replica
         std::optional<Round> round{};
         std::map<Request, OpenAward> awards{};
         std::map<std::uint32_t, Accepted> accepted{};  // slots whose claims have not come yet
@@ -182,8 +190,7 @@ private:
     void note_failure(Instant now, const NodeId& node, const Claim& claim,
                       const job::Spec& spec) const;
     bool is_on_its_way(Instant now, const SlotId& slot, Job& job, Instant& again) const;
-    Holding holding_of(Instant now, const job::Spec& spec, std::uint32_t index,
-                       Instant& again) const;
+    Holding holding_of(std::uint32_t index, Survey& survey) const;
     void look_at(const WantedSlot& slot, Survey& survey) const;
     void look_at(const Holding& holding, Survey& survey) const;
     bool is_to_move(const Holding& holding, Survey& survey) const;
@@ -197,8 +204,7 @@ private:
     [[nodiscard]] bool has_failed(const job::Spec& spec, std::uint32_t index) const;
     [[nodiscard]] Spread spread_of(Instant now, const job::Spec& spec, const Job& job,
                                    const std::vector<Need>& missing) const;
-    [[nodiscard]] Need update_of(Instant now, const job::Spec& spec, const Job& job, const Due& due,
-                                 bool others_missing) const;
+    [[nodiscard]] Need update_of(const Survey& survey, const Due& due) const;
     [[nodiscard]] std::string only_there(Instant now, const job::Spec& spec,
                                          const Need& need) const;
     [[nodiscard]] std::string who_waits(const job::Spec& spec, const Job& job) const;
@@ -215,7 +221,7 @@ private:
     [[nodiscard]] std::vector<Reason> unfit(Instant now, const NodeId& node,
                                             const job::Spec& spec) const;
     void forget_failures(const std::string& job, std::uint64_t but);
-    void clear(Instant now, const job::Spec& spec, Job& job, Effects& out);
+    void clear(Instant now, const job::Spec& asked, Job& job, Effects& out);
     void award(Instant now, const job::Spec& spec, Job& job, const Winner& won, Effects& out);
     void tend_awards(Instant now, Job& job, Effects& out);
     void explain_missing(const job::Spec& spec, Job& job, std::size_t missing, bool changes,

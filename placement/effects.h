@@ -83,7 +83,8 @@ struct SlotDecided {
         Awarded,
         Replacing,
         Satisfied,
-        Replica
+        Replica,
+        Release
     } what = What::Pending;
     NodeId node{};
     std::string sentence{};

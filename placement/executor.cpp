@@ -38,7 +38,8 @@ bool Executor::is_synced(const ContainerId& id) const {
 }
 
 Instant Executor::Run::due() const {
-    return std::min({act_at, trial_ends, watch.due(), stopping ? kNever : yields_at});
+    return std::min(
+        {act_at, trial_ends, watch.due(), monitor.due(), stopping ? kNever : yields_at});
 }
 
 Instant Executor::wakeup() const {
@@ -66,7 +67,10 @@ Claim Executor::claim_of(const Promise& promise, const Run& run) const {
             .check_failures = run.watch.failures(),
             .check_output = run.watch.output(),
             .on_trial = run.trial_ends != kNever,
-            .host_port_counts = published_port_counts(promise)};
+            .host_port_counts = published_port_counts(promise),
+            .watched = run.monitor.is_running(),
+            .stumbled = run.monitor.stumble(),
+            .waits_for_stop = run.waits_for_stop};
 }
 
 void Executor::say(const ContainerId& id, Effects& out) const {
@@ -90,7 +94,11 @@ void Executor::set_state(Instant /*now*/, const ContainerId& id, ClaimState stat
     run.since = told != nullptr && told->state == state ? told->since : wall_;
     run.state = state;
     run.detail = std::move(detail);
-    if (state != ClaimState::Healthy) run.trial_ends = kNever;
+    if (state != ClaimState::Healthy) {
+        run.trial_ends = kNever;
+        run.monitor.suspend();
+    }
+    run.monitor.restore(told_before(id));
     say(id, out);
 }
 
@@ -136,7 +144,7 @@ void Executor::own_claim_seen(const ClaimSeen& seen, Effects& out) {
     if (!seen.claim || ledger_.find(id) != nullptr || given_up_.contains(id)) return;
     const bool ended =
         seen.claim->state == ClaimState::Failed || seen.claim->state == ClaimState::Complete;
-    const bool wanted = view_.spec(seen.slot.job) != nullptr && !view_.is_outdated(*seen.claim);
+    const bool wanted = view_.spec(seen.slot.job) != nullptr && !view_.is_obsolete(*seen.claim);
     if (ended && wanted) {
         keep_record(id, *seen.claim, out);  // From before a restart; still what went wrong.
         return;
@@ -255,6 +263,7 @@ void Executor::try_again(Instant now, const ContainerId& id, bool hopeless, Effe
         give_up(id, ClaimState::Failed, hopeless, out);
         return;
     }
+    if (trouble_.empty()) run.monitor.fail(view_, ledger_.find(id)->spec, run.detail, false);
     ++run.restarts;
     Duration wait = config_.backoff_min;
     for (std::uint32_t i = 1; i < run.fast_failures && wait < config_.backoff_max; ++i) {
@@ -273,12 +282,16 @@ void Executor::give_up(const ContainerId& id, ClaimState state, bool of_node, Ef
     run.state = state;
     run.since = wall_;
     run.trial_ends = kNever;
+    run.monitor.suspend();
     const Promise& promise = *ledger_.find(id);
+    if (state == ClaimState::Failed && !of_node && trouble_.empty()) {
+        run.monitor.fail(view_, promise.spec, run.detail, true);
+    }
     std::optional<Claim> claim = claim_of(promise, run);
     claim->of_node = of_node;
     tell(id, state == ClaimState::Complete ? "has completed" : "has failed", run.detail, out);
     // How it went with what the job is no more interests nobody.
-    if (view_.is_deleted(promise.spec) || view_.is_outdated(*claim)) claim.reset();
+    if (view_.is_deleted(promise.spec) || view_.is_obsolete(*claim)) claim.reset();
     if (claim) keep_record(id, *claim, out);
     out.push_back(PublishClaim{id.slot, id.epoch, std::move(claim)});
     end_promise(id, out);

@@ -14,6 +14,7 @@
 #include "placement/agenda.h"
 #include "placement/image_shelf.h"
 #include "placement/ledger.h"
+#include "placement/releases/replica_monitor.h"
 #include "placement/types.h"
 #include "placement/view.h"
 #include "placement/volume_book.h"
@@ -36,8 +37,8 @@ struct ExecutorConfig {
     Duration stable_after = std::chrono::seconds{10};  // then earlier failures are forgotten
     std::uint32_t fast_failures_max = 5;               // then the slot goes back to the coordinator
     Duration linger = std::chrono::seconds{5};         // before it gives way to a healthy winner
-    Duration trial = std::chrono::seconds{5};          // of an update, before the old one ends
-    Duration stop_retry = std::chrono::seconds{30};    // a stop without an answer is asked again
+    Duration handover = std::chrono::seconds{1};     // from leaving the catalog to the stop signal
+    Duration stop_retry = std::chrono::seconds{30};  // a stop without an answer is asked again
     Duration journal_retry = std::chrono::seconds{1};  // the end of a promise is written again
     Duration say_again = std::chrono::seconds{10};     // claims for which the log had no room
     Duration disk_distrust =
@@ -124,6 +125,8 @@ private:
         Instant act_at = kNever;      // back-off over, or ask again to stop
         Instant yields_at = kNever;   // stops then if another replica is still the winner
         WallTime since{};
+        ReplicaMonitor monitor{};
+        bool waits_for_stop = false;  // see Claim
     };
 
     struct PendingAward {
@@ -152,7 +155,6 @@ private:
     [[nodiscard]] const Claim* told_before(const ContainerId& id) const;
     [[nodiscard]] bool was_well_before(const ContainerId& id) const;
     void got_well(Instant now, const ContainerId& id, const std::string& detail, Effects& out);
-    [[nodiscard]] bool is_update(const Promise& promise) const;
     void exited(Instant now, const ContainerId& id, const ContainerReport& report, Effects& out);
     void pulls(Instant now, const ContainerReport& report, Effects& out);
     void try_again(Instant now, const ContainerId& id, bool hopeless, Effects& out);

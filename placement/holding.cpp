@@ -4,6 +4,7 @@
 #include "node/base/mutant.h"
 #include "placement/executor.h"
 #include "placement/implied.h"
+#include "placement/releases/rules.h"
 
 #include <algorithm>
 #include <utility>
@@ -141,11 +142,12 @@ void Executor::use_volumes(const ContainerId& id, Effects& out) {
     Batch rows;
     for (const VolumeId& volume : volumes_of(*promise)) {
         const VolumeRecord* known = volumes_.find(volume);
-        if (known == nullptr || (known->used && known->version > kVersionFound)) continue;
+        if (known == nullptr) continue;
         VolumeRecord record = *known;
         record.used = true;
         record.version = std::max(record.version, kVersionFound + 1);
-        rows.push_back(volumes_.put(volume, record));
+        mark_opened(view_, promise->spec, record);
+        if (record != *known) rows.push_back(volumes_.put(volume, record));
     }
     if (rows.empty()) return;
     out.push_back(Persist{++last_token_, std::move(rows)});
@@ -224,6 +226,14 @@ Epoch Executor::predecessor(const Award& award, const AwardedSlot& wanted) const
 // True if the replica has to wait for its predecessor to end. That one is then stopped.
 bool Executor::waits_for_another(Instant now, const ContainerId& id, Effects& out) {
     const Promise* promise = ledger_.find(id);
+    const bool waits_for_stop = predecessor_runs(view_, *promise);
+    runs_.change(id).waits_for_stop = waits_for_stop;
+    if (waits_for_stop) {
+        const auto node = view_.name_of(promise->replaces->node);
+        set_state(now, id, ClaimState::Awarded, "waits for the replica on " + node + " to stop",
+                  out);
+        return true;
+    }
     const ContainerId before{id.slot, promise->after};
     const Run* other = runs_.find(before);
     if (promise->after == 0 || other == nullptr) return false;

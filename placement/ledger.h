@@ -37,12 +37,13 @@ struct Promise {
     // The epoch of the replica that has to end on this node before this one starts; 0: none. Until
     // then the two together hold what the larger one needs.
     Epoch after = 0;
+    bool stop_first = false;  // the replica in `replaces`, on another node, has to stop first
     friend bool operator==(const Promise&, const Promise&) = default;
 };
 
 auto fields(Is<Promise> auto& v) {
     return std::tie(v.slot, v.epoch, v.spec, v.token, v.host_ports, v.replaces, v.draining,
-                    v.reason, v.after);
+                    v.reason, v.after, v.stop_first);
 }
 
 [[nodiscard]] Bytes encode_promise(const Promise& promise);

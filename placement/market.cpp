@@ -230,13 +230,14 @@ Spread Coordinator::spread_of(Instant now, const job::Spec& spec, const Job& job
 }
 
 // One pass over the slots; each pick counts the picks before it.
-void Coordinator::clear(Instant now, const job::Spec& spec, Job& job, Effects& out) {
+void Coordinator::clear(Instant now, const job::Spec& asked, Job& job, Effects& out) {
     const Round round = std::move(*job.round);
     job.round.reset();
     rounds_.erase(round.request);
     line_up(now);
     Instant again = kNever;
-    const auto missing = needs(now, spec, job, again);
+    const auto missing = needs(now, *view_.spec(asked.name), job, again);
+    const job::Spec& spec = spec_to_place(view_, asked.name, missing);
     if (!missing.empty() && !may_begin(spec, job, out)) {
         job.look_at = again;  // Meanwhile a job that it comes after has changed.
         return;
@@ -279,7 +280,8 @@ void Coordinator::clear(Instant now, const job::Spec& spec, Job& job, Effects& o
         issued = std::max(issued, view_.highest_epoch({spec.name, need.index})) + 1;
         const NodeId& taker = std::get<NodeId>(*best);
         spread.took(taker);
-        picks[taker].push_back({need.index, issued, need.replaces, need.stop_first});
+        picks[taker].push_back(
+            {need.index, issued, need.replaces, need.stop_first || need.stop_elsewhere});
         pins_.expect(now, taker, spec, need.index);
     }
     for (auto& [node, slots] : picks) {
@@ -309,12 +311,14 @@ void Coordinator::award(Instant now, const job::Spec& spec, Job& job, const Winn
         .award = {.request = ++last_request_, .ticket = ticket, .spec = spec, .slots = slots},
         .expires = now + config_.award_life,
         .resend_at = now + config_.award_resend};
+    std::string text = "awarded to " + view_.name_of(to);
+    if (&spec != view_.spec(spec.name)) text += kWithFallback;
     for (const AwardedSlot& slot : open.award.slots) {
         out.push_back(
             SlotDecided{{spec.name, slot.index},
                         slot.replaces ? SlotDecided::What::Replacing : SlotDecided::What::Awarded,
                         to,
-                        "awarded to " + view_.name_of(to)});
+                        text});
     }
     out.push_back(Send{to, open.award});
     job.awards[open.award.request] = std::move(open);

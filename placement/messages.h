@@ -124,7 +124,7 @@ struct AwardedSlot {
     std::uint32_t index = 0;
     Epoch epoch = 0;
     std::optional<Replaces> replaces{};
-    bool stop_first = false;  // the replica it replaces runs here, and ends first
+    bool stop_first = false;  // the replica that it replaces stops first, here or elsewhere
     friend bool operator==(const AwardedSlot&, const AwardedSlot&) = default;
 };
 

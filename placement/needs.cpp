@@ -11,6 +11,17 @@
 #include <utility>
 
 namespace shoal::placement {
+namespace {
+
+// A round of bids is about one template. If slots need different ones, these take turns.
+std::vector<Need> of_one_template(std::vector<Need> needs, std::uint32_t rounds_in_vain) {
+    const bool fallback = rounds_in_vain % 2 == 0;
+    const auto is_other = [&](const Need& need) { return need.fallback != fallback; };
+    if (!std::all_of(needs.begin(), needs.end(), is_other)) std::erase_if(needs, is_other);
+    return needs;
+}
+
+}  // namespace
 
 // Until when slots without any claim have to wait after a coordinator was lost: awards of the lost
 // one may still be on their way, and its tickets have to expire first.
@@ -56,21 +67,26 @@ bool Coordinator::is_on_its_way(Instant now, const SlotId& slot, Job& job, Insta
 }
 
 // Which of its claims says how a slot stands.
-Coordinator::Holding Coordinator::holding_of(Instant now, const job::Spec& spec,
-                                             std::uint32_t index, Instant& again) const {
+Coordinator::Holding Coordinator::holding_of(std::uint32_t index, Survey& survey) const {
+    const Instant now = survey.now;
+    const job::Spec& spec = survey.spec;
+    const job::Spec& next = survey.spec_for(view_, index);
     Holding out;
     const JobView& known = view_.jobs.at(spec.name);
     std::tuple<bool, bool, Epoch> most{};  // is held, is current, epoch
     for (const auto& [key, claim] : view_.claims_at({spec.name, index})) {
         const NodeId& node = key.first;
-        if (is_over(claim, spec) && out.end != ClaimState::Complete) out.end = claim.state;
-        note_failure(now, node, claim, spec);
+        const bool ends =
+            is_over(claim, next) || (claim.state == ClaimState::Complete && is_over(claim, spec));
+        if (ends && out.end != ClaimState::Complete) out.end = claim.state;
+        note_failure(now, node, claim, next);
         if (!is_live(claim.state)) continue;
         const Instant lost = lost_at(view_, config_.delays, node, spec);
         const bool held = lost == kNever || lost > now;
-        if (held) again = std::min(again, lost);
+        if (held) survey.again = std::min(survey.again, lost);
         // A replica on a lost node does not count if an older one still runs.
-        const auto weight = std::make_tuple(held, !View::is_outdated(known, claim), claim.epoch);
+        const bool is_current = survey.rules.held || !View::is_outdated(known, claim);
+        const auto weight = std::make_tuple(held, is_current, claim.epoch);
         if (out.claim == nullptr || weight > most) {
             out.claim = &claim;
             out.node = &node;
@@ -101,7 +117,12 @@ bool Coordinator::waits_for_takeover(Survey& survey) const {
 
 // A slot that nobody runs is missing, or has to wait.
 void Coordinator::miss(const WantedSlot& slot, const Holding& holding, Survey& survey) const {
-    const auto& [now, spec] = std::tie(survey.now, survey.spec);
+    const Instant now = survey.now;
+    const job::Spec& spec = survey.spec_for(view_, slot.index);
+    if (survey.rules.pace.stop_first && is_being_vacated(view_, {spec.name, slot.index})) {
+        ++survey.starting;
+        return;
+    }
     if (holding.claim == nullptr && waits_for_takeover(survey)) return;
     auto pin = pins_.of(now, spec, slot.index);
     if (waits_for_volume(slot.index, pin, survey)) {
@@ -110,7 +131,9 @@ void Coordinator::miss(const WantedSlot& slot, const Holding& holding, Survey& s
         }
         return;
     }
-    Need need{.index = slot.index, .only = slot.node ? slot.node : pin.only};
+    Need need{.index = slot.index,
+              .only = slot.node ? slot.node : pin.only,
+              .fallback = &spec != &survey.spec};
     if (holding.claim != nullptr) {
         need.replaces = Replaces{*holding.node, holding.claim->epoch, ReplaceKind::PresumedLost};
         const SlotId id{spec.name, slot.index};
@@ -168,9 +191,10 @@ void Coordinator::look_at(const Holding& holding, Survey& survey) const {
         const auto facts = view_.facts.find(*holding.node);
         const bool may_stay = !holding.is_current &&
                               (facts == view_.facts.end() || is_meant(survey.spec, facts->second));
-        survey.due.push_back({claim.slot.index, {*holding.node, claim}, may_stay});
+        const bool is_retry = survey.rules.tolerates && has_failed(survey.spec, claim.slot.index);
+        survey.due.push_back({claim.slot.index, {*holding.node, claim}, may_stay, is_retry});
     } else if (claim.state != ClaimState::Healthy) {
-        survey.under_way = true;
+        if (claim.stumbled.empty() || !survey.rules.tolerates) ++survey.starting;
     } else if (claim.on_trial) {
         ++survey.on_trial;
     }
@@ -180,13 +204,13 @@ void Coordinator::look_at(const Holding& holding, Survey& survey) const {
 void Coordinator::look_at(const WantedSlot& slot, Survey& survey) const {
     const job::Spec& spec = survey.spec;
     if (is_on_its_way(survey.now, {spec.name, slot.index}, survey.job, survey.again)) {
-        survey.under_way = true;
+        ++survey.starting;
         return;
     }
-    const Holding holding = holding_of(survey.now, spec, slot.index, survey.again);
+    const Holding holding = holding_of(slot.index, survey);
     if (holding.end) {
         // If an updated replica failed for good, the update stops: the others go on as they are.
-        survey.under_way = survey.under_way || holding.end == ClaimState::Failed;
+        if (holding.end == ClaimState::Failed && !survey.rules.tolerates) ++survey.starting;
     } else if (holding.is_held) {
         look_at(holding, survey);
     } else {
@@ -214,27 +238,39 @@ std::vector<Need> Coordinator::needs(Instant now, const job::Spec& spec, Job& jo
             open.insert(slot.index);
         }
     }
-    Survey survey{.now = now, .spec = spec, .job = job, .under_way = !open.empty()};
-    job.waiting.clear();
-    job.staying.clear();
     const auto wanted = wanted_slots(view_, spec);
-    for (const WantedSlot& slot : wanted) {
-        if (!open.contains(slot.index)) look_at(slot, survey);
+    const auto needs_under = [&](const RolloutRules& rules) {
+        Survey survey{
+            .now = now, .spec = spec, .job = job, .starting = open.size(), .rules = rules};
+        job.waiting.clear();
+        job.staying.clear();
+        for (const WantedSlot& slot : wanted) {
+            if (!open.contains(slot.index)) look_at(slot, survey);
+        }
+        if (survey.missing.empty()) job.not_placed.clear();
+        if (survey.due.empty()) job.not_changed.clear();
+        auto changes = changes_of(survey, wanted.size());
+        if (!changes.empty()) survey.missing = std::move(changes);
+        again = std::min(again, survey.again);
+        return of_one_template(std::move(survey.missing), job.failures);
+    };
+    const RolloutRules usual = rollout_rules(view_, spec);
+    if (!usual.held && waits_with_fallback(view_, spec)) {
+        auto upkeep = needs_under(RolloutRules{.pace = usual.pace, .held = true});
+        if (!upkeep.empty()) return upkeep;
     }
-    if (survey.missing.empty()) job.not_placed.clear();
-    if (survey.due.empty()) job.not_changed.clear();
-    auto changes = changes_of(survey, wanted.size());
-    if (!changes.empty()) survey.missing = std::move(changes);
-    again = std::min(again, survey.again);
-    return std::move(survey.missing);
+    return needs_under(usual);
 }
 
 std::vector<Need> Coordinator::changes_of(Survey& survey, std::size_t slots) const {
+    if (survey.rules.halted) return {};
     const Progress progress{.slots = slots,
-                            .under_way = survey.under_way,
+                            .under_way = survey.starting > 0,
                             .slowed = survey.slowed,
                             .has_gaps = !is_in_vain(survey.spec, survey.job, survey.missing),
-                            .on_trial = survey.on_trial};
+                            .on_trial = survey.on_trial,
+                            .starting = survey.starting,
+                            .batch = survey.rules.pace.batch};
     const auto successor = [&](const Due& due) -> std::optional<Need> {
         const SlotId slot{survey.spec.name, due.index};
         if (waits_for_turn(survey.now, slot, due.old.node, survey.job, survey.again)) {
@@ -242,7 +278,9 @@ std::vector<Need> Coordinator::changes_of(Survey& survey, std::size_t slots) con
         }
         auto pin = pins_.of(survey.now, survey.spec, due.index);
         if (waits_for_volume(due.index, pin, survey)) return std::nullopt;
-        return update_of(survey.now, survey.spec, survey.job, due, !survey.missing.empty());
+        // A replica on an absent node cannot be stopped first. It is replaced once it is lost.
+        if (survey.rules.pace.stop_first && !view_.is_present(due.old.node)) return std::nullopt;
+        return update_of(survey, due);
     };
     return next_changes(progress, std::move(survey.due), successor);
 }

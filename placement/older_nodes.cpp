@@ -65,7 +65,7 @@ std::optional<job::Spec> late_seal(const View& view, const std::string& job) {
     const JobView& known = view.jobs.at(job);
     if (known.sealed_at != 0 || job::seal_level(*known.spec) != 0) return std::nullopt;
     if (!needs_seal(view, level)) return std::nullopt;
-    return job::seal(*known.spec, std::max(level, job::kSealLevel));
+    return job::seal(*view.wish(job), std::max(level, job::kSealLevel));
 }
 
 }  // namespace shoal::placement

@@ -1,6 +1,7 @@
 #include "placement/placement.h"
 
 #include "node/base/overloaded.h"
+#include "placement/releases/release_controller.h"
 #include "placement/removal/removal.h"
 #include "placement/slots.h"
 
@@ -17,6 +18,7 @@ Placement::Placement(NodeId self, const Config& config, Random random, const Sna
       coordinator_(view_, config.coordinator, random.fork()),
       config_(config) {
     controllers_.push_back(std::make_unique<RemovalController>(view_, config.coordinator));
+    controllers_.push_back(std::make_unique<ReleaseController>(view_, notes_));
 }
 
 Placement::~Placement() = default;

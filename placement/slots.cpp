@@ -25,15 +25,6 @@ bool is_awaited(const View& view, const std::string& job, After::Condition condi
            std::any_of(others->second.begin(), others->second.end(), waits);
 }
 
-// Whether the job itself says that it is a server. Ports and checks of its image do not count: a
-// migration often uses the server's image.
-bool says_it_serves(const job::Spec& spec) {
-    const auto& ports = spec.container.ports;
-    return spec.replicas > 1 || asks(spec.container.health) ||
-           std::any_of(ports.begin(), ports.end(),
-                       [](const PortWish& port) { return port.reach != PortReach::Implied; });
-}
-
 // A service of a project moves even if it looks as if it ran once: the consumer of a queue has
 // neither port nor check, and a change of its image would replace it, too.
 bool ends_where_it_began(const View& view, const job::Spec& spec) {
@@ -99,6 +90,13 @@ std::string out_of_place_at(const View& view, const job::Spec& spec, const NodeI
     if (spec.per_node_max == 0 || beside < spec.per_node_max) return {};
     return "already has " + std::to_string(beside) + " of at most " +
            std::to_string(spec.per_node_max) + " replicas";
+}
+
+bool says_it_serves(const job::Spec& spec) {
+    const auto& ports = spec.container.ports;
+    return spec.replicas > 1 || asks(spec.container.health) ||
+           std::any_of(ports.begin(), ports.end(),
+                       [](const PortWish& port) { return port.reach != PortReach::Implied; });
 }
 
 bool runs_once(const View& view, const job::Spec& spec) {

@@ -40,6 +40,10 @@ struct WantedSlot {
 [[nodiscard]] std::string out_of_place_at(const View& view, const job::Spec& spec,
                                           const NodeId& node, std::uint32_t beside);
 
+// Whether the job itself says that it is a server. Ports and checks of its image do not count: a
+// migration often uses the server's image.
+[[nodiscard]] bool says_it_serves(const job::Spec& spec);
+
 // Whether the job must not run twice at once, as a migration of a database must not. That is so for
 // jobs that are never restarted and are no servers: a job that has ports, a check or several
 // replicas is one, and so is one that others wait for to be healthy. (Compose files of servers

@@ -1,6 +1,7 @@
 // When the executor stops what it runs, and how: only on the evidence listed in StopReason.
 #include "node/base/mutant.h"
 #include "placement/executor.h"
+#include "placement/releases/rules.h"
 #include "placement/slots.h"
 
 #include <algorithm>
@@ -11,18 +12,22 @@ namespace shoal::placement {
 void Executor::stop(Instant now, const ContainerId& id, StopReason reason, Effects& out) {
     Run& run = runs_.change(id);
     Promise* promise = ledger_.find(id);
+    // A replica that serves leaves the catalog of every node before it gets its stop signal. A node
+    // that leaves the cluster has a deadline of its own.
+    const bool hands_over = run.state == ClaimState::Healthy && reason != StopReason::Draining &&
+                            can_hand_over_traffic(view_, *promise);
     run.stopping = true;
     run.restarting = false;
     run.watch.end();
     run.yields_at = kNever;
-    run.act_at = now + config_.stop_retry;
+    run.act_at = now + (hands_over ? config_.handover : config_.stop_retry);
     promise->draining = true;
     promise->reason = reason;
     out.push_back(Persist{++last_token_, {ledger_.row(*promise)}});
     const std::string why{to_string(reason)};
     set_state(now, id, ClaimState::Draining, why, out);
     tell(id, "stops", why, out);
-    ask_to_stop(id, out);
+    if (!hands_over) ask_to_stop(id, out);
 }
 
 void Executor::ask_to_stop(const ContainerId& id, Effects& out) const {
@@ -59,13 +64,15 @@ bool Executor::is_done(const SlotId& slot, const job::Spec& spec) const {
 std::optional<StopReason> Executor::outdone(Instant now, const Promise& promise,
                                             const job::Spec& spec, Run& run) const {
     const Claim ours = claim_of(promise, run);
+    if (const auto reason = release_stop_reason(view_, ours)) return reason;
     const bool yields = SHOAL_MUTANT(YieldToTheOld);
     // Replicas on absent nodes do not count. Neither does the old replica that this one replaces,
     // however long this one takes to get healthy.
     auto others = view_.claims_of(promise.slot);
     std::erase_if(others, [&](const Held& held) {
         return !view_.is_present(held.node) ||
-               (has_moved(ours.replaces, held.node, held.claim.epoch) && !yields);
+               (has_moved(ours.replaces, held.node, held.claim.epoch) &&
+                may_replace(view_, ours, held.claim) && !yields);
     });
     const auto is_ours = [&](const Held& held) {
         return held.node == view_.self && held.claim.epoch == promise.epoch;
@@ -79,9 +86,9 @@ std::optional<StopReason> Executor::outdone(Instant now, const Promise& promise,
         wanted_stands = wanted_stands || wanted;
         if (is_ours(held)) continue;
         const bool newer = wanted && held.claim.template_gen > ours.template_gen;
-        if (newer || has_moved(held.claim.replaces, view_.self, promise.epoch)) {
-            return StopReason::Superseded;
-        }
+        const bool replaces = has_moved(held.claim.replaces, view_.self, promise.epoch) &&
+                              may_replace(view_, held.claim, ours);
+        if (newer || replaces) return StopReason::Superseded;
     }
     if (SHOAL_MUTANT(IgnoreWinner)) return std::nullopt;
     // Replicas of the job's present template count before outdated ones, even if those have a
@@ -103,7 +110,11 @@ std::optional<StopReason> Executor::outdone(Instant now, const Promise& promise,
 void Executor::reconsider(Instant now, const ContainerId& id, Effects& out) {
     const Run* run = runs_.find(id);
     if (run == nullptr || !run->synced || run->stopping || !listed_) return;
-    if (const auto reason = evidence(now, id, runs_.change(id))) stop(now, id, *reason, out);
+    if (const auto reason = evidence(now, id, runs_.change(id))) {
+        stop(now, id, *reason, out);
+    } else if (run->waits_for_stop && !predecessor_runs(view_, *ledger_.find(id))) {
+        launch(now, id, out);
+    }
 }
 
 void Executor::job_changed(Instant now, const std::string& job, Effects& out) {
@@ -123,7 +134,7 @@ void Executor::job_changed(Instant now, const std::string& job, Effects& out) {
          at != given_up_.end() && at->first.slot.job == job;) {
         const ContainerId& id = at->first;
         const bool current = spec != nullptr && may_have(*spec, id.slot.index, view_.self) &&
-                             !view_.is_outdated(at->second);
+                             !view_.is_obsolete(at->second);
         if (!current) out.push_back(PublishClaim{id.slot, id.epoch, std::nullopt});
         at = current ? std::next(at) : given_up_.erase(at);
     }
@@ -145,7 +156,8 @@ bool Executor::is_done_better(const Claim& failed) const {
         const auto& [node, epoch] = item.first;
         const bool there = node == view_.self ? runs_.find({failed.slot, epoch}) != nullptr
                                               : view_.is_present(node);
-        return there && stands(item.second) && !view_.is_outdated(item.second);
+        const bool fills_in = epoch > failed.epoch && view_.is_fallback(item.second);
+        return there && stands(item.second) && (fills_in || !view_.is_outdated(item.second));
     });
 }
 
@@ -221,10 +233,9 @@ void Executor::tick(Instant now, Effects& out) {
             ask_to_stop(id, out);
             continue;
         }
-        if (run.trial_ends <= now) {
-            run.trial_ends = kNever;
-            say(id, out);
-        }
+        const bool has_passed_trial = run.trial_ends <= now;
+        if (has_passed_trial) run.trial_ends = kNever;
+        if (run.monitor.expire(now) || has_passed_trial) say(id, out);
         ask_if_well(now, id, out);
         if (run.restarting && run.act_at <= now) {
             restart_unwell(now, id, out);

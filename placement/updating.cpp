@@ -3,6 +3,7 @@
 #include "node/base/mutant.h"
 #include "placement/coordinator.h"
 #include "placement/implied.h"
+#include "placement/older_nodes.h"
 #include "placement/publishing.h"
 #include "placement/slots.h"
 
@@ -76,23 +77,33 @@ std::string Coordinator::only_there(Instant now, const job::Spec& spec, const Ne
 
 // How a replica is replaced. The new one starts first if the two can run beside one another, on the
 // same node or on two. If they cannot, or if there is no room for both, the old one ends first.
-Need Coordinator::update_of(Instant now, const job::Spec& spec, const Job& job, const Due& due,
-                            bool others_missing) const {
-    const auto& [index, old, stays] = due;
+Need Coordinator::update_of(const Survey& survey, const Due& due) const {
+    const std::uint32_t index = due.index;
+    const Held& old = due.old;
+    const Instant now = survey.now;
+    const job::Spec& spec = survey.spec_for(view_, index);
+    const Job& job = survey.job;
     const auto pinned = pins_.of(now, spec, index).only;
     Need need{.index = index,
               .replaces = Replaces{old.node, old.claim.epoch, ReplaceKind::Moved},
-              .only = spec.global ? old.node : pinned};
+              .only = spec.global ? old.node : pinned,
+              .fallback = &spec != &survey.spec};
     // If the rounds before were about other replicas, this one still gets rounds of its own.
-    const auto patience = config_.patience + (others_missing ? 2U : 0U);
+    const auto patience = config_.patience + (survey.missing.empty() ? 0U : 2U);
     // If the new template failed to start, lack of room is not the reason. Then the old replica
     // runs on, for the new one may never run.
     const bool no_room =
         ports_collide(old.claim, spec) || (job.failures >= patience && !has_failed(spec, index));
     // If the node may no longer run the job, the new replica starts elsewhere.
     const bool may_stay =
-        stays && unfit(now, old.node, spec).empty() && !stays_shared(view_, old, spec);
-    const bool in_place = pinned ? pinned == old.node : no_room && may_stay;
+        due.may_stay && unfit(now, old.node, spec).empty() && !stays_shared(view_, old, spec);
+    // With `order: stop-first` the old replica's node is tried first, and later every other round.
+    const bool stop_first = survey.rules.pace.stop_first;
+    const bool prefers_place =
+        stop_first ? job.failures < patience || job.failures % 2 == 0 : no_room;
+    const bool in_place = pinned ? pinned == old.node : prefers_place && may_stay;
+    // An older node does not stop its replica for a successor that waits elsewhere.
+    need.stop_elsewhere = stop_first && !in_place && !is_too_old(view_, old.node, spec.name);
     if (in_place) {
         need.only = old.node;
         need.stop_first = true;

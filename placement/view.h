@@ -7,6 +7,7 @@
 #include "node/base/time.h"
 #include "node/job/plain_name.h"
 #include "placement/changed_jobs.h"
+#include "placement/releases/in_force.h"
 #include "placement/types.h"
 
 #include <algorithm>
@@ -14,6 +15,7 @@
 #include <cstdint>
 #include <limits>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -24,9 +26,11 @@ namespace shoal::placement {
 
 struct JobView {
     std::uint64_t gen = 0;
-    std::optional<job::Spec> spec{};  // nothing: the job was deleted
-    std::uint32_t sealed_at = 0;      // see JobChanged
-    mutable std::uint32_t level = 0;  // a cache of older_nodes.cpp; 0: not computed yet
+    std::optional<job::Spec> spec{};          // in force; nothing: the job was deleted
+    std::uint32_t sealed_at = 0;              // see JobChanged
+    mutable std::uint32_t level = 0;          // a cache of older_nodes.cpp; 0: not computed yet
+    std::shared_ptr<const job::Spec> wish{};  // as it was written, if that differs from `spec`
+    ReleaseView release{};
 };
 
 struct PeerView {
@@ -84,8 +88,12 @@ struct View {
                 take_out(networks, network, job.job);
             }
         }
-        known = {job.gen, job.spec, job.sealed_at};
-        if (!known.spec) return;
+        known = {job.gen, std::nullopt, job.sealed_at};
+        if (!job.spec) return;
+        InForce current = in_force(*job.spec, notes.joined(job.job));
+        if (current.spec != *job.spec) known.wish = std::make_shared<const job::Spec>(*job.spec);
+        known.spec = std::move(current.spec);
+        known.release = std::move(current.release);
         plain_names[job::plain_name_of(job.job, known.spec->container.labels)].insert(job.job);
         for (const After& after : known.spec->after) {
             dependents[after.job].insert(job.job);
@@ -99,7 +107,12 @@ struct View {
     }
 
     // Returns true if the note of a job that exists has changed.
-    bool see(const NoteSeen& seen) { return notes.see(seen) && spec(seen.job) != nullptr; }
+    bool see(const NoteSeen& seen) {
+        if (!notes.see(seen) || spec(seen.job) == nullptr) return false;
+        const JobView& known = jobs.at(seen.job);
+        see(JobChanged{seen.job, known.gen, *wish(seen.job), known.sealed_at});
+        return true;
+    }
 
     // False, and nothing is forgotten, while the job exists or some node claims to run a replica of
     // it.
@@ -201,6 +214,22 @@ struct View {
         return found == claims.end() ? kNone : found->second;
     }
 
+    // The slots of one job with their claims, for a range-based loop.
+    struct OfJob {
+        using Iterator = std::map<SlotId, OfSlot>::const_iterator;
+        Iterator from{};
+        Iterator to{};
+
+        [[nodiscard]] Iterator begin() const { return from; }
+
+        [[nodiscard]] Iterator end() const { return to; }
+    };
+
+    [[nodiscard]] OfJob claims_of_job(const std::string& job) const {
+        return {claims.lower_bound({job, 0}),
+                claims.upper_bound({job, std::numeric_limits<std::uint32_t>::max()})};
+    }
+
     [[nodiscard]] std::vector<Held> claims_of(const SlotId& slot) const {
         std::vector<Held> out;
         const auto found = claims.find(slot);
@@ -261,6 +290,17 @@ struct View {
         return found != jobs.end() && is_outdated(found->second, claim);
     }
 
+    // True if the claim runs the last good template, and the release after it is not proven.
+    [[nodiscard]] bool is_fallback(const Claim& claim) const {
+        const auto& fallback = release(claim.slot.job).fallback;
+        return fallback && is_of(claim, *fallback);
+    }
+
+    // True if no slot will get the claim's template again.
+    [[nodiscard]] bool is_obsolete(const Claim& claim) const {
+        return is_outdated(claim) && !is_fallback(claim);
+    }
+
     // True if a replica of the job's present template was ever placed.
     [[nodiscard]] bool has_begun(const job::Spec& spec) const {
         const auto found = begun.find(spec.name);
@@ -303,6 +343,18 @@ struct View {
     [[nodiscard]] const job::Spec* spec(const std::string& job) const {
         const auto found = jobs.find(job);
         return found == jobs.end() || !found->second.spec ? nullptr : &*found->second.spec;
+    }
+
+    // The job as it was written. spec() returns the job that is in force.
+    [[nodiscard]] const job::Spec* wish(const std::string& job) const {
+        const auto found = jobs.find(job);
+        return found != jobs.end() && found->second.wish ? found->second.wish.get() : spec(job);
+    }
+
+    [[nodiscard]] const ReleaseView& release(const std::string& job) const {
+        static const ReleaseView kNoRelease{};
+        const auto found = jobs.find(job);
+        return found == jobs.end() ? kNoRelease : found->second.release;
     }
 
     // With these devices, this node has all that some job had lacked here.

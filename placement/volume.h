@@ -9,6 +9,7 @@
 #include "placement/job_words.h"
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -29,11 +30,13 @@ struct VolumeRecord {
     WallTime since{};
     std::string job{};   // deleted with this job; empty: stays until a person removes it
     std::string path{};  // a folder of the host that counts for the volume; empty: one of shoal's
+    // For each job, the generation of an unproven template that has used the volume.
+    std::map<std::string, std::uint64_t> opened_by{};
     friend bool operator==(const VolumeRecord&, const VolumeRecord&) = default;
 };
 
 auto fields(Is<VolumeRecord> auto& v) {
-    return std::tie(v.version, v.used, v.since, v.job, v.path);
+    return std::tie(v.version, v.used, v.since, v.job, v.path, v.opened_by);
 }
 
 [[nodiscard]] std::string volume_key(const VolumeId& id);

@@ -9,8 +9,10 @@
 #include "node/base/overloaded.h"
 #include "node/job/sealed.h"
 #include "placement/older_nodes.h"
+#include "placement/releases/accept.h"
 
 #include <algorithm>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -228,9 +230,7 @@ void Agent::on(Instant /*now*/, const ClientWrite& write, Effects& out) {
                      write.only_if_absent, parse_grave(write.key).has_value()}});
 }
 
-// The accepting node states at which generation the template last changed: a write that leaves it
-// as it was (scale, policies) restarts nothing, unless it says that its template is later than that
-// which is known.
+// The accepting node completes the job (placement/releases/accept.h) before it writes it.
 void Agent::on(Instant now, const ClientJob& job, Effects& out) {
     if (!job.pieces.empty()) {
         errands_.push_back(store::Input{files_.submit(job)});
@@ -244,18 +244,15 @@ void Agent::on(Instant now, const ClientJob& job, Effects& out) {
                                 .why = why});
     };
     if (const auto valid = job::validate(job.spec); !valid) return refuse(valid.error().detail);
-    job::Spec spec = job.spec;
     const store::Version* known = store_.find(key);
-    spec.template_gen = known == nullptr ? store_.first_generation(job.wall) : known->gen + 1;
-    spec.template_hash = job::template_hash(spec.container);
+    std::optional<job::Spec> previous;
     if (known != nullptr && !known->tombstone) {
-        const auto before = job::open(known->body.view(), facts_.level);
-        if (before && job::template_hash(before->spec.container) == spec.template_hash &&
-            job.spec.template_gen <= before->spec.template_gen) {
-            spec.template_gen = before->spec.template_gen;
-            spec.template_hash = before->spec.template_hash;
-        }
+        auto opened = job::open(known->body.view(), facts_.level);
+        if (opened) previous = std::move(opened->spec);
     }
+    const job::Spec spec = placement::accept_job(
+        placement_.view(), now, job.spec, previous ? &*previous : nullptr,
+        known == nullptr ? store_.first_generation(job.wall) : known->gen + 1);
     const auto stored = placement::stored_form(placement_.view(), spec);
     if (!stored) return refuse("more than 64 KiB in one job, counting its encoding");
     const ClientWrite write{.request = job.request,

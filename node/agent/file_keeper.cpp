@@ -142,7 +142,7 @@ std::set<std::string> FileKeeper::needed_keys() const {
         out.insert(keys.begin(), keys.end());
     };
     for (const auto& [name, known] : placement_.view().jobs) {
-        if (known.spec) add(*known.spec);
+        if (known.spec) add(*placement_.view().wish(name));
     }
     for (const auto& [id, promise] : placement_.ledger().all()) {
         add(promise.spec);

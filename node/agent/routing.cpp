@@ -58,6 +58,16 @@ std::optional<placement::NoteSeen> note_in(const store::FactChanged& changed) {
     return seen;
 }
 
+// Notes go before the jobs and claims of the same step, such as the first one after a boot.
+// Otherwise placement would briefly act on a template that has failed.
+void queue_note(auto& errands, placement::NoteSeen seen) {
+    const auto first_other = std::find_if(errands.begin(), errands.end(), [](const auto& errand) {
+        const auto* input = std::get_if<placement::Input>(&errand);
+        return input == nullptr || !std::holds_alternative<placement::NoteSeen>(*input);
+    });
+    errands.insert(first_other, placement::Input{std::move(seen)});
+}
+
 store::Publish publication_of(const placement::PublishNote& effect) {
     std::optional<Blob> value;
     if (effect.note) value = Blob{placement::encode_note(*effect.note)};
@@ -140,9 +150,7 @@ void Agent::carry(Instant now, const store::Effect& effect, Effects& out) {
                        out.push_back(Persist{agent_token(Owner::Store, e.token), e.sync, e.batch});
                    },
                    [&](const store::FactChanged& e) {
-                       if (auto note = note_in(e)) {
-                           errands_.push_back(placement::Input{std::move(*note)});
-                       }
+                       if (auto note = note_in(e)) queue_note(errands_, std::move(*note));
                        tell_placement(e);
                        out.push_back(e);
                    },

@@ -100,6 +100,11 @@ private:
         out.replicas %= 8;
         out.container.image = "app";
         out.constraints.clear();
+        if (!job::validate(out.update, out.rollback)) {
+            out.update = {.failure_action = out.update.failure_action};
+            out.rollback = {};
+        }
+        if (out.before) out.before->container = out.container;
         if (!feed_.chance(4)) out.container.need = {10, 1U << 20U};
         return out;
     }

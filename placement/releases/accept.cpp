@@ -1,0 +1,85 @@
+#include "placement/releases/accept.h"
+
+#include "node/base/mutant.h"
+#include "placement/level.h"
+#include "placement/slots.h"
+
+#include <optional>
+#include <utility>
+
+namespace shoal::placement {
+namespace {
+
+// A template without a verdict is good once a replica of it is healthy and no other one runs.
+bool runs_alone_and_well(const View& view, const job::Spec& spec) {
+    bool any = false;
+    for (const auto& [slot, claims] : view.claims_of_job(spec.name)) {
+        for (const auto& [owner, claim] : claims) {
+            if (is_of(claim, spec)) {
+                any = any || stands(claim);
+            } else if (is_live(claim.state) && view.is_present(owner.first)) {
+                return false;
+            }
+        }
+    }
+    return any;
+}
+
+std::optional<job::Before> last_good(const View& view, const job::Spec& stored,
+                                     ReleasePhase phase) {
+    const bool is_good = phase == ReleasePhase::Proven || SHOAL_MUTANT(BeforeIsPrevious) ||
+                         (phase == ReleasePhase::None && runs_alone_and_well(view, stored));
+    if (!is_good) return stored.before;
+    return job::Before{.container = stored.container,
+                       .template_gen = stored.template_gen,
+                       .template_hash = stored.template_hash};
+}
+
+// Jobs that run to their end get no `before` unless they ask for it, because an old migration must
+// not run again. Other jobs get none beside an older node, which would ignore the verdict; that
+// node runs no job with update settings.
+bool gets_verdicts(const View& view, Instant now, const job::Spec& spec) {
+    if (view.own_level() < kReleaseLevel) return false;
+    if (spec.update != job::UpdatePolicy{} || spec.rollback != job::RollbackPolicy{}) return true;
+    const bool serves =
+        spec.restart == RestartPolicy::Always ||
+        (says_it_serves(spec) && spec.remove_after_ms == 0 && !runs_once(view, spec));
+    return serves && common_level(view, now).level >= kReleaseLevel;
+}
+
+}  // namespace
+
+job::Spec accept_job(const View& view, Instant now, job::Spec spec, const job::Spec* stored,
+                     std::uint64_t generation) {
+    const std::uint64_t asked = std::exchange(spec.template_gen, generation);
+    spec.template_hash = job::template_hash(spec.container);
+    spec.before.reset();
+    if (stored == nullptr) return spec;
+    const InForce current = in_force(*stored, view.notes.joined(spec.name));
+    const ReleasePhase phase = current.release.phase;
+    const bool is_forced = asked > current.spec.template_gen;
+    // A stored hash may have been computed by another version of shoal.
+    const auto equals = [&](const Template& container) {
+        return !is_forced && job::template_hash(container) == spec.template_hash;
+    };
+    const bool is_retry = asked == 0 && phase == ReleasePhase::Failed;
+    if (equals(current.spec.container) && !is_retry) {
+        spec.template_gen = current.spec.template_gen;
+        spec.template_hash = current.spec.template_hash;
+        spec.before = stored->before;
+    } else if (auto good = last_good(view, *stored, phase)) {
+        const bool goes_back = equals(good->container);
+        // A stopped job starts with a new generation, so it waits for its dependencies again.
+        if (goes_back && stored->replicas == 0 && !stored->global) return spec;
+        if (goes_back) {
+            spec.template_gen = good->template_gen;
+            spec.template_hash = good->template_hash;
+        }
+        if (gets_verdicts(view, now, spec)) spec.before = std::move(good);
+    }
+    // The last good template may not suit the rest of the job any more.
+    if (spec.before && !job::validate(spec)) spec.before.reset();
+    return spec;
+}
+
+}  // namespace shoal::placement

@@ -1,0 +1,38 @@
+// The state of a job's release as users see it.
+#pragma once
+
+#include "node/base/time.h"
+#include "placement/view.h"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace shoal::placement {
+
+enum class ReleaseState : std::uint8_t { Current, Rolling, Paused, Failed, RolledBack };
+
+// "current", "rolling", "paused", "failed" or "rolled-back"
+[[nodiscard]] std::string_view to_string(ReleaseState state);
+
+struct ReleaseReport {
+    ReleaseState state = ReleaseState::Current;
+    std::uint64_t generation = 0;  // of the template that was written last
+    bool awaits_verdict = false;
+    std::optional<ReleaseVerdict> failure{};
+    // "release 8 failed: web.0 on n2: its check failed 2 times"
+    std::string reason{};
+};
+
+// `spec` is the job in force.
+[[nodiscard]] ReleaseReport report_release(const View& view, const job::Spec& spec);
+
+// The reason, and after a rollback the release that is in force.
+[[nodiscard]] std::string release_summary(const ReleaseReport& report, const job::Spec& spec);
+
+// How much longer a release and its rollback may take because of the job's delays and monitor
+// periods.
+[[nodiscard]] Duration configured_wait(const job::Spec& spec, std::uint64_t replicas);
+
+}  // namespace shoal::placement
