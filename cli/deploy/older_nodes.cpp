@@ -72,6 +72,12 @@ std::vector<std::string> downgrade(job::Spec& spec) {
     if (std::exchange(spec.naming.round_robin, false)) {
         losses.emplace_back("its name resolves to one virtual address instead of 'dnsrr'");
     }
+    if (std::exchange(spec.update, {}) != job::UpdatePolicy{}) {
+        losses.emplace_back("'update_config' is ignored");
+    }
+    if (std::exchange(spec.rollback, {}) != job::RollbackPolicy{}) {
+        losses.emplace_back("'rollback_config' is ignored");
+    }
     (void)job::expand_port_ranges(spec);  // If they are too many, they stay and are refused.
     return losses;
 }

@@ -19,9 +19,6 @@ inline constexpr std::string_view kHandedOver =
     "the content is read on this machine and sent with the job";
 inline constexpr std::string_view kOfCoolify = "a Coolify extension";
 inline constexpr std::string_view kWindows = "applies only to Windows containers";
-inline constexpr std::string_view kRollout =
-    "an update replaces a quarter of the replicas at a time, and an old replica may run beside its "
-    "replacement, even with 'order: stop-first'; nothing is rolled back";
 inline constexpr std::string_view kBackoff =
     "the node chooses the delay before a restart, and increases it after each crash";
 inline constexpr std::string_view kIpv4Only = "containers have IPv4 addresses only";
@@ -183,8 +180,8 @@ inline constexpr auto kKeyRules = std::to_array<KeyRule>({
     {"services.*.deploy.replicas", Treatment::Honoured},
     {"services.*.deploy.endpoint_mode", Treatment::Honoured},
     {"services.*.deploy.labels.**", Treatment::Honoured},
-    {"services.*.deploy.update_config.**", Treatment::Warned, kRollout},
-    {"services.*.deploy.rollback_config.**", Treatment::Warned, "a failed update is not rolled back; the remaining old replicas keep running"},
+    {"services.*.deploy.update_config.**", Treatment::Honoured},
+    {"services.*.deploy.rollback_config.**", Treatment::Honoured},
     {"services.*.deploy.placement", Treatment::Honoured},
     {"services.*.deploy.placement.constraints.**", Treatment::Honoured},
     {"services.*.deploy.placement.max_replicas_per_node", Treatment::Honoured},

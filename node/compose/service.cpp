@@ -13,6 +13,7 @@
 #include "node/compose/process.h"
 #include "node/compose/resources.h"
 #include "node/compose/templates.h"
+#include "node/compose/update_config.h"
 
 #include <algorithm>
 #include <array>
@@ -132,6 +133,7 @@ public:
         read_what_is_mounted();
         out_.job.naming = read_names(member_, around_.project, problems_);
         read_endpoint_mode();
+        read_update_config(at(from_, "deploy"), around_.ignored, out_, problems_, remarks_);
         apply_templates(out_, around_.project, remarks_);
         return std::move(out_);
     }

@@ -166,9 +166,8 @@ TEST(Findings, AreOnePerPlace) {
               "unsupported services.web.uts 4:5\nignored services.web.attach 5:5\n");
     EXPECT_EQ(findings("    security_opt: ['no-new-privileges:true', 'seccomp:mine.json']\n"),
               "unsupported services.web.security_opt[1] 4:46\n");
-    EXPECT_EQ(
-        findings("    deploy: {mode: global-job, update_config: {parallelism: 2}}\n"),
-        "not yet services.web.deploy.mode 4:14\nwarning services.web.deploy.update_config 4:32\n");
+    EXPECT_EQ(findings("    deploy: {mode: global-job, update_config: {parallelism: 2}}\n"),
+              "not yet services.web.deploy.mode 4:14\n");
     EXPECT_EQ(findings("networks: {a: {driver: bridge}, b: {attachable: true}}\n"),
               "ignored networks.b.attachable 4:37\n");
     EXPECT_EQ(findings("    ports: [{target: 80, name: http}]\n"),
@@ -177,8 +176,9 @@ TEST(Findings, AreOnePerPlace) {
 
 TEST(Findings, AreWarningsWhereIgnoringAKeyCanMatter) {
     for (const std::string keys :
-         {"    deploy: {update_config: {order: stop-first}}", "    deploy: {endpoint_mode: other}",
-          "    deploy: {restart_policy: {max_attempts: 3}}", "    logging: {driver: loki}",
+         {"    deploy: {rollback_config: {failure_action: rollback}}",
+          "    deploy: {endpoint_mode: other}", "    deploy: {restart_policy: {max_attempts: 3}}",
+          "    logging: {driver: loki}",
           "    deploy: {placement: {constraints: [node.role == manager]}}",
           "    volumes: [{type: bind, source: /a, target: /a, bind: {create_host_path: false}}]",
           "networks: {n: {driver: macvlan}}",

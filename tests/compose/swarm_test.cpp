@@ -36,6 +36,22 @@ TEST(Swarm, ReplicatedAndGlobalServicesRestartOnFailure) {
     }
 }
 
+TEST(Swarm, UpdateAndRollbackSettingsReachTheJob) {
+    const auto project = stack(
+        "deploy: {update_config: {parallelism: 2, order: stop-first, delay: 10s, monitor: 1m, "
+        "max_failure_ratio: 0.25, failure_action: rollback}, rollback_config: {parallelism: 0}}");
+    const job::UpdatePolicy update{.parallelism = 2,
+                                   .order = job::UpdateOrder::StopFirst,
+                                   .delay_ms = 10'000,
+                                   .monitor_ms = 60'000,
+                                   .max_failure_ratio = 250'000,
+                                   .failure_action = job::FailureAction::Rollback};
+    const auto spec = spec_of(project, project.services.at(0), "");
+    EXPECT_EQ(spec.update, update);
+    EXPECT_EQ(spec.rollback.settings, job::UpdatePolicy{.parallelism = 0});
+    EXPECT_THAT(verdicts(project), IsEmpty());
+}
+
 TEST(Swarm, OtherServicesDoNotRestart) {
     for (const auto* keys : {"deploy: {placement: {constraints: [node.zone == a]}}", "scale: 2",
                              "restart: no, deploy: {replicas: 1}",

@@ -51,6 +51,14 @@ TEST_F(OlderNodes, GetOneNumberForReservationAndLimit) {
     EXPECT_THAT(last_job().dump(), Not(HasSubstr("reservation")));
 }
 
+TEST_F(OlderNodes, GetNoUpdateSettings) {
+    other_node_has(R"("level": 3, "counts_for_level": true)");
+    const auto ran = up("deploy: {update_config: {order: stop-first}}");
+    EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
+    EXPECT_THAT(ran.err, HasSubstr("node b runs an older shoal, so 'update_config' is ignored"));
+    EXPECT_FALSE(last_job().contains("update"));
+}
+
 TEST_F(OlderNodes, DoNotCountOnceTheyHaveBeenAwayForLong) {
     other_node_has(R"("level": 3, "counts_for_level": false)");
     EXPECT_THAT(up("mem_reservation: 64m").err, Not(HasSubstr("older")));

@@ -122,10 +122,10 @@ TEST_F(InProject, AJobThatANodeWouldRefuseFailsConfigAndWritesNothing) {
 }
 
 TEST_F(InProject, AnIgnoredKeyThatMattersIsAWarningEvenWhenQuiet) {
-    services("  web: {image: a, deploy: {update_config: {order: stop-first}}}\n");
+    services("  web: {image: a, deploy: {endpoint_mode: other}}\n");
     const auto ran = run({"up", "-d", "-q"});
     EXPECT_EQ(ran.exit, Exit::Ok);
-    EXPECT_THAT(ran.err, HasSubstr("warning: compose.yaml:3:28: ignored: services.web.deploy."));
+    EXPECT_THAT(ran.err, HasSubstr("warning: compose.yaml:3:43: ignored: services.web.deploy."));
 }
 
 TEST_F(InProject, ThePlanNamesWhatChangesAndShowsNoValues) {

@@ -1,0 +1,139 @@
+#include "node/compose/update_config.h"
+
+#include "node/compose/findings.h"
+#include "node/job/port_range.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <utility>
+
+namespace shoal::compose {
+namespace {
+
+// Reads the keys of one of the two sections. A key that is missing or empty stays unset.
+class PolicyReader {
+public:
+    PolicyReader(const Value& section, std::string name, Problems& problems)
+        : section_(section), name_(std::move(name)), problems_(problems) {}
+
+    job::UpdatePolicy read() {
+        job::UpdatePolicy out;
+        if (section_.kind != Value::Kind::Map) {
+            problems_.unfit(section_, name_, "a map, such as {parallelism: 1, order: stop-first}");
+            return out;
+        }
+        if (const Value* value = find("parallelism")) {
+            const auto number =
+                read_number(*value, name_ + ".parallelism", job::kReplicasMax, problems_);
+            if (number) out.parallelism = static_cast<std::uint32_t>(*number);
+        }
+        out.order = order();
+        out.delay_ms = duration("delay");
+        out.monitor_ms = duration("monitor");
+        out.max_failure_ratio = ratio();
+        out.failure_action = action();
+        return out;
+    }
+
+private:
+    [[nodiscard]] const Value* find(const char* key) const {
+        const Value& value = at(section_, key);
+        return is_said(value) && !is_empty_text(value) ? &value : nullptr;
+    }
+
+    void refuse(const char* key, const char* allowed) {
+        problems_.unfit(at(section_, key), name_ + "." + key, allowed);
+    }
+
+    job::UpdateOrder order() {
+        const Value* value = find("order");
+        if (value == nullptr) return job::UpdateOrder::Default;
+        if (value->text == "start-first") return job::UpdateOrder::StartFirst;
+        if (value->text == "stop-first") return job::UpdateOrder::StopFirst;
+        refuse("order", "start-first or stop-first");
+        return job::UpdateOrder::Default;
+    }
+
+    std::uint32_t duration(const char* key) {
+        const Value* value = find(key);
+        if (value == nullptr) return job::kUnset;
+        const auto ms = parse_span(value->text);
+        if (ms && *ms <= job::kReleaseSpanMax) return static_cast<std::uint32_t>(*ms);
+        refuse(key, "a duration of up to 24h, such as 30s");
+        return job::kUnset;
+    }
+
+    std::uint32_t ratio() {
+        const Value* value = find("max_failure_ratio");
+        if (value == nullptr) return job::kUnset;
+        const auto millionths = job::parse_ratio(value->text);
+        if (!millionths) refuse("max_failure_ratio", "a number from 0 to 1, such as 0.25");
+        return millionths.value_or(job::kUnset);
+    }
+
+    job::FailureAction action() {
+        const Value* value = find("failure_action");
+        if (value == nullptr) return job::FailureAction::Default;
+        if (value->text == "pause") return job::FailureAction::Pause;
+        if (value->text == "continue") return job::FailureAction::Continue;
+        if (value->text == "rollback") return job::FailureAction::Rollback;
+        refuse("failure_action", "pause, continue or rollback");
+        return job::FailureAction::Default;
+    }
+
+    const Value& section_;
+    std::string name_;
+    Problems& problems_;
+};
+
+job::UpdatePolicy read_policy_section(const Value& deploy, const std::string& name,
+                                      const std::vector<Path>& ignored, Service& out,
+                                      Problems& problems) {
+    const Value& section = at(deploy, name);
+    if (!is_said(section)) return {};
+    const Path path{"services", out.name, "deploy", name};
+    if (auto left_out = left_out_on_request(path, section.mark, ignored)) {
+        out.findings.push_back(std::move(*left_out));
+        return {};
+    }
+    return PolicyReader{section, name, problems}.read();
+}
+
+// What the old and the new replica cannot have at the same time; empty if there is nothing.
+std::string exclusive_resource(const job::Template& container) {
+    if (!job::volumes_of(container.mounts, 0).empty()) return "volume";
+    const bool on_host = container.publish == job::Publish::Host || container.process.host_network;
+    const auto& ports = container.ports;
+    const bool has_port = std::any_of(ports.begin(), ports.end(), [&](const job::PortWish& port) {
+        return job::names_host_port(port) && (on_host || !port.host_ip.empty());
+    });
+    return has_port ? "host port" : "";
+}
+
+}  // namespace
+
+void read_update_config(const Value& deploy, const std::vector<Path>& ignored, Service& out,
+                        Problems& problems, std::vector<Problem>& remarks) {
+    out.job.update = read_policy_section(deploy, "update_config", ignored, out, problems);
+    auto& rollback = out.job.rollback.settings;
+    rollback = read_policy_section(deploy, "rollback_config", ignored, out, problems);
+    if (rollback.failure_action == job::FailureAction::Rollback) {
+        rollback.failure_action = job::FailureAction::Default;
+        const Path path{"services", out.name, "deploy", "rollback_config", "failure_action"};
+        out.findings.push_back({path, at(at(deploy, "rollback_config"), "failure_action").mark,
+                                Treatment::Warned,
+                                "a rollback is never rolled back; expected pause or continue"});
+    }
+    if (out.job.update.order != job::UpdateOrder::StartFirst) return;
+    const auto resource = exclusive_resource(out.job.container);
+    if (resource.empty()) return;
+    remarks.push_back({at(at(deploy, "update_config"), "order").mark,
+                       "services." + out.name +
+                           ": replicas are replaced stop-first despite 'order: start-first', "
+                           "because the old and the new one need the same " +
+                           resource});
+}
+
+}  // namespace shoal::compose
