@@ -138,6 +138,9 @@ std::string explained(const Context& context, const Json& explanation) {
         fmt::format("{}: {} of {} healthy, coordinated by {}\n",
                     printable(text_at(explanation, "name")), healthy, counted(wanted, "replica"),
                     coordinator.empty() ? "nobody" : printable(coordinator));
+    if (const auto release = text_at(member(explanation, "release"), "summary"); !release.empty()) {
+        text += printable(release) + "\n";
+    }
     for (const auto& sentence : pending_sentences(explanation)) {
         text += printable(sentence) + "\n";
     }

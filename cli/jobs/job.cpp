@@ -6,6 +6,7 @@
 #include "cli/jobs/apply.h"
 #include "cli/jobs/conflict.h"
 #include "cli/jobs/named_jobs.h"
+#include "cli/jobs/release.h"
 #include "cli/jobs/replicas.h"
 #include "cli/text/human.h"
 #include "cli/text/text.h"
@@ -123,6 +124,9 @@ std::string detail(const Context& context, const Json& job) {
     if (is_set(job, "conflict")) {
         table.row(
             {{"conflict"}, {"CONFLICT: " + conflict_of(job, context.world.wall()), Tone::Bad}});
+    }
+    if (const Cell release = release_cell(member(job, "release")); !release.text.empty()) {
+        table.row({{"release"}, release});
     }
     for (const char* shown : members_to_show(job)) {
         auto text = setting_of(job, shown);

@@ -7,22 +7,35 @@
 #include <fmt/format.h>
 
 #include <cstdint>
+#include <optional>
 
 namespace shoal::cli {
 namespace {
 
 constexpr std::uint64_t kLines = 10;
 
-}  // namespace
-
-std::string last_words(Context& context, const std::string& job, const Json& slot) {
-    const LogWish wish{.job = job, .slot = count_at(slot, "index"), .tail = kLines};
+std::string last_lines_as_text(Context& context, const std::string& job, const Json& replica,
+                               std::optional<std::uint64_t> epoch) {
+    const LogWish wish{
+        .job = job, .slot = count_at(replica, "index"), .tail = kLines, .epoch = epoch};
     std::string out;
-    for (const auto& line : last_log_lines(context, wish, text_at(slot, "node"))) {
+    for (const auto& line : last_log_lines(context, wish, text_at(replica, "node"))) {
         out += fmt::format("\n  {} {}", line.stream == "stderr" ? '!' : '|',
                            printable(tame(line.text)));
     }
     return out;
+}
+
+}  // namespace
+
+std::string last_words(Context& context, const std::string& job, const Json& slot) {
+    // During an update, the slot's other lines are those of other versions.
+    if (is_set(slot, "outdated")) return last_words_of_epoch(context, job, slot);
+    return last_lines_as_text(context, job, slot, std::nullopt);
+}
+
+std::string last_words_of_epoch(Context& context, const std::string& job, const Json& replica) {
+    return last_lines_as_text(context, job, replica, count_at(replica, "epoch"));
 }
 
 }  // namespace shoal::cli

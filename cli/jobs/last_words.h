@@ -11,4 +11,8 @@ namespace shoal::cli {
 // had.
 [[nodiscard]] std::string last_words(Context& context, const std::string& job, const Json& slot);
 
+// The same for the one container that the fields `index`, `node` and `epoch` name.
+[[nodiscard]] std::string last_words_of_epoch(Context& context, const std::string& job,
+                                              const Json& replica);
+
 }  // namespace shoal::cli

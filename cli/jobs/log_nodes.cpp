@@ -23,6 +23,7 @@ Request request_for(const LogWish& wish) {
     Request out{.wanted = "read the logs of '" + wish.job + "'",
                 .path = "/v1/logs/" + url_escaped(wish.job)};
     if (wish.slot) out.query.emplace_back("slot", std::to_string(*wish.slot));
+    if (wish.epoch) out.query.emplace_back("epoch", std::to_string(*wish.epoch));
     return out;
 }
 

@@ -28,6 +28,7 @@ struct LogWish {
     std::optional<std::uint64_t> tail{};
     std::optional<std::int64_t> since_ms{};  // of the wall clock
     bool tells_who_is_away = true;
+    std::optional<std::uint64_t> epoch{};  // only that container of the slot
 };
 
 class LogNodes {

@@ -1,6 +1,7 @@
 #include "cli/jobs/project_plan.h"
 
 #include "cli/jobs/job.h"
+#include "cli/jobs/release.h"
 #include "cli/jobs/settling.h"
 #include "cli/text/port_text.h"
 #include "cli/text/text.h"
@@ -200,7 +201,9 @@ Outcome<std::vector<Step>> plan_project(const std::vector<Json>& wanted,
         }
         auto next = with_folder_of(job, *there);
         auto differences = differences_of(next, *there, digests);
-        const bool same = differences.empty() && !is_set(*there, "conflict");
+        // Writing it again retries a failed release, or accepts the version of a rollback.
+        const bool same =
+            differences.empty() && !is_set(*there, "conflict") && !has_failed_release(*there);
         out.push_back({same ? Step::Kind::Keep : Step::Kind::Change, name, std::move(next),
                        count_at(*there, "generation"), *there, std::move(differences)});
     }

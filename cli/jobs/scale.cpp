@@ -64,13 +64,13 @@ Outcome<Exit> answered(Context& context, const Written& done) {
 }
 
 // Until all that was written runs as it is wanted.
-Outcome<Exit> await_written(Context& context, const Written& done, bool detach) {
+Outcome<Exit> await_written(Context& context, const Written& done, bool detach, bool any_version) {
     warn_of(context, done.answers);
     if (detach || done.failure) return answered(context, done);
     if (context.talkative()) context.world.err << done.text << std::flush;
     std::vector<Awaited> awaited;
     for (std::size_t i = 0; i < done.names.size(); ++i) {
-        awaited.push_back({done.names[i], count_at(done.answers[i], "generation")});
+        awaited.push_back({done.names[i], count_at(done.answers[i], "generation"), any_version});
     }
     return wait_until_settled(context, awaited, Ending::List);
 }
@@ -96,7 +96,7 @@ Outcome<Exit> scale(Context& context, const ScaleArguments& arguments) {
             },
             done);
     }
-    return await_written(context, done, arguments.detach);
+    return await_written(context, done, arguments.detach, true);
 }
 
 struct Verb {
@@ -124,7 +124,7 @@ Outcome<Exit> turn(Context& context, const Verb& verb, const ScaleArguments& arg
         };
         write_one(context, job, verb.done, request, done);
     }
-    if (&verb != &kStop) return await_written(context, done, arguments.detach);
+    if (&verb != &kStop) return await_written(context, done, arguments.detach, &verb == &kStart);
     warn_of(context, done.answers);
     auto told = answered(context, done);
     if (arguments.detach || !told) return told;

@@ -1,5 +1,6 @@
 // `shoal ls`: what runs, one line each. `job ls` is the exact form.
 #include "cli/frame/commands.h"
+#include "cli/jobs/release.h"
 #include "cli/jobs/replicas.h"
 #include "cli/jobs/settling.h"
 #include "cli/text/human.h"
@@ -51,13 +52,15 @@ Cell note_of(const Json& job, const States& troubles, std::uint64_t done) {
     std::vector<std::string> parts;
     if (done > 0) parts.push_back(fmt::format("{} complete", done));
     if (is_set(job, "conflict")) parts.emplace_back("CONFLICT");
+    const Cell release = release_cell(member(job, "release"));
+    if (!release.text.empty()) parts.push_back(release.text);
     for (const auto& [state, count] : troubles) {
         parts.push_back(fmt::format("{} {}", count, state));
     }
     const bool bad = is_set(job, "conflict") || troubles.contains("failed") ||
                      troubles.contains("unhealthy") || troubles.contains("backoff") ||
-                     troubles.contains(kFailingUpdate);
-    const bool fine = !is_set(job, "conflict") && troubles.empty();
+                     troubles.contains(kFailingUpdate) || has_failed_release(job);
+    const bool fine = !is_set(job, "conflict") && troubles.empty() && release.text.empty();
     return {join(parts, ", "), fine ? Tone::Plain : bad ? Tone::Bad : Tone::Warning};
 }
 

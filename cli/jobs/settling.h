@@ -20,6 +20,7 @@ namespace shoal::cli {
 struct Awaited {
     std::string name{};
     std::uint64_t generation = 0;  // what was written; an older view says nothing yet
+    bool any_version = false;      // only the number of replicas was changed
 };
 
 class Settling {

@@ -4,6 +4,7 @@
 #include "cli/jobs/last_words.h"
 #include "cli/jobs/progress.h"
 #include "cli/jobs/reasons.h"
+#include "cli/jobs/release.h"
 #include "cli/jobs/replicas.h"
 #include "cli/text/human.h"
 #include "cli/text/text.h"
@@ -43,14 +44,11 @@ public:
           ahead_(awaited_.size()) {}
 
     Outcome<Exit> run() {
-        const auto deadline = now() + context_.flags.timeout.value_or(kWait);
+        const auto started = now();
         for (;;) {
             if (auto polled = poll(); !polled) return failed(polled.error());
-            if (settling_.stage() == Stage::Settled) return Exit::Ok;
-            if (settling_.stage() == Stage::Crashing) return failed(crashing());
-            look_into_pending();
-            if (is_hopeless()) return failed(not_settled(Exit::NotPlaced));
-            if (now() >= deadline) return failed(too_late());
+            const auto limit = context_.flags.timeout.value_or(kWait + configured_wait(jobs_));
+            if (auto outcome = outcome_by(started + limit)) return std::move(*outcome);
             if (!context_.world.pause(kPollEvery)) return interrupted();
         }
     }
@@ -75,6 +73,51 @@ private:
     }
 
     [[nodiscard]] std::string wanted() const { return "get " + names(", ") + " healthy"; }
+
+    // The first job whose release was paused or has failed since it was written; null if none has.
+    [[nodiscard]] const Json* stopped_release() const {
+        for (std::size_t i = 0; i < ahead_.size(); ++i) {
+            const Json& job = ahead_[i];
+            const bool has_stopped = has_failed_release(job) || release_state(job) == "paused";
+            if (has_stopped && count_at(job, "generation") >= awaited_[i].generation) {
+                return &jobs_[i];
+            }
+        }
+        return nullptr;
+    }
+
+    [[nodiscard]] bool is_monitored() const {
+        return std::any_of(ahead_.begin(), ahead_.end(), awaits_verdict);
+    }
+
+    // The cluster's verdict is waited for, because a rollback may follow it.
+    [[nodiscard]] bool leaves_crashes_to_verdict() const {
+        const auto name = replica_word(settling_.crashing()).job;
+        return std::any_of(ahead_.begin(), ahead_.end(), [&](const Json& job) {
+            return text_at(job, "name") == name && fails_on_crashes(job);
+        });
+    }
+
+    // How the command ends; nothing while it goes on waiting.
+    std::optional<Outcome<Exit>> outcome_by(milliseconds deadline) {
+        const auto ends_with = [](Failure failure) {
+            return std::optional<Outcome<Exit>>{std::in_place, failed(std::move(failure))};
+        };
+        const Stage stage = settling_.stage();
+        if (const Json* job = stopped_release()) {
+            if (is_rolling_back(*job) && now() < deadline) return std::nullopt;
+            const char* redeploy = ending_ == Ending::Project ? "shoal up" : "shoal job apply";
+            return ends_with(release_failure(context_, *job, redeploy));
+        }
+        if (stage == Stage::Settled && !is_monitored()) {
+            return std::optional<Outcome<Exit>>{std::in_place, Exit::Ok};
+        }
+        if (stage == Stage::Crashing && !leaves_crashes_to_verdict()) return ends_with(crashing());
+        look_into_pending();
+        if (is_hopeless()) return ends_with(not_settled(Exit::NotPlaced));
+        if (now() >= deadline) return ends_with(too_late());
+        return std::nullopt;
+    }
 
     // The first that is not as it should be: what there is to explain.
     [[nodiscard]] const std::string& lacking() const {
@@ -137,7 +180,10 @@ private:
         }
         if (!all) return {};
         silent_since_.reset();
-        std::transform(jobs_.begin(), jobs_.end(), ahead_.begin(), looking_ahead);
+        for (std::size_t i = 0; i < jobs_.size(); ++i) {
+            ahead_[i] =
+                looking_ahead(awaited_[i].any_version ? with_any_version(jobs_[i]) : jobs_[i]);
+        }
         settling_.observe(now(), ahead_);
         if (!settling_.unplaced_since()) reasons_.forget();
         show();
@@ -156,10 +202,15 @@ private:
                                               reasons_.sentence(awaited_[i].name, slot)));
             }
         }
-        const bool steady = settling_.stage() == Stage::Steady;
+        std::string remark;
+        if (settling_.stage() == Stage::Steady) remark = "; confirming for 5 s";
+        if (settling_.stage() == Stage::Settled && is_monitored()) {
+            remark = "; monitoring the new version";
+        }
         progress_.show(fmt::format("{}: {} of {} healthy{}", names(", "), well,
-                                   counted(all, "replica"), steady ? "; confirming for 5 s" : ""),
-                       steady ? Progress::Summary::Remark : Progress::Summary::Passing, lines);
+                                   counted(all, "replica"), remark),
+                       remark.empty() ? Progress::Summary::Passing : Progress::Summary::Remark,
+                       lines);
     }
 
     void look_into_pending() {

@@ -1,10 +1,9 @@
 // Waiting until jobs are what was asked for: what `run`, `scale` and `job apply --wait` have in
 // common.
 //
-// Ends well when every replica stayed healthy for a while (cli/jobs/settling.h). Gives up early
-// where waiting is in vain: a replica crashes again and again, or no node bids for it and nobody
-// said with
-// --timeout how long to hope. The jobs stay in any case.
+// Succeeds when every replica has stayed healthy for a while (cli/jobs/settling.h) and no release
+// awaits its verdict. Gives up early if a release fails or is paused, if a replica keeps crashing,
+// or if no node bids for one and --timeout is not given. The jobs stay in any case.
 #pragma once
 
 #include "cli/frame/context.h"

@@ -1,6 +1,7 @@
 // `shoal status`: one screen of what the answering node sees.
 #include "cli/frame/commands.h"
 #include "cli/jobs/conflict.h"
+#include "cli/jobs/release.h"
 #include "cli/nodes/network_words.h"
 #include "cli/nodes/node.h"
 #include "cli/text/duration.h"
@@ -11,6 +12,7 @@
 #include <fmt/format.h>
 
 #include <chrono>
+#include <utility>
 
 namespace shoal::cli {
 namespace {
@@ -76,6 +78,11 @@ Table table_of(const Json& status) {
                {fmt::format("{}, {} of {} healthy", count_at(status, "jobs"), healthy,
                             counted(wanted, "replica")),
                 healthy >= wanted ? Tone::Plain : Tone::Warning}});
+    for (const auto& release : items_at(status, "releases")) {
+        Cell cell = release_cell(release);
+        cell.text.insert(0, text_at(release, "job") + ": ");
+        table.row({{"release"}, std::move(cell)});
+    }
     return table;
 }
 

@@ -284,7 +284,7 @@ services:
         self.up(a, text)
         ran = a.cli("up", "-y", "-", stdin=text.replace(b"example/web", b"fake/exit:3"))
         self.assertEqual(ran.code, 4, ran)
-        self.assertIn("shop/web.0 keeps crashing", ran.err)
+        self.assertIn("release 2 failed: shop/web.0 on a", ran.err)
         slot = self.job(a, "shop%2Fweb")["slots"][0]
         self.assertEqual((slot["state"], slot["outdated"]), ("healthy", True), "the old one serves on")
         self.assertIn("runs the previous version of the job", a.cli("ps", "shop/web").out)

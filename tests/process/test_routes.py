@@ -167,7 +167,12 @@ class Routes(RouteTest):
         self.ask(a, "PUT /v1/jobs/{name}", "api", body={"name": "api", "image": "fake/exit:3"})
         self.settles(a, "GET /v1/slots", lambda slots: any("successor" in slot for slot in slots))
         failing = {"wanted": 1, "updated": 1, "healthy": 0, "steady": False}
-        self.settles(a, "GET /v1/jobs/{name}", lambda job: job["release"] == failing, name="api")
+        self.settles(a, "GET /v1/jobs/{name}", lambda job: failing.items() <= job["release"].items(), name="api")
+        strict = {"name": "api", "image": "fake/exit:3", "update": {"monitor_ms": 1000}}
+        self.ask(a, "PUT /v1/jobs/{name}", "api", body=strict)
+        self.settles(a, "GET /v1/jobs/{name}", lambda job: "failure" in job["release"], name="api")
+        self.ask(a, "GET /v1/jobs")
+        self.assertEqual([one["job"] for one in self.ask(a, "GET /v1/status")["releases"]], ["api"])
 
         self.ask(a, "PUT /v1/jobs/{name}", "once", body={"name": "once", "image": "fake/exit:0", "restart": "never"})
         self.settles(a, "GET /v1/slots", lambda slots: any("exit_code" in slot for slot in slots))
@@ -181,6 +186,8 @@ class Routes(RouteTest):
         self.apply(a, name="growing", image="x", memory="900GiB")
         self.settles(a, "GET /v1/jobs/{name}/explain", lambda why: why.get("remark"), name="growing",
                      query="?node=" + self.ask(a, "GET /v1/jobs/{name}/explain", "growing")["coordinator"])
+        for verb in ("pause", "resume"):
+            self.ask(a, f"POST /v1/jobs/{{name}}/{verb}", "growing", body={})
         slow = {"name": "slow", "image": "fake/stubborn", "mode": "global", "stop_grace_ms": 600_000}
         self.ask(a, "PUT /v1/jobs/{name}", "slow", body=slow)
         self.settles(a, "GET /v1/jobs/{name}", lambda job: job["healthy"] == 3, name="slow")

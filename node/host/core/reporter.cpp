@@ -108,6 +108,9 @@ void Reporter::report(const ClusterView& cluster, const agent::EntryChanged& eff
 void Reporter::report(const agent::SlotDecided& effect) {
     using What = placement::SlotDecided::What;
     if (effect.what == What::Satisfied) return;
+    if (effect.what == What::Release) {
+        return tell("release", effect.slot.job, effect.slot.job + ": " + effect.sentence);
+    }
     const auto subject = effect.what == What::Pending ? effect.slot.job : to_string(effect.slot);
     tell("slot", subject, subject + ": " + effect.sentence);
 }

@@ -227,6 +227,10 @@ std::set<std::string> images_of_jobs(const ClusterView& cluster) {
         if (!job.spec) continue;
         out.insert(job.spec->container.image);
         out.insert(image_before(cluster, *job.spec));
+        // A rollback needs the last good image, and `resume` needs the one that has failed.
+        const auto* wish = cluster.view().wish(name);
+        out.insert(wish->container.image);
+        if (wish->before) out.insert(wish->before->container.image);
     }
     std::erase_if(out, [](const std::string& image) { return api::digest_in(image).empty(); });
     return out;

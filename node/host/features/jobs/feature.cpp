@@ -13,8 +13,12 @@ namespace {
 // clang-format off
 
 constexpr auto kJobShapes = std::to_array<Shape>({
-    {"JobLine", "name:text image:text mode:text replicas:number healthy:number pending:number ports:[text] generation:number conflict:flag sealed?:flag"},
-    {"Release", "wanted:number updated:number healthy:number steady:flag"},
+    {"JobLine", "name:text image:text mode:text replicas:number healthy:number pending:number ports:[text] generation:number conflict:flag sealed?:flag release?:ReleaseLine"},
+    {"ReleaseLine", "state:text generation:number summary:text"},
+    {"JobRelease", "ReleaseLine job:text"},
+    {"ReleaseFailure", "reason:text index:number node:text epoch:number"},
+    {"Release", "ReleaseLine wanted:number updated:number healthy:number steady:flag awaits_verdict:flag wait_ms:number failure?:ReleaseFailure"},
+    {"Before", "generation:number image:text"},
     {"Losing", "author:text at:text deleted:flag"},
     {"Replica", "state:text node:text epoch:number restarts:number since:text detail:text ports:[number] health:text check_failures:number check_output:text address?:text exit_code?:number"},
     {"Slot", "Replica index:number of?:text outdated?:flag successor?:Replica last_node?:text"},
@@ -26,14 +30,16 @@ constexpr auto kJobShapes = std::to_array<Shape>({
 
 constexpr auto kJobRoutes = std::to_array<Route>({
     {"GET", "/v1/jobs", Who::Member, "", "", "[JobLine]", "lists the jobs", list_jobs},
-    {"GET", "/v1/jobs/{name}/explain", Who::Member, "", "", "name:text coordinator:text wanted:number healthy:number pending:[Pending] nodes:[Bid] remark?:text", "explains why replicas of a job are not placed", explain_job},
-    {"GET", "/v1/jobs/{name}", Who::Member, "", "", "Job generation:number conflict:flag losing:[Losing] healthy:number release:Release slots:[Slot]", "returns a job and its replicas", show_job},
+    {"GET", "/v1/jobs/{name}/explain", Who::Member, "", "", "name:text coordinator:text wanted:number healthy:number pending:[Pending] nodes:[Bid] remark?:text release?:ReleaseLine", "explains why replicas of a job are not placed", explain_job},
+    {"GET", "/v1/jobs/{name}", Who::Member, "", "", "Job generation:number conflict:flag losing:[Losing] healthy:number release:Release before?:Before slots:[Slot]", "returns a job and its replicas", show_job},
     {"PUT", "/v1/jobs/{name}", Who::Member, kOfNewWrite, "NewJob", "Written name:text unkept:[text]", "creates or updates a job", put_job},
     {"DELETE", "/v1/jobs/{name}", Who::Member, kOfWrite, "", "Written name:text", "removes a job", delete_job},
     {"POST", "/v1/jobs/{name}/scale", Who::Member, kOfNewWrite, "replicas:number", "Written name:text", "sets the number of replicas of a job", scale_job},
     {"POST", "/v1/jobs/{name}/stop", Who::Member, kOfWrite, "{}", "Written name:text", "stops a job's replicas and remembers their number", stop_job},
     {"POST", "/v1/jobs/{name}/start", Who::Member, kOfWrite, "{}", "Written name:text", "starts the replicas of a stopped job", start_job},
     {"POST", "/v1/jobs/{name}/restart", Who::Member, kOfWrite, "{}", "Written name:text", "replaces a job's replicas with a rolling update", restart_job},
+    {"POST", "/v1/jobs/{name}/pause", Who::Member, kOfWrite, "{}", "Written name:text", "pauses the release that is under way", pause_job},
+    {"POST", "/v1/jobs/{name}/resume", Who::Member, kOfWrite, "{}", "Written name:text", "resumes a paused release, or tries a failed one again", resume_job},
     {"GET", "/v1/slots", Who::Member, "ending:flag|number", "", "[JobSlot|EndingSlot]", "lists the replicas of all jobs, or the replicas that are still stopping", list_slots},
 });
 

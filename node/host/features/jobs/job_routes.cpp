@@ -103,6 +103,14 @@ void restart_job(const Call& call) {
     change_job(call, jobs::Action::Restart);
 }
 
+void pause_job(const Call& call) {
+    change_job(call, jobs::Action::Pause);
+}
+
+void resume_job(const Call& call) {
+    change_job(call, jobs::Action::Resume);
+}
+
 void delete_job(const Call& call) {
     const auto options = write_options_of(call.request);
     if (!options) return call.respond(error(options.error()));

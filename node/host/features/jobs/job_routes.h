@@ -15,6 +15,8 @@ void scale_job(const Call& call);
 void stop_job(const Call& call);
 void start_job(const Call& call);
 void restart_job(const Call& call);
+void pause_job(const Call& call);
+void resume_job(const Call& call);
 void delete_job(const Call& call);
 
 }  // namespace shoal::host

@@ -14,6 +14,7 @@
 #include "placement/level.h"
 #include "placement/older_nodes.h"
 #include "placement/publishing.h"
+#include "placement/releases/report.h"
 #include "placement/waiting.h"
 
 #include <algorithm>
@@ -102,6 +103,10 @@ const char* path_suffix_of(Action action) {
             return "/stop";
         case Action::Start:
             return "/start";
+        case Action::Pause:
+            return "/pause";
+        case Action::Resume:
+            return "/resume";
         case Action::Restart:
             break;
     }
@@ -140,9 +145,42 @@ OperationResult<job::Spec> changed_spec(job::Spec spec, const ChangeRequest& req
             break;
         case Action::Restart:
             ++spec.template_gen;  // The replicas are replaced as in an update.
+            spec.hold.paused = false;
+            break;
+        case Action::Pause:
+        case Action::Resume:
+            spec.hold.paused = request.action == Action::Pause;
             break;
     }
     return spec;
+}
+
+// Returns the job that a change starts from: the one in force, or after a failure the one that
+// `resume` tries again.
+OperationResult<job::Spec> spec_to_change(const Sight& sight, const job::Spec& in_force,
+                                          Action action) {
+    using placement::ReleaseState;
+    if (action != Action::Pause && action != Action::Resume) return in_force;
+    const auto& view = sight.cluster.view();
+    const auto& name = in_force.name;
+    const auto report = placement::report_release(view, in_force);
+    if (report.state == ReleaseState::Paused) return in_force;
+    if (action == Action::Resume) {
+        if (!report.failure) {
+            return reject(Errc::Conflict, "job '" + name + "' has no paused or failed release");
+        }
+        job::Spec again = *view.wish(name);
+        ++again.template_gen;
+        return again;
+    }
+    if (report.state != ReleaseState::Rolling) {
+        return reject(OperationError{Errc::Conflict, "job '" + name + "' has no release under way",
+                                     "to stop its replicas: shoal stop " + name});
+    }
+    job::Spec paused = in_force;
+    paused.hold.paused = true;
+    if (auto refused = refuse_newer(sight, paused)) return reject(std::move(*refused));
+    return paused;
 }
 
 }  // namespace
@@ -182,7 +220,11 @@ void change(Member& member, const Caller& caller, const ChangeRequest& request,
     const auto& cluster = member.cluster();
     const auto* known = cluster.view().spec(request.name);
     if (known == nullptr) return done(reject(no_such_job(cluster, request.name, Guess::Near)));
-    auto spec = changed_spec(*known, request);
+    // A repeated request gets the answer of the first one, whatever the release has become since.
+    const bool is_repeated = was_written(cluster, job::key_of(request.name), options.submission);
+    auto spec = is_repeated ? OperationResult<job::Spec>{*known}
+                            : spec_to_change(member.sight(), *known, request.action);
+    if (spec) spec = changed_spec(std::move(*spec), request);
     if (!spec) return done(reject(spec.error()));
     member.submit(client_job(member, std::move(*spec), options),
                   completing(cluster, options.submission, subject_of(request.name), done));

@@ -21,7 +21,7 @@ using SubmitCallback = std::function<void(const OperationResult<WriteReceipt>& w
 void submit(Member& member, const Caller& caller, job::Spec spec, const WriteOptions& options,
             const SubmitCallback& done);
 
-enum class Action : std::uint8_t { Scale, Stop, Start, Restart };
+enum class Action : std::uint8_t { Scale, Stop, Start, Restart, Pause, Resume };
 
 struct ChangeRequest {
     std::string name{};
@@ -29,7 +29,8 @@ struct ChangeRequest {
     std::optional<std::uint32_t> replicas{};  // required by Action::Scale
 };
 
-// Writes an existing job again with one change. NotFound: there is no such job.
+// Writes the job that is in force again with one change. NotFound: there is no such job. Conflict:
+// there is no release to pause or to resume.
 void change(Member& member, const Caller& caller, const ChangeRequest& request,
             const WriteOptions& options, const WriteCallback& done);
 

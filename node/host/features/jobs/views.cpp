@@ -6,6 +6,7 @@
 #include "node/host/core/network_views.h"
 #include "node/host/core/node_names.h"
 #include "node/host/features/jobs/job_json.h"
+#include "node/host/features/jobs/release_view.h"
 #include "node/host/images/copier.h"
 #include "node/host/sys/clock.h"
 #include "node/job/text.h"
@@ -202,6 +203,7 @@ json slots_of(const ClusterView& agent, const std::string& name, const job::Spec
         if (node) slot["of"] = display_name(agent, *node);
         out.push_back(std::move(slot));
     }
+    add_release_to_slots(agent.view(), spec, out);
     return out;
 }
 
@@ -246,6 +248,7 @@ void add_totals(const ClusterView& agent, json& status) {
     status["jobs"] = jobs.size();
     status["replicas_wanted"] = wanted;
     status["replicas_healthy"] = healthy;
+    status["releases"] = view_releases(agent.view());
     const auto& ledger = agent.ledger();
     status["capacity"] = to_json(ledger.capacity());
     status["committed"] = to_json(ledger.used());
@@ -268,6 +271,7 @@ json view_jobs(const ClusterView& agent) {
                        {"generation", agent.view().jobs.at(job.name).gen},
                        {"conflict", in_conflict(agent, job::key_of(job.name))}});
         if (agent.view().jobs.at(job.name).sealed_at != 0) out.back()["sealed"] = true;
+        add_release_line(agent.view(), job.spec, out.back());
     }
     return out;
 }
@@ -294,6 +298,7 @@ std::optional<json> view_job(const ClusterView& agent, const std::string& name, 
     out["slots"] = slots_of(agent, name, *spec);
     out["replicas"] = out["slots"].size();
     out["release"] = api::release_json(api::release_status(out, now));
+    add_release_details(agent, *spec, out);
     return out;
 }
 
@@ -382,6 +387,7 @@ std::optional<json> view_explain(const ClusterView& agent, Instant now, const st
              {"pending", std::move(pending)},
              {"nodes", std::move(nodes)}};
     if (out["pending"].empty() && !sentence.empty()) out["remark"] = sentence;
+    add_release_line(view, *spec, out);
     return out;
 }
 

@@ -1,0 +1,221 @@
+// The state of releases, and the commands `shoal pause NAME...` and `shoal resume NAME...`.
+#include "cli/jobs/release.h"
+
+#include "cli/frame/commands.h"
+#include "cli/frame/write.h"
+#include "cli/jobs/job.h"
+#include "cli/jobs/last_words.h"
+#include "cli/jobs/named_jobs.h"
+#include "cli/jobs/settling.h"
+#include "cli/jobs/wait.h"
+#include "cli/text/text.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <ostream>
+#include <utility>
+
+namespace shoal::cli {
+namespace {
+
+struct ReleaseArguments {
+    std::vector<std::string> names{};
+    bool detach = false;
+};
+
+struct ReleaseWrites {
+    std::vector<Json> answers{};
+    std::vector<std::string> names{};
+    std::string text{};
+};
+
+bool can_be_paused(const Json& job) {
+    return release_state(job) == "rolling" || release_state(job) == "paused";
+}
+
+bool can_be_resumed(const Json& job) {
+    return release_state(job) == "paused" || has_failed_release(job);
+}
+
+// Returns those of the named jobs whose release the command applies to.
+Outcome<std::vector<std::string>> releases_to_change(Context& context,
+                                                     const std::vector<std::string>& words,
+                                                     const std::string& verb,
+                                                     bool (*applies)(const Json&)) {
+    const auto names = jobs_to_change(context, words, verb);
+    if (!names) return failed(names.error());
+    std::vector<std::string> out;
+    for (const auto& name : *names) {
+        const auto wanted = fmt::format("{} the release of '{}'", verb, name);
+        const auto job = context.client.call({.wanted = wanted, .path = job_path(name)});
+        if (!job) return failed(job.error());
+        if (release_state(job->body).empty()) {
+            return failed({Exit::Conflict, wanted,
+                           "the agent runs an older shoal, which cannot pause or resume a release",
+                           "upgrade it; to stop or start replicas: shoal stop, shoal start"});
+        }
+        if (applies(job->body)) out.push_back(name);
+    }
+    return out;
+}
+
+Outcome<ReleaseWrites> write_releases(Context& context, const std::vector<std::string>& names,
+                                      const std::string& verb) {
+    ReleaseWrites out;
+    for (const auto& name : names) {
+        auto answer = send(context, {.wanted = fmt::format("{} the release of '{}'", verb, name),
+                                     .method = "POST",
+                                     .path = fmt::format("{}/{}", job_path(name), verb),
+                                     .body = Json::object()});
+        if (!answer) {
+            context.world.err << out.text;
+            return failed(answer.error());
+        }
+        out.text +=
+            fmt::format("release of '{}' {}d: {}\n", printable(name), verb, written(*answer));
+        out.names.push_back(name);
+        out.answers.push_back(std::move(*answer));
+    }
+    warn_of(context, out.answers);
+    return out;
+}
+
+Outcome<Exit> pause_releases(Context& context, const ReleaseArguments& arguments) {
+    const auto typed = join(arguments.names, " ");
+    const auto names = releases_to_change(context, arguments.names, "pause", can_be_paused);
+    if (!names) return failed(names.error());
+    if (names->empty()) {
+        return failed({Exit::Conflict, "pause " + typed,
+                       "no release is under way; 'pause' holds a release and does not freeze "
+                       "containers",
+                       "to stop the replicas: shoal stop " + typed});
+    }
+    auto done = write_releases(context, *names, "pause");
+    if (!done) return failed(done.error());
+    done->text +=
+        fmt::format("the replicas keep running; to continue: shoal resume {}\n", printable(typed));
+    print(View{Json(done->answers), done->names, done->text, {}}, context.flags.shape,
+          context.world.out);
+    return Exit::Ok;
+}
+
+Outcome<Exit> resume_releases(Context& context, const ReleaseArguments& arguments) {
+    const auto typed = join(arguments.names, " ");
+    const auto names = releases_to_change(context, arguments.names, "resume", can_be_resumed);
+    if (!names) return failed(names.error());
+    if (names->empty()) {
+        return failed({Exit::Conflict, "resume " + typed, "no release is paused or has failed",
+                       "to start stopped replicas: shoal start " + typed});
+    }
+    const auto done = write_releases(context, *names, "resume");
+    if (!done) return failed(done.error());
+    if (arguments.detach) {
+        print(View{Json(done->answers), done->names, done->text, {}}, context.flags.shape,
+              context.world.out);
+        return Exit::Ok;
+    }
+    if (context.talkative()) context.world.err << done->text << std::flush;
+    std::vector<Awaited> awaited;
+    for (std::size_t i = 0; i < done->names.size(); ++i) {
+        awaited.push_back({done->names[i], count_at(done->answers[i], "generation")});
+    }
+    return wait_until_settled(context, awaited, Ending::List);
+}
+
+}  // namespace
+
+std::string release_state(const Json& job) {
+    return text_at(member(job, "release"), "state");
+}
+
+bool has_failed_release(const Json& job) {
+    const auto state = release_state(job);
+    return state == "failed" || state == "rolled-back";
+}
+
+bool awaits_verdict(const Json& job) {
+    return is_set(member(job, "release"), "awaits_verdict");
+}
+
+bool fails_on_crashes(const Json& job) {
+    return awaits_verdict(job) && text_at(member(job, "update"), "failure_action") != "continue";
+}
+
+bool is_rolling_back(const Json& job) {
+    const auto& slots = items_at(job, "slots");
+    return release_state(job) == "rolled-back" &&
+           std::any_of(slots.begin(), slots.end(),
+                       [](const Json& slot) { return is_set(slot, "outdated") || !is_well(slot); });
+}
+
+Cell release_cell(const Json& release) {
+    const auto state = text_at(release, "state");
+    if (state == "current") return {};
+    const bool has_failed = state == "failed" || state == "rolled-back";
+    return {text_at(release, "summary"), has_failed ? Tone::Bad : Tone::Warning};
+}
+
+std::chrono::milliseconds configured_wait(const std::vector<Json>& jobs) {
+    constexpr std::uint64_t kLongest = std::uint64_t{365} * 24 * 3'600'000;
+    std::uint64_t sum = 0;  // Jobs that depend on each other are released one after another.
+    for (const auto& job : jobs) {
+        sum += std::min(count_at(member(job, "release"), "wait_ms"), kLongest);
+    }
+    return std::chrono::milliseconds{static_cast<std::int64_t>(std::min(sum, kLongest))};
+}
+
+Json with_any_version(Json job) {
+    const auto state = release_state(job);
+    if (state != "paused" && state != "failed") return job;
+    job.erase("release");
+    for (auto& slot : job["slots"]) {
+        if (slot.is_object()) slot.erase("outdated");
+    }
+    return job;
+}
+
+Failure release_failure(Context& context, const Json& job, const std::string& redeploy) {
+    const auto name = text_at(job, "name");
+    const auto& release = member(job, "release");
+    if (!has_failed_release(job)) {
+        return {
+            Exit::Conflict, "update " + name,
+            fmt::format("{}: {}, and the replicas keep running", name, text_at(release, "summary")),
+            "shoal resume " + name};
+    }
+    const auto& failure = member(release, "failure");
+    const auto good = count_at(member(job, "before"), "generation");
+    const bool is_paused = release_state(job) == "failed";
+    auto outcome = fmt::format("rolled back to release {}", good);
+    if (is_paused) outcome = "the update is paused";
+    if (is_rolling_back(job)) outcome = fmt::format("still rolling back to release {}", good);
+    auto hint = fmt::format("shoal logs {0}; to try again, run 'shoal resume {0}'", name);
+    if (is_paused) hint += fmt::format("; to roll back, run '{}' with the previous file", redeploy);
+    return {Exit::Unhealthy, "update " + name,
+            fmt::format("{0}: {1}{2}\n{0}: {3}; {4} of {5} healthy", name,
+                        text_at(failure, "reason"), last_words_of_epoch(context, name, failure),
+                        outcome, count_at(job, "healthy"), count_at(job, "replicas")),
+            std::move(hint)};
+}
+
+void add_release_commands(Program& program) {
+    auto arguments = std::make_shared<ReleaseArguments>();
+    auto pausing = program.command(
+        program.root(), "pause", "pause the release that is under way; the replicas keep running",
+        [arguments](Context& context) { return pause_releases(context, *arguments); },
+        {.acks = true, .objects = Objects::Jobs});
+    pausing.add_option("NAME", arguments->names, "job or project").required();
+
+    auto resuming = program.command(
+        program.root(), "resume", "resume a paused release, or try a failed one again",
+        [arguments](Context& context) { return resume_releases(context, *arguments); },
+        {.acks = true, .objects = Objects::Jobs});
+    resuming.add_option("NAME", arguments->names, "job or project").required();
+    resuming.add_flag("-d,--detach", arguments->detach, "do not wait for the release");
+}
+
+}  // namespace shoal::cli

@@ -1,0 +1,42 @@
+// What the field `release` of a job means for commands. A released agent reports no state there,
+// and then none of these functions changes anything.
+#pragma once
+
+#include "cli/frame/context.h"
+
+#include <chrono>
+#include <string>
+#include <vector>
+
+namespace shoal::cli {
+
+// "current", "rolling", "paused", "failed" or "rolled-back"; empty if the agent reports none.
+[[nodiscard]] std::string release_state(const Json& job);
+
+// Whether the release has failed, with or without a rollback.
+[[nodiscard]] bool has_failed_release(const Json& job);
+
+// Whether the cluster has yet to decide if the job's new version is good.
+[[nodiscard]] bool awaits_verdict(const Json& job);
+
+// Whether the cluster will fail the release if a new replica keeps crashing.
+[[nodiscard]] bool fails_on_crashes(const Json& job);
+
+// Whether the release was rolled back, and the last good version is not healthy everywhere yet.
+[[nodiscard]] bool is_rolling_back(const Json& job);
+
+// The summary of a release that is not current, for a table.
+[[nodiscard]] Cell release_cell(const Json& release);
+
+// The time that the delays and monitor periods of these jobs add to a release.
+[[nodiscard]] std::chrono::milliseconds configured_wait(const std::vector<Json>& jobs);
+
+// A release that is paused or has failed leaves outdated replicas alone. Returns such a job as if
+// they were current, for commands that wait only for a number of replicas.
+[[nodiscard]] Json with_any_version(Json job);
+
+// Describes a release that is paused or has failed. `redeploy` is the command that deploys a file.
+[[nodiscard]] Failure release_failure(Context& context, const Json& job,
+                                      const std::string& redeploy);
+
+}  // namespace shoal::cli
