@@ -98,7 +98,18 @@ void Oracles::effect(const Machine& m, const agent::StopContainer& e) {
             break;
         case StopReason::Replaced:
             good = m.agent->placement().ledger().successor(e.id) != nullptr;
+            for (const auto& held : view.claims_of(e.id.slot)) {
+                good = good || (held.claim.waits_for_stop &&
+                                placement::has_moved(held.claim.replaces, m.id, e.id.epoch));
+            }
             break;
+        case StopReason::Cancelled: {
+            const auto& release = view.release(e.id.slot.job);
+            const auto* promise = m.agent->placement().ledger().find(e.id);
+            good = release.phase == placement::ReleasePhase::Failed || release.is_going_back() ||
+                   (promise != nullptr && promise->stop_first);
+            break;
+        }
         case StopReason::NoLedgerEntry:
         case StopReason::Unhealthy:
             break;  // Nothing in this version stops for these.

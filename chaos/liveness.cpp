@@ -54,12 +54,26 @@ bool is_up_to_date(const placement::View& view, const placement::SlotId& slot) {
     });
 }
 
+// A release that has failed, here because a replica fell ill, keeps the replicas that it has.
+bool has_failed_release(const placement::View& view, const std::string& job) {
+    return view.release(job).phase == placement::ReleasePhase::Failed;
+}
+
+// How a replica has ended stays published while its job's release is not proven.
+bool is_record_of_release(const placement::View& view, const placement::Claim& claim) {
+    const bool has_ended = claim.state == ClaimState::Failed || claim.state == ClaimState::Complete;
+    return has_ended && (view.is_fallback(claim) || has_failed_release(view, claim.slot.job));
+}
+
 // It ran to its end; by whose word does not matter.
 bool is_done(const placement::View& view, const placement::SlotId& slot) {
     const auto* spec = view.spec(slot.job);
     const auto claims = view.claims_of(slot);
     return spec != nullptr && std::any_of(claims.begin(), claims.end(), [&](const auto& held) {
-               return placement::is_over(held.claim, *spec);
+               const bool has_completed_before = has_failed_release(view, slot.job) &&
+                                                 view.is_fallback(held.claim) &&
+                                                 held.claim.state == ClaimState::Complete;
+               return has_completed_before || placement::is_over(held.claim, *spec);
            });
 }
 
@@ -265,7 +279,7 @@ std::optional<std::string> Oracles::l4_nothing_waits() const {
             const auto* spec = view.spec(slot.job);
             const bool crashes = spec != nullptr && spec->container.image == "crash";
             for (const auto& [owner, claim] : claims) {
-                if (!view.is_present(owner.first)) continue;
+                if (!view.is_present(owner.first) || is_record_of_release(view, claim)) continue;
                 if (claim.state == ClaimState::Failed && spec != nullptr &&
                     stays_empty_rightly(slot, *spec)) {
                     continue;
@@ -306,6 +320,7 @@ std::optional<std::string> Oracles::l6_jobs_are_up_to_date() const {
         for (const auto& [slot, claims] : placement.view().claims) {
             const auto* spec = placement.view().spec(slot.job);
             if (spec == nullptr || !may_run(placement.view(), *spec)) continue;
+            if (has_failed_release(placement.view(), slot.job)) continue;
             if (is_up_to_date(placement.view(), slot) || waits_rightly(slot, *spec)) continue;
             // It may not have its place any more, and there is no other.
             const bool stays = std::any_of(claims.begin(), claims.end(), [&](const auto& item) {

@@ -8,6 +8,7 @@
 //     shoal-mutants [BUG | --share K/N]      one bug, or every N-th of them from the K-th on
 #include "chaos/apart.h"
 #include "chaos/older_node.h"
+#include "chaos/release_run.h"
 #include "chaos/run.h"
 #include "node/base/mutant.h"
 
@@ -34,12 +35,17 @@ struct Case {
     std::uint32_t nodes = 3;
     bool everyday = false;  // whether the run goes on with everyday use, where alone the bug shows
     bool older = false;     // whether it is a run beside an older node instead
+    std::optional<ReleaseStory> release{};  // or that story of releases
 };
 
 constexpr std::uint64_t kSeeds = 200;
 // Of these, so many go on with everyday use when no bug is switched on: it takes longer than all
 // else, and its bugs are caught in the first seeds.
 constexpr std::uint64_t kEverydaySeeds = 20;
+
+Case in_release(Mutant mutant, const char* name, const char* invariant, ReleaseStory story) {
+    return {.mutant = mutant, .name = name, .caught_by = {invariant}, .release = story};
+}
 
 const std::vector<Case>& cases() {
     static const std::vector<Case> kAll{
@@ -116,6 +122,15 @@ const std::vector<Case>& cases() {
         {Mutant::NeverSealLate, "NeverSealLate", {"S46"}, 4, false, true},
         {Mutant::WaitForOlder, "WaitForOlder", {"L14"}, 4, false, true},
         {Mutant::KeepChosenPorts, "KeepChosenPorts", {"S43"}},
+        in_release(Mutant::VerdictForAnyTemplate, "VerdictForAnyTemplate", "R1",
+                   ReleaseStory::RollsBack),
+        in_release(Mutant::RollBackAsNew, "RollBackAsNew", "R2", ReleaseStory::RollsBack),
+        in_release(Mutant::BeforeIsPrevious, "BeforeIsPrevious", "R3", ReleaseStory::TwoBadInARow),
+        in_release(Mutant::LostNodeStumbles, "LostNodeStumbles", "R4", ReleaseStory::LosesANode),
+        in_release(Mutant::LoneNodeProves, "LoneNodeProves", "R5", ReleaseStory::FailsOnOneSide),
+        in_release(Mutant::BeforeOnNewData, "BeforeOnNewData", "R6", ReleaseStory::OpensAVolume),
+        in_release(Mutant::AlwaysStartFirst, "AlwaysStartFirst", "R7", ReleaseStory::StopsFirst),
+        in_release(Mutant::NoteDiesWithNode, "NoteDiesWithNode", "R8", ReleaseStory::LosesTheJudge),
         {Mutant::OwnSubnetFirst, "OwnSubnetFirst", {"L13"}},
         {Mutant::ForgetSubnetRank, "ForgetSubnetRank", {"S44"}},
         {Mutant::KeepDisputedSubnet, "KeepDisputedSubnet", {"L13"}, 5},
@@ -131,7 +146,9 @@ std::string outcome(const Case& one, std::uint64_t seed) {
         if (std::freopen("/dev/null", "w", stderr) == nullptr) _exit(3);
         active_mutant = one.mutant;
         const RunOptions options{.nodes = one.nodes, .seed = seed, .everyday = one.everyday};
-        const auto violation = one.older ? run_beside_older_node(seed) : run(options).violation;
+        const auto violation = one.release ? run_release(*one.release, seed)
+                               : one.older ? run_beside_older_node(seed)
+                                           : run(options).violation;
         Name out{};
         if (violation) violation->invariant.copy(out.data(), out.size() - 1);
         return out;

@@ -1,5 +1,6 @@
 // Invariants of health, of order, of what runs once and of leaving: S20, S21 and S28 to S32.
 #include "chaos/oracles.h"
+#include "placement/releases/rules.h"
 #include "placement/slots.h"
 #include "store/codec.h"
 
@@ -133,8 +134,16 @@ void Oracles::note_placed(const Machine& m) {
 void Oracles::effect(const Machine& m, const agent::SlotDecided& e) {
     using What = agent::SlotDecided::What;
     check_brake(m, e);
+    // S9 is checked when a stop is decided: a replica that serves gets its signal a second later.
+    if (e.what == What::Replica && e.sentence.starts_with("stops ")) {
+        for (const auto* promise : m.agent->placement().ledger().of_job(e.slot.job)) {
+            if (promise->slot != e.slot || !promise->draining) continue;
+            effect(m, agent::StopContainer{{e.slot, promise->epoch}, promise->reason});
+        }
+    }
     if (e.what != What::Awarded && e.what != What::Replacing) return;
     check_run_once(m, e);
+    if (e.sentence.ends_with(placement::kWithFallback)) return;  // That template has run before.
     const auto& view = m.agent->placement().view();
     const auto* spec = view.spec(e.slot.job);
     if (spec == nullptr || placed_[e.slot.job] >= spec->template_gen) return;

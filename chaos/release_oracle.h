@@ -1,0 +1,50 @@
+// The invariants of releases that hold at every step (R1, R3 to R8), for the job "web". It also
+// makes versions fail late. Images whose names begin with "good" never fail.
+#pragma once
+
+#include "chaos/cluster.h"
+#include "chaos/oracles.h"
+
+#include <optional>
+
+namespace shoal::chaos {
+
+inline constexpr const char* kReleasedJob = "web";
+
+// What a story has arranged so far.
+struct ReleaseExpectations {
+    bool never_overlaps = false;   // the job stops first, and no node is lost
+    bool keeps_new_data = false;   // a bad version has used the volume, and nobody has gone back
+    bool stays_failed = false;     // every node knows the verdict, and nobody writes the job
+    std::optional<Host> spares{};  // the host on which the image "late" does not fail
+};
+
+class ReleaseOracle final : public Observer {
+public:
+    // Passes every event on to `next`, and reports to `oracles`.
+    ReleaseOracle(Cluster& cluster, Oracles& oracles, Observer& next)
+        : cluster_(cluster), oracles_(oracles), next_(next) {}
+
+    [[nodiscard]] ReleaseExpectations& expects() { return expects_; }
+
+    void stepped(Instant now, const Machine& machine, const agent::Input& input,
+                 const agent::Effects& effects) override;
+    void container_runs(Instant now, const Machine& machine,
+                        const placement::ContainerId& id) override;
+
+    void check_passed(Instant now, const Machine& machine,
+                      const placement::ContainerId& id) override {
+        next_.check_passed(now, machine, id);
+    }
+
+private:
+    void check_verdict(const Machine& machine, const job::Spec& wish);
+    void fall_ill_later(Instant now, Host host, const placement::ContainerId& id);
+
+    Cluster& cluster_;
+    Oracles& oracles_;
+    Observer& next_;
+    ReleaseExpectations expects_{};
+};
+
+}  // namespace shoal::chaos

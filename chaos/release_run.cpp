@@ -1,0 +1,263 @@
+#include "chaos/release_run.h"
+
+#include "chaos/nemesis.h"
+#include "chaos/release_oracle.h"
+#include "chaos/workload.h"
+#include "placement/rank.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <functional>
+#include <set>
+#include <string>
+#include <utility>
+
+namespace shoal::chaos {
+namespace {
+
+using placement::ReleasePhase;
+
+constexpr Host kReleaseNodes = 3;
+constexpr Duration kReleaseTime = std::chrono::seconds{240};
+
+class ReleaseRun {
+public:
+    explicit ReleaseRun(std::uint64_t seed)
+        : cluster_{{.nodes = kReleaseNodes}, seed},
+          oracles_{cluster_},
+          workload_{cluster_, oracles_, Random{seed}},
+          oracle_{cluster_, oracles_, workload_},
+          random_{~seed} {
+        cluster_.set_observer(&oracle_);
+        spec_.name = kReleasedJob;
+        spec_.replicas = 3;
+        spec_.container.health = quick_check();
+        spec_.update.parallelism = 1;
+        spec_.update.monitor_ms = 20'000;
+        spec_.update.failure_action = job::FailureAction::Rollback;
+    }
+
+    std::optional<Violation> run(ReleaseStory story) {
+        for (Host host = 0; host < kReleaseNodes; ++host) {
+            cluster_.boot(host);
+        }
+        cluster_.run_for(std::chrono::seconds{5});
+        // In the order of ReleaseStory.
+        constexpr std::array kPlays{&ReleaseRun::rolls_back,      &ReleaseRun::two_bad_in_a_row,
+                                    &ReleaseRun::loses_a_node,    &ReleaseRun::fails_on_one_side,
+                                    &ReleaseRun::opens_a_volume,  &ReleaseRun::stops_first,
+                                    &ReleaseRun::loses_the_judge, &ReleaseRun::waits_for_migration};
+        (this->*kPlays.at(static_cast<std::size_t>(story)))();
+        oracles_.check_cluster();
+        return oracles_.violation();
+    }
+
+private:
+    using Replicas = std::set<std::pair<Host, placement::ContainerId>>;
+
+    void rolls_back() {
+        begin();
+        const Replicas before = replicas();
+        constexpr std::array kBad{"late", "sick", "crash", "typo"};
+        release(kBad.at(random_.below(kBad.size())));
+        cluster_.run_for(std::chrono::milliseconds{static_cast<int>(random_.below(9'000))});
+        const Host victim = any_host();
+        cluster_.kill_agent(victim);
+        cluster_.run_for(std::chrono::milliseconds{100});
+        cluster_.boot(victim);
+        ends_with("good-1", ReleasePhase::RolledBack);
+        cluster_.run_for(std::chrono::seconds{30});
+        if (replicas() != before) oracles_.fail("R2", "the rollback has replaced a good replica");
+        release("good-2");
+        await("the next release is proven", [&] {
+            if (replicas().size() < spec_.replicas) oracles_.fail("R7", "a replica is missing");
+            return has_ended_with("good-2", ReleasePhase::Proven);
+        });
+    }
+
+    void two_bad_in_a_row() {
+        begin();
+        release("late");
+        release("sick");
+        ends_with("good-1", ReleasePhase::RolledBack);
+    }
+
+    void loses_a_node() {
+        begin();
+        release("good-2");
+        lose(host_of("good-2"));
+        ends_with("good-2", ReleasePhase::Proven);
+    }
+
+    void fails_on_one_side() {
+        begin();
+        const Host lone = any_host();
+        const Host other = (lone + 1) % kReleaseNodes;
+        oracle_.expects().spares = lone;
+        release("late");
+        cluster_.network().partition({{lone, 1}});
+        await("each side has judged", [&] {
+            return phase_at(lone) == ReleasePhase::Proven &&
+                   phase_at(other) == ReleasePhase::RolledBack;
+        });
+        cluster_.network().heal();
+        ends_with("good-1", ReleasePhase::RolledBack);
+    }
+
+    void opens_a_volume() {
+        spec_.replicas = 1;
+        spec_.container.mounts.push_back({.source = "data", .target = "/data"});
+        spec_.update.failure_action = job::FailureAction::Pause;
+        begin();
+        oracle_.expects().keeps_new_data = true;
+        release("sick");
+        ends_with("sick", ReleasePhase::Failed);
+        cluster_.run_for(std::chrono::seconds{60});
+        oracle_.expects().keeps_new_data = false;
+        release("good-1");
+        ends_with("good-1", ReleasePhase::Reverted);
+    }
+
+    void stops_first() {
+        spec_.update.order = job::UpdateOrder::StopFirst;
+        spec_.update.failure_action = job::FailureAction::Pause;
+        oracle_.expects().never_overlaps = true;
+        begin();
+        release("good-2");
+        ends_with("good-2", ReleasePhase::Proven);
+        const Machine& left = cluster_.machine(host_of("good-2"));
+        spec_.constraints.push_back({"node.name", job::Constraint::Op::NotEquals, left.facts.name});
+        release("good-2");
+        await("the replicas have moved", [&] {
+            return left.containers.empty() && has_ended_with("good-2", ReleasePhase::Proven);
+        });
+        release("crash");
+        ends_with("good-2", ReleasePhase::Failed);
+    }
+
+    void loses_the_judge() {
+        spec_.update.failure_action = job::FailureAction::Pause;
+        begin();
+        release("sick");
+        ends_with("good-1", ReleasePhase::Failed);
+        cluster_.run_for(std::chrono::seconds{1});
+        oracle_.expects().stays_failed = true;
+        const Host judge = coordinator();
+        const Host other = (judge + 1) % kReleaseNodes;
+        const NodeId id = cluster_.machine(judge).id;
+        lose(judge);
+        await("the loss is noticed", [&] { return !view_of(other).is_present(id); });
+        dig_grave(cluster_, other, *cluster_.machine(other).agent->membership().find(id), 1);
+        cluster_.run_for(std::chrono::seconds{5});
+        ends_with("good-1", ReleasePhase::Failed);
+    }
+
+    void waits_for_migration() {
+        job::Spec migration{.name = "migrate", .restart = job::RestartPolicy::Never};
+        migration.container.image = "once";
+        workload_.submit(0, migration);
+        spec_.after.push_back({.job = "migrate", .condition = job::After::Condition::Complete});
+        begin();
+        migration.container.image = "crash";
+        workload_.submit(0, migration);
+        cluster_.run_for(std::chrono::seconds{2});
+        release("good-2");
+        lose(host_of("good-1"));
+        ends_with("good-1", ReleasePhase::Unproven);
+    }
+
+    void begin() {
+        release("good-1");
+        ends_with("good-1", ReleasePhase::None);
+    }
+
+    // Writes the job at some node. All nodes know it afterwards.
+    void release(const std::string& image) {
+        spec_.container.image = image;
+        workload_.submit(any_host(), spec_);
+        cluster_.run_for(std::chrono::seconds{2});
+    }
+
+    void lose(Host host) {
+        cluster_.kill_host(host);
+        cluster_.machine(host).lost = true;
+        oracles_.disk_lost();
+    }
+
+    void await(const std::string& what, const std::function<bool()>& predicate) {
+        const auto is_over = [&] { return oracles_.violation().has_value() || predicate(); };
+        if (!cluster_.run_until(is_over, kReleaseTime)) oracles_.fail("R8", "never: " + what);
+    }
+
+    void ends_with(const std::string& image, ReleasePhase phase) {
+        await("all replicas run " + image, [&] { return has_ended_with(image, phase); });
+    }
+
+    // All nodes agree on the phase, and every slot runs that image once, healthy if it is good.
+    bool has_ended_with(const std::string& image, ReleasePhase phase) {
+        const Replicas all = replicas();
+        const auto has_image = [&](const auto& one) {
+            return cluster_.machine(one.first).containers.at(one.second).image == image;
+        };
+        const auto agrees = [&](const auto& machine) {
+            if (!machine->runs()) return true;
+            const job::Spec* known = view_of(machine->host).spec(kReleasedJob);
+            if (known == nullptr || phase_at(machine->host) != phase) return false;
+            const auto healthy = machine->agent->placement().summary_of(*known).healthy;
+            return healthy == spec_.replicas || !image.starts_with("good");
+        };
+        return all.size() == spec_.replicas && std::all_of(all.begin(), all.end(), has_image) &&
+               std::all_of(cluster_.machines().begin(), cluster_.machines().end(), agrees);
+    }
+
+    [[nodiscard]] Replicas replicas() const {
+        Replicas out;
+        for (const auto& machine : cluster_.machines()) {
+            for (const auto& [id, container] : machine->containers) {
+                if (id.slot.job == kReleasedJob) out.emplace(machine->host, id);
+            }
+        }
+        return out;
+    }
+
+    Host host_of(const std::string& image) {
+        for (const auto& [host, id] : replicas()) {
+            if (cluster_.machine(host).containers.at(id).image == image) return host;
+        }
+        oracles_.fail("R8", "no replica runs " + image);
+        return 0;
+    }
+
+    Host coordinator() {
+        for (Host host = 1; host < kReleaseNodes; ++host) {
+            placement::Rank rank;
+            rank.refresh(view_of(host), kReleasedJob);
+            if (rank.is_first()) return host;
+        }
+        return 0;
+    }
+
+    Host any_host() { return static_cast<Host>(random_.below(kReleaseNodes)); }
+
+    const placement::View& view_of(Host host) {
+        return cluster_.machine(host).agent->placement().view();
+    }
+
+    ReleasePhase phase_at(Host host) { return view_of(host).release(kReleasedJob).phase; }
+
+    Cluster cluster_;
+    Oracles oracles_;
+    Workload workload_;
+    ReleaseOracle oracle_;
+    Random random_;
+    job::Spec spec_{};
+};
+
+}  // namespace
+
+std::optional<Violation> run_release(ReleaseStory story, std::uint64_t seed) {
+    return ReleaseRun{seed}.run(story);
+}
+
+}  // namespace shoal::chaos

@@ -1,0 +1,20 @@
+// Good and bad releases, through whole agents.
+#include "chaos/release_run.h"
+
+#include <gtest/gtest.h>
+
+namespace shoal::chaos {
+namespace {
+
+TEST(ReleaseStories, KeepAllInvariants) {
+    for (const ReleaseStory story : kReleaseStories) {
+        for (std::uint64_t seed = 1; seed <= 6; ++seed) {
+            const auto violation = run_release(story, seed);
+            EXPECT_FALSE(violation) << "story " << static_cast<int>(story) << ", seed " << seed
+                                    << ": " << violation->invariant << ": " << violation->what;
+        }
+    }
+}
+
+}  // namespace
+}  // namespace shoal::chaos
