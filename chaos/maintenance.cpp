@@ -85,9 +85,12 @@ public:
     }
 
     // S75: without faults, a replica that serves ends only while another of its slot serves.
+    // Jobs with `order: stop-first` are exempt.
     void check_is_replaced(const Machine& m, const ContainerId& id) {
         const auto own = m.containers.find(id);
         if (faults_ || own == m.containers.end() || !is_serving(own->second)) return;
+        const job::Spec* spec = m.agent->placement().view().spec(id.slot.job);
+        if (spec != nullptr && spec->update.order == job::UpdateOrder::StopFirst) return;
         if (is_tied_to_node(id.slot.job) || !ending_.emplace(m.host, id).second) return;
         for (const auto& other : cluster_.machines()) {
             for (const auto& [its, container] : other->containers) {

@@ -11,6 +11,7 @@
 #include "chaos/expiry_run.h"
 #include "chaos/maintenance.h"
 #include "chaos/older_node.h"
+#include "chaos/release_run.h"
 #include "chaos/run.h"
 #include "node/base/mutant.h"
 
@@ -43,6 +44,11 @@ constexpr std::uint64_t kSeeds = 200;
 // Of these, so many go on with everyday use when no bug is switched on: it takes longer than all
 // else, and its bugs are caught in the first seeds.
 constexpr std::uint64_t kEverydaySeeds = 20;
+
+template <ReleaseStory Story>
+std::optional<Violation> run_story(std::uint64_t seed) {
+    return run_release(Story, seed);
+}
 
 const std::vector<Case>& cases() {
     static const std::vector<Case> kAll{
@@ -126,6 +132,54 @@ const std::vector<Case>& cases() {
         {Mutant::IgnoreTimeout, "IgnoreTimeout", {"L25"}, 3, false, run_batches},
         {Mutant::DrainStopsFirst, "DrainStopsFirst", {"S75", "S9"}, 4, false, run_maintenance},
         {Mutant::ForgetCordon, "ForgetCordon", {"S76"}, 4, false, run_maintenance},
+        {Mutant::VerdictForAnyTemplate,
+         "VerdictForAnyTemplate",
+         {"S78"},
+         3,
+         false,
+         run_story<ReleaseStory::RollsBack>},
+        {Mutant::RollBackAsNew,
+         "RollBackAsNew",
+         {"S79"},
+         3,
+         false,
+         run_story<ReleaseStory::RollsBack>},
+        {Mutant::BeforeIsPrevious,
+         "BeforeIsPrevious",
+         {"S80"},
+         3,
+         false,
+         run_story<ReleaseStory::TwoBadInARow>},
+        {Mutant::LostNodeStumbles,
+         "LostNodeStumbles",
+         {"S81"},
+         3,
+         false,
+         run_story<ReleaseStory::LosesANode>},
+        {Mutant::LoneNodeProves,
+         "LoneNodeProves",
+         {"S82"},
+         3,
+         false,
+         run_story<ReleaseStory::FailsOnOneSide>},
+        {Mutant::BeforeOnNewData,
+         "BeforeOnNewData",
+         {"S83"},
+         3,
+         false,
+         run_story<ReleaseStory::OpensAVolume>},
+        {Mutant::AlwaysStartFirst,
+         "AlwaysStartFirst",
+         {"S84"},
+         3,
+         false,
+         run_story<ReleaseStory::StopsFirst>},
+        {Mutant::NoteDiesWithNode,
+         "NoteDiesWithNode",
+         {"L33"},
+         3,
+         false,
+         run_story<ReleaseStory::LosesTheJudge>},
         {Mutant::OwnSubnetFirst, "OwnSubnetFirst", {"L13"}},
         {Mutant::ForgetSubnetRank, "ForgetSubnetRank", {"S44"}},
         {Mutant::KeepDisputedSubnet, "KeepDisputedSubnet", {"L13"}, 5},

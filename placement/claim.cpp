@@ -172,6 +172,8 @@ std::string_view to_string(StopReason reason) {
             return "timed out";
         case StopReason::DrainDeadline:
             return "the deadline of the drain has passed";
+        case StopReason::Cancelled:
+            return "its update was cancelled";
     }
     return "unknown";
 }

@@ -86,15 +86,16 @@ enum class StopReason : std::uint8_t {
     Draining = 4,
     ConstraintBroken = 5,
     NoLedgerEntry = 6,   // in our namespace, without complete labels
-    Replaced = 7,        // its replacement waits here for what both need
+    Replaced = 7,        // its replacement waits until it has stopped
     Unhealthy = 8,       // its check fails; it is started again
     Expired = 9,         // the job's time to live has run out
     TimedOut = 10,       // an attempt of a batch has exceeded its timeout; a retry may follow
     DrainDeadline = 11,  // the node is drained, and the deadline that an operator set has passed
+    Cancelled = 12,      // its release failed or was reverted, or its predecessor's node is lost
 };
 
 [[nodiscard]] constexpr bool valid(StopReason reason) {
-    return reason <= StopReason::DrainDeadline;
+    return reason <= StopReason::Cancelled;
 }
 
 [[nodiscard]] std::string_view to_string(StopReason reason);

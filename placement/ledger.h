@@ -56,6 +56,7 @@ struct Promise {
     // then the two together hold what the larger one needs.
     Epoch after = 0;
     Attempts attempts{};
+    bool stop_first = false;  // the replica in `replaces`, on another node, has to stop first
     friend bool operator==(const Promise&, const Promise&) = default;
 
     static constexpr std::size_t kReleasedFields = 9;  // see fields_in_use()
@@ -63,7 +64,7 @@ struct Promise {
 
 auto fields(Is<Promise> auto& v) {
     return std::tie(v.slot, v.epoch, v.spec, v.token, v.host_ports, v.replaces, v.draining,
-                    v.reason, v.after, v.attempts);
+                    v.reason, v.after, v.attempts, v.stop_first);
 }
 
 [[nodiscard]] Bytes encode_promise(const Promise& promise);

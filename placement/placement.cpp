@@ -2,6 +2,7 @@
 
 #include "node/base/overloaded.h"
 #include "placement/expiry/expiry.h"
+#include "placement/releases/release_controller.h"
 #include "placement/removal/removal.h"
 #include "placement/slots.h"
 
@@ -29,6 +30,7 @@ Placement::Placement(NodeId self, const Config& config, Random random, const Sna
     actions.remove_volume = std::bind_front(&Executor::remove_volume, &executor_);
     controllers_.push_back(std::make_unique<ExpiryController>(
         view_, executor_.volumes(), config.coordinator, std::move(actions)));
+    controllers_.push_back(std::make_unique<ReleaseController>(view_, notes_));
 }
 
 Placement::~Placement() = default;
@@ -41,6 +43,12 @@ Effects Placement::step(Instant now, const Input& input) {
                    [&](const ImageSeen& seen) { executor_.images().seen(seen); },
                    [&](const ImageWeighed& weighed) { executor_.images().weighed(weighed); },
                    [&](const OwnFacts& own) { executor_.set_facts(now, own.facts, out); },
+                   [&](const NoteSeen& seen) {
+                       changes_.jobs.insert(seen.job);
+                       if (!view_.see(seen)) return;
+                       executor_.job_changed(now, seen.job, out);
+                       coordinator_.wake(seen.job);
+                   },
                    [&](const auto& event) { on(now, event, out); },
                },
                input);
@@ -63,6 +71,7 @@ Effects Placement::step(Instant now, const Input& input) {
 
 void Placement::step_controllers(Instant now, Effects& out) {
     if (!settled()) return;
+    notes_.step(changes_, out);
     for (const auto& controller : controllers_) {
         controller->step(now, wall_, changes_, out);
     }

@@ -6,6 +6,7 @@
 #include "cli/jobs/apply.h"
 #include "cli/jobs/conflict.h"
 #include "cli/jobs/named_jobs.h"
+#include "cli/jobs/release.h"
 #include "cli/jobs/replicas.h"
 #include "cli/text/duration.h"
 #include "cli/text/human.h"
@@ -129,6 +130,9 @@ std::string detail(const Context& context, const Json& job) {
             {{"conflict"}, {"CONFLICT: " + conflict_of(job, context.world.wall()), Tone::Bad}});
     }
     if (job.contains("expires")) table.row({{"expires"}, {text_at(job, "expires")}});
+    if (const Cell release = release_cell(member(job, "release")); !release.text.empty()) {
+        table.row({{"release"}, release});
+    }
     for (const char* shown : members_to_show(job)) {
         auto text = setting_of(job, shown);
         if (!text.empty()) table.row({{shown}, {std::move(text)}});

@@ -1,6 +1,7 @@
 #include "cli/jobs/project_plan.h"
 
 #include "cli/jobs/job.h"
+#include "cli/jobs/release.h"
 #include "cli/jobs/settling.h"
 #include "cli/text/port_text.h"
 #include "cli/text/text.h"
@@ -48,6 +49,20 @@ Json as_told(Json files, const Json& there) {
     return files;
 }
 
+// What writing a job does to its failed release. After a rollback the job has the last good
+// version, so a file without changes to the containers accepts that version.
+api::FieldChange release_change(const Json& existing, const std::vector<api::FieldChange>& others) {
+    const std::string state = release_state(existing);
+    const bool retries = state == "failed" ||
+                         std::any_of(others.begin(), others.end(),
+                                     [](const auto& change) { return change.replaces_containers; });
+    return {.field = "release",
+            .visibility = api::FieldChange::Visibility::Always,
+            .replaces_containers = retries,
+            .before = state,
+            .after = retries ? "tried again" : "current"};
+}
+
 // Compares the jobs after giving `wanted` the notation that a node answers in.
 std::vector<api::FieldChange> differences_of(Json wanted, const Json& existing,
                                              const Digests& digests) {
@@ -66,6 +81,7 @@ std::vector<api::FieldChange> differences_of(Json wanted, const Json& existing,
                        .before = "outdated",
                        .after = "current"});
     }
+    if (has_failed_release(existing)) out.push_back(release_change(existing, out));
     return out;
 }
 

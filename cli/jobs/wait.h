@@ -1,8 +1,8 @@
 // Waits until jobs reach their desired state; shared by `run`, `scale` and `job apply --wait`.
 //
-// The wait succeeds when every replica has stayed healthy for a while (cli/jobs/settling.h). It
-// fails early if a replica keeps crashing, or if no node can run it and --timeout is not set. The
-// jobs are kept in either case.
+// The wait succeeds when every replica has stayed healthy for a while (cli/jobs/settling.h) and no
+// release awaits its verdict. It fails early if a release fails or is paused, if a replica keeps
+// crashing, or if no node can run it and --timeout is not set. The jobs are kept in every case.
 #pragma once
 
 #include "cli/frame/context.h"

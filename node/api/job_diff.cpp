@@ -30,6 +30,7 @@ std::vector<ComparedField> compared_fields() {
     const void* end = &spec.container + 1;
     std::vector<ComparedField> out;
     job::each_member(spec, [&](const job::Member& row, const auto& /*form*/, const auto& field) {
+        if (std::string_view{row.name} == "hold") return;  // Only `pause` and `resume` set it.
         const std::less<> precedes{};
         const void* address = &field;
         const bool in_template = !precedes(address, begin) && precedes(address, end);
@@ -48,9 +49,9 @@ const json& entry_or_null(const json& object, std::string_view name) {
 // not named here.
 Visibility visibility_of(std::string_view field, const json& before, const json& after) {
     constexpr auto kPrivate = std::to_array<std::string_view>({"environment", "labels", "files"});
-    constexpr auto kPublic =
-        std::to_array<std::string_view>({"ports", "expose", "aliases", "networks", "constraints",
-                                         "spread", "mounts", "after", "process", "schedule"});
+    constexpr auto kPublic = std::to_array<std::string_view>(
+        {"ports", "expose", "aliases", "networks", "constraints", "spread", "mounts", "after",
+         "process", "schedule", "update", "rollback"});
     if (std::ranges::find(kPrivate, field) != kPrivate.end()) return Visibility::OnRequest;
     if (std::ranges::find(kPublic, field) != kPublic.end()) return Visibility::Always;
     return before.is_structured() || after.is_structured() ? Visibility::OnRequest

@@ -14,10 +14,12 @@
 #include "node/job/mounts.h"
 #include "node/job/names.h"
 #include "node/job/process.h"
+#include "node/job/release.h"
 
 #include <compare>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <tuple>
 #include <vector>
@@ -154,6 +156,19 @@ enum class OnVolumeLoss : std::uint8_t { Wait = 0, Recreate = 1 };
     return policy <= OnVolumeLoss::Recreate;
 }
 
+// The last template that is known to be good, to which a failed release returns.
+struct Before {
+    Template container{};
+    std::uint64_t template_gen = 0;
+    std::uint64_t template_hash = 0;
+    Rest rest{};
+    friend bool operator==(const Before&, const Before&) = default;
+};
+
+auto fields(Is<Before> auto& v) {
+    return std::tie(v.container, v.template_gen, v.template_hash, v.rest);
+}
+
 struct Spec {
     std::string name{};
     std::uint32_t replicas = 1;
@@ -181,6 +196,10 @@ struct Spec {
     std::vector<Schedule> schedule{};
     ManualStart manual = ManualStart::Allowed;
     BatchOptions batch{};
+    UpdatePolicy update{};
+    RollbackPolicy rollback{};
+    Hold hold{};
+    std::optional<Before> before{};  // set by the accepting node; it has a size limit of its own
     Rest rest{};
     friend bool operator==(const Spec&, const Spec&) = default;
 
@@ -191,7 +210,8 @@ auto fields(Is<Spec> auto& v) {
     return std::tie(v.name, v.replicas, v.container, v.constraints, v.per_node_max, v.restart,
                     v.on_partition, v.reconcile, v.template_gen, v.spread, v.naming,
                     v.on_volume_loss, v.after, v.global, v.template_hash, v.remove_after_ms,
-                    v.ttl_ms, v.expires, v.schedule, v.manual, v.batch, v.rest);
+                    v.ttl_ms, v.expires, v.schedule, v.manual, v.batch, v.update, v.rollback,
+                    v.hold, v.before, v.rest);
 }
 
 // Starts the job's time to live at `now`. A `ttl_ms` of 0 makes the job permanent.
@@ -217,6 +237,9 @@ inline constexpr Resources kNeedMax{10'000'000,
 [[nodiscard]] Result<void> validate(const Spec& spec);
 
 [[nodiscard]] std::uint64_t template_hash(const Template& container);
+
+// Returns the job with that template in place of its own, and without `before`.
+[[nodiscard]] Spec with_template(Spec spec, const Before& before);
 
 // What counts towards kSpecTextMax.
 [[nodiscard]] std::size_t text_size(const Spec& spec);

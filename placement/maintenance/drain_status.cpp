@@ -37,6 +37,8 @@ private:
     }
 
     [[nodiscard]] Finding of_replica(const job::Spec& spec, const Claim& claim) {
+        if (spec.global && job::is_batch(spec))
+            return {DrainState::Running, "it runs to completion"};
         if (spec.global) return {DrainState::Global, "it runs on every node"};
         for (const auto& [owner, other] : view_.claims_at(claim.slot)) {
             if (is_elsewhere(owner.first) && other.state <= ClaimState::Healthy) {

@@ -136,6 +136,14 @@ void renew_job(const Call& call) {
     jobs::change(call.member(), call.caller, request, *options, answering(call, "name", call.name));
 }
 
+void pause_job(const Call& call) {
+    change_job(call, jobs::Action::Pause);
+}
+
+void resume_job(const Call& call) {
+    change_job(call, jobs::Action::Resume);
+}
+
 void delete_job(const Call& call) {
     const auto options = write_options_of(call.request);
     if (!options) return call.respond(error(options.error()));

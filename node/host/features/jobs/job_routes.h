@@ -17,6 +17,8 @@ void stop_job(const Call& call);
 void start_job(const Call& call);
 void restart_job(const Call& call);
 void renew_job(const Call& call);
+void pause_job(const Call& call);
+void resume_job(const Call& call);
 void delete_job(const Call& call);
 
 }  // namespace shoal::host

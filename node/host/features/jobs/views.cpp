@@ -7,6 +7,7 @@
 #include "node/host/core/node_names.h"
 #include "node/host/features/jobs/batch_views.h"
 #include "node/host/features/jobs/job_json.h"
+#include "node/host/features/jobs/release_view.h"
 #include "node/host/features/jobs/time_zones.h"
 #include "node/host/features/jobs/volume_remarks.h"
 #include "node/host/images/copier.h"
@@ -193,6 +194,7 @@ json slots_of(const ClusterView& agent, const std::string& name, const job::Spec
         out.push_back(std::move(slot));
     }
     add_batch_progress(agent.view(), spec, out);
+    add_release_to_slots(agent.view(), spec, out);
     return out;
 }
 
@@ -243,6 +245,7 @@ void add_totals(const ClusterView& agent, json& status) {
     status["jobs"] = jobs.size();
     status["replicas_wanted"] = wanted;
     status["replicas_healthy"] = healthy;
+    status["releases"] = view_releases(agent.view());
     const auto& ledger = agent.ledger();
     status["capacity"] = to_json(ledger.capacity());
     status["committed"] = to_json(ledger.used());
@@ -266,6 +269,7 @@ json view_jobs(const ClusterView& agent) {
                        {"conflict", in_conflict(agent, job::key_of(job.name))}});
         if (agent.view().jobs.at(job.name).sealed_at != 0) out.back()["sealed"] = true;
         add_expiry(agent.view(), job.spec, out.back());
+        add_release_line(agent.view(), job.spec, out.back());
     }
     return out;
 }
@@ -297,6 +301,7 @@ std::optional<json> view_job(const ClusterView& agent, const std::string& name, 
     if (job::has_trigger(*spec) && !spec->global) out["replicas"] = spec->replicas;
     add_trigger(*spec, now, out);
     out["timezone_outdated"] = has_outdated_time_zone(*spec, now);
+    add_release_details(agent, *spec, out);
     return out;
 }
 
@@ -388,6 +393,7 @@ std::optional<json> view_explain(const ClusterView& agent, Instant now, const st
              {"nodes", std::move(nodes)}};
     const auto remark = with_stale_copies(agent, *spec, sentence);
     if (out["pending"].empty() && !remark.empty()) out["remark"] = remark;
+    add_release_line(view, *spec, out);
     return out;
 }
 
