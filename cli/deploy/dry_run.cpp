@@ -50,7 +50,7 @@ Json planned_job_json(const Step& step, bool show_values) {
     }
     return {{"name", step.name},
             {"action", std::string{to_string(step.kind)}},
-            {"replaces_containers", replaces_containers(step)},
+            {"replaces_containers", replaces_containers(step) || step.kind == Step::Kind::Start},
             {"changes", std::move(changes)}};
 }
 

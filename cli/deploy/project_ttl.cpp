@@ -66,7 +66,8 @@ Outcome<void> renew_project(Context& context, const std::string& project, const 
     if (ttl.ms == 0) return {};
     std::set<std::string> names(ttl.jobs.begin(), ttl.jobs.end());
     for (const auto& step : steps) {
-        if (step.kind != Step::Kind::Keep) names.erase(step.name);
+        // A restart does not renew the job.
+        if (step.kind != Step::Kind::Keep && step.kind != Step::Kind::Start) names.erase(step.name);
     }
     std::vector<Json> answers;
     for (const auto& name : names) {

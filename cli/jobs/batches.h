@@ -14,10 +14,10 @@ namespace shoal::cli {
     return slot.contains("attempt");
 }
 
-// The state that the job's replicas are to reach.
-[[nodiscard]] inline const char* goal_of(const Json& job) {
+// Whether the job's replicas are to become complete rather than healthy.
+[[nodiscard]] inline bool has_batch_replicas(const Json& job) {
     const auto& slots = items_at(job, "slots");
-    return std::any_of(slots.begin(), slots.end(), is_batch_replica) ? "complete" : "healthy";
+    return std::any_of(slots.begin(), slots.end(), is_batch_replica);
 }
 
 [[nodiscard]] inline bool is_any_batch_running(const std::vector<Json>& jobs) {

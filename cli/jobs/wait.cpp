@@ -1,6 +1,7 @@
 #include "cli/jobs/wait.h"
 
 #include "cli/jobs/batches.h"
+#include "cli/jobs/exited.h"
 #include "cli/jobs/job.h"
 #include "cli/jobs/last_words.h"
 #include "cli/jobs/progress.h"
@@ -210,11 +211,7 @@ private:
 
     void show() {
         std::vector<Progress::Line> lines;
-        std::uint64_t well = 0;
-        std::uint64_t all = 0;
         for (std::size_t i = 0; i < ahead_.size(); ++i) {
-            all += api::read_release(ahead_[i], WallTime{}).wanted;
-            well += count_well(ahead_[i]);
             for (const auto& slot : items_at(ahead_[i], "slots")) {
                 lines.push_back(progress_line(awaited_[i].name, slot,
                                               reasons_.sentence(awaited_[i].name, slot)));
@@ -225,10 +222,9 @@ private:
         if (settling_.stage() == Stage::Settled && is_monitored()) {
             remark = "; monitoring the new version";
         }
-        progress_.show(
-            fmt::format("{}: {} of {} {}{}", names(", "), well, counted(all, "replica"),
-                        ahead_.size() == 1 ? goal_of(ahead_.front()) : "healthy", remark),
-            remark.empty() ? Progress::Summary::Passing : Progress::Summary::Remark, lines);
+        progress_.show(fmt::format("{}: {}{}", names(", "), replica_summary(ahead_), remark),
+                       remark.empty() ? Progress::Summary::Passing : Progress::Summary::Remark,
+                       lines);
     }
 
     void look_into_pending() {
@@ -283,9 +279,8 @@ private:
         std::vector<std::string> lines;
         for (std::size_t i = 0; i < ahead_.size(); ++i) {
             if (ahead_[i].contains("trigger")) continue;
-            lines.push_back(fmt::format("{}: {} of {} {}", awaited_[i].name, count_well(ahead_[i]),
-                                        counted(count_at(ahead_[i], "replicas"), "replica"),
-                                        goal_of(ahead_[i])));
+            lines.push_back(fmt::format("{}: {}", awaited_[i].name,
+                                        replica_summary(std::vector<Json>(1, ahead_[i]))));
             add_problems(i, lines);
         }
         return join(lines, "\n");
@@ -319,7 +314,7 @@ private:
         auto more = fmt::format("shoal logs {}; {}", name,
                                 once ? "to clean up, run '" + removal() + "'" : hint());
         if (orderly) more += "\nto run a command once: shoal run --rm, or --restart on-failure";
-        return {Exit::Unhealthy, wanted(), headline + "\n" + state_of_things() + output,
+        return {Exit::Unhealthy, wanted(), headline + output + "\n" + state_of_things(),
                 std::move(more)};
     }
 
