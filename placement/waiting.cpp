@@ -116,6 +116,9 @@ std::optional<std::string> waits_for(const View& view, const After& after) {
 
 std::optional<std::string> waits_for(const View& view, const job::Spec& spec) {
     if (spec.after.empty() || view.has_begun(spec)) return std::nullopt;
+    // A rollback does not wait: the migration of the release that it undoes may have failed.
+    const job::ReleaseInfo& release = spec.release;
+    if (release.restores != 0 && release.template_gen == spec.template_gen) return std::nullopt;
     std::string text;
     for (const After& after : spec.after) {
         const auto one = waits_for(view, after);

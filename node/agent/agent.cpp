@@ -3,6 +3,7 @@
 #include "node/agent/epitaph.h"
 #include "node/agent/facts.h"
 #include "node/agent/node_settings.h"
+#include "node/agent/release_records.h"
 #include "node/agent/tokens.h"
 #include "node/agent/undertaker.h"
 #include "node/base/check.h"
@@ -16,6 +17,7 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 namespace shoal::agent {
 namespace {
@@ -37,6 +39,12 @@ bool starts_alone(const membership::Membership& membership, const NodeId& self, 
     return std::all_of(members.begin(), members.end(), [&](const membership::Member& member) {
         return member.claim.about == self || member.standing == Standing::Left;
     });
+}
+
+void queue_writes(auto& errands, std::vector<store::Write> writes) {
+    for (auto& write : writes) {
+        errands.push_back(store::Input{std::move(write)});
+    }
 }
 
 }  // namespace
@@ -268,14 +276,21 @@ void Agent::on(Instant now, const ClientJob& job, Effects& out) {
         auto opened = job::open(known->body.view(), facts_.level);
         if (opened) previous = std::move(opened->spec);
     }
-    const job::Spec spec = placement::accept_job(
+    if (previous && (job.release || job.spec.release.number != 0)) {
+        previous->release = release_of(store_, *previous);
+    }
+    job::Spec spec = placement::accept_job(
         placement_.view(), now, job.spec, previous ? &*previous : nullptr,
         known == nullptr ? store_.first_generation(job.wall) : known->gen + 1);
+    auto record =
+        assign_release(store_, placement_.view(), job, previous ? &*previous : nullptr, spec);
+    if (const auto valid = job::validate(spec.release); !valid) return refuse(valid.error().detail);
     const auto stored = placement::stored_form(placement_.view(), spec);
     if (!stored) return refuse("more than 64 KiB in one job, counting its encoding");
+    if (record) errands_.push_back(store::Input{std::move(*record)});
     const ClientWrite write{.request = job.request,
                             .key = key,
-                            .body = Blob{job::encode(*stored)},
+                            .body = job_body(placement_.view(), *stored),
                             .submission = job.submission,
                             .wall = job.wall,
                             .acks = job.acks,
@@ -341,10 +356,10 @@ void Agent::on(Instant now, const Tick& tick, Effects& /*out*/) {
     if (now - graves_looked_for_ >= kGravesEvery) {
         bury_the_long_dead(now);
         forget_the_gone();
+        // The node that wrote a job may have stopped before it deleted them, or be an older one.
+        if (placement_.settled()) queue_writes(errands_, surplus_records(store_, wall_));
     }
-    for (auto& deletion : files_.collect(now, wall_)) {
-        errands_.push_back(store::Input{std::move(deletion)});
-    }
+    queue_writes(errands_, files_.collect(now, wall_));
 }
 
 void Agent::bury_the_long_dead(Instant now) {

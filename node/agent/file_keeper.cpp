@@ -1,5 +1,6 @@
 #include "node/agent/file_keeper.h"
 
+#include "node/agent/release_records.h"
 #include "node/base/hash.h"
 #include "node/base/mutant.h"
 #include "node/job/stored_files.h"
@@ -136,7 +137,8 @@ const Blob* FileKeeper::bytes_of(const std::string& key) const {
 
 // A replica that has not been replaced yet needs its own files for a restart.
 std::set<std::string> FileKeeper::needed_keys() const {
-    std::set<std::string> out;
+    const auto recorded = recorded_pieces(store_);
+    std::set<std::string> out(recorded.begin(), recorded.end());
     const auto add = [&](const job::Spec& spec) {
         const auto keys = job::piece_keys(spec);
         out.insert(keys.begin(), keys.end());

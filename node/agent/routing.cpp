@@ -5,6 +5,7 @@
 #include "node/agent/grave.h"
 #include "node/agent/image_weight.h"
 #include "node/agent/node_settings.h"
+#include "node/agent/release_records.h"
 #include "node/agent/tokens.h"
 #include "node/base/hash.h"
 #include "node/base/mutant.h"
@@ -348,6 +349,11 @@ void Agent::tell_placement(const store::EntryChanged& changed) {
     if (!job.spec && placement_.view().permits.find(job.job, self()) != nullptr) {
         const auto key = std::string{kPermitPrefix} + job.job;
         errands_.push_back(store::Input{store::Publish{{{key, std::nullopt}}}});
+    }
+    if (changed.winner.author == self_) {
+        for (auto& deletion : surplus_records(store_, job.job, wall_)) {
+            errands_.push_back(store::Input{std::move(deletion)});
+        }
     }
     errands_.push_back(placement::Input{std::move(job)});
 }

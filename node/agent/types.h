@@ -121,10 +121,14 @@ struct ClientJob {
     std::uint32_t acks = 0;
     bool only_if_absent = false;
     std::vector<job::FilePiece> pieces{};  // of its stored files; they are written before the job
+    // The ID, user and message of the release that the write makes if it changes the job. Without
+    // it, as for `scale`, the job belongs to `spec.release`.
+    std::optional<job::ReleaseInfo> release{};
 };
 
 auto fields(Is<ClientJob> auto& v) {
-    return std::tie(v.request, v.spec, v.submission, v.wall, v.acks, v.only_if_absent, v.pieces);
+    return std::tie(v.request, v.spec, v.submission, v.wall, v.acks, v.only_if_absent, v.pieces,
+                    v.release);
 }
 
 inline constexpr Duration kLeaveDeadlineMax = std::chrono::hours{24};

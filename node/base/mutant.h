@@ -110,6 +110,9 @@ enum class Mutant : std::uint8_t {
     LostNodeStumbles,       // the loss of a node counts as a failure of its new replica
     BeforeOnNewData,        // the last good version opens a volume that a newer one has used
     AlwaysStartFirst,       // `order: stop-first` is ignored
+    // history
+    KeepSecrets,       // the record of a release holds the content of its secrets
+    RollbackMigrates,  // a rollback restores a job that runs once, and so runs it again
     // subnets
     OwnSubnetFirst,      // of two claims of a subnet every node prefers its own
     ForgetSubnetRank,    // a node that restarts claims its subnet as a newcomer would

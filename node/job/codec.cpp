@@ -23,6 +23,7 @@ Result<Opened> open(ByteView bytes, std::uint32_t level) {
     inner->template_gen = stored->template_gen;
     inner->template_hash = stored->template_hash;
     inner->before = std::move(stored->before);
+    inner->release = std::move(stored->release);
     return Opened{std::move(*inner), sealed_at};
 }
 

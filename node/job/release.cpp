@@ -1,8 +1,10 @@
 #include "node/job/release.h"
 
 #include "node/base/ascii.h"
+#include "node/base/utf8.h"
 #include "node/job/spec.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <string>
 
@@ -25,6 +27,12 @@ Result<void> validate_policy(const UpdatePolicy& policy, const std::string& name
     return {};
 }
 
+bool is_short_text_line(const std::string& text, std::size_t size_max) {
+    const auto is_control = [](char c) { return static_cast<unsigned char>(c) < 0x20U; };
+    return text.size() <= size_max && is_utf8(text) &&
+           std::none_of(text.begin(), text.end(), is_control);
+}
+
 }  // namespace
 
 std::optional<std::uint32_t> parse_ratio(std::string_view text) {
@@ -38,6 +46,19 @@ std::optional<std::uint32_t> parse_ratio(std::string_view text) {
     const auto ratio = parse_number<std::uint32_t>(std::string{whole} + decimals);
     if (!ratio || *ratio > kRatioOne) return std::nullopt;
     return ratio;
+}
+
+Result<void> validate(const ReleaseInfo& release) {
+    constexpr std::uint64_t kNumberMax = std::uint64_t{1} << 62U;
+    if (!is_short_text_line(release.message, kReleaseMessageMax)) {
+        return fail(Errc::Malformed, "message: expected one line of at most 200 bytes of UTF-8");
+    }
+    if (!is_short_text_line(release.user, kReleaseUserMax)) {
+        return fail(Errc::Malformed, "user: expected one line of at most 80 bytes of UTF-8");
+    }
+    if (release.number > kNumberMax)
+        return fail(Errc::TooLarge, "release: its number is too large");
+    return {};
 }
 
 Result<void> validate(const UpdatePolicy& update, const RollbackPolicy& rollback) {

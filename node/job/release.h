@@ -2,12 +2,16 @@
 #pragma once
 
 #include "node/base/fields.h"
+#include "node/base/id.h"
 #include "node/base/rest.h"
 #include "node/base/result.h"
+#include "node/base/time.h"
 
+#include <cstddef>
 #include <cstdint>
 #include <limits>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <tuple>
 
@@ -67,6 +71,32 @@ struct Hold {
 auto fields(Is<Hold> auto& v) {
     return std::tie(v.paused, v.rest);
 }
+
+inline constexpr std::size_t kReleaseUserMax = 80;
+inline constexpr std::size_t kReleaseMessageMax = 200;
+
+// The release that a version of a job belongs to. It is set by the accepting node.
+struct ReleaseInfo {
+    std::uint64_t number = 0;  // counted for each project; 0: an older node accepted the job
+    SubmissionId id{};         // the same for all jobs of one command
+    WallTime at{};
+    NodeId node{};
+    std::string user{};
+    std::string message{};
+    std::uint64_t first = 0;         // the release that created the job; 0: unknown
+    std::uint64_t restores = 0;      // of a rollback: the release that first had this version
+    std::uint64_t template_gen = 0;  // that the release gave the job
+    bool changes_secrets = false;
+    Rest rest{};
+    friend bool operator==(const ReleaseInfo&, const ReleaseInfo&) = default;
+};
+
+auto fields(Is<ReleaseInfo> auto& v) {
+    return std::tie(v.number, v.id, v.at, v.node, v.user, v.message, v.first, v.restores,
+                    v.template_gen, v.changes_secrets, v.rest);
+}
+
+[[nodiscard]] Result<void> validate(const ReleaseInfo& release);
 
 [[nodiscard]] constexpr std::uint32_t set_or(std::uint32_t value, std::uint32_t otherwise) {
     return value == kUnset ? otherwise : value;

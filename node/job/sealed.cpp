@@ -45,6 +45,7 @@ std::optional<Spec> seal(const Spec& spec, std::uint32_t level) {
     Spec inner = spec;
     inner.container.labels.clear();
     inner.before.reset();
+    inner.release = {};
     File file;
     file.target = kSealedFile;
     file.content = Blob{encode(inner)};
@@ -54,7 +55,8 @@ std::optional<Spec> seal(const Spec& spec, std::uint32_t level) {
     out.constraints.push_back(
         {"node.name", Constraint::Op::Equals, std::string{kSealMark} + std::to_string(level)});
     if (encode(out).size() > kSealedBytesMax) return std::nullopt;
-    out.before = spec.before;  // It does not count towards the size of the job.
+    out.before = spec.before;  // These do not count towards the size of the job.
+    out.release = spec.release;
     return out;
 }
 

@@ -119,6 +119,7 @@ Result<void> validate_after(const Spec& spec) {
 
 Result<void> validate_release(const Spec& spec) {
     if (auto good = validate(spec.update, spec.rollback); !good) return good;
+    if (auto good = validate(spec.release); !good) return good;
     if (!spec.before) return {};
     return validate(with_template(spec, *spec.before));
 }
@@ -220,6 +221,7 @@ Spec with_template(Spec spec, const Before& before) {
     spec.container = before.container;
     spec.template_gen = before.template_gen;
     spec.template_hash = before.template_hash;
+    spec.release = before.release;
     spec.before.reset();
     return spec;
 }

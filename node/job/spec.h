@@ -161,12 +161,13 @@ struct Before {
     Template container{};
     std::uint64_t template_gen = 0;
     std::uint64_t template_hash = 0;
+    ReleaseInfo release{};
     Rest rest{};
     friend bool operator==(const Before&, const Before&) = default;
 };
 
 auto fields(Is<Before> auto& v) {
-    return std::tie(v.container, v.template_gen, v.template_hash, v.rest);
+    return std::tie(v.container, v.template_gen, v.template_hash, v.release, v.rest);
 }
 
 struct Spec {
@@ -200,6 +201,7 @@ struct Spec {
     RollbackPolicy rollback{};
     Hold hold{};
     std::optional<Before> before{};  // set by the accepting node; it has a size limit of its own
+    ReleaseInfo release{};
     Rest rest{};
     friend bool operator==(const Spec&, const Spec&) = default;
 
@@ -211,7 +213,7 @@ auto fields(Is<Spec> auto& v) {
                     v.on_partition, v.reconcile, v.template_gen, v.spread, v.naming,
                     v.on_volume_loss, v.after, v.global, v.template_hash, v.remove_after_ms,
                     v.ttl_ms, v.expires, v.schedule, v.manual, v.batch, v.update, v.rollback,
-                    v.hold, v.before, v.rest);
+                    v.hold, v.before, v.release, v.rest);
 }
 
 // Starts the job's time to live at `now`. A `ttl_ms` of 0 makes the job permanent.

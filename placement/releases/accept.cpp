@@ -27,12 +27,14 @@ bool runs_alone_and_well(const View& view, const job::Spec& spec) {
 
 std::optional<job::Before> last_good(const View& view, const job::Spec& stored,
                                      ReleasePhase phase) {
-    const bool is_good = phase == ReleasePhase::Proven || SHOAL_MUTANT(BeforeIsPrevious) ||
+    const bool is_good = phase == ReleasePhase::Proven || phase == ReleasePhase::Reverted ||
+                         SHOAL_MUTANT(BeforeIsPrevious) ||
                          (phase == ReleasePhase::None && runs_alone_and_well(view, stored));
     if (!is_good) return stored.before;
     return job::Before{.container = stored.container,
                        .template_gen = stored.template_gen,
-                       .template_hash = stored.template_hash};
+                       .template_hash = stored.template_hash,
+                       .release = stored.release};
 }
 
 // Batches, which include jobs with a trigger, never get a `before`.

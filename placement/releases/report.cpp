@@ -34,11 +34,16 @@ std::string_view to_string(ReleaseState state) {
     return "current";
 }
 
+std::uint64_t release_number(const job::ReleaseInfo& release, std::uint64_t template_gen) {
+    return release.number != 0 ? release.number : template_gen;
+}
+
 ReleaseReport report_release(const View& view, const job::Spec& spec) {
     const job::Spec& wish = *view.wish(spec.name);
     const ReleasePhase phase = view.release(spec.name).phase;
     ReleaseReport out{.generation = wish.template_gen};
-    const std::string release = "release " + std::to_string(out.generation);
+    const std::string release =
+        "release " + std::to_string(release_number(wish.release, wish.template_gen));
     if (phase == ReleasePhase::Failed || phase == ReleasePhase::RolledBack) {
         out.state = phase == ReleasePhase::Failed ? ReleaseState::Failed : ReleaseState::RolledBack;
         const ReleaseVerdict& verdict = *verdict_on(wish, view.notes.joined(spec.name));
@@ -65,7 +70,8 @@ ReleaseReport report_release(const View& view, const job::Spec& spec) {
 
 std::string release_summary(const ReleaseReport& report, const job::Spec& spec) {
     if (report.state != ReleaseState::RolledBack) return report.reason;
-    return report.reason + "; rolled back to release " + std::to_string(spec.template_gen);
+    return report.reason + "; rolled back to release " +
+           std::to_string(release_number(spec.release, spec.template_gen));
 }
 
 Duration configured_wait(const job::Spec& spec, std::uint64_t replicas) {

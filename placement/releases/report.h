@@ -25,6 +25,10 @@ struct ReleaseReport {
     std::string reason{};
 };
 
+// The number by which messages name a release. Without one, the generation takes its place.
+[[nodiscard]] std::uint64_t release_number(const job::ReleaseInfo& release,
+                                           std::uint64_t template_gen);
+
 // `spec` is the job in force.
 [[nodiscard]] ReleaseReport report_release(const View& view, const job::Spec& spec);
 

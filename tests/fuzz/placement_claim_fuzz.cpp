@@ -1,5 +1,6 @@
 // What nodes write where everybody reads: claims and their keys, facts, specs; and promises, which
 // come back from a disk that may have gone bad.
+#include "placement/history/record.h"
 #include "placement/ledger.h"
 #include "placement/maintenance/settings.h"
 #include "tests/fuzz/feed.h"
@@ -40,6 +41,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
             if (spec) (void)job::validate(*spec);
             return spec;
         });
+    fuzz::fuzz_decoder<placement::ReleaseRecord>(
+        data, size, [](const auto& v) { return placement::encode_release_record(v); },
+        [](ByteView bytes) { return placement::decode_release_record(bytes); });
     fuzz::fuzz_decoder<placement::Promise>(
         data, size, [](const auto& v) { return placement::encode_promise(v); },
         [](ByteView bytes) { return placement::decode_promise(bytes); });

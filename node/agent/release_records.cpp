@@ -1,0 +1,257 @@
+#include "node/agent/release_records.h"
+
+#include "node/base/ascii.h"
+#include "node/base/hash.h"
+#include "node/job/stored_files.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <set>
+#include <utility>
+
+namespace shoal::agent {
+namespace {
+
+constexpr std::uint64_t kRecordWritten = 0x70617374;
+constexpr std::uint64_t kRecordDeleted = 0x6f6c64;
+// Ends the key of a record with stored files, so that only those are decoded to find their pieces.
+constexpr std::string_view kHasFilesMark = "-files";
+
+// A record under "past/JOB@NUMBER-GENERATION-ID". The generation is that of the replaced job.
+struct StoredRecord {
+    const std::string* key = nullptr;
+    const store::Version* version = nullptr;
+    std::uint64_t number = 0;
+    std::uint64_t generation = 0;
+};
+
+template <class Visit>
+void each_live_entry(const store::Store& store, const std::string& prefix, const Visit& visit) {
+    const auto& all = store.map().all();
+    for (auto at = all.lower_bound(prefix); at != all.end() && at->first.starts_with(prefix);
+         ++at) {
+        const store::Version& version = at->second.versions.at(at->second.winner);
+        if (!version.tombstone) visit(at->first, version);
+    }
+}
+
+std::string record_prefix(const std::string& name) {
+    return std::string{kPastPrefix} + name + "@";
+}
+
+// Removes a number and the dash after it from the text. Returns 0 if there is none.
+std::uint64_t take_key_number(std::string_view& text) {
+    const auto dash = text.find('-');
+    if (dash == std::string_view::npos) return 0;
+    const auto number = parse_number<std::uint64_t>(text.substr(0, dash)).value_or(0);
+    text.remove_prefix(dash + 1);
+    return number < store::kGenMax ? number : 0;
+}
+
+// The newest first.
+std::vector<StoredRecord> all_records_of(const store::Store& store, const std::string& name) {
+    const auto prefix = record_prefix(name);
+    std::vector<StoredRecord> out;
+    each_live_entry(store, prefix, [&](const std::string& key, const store::Version& version) {
+        auto rest = std::string_view{key}.substr(prefix.size());
+        const auto number = take_key_number(rest);
+        out.push_back({&key, &version, number, take_key_number(rest)});
+    });
+    std::stable_sort(out.begin(), out.end(),
+                     [](const auto& a, const auto& b) { return a.generation > b.generation; });
+    return out;
+}
+
+// The generation of the job's last deletion. Records up to it are those of an earlier job.
+std::uint64_t last_deletion_of(const store::Store& store, const std::string& name) {
+    std::uint64_t out = 0;
+    const auto* held = store.map().held(job::key_of(name));
+    if (held == nullptr) return out;
+    for (const auto& [id, version] : held->versions) {
+        if (version.tombstone) out = std::max(out, version.gen);
+    }
+    return out;
+}
+
+std::vector<StoredRecord> current_records_of(const store::Store& store, const std::string& name) {
+    auto out = all_records_of(store, name);
+    if (out.empty()) return out;
+    const auto deleted = last_deletion_of(store, name);
+    std::erase_if(out, [&](const StoredRecord& record) { return record.generation <= deleted; });
+    return out;
+}
+
+std::uint64_t highest_recorded(const store::Store& store, const std::string& name) {
+    std::uint64_t out = 0;
+    for (const StoredRecord& record : current_records_of(store, name)) {
+        out = std::max(out, record.number);
+    }
+    return out;
+}
+
+// The number that another job got from the same command, or else the next one of the project.
+std::uint64_t number_for_release(const store::Store& store, const placement::View& view,
+                                 const std::string& name, const SubmissionId& id) {
+    const std::string project{job::project_of(name)};
+    std::uint64_t highest = 0;
+    std::uint64_t own = 0;
+    std::uint64_t shared = 0;
+    for (const auto& other :
+         project.empty() ? std::vector<std::string>(1, name) : released_jobs(view, project)) {
+        const job::Spec* wish = view.wish(other);
+        if (wish == nullptr) continue;
+        const job::ReleaseInfo release = release_of(store, *wish);
+        const auto last = std::max(release.number, highest_recorded(store, other));
+        highest = std::max(highest, last);
+        if (other == name) own = last;
+        if (release.id == id) shared = release.number;
+    }
+    return shared > own ? shared : highest + 1;
+}
+
+// A failed version that is tried again is a new release too.
+bool makes_release(const job::Spec& stored, placement::RecordedOutcome outcome,
+                   const job::Spec& accepted) {
+    return outcome == placement::RecordedOutcome::Failed ||
+           outcome == placement::RecordedOutcome::RolledBack ||
+           placement::release_settings(stored) != placement::release_settings(accepted);
+}
+
+// Nodes that record the same version of a job make one write, not two that conflict.
+store::Write record_write(const placement::ReleaseRecord& record, std::uint64_t generation,
+                          WallTime wall) {
+    const job::ReleaseInfo& release = record.spec.release;
+    auto key = record_prefix(record.spec.name) + std::to_string(release.number) + "-" +
+               std::to_string(generation) + "-" + to_short(release.id);
+    if (!job::piece_keys(record.spec).empty()) key += kHasFilesMark;
+    const SubmissionId submission{siphash({generation, kRecordWritten}, to_bytes(key)), generation};
+    return {.key = std::move(key),
+            .body = Blob{placement::encode_release_record(record)},
+            .submission = submission,
+            .wall = wall};
+}
+
+store::Write record_deletion(const StoredRecord& record, WallTime wall) {
+    const auto gen = record.version->gen;
+    return {.key = *record.key,
+            .submission = {siphash({gen, kRecordDeleted}, to_bytes(*record.key)), gen},
+            .wall = wall};
+}
+
+}  // namespace
+
+job::ReleaseInfo release_of(const store::Store& store, const job::Spec& wish) {
+    const store::Version* version = store.find(job::key_of(wish.name));
+    if (wish.release.number != 0 || version == nullptr) return wish.release;
+    return {.number = highest_recorded(store, wish.name) + 1,
+            .at = version->wall,
+            .node = version->author};
+}
+
+std::vector<std::string> released_jobs(const placement::View& view, const std::string& project) {
+    const auto prefix = project + "/";
+    std::vector<std::string> out;
+    for (auto at = view.jobs.lower_bound(prefix);
+         at != view.jobs.end() && at->first.starts_with(prefix); ++at) {
+        if (at->second.spec && at->second.spec->remove_after_ms == 0) out.push_back(at->first);
+    }
+    return out;
+}
+
+placement::JobHistory read_history(const store::Store& store, const placement::View& view,
+                                   const std::string& name) {
+    const job::Spec& wish = *view.wish(name);
+    placement::JobHistory out;
+    out.push_back(placement::record_release(view, wish));
+    out.front().spec.release = release_of(store, wish);
+    for (const StoredRecord& stored : current_records_of(store, name)) {
+        auto record = placement::decode_release_record(stored.version->body.view());
+        const bool is_valid = record && record->spec.name == name && job::validate(record->spec);
+        if (is_valid) out.push_back(std::move(*record));
+    }
+    return out;
+}
+
+std::optional<store::Write> assign_release(const store::Store& store, const placement::View& view,
+                                           const ClientJob& request, const job::Spec* stored,
+                                           job::Spec& accepted) {
+    std::optional<placement::ReleaseRecord> record;
+    if (stored != nullptr && stored->release.number != 0) {
+        record = placement::record_release(view, *stored);
+    }
+    if (request.release && record && !makes_release(*stored, record->outcome, accepted)) {
+        accepted.release = stored->release;
+    } else if (request.release) {
+        job::ReleaseInfo& release = accepted.release;
+        release = *request.release;
+        release.number = number_for_release(store, view, accepted.name, release.id);
+        release.at = request.wall;
+        release.node = view.self;
+        release.first = stored == nullptr ? release.number : stored->release.first;
+        release.template_gen = accepted.template_gen;
+        release.changes_secrets =
+            stored != nullptr && placement::differ_in_secrets(*stored, accepted);
+    }
+    if (!record || request.only_if_absent || accepted.release == stored->release) {
+        return std::nullopt;
+    }
+    // A change after an automatic rollback returns to a release with a lower number.
+    record->until = std::max(accepted.release.number, stored->release.number + 1);
+    return record_write(*record, store.find(job::key_of(accepted.name))->gen, request.wall);
+}
+
+Blob job_body(const placement::View& view, job::Spec stored) {
+    Bytes bytes = job::encode(stored);
+    if (view.older.empty() || bytes.size() <= job::kSpecTextMax) return Blob{std::move(bytes)};
+    stored.release = {};
+    return Blob{job::encode(stored)};
+}
+
+std::vector<store::Write> surplus_records(const store::Store& store, const std::string& name,
+                                          WallTime wall) {
+    std::vector<store::Write> out;
+    const auto records = all_records_of(store, name);
+    const store::Version* version = store.find(job::key_of(name));
+    if (records.empty() || version == nullptr) return out;  // The job may still be on its way.
+    const auto deleted = last_deletion_of(store, name);
+    std::uint64_t last_good = 0;
+    if (records.size() > kRecordsKept && !version->tombstone) {
+        const auto spec = job::decode(version->body.view());
+        if (spec && spec->before) last_good = spec->before->release.number;
+    }
+    for (std::size_t i = 0; i < records.size(); ++i) {
+        const bool is_wanted = i < kRecordsKept || records[i].number == last_good;
+        if (is_wanted && records[i].generation > deleted) continue;
+        out.push_back(record_deletion(records[i], wall));
+    }
+    return out;
+}
+
+std::vector<store::Write> surplus_records(const store::Store& store, WallTime wall) {
+    std::set<std::string> names;
+    const std::string prefix{kPastPrefix};
+    each_live_entry(store, prefix, [&](const std::string& key, const store::Version& /*version*/) {
+        names.insert(key.substr(prefix.size(), key.find('@') - prefix.size()));
+    });
+    std::vector<store::Write> out;
+    for (const auto& name : names) {
+        const auto deletions = surplus_records(store, name, wall);
+        out.insert(out.end(), deletions.begin(), deletions.end());
+    }
+    return out;
+}
+
+std::vector<std::string> recorded_pieces(const store::Store& store) {
+    std::vector<std::string> out;
+    const std::string prefix{kPastPrefix};
+    each_live_entry(store, prefix, [&](const std::string& key, const store::Version& version) {
+        if (!key.ends_with(kHasFilesMark)) return;
+        const auto record = placement::decode_release_record(version.body.view());
+        if (!record) return;
+        const auto keys = job::piece_keys(record->spec);
+        out.insert(out.end(), keys.begin(), keys.end());
+    });
+    return out;
+}
+
+}  // namespace shoal::agent

@@ -1,0 +1,52 @@
+// The history of releases in the shared map (docs/decisions/history.md). A job carries its own
+// release. The node that replaces it first writes its record under "past/JOB@...".
+#pragma once
+
+#include "node/agent/types.h"
+#include "placement/history/record.h"
+#include "placement/view.h"
+#include "store/store.h"
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace shoal::agent {
+
+inline constexpr std::string_view kPastPrefix = "past/";
+inline constexpr std::size_t kRecordsKept = 5;  // of each job, and that of its last good version
+
+// The release of a stored job. One that an older node has written follows the job's records.
+[[nodiscard]] job::ReleaseInfo release_of(const store::Store& store, const job::Spec& wish);
+
+// The names of the project's jobs, except those that are removed after they have run.
+[[nodiscard]] std::vector<std::string> released_jobs(const placement::View& view,
+                                                     const std::string& project);
+
+// The job must be in the view.
+[[nodiscard]] placement::JobHistory read_history(const store::Store& store,
+                                                 const placement::View& view,
+                                                 const std::string& name);
+
+// Sets the release of `accepted`, which replaces `stored` or is new. Returns the write of the
+// record if the stored release ends.
+[[nodiscard]] std::optional<store::Write> assign_release(const store::Store& store,
+                                                         const placement::View& view,
+                                                         const ClientJob& request,
+                                                         const job::Spec* stored,
+                                                         job::Spec& accepted);
+
+// Encodes the stored form of a job. Its release is left out if older nodes would reject the size.
+[[nodiscard]] Blob job_body(const placement::View& view, job::Spec stored);
+
+// The deletions of the records that one job, or any job, no longer keeps.
+[[nodiscard]] std::vector<store::Write> surplus_records(const store::Store& store,
+                                                        const std::string& name, WallTime wall);
+[[nodiscard]] std::vector<store::Write> surplus_records(const store::Store& store, WallTime wall);
+
+// The keys of the pieces of stored files that records refer to.
+[[nodiscard]] std::vector<std::string> recorded_pieces(const store::Store& store);
+
+}  // namespace shoal::agent

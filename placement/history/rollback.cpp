@@ -1,0 +1,200 @@
+#include "placement/history/rollback.h"
+
+#include "node/base/mutant.h"
+#include "placement/slots.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace shoal::placement {
+namespace {
+
+// Whether a write of the job would run a task such as a migration. runs_once() does not fit here:
+// it includes workers without a restart policy, which have to be rolled back.
+bool is_one_off_task(const View& view, const ReleaseRecord& version) {
+    const job::Spec& spec = version.spec;
+    if (job::has_trigger(spec) || SHOAL_MUTANT(RollbackMigrates)) return false;
+    if (job::is_batch(spec) || (version.completed && !says_it_serves(spec))) return true;
+    const auto dependents = view.dependents.find(spec.name);
+    if (dependents == view.dependents.end()) return false;
+    for (const auto& name : dependents->second) {
+        for (const job::After& after : view.spec(name)->after) {
+            if (after.job == spec.name && after.condition == job::After::Condition::Complete) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+// The secret as the running version has it, or else as the written or the last good one has it.
+const job::File* current_secret(const View& view, const std::string& name,
+                                const std::string& target) {
+    const job::Spec& wish = *view.wish(name);
+    std::vector<const job::Template*> containers{&view.spec(name)->container, &wish.container};
+    if (wish.before) containers.push_back(&wish.before->container);
+    for (const job::Template* container : containers) {
+        for (const job::File& file : container->files) {
+            if (file.secret && file.target == target) return &file;
+        }
+    }
+    return nullptr;
+}
+
+// A dependency keeps its current form, because the job that it names may not be rolled back.
+std::vector<job::After> restored_dependencies(const View& view, const job::Spec& recorded) {
+    const auto& current = view.spec(recorded.name)->after;
+    std::vector<job::After> out;
+    for (const job::After& after : recorded.after) {
+        const auto same = std::find_if(current.begin(), current.end(),
+                                       [&](const job::After& one) { return one.job == after.job; });
+        if (same != current.end()) {
+            out.push_back(*same);
+        } else if (view.spec(after.job) != nullptr) {
+            out.push_back(after);
+        }
+    }
+    return out;
+}
+
+// The recorded job with the current number of replicas, time to live and secrets.
+Result<job::Spec> restored_job(const View& view, const job::Spec& recorded) {
+    const job::Spec& current = *view.spec(recorded.name);
+    job::Spec out = release_settings(recorded);
+    out.replicas = out.global == current.global ? current.replicas : recorded.replicas;
+    const auto stopped = current.container.labels.find(kStoppedJobLabel);
+    if (stopped != current.container.labels.end() && out.replicas == 0) {
+        out.container.labels.insert(*stopped);
+    }
+    out.ttl_ms = current.ttl_ms;
+    out.expires = current.expires;
+    out.after = restored_dependencies(view, recorded);
+    for (job::File& file : out.container.files) {
+        if (!file.secret) continue;
+        const job::File* secret = current_secret(view, out.name, file.target);
+        if (secret == nullptr) {
+            return fail(Errc::Conflict, "release " + std::to_string(recorded.release.number) +
+                                            " of " + out.name + " needs the secret " + file.target +
+                                            ", and the history keeps no secrets");
+        }
+        file.content = secret->content;
+        file.stored = secret->stored;
+    }
+    return out;
+}
+
+// The release in which this version was first written.
+std::uint64_t original_number(const ReleaseRecord& version) {
+    const job::ReleaseInfo& release = version.spec.release;
+    return release.restores != 0 ? release.restores : release.number;
+}
+
+RollbackStep step_for_newer_job(const job::Spec& spec) {
+    const auto step = [&](RollbackAction action, const char* reason) {
+        return RollbackStep{.job = spec.name, .action = action, .reason = reason};
+    };
+    if (!spec.container.labels.contains(kComposeJobLabel)) {
+        return step(RollbackAction::Keep, "it was created later, but not by 'shoal up'");
+    }
+    if (job::volumes_of(spec.container.mounts, 0).empty()) {
+        return step(RollbackAction::Remove, "it was created later");
+    }
+    if (spec.global) {
+        return step(RollbackAction::Keep, "it has a volume, and a global job cannot be stopped");
+    }
+    return step(spec.replicas == 0 ? RollbackAction::Keep : RollbackAction::Stop,
+                "it was created later, and has a volume");
+}
+
+Result<RollbackStep> rollback_step(const View& view, const JobHistory& history,
+                                   const job::ReleaseInfo& to) {
+    const ReleaseRecord& current = history.front();
+    const ReleaseRecord* wanted = version_at(history, to);
+    RollbackStep out{.job = current.spec.name};
+    if (wanted == &current) return out;
+    if (is_one_off_task(view, wanted == nullptr ? current : *wanted)) {
+        out.reason = "it runs once, and a rollback does not run it again";
+        return out;
+    }
+    if (wanted == nullptr) {
+        if (current.spec.release.first > to.number) return step_for_newer_job(*view.spec(out.job));
+        return fail(missing_version(out.job, to));
+    }
+    auto restored = restored_job(view, wanted->spec);
+    if (!restored) return fail(restored.error());
+    if (without_secrets(release_settings(*restored)) == release_settings(current.spec)) {
+        if (current.spec.release.changes_secrets) out.reason = "secrets are not rolled back";
+        return out;
+    }
+    out.action = RollbackAction::Restore;
+    out.spec = std::move(*restored);
+    out.spec.release.restores = original_number(*wanted);
+    return out;
+}
+
+Result<RollbackPlan> rollback_plan_to(const View& view, const std::vector<JobHistory>& jobs,
+                                      const job::ReleaseInfo& from, const job::ReleaseInfo& to) {
+    RollbackPlan out{.from = from, .to = to};
+    for (const JobHistory& history : jobs) {
+        auto step = rollback_step(view, history, to);
+        if (!step) return fail(step.error());
+        out.steps.push_back(std::move(*step));
+    }
+    // Jobs are stopped and removed last, because the current versions of others may need them.
+    std::stable_sort(out.steps.begin(), out.steps.end(),
+                     [](const auto& a, const auto& b) { return a.action < b.action; });
+    return out;
+}
+
+// False if that release would give some job a version that failed, or that a rollback has left.
+bool is_default_target(const View& view, const std::vector<JobHistory>& jobs,
+                       const job::ReleaseInfo& release) {
+    return std::all_of(jobs.begin(), jobs.end(), [&](const JobHistory& history) {
+        const ReleaseRecord* wanted = version_at(history, release);
+        if (wanted == nullptr || wanted == &history.front()) return true;
+        const bool goes_back = original_number(*wanted) <= original_number(history.front());
+        return (goes_back && wanted->outcome == RecordedOutcome::Good) ||
+               is_one_off_task(view, *wanted);
+    });
+}
+
+}  // namespace
+
+std::string_view to_string(RollbackAction action) {
+    switch (action) {
+        case RollbackAction::Restore:
+            return "restore";
+        case RollbackAction::Stop:
+            return "stop";
+        case RollbackAction::Remove:
+            return "remove";
+        case RollbackAction::Keep:
+            break;
+    }
+    return "keep";
+}
+
+Error missing_version(const std::string& job, const job::ReleaseInfo& release) {
+    return {Errc::Conflict, "the history no longer has the version that " + job +
+                                " had in release " + std::to_string(release.number)};
+}
+
+Result<RollbackPlan> plan_rollback(const View& view, const std::vector<JobHistory>& jobs,
+                                   const std::optional<job::ReleaseInfo>& to) {
+    job::ReleaseInfo from;
+    for (const JobHistory& history : jobs) {
+        const job::ReleaseInfo& release = history.front().spec.release;
+        if (release.number > from.number) from = release;
+    }
+    if (to) return rollback_plan_to(view, jobs, from, *to);
+    for (const job::ReleaseInfo& release : releases_of(jobs)) {
+        if (release.number >= from.number || !is_default_target(view, jobs, release)) continue;
+        auto plan = rollback_plan_to(view, jobs, from, release);
+        // Only a repeated rollback passes over a release that changes nothing.
+        const bool is_empty = plan && plan->steps.front().action == RollbackAction::Keep;
+        if (!is_empty || from.restores == 0) return plan;
+    }
+    return fail(Errc::Conflict, "the history has no earlier good release");
+}
+
+}  // namespace shoal::placement
