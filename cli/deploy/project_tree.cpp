@@ -2,6 +2,7 @@
 
 #include "cli/deploy/volume_plan.h"
 #include "cli/jobs/exited.h"
+#include "cli/jobs/release.h"
 #include "cli/jobs/settling.h"
 #include "cli/text/human.h"
 #include "cli/text/port_text.h"
@@ -95,13 +96,15 @@ std::vector<std::string> changes_of(const Step& step) {
     return out;
 }
 
-// Why an unchanged service is started, or why it is not although it has exited.
+// Why an unchanged service is started, or why it is left as it is.
 std::vector<std::string> exit_notes_of(const Step& step) {
     if (restarts_running_replicas(step)) {
         return {"some replicas have exited or failed; all are replaced in a rolling update"};
     }
     if (step.kind == Step::Kind::Start) return {"its replicas have exited or failed"};
-    if (step.kind != Step::Kind::Keep || !has_exited_replicas(step.there)) return {};
+    if (step.kind != Step::Kind::Keep) return {};
+    if (release_state(step.there) == "paused") return {paused_hint(step.there)};
+    if (!has_exited_replicas(step.there)) return {};
     return {rerun_hint(step.there)};
 }
 

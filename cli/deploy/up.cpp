@@ -8,6 +8,7 @@
 #include "cli/data/host_folders.h"
 #include "cli/deploy/build.h"
 #include "cli/deploy/dry_run.h"
+#include "cli/deploy/history.h"
 #include "cli/deploy/neighbours.h"
 #include "cli/deploy/older_nodes.h"
 #include "cli/deploy/project_selection.h"
@@ -15,6 +16,7 @@
 #include "cli/deploy/project_ttl.h"
 #include "cli/deploy/project_upgrade.h"
 #include "cli/deploy/project_warnings.h"
+#include "cli/deploy/rollback.h"
 #include "cli/deploy/schedules.h"
 #include "cli/frame/commands.h"
 #include "cli/frame/write.h"
@@ -24,6 +26,7 @@
 #include "cli/jobs/job.h"
 #include "cli/jobs/project_plan.h"
 #include "cli/jobs/refused_keys.h"
+#include "cli/jobs/release.h"
 #include "cli/jobs/settling.h"
 #include "cli/jobs/wait.h"
 #include "cli/text/human.h"
@@ -49,6 +52,8 @@ struct UpArguments {
     bool show_values = false;
     std::string ttl{};
     bool has_ttl = false;
+    std::string message{};
+    bool rollback = false;
 };
 
 struct Plan {
@@ -172,6 +177,8 @@ Exit tell_nothing_to_do(Context& context, const ComposeFile& file, const std::ve
         view.names.push_back(step.name);
         jobs.push_back(step.there);
         if (has_exited_replicas(step.there)) hints += printable(rerun_hint(step.there)) + "\n";
+        if (const auto paused = paused_hint(step.there); !paused.empty())
+            hints += printable(paused) + "\n";
     }
     const auto subject = words.services.empty() ? "project " + file.project.name + " is"
                          : steps.size() == 1    ? view.names.front() + " is"
@@ -209,7 +216,7 @@ bool ends_something(const std::vector<Step>& steps) {
     });
 }
 
-Request request_for(const Step& step) {
+Request request_for(const Context& context, const Step& step, const ReleaseOptions& release) {
     if (step.kind == Step::Kind::Remove) return removal_request(step.name);
     if (step.kind == Step::Kind::Start) {
         return {.wanted = "start job '" + step.name + "'",
@@ -222,10 +229,13 @@ Request request_for(const Step& step) {
     for (const auto& member : step.job.items()) {
         if (member.value() != usual(member.key().c_str())) job[member.key()] = member.value();
     }
-    return {.wanted = fmt::format("{} job '{}'", to_string(step.kind), step.name),
-            .method = "PUT",
-            .path = job_path(step.name),
-            .body = std::move(job)};
+    Request out{.wanted = fmt::format("{} job '{}'", to_string(step.kind), step.name),
+                .method = "PUT",
+                .path = job_path(step.name),
+                .body = std::move(job)};
+    if (!release.id.empty()) out.query.emplace_back("release", release.id);
+    describe_release(context, release.message, out);
+    return out;
 }
 
 std::string_view past_of(Step::Kind kind) {
@@ -238,14 +248,15 @@ std::string_view past_of(Step::Kind kind) {
 
 }  // namespace
 
-Outcome<Done> carry_out(Context& context, const std::vector<Step>& steps) {
+Outcome<Done> carry_out(Context& context, const std::vector<Step>& steps,
+                        const ReleaseOptions& release) {
     Done done;
     const auto kept = count_kept(steps);
     for (const auto& step : steps) {
         auto generation = step.generation;
         auto sentence = fmt::format("job '{}' {}", printable(step.name), past_of(step.kind));
         if (step.kind != Step::Kind::Keep) {
-            auto answer = send(context, request_for(step));
+            auto answer = send(context, request_for(context, step, release));
             if (!answer) {
                 warn_of(context, done.answers);
                 auto failure = answer.error();
@@ -275,6 +286,8 @@ std::string bringing_up(const ComposeFile& file) {
 
 // The project as this command wants it, unless something in it is refused.
 Outcome<ComposeFile> load_for_up(Context& context, const UpArguments& arguments) {
+    if (const auto good = check_release_message(arguments.message); !good)
+        return failed(good.error());
     auto file = load_selected_services(context, arguments.words);
     if (!file) return file;
     if (!file->refused.empty()) {
@@ -319,6 +332,50 @@ Outcome<Exit> conclude_up(Context& context, const ComposeFile& file, const UpArg
     return settled;
 }
 
+void warn_of_unrecorded_message(Context& context, const UpArguments& arguments,
+                                const std::vector<Json>& answers) {
+    const bool is_recorded = std::any_of(answers.begin(), answers.end(), [](const Json& answer) {
+        return answer.contains("release");
+    });
+    if (arguments.message.empty() || is_recorded) return;
+    warn(context, "the message is not recorded, because the agent has made no new release");
+}
+
+Outcome<Exit> release_project(Context& context, const ComposeFile& file,
+                              const UpArguments& arguments, const std::vector<Step>& steps,
+                              const std::string& release_id) {
+    const auto done = carry_out(context, steps, {release_id, arguments.message});
+    if (!done) return failed(done.error());
+    warn_of_unrecorded_message(context, arguments, done->answers);
+    return conclude_up(context, file, arguments, *done);
+}
+
+// A rollback cannot restore a removed job, so jobs are removed only after the release has passed.
+Outcome<Exit> release_or_roll_back(Context& context, const ComposeFile& file,
+                                   const UpArguments& arguments, const std::vector<Step>& steps) {
+    std::vector<Step> writes;
+    std::vector<Step> removals;
+    for (const auto& step : steps) {
+        if (!step.there.is_null() && release_state(step.there).empty()) {
+            return failed({Exit::Conflict, bringing_up(file),
+                           "--rollback: the agent runs an older shoal, which keeps no history",
+                           "upgrade it, or leave out --rollback"});
+        }
+        (step.kind == Step::Kind::Remove ? removals : writes).push_back(step);
+    }
+    const auto id = context.world.draw_id();
+    auto released = release_project(context, file, arguments, writes, id);
+    // A conflict includes a release that a user has paused.
+    if (!released && released.error().exit != Exit::Conflict) {
+        return failed(roll_back_project(context, file.project.name, id, released.error()));
+    }
+    if (!released || *released != Exit::Ok) return released;
+    const auto removed = carry_out(context, removals);
+    if (!removed) return failed(removed.error());
+    if (context.talkative()) context.world.err << removed->text << std::flush;
+    return Exit::Ok;
+}
+
 Outcome<Exit> dry_run_up(Context& context, const ComposeFile& file, const UpArguments& arguments,
                          const std::vector<std::string>& privileges) {
     const auto planned = plan(context, file, !arguments.words.services.empty());
@@ -353,6 +410,7 @@ Outcome<Exit> up(Context& context, UpArguments arguments) {
         warn_of_plan(context, steps);
         const auto renewed = renew_project(context, file->project.name, planned->ttl, steps);
         if (!renewed) return failed(renewed.error());
+        warn_of_unrecorded_message(context, arguments, {});
         return tell_nothing_to_do(context, *file, steps, arguments.words, !arguments.detach);
     }
     if (context.talkative()) show_plan(context, *file, *planned, *reaching, arguments.show_values);
@@ -365,9 +423,8 @@ Outcome<Exit> up(Context& context, UpArguments arguments) {
     if (!renewed) return failed(renewed.error());
     const auto given = give_folders(context, planned->folders);
     if (!given) return failed(given.error());
-    const auto done = carry_out(context, steps);
-    if (!done) return failed(done.error());
-    return conclude_up(context, *file, arguments, *done);
+    if (arguments.rollback) return release_or_roll_back(context, *file, arguments, steps);
+    return release_project(context, *file, arguments, steps, context.world.draw_id());
 }
 
 }  // namespace
@@ -384,8 +441,14 @@ void add_up_command(Program& program) {
     raising.add_option("--scale", arguments->scale, "run N replicas of a service; repeatable")
         .type_name("SERVICE=N")
         .one_value();
-    raising.add_flag("-d,--detach", arguments->detach,
-                     "do not wait until the services are healthy");
+    const auto detach = raising.add_flag("-d,--detach", arguments->detach,
+                                         "do not wait until the services are healthy");
+    raising.add_option("-m,--message", arguments->message, "describe the release in the history")
+        .type_name("TEXT");
+    raising
+        .add_flag("--rollback", arguments->rollback,
+                  "roll back all services of this release if one of them fails")
+        .not_with(detach);
     raising.add_flag("--dry-run", arguments->dry_run,
                      "print what would change, and write, build and pull nothing");
     raising.add_flag(

@@ -19,8 +19,15 @@ struct Done {
     std::vector<Awaited> awaited{};
 };
 
+// All jobs that one command writes belong to one release.
+struct ReleaseOptions {
+    std::string id{};
+    std::string message{};
+};
+
 // Writes one job after another. What was written before a failure stays, and the same command goes
 // on from there.
-Outcome<Done> carry_out(Context& context, const std::vector<Step>& steps);
+Outcome<Done> carry_out(Context& context, const std::vector<Step>& steps,
+                        const ReleaseOptions& release = {});
 
 }  // namespace shoal::cli

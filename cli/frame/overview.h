@@ -16,14 +16,14 @@ Run and manage jobs
   run                              run an image and wait until it is healthy
   up, down, build, config          manage the services of a Compose file
   scale, stop, start, restart, rm  change or remove existing jobs
-  pause, resume                    hold or continue the release of a new version
+  pause, resume, rollback          hold, continue or undo a release
   exec, cp                         run a command in a container; copy files
   job                              manage jobs that are defined in JSON
 Monitor
   ls, ps, logs, stats              show jobs, replicas, logs and resource usage
   service                          list and register service endpoints
   inspect, explain                 show details; explain placement decisions
-  status, events                   show the cluster status and recent events
+  status, events, history, diff    show the cluster status, events and releases
 Images and data
   pull, image, login, logout       manage images and registry credentials
   volume, kv                       manage volumes and the key-value store

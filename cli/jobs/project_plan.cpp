@@ -50,18 +50,19 @@ Json as_told(Json files, const Json& there) {
     return files;
 }
 
-// What writing a job does to its failed release. After a rollback the job has the last good
-// version, so a file without changes to the containers accepts that version.
+// What writing a job does to its failed release. The job has the failed version, or after a
+// rollback the last good one. Only the agent knows whether a change leads to the other of the two.
 api::FieldChange release_change(const Json& existing, const std::vector<api::FieldChange>& others) {
     const std::string state = release_state(existing);
-    const bool retries = state == "failed" ||
-                         std::any_of(others.begin(), others.end(),
+    const bool differs = std::any_of(others.begin(), others.end(),
                                      [](const auto& change) { return change.replaces_containers; });
+    const bool retries = state == "failed" && !differs;
+    const char* unchanged = retries ? "tried again" : "current";
     return {.field = "release",
             .visibility = api::FieldChange::Visibility::Always,
             .replaces_containers = retries,
             .before = state,
-            .after = retries ? "tried again" : "current"};
+            .after = differs ? "replaced" : unchanged};
 }
 
 // Compares the jobs after giving `wanted` the notation that a node answers in.

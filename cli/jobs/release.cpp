@@ -178,7 +178,13 @@ Json with_any_version(Json job) {
     return job;
 }
 
-Failure release_failure(Context& context, const Json& job, const std::string& redeploy) {
+std::string paused_hint(const Json& job) {
+    if (release_state(job) != "paused") return {};
+    return fmt::format("{0}: {1}; to continue: shoal resume {0}", text_at(job, "name"),
+                       text_at(member(job, "release"), "summary"));
+}
+
+Failure release_failure(Context& context, const Json& job) {
     const auto name = text_at(job, "name");
     const auto& release = member(job, "release");
     if (!has_failed_release(job)) {
@@ -188,13 +194,13 @@ Failure release_failure(Context& context, const Json& job, const std::string& re
             "shoal resume " + name};
     }
     const auto& failure = member(release, "failure");
-    const auto good = count_at(member(job, "before"), "generation");
+    const auto good = count_at(member(job, "before"), "release");
     const bool is_paused = release_state(job) == "failed";
     auto outcome = fmt::format("rolled back to release {}", good);
     if (is_paused) outcome = "the update is paused";
     if (is_rolling_back(job)) outcome = fmt::format("still rolling back to release {}", good);
     auto hint = fmt::format("shoal logs {0}; to try again, run 'shoal resume {0}'", name);
-    if (is_paused) hint += fmt::format("; to roll back, run '{}' with the previous file", redeploy);
+    if (is_paused) hint += fmt::format("; to roll back, run 'shoal rollback {}'", name);
     return {Exit::Unhealthy, "update " + name,
             fmt::format("{0}: {1}{2}\n{0}: {3}; {4} of {5} healthy", name,
                         text_at(failure, "reason"), last_words_of_epoch(context, name, failure),

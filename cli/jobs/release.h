@@ -35,8 +35,10 @@ namespace shoal::cli {
 // they were current, for commands that wait only for a number of replicas.
 [[nodiscard]] Json with_any_version(Json job);
 
-// Describes a release that is paused or has failed. `redeploy` is the command that deploys a file.
-[[nodiscard]] Failure release_failure(Context& context, const Json& job,
-                                      const std::string& redeploy);
+// Says that the job's release is paused, and how to resume it. Empty if it is not paused.
+[[nodiscard]] std::string paused_hint(const Json& job);
+
+// Describes a release that is paused or has failed.
+[[nodiscard]] Failure release_failure(Context& context, const Json& job);
 
 }  // namespace shoal::cli

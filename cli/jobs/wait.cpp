@@ -42,6 +42,13 @@ std::string repeated_failure(const Json& slot) {
            ", where its port is in use; it moves if another node can run it";
 }
 
+// An older agent reports no state of a release for any job, and keeps no history.
+std::string rollback_advice(const Json& any_job, const std::string& name, Ending ending) {
+    if (!release_state(any_job).empty()) return "'shoal rollback " + name + "'";
+    return fmt::format("'shoal {}' with the previous file",
+                       ending == Ending::Project ? "up" : "job apply");
+}
+
 class Waiting {
 public:
     Waiting(Context& context, std::vector<Awaited> awaited, Ending ending)
@@ -125,8 +132,7 @@ private:
         const Stage stage = settling_.stage();
         if (const Json* job = stopped_release()) {
             if (is_rolling_back(*job) && now() < deadline) return std::nullopt;
-            const char* redeploy = ending_ == Ending::Project ? "shoal up" : "shoal job apply";
-            return ends_with(release_failure(context_, *job, redeploy));
+            return ends_with(release_failure(context_, *job));
         }
         if (stage == Stage::Settled && !is_monitored()) {
             return std::optional<Outcome<Exit>>{std::in_place, Exit::Ok};
@@ -270,8 +276,8 @@ private:
                                     counted(serving, "replica"),
                                     serving == 1 ? "serves" : "serve"));
         return {exit, "update " + join(unfinished, ", "), join(lines, "\n"),
-                fmt::format("{}; to roll back, run 'shoal {}' with the previous file", command,
-                            ending_ == Ending::Project ? "up" : "job apply")};
+                fmt::format("{}; to roll back, run {}", command,
+                            rollback_advice(jobs_.front(), lacking(), ending_))};
     }
 
     // "web: 1 of 2 replicas healthy" and a line for each that is not.
@@ -367,7 +373,8 @@ bool is_complete(const Json& job) {
 }
 
 void show_jobs(Context& context, const Waiting& waiting, Ending ending) {
-    if (ending == Ending::Remarks && !context.talkative()) return;
+    const bool has_answered = ending == Ending::Remarks || ending == Ending::Recovery;
+    if (has_answered && !context.talkative()) return;
     std::vector<Json> slots;
     for (const auto& job : waiting.jobs()) {
         for (auto& slot : slots_of(job)) {
@@ -396,7 +403,8 @@ Outcome<Exit> wait_until_settled(Context& context, const std::vector<Awaited>& j
     Waiting waiting{context, jobs, ending};
     auto verdict = waiting.run();
     show_jobs(context, waiting, ending);
-    if (verdict && *verdict == Exit::Ok && context.talkative() && ending != Ending::Project) {
+    const bool names_next = ending != Ending::Project && ending != Ending::Recovery;
+    if (verdict && *verdict == Exit::Ok && context.talkative() && names_next) {
         const auto name = printable(jobs.front().name);
         if (ending == Ending::One && is_complete(waiting.jobs().front())) {
             context.world.out << fmt::format(

@@ -50,8 +50,11 @@ class Releases(ProcessTest):
         self.assertNotIn("old-secret", json.dumps(self.job(a, WEB)))
         ran = a.cli("resume", "shop")
         self.assertEqual(ran.code, 4, ran)
-        self.assertIn("release 3 failed", ran.err)
-        self.up(a, old)
+        self.assertIn("release 2 failed", ran.err)
+        self.assertIn("shoal rollback shop/web", ran.err)
+        again = a.cli("up", "--dry-run", "-", stdin=shop("fake/exit:3"))
+        self.assertIn("release: failed -> tried again", again.out)
+        self.assertIn("release: failed -> replaced", self.up(a, old).err)
         self.assertEqual(self.replicas(a), good)
 
     def test_pause_holds_a_release_and_resume_completes_it(self):
@@ -64,6 +67,8 @@ class Releases(ProcessTest):
         self.assertEqual(a.cli("up", "-y", "-d", "-", stdin=shop("example/web:2", delay="5s")).code, 0)
         self.assertIn("the replicas keep running", a.cli("pause", "shop").out)
         self.reaches(a, "paused")
+        same = a.cli("up", "-d", "-", stdin=shop("example/web:2", delay="5s"))
+        self.assertIn("release 2 is paused; to continue: shoal resume shop/web", same.out)
         until(lambda: not any("successor" in slot for slot in self.job(a, WEB)["slots"]), "the batch is done", a)
         self.assertTrue(any(slot.get("outdated") for slot in self.job(a, WEB)["slots"]))
         ran = a.cli("resume", "shop")

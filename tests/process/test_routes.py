@@ -124,6 +124,7 @@ class Routes(RouteTest):
         self.ask(b, "POST /v1/join", body={"seeds": [a.address], "token": self.token_of(a)})
         self.jobs(a)
         self.batches(a)
+        self.history(a)
         self.values(a)
         self.services(a)
         self.images()
@@ -213,6 +214,13 @@ class Routes(RouteTest):
         self.ask(a, "GET /v1/jobs/{name}", "leap")
         self.apply(a, name="work", image="fake/exit:0", batch={"enabled": True})
         self.settles(a, "GET /v1/jobs/{name}", lambda job: job["slots"][0]["attempt"] == 1, name="work")
+
+    def history(self, a):
+        for image in ("x", "y"):
+            self.ask(a, "PUT /v1/jobs/{name}", "past/web", body={"name": "past/web", "image": image, "replicas": 0})
+        for route in ("releases", "diffs", "rollbacks"):
+            self.ask(a, f"GET /v1/{route}/{{name}}", "past")
+        self.ask(a, "POST /v1/rollbacks/{name}", "past", body={"to": "1"})
 
     def values(self, a):
         self.ask(a, "PUT /v1/kv/{key}", "a/b", body={"value": "text"})

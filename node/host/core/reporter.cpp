@@ -24,6 +24,24 @@ std::string no_tcp_to(const std::string& name, const Endpoint& at) {
            std::to_string(at.port) + "/tcp on its host";
 }
 
+// Describes a write that replaces a job. Empty for any other write.
+std::string changed_job_event(const ClusterView& cluster, const agent::EntryChanged& effect) {
+    const store::Version& version = effect.winner;
+    const auto* held = cluster.store().map().held(effect.key);
+    if (!job::is_key(effect.key) || version.tombstone || held == nullptr) return {};
+    const auto parent = held->versions.find(version.parent);
+    if (parent == held->versions.end() || parent->second.tombstone) return {};
+    const auto name = effect.key.substr(agent::kJobPrefix.size());
+    auto out = "job " + name + " was changed through " + display_name(cluster, version.author);
+    const job::Spec* wish = cluster.view().wish(name);
+    if (wish == nullptr || wish->release.at != version.wall) return out;
+    const job::ReleaseInfo& release = wish->release;
+    if (!release.user.empty()) out.append(" by ").append(release.user);
+    out.append(": release ").append(std::to_string(release.number));
+    if (!release.message.empty()) out.append(", ").append(release.message);
+    return out;
+}
+
 }  // namespace
 
 Reporter::Reporter(const Clock& clock, EventLog& log, Endpoint advertised)
@@ -117,6 +135,12 @@ void Reporter::report(const ClusterView& cluster, const agent::EntryChanged& eff
         tell("node", name,
              "the labels of " + name + " were changed through " +
                  display_name(cluster, effect.winner.author));
+    }
+    // What a node learns while it starts or joins is no news.
+    const bool is_news =
+        !remembering_ && (cluster.settled() || effect.winner.author == cluster.self());
+    if (const auto text = changed_job_event(cluster, effect); is_news && !text.empty()) {
+        tell("job", effect.key.substr(agent::kJobPrefix.size()), text);
     }
     if (!effect.conflict) return;
     const auto whose = [&](const store::Version& version) {

@@ -1,6 +1,7 @@
 #include "node/host/features/jobs/feature.h"
 
 #include "node/host/core/node_names.h"
+#include "node/host/features/jobs/history_routes.h"
 #include "node/host/features/jobs/job_routes.h"
 #include "node/host/features/jobs/newer_job.h"
 #include "node/host/features/jobs/time_zones.h"
@@ -20,8 +21,14 @@ constexpr auto kJobShapes = std::to_array<Shape>({
     {"ReleaseLine", "state:text generation:number summary:text"},
     {"JobRelease", "ReleaseLine job:text"},
     {"ReleaseFailure", "reason:text index:number node:text epoch:number"},
-    {"Release", "ReleaseLine wanted:number updated:number healthy:number steady:flag awaits_verdict:flag wait_ms:number failure?:ReleaseFailure"},
-    {"Before", "generation:number image:text"},
+    {"Release", "ReleaseLine number:number wanted:number updated:number healthy:number steady:flag awaits_verdict:flag wait_ms:number failure?:ReleaseFailure"},
+    {"Before", "generation:number release:number image:text"},
+    {"PastRelease", "release:text number:number at:text user:text node:text message:text state:text jobs:[ReleasedJob]"},
+    {"ReleasedJob", "name:text state:text created:flag changed:[text]"},
+    {"FieldChange", "field:text replaces_containers:flag text:text"},
+    {"JobChange", "name:text action:text changes:[FieldChange]"},
+    {"RollbackStep", "JobChange reason:text"},
+    {"RollbackWrite", "Written name:text action:text"},
     {"Losing", "author:text at:text deleted:flag"},
     {"Replica", "state:text node:text epoch:number restarts:number since:text detail:text ports:[number] health:text check_failures:number check_output:text address?:text exit_code?:number"},
     {"Slot", "Replica index:number of?:text outdated?:flag successor?:Replica last_node?:text attempt?:number"},
@@ -35,7 +42,7 @@ constexpr auto kJobRoutes = std::to_array<Route>({
     {"GET", "/v1/jobs", Who::Member, "", "", "[JobLine]", "lists the jobs", list_jobs},
     {"GET", "/v1/jobs/{name}/explain", Who::Member, "", "", "name:text coordinator:text wanted:number healthy:number pending:[Pending] nodes:[Bid] remark?:text release?:ReleaseLine", "explains why replicas of a job are not placed", explain_job},
     {"GET", "/v1/jobs/{name}", Who::Member, "", "", "Job generation:number conflict:flag losing:[Losing] healthy:number release:Release before?:Before slots:[Slot] expires?:text expired?:flag trigger?:text next_run?:text timezone_outdated:flag", "returns a job and its replicas", show_job},
-    {"PUT", "/v1/jobs/{name}", Who::Member, kOfNewWrite, "NewJob", "Written name:text unkept:[text]", "creates or updates a job", put_job},
+    {"PUT", "/v1/jobs/{name}", Who::Member, "acks:number submission:text if_absent:number release:text user:text message:text", "NewJob", "Written name:text unkept:[text] release?:number", "creates or updates a job", put_job},
     {"DELETE", "/v1/jobs/{name}", Who::Member, kOfWrite, "", "Written name:text", "removes a job", delete_job},
     {"POST", "/v1/jobs/{name}/scale", Who::Member, kOfNewWrite, "replicas:number", "Written name:text", "sets the number of replicas of a job", scale_job},
     {"POST", "/v1/jobs/{name}/stop", Who::Member, kOfWrite, "{}", "Written name:text", "stops a job's replicas and remembers their number", stop_job},
@@ -44,6 +51,10 @@ constexpr auto kJobRoutes = std::to_array<Route>({
     {"POST", "/v1/jobs/{name}/renew", Who::Member, kOfWrite, "ttl_ms?:number", "Written name:text", "restarts the time to live of a job", renew_job},
     {"POST", "/v1/jobs/{name}/pause", Who::Member, kOfWrite, "{}", "Written name:text", "pauses the release that is under way", pause_job},
     {"POST", "/v1/jobs/{name}/resume", Who::Member, kOfWrite, "{}", "Written name:text", "resumes a paused release, or tries a failed one again", resume_job},
+    {"GET", "/v1/releases/{name}", Who::Member, "", "", "[PastRelease]", "lists the releases of a job or a project", list_releases},
+    {"GET", "/v1/diffs/{name}", Who::Member, "from:text to:text show_values:flag", "", "from:text to:text jobs:[JobChange]", "compares two releases", diff_releases},
+    {"GET", "/v1/rollbacks/{name}", Who::Member, "to:text show_values:flag", "", "from:text from_id:text to:text jobs:[RollbackStep] removed:[text]", "returns the plan of a rollback", show_rollback},
+    {"POST", "/v1/rollbacks/{name}", Who::Member, "acks:number submission:text release:text user:text message:text", "to:text", "[RollbackWrite]", "returns a job or a project to an earlier release", roll_back},
     {"GET", "/v1/slots", Who::Member, "ending:flag|number", "", "[JobSlot|EndingSlot]", "lists the replicas of all jobs, or the replicas that are still stopping", list_slots},
     {"GET", "/v1/timezones/{name}", Who::Member, "", "", "name:text now:text", "returns the time in a time zone, if this node knows the zone", show_time_zone},
 });

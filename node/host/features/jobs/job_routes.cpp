@@ -3,6 +3,7 @@
 #include "node/api/job_json.h"
 #include "node/host/features/jobs/batch_views.h"
 #include "node/host/features/jobs/ending_view.h"
+#include "node/host/features/jobs/history_routes.h"
 #include "node/host/features/jobs/meant_job.h"
 #include "node/host/features/jobs/operations.h"
 #include "node/host/features/jobs/time_zones.h"
@@ -95,12 +96,18 @@ void put_job(const Call& call) {
         return call.respond(error(Errc::Malformed, "name: the body names '" + spec->name +
                                                        "', the path '" + call.name + "'"));
     }
-    jobs::submit(
-        call.member(), call.caller, std::move(*spec), *options,
-        [name = call.name, respond = call.respond](const OperationResult<WriteReceipt>& written,
-                                                   const std::vector<std::string>& unkept) {
-            respond(answer_write(written, "name", name, json{{"unkept", unkept}}));
-        });
+    const auto release = requested_release(call, *options);
+    if (!release) return call.respond(error(release.error()));
+    const auto done = [name = call.name, respond = call.respond, id = release->id,
+                       cluster = call.member().cluster()](
+                          const OperationResult<WriteReceipt>& written,
+                          const std::vector<std::string>& unkept) {
+        json more{{"unkept", unkept}};
+        const auto* wish = cluster.view().wish(name);
+        if (wish != nullptr && wish->release.id == id) more["release"] = wish->release.number;
+        respond(answer_write(written, "name", name, more));
+    };
+    jobs::submit(call.member(), call.caller, std::move(*spec), *options, done, *release);
 }
 
 void scale_job(const Call& call) {

@@ -1,5 +1,6 @@
 #include "node/host/features/jobs/operations.h"
 
+#include "node/agent/release_records.h"
 #include "node/api/image_name.h"
 #include "node/api/quantities.h"
 #include "node/api/stopped.h"
@@ -68,6 +69,26 @@ void make_room_for_seal(agent::ClientJob& job, const Signer& signer) {
     }
 }
 
+void write_job(Member& member, agent::ClientJob job, bool trusted, const WriteCallback& done) {
+    auto& spec = job.spec;
+    const auto& view = member.cluster().view();
+    // The digest of its image or an implied volume may have made the job too large.
+    if (job.pieces.empty()) job.pieces = job::store_files(spec, member.sight().signer);
+    if (!placement::stored_form(view, spec)) make_room_for_seal(job, member.sight().signer);
+    if (auto refused = job.pieces.empty() ? std::nullopt : refuse_newer(member.sight(), spec)) {
+        return done(reject(std::move(*refused)));
+    }
+    const auto finish = [&member, done, trusted,
+                         spec](const OperationResult<WriteReceipt>& written) {
+        // A write that too few other nodes have confirmed in time is still in effect.
+        const bool stands = written || written.error().code == Errc::TimedOut;
+        if (trusted && stands) permit(member, spec);
+        done(written);
+    };
+    auto completion = completing(member.cluster(), job.submission, subject_of(spec.name), finish);
+    member.submit(std::move(job), std::move(completion));
+}
+
 // While the image is known: the node that runs a replica chooses ports of its host for it before it
 // has the image, and who submits the job can still be told what it would lose.
 void submit_pinned(Member& member, agent::ClientJob job, bool trusted, const SubmitCallback& done) {
@@ -87,23 +108,11 @@ void submit_pinned(Member& member, agent::ClientJob job, bool trusted, const Sub
                             .folders = images::folders_to_keep(image, before, spec.container),
                             .submission = job.submission});
     placement::share_ports(spec, before, placement::can_share_ports(view, member.sight().now));
-    // The digest of its image or an implied volume may have made the job too large.
-    if (job.pieces.empty()) job.pieces = job::store_files(spec, member.sight().signer);
-    if (!placement::stored_form(view, spec)) make_room_for_seal(job, member.sight().signer);
-    if (auto refused = job.pieces.empty() ? std::nullopt : refuse_newer(member.sight(), spec)) {
-        return done(reject(std::move(*refused)), {});
-    }
     std::vector<std::string> unkept;
     if (image) unkept = images::unkept(image->volumes, spec.container);
-    const auto finish = [&member, done, unkept, trusted,
-                         spec](const OperationResult<WriteReceipt>& written) {
-        // A write that too few other nodes have confirmed in time is still in effect.
-        const bool stands = written || written.error().code == Errc::TimedOut;
-        if (trusted && stands) permit(member, spec);
-        done(written, unkept);
-    };
-    auto completion = completing(member.cluster(), job.submission, subject_of(spec.name), finish);
-    member.submit(std::move(job), std::move(completion));
+    write_job(
+        member, std::move(job), trusted,
+        [done, unkept](const OperationResult<WriteReceipt>& written) { done(written, unkept); });
 }
 
 const char* path_suffix_of(Action action) {
@@ -205,7 +214,7 @@ OperationResult<job::Spec> spec_to_change(const Sight& sight, const job::Spec& i
 }  // namespace
 
 void submit(Member& member, const Caller& caller, job::Spec spec, const WriteOptions& options,
-            const SubmitCallback& done) {
+            const SubmitCallback& done, const job::ReleaseInfo& release) {
     const auto allowed = allow(caller, "PUT", {"/v1/jobs/" + spec.name});
     if (!allowed) return done(reject(allowed.error()), {});
     const auto& view = member.cluster().view();
@@ -225,13 +234,25 @@ void submit(Member& member, const Caller& caller, job::Spec spec, const WriteOpt
         return done(reject(zoned.error()), {});
     }
     const images::PullWish wish{.image = spec.container.image};
+    auto request = client_job(member, std::move(spec), options);
+    // A job that is removed after it has run is no release of its project.
+    if (request.spec.remove_after_ms == 0) request.release = release;
     find_image(member, wish, member.clock().wall(),
-               [&member, job = client_job(member, std::move(spec), options),
-                trusted = caller.is_trusted(), done](Result<std::string> pinned) mutable {
+               [&member, job = std::move(request), trusted = caller.is_trusted(),
+                done](Result<std::string> pinned) mutable {
                    if (!pinned) return done(reject(pinned.error()), {});
                    job.spec.container.image = std::move(*pinned);
                    submit_pinned(member, std::move(job), trusted, done);
                });
+}
+
+void restore(Member& member, const Caller& caller, job::Spec spec, const WriteOptions& options,
+             const job::ReleaseInfo& release, const WriteCallback& done) {
+    const auto allowed = allow(caller, "PUT", {"/v1/jobs/" + spec.name});
+    if (!allowed) return done(reject(allowed.error()));
+    auto request = client_job(member, std::move(spec), options);
+    request.release = release;
+    write_job(member, std::move(request), caller.is_trusted(), done);
 }
 
 void change(Member& member, const Caller& caller, const ChangeRequest& request,
@@ -248,6 +269,7 @@ void change(Member& member, const Caller& caller, const ChangeRequest& request,
                             : spec_to_change(member.sight(), *known, request.action);
     if (spec) spec = changed_spec(std::move(*spec), request, member.clock().wall());
     if (!spec) return done(reject(spec.error()));
+    spec->release = agent::release_of(cluster.store(), *spec);
     member.submit(client_job(member, std::move(*spec), options),
                   completing(cluster, options.submission, subject_of(request.name), done));
 }

@@ -18,8 +18,13 @@ using SubmitCallback = std::function<void(const OperationResult<WriteReceipt>& w
                                           const std::vector<std::string>& unkept)>;
 
 // Creates or replaces a job. Pins its image to the digest that the image's name has now.
+// `release` has the ID, user and message of the release that a change makes.
 void submit(Member& member, const Caller& caller, job::Spec spec, const WriteOptions& options,
-            const SubmitCallback& done);
+            const SubmitCallback& done, const job::ReleaseInfo& release = {});
+
+// Writes a job that was accepted before, with the image, ports and volumes that it got then.
+void restore(Member& member, const Caller& caller, job::Spec spec, const WriteOptions& options,
+             const job::ReleaseInfo& release, const WriteCallback& done);
 
 enum class Action : std::uint8_t { Scale, Stop, Start, Restart, Renew, Pause, Resume };
 

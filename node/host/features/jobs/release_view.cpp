@@ -1,5 +1,6 @@
 #include "node/host/features/jobs/release_view.h"
 
+#include "node/agent/release_records.h"
 #include "node/host/core/node_names.h"
 #include "placement/releases/report.h"
 
@@ -29,12 +30,17 @@ void add_release_line(const placement::View& view, const job::Spec& spec, nlohma
 
 void add_release_details(const ClusterView& cluster, const job::Spec& spec, nlohmann::json& out) {
     const auto report = placement::report_release(cluster.view(), spec);
-    if (const auto& before = cluster.view().wish(spec.name)->before) {
-        out["before"] = {{"generation", before->template_gen}, {"image", before->container.image}};
+    const job::Spec& wish = *cluster.view().wish(spec.name);
+    if (const auto& before = wish.before) {
+        out["before"] = {
+            {"generation", before->template_gen},
+            {"release", placement::release_number(before->release, before->template_gen)},
+            {"image", before->container.image}};
     }
     const auto wait = placement::configured_wait(spec, out["slots"].size());
     auto& release = out["release"];
     release.update(release_line(report, spec));
+    release["number"] = agent::release_of(cluster.store(), wish).number;
     release["awaits_verdict"] = report.awaits_verdict;
     release["wait_ms"] = std::chrono::duration_cast<std::chrono::milliseconds>(wait).count();
     if (report.awaits_verdict) release["steady"] = false;

@@ -1,0 +1,184 @@
+// `shoal history NAME` and `shoal diff NAME [FROM [TO]]`.
+#include "cli/deploy/history.h"
+
+#include "cli/frame/commands.h"
+#include "cli/jobs/job.h"
+#include "cli/jobs/named_jobs.h"
+#include "cli/jobs/run_history.h"
+#include "cli/text/human.h"
+#include "cli/text/text.h"
+#include "node/job/release.h"
+
+#include <fmt/format.h>
+
+#include <cstddef>
+#include <memory>
+#include <utility>
+#include <vector>
+
+namespace shoal::cli {
+namespace {
+
+constexpr std::size_t kChangedFieldsShownMax = 4;
+
+struct HistoryArguments {
+    std::string name{};
+    bool releases = false;
+    std::string from{};
+    std::string to{};
+    bool show_values = false;
+};
+
+// One line for each job: "web: image, environment.MODE".
+std::string changed_column(const Json& release, bool is_wide) {
+    std::vector<std::string> lines;
+    for (const auto& job : items_at(release, "jobs")) {
+        auto changed = texts_at(job, "changed");
+        if (!is_wide && changed.size() > kChangedFieldsShownMax) {
+            const auto more = changed.size() - kChangedFieldsShownMax;
+            changed.resize(kChangedFieldsShownMax);
+            changed.push_back(fmt::format("and {} more", more));
+        }
+        if (is_set(job, "created")) changed.emplace_back("created");
+        const auto name = text_at(job, "name");
+        lines.push_back(fmt::format("{}{}{}", name.substr(name.find('/') + 1),
+                                    changed.empty() ? "" : ": ", join(changed, ", ")));
+    }
+    return join(lines, "\n");
+}
+
+Cell release_state_cell(const std::string& state) {
+    if (state == "failed" || state == "rolled-back") return {state, Tone::Bad};
+    if (state == "replaced") return {state, Tone::Plain};
+    return {state, state == "current" ? Tone::Good : Tone::Warning};
+}
+
+Outcome<Exit> show_releases(Context& context, const std::string& subject) {
+    const auto releases =
+        ask_history(context, {.wanted = "list the releases of '" + subject_name(subject) + "'",
+                              .path = "/v1/releases/" + url_escaped(subject)});
+    if (!releases) return failed(releases.error());
+    Table table{{"RELEASE", "AGE", "BY", "STATE", "CHANGED", "MESSAGE"}};
+    table.wrap_last_column(context.width());
+    for (const auto& release : *releases) {
+        const auto user = text_at(release, "user");
+        table.row({{text_at(release, "release")},
+                   {age_of(text_at(release, "at"), context.world.wall())},
+                   {fmt::format("{}{}{}", user, user.empty() ? "" : "@", text_at(release, "node"))},
+                   release_state_cell(text_at(release, "state")),
+                   {changed_column(release, context.wide())},
+                   {text_at(release, "message")}});
+    }
+    print(View{*releases, texts_of(*releases, "release"), context.printed(table), {}},
+          context.flags.shape, context.world.out);
+    return Exit::Ok;
+}
+
+Outcome<Exit> history_command(Context& context, const HistoryArguments& arguments) {
+    const auto subject = release_subject(context, arguments.name, "show the history of");
+    if (!subject) return failed(subject.error());
+    if (arguments.releases || subject->ends_with('/')) return show_releases(context, *subject);
+    const auto job = context.client.call(
+        {.wanted = "show the history of '" + *subject + "'", .path = job_path(*subject)});
+    if (!job) return failed(job.error());
+    if (job->body.contains("trigger")) return show_run_history(context, job->body);
+    return show_releases(context, *subject);
+}
+
+Outcome<Exit> diff_command(Context& context, const HistoryArguments& arguments) {
+    const auto subject = release_subject(context, arguments.name, "compare the releases of");
+    if (!subject) return failed(subject.error());
+    Request request{.wanted = "compare the releases of '" + subject_name(*subject) + "'",
+                    .path = "/v1/diffs/" + url_escaped(*subject)};
+    if (!arguments.from.empty()) request.query.emplace_back("from", arguments.from);
+    if (!arguments.to.empty()) request.query.emplace_back("to", arguments.to);
+    if (arguments.show_values) request.query.emplace_back("show_values", "true");
+    const auto diff = ask_history(context, request);
+    if (!diff) return failed(diff.error());
+    const auto& jobs = items_at(*diff, "jobs");
+    auto text = printable(fmt::format("{}, from release {} to release {}", subject_name(*subject),
+                                      text_at(*diff, "from"), text_at(*diff, "to")));
+    text += jobs.empty() ? ": no differences; the contents of secrets are not compared\n" : "\n";
+    text += job_change_lines(jobs);
+    print(View{*diff, texts_of(jobs, "name"), text, {}}, context.flags.shape, context.world.out);
+    return Exit::Ok;
+}
+
+}  // namespace
+
+Outcome<std::string> release_subject(Context& context, const std::string& word,
+                                     const std::string& verb) {
+    const auto jobs = jobs_to_change(context, std::vector<std::string>(1, word), verb);
+    if (!jobs) return failed(jobs.error());
+    const auto& first = jobs->front();
+    const bool is_project = jobs->size() > 1 || first.starts_with(job_word(word) + "/");
+    return is_project ? first.substr(0, first.find('/') + 1) : first;
+}
+
+std::string subject_name(const std::string& subject) {
+    return subject.ends_with('/') ? subject.substr(0, subject.size() - 1) : subject;
+}
+
+Outcome<Json> ask_history(Context& context, const Request& request) {
+    auto answer = context.client.call(request);
+    if (answer) return std::move(answer->body);
+    if (!answer.error().happened.starts_with("there is nothing at ")) return failed(answer.error());
+    return failed({Exit::Conflict, request.wanted,
+                   "the agent runs an older shoal, which keeps no history of releases",
+                   "upgrade it, or use another node"});
+}
+
+std::string job_change_lines(const Json& jobs) {
+    std::string out;
+    for (const auto& job : jobs) {
+        const auto action = text_at(job, "action");
+        const auto reason = text_at(job, "reason");
+        if (action == "keep" && reason.empty()) continue;
+        out += printable(fmt::format("  {} {}{}{}", action, text_at(job, "name"),
+                                     reason.empty() ? "" : ": ", reason));
+        out += '\n';
+        for (const auto& change : items_at(job, "changes")) {
+            out += fmt::format("    {}\n", printable(text_at(change, "text")));
+        }
+    }
+    return out;
+}
+
+void describe_release(const Context& context, const std::string& message, Request& request) {
+    auto user = context.world.variable("SUDO_USER");
+    if (user.empty()) user = context.world.variable("USER");
+    if (!user.empty() && job::validate(job::ReleaseInfo{.user = user})) {
+        request.query.emplace_back("user", std::move(user));
+    }
+    if (!message.empty()) request.query.emplace_back("message", message);
+}
+
+Outcome<void> check_release_message(const std::string& message) {
+    const auto good = job::validate(job::ReleaseInfo{.message = message});
+    if (good) return {};
+    return failed({Exit::Usage, {}, "--" + good.error().detail, "-m \"new cart\""});
+}
+
+void add_history_commands(Program& program) {
+    auto arguments = std::make_shared<HistoryArguments>();
+    auto listing = program.command(
+        program.root(), "history",
+        "list the releases of a job or a project, or the runs of a scheduled job",
+        [arguments](Context& context) { return history_command(context, *arguments); },
+        {.objects = Objects::Jobs});
+    listing.add_option("NAME", arguments->name, "job or project").required();
+    listing.add_flag("--releases", arguments->releases,
+                     "list the releases of a scheduled or manual job instead of its runs");
+
+    auto comparing = program.command(
+        program.root(), "diff", "show the differences between two releases of a job or a project",
+        [arguments](Context& context) { return diff_command(context, *arguments); },
+        {.objects = Objects::Jobs});
+    comparing.add_option("NAME", arguments->name, "job or project").required();
+    comparing.add_option("FROM", arguments->from, "release number (default: the previous release)");
+    comparing.add_option("TO", arguments->to, "release number (default: the newest release)");
+    comparing.add_flag("--show-values", arguments->show_values,
+                       "show changed variables, labels, commands and file details; never secrets");
+}
+
+}  // namespace shoal::cli

@@ -1,0 +1,205 @@
+// `shoal rollback NAME [--to N]`. The agent makes the plan and carries it out.
+#include "cli/deploy/rollback.h"
+
+#include "cli/deploy/history.h"
+#include "cli/frame/commands.h"
+#include "cli/frame/write.h"
+#include "cli/jobs/wait.h"
+#include "cli/text/text.h"
+
+#include <fmt/format.h>
+
+#include <memory>
+#include <ostream>
+#include <utility>
+#include <vector>
+
+namespace shoal::cli {
+namespace {
+
+struct RollbackArguments {
+    std::string name{};
+    std::string to{};
+    bool has_to = false;
+    std::string message{};
+    bool detach = false;
+    bool dry_run = false;
+    bool show_values = false;
+};
+
+Request rollback_request(const std::string& subject) {
+    return {.wanted = "roll back '" + subject_name(subject) + "'",
+            .path = "/v1/rollbacks/" + url_escaped(subject)};
+}
+
+// "restore shop/web; remove shop/cache". Empty if the plan changes nothing.
+std::string rollback_consequence(const Json& plan) {
+    std::vector<std::string> parts;
+    for (const auto& job : items_at(plan, "jobs")) {
+        const auto action = text_at(job, "action");
+        if (action != "keep") parts.push_back(fmt::format("{} {}", action, text_at(job, "name")));
+    }
+    return join(parts, "; ");
+}
+
+std::string rollback_plan_text(const std::string& subject, const Json& plan) {
+    auto out = printable(fmt::format("{}, from release {} to release {}", subject_name(subject),
+                                     text_at(plan, "from"), text_at(plan, "to")));
+    return out.append("\n").append(job_change_lines(items_at(plan, "jobs")));
+}
+
+void warn_of_removed_jobs(Context& context, const Json& plan) {
+    const auto removed = texts_at(plan, "removed");
+    if (removed.empty()) return;
+    warn(context, fmt::format("jobs that were removed after release {} are not restored: {}",
+                              text_at(plan, "to"), join(removed, ", ")));
+}
+
+// Returns one answer for each job that was written.
+Outcome<Json> send_rollback(Context& context, const std::string& subject, const Json& plan,
+                            const std::string& message) {
+    auto request = rollback_request(subject);
+    request.method = "POST";
+    request.body = Json{{"to", text_at(plan, "to")}};
+    describe_release(context, message, request);
+    auto answers = send(context, std::move(request));
+    if (answers) warn_of(context, std::vector<Json>(answers->begin(), answers->end()));
+    return answers;
+}
+
+// A job has no answer if an earlier attempt of the request has restored it.
+std::vector<Awaited> restored_jobs(const Json& plan, const Json& answers) {
+    std::vector<Awaited> out;
+    for (const auto& job : items_at(plan, "jobs")) {
+        if (text_at(job, "action") != "restore") continue;
+        Awaited awaited{.name = text_at(job, "name")};
+        for (const auto& answer : answers) {
+            if (text_at(answer, "name") != awaited.name) continue;
+            awaited.generation = count_at(answer, "generation");
+        }
+        out.push_back(std::move(awaited));
+    }
+    return out;
+}
+
+View rollback_result(const Json& answers) {
+    View out{answers, texts_of(answers, "name"), {}, {}};
+    for (const auto& answer : answers) {
+        const auto action = text_at(answer, "action");
+        const char* other = action == "stop" ? "stopped" : "removed";
+        out.text += fmt::format("job '{}' {}: {}\n", printable(text_at(answer, "name")),
+                                action == "restore" ? "restored" : other, written(answer));
+    }
+    return out;
+}
+
+Outcome<Exit> apply_rollback(Context& context, const std::string& subject, const Json& plan,
+                             const RollbackArguments& arguments) {
+    const auto answers = send_rollback(context, subject, plan, arguments.message);
+    if (!answers) return failed(answers.error());
+    const View result = rollback_result(*answers);
+    const auto awaited = restored_jobs(plan, *answers);
+    if (arguments.detach || awaited.empty()) {
+        print(result, context.flags.shape, context.world.out);
+        return Exit::Ok;
+    }
+    if (context.talkative()) context.world.err << result.text << std::flush;
+    const bool is_in_project = subject.find('/') != std::string::npos;
+    auto settled =
+        wait_until_settled(context, awaited, is_in_project ? Ending::Project : Ending::List);
+    if (settled && *settled == Exit::Ok && context.talkative()) {
+        context.world.out << printable(fmt::format("{} is rolled back to release {}",
+                                                   subject_name(subject), text_at(plan, "to")))
+                          << '\n';
+    }
+    return settled;
+}
+
+Outcome<Exit> rollback_command(Context& context, const RollbackArguments& arguments) {
+    if (const auto good = check_release_message(arguments.message); !good) {
+        return failed(good.error());
+    }
+    const auto subject = release_subject(context, arguments.name, "roll back");
+    if (!subject) return failed(subject.error());
+    auto request = rollback_request(*subject);
+    if (arguments.has_to) request.query.emplace_back("to", arguments.to);
+    if (arguments.show_values) request.query.emplace_back("show_values", "true");
+    const auto plan = ask_history(context, request);
+    if (!plan) return failed(plan.error());
+    const auto text = rollback_plan_text(*subject, *plan);
+    const auto changes = rollback_consequence(*plan);
+    warn_of_removed_jobs(context, *plan);
+    if (arguments.dry_run) {
+        print(View{*plan,
+                   texts_of(items_at(*plan, "jobs"), "name"),
+                   text + "dry run: nothing was written\n",
+                   {}},
+              context.flags.shape, context.world.out);
+        return Exit::Ok;
+    }
+    if (context.talkative()) context.world.err << text << std::flush;
+    if (changes.empty()) {
+        return failed({Exit::Conflict, request.wanted,
+                       "a rollback to release " + text_at(*plan, "to") + " would change nothing",
+                       "choose a release with --to; to list them: shoal history --releases " +
+                           subject_name(*subject)});
+    }
+    const auto sure = confirm(context, request.wanted, changes);
+    if (!sure) return failed(sure.error());
+    return apply_rollback(context, *subject, *plan, arguments);
+}
+
+// Returns a sentence that says what was done.
+Outcome<std::string> undo_release(Context& context, const std::string& subject,
+                                  const std::string& release_id) {
+    const auto plan = ask_history(context, rollback_request(subject));
+    if (!plan) return failed(plan.error());
+    if (text_at(*plan, "from_id") != release_id) {
+        return std::string{"nothing was rolled back: the newest release is not from this command"};
+    }
+    if (context.talkative()) context.world.err << rollback_plan_text(subject, *plan) << std::flush;
+    if (rollback_consequence(*plan).empty()) return std::string{"there is nothing to roll back"};
+    const auto answers = send_rollback(context, subject, *plan, {});
+    if (!answers) return failed(answers.error());
+    const auto awaited = restored_jobs(*plan, *answers);
+    auto settled = Outcome<Exit>{Exit::Ok};
+    if (!awaited.empty()) settled = wait_until_settled(context, awaited, Ending::Recovery);
+    if (!settled) return failed(settled.error());
+    return fmt::format("project {} {} back to release {}", subject_name(subject),
+                       *settled == Exit::Ok ? "was rolled" : "is still rolling",
+                       text_at(*plan, "to"));
+}
+
+}  // namespace
+
+Failure roll_back_project(Context& context, const std::string& project,
+                          const std::string& release_id, Failure failure) {
+    const auto undone = undo_release(context, project + "/", release_id);
+    failure.happened.append("\n").append(
+        undone ? *undone : "the rollback failed: " + undone.error().happened);
+    failure.hint = fmt::format("shoal history {0}; shoal logs {0}", project);
+    return failure;
+}
+
+void add_rollback_command(Program& program) {
+    auto arguments = std::make_shared<RollbackArguments>();
+    auto command = program.command(
+        program.root(), "rollback", "return a job or a project to an earlier release",
+        [arguments](Context& context) { return rollback_command(context, *arguments); },
+        {.acks = true, .objects = Objects::Jobs});
+    command.add_option("NAME", arguments->name, "job or project").required();
+    command
+        .add_option("--to", arguments->to,
+                    "number of the release (default: the previous one that did not fail)")
+        .type_name("RELEASE")
+        .when_given([raw = arguments.get()] { raw->has_to = true; });
+    command.add_option("-m,--message", arguments->message, "describe the rollback in the history")
+        .type_name("TEXT");
+    command.add_flag("-d,--detach", arguments->detach, "do not wait until the jobs are healthy");
+    command.add_flag("--dry-run", arguments->dry_run, "print the plan, and write nothing");
+    command.add_flag(
+        "--show-values", arguments->show_values,
+        "show changed variables, labels, commands and file details in the plan; never secrets");
+}
+
+}  // namespace shoal::cli

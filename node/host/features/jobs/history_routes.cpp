@@ -1,0 +1,147 @@
+#include "node/host/features/jobs/history_routes.h"
+
+#include "node/host/core/member.h"
+#include "node/host/features/jobs/history_views.h"
+#include "node/host/features/jobs/rollback.h"
+#include "node/host/router/answers.h"
+#include "node/host/router/requests.h"
+
+#include <algorithm>
+#include <iterator>
+#include <optional>
+#include <string>
+#include <utility>
+#include <variant>
+
+namespace shoal::host {
+namespace {
+
+using nlohmann::json;
+
+std::string name_of_caller(const Call& call) {
+    const http::Peer& peer = call.caller.peer;
+    if (const auto* user = std::get_if<http::UnixPeer>(&peer)) {
+        return user->uid == 0 ? "root" : "uid " + std::to_string(user->uid);
+    }
+    if (const auto* relay = std::get_if<http::RelayPeer>(&peer)) {
+        return "node " + to_short(relay->node);
+    }
+    return http::to_string(peer);
+}
+
+// Nothing if the query lacks the parameter.
+Result<std::optional<job::ReleaseInfo>> release_parameter(const Call& call, const char* name,
+                                                          const ReleaseHistory& history) {
+    const auto given = call.request.query.find(name);
+    if (given == call.request.query.end()) return std::optional<job::ReleaseInfo>{};
+    auto release = placement::find_release(history.releases, given->second);
+    if (!release) return fail(release.error());
+    return std::optional<job::ReleaseInfo>{std::move(*release)};
+}
+
+OperationResult<placement::RollbackPlan> checked_plan(const Call& call,
+                                                      const ReleaseHistory& history,
+                                                      const std::optional<job::ReleaseInfo>& to) {
+    auto plan = placement::plan_rollback(call.member().cluster().view(), history.jobs, to);
+    if (!plan) {
+        return reject(plan.error().code, plan.error().detail,
+                      "'shoal history' lists the releases for --to; or deploy the earlier file");
+    }
+    return jobs::prepare_rollback(call.member(), std::move(*plan));
+}
+
+}  // namespace
+
+Result<job::ReleaseInfo> requested_release(const Call& call, const WriteOptions& options) {
+    const auto& query = call.request.query;
+    job::ReleaseInfo out{.id = options.submission, .user = name_of_caller(call)};
+    if (const auto given = query.find("user"); given != query.end()) out.user = given->second;
+    if (const auto given = query.find("release"); given != query.end()) {
+        const auto id = parse_id<SubmissionTag>(given->second);
+        if (!id) return fail(Errc::Malformed, "release: expected 32 hex digits");
+        out.id = *id;
+    }
+    if (const auto given = query.find("message"); given != query.end()) out.message = given->second;
+    if (const auto good = job::validate(out); !good) return fail(good.error());
+    return out;
+}
+
+void list_releases(const Call& call) {
+    const auto& cluster = call.member().cluster();
+    const auto history = history_of(cluster, call.name);
+    call.respond(history ? answer(view_history(cluster, *history)) : error(history.error()));
+}
+
+void diff_releases(const Call& call) {
+    const auto history = history_of(call.member().cluster(), call.name);
+    if (!history) return call.respond(error(history.error()));
+    const auto show_values = flag_of(call.request, "show_values");
+    if (!show_values) return call.respond(error(show_values.error()));
+    const auto from = release_parameter(call, "from", *history);
+    if (!from) return call.respond(error(from.error()));
+    const auto to = release_parameter(call, "to", *history);
+    if (!to) return call.respond(error(to.error()));
+    const auto& all = history->releases;
+    const auto later = *to ? std::find(all.begin(), all.end(), **to) : all.begin();
+    if (!*from && std::next(later) == all.end()) {
+        return call.respond(error(Errc::Conflict, "the history has no release before release " +
+                                                      placement::release_label(*later, all)));
+    }
+    const auto diff =
+        view_release_diff(*history, *from ? **from : *std::next(later), *later, *show_values);
+    call.respond(diff ? answer(*diff) : error(diff.error()));
+}
+
+void show_rollback(const Call& call) {
+    const auto& cluster = call.member().cluster();
+    const auto history = history_of(cluster, call.name);
+    if (!history) return call.respond(error(history.error()));
+    const auto show_values = flag_of(call.request, "show_values");
+    if (!show_values) return call.respond(error(show_values.error()));
+    const auto to = release_parameter(call, "to", *history);
+    if (!to) return call.respond(error(to.error()));
+    const auto plan = checked_plan(call, *history, *to);
+    if (!plan) return call.respond(error(plan.error()));
+    call.respond(answer(view_rollback(cluster, *history, *plan, *show_values)));
+}
+
+void roll_back(const Call& call) {
+    const auto history = history_of(call.member().cluster(), call.name);
+    if (!history) return call.respond(error(history.error()));
+    const auto options = write_options_of(call.request);
+    if (!options) return call.respond(error(options.error()));
+    if (options->if_absent) {
+        return call.respond(error(Errc::Malformed, "if_absent: a rollback changes existing jobs"));
+    }
+    auto release = requested_release(call, *options);
+    if (!release) return call.respond(error(release.error()));
+    // The target is required, so that a repeated request does not go further back.
+    const auto label = call.body.find("to");
+    if (call.body.size() != 1 || label == call.body.end() || !label->is_string()) {
+        return call.respond(error(Errc::Malformed, R"(expected a release, as in {"to": "7"})"));
+    }
+    const auto target = label->get<std::string>();
+    const auto to = placement::find_release(history->releases, target);
+    if (!to) return call.respond(error(to.error()));
+    auto plan = checked_plan(call, *history, *to);
+    if (!plan) return call.respond(error(plan.error()));
+    if (release->message.empty()) release->message = "rollback to release " + target;
+    const auto done = [respond = call.respond](const OperationResult<jobs::RolledBackJobs>& all) {
+        if (!all) return respond(error(all.error()));
+        auto out = json::array();
+        for (const jobs::RolledBackJob& one : *all) {
+            out.push_back({{"name", one.name},
+                           {"action", std::string{to_string(one.action)}},
+                           {"generation", one.receipt.generation},
+                           {"acked", one.receipt.acked},
+                           {"wanted", one.receipt.wanted},
+                           {"missing", one.receipt.missing},
+                           {"submission", to_hex(one.receipt.submission)}});
+        }
+        respond(answer(out));
+    };
+    jobs::carry_out_rollback(call.member(), call.caller, std::move(*plan), *options, *release,
+                             done);
+}
+
+}  // namespace shoal::host

@@ -1,0 +1,200 @@
+#include "node/host/features/jobs/history_views.h"
+
+#include "node/agent/facts.h"
+#include "node/agent/release_records.h"
+#include "node/api/job_diff.h"
+#include "node/api/stopped.h"
+#include "node/host/core/node_names.h"
+#include "node/host/features/jobs/meant_job.h"
+#include "node/host/sys/clock.h"
+#include "placement/releases/report.h"
+
+#include <algorithm>
+#include <iterator>
+#include <string_view>
+#include <utility>
+
+namespace shoal::host {
+namespace {
+
+using nlohmann::json;
+
+static_assert(std::string_view{api::kStoppedLabel} == placement::kStoppedJobLabel);
+
+constexpr std::size_t kRemovedListedMax = 16;
+
+std::vector<api::FieldChange> release_changes(const job::Spec& from, const job::Spec& to) {
+    return api::diff_specs(placement::without_secrets(placement::release_settings(from)),
+                           placement::without_secrets(placement::release_settings(to)));
+}
+
+json release_changes_json(const job::Spec& from, const job::Spec& to, bool show_values) {
+    auto out = json::array();
+    for (const auto& change : release_changes(from, to)) {
+        out.push_back({{"field", change.field},
+                       {"replaces_containers", change.replaces_containers},
+                       {"text", api::change_text(change, show_values)}});
+    }
+    return out;
+}
+
+std::string state_of_version(const placement::View& view, const placement::ReleaseRecord& version) {
+    const job::Spec& in_force = *view.spec(version.spec.name);
+    if (version.until == placement::kNotReplaced) {
+        return std::string{to_string(placement::report_release(view, in_force).state)};
+    }
+    if (placement::is_same_release(version.spec.release, in_force.release)) return "current";
+    if (version.outcome == placement::RecordedOutcome::Failed) return "failed";
+    return version.outcome == placement::RecordedOutcome::RolledBack ? "rolled-back" : "replaced";
+}
+
+// What the release did to one job; null if it left the job alone.
+json released_job_json(const placement::View& view, const placement::JobHistory& history,
+                       const job::ReleaseInfo& release) {
+    const auto is_it = [&](const placement::ReleaseRecord& version) {
+        return placement::is_same_release(version.spec.release, release);
+    };
+    const auto version = std::find_if(history.begin(), history.end(), is_it);
+    if (version == history.end()) return {};
+    // A release that an automatic rollback restored is in the history twice.
+    const auto previous = std::find_if(history.rbegin(), history.rend(), is_it).base();
+    auto changed = json::array();
+    if (previous != history.end()) {
+        for (const auto& change : release_changes(previous->spec, std::prev(previous)->spec)) {
+            changed.push_back(change.field);
+        }
+    }
+    if (version->spec.release.changes_secrets) changed.push_back("secrets");
+    return {{"name", version->spec.name},
+            {"state", state_of_version(view, *version)},
+            {"created", version->spec.release.first == release.number},
+            {"changed", std::move(changed)}};
+}
+
+// A release is in the state of its job that needs the most attention.
+std::string state_of_release(const json& jobs) {
+    for (const char* state : {"failed", "rolled-back", "paused"}) {
+        const auto has_it = [&](const json& one) { return one.at("state") == state; };
+        if (std::any_of(jobs.begin(), jobs.end(), has_it)) return state;
+    }
+    std::string out = "replaced";
+    for (const auto& one : jobs) {
+        auto state = one.at("state").get<std::string>();
+        if (state == "replaced") continue;
+        if (state != "current") return state;
+        out = std::move(state);
+    }
+    return out;
+}
+
+// Null if the job was created after that release.
+Result<const job::Spec*> spec_in_release(const placement::JobHistory& history,
+                                         const job::ReleaseInfo& release) {
+    const job::Spec& current = history.front().spec;
+    const placement::ReleaseRecord* version = placement::version_at(history, release);
+    if (version == nullptr && current.release.first <= release.number) {
+        return fail(placement::missing_version(current.name, release));
+    }
+    return version == nullptr ? nullptr : &version->spec;
+}
+
+// Their history was deleted with them.
+json jobs_removed_since(const ClusterView& cluster, const std::string& project, WallTime since) {
+    auto out = json::array();
+    const auto prefix = job::key_of(project + "/");
+    const auto& all = cluster.store().map().all();
+    for (auto at = all.lower_bound(prefix); at != all.end() && at->first.starts_with(prefix);
+         ++at) {
+        const store::Version& version = at->second.versions.at(at->second.winner);
+        if (version.tombstone && version.wall > since && out.size() < kRemovedListedMax) {
+            out.push_back(at->first.substr(agent::kJobPrefix.size()));
+        }
+    }
+    return out;
+}
+
+}  // namespace
+
+OperationResult<ReleaseHistory> history_of(const ClusterView& cluster, const std::string& name) {
+    const auto& view = cluster.view();
+    ReleaseHistory out;
+    std::vector<std::string> names(1, name);
+    if (view.spec(name) == nullptr) {
+        out.project = name.ends_with('/') ? name.substr(0, name.size() - 1) : name;
+        names = agent::released_jobs(view, out.project);
+    }
+    if (names.empty()) return reject(no_such_job(cluster, out.project, Guess::Near));
+    for (const auto& one : names) {
+        out.jobs.push_back(agent::read_history(cluster.store(), view, one));
+    }
+    out.releases = placement::releases_of(out.jobs);
+    return out;
+}
+
+json view_history(const ClusterView& cluster, const ReleaseHistory& history) {
+    auto out = json::array();
+    for (const job::ReleaseInfo& release : history.releases) {
+        auto jobs = json::array();
+        for (const auto& versions : history.jobs) {
+            auto one = released_job_json(cluster.view(), versions, release);
+            if (!one.is_null()) jobs.push_back(std::move(one));
+        }
+        out.push_back({{"release", placement::release_label(release, history.releases)},
+                       {"number", release.number},
+                       {"at", show_time(release.at)},
+                       {"user", release.user},
+                       {"node", display_name(cluster, release.node)},
+                       {"message", release.message},
+                       {"state", state_of_release(jobs)},
+                       {"jobs", jobs}});
+    }
+    return out;
+}
+
+Result<json> view_release_diff(const ReleaseHistory& history, const job::ReleaseInfo& from,
+                               const job::ReleaseInfo& to, bool show_values) {
+    auto jobs = json::array();
+    for (const auto& versions : history.jobs) {
+        const auto before = spec_in_release(versions, from);
+        if (!before) return fail(before.error());
+        const auto after = spec_in_release(versions, to);
+        if (!after) return fail(after.error());
+        if (*before == *after) continue;
+        const bool is_in_both = *before != nullptr && *after != nullptr;
+        auto changes =
+            is_in_both ? release_changes_json(**before, **after, show_values) : json::array();
+        if (is_in_both && changes.empty()) continue;
+        const char* action = *before == nullptr ? "create" : "remove";
+        jobs.push_back({{"name", versions.front().spec.name},
+                        {"action", is_in_both ? "change" : action},
+                        {"changes", std::move(changes)}});
+    }
+    return json{{"from", placement::release_label(from, history.releases)},
+                {"to", placement::release_label(to, history.releases)},
+                {"jobs", std::move(jobs)}};
+}
+
+json view_rollback(const ClusterView& cluster, const ReleaseHistory& history,
+                   const placement::RollbackPlan& plan, bool show_values) {
+    auto jobs = json::array();
+    for (const placement::RollbackStep& step : plan.steps) {
+        auto changes = json::array();
+        if (step.action == placement::RollbackAction::Restore) {
+            changes = release_changes_json(*cluster.view().wish(step.job), step.spec, show_values);
+        }
+        jobs.push_back({{"name", step.job},
+                        {"action", std::string{to_string(step.action)}},
+                        {"reason", step.reason},
+                        {"changes", std::move(changes)}});
+    }
+    auto removed = history.project.empty()
+                       ? json::array()
+                       : jobs_removed_since(cluster, history.project, plan.to.at);
+    return {{"from", placement::release_label(plan.from, history.releases)},
+            {"from_id", to_hex(plan.from.id)},
+            {"to", placement::release_label(plan.to, history.releases)},
+            {"jobs", std::move(jobs)},
+            {"removed", std::move(removed)}};
+}
+
+}  // namespace shoal::host

@@ -1,0 +1,38 @@
+// The history of a job or a project as JSON (docs/reference/api.md, "Release history").
+#pragma once
+
+#include "node/host/core/operation.h"
+#include "node/host/view/cluster_view.h"
+#include "placement/history/record.h"
+#include "placement/history/rollback.h"
+
+#include <nlohmann/json.hpp>
+#include <string>
+#include <vector>
+
+namespace shoal::host {
+
+struct ReleaseHistory {
+    std::string project{};  // empty for the history of one job
+    std::vector<placement::JobHistory> jobs{};
+    std::vector<job::ReleaseInfo> releases{};  // the newest first
+};
+
+// `name` is a job, or else a project. With a slash at its end it is always a project.
+[[nodiscard]] OperationResult<ReleaseHistory> history_of(const ClusterView& cluster,
+                                                         const std::string& name);
+
+[[nodiscard]] nlohmann::json view_history(const ClusterView& cluster,
+                                          const ReleaseHistory& history);
+
+// Conflict: one of the two versions of a job is no longer kept.
+[[nodiscard]] Result<nlohmann::json> view_release_diff(const ReleaseHistory& history,
+                                                       const job::ReleaseInfo& from,
+                                                       const job::ReleaseInfo& to,
+                                                       bool show_values);
+
+[[nodiscard]] nlohmann::json view_rollback(const ClusterView& cluster,
+                                           const ReleaseHistory& history,
+                                           const placement::RollbackPlan& plan, bool show_values);
+
+}  // namespace shoal::host
