@@ -9,6 +9,7 @@
 #include "chaos/apart.h"
 #include "chaos/batches.h"
 #include "chaos/expiry_run.h"
+#include "chaos/history_run.h"
 #include "chaos/maintenance.h"
 #include "chaos/older_node.h"
 #include "chaos/release_run.h"
@@ -180,6 +181,8 @@ const std::vector<Case>& cases() {
          3,
          false,
          run_story<ReleaseStory::LosesTheJudge>},
+        {Mutant::KeepSecrets, "KeepSecrets", {"S93"}, 3, false, run_history},
+        {Mutant::RollbackMigrates, "RollbackMigrates", {"S94"}, 3, false, run_history},
         {Mutant::OwnSubnetFirst, "OwnSubnetFirst", {"L13"}},
         {Mutant::ForgetSubnetRank, "ForgetSubnetRank", {"S44"}},
         {Mutant::KeepDisputedSubnet, "KeepDisputedSubnet", {"L13"}, 5},

@@ -149,6 +149,7 @@ void Oracles::effect(const Machine& m, const agent::SlotDecided& e) {
     const auto& view = m.agent->placement().view();
     const auto* spec = view.spec(e.slot.job);
     if (spec == nullptr || placed_[e.slot.job] >= spec->template_gen) return;
+    if (spec->release.restores != 0) return;  // A rollback restores a version that has run before.
     for (const auto& after : spec->after) {
         // What changed in this very step may have changed before the award or after it.
         if (process(m).changed.contains(job::key_of(after.job))) continue;

@@ -214,7 +214,7 @@ void Workload::submit(Host host, const std::string& job, std::uint32_t replicas,
     submit(host, std::move(spec));
 }
 
-void Workload::submit(Host host, job::Spec spec) {
+void Workload::submit(Host host, job::Spec spec, std::optional<job::ReleaseInfo> release) {
     const auto request = ++last_request_;
     asked_[request] = oracles_.disks_lost();
     const bool stays = spec.restart == job::RestartPolicy::Always;
@@ -233,7 +233,8 @@ void Workload::submit(Host host, job::Spec spec) {
                                          .spec = std::move(spec),
                                          .submission = submission(),
                                          .wall = cluster_.wall(m),
-                                         .pieces = std::move(pieces)});
+                                         .pieces = std::move(pieces),
+                                         .release = std::move(release)});
 }
 
 // The job may have the device on this host, and there alone.

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 
 namespace shoal::chaos {
@@ -42,7 +43,7 @@ public:
     void write(Host host, const std::string& key);
     void submit(Host host, const std::string& job, std::uint32_t replicas,
                 const std::string& image = "web");
-    void submit(Host host, job::Spec spec);
+    void submit(Host host, job::Spec spec, std::optional<job::ReleaseInfo> release = {});
     void offer_folder(Host host);
     void permit(Host host, const job::Spec& spec);
     void remove(Host host, const std::string& job);
