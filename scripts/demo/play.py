@@ -43,7 +43,7 @@ services:
     image: {make_image.NAME}
     command: [sh, -c, "trap exit INT TERM; echo {PROJECT}-api > /tmp/index.html; httpd -f -p 9000 -h /tmp & wait"]
     restart: always
-    deploy: {{replicas: {APIS}}}
+    deploy: {{replicas: {APIS}, update_config: {{failure_action: rollback}}}}
 """
 BEGAN = time.monotonic()
 
@@ -100,6 +100,18 @@ class Play:
         self.cluster.wait("a page from each replica", all_answer)
         say(f"pages fetched from outside, each with a response from http://api:9000: {found}/{REPLICAS}")
         return found
+
+    def bad_release(self) -> None:
+        """A version of the api that exits at once is rolled back, and the good replicas are left alone."""
+        before = [member.containers() for member in self.members]
+        bad = COMPOSE.replace(f"echo {PROJECT}-api >", f"exit 1; echo {PROJECT}-api >")
+        ran = self.third.agent.cli("up", "-y", "-m", "a bad api", "-", stdin=bad.encode(), timeout=180)
+        if ran.code != 4 or "rolled back to release 1" not in ran.err:
+            raise Failed(f"the bad release was not rolled back: {ran}")
+        self.cluster.wait("only the containers of release 1 run",
+                          lambda: [member.containers() for member in self.members] == before)
+        say("a bad release of the api failed and was rolled back; no good container was replaced")
+        print(self.third.shoal("history", PROJECT).out.rstrip(), flush=True)
 
     def entrances(self) -> None:
         self.cluster.wait(f"a page at port {ENTRANCE} of each node",
@@ -216,6 +228,7 @@ def main() -> None:
     play.boot()
     play.load()
     figures: dict[str, float] = {"running": play.submit(), "pages": play.pages()}
+    play.bad_release()
     play.drain()
     play.kill_agent()
     figures["tree"] = play.kill_tree()
