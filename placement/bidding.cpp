@@ -6,6 +6,7 @@
 #include "placement/maintenance/cordon.h"
 #include "placement/older_nodes.h"
 #include "placement/publishing.h"
+#include "placement/releases/canary.h"
 #include "placement/releases/rules.h"
 #include "placement/slots.h"
 
@@ -223,17 +224,20 @@ std::optional<RefusedSlot> Executor::refusal(const Award& award, const AwardedSl
         return wanted.replaces && epoch <= wanted.replaces->epoch;
     };
     const bool moves = wanted.replaces && wanted.replaces->kind == ReplaceKind::Moved;
+    // A canary and the old replica of its slot do not compete for the slot.
+    const bool as_canary = award.spec.hold.canary != 0;
     // This node has promised the slot already, to another coordinator, and the claim is not in the
     // view yet.
     for (auto at = ledger_.all().lower_bound({slot, 0});
          at != ledger_.all().end() && at->first.slot == slot; ++at) {
         const Promise& promise = at->second;
-        const bool stands =
-            !promise.draining && promise.spec.template_gen >= award.spec.template_gen;
+        const bool stands = !promise.draining &&
+                            promise.spec.template_gen >= award.spec.template_gen &&
+                            is_canary(view_, promise) == as_canary;
         if (stands && !replaced(promise.epoch)) return because(Refusal::Taken);
     }
     for (const Held& held : view_.claims_of(slot)) {
-        if (!is_live(held.claim.state)) continue;
+        if (!is_live(held.claim.state) || held.claim.canary != as_canary) continue;
         // A healthy replica of a newer template runs: the awarded one would be stopped as soon as
         // it ran.
         const bool newer_runs =

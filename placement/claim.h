@@ -135,6 +135,7 @@ struct Claim {
     bool watched = false;         // healthy, and within the monitor period of its release
     std::string stumbled{};       // how it first failed while it was monitored; this never clears
     bool waits_for_stop = false;  // it starts when the replica in `replaces` has stopped
+    bool canary = false;          // it stays on trial, beside the old replica, until it is promoted
     friend bool operator==(const Claim&, const Claim&) = default;
 };
 
@@ -142,7 +143,7 @@ auto fields(Is<Claim> auto& v) {
     return std::tie(v.slot, v.epoch, v.template_gen, v.template_hash, v.replaces, v.state, v.since,
                     v.token, v.need, v.host_ports, v.restarts, v.exit_code, v.detail, v.serves,
                     v.health, v.check_failures, v.check_output, v.on_trial, v.of_node,
-                    v.host_port_counts, v.watched, v.stumbled, v.waits_for_stop);
+                    v.host_port_counts, v.watched, v.stumbled, v.waits_for_stop, v.canary);
 }
 
 // Returns the published host ports. A claim does not say their protocols, so all count as TCP.

@@ -99,6 +99,7 @@ private:
         std::optional<Instant> takeover{};
         Instant again = kNever;  // when time alone changes something
         RolloutRules rules{};
+        std::vector<Need> canaries{};  // to be placed beside the replicas above
 
         // The job as a new replica of that slot gets it.
         [[nodiscard]] const job::Spec& spec_for(const View& view, std::uint32_t index) const {

@@ -4,6 +4,7 @@
 #include "node/base/mutant.h"
 #include "placement/batch/batch.h"
 #include "placement/publishing.h"
+#include "placement/releases/canary.h"
 
 #include <algorithm>
 #include <utility>
@@ -52,6 +53,7 @@ Instant Executor::wakeup() const {
 // ---- what is said of a promise
 
 Claim Executor::claim_of(const Promise& promise, const Run& run) const {
+    const bool canary = is_canary(view_, promise);
     return {.slot = promise.slot,
             .epoch = promise.epoch,
             .template_gen = promise.spec.template_gen,
@@ -69,11 +71,12 @@ Claim Executor::claim_of(const Promise& promise, const Run& run) const {
             .health = run.watch.health(),
             .check_failures = run.watch.failures(),
             .check_output = run.watch.output(),
-            .on_trial = run.trial_ends != kNever,
+            .on_trial = run.trial_ends != kNever || (canary && !SHOAL_MUTANT(TrialEndsCanary)),
             .host_port_counts = published_port_counts(promise),
             .watched = run.monitor.is_running(),
             .stumbled = run.monitor.stumble(),
-            .waits_for_stop = run.waits_for_stop};
+            .waits_for_stop = run.waits_for_stop,
+            .canary = canary};
 }
 
 void Executor::say(const ContainerId& id, Effects& out) const {
@@ -302,7 +305,9 @@ void Executor::give_up(const ContainerId& id, ClaimState state, bool of_node, Ef
     run.trial_ends = kNever;
     run.monitor.suspend();
     const Promise& promise = *ledger_.find(id);
-    if (state == ClaimState::Failed && !of_node && trouble_.empty()) {
+    // A canary that exits has failed, whatever its status.
+    const bool has_failed = state == ClaimState::Failed || is_canary(view_, promise);
+    if (has_failed && !of_node && trouble_.empty()) {
         run.monitor.fail(view_, promise.spec, run.detail, true);
     }
     std::optional<Claim> claim = claim_of(promise, run);

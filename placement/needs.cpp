@@ -6,7 +6,9 @@
 #include "placement/coordinator.h"
 #include "placement/maintenance/cordon.h"
 #include "placement/older_nodes.h"
+#include "placement/releases/canary.h"
 #include "placement/slots.h"
+#include "placement/waiting.h"
 
 #include <algorithm>
 #include <tuple>
@@ -21,6 +23,13 @@ std::vector<Need> of_one_template(std::vector<Need> needs, std::uint32_t rounds_
     const auto is_other = [&](const Need& need) { return need.fallback != fallback; };
     if (!std::all_of(needs.begin(), needs.end(), is_other)) std::erase_if(needs, is_other);
     return needs;
+}
+
+// Canaries that wait for other jobs do not hold up the old replicas that are needed.
+void add_canaries(const View& view, const job::Spec& spec, const std::vector<Need>& canaries,
+                  std::vector<Need>& needs) {
+    if (canaries.empty() || (!needs.empty() && waits_for(view, spec))) return;
+    needs.insert(needs.end(), canaries.begin(), canaries.end());
 }
 
 }  // namespace
@@ -78,6 +87,10 @@ Coordinator::Holding Coordinator::holding_of(std::uint32_t index, Survey& survey
     std::tuple<bool, bool, Epoch> most{};  // is held, is current, epoch
     for (const auto& [key, claim] : view_.claims_at({spec.name, index})) {
         const NodeId& node = key.first;
+        if (claim.canary && spec.hold.canary != 0) {  // It does not fill the slot.
+            note_failure(now, node, claim, spec);
+            continue;
+        }
         const bool ends =
             is_over(claim, next) || (claim.state == ClaimState::Complete && is_over(claim, spec));
         if (ends && out.end != ClaimState::Complete) out.end = claim.state;
@@ -200,6 +213,11 @@ void Coordinator::look_at(const Holding& holding, Survey& survey) const {
     } else if (claim.on_trial) {
         ++survey.on_trial;
     }
+    if (claim.slot.index < survey.rules.canaries) {
+        const auto canary =
+            canary_need(view_, config_.delays, {*holding.node, claim}, survey.now, survey.again);
+        if (canary) survey.canaries.push_back(*canary);
+    }
     tell_unseen(holding, survey);
 }
 
@@ -251,9 +269,10 @@ std::vector<Need> Coordinator::needs(Instant now, const job::Spec& spec, Job& jo
             if (!open.contains(slot.index)) look_at(slot, survey);
         }
         if (survey.missing.empty()) job.not_placed.clear();
-        if (survey.due.empty()) job.not_changed.clear();
+        if (survey.due.empty() && survey.canaries.empty()) job.not_changed.clear();
         auto changes = changes_of(survey, wanted.size());
         if (!changes.empty()) survey.missing = std::move(changes);
+        add_canaries(view_, spec, survey.canaries, survey.missing);
         again = std::min(again, survey.again);
         return of_one_template(std::move(survey.missing), job.failures);
     };

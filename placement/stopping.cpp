@@ -2,6 +2,7 @@
 #include "node/base/mutant.h"
 #include "placement/executor.h"
 #include "placement/maintenance/cordon.h"
+#include "placement/releases/canary.h"
 #include "placement/releases/rules.h"
 #include "placement/slots.h"
 
@@ -57,6 +58,7 @@ std::optional<StopReason> Executor::evidence(Instant now, const ContainerId& id,
 
 // Whether the slot has run to its end with the job's present template, on any node.
 bool Executor::is_done(const SlotId& slot, const job::Spec& spec) const {
+    if (spec.hold.canary != 0) return false;  // The end of a canary stops no old replica.
     const auto& claims = view_.claims_at(slot);
     return std::any_of(claims.begin(), claims.end(), [&](const auto& item) {
         return item.second.state == ClaimState::Complete && is_over(item.second, spec);
@@ -120,6 +122,9 @@ void Executor::reconsider(Instant now, const ContainerId& id, Effects& out) {
         stop(now, id, *reason, out);
     } else if (run->waits_for_stop && !predecessor_runs(view_, *ledger_.find(id))) {
         launch(now, id, out);
+    } else if (const Claim* told = told_before(id);
+               told != nullptr && told->canary != is_canary(view_, *ledger_.find(id))) {
+        say(id, out);  // The canary was promoted.
     }
 }
 
@@ -162,7 +167,8 @@ bool Executor::is_done_better(const Claim& failed) const {
         const auto& [node, epoch] = item.first;
         const bool there = node == view_.self ? runs_.find({failed.slot, epoch}) != nullptr
                                               : view_.is_present(node);
-        const bool fills_in = epoch > failed.epoch && view_.is_fallback(item.second);
+        const bool fills_in =
+            !failed.canary && epoch > failed.epoch && view_.is_fallback(item.second);
         return there && stands(item.second) && (fills_in || !view_.is_outdated(item.second));
     });
 }

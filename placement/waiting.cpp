@@ -55,7 +55,9 @@ Progress progress_of(const View& view, const job::Spec& spec, After::Condition c
         bool failed = false;
         bool live = false;
         for (const Held& held : view.claims_of({spec.name, slot.index})) {
-            if (view.is_outdated(held.claim)) continue;
+            // Until the canaries are promoted, the other slots are as far as they can get.
+            const bool stays_old = spec.hold.canary != 0 && slot.index >= spec.hold.canary;
+            if (view.is_outdated(held.claim) && !stays_old) continue;
             met = met || is_met(view, held, condition);
             failed = failed || held.claim.state == ClaimState::Failed;
             live = live || is_live(held.claim.state);

@@ -30,7 +30,7 @@ std::vector<ComparedField> compared_fields() {
     const void* end = &spec.container + 1;
     std::vector<ComparedField> out;
     job::each_member(spec, [&](const job::Member& row, const auto& /*form*/, const auto& field) {
-        if (std::string_view{row.name} == "hold") return;  // Only `pause` and `resume` set it.
+        if (std::string_view{row.name} == "hold") return;  // It describes one release only.
         const std::less<> precedes{};
         const void* address = &field;
         const bool in_template = !precedes(address, begin) && precedes(address, end);

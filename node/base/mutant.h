@@ -110,6 +110,7 @@ enum class Mutant : std::uint8_t {
     LostNodeStumbles,       // the loss of a node counts as a failure of its new replica
     BeforeOnNewData,        // the last good version opens a volume that a newer one has used
     AlwaysStartFirst,       // `order: stop-first` is ignored
+    TrialEndsCanary,        // a canary replaces the old replica when its trial time has passed
     // subnets
     OwnSubnetFirst,      // of two claims of a subnet every node prefers its own
     ForgetSubnetRank,    // a node that restarts claims its subnet as a newcomer would

@@ -135,6 +135,8 @@ void each_member(Is<RollbackPolicy> auto& policy, auto&& see) {
 
 void each_member(Is<Hold> auto& hold, auto&& see) {
     see(Member{"paused", "replace no further replicas until the job is resumed", "", "", 4}, form::Plain{}, hold.paused);
+    see(Member{"canary", "number of replicas of a new version that run beside the old ones until the job is promoted", "", "", 4}, form::Plain{}, hold.canary);
+    see(Member{"weight", "percentage of new connections that the canaries receive together, from 1 to 99; default: the share of one replica each", "", "", 4}, form::Plain{}, hold.weight);
 }
 
 void each_member(Is<After> auto& after, auto&& see) {
@@ -232,7 +234,7 @@ void each_member(Is<Spec> auto& spec, auto&& see) {
     see(Member{"after", "jobs to wait for before this job is first placed"}, kPlain, spec.after);
     see(Member{"update", "how replicas are replaced when the containers change, see below"}, form::Sparse{}, spec.update);
     see(Member{"rollback", "how replicas return to the last good version, see below"}, form::Sparse{}, spec.rollback);
-    see(Member{"hold", "whether the release that is under way is paused, see below"}, form::Sparse{}, spec.hold);
+    see(Member{"hold", "whether the release that is under way is paused or has canaries, see below"}, form::Sparse{}, spec.hold);
 }
 
 // clang-format on

@@ -1,8 +1,10 @@
 #include "node/job/release.h"
 
 #include "node/base/ascii.h"
+#include "node/job/port_range.h"
 #include "node/job/spec.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <string>
 
@@ -46,6 +48,40 @@ Result<void> validate(const UpdatePolicy& update, const RollbackPolicy& rollback
     }
     if (auto good = validate_policy(update, "update"); !good) return good;
     return validate_policy(rollback.settings, "rollback");
+}
+
+Result<void> validate(const Hold& hold) {
+    if (hold.canary > kReplicasMax) {
+        return fail(Errc::Malformed, "hold.canary: expected at most 10000 replicas, such as 1");
+    }
+    if (hold.weight > kCanaryWeightMax) {
+        return fail(Errc::Malformed, "hold.weight: expected a percentage from 1 to 99, such as 10");
+    }
+    if (hold.weight != 0 && hold.canary == 0) {
+        return fail(Errc::Malformed, "hold.weight: it needs canaries; set hold.canary too");
+    }
+    return {};
+}
+
+std::string exclusive_resource(const Template& container) {
+    if (!volumes_of(container.mounts, 0).empty()) return "volume";
+    const bool on_host = container.publish == Publish::Host || container.process.host_network;
+    const auto& ports = container.ports;
+    const bool has_port = std::any_of(ports.begin(), ports.end(), [&](const PortWish& port) {
+        return names_host_port(port) && (on_host || !port.host_ip.empty());
+    });
+    return has_port ? "host port" : "";
+}
+
+std::string canary_obstacle(const Spec& spec) {
+    if (is_batch(spec)) return "a batch or scheduled job cannot have canaries";
+    if (spec.global) return "a global job has one replica on each node, and cannot have canaries";
+    if (spec.update.order == UpdateOrder::StopFirst) {
+        return "a canary runs beside the old replica, which 'order: stop-first' forbids";
+    }
+    const auto resource = exclusive_resource(spec.container);
+    if (resource.empty()) return {};
+    return "a canary runs beside the old replica, but both would need the same " + resource;
 }
 
 }  // namespace shoal::job

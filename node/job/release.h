@@ -8,16 +8,21 @@
 #include <cstdint>
 #include <limits>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <tuple>
 
 namespace shoal::job {
+
+struct Spec;
+struct Template;
 
 // The value of a number that the job does not set. 0 has a meaning of its own.
 inline constexpr std::uint32_t kUnset = std::numeric_limits<std::uint32_t>::max();
 inline constexpr std::uint32_t kDefaultTrialMs = 5'000;  // of an update's delay and monitor period
 inline constexpr std::uint32_t kReleaseSpanMax = 24U * 3'600'000U;
 inline constexpr std::uint32_t kRatioOne = 1'000'000;  // ratios are counted in millionths
+inline constexpr std::uint32_t kCanaryWeightMax = 99;  // in percent
 
 enum class UpdateOrder : std::uint8_t { Default = 0, StartFirst = 1, StopFirst = 2 };
 
@@ -60,12 +65,16 @@ auto fields(Is<RollbackPolicy> auto& v) {
 // How a user holds back the release that is under way.
 struct Hold {
     bool paused = false;
+    std::uint32_t canary = 0;  // so many of the lowest slots get a canary beside their old replica
+    std::uint32_t weight = 0;  // their percentage of new connections; 0: a replica's share each
     Rest rest{};
     friend bool operator==(const Hold&, const Hold&) = default;
+
+    void clear_canary() { canary = weight = 0; }
 };
 
 auto fields(Is<Hold> auto& v) {
-    return std::tie(v.paused, v.rest);
+    return std::tie(v.paused, v.canary, v.weight, v.rest);
 }
 
 [[nodiscard]] constexpr std::uint32_t set_or(std::uint32_t value, std::uint32_t otherwise) {
@@ -76,5 +85,12 @@ auto fields(Is<Hold> auto& v) {
 [[nodiscard]] std::optional<std::uint32_t> parse_ratio(std::string_view text);
 
 [[nodiscard]] Result<void> validate(const UpdatePolicy& update, const RollbackPolicy& rollback);
+[[nodiscard]] Result<void> validate(const Hold& hold);
+
+// What the old and the new replica cannot have at the same time: "volume", "host port" or nothing.
+[[nodiscard]] std::string exclusive_resource(const Template& container);
+
+// Why the job cannot have canaries; empty if it can.
+[[nodiscard]] std::string canary_obstacle(const Spec& spec);
 
 }  // namespace shoal::job

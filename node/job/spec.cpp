@@ -119,6 +119,7 @@ Result<void> validate_after(const Spec& spec) {
 
 Result<void> validate_release(const Spec& spec) {
     if (auto good = validate(spec.update, spec.rollback); !good) return good;
+    if (auto good = validate(spec.hold); !good) return good;
     if (!spec.before) return {};
     return validate(with_template(spec, *spec.before));
 }

@@ -41,7 +41,8 @@ private:
             return {DrainState::Running, "it runs to completion"};
         if (spec.global) return {DrainState::Global, "it runs on every node"};
         for (const auto& [owner, other] : view_.claims_at(claim.slot)) {
-            if (is_elsewhere(owner.first) && other.state <= ClaimState::Healthy) {
+            if (is_elsewhere(owner.first) && other.state <= ClaimState::Healthy &&
+                other.canary == claim.canary) {
                 return {DrainState::Moving,
                         "its replacement is starting on " + view_.name_of(owner.first)};
             }
@@ -64,6 +65,7 @@ private:
              at != view_.claims.end() && at->first.job == spec.name; ++at) {
             for (const auto& [owner, claim] : at->second) {
                 if (!is_elsewhere(owner.first) || !is_live(claim.state) || stands(claim)) continue;
+                if (claim.canary) continue;  // Moves do not wait for it.
                 if (claim.state <= ClaimState::Healthy) {
                     return {DrainState::Moving, "other replicas of the job are starting first"};
                 }

@@ -48,6 +48,18 @@ bool gets_verdicts(const View& view, Instant now, const job::Spec& spec) {
     return serves && common_level(view, now).level >= kReleaseLevel;
 }
 
+// Canaries need a last good template to run beside. A submission that continues a release can
+// adjust its canaries, but it neither promotes them nor brings them back after a promotion.
+void set_canaries(job::Spec& spec, const job::Hold& requested, const job::Spec& stored,
+                  bool is_submission) {
+    if (!spec.before || spec.before->template_gen == spec.template_gen) return;
+    const bool keeps = is_submission && spec.template_gen == stored.template_gen &&
+                       (requested.canary == 0 || stored.hold.canary == 0);
+    const job::Hold& source = keeps ? stored.hold : requested;
+    spec.hold.canary = source.canary;
+    spec.hold.weight = source.weight;
+}
+
 }  // namespace
 
 job::Spec accept_job(const View& view, Instant now, job::Spec spec, const job::Spec* stored,
@@ -60,6 +72,8 @@ job::Spec accept_job(const View& view, Instant now, job::Spec spec, const job::S
     const std::uint64_t asked = std::exchange(spec.template_gen, generation);
     spec.template_hash = job::template_hash(spec.container);
     spec.before.reset();
+    const job::Hold requested = spec.hold;
+    spec.hold.clear_canary();
     if (stored == nullptr || job::changes_batch(*stored, spec)) return spec;
     const InForce current = in_force(*stored, view.notes.joined(spec.name));
     const ReleasePhase phase = current.release.phase;
@@ -83,10 +97,11 @@ job::Spec accept_job(const View& view, Instant now, job::Spec spec, const job::S
             spec.template_gen = good->template_gen;
             spec.template_hash = good->template_hash;
         }
-        if (gets_verdicts(view, now, spec)) spec.before = std::move(good);
+        if (requested.canary != 0 || gets_verdicts(view, now, spec)) spec.before = std::move(good);
     }
     // The last good template may not suit the rest of the job any more.
     if (spec.before && !job::validate(spec)) spec.before.reset();
+    set_canaries(spec, requested, *stored, asked == 0);
     return spec;
 }
 

@@ -39,8 +39,11 @@ InForce in_force(const job::Spec& wish, const Note& note) {
         if (SHOAL_MUTANT(RollBackAsNew)) out.spec.template_gen = wish.template_gen;
         out.spec.hold = {};
     } else if (phase == ReleasePhase::Unproven || phase == ReleasePhase::Failed) {
-        out.release.fallback =
-            std::make_shared<const job::Spec>(job::with_template(out.spec, *wish.before));
+        job::Spec fallback = job::with_template(out.spec, *wish.before);
+        fallback.hold.clear_canary();  // An award with it is not for a canary.
+        out.release.fallback = std::make_shared<const job::Spec>(std::move(fallback));
+    } else {
+        out.spec.hold.clear_canary();
     }
     return out;
 }

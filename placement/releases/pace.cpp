@@ -1,6 +1,7 @@
 #include "placement/releases/pace.h"
 
 #include "node/base/mutant.h"
+#include "placement/releases/canary.h"
 #include "placement/slots.h"
 
 #include <algorithm>
@@ -81,7 +82,9 @@ Stumbles stumbles_of(const View& view, const job::Spec& spec, const Pace& pace) 
         if (!out.first) out.first = Held{found->first.first, found->second};
     }
     if (failed == 0) return out;
-    const std::uint64_t slots = std::max<std::uint64_t>(failed, wanted_slots(view, spec).size());
+    const std::uint64_t released =
+        spec.hold.canary != 0 ? canary_count(spec) : wanted_slots(view, spec).size();
+    const std::uint64_t slots = std::max(failed, released);
     out.too_many = failed * job::kRatioOne > slots * pace.max_failure_ratio;
     return out;
 }

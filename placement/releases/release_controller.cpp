@@ -23,6 +23,7 @@ bool has_proven_replica(const View& view, const job::Spec& spec, std::uint32_t i
 }
 
 bool is_proven(const View& view, const job::Spec& spec) {
+    if (spec.hold.canary != 0) return false;
     const auto slots = wanted_slots(view, spec);
     return !slots.empty() && std::all_of(slots.begin(), slots.end(), [&](const WantedSlot& slot) {
         return has_proven_replica(view, spec, slot.index);
@@ -85,7 +86,8 @@ void ReleaseController::follow(const std::string& name, Effects& out) {
         reported_.erase(name);
         return;
     }
-    const Release release{view_.wish(name)->template_gen, phase, spec->hold.paused};
+    const Release release{view_.wish(name)->template_gen, phase, spec->hold.paused,
+                          spec->hold.canary != 0};
     const auto [known, is_new] = reported_.try_emplace(name, release);
     if (!is_new && std::exchange(known->second, release) == release) return;
     // A release that had ended before this node first saw it is no event.

@@ -34,6 +34,7 @@ private:
         std::uint64_t generation = 0;
         ReleasePhase phase = ReleasePhase::None;
         bool paused = false;
+        bool has_canaries = false;
         friend bool operator==(const Release&, const Release&) = default;
     };
 

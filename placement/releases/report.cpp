@@ -1,5 +1,6 @@
 #include "placement/releases/report.h"
 
+#include "placement/releases/canary.h"
 #include "placement/releases/pace.h"
 #include "placement/slots.h"
 
@@ -30,6 +31,8 @@ std::string_view to_string(ReleaseState state) {
             return "failed";
         case ReleaseState::RolledBack:
             return "rolled-back";
+        case ReleaseState::Canary:
+            return "canary";
     }
     return "current";
 }
@@ -49,6 +52,10 @@ ReleaseReport report_release(const View& view, const job::Spec& spec) {
     // A stopped job has nothing to release.
     const bool has_slots = !wanted_slots(view, spec).empty();
     out.awaits_verdict = has_slots && phase == ReleasePhase::Unproven;
+    if (out.awaits_verdict && spec.hold.canary != 0) {
+        out.canary =
+            CanaryReport{canary_count(spec), ready_canaries(view, spec), canary_weight(spec)};
+    }
     const bool is_replacing =
         has_slots && phase != ReleasePhase::Proven && has_outdated_replicas(view, spec);
     if (!out.awaits_verdict && !is_replacing) {
@@ -56,6 +63,11 @@ ReleaseReport report_release(const View& view, const job::Spec& spec) {
     } else if (spec.hold.paused) {
         out.state = ReleaseState::Paused;
         out.reason = release + " is paused";
+    } else if (out.canary) {
+        out.state = ReleaseState::Canary;
+        out.reason = release + " is a canary: " + std::to_string(out.canary->ready) + " of " +
+                     std::to_string(out.canary->wanted) + " ready, weight " +
+                     std::to_string(out.canary->weight) + "%";
     } else {
         out.state = ReleaseState::Rolling;
         out.reason = release + " is rolling out";

@@ -11,10 +11,16 @@
 
 namespace shoal::placement {
 
-enum class ReleaseState : std::uint8_t { Current, Rolling, Paused, Failed, RolledBack };
+enum class ReleaseState : std::uint8_t { Current, Rolling, Paused, Failed, RolledBack, Canary };
 
-// "current", "rolling", "paused", "failed" or "rolled-back"
+// "current", "rolling", "paused", "failed", "rolled-back" or "canary"
 [[nodiscard]] std::string_view to_string(ReleaseState state);
+
+struct CanaryReport {
+    std::uint32_t wanted = 0;
+    std::uint32_t ready = 0;
+    std::uint32_t weight = 0;  // in percent
+};
 
 struct ReleaseReport {
     ReleaseState state = ReleaseState::Current;
@@ -23,6 +29,7 @@ struct ReleaseReport {
     std::optional<ReleaseVerdict> failure{};
     // "release 8 failed: web.0 on n2: its health check failed 2 times"
     std::string reason{};
+    std::optional<CanaryReport> canary{};  // until the promotion, also during a pause
 };
 
 // `spec` is the job in force.

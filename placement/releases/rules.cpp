@@ -1,6 +1,7 @@
 #include "placement/releases/rules.h"
 
 #include "node/base/mutant.h"
+#include "placement/releases/canary.h"
 #include "placement/slots.h"
 #include "placement/waiting.h"
 
@@ -57,10 +58,13 @@ RolloutRules rollout_rules(const View& view, const job::Spec& spec) {
     const ReleasePhase phase = view.release(spec.name).phase;
     const bool is_paused = spec.hold.paused && phase != ReleasePhase::Proven;
     RolloutRules out{.pace = pace_of(view, spec),
-                     .held = is_paused || phase == ReleasePhase::Failed};
+                     .held = is_paused || phase == ReleasePhase::Failed || spec.hold.canary != 0};
     const Stumbles stumbles = stumbles_of(view, spec, out.pace);
     out.tolerates = stumbles.first.has_value() && !stumbles.too_many;
     out.halted = stumbles.too_many && phase == ReleasePhase::Unproven;
+    if (phase == ReleasePhase::Unproven && !is_paused && !out.halted) {
+        out.canaries = canary_count(spec);
+    }
     return out;
 }
 
@@ -115,6 +119,7 @@ bool predecessor_runs(const View& view, const Promise& promise) {
 
 std::optional<StopReason> release_stop_reason(const View& view, const Claim& ours) {
     if (is_withdrawn(view, ours)) return StopReason::Cancelled;
+    if (const auto reason = canary_stop_reason(view, ours)) return reason;
     // Only the coordinator decides when the replica of an absent node counts as lost.
     if (ours.waits_for_stop && ours.replaces && !view.is_present(ours.replaces->node)) {
         return StopReason::Cancelled;

@@ -23,6 +23,7 @@ struct RolloutRules {
     bool held = false;
     bool tolerates = false;  // some new replicas have failed, and the rollout goes on without them
     bool halted = false;     // too many have, and the verdict is not in the view yet
+    std::uint32_t canaries = 0;  // so many of the lowest slots get a canary
 };
 
 [[nodiscard]] RolloutRules rollout_rules(const View& view, const job::Spec& spec);
