@@ -1,8 +1,11 @@
 #include "node/catalog/services.h"
 
+#include "placement/releases/canary.h"
+
 #include <algorithm>
 #include <cstddef>
 #include <iterator>
+#include <numeric>
 #include <utility>
 
 namespace shoal::catalog {
@@ -77,6 +80,24 @@ std::vector<Instance> instances_of(const Sources& sources,
     return out;
 }
 
+// Sets the weights so that the canaries that answer get `percent` of the connections together.
+void weigh_canaries(std::uint32_t percent, std::vector<Instance>& instances) {
+    constexpr std::uint32_t kSrvWeightMax = 65'535;
+    std::uint32_t canaries = 0;
+    std::uint32_t others = 0;
+    for (const Instance& instance : instances) {
+        if (instance.answers) ++(instance.canary ? canaries : others);
+    }
+    if (canaries == 0 || others == 0) return;
+    const std::uint32_t of_canary = percent * others;
+    const std::uint32_t of_other = (100 - percent) * canaries;
+    const std::uint32_t divisor =
+        std::max(std::gcd(of_canary, of_other), std::max(of_canary, of_other) / kSrvWeightMax + 1);
+    for (Instance& instance : instances) {
+        instance.weight = std::max(1U, (instance.canary ? of_canary : of_other) / divisor);
+    }
+}
+
 }  // namespace
 
 const Door* main_door(const Instance& instance) {
@@ -139,10 +160,16 @@ Service service_of(const Sources& sources, const job::Spec& spec) {
                           .answers = one.is_healthy() && one.trust == needed,
                           .state = std::string{to_string(claim.state)},
                           .since = claim.since,
-                          .detail = claim.detail.empty() ? claim.check_output : claim.detail};
+                          .detail = claim.detail.empty() ? claim.check_output : claim.detail,
+                          .canary = claim.canary};
         describe_node(sources, *one.node, instance);
         if (spec.global) instance.slot = instance.node_name;
+        // Clients tell instances apart by an ID that is made of the slot.
+        if (claim.canary) instance.slot += "-canary";
         out.instances.push_back(std::move(instance));
+    }
+    if (const auto percent = placement::canary_weight(spec); percent != 0) {
+        weigh_canaries(percent, out.instances);
     }
     return out;
 }

@@ -39,8 +39,9 @@ struct Instance {
     // Of what was registered:
     std::vector<std::string> tags{};
     std::map<std::string, std::string> labels{};
-    std::uint32_t weight = 1;
+    std::uint32_t weight = 1;  // also of the replicas of a job that has canaries
     Shared<Registration> registration{};
+    bool canary = false;
     friend bool operator==(const Instance&, const Instance&) = default;
 };
 

@@ -56,6 +56,23 @@ TEST_F(Services, AreAllThatRunAndThoseThatShall) {
     EXPECT_THAT(all(), SizeIs(1));
 }
 
+TEST_F(Services, GiveCanariesTheirWeightAndAnIdOfTheirOwn) {
+    job::Spec spec{.name = "shop/web", .replicas = 2, .template_gen = 2};
+    spec.hold = {.canary = 1, .weight = 10};
+    spec.before = job::Before{.template_gen = 1};
+    submit(spec);
+    claims(kAnn, {.slot = {"shop/web", 0}, .state = ClaimState::Healthy});
+    claims(kBob, {.slot = {"shop/web", 0}, .state = ClaimState::Healthy, .canary = true});
+    claims(kBob, {.slot = {"shop/web", 1}, .state = ClaimState::Healthy});
+    const auto found = all();
+    std::vector<std::string> weights;
+    for (const Instance& instance : found.at(0).instances) {
+        weights.push_back(instance.slot);
+        weights.back().append("=").append(std::to_string(instance.weight));
+    }
+    EXPECT_THAT(weights, ElementsAre("0=9", "0-canary=2", "1=9"));
+}
+
 TEST_F(Services, SayWhereEachInstanceIs) {
     submit({.name = "shop/web"});
     claims(kAnn, {.slot = {"shop/web", 3}, .state = ClaimState::Healthy, .since = {7000}});

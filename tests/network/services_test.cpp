@@ -46,6 +46,14 @@ std::string text_of(const Service& service) {
                                          .projects = {{kHere.at("web"), kHere.at("api")}}});
 }
 
+TEST(Translation, GivesCanariesTheirShareBeforeTheOthers) {
+    const Replica canary{.container = "api", .canary_weight = 10};
+    EXPECT_THAT(text_of({"api", {{"web"}, canary}}),
+                HasSubstr("icmp } numgen random mod 100 < 10 dnat ip to 10.210.4.3\n"
+                          "    meta l4proto { tcp, udp, icmp } dnat ip to 10.210.4.2\n"));
+    EXPECT_THAT(text_of({"api", {canary}}), Not(HasSubstr("numgen")));
+}
+
 TEST(Translation, OfConsecutivePortsIsOneRule) {
     Replica far{"", kFar, {{Protocol::Tcp, 83, 20001}}};
     for (std::uint16_t port = 80; port <= 82; ++port) {

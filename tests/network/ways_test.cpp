@@ -62,6 +62,18 @@ TEST(Ways, AnEntranceLeadsToAReplicaHereUnlessThatIsSilent) {
     EXPECT_THAT(targets({{kOurs.at(2), 80}}), ElementsAre(Target{kTheirs.at(2), 80}));
 }
 
+TEST(Ways, AnEntranceKeepsACanaryOnAnotherNode) {
+    Replica canary = kThere;
+    canary.address = kTheirs.at(3);
+    canary.canary_weight = 10;
+    const std::vector<Entrance> all{{kOutside, 80, true, {"web", {kThere, canary, {"near"}}}}};
+    auto one = translation_of(all, kByTunnel);
+    prefer({kOurs}, one);
+    const auto& targets = one.ports.at(kOutside);
+    ASSERT_THAT(targets, ElementsAre(Target{kTheirs.at(3), 80}, Target{kOurs.at(2), 80}));
+    EXPECT_EQ(targets.front().canary_weight, 10U);
+}
+
 TEST(Ways, AReplicaKeepsItsConnectionsWhenItsTurnAtAnEntranceComes) {
     const auto with = [](const Service& service) {
         return translation_of(std::vector<Entrance>{{kOutside, 80, true, service}}, kByTunnel);

@@ -4,6 +4,7 @@
 #include "node/host/network/rules.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace shoal::network {
 namespace {
@@ -21,6 +22,25 @@ std::string destination(const std::vector<Target>& targets) {
         out += (i == 0 ? "" : ", ") + std::to_string(i) + " : " + to_text(targets[i], " . ");
     }
     return out + " }";
+}
+
+// The targets of one rule, and the condition under which a connection takes that rule.
+struct TargetGroup {
+    std::string condition{};
+    std::vector<Target> targets{};
+};
+
+// Canaries get a rule of their own, which their share of the connections takes.
+std::vector<TargetGroup> groups_of(const std::vector<Target>& targets) {
+    TargetGroup canaries;
+    TargetGroup others;
+    for (const Target& target : targets) {
+        (target.is_canary() ? canaries : others).targets.push_back(target);
+    }
+    if (canaries.targets.empty() || others.targets.empty()) return {TargetGroup{{}, targets}};
+    canaries.condition =
+        " numgen random mod 100 < " + std::to_string(canaries.targets.front().canary_weight);
+    return {std::move(canaries), std::move(others)};
 }
 
 using Lines = std::vector<std::string>;
@@ -123,11 +143,20 @@ std::string sets_text(const Routing& routing) {
 
 Lines service_chain(const Translation& one) {
     Lines out{"ip saddr != @" + project_set(one.project) + " return"};
+    const auto translate = [&](const std::string& match, const std::vector<Target>& targets) {
+        for (const TargetGroup& group : groups_of(targets)) {
+            out.push_back(match);
+            out.back()
+                .append(group.condition)
+                .append(" dnat ip to ")
+                .append(destination(group.targets));
+        }
+    };
     for (const PortRun& run : runs_of(one, {})) {
-        out.push_back(run.match() + " dnat ip to " + destination(run.targets));
+        translate(run.match(), run.targets);
     }
     if (!one.any.empty()) {
-        out.push_back("meta l4proto { tcp, udp, icmp } dnat ip to " + destination(one.any));
+        translate("meta l4proto { tcp, udp, icmp }", one.any);
     } else if (!one.ports.empty()) {
         // Without the tunnel, the node of a replica answers pings for it.
         const Ipv4 node = one.ports.begin()->second.front().address;
@@ -136,18 +165,23 @@ Lines service_chain(const Translation& one) {
     return out;
 }
 
+std::string entrance_rule(std::string rule, const TargetGroup& group, const Routing& routing) {
+    // The kernel lets nothing that comes from loopback leave by a link that is not ours.
+    const Ipv4 first = group.targets.front().address;
+    const bool direct = routing.subnet.contains(first) || is_within(routing.tunnelled, first);
+    if (!direct) rule += " ip saddr != 127.0.0.0/8";
+    return rule + group.condition + " ct mark set ct mark | " + std::to_string(kEnteredMark) +
+           " dnat ip to " + destination(group.targets);
+}
+
 Lines entrance_chain(const Translation& all, const Routing& routing) {
     Lines out;
     for (const PortRun& run : runs_of(all, routing.everywhere)) {
-        const auto& targets = run.targets;
-        std::string rule = run.match();
-        if (!routing.everywhere.contains(run.first)) rule += " ip daddr @known";
-        // The kernel lets nothing that comes from loopback leave by a link that is not ours.
-        const Ipv4 first = targets.front().address;
-        const bool direct = routing.subnet.contains(first) || is_within(routing.tunnelled, first);
-        if (!direct) rule += " ip saddr != 127.0.0.0/8";
-        out.push_back(rule + " ct mark set ct mark | " + std::to_string(kEnteredMark) +
-                      " dnat ip to " + destination(targets));
+        std::string match = run.match();
+        if (!routing.everywhere.contains(run.first)) match += " ip daddr @known";
+        for (const TargetGroup& group : groups_of(run.targets)) {
+            out.push_back(entrance_rule(match, group, routing));
+        }
     }
     return out;
 }

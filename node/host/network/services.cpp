@@ -46,18 +46,18 @@ Translation translation_of(const Service& service, const Ways& ways) {
     for (const Replica& replica : service.replicas) {
         let_stay(replica, ways, out.staying);
         if (const auto own = own_address(replica, ways)) {
-            out.any.push_back({*own, 0});
+            out.any.push_back({*own, 0, replica.canary_weight});
         } else if (replica.container.empty()) {
             for (const FarPort& port : replica.ports) {
                 out.ports[{port.protocol, port.container_port}].push_back(
-                    {replica.node, port.host_port});
+                    {replica.node, port.host_port, replica.canary_weight});
             }
         }
     }
     // A replica with an address of its own has every port that another has, and takes its share.
     for (auto& [port, targets] : out.ports) {
         for (const Target& direct : out.any) {
-            targets.push_back({direct.address, port.second});
+            targets.push_back({direct.address, port.second, direct.canary_weight});
         }
     }
     for (const Replica& replica : service.staying) {
@@ -74,7 +74,7 @@ Translation translation_of(const std::vector<Entrance>& entrances, const Ways& w
         auto& targets = one.ports[{entrance.port.first, entrance.container_port}];
         if (targets.empty()) {
             for (const Target& direct : one.any) {
-                targets.push_back({direct.address, entrance.container_port});
+                targets.push_back({direct.address, entrance.container_port, direct.canary_weight});
             }
         }
         if (!targets.empty()) out.ports[entrance.port] = std::move(targets);
@@ -84,8 +84,16 @@ Translation translation_of(const std::vector<Entrance>& entrances, const Ways& w
 
 void prefer(const std::vector<Subnet>& near, Translation& translation) {
     for (auto& [port, targets] : translation.ports) {
-        set_aside(targets, port.first, translation.staying,
-                  [&](const Target& target) { return !is_within(near, target.address); });
+        bool has_canary = false;
+        bool has_other = false;
+        for (const Target& target : targets) {
+            if (is_within(near, target.address))
+                (target.is_canary() ? has_canary : has_other) = true;
+        }
+        set_aside(targets, port.first, translation.staying, [&](const Target& target) {
+            return (target.is_canary() ? has_canary : has_other) &&
+                   !is_within(near, target.address);
+        });
     }
 }
 

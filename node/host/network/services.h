@@ -11,6 +11,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <tuple>
 #include <vector>
 
 namespace shoal::network {
@@ -29,6 +30,7 @@ struct Replica {
     Ipv4 node{};                   // elsewhere: its address,
     std::vector<FarPort> ports{};  // and all that is reached there
     Ipv4 address{};  // elsewhere: its own, where the tunnel reaches any port; any: it has none
+    std::uint32_t canary_weight = 0;  // see Target
 
     friend bool operator==(const Replica&, const Replica&) = default;
 };
@@ -66,8 +68,19 @@ struct Entrance {
 struct Target {
     Ipv4 address{};
     std::uint16_t port = 0;
+    // Of a canary: the percentage of new connections that all canaries of its service get. It is
+    // not compared, so a flow keeps its target when the weight changes.
+    std::uint32_t canary_weight = 0;
 
-    friend auto operator<=>(const Target&, const Target&) = default;
+    [[nodiscard]] bool is_canary() const { return canary_weight != 0; }
+
+    friend std::strong_ordering operator<=>(const Target& a, const Target& b) {
+        return std::tie(a.address, a.port) <=> std::tie(b.address, b.port);
+    }
+
+    friend bool operator==(const Target& a, const Target& b) {
+        return a.address == b.address && a.port == b.port;
+    }
 };
 
 // Where a flow is answered. Port 0: at any port.
@@ -101,7 +114,8 @@ struct Ways {
 // One for all of them, by the port of the host.
 [[nodiscard]] Translation translation_of(const std::vector<Entrance>& entrances, const Ways& ways);
 
-// For each port that has a target within `near`, sends nothing new to the others.
+// For each port that has a target within `near`, sends nothing new to the others. Canaries are
+// compared only with canaries, so they keep their share wherever they run.
 void prefer(const std::vector<Subnet>& near, Translation& translation);
 
 // Sends no connection to one of `silent` while another replica has the port.

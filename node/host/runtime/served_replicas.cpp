@@ -2,6 +2,7 @@
 
 #include "node/host/runtime/host_name.h"
 #include "node/job/templates.h"
+#include "placement/releases/canary.h"
 
 #include <algorithm>
 #include <tuple>
@@ -86,6 +87,8 @@ ServedReplica ServedReplicas::replica_of(const catalog::Candidate& from) const {
         out.address = from_.addresses.at(*from.node);
         out.own_address = address_of(*from.node, *from.claim);
     }
+    const job::Spec* spec = from.claim->canary ? from_.view.spec(from.claim->slot.job) : nullptr;
+    if (spec != nullptr) out.canary_weight = placement::canary_weight(*spec);
     return out;
 }
 

@@ -20,7 +20,8 @@ struct ServedReplica {
     placement::ContainerId container{};          // here
     std::string address{};                       // elsewhere: of its node,
     std::vector<placement::ServedPort> ports{};  // and what leads to it there
-    std::uint32_t own_address = 0;  // elsewhere, in a subnet that its node owns; 0: it has none
+    std::uint32_t own_address = 0;    // elsewhere, in a subnet that its node owns; 0: it has none
+    std::uint32_t canary_weight = 0;  // of a canary: the percentage of all canaries of its job
     friend bool operator==(const ServedReplica&, const ServedReplica&) = default;
 };
 

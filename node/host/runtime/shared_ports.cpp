@@ -25,6 +25,9 @@ enum class Doubt : std::uint8_t {
 
 Doubt doubt_of(const catalog::Candidate& one, catalog::Trust needed) {
     if (!one.is_healthy() || one.trust != needed) return Doubt::Unwell;
+    // A canary gets its share as soon as a check or its monitor period has shown that it runs.
+    const bool is_tested = one.claim->health == placement::Health::Healthy || !one.claim->watched;
+    if (one.claim->canary && is_tested) return Doubt::None;
     return one.claim->on_trial ? Doubt::OnTrial : Doubt::None;
 }
 

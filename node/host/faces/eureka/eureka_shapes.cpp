@@ -109,6 +109,10 @@ json instance_json(const catalog::Service& service, const catalog::Instance& ins
     out.erase("renewalIntervalInSecs");
     out["metadata"] = is_registered(instance) ? instance.labels : service.labels;
     out["metadata"].erase("@class");
+    // Spring Cloud LoadBalancer reads this key, and takes 1 without it.
+    if (!is_registered(instance) && instance.weight != 1) {
+        out["metadata"]["weight"] = std::to_string(instance.weight);
+    }
     if (out["metadata"].empty()) out["metadata"]["@class"] = "java.util.Collections$EmptyMap";
     out["instanceId"] = listed_id(service, instance);
     out["app"] = upper(name);
