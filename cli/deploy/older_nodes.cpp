@@ -131,4 +131,16 @@ Outcome<void> adapt_to_older_nodes(Context& context, ComposeFile& file) {
     return {};
 }
 
+Outcome<void> require_current_nodes(Context& context, const std::string& wanted,
+                                    const std::string& flag) {
+    const auto nodes = context.client.call({.wanted = "list the nodes", .path = "/v1/nodes"});
+    if (!nodes) return failed(nodes.error());
+    const auto node = older_node(nodes->body);
+    if (node.empty()) return {};
+    return failed(
+        {Exit::Conflict, wanted,
+         fmt::format("{}: node {} runs an older shoal, which does not support it", flag, node),
+         "upgrade " + node + " first, or leave out the flag"});
+}
+
 }  // namespace shoal::cli

@@ -7,6 +7,7 @@
 
 #include "cli/data/host_folders.h"
 #include "cli/deploy/build.h"
+#include "cli/deploy/canary_flags.h"
 #include "cli/deploy/dry_run.h"
 #include "cli/deploy/neighbours.h"
 #include "cli/deploy/older_nodes.h"
@@ -49,6 +50,7 @@ struct UpArguments {
     bool show_values = false;
     std::string ttl{};
     bool has_ttl = false;
+    CanaryFlags canary{};
 };
 
 struct Plan {
@@ -57,8 +59,7 @@ struct Plan {
     ProjectTtl ttl{};
 };
 
-// `is_partial`: the command names services, so jobs that have left the file stay.
-Outcome<Plan> plan(Context& context, const ComposeFile& file, bool is_partial) {
+Outcome<Plan> plan(Context& context, const ComposeFile& file, const UpArguments& arguments) {
     const auto& project = file.project;
     const bool by_folder = project.named_by == compose::NamedBy::Folder;
     const auto folder = by_folder ? file.folder : std::string{};
@@ -96,9 +97,11 @@ Outcome<Plan> plan(Context& context, const ComposeFile& file, bool is_partial) {
     }
     auto steps = plan_project(wanted, *existing, *digests, project.name);
     if (!steps) return failed(steps.error());
-    if (is_partial) {
+    if (!arguments.words.services.empty()) {  // Jobs that have left the file stay then.
         std::erase_if(*steps, [](const Step& step) { return step.kind == Step::Kind::Remove; });
     }
+    const auto canaries = plan_canaries(context, project, arguments.canary, *steps);
+    if (!canaries) return failed(canaries.error());
     return Plan{std::move(*steps), std::move(*folders), std::move(ttl)};
 }
 
@@ -271,6 +274,7 @@ Outcome<ComposeFile> load_for_up(Context& context, const UpArguments& arguments)
                        flags_without_refused(*file)});
     }
     auto done = scale_services(*file, arguments.scale);
+    if (done) done = check_canary_flags(arguments.canary);
     if (done) done = validate_jobs(*file);
     if (done && arguments.has_ttl) done = apply_ttl_flag(context, file->project, arguments.ttl);
     if (done) done = resolve_node_ids(context, file->project);
@@ -310,7 +314,7 @@ Outcome<Exit> conclude_up(Context& context, const ComposeFile& file, const UpArg
 
 Outcome<Exit> dry_run_up(Context& context, const ComposeFile& file, const UpArguments& arguments,
                          const std::vector<std::string>& privileges) {
-    const auto planned = plan(context, file, !arguments.words.services.empty());
+    const auto planned = plan(context, file, arguments);
     if (!planned) return failed(planned.error());
     if (context.talkative()) tell_what_is_ignored(context, file);
     for (const auto& line : privileges) {
@@ -335,7 +339,7 @@ Outcome<Exit> up(Context& context, UpArguments arguments) {
     if (!known) return failed(known.error());
     const auto built = build_images(context, *file, arguments.build);
     if (!built) return failed(built.error());
-    const auto planned = plan(context, *file, !arguments.words.services.empty());
+    const auto planned = plan(context, *file, arguments);
     if (!planned) return failed(planned.error());
     const auto& steps = planned->steps;
     if (!changes_anything(steps) && (arguments.detach || is_done(context, steps))) {
@@ -386,6 +390,7 @@ void add_up_command(Program& program) {
             "remove the project and the volumes that it creates this long after the last 'up'")
         .type_name("TIME")
         .when_given([raw = arguments.get()] { raw->has_ttl = true; });
+    add_canary_flags(raising, arguments->canary);
     raising.add_flag("--build", arguments->build, "rebuild images even if a node already has them");
     raising.add_flag("--pull", arguments->pull,
                      "check the registries for newer images with the same tags");

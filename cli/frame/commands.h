@@ -21,7 +21,7 @@ void add_ps_command(Program& program);
 void add_stats_command(Program& program);
 void add_inspect_command(Program& program);
 void add_scale_commands(Program& program);    // scale, rm
-void add_release_commands(Program& program);  // pause, resume
+void add_release_commands(Program& program);  // pause, resume, promote
 void add_job_commands(Program& program);
 void add_explain_command(Program& program);
 void add_image_commands(Program& program);

@@ -16,7 +16,7 @@ Run and manage jobs
   run                              run an image and wait until it is healthy
   up, down, build, config          manage the services of a Compose file
   scale, stop, start, restart, rm  change or remove existing jobs
-  pause, resume                    hold or continue the release of a new version
+  pause, resume, promote           hold or continue the release of a new version
   exec, cp                         run a command in a container; copy files
   job                              manage jobs that are defined in JSON
 Monitor

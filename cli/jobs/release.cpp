@@ -1,4 +1,4 @@
-// The state of releases, and the commands `shoal pause NAME...` and `shoal resume NAME...`.
+// The state of releases, and the commands `shoal pause`, `shoal resume` and `shoal promote`.
 #include "cli/jobs/release.h"
 
 #include "cli/frame/commands.h"
@@ -34,7 +34,7 @@ struct ReleaseWrites {
 };
 
 bool can_be_paused(const Json& job) {
-    return release_state(job) == "rolling" || release_state(job) == "paused";
+    return release_state(job) == "rolling" || release_state(job) == "paused" || has_canaries(job);
 }
 
 bool can_be_resumed(const Json& job) {
@@ -54,9 +54,10 @@ Outcome<std::vector<std::string>> releases_to_change(Context& context,
         const auto job = context.client.call({.wanted = wanted, .path = job_path(name)});
         if (!job) return failed(job.error());
         if (release_state(job->body).empty()) {
-            return failed({Exit::Conflict, wanted,
-                           "the agent runs an older shoal, which cannot pause or resume a release",
-                           "upgrade it; to stop or start replicas: shoal stop, shoal start"});
+            return failed(
+                {Exit::Conflict, wanted,
+                 fmt::format("the agent runs an older shoal, which cannot {} a release", verb),
+                 "upgrade it; to stop or start replicas: shoal stop, shoal start"});
         }
         if (applies(job->body)) out.push_back(name);
     }
@@ -103,15 +104,10 @@ Outcome<Exit> pause_releases(Context& context, const ReleaseArguments& arguments
     return Exit::Ok;
 }
 
-Outcome<Exit> resume_releases(Context& context, const ReleaseArguments& arguments) {
-    const auto typed = join(arguments.names, " ");
-    const auto names = releases_to_change(context, arguments.names, "resume", can_be_resumed);
-    if (!names) return failed(names.error());
-    if (names->empty()) {
-        return failed({Exit::Conflict, "resume " + typed, "no release is paused or has failed",
-                       "to start stopped replicas: shoal start " + typed});
-    }
-    const auto done = write_releases(context, *names, "resume");
+// Resumes or promotes the releases, and waits for them unless `-d` was given.
+Outcome<Exit> continue_releases(Context& context, const ReleaseArguments& arguments,
+                                const std::vector<std::string>& names, const std::string& verb) {
+    const auto done = write_releases(context, names, verb);
     if (!done) return failed(done.error());
     if (arguments.detach) {
         print(View{Json(done->answers), done->names, done->text, {}}, context.flags.shape,
@@ -124,6 +120,28 @@ Outcome<Exit> resume_releases(Context& context, const ReleaseArguments& argument
         awaited.push_back({done->names[i], count_at(done->answers[i], "generation")});
     }
     return wait_until_settled(context, awaited, Ending::List);
+}
+
+Outcome<Exit> resume_releases(Context& context, const ReleaseArguments& arguments) {
+    const auto typed = join(arguments.names, " ");
+    const auto names = releases_to_change(context, arguments.names, "resume", can_be_resumed);
+    if (!names) return failed(names.error());
+    if (names->empty()) {
+        return failed({Exit::Conflict, "resume " + typed, "no release is paused or has failed",
+                       "to start stopped replicas: shoal start " + typed});
+    }
+    return continue_releases(context, arguments, *names, "resume");
+}
+
+Outcome<Exit> promote_releases(Context& context, const ReleaseArguments& arguments) {
+    const auto names = releases_to_change(context, arguments.names, "promote", has_canaries);
+    if (!names) return failed(names.error());
+    if (names->empty()) {
+        return failed({Exit::Conflict, "promote " + join(arguments.names, " "),
+                       "no release has canaries to promote",
+                       "'shoal ls' shows the state of each release"});
+    }
+    return continue_releases(context, arguments, *names, "promote");
 }
 
 }  // namespace
@@ -170,12 +188,42 @@ std::chrono::milliseconds configured_wait(const std::vector<Json>& jobs) {
 
 Json with_any_version(Json job) {
     const auto state = release_state(job);
-    if (state != "paused" && state != "failed") return job;
+    if (state != "paused" && state != "failed" && state != "canary") return job;
     job.erase("release");
     for (auto& slot : job["slots"]) {
         if (slot.is_object()) slot.erase("outdated");
     }
     return job;
+}
+
+bool has_canaries(const Json& job) {
+    return member(member(job, "release"), "canary").is_object();
+}
+
+Json with_canaries_only(Json job) {
+    if (!has_canaries(job)) return job;
+    const Json canary = member(member(job, "release"), "canary");
+    const auto wanted = count_at(canary, "wanted");
+    auto slots = Json::array();
+    for (const auto& slot : items_at(job, "slots")) {
+        if (count_at(slot, "index") < wanted) slots.push_back(slot);
+    }
+    job["slots"] = std::move(slots);
+    job["replicas"] = wanted;
+    auto& release = job["release"];
+    release["wanted"] = wanted;
+    release["healthy"] = std::min(wanted, count_at(release, "healthy"));
+    release["awaits_verdict"] = count_at(canary, "ready") < wanted;
+    return job;
+}
+
+void print_canary_hints(Context& context, const std::vector<Json>& jobs) {
+    for (const auto& job : jobs) {
+        if (!context.talkative() || !has_canaries(job)) continue;
+        context.world.err << fmt::format(
+            "{0}: {1}; to continue: shoal promote {0}; to go back: shoal rollback {0}\n",
+            printable(text_at(job, "name")), printable(text_at(member(job, "release"), "summary")));
+    }
 }
 
 Failure release_failure(Context& context, const Json& job, const std::string& redeploy) {
@@ -216,6 +264,13 @@ void add_release_commands(Program& program) {
         {.acks = true, .objects = Objects::Jobs});
     resuming.add_option("NAME", arguments->names, "job or project").required();
     resuming.add_flag("-d,--detach", arguments->detach, "do not wait for the release");
+
+    auto promoting = program.command(
+        program.root(), "promote", "promote the canaries of a release, and replace all replicas",
+        [arguments](Context& context) { return promote_releases(context, *arguments); },
+        {.acks = true, .objects = Objects::Jobs});
+    promoting.add_option("NAME", arguments->names, "job or project").required();
+    promoting.add_flag("-d,--detach", arguments->detach, "do not wait for the release");
 }
 
 }  // namespace shoal::cli

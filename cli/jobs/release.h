@@ -10,7 +10,8 @@
 
 namespace shoal::cli {
 
-// "current", "rolling", "paused", "failed" or "rolled-back"; empty if the agent reports none.
+// "current", "rolling", "canary", "paused", "failed" or "rolled-back"; empty if the agent reports
+// none.
 [[nodiscard]] std::string release_state(const Json& job);
 
 // Whether the release has failed, with or without a rollback.
@@ -31,9 +32,18 @@ namespace shoal::cli {
 // The time that the delays and monitor periods of these jobs add to a release.
 [[nodiscard]] std::chrono::milliseconds configured_wait(const std::vector<Json>& jobs);
 
-// A release that is paused or has failed leaves outdated replicas alone. Returns such a job as if
-// they were current, for commands that wait only for a number of replicas.
+// A release that is paused, has failed or has canaries leaves outdated replicas alone. Returns such
+// a job as if they were current, for commands that wait only for a number of replicas.
 [[nodiscard]] Json with_any_version(Json job);
+
+// Whether the job's release has canaries that wait for their promotion.
+[[nodiscard]] bool has_canaries(const Json& job);
+
+// Returns a job with canaries as if it had only those, for commands that wait for a release.
+[[nodiscard]] Json with_canaries_only(Json job);
+
+// Prints how to continue with those of the jobs that have canaries.
+void print_canary_hints(Context& context, const std::vector<Json>& jobs);
 
 // Describes a release that is paused or has failed. `redeploy` is the command that deploys a file.
 [[nodiscard]] Failure release_failure(Context& context, const Json& job,

@@ -9,6 +9,26 @@
 #include <utility>
 
 namespace shoal::cli {
+namespace {
+
+// Adds an item for each canary, after the old replica that it runs beside.
+std::vector<Json> with_canary_rows(const std::vector<Json>& slots) {
+    std::vector<Json> out;
+    for (const auto& slot : slots) {
+        out.push_back(slot);
+        const Json& successor = member(slot, "successor");
+        if (is_set(successor, "canary")) {
+            out.push_back(slot);
+            out.back().erase("port_ranges");
+            out.back().update(successor);
+        }
+        Json& last = out.back();
+        if (is_set(last, "canary") && text_at(last, "state") == "healthy") last["state"] = "canary";
+    }
+    return out;
+}
+
+}  // namespace
 
 std::vector<Json> slots_of(const Json& job) {
     std::vector<Json> out;
@@ -39,7 +59,7 @@ std::string replica_table(const Context& context, const std::vector<Json>& slots
     header.emplace_back("DETAIL");
     Table table{header};
     table.wrap_last_column(context.width());
-    for (const auto& slot : slots) {
+    for (const auto& slot : with_canary_rows(slots)) {
         const auto since = text_at(slot, "since");
         std::vector<Cell> row = {
             {slot_name(text_at(slot, "job"), slot)},

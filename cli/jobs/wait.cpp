@@ -199,8 +199,8 @@ private:
         if (!all) return {};
         silent_since_.reset();
         for (std::size_t i = 0; i < jobs_.size(); ++i) {
-            ahead_[i] =
-                looking_ahead(awaited_[i].any_version ? with_any_version(jobs_[i]) : jobs_[i]);
+            ahead_[i] = looking_ahead(awaited_[i].any_version ? with_any_version(jobs_[i])
+                                                              : with_canaries_only(jobs_[i]));
         }
         settling_.observe(now(), ahead_);
         if (!settling_.unplaced_since()) reasons_.forget();
@@ -401,6 +401,7 @@ Outcome<Exit> wait_until_settled(Context& context, const std::vector<Awaited>& j
     Waiting waiting{context, jobs, ending};
     auto verdict = waiting.run();
     show_jobs(context, waiting, ending);
+    if (verdict && *verdict == Exit::Ok) print_canary_hints(context, waiting.jobs());
     if (verdict && *verdict == Exit::Ok && context.talkative() && ending != Ending::Project) {
         const auto name = printable(jobs.front().name);
         if (ending == Ending::One && is_complete(waiting.jobs().front())) {

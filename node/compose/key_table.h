@@ -156,6 +156,9 @@ inline constexpr auto kKeyRules = std::to_array<KeyRule>({
     {"services.*.x-shoal.on_partition", Treatment::Honoured},
     {"services.*.x-shoal.publish", Treatment::Honoured},
     {"services.*.x-shoal.reconcile", Treatment::Honoured},
+    {"services.*.x-shoal.canary", Treatment::Honoured},
+    {"services.*.x-shoal.canary.replicas", Treatment::Honoured},
+    {"services.*.x-shoal.canary.weight", Treatment::Honoured},
     {"services.*.x-shoal.on_volume_node_loss", Treatment::Honoured},
 
     // How long it runs and how one knows it is well.

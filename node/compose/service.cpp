@@ -137,6 +137,7 @@ public:
         out_.job.naming = read_names(member_, around_.project, problems_);
         read_endpoint_mode();
         read_update_config(at(from_, "deploy"), around_.ignored, out_, problems_, remarks_);
+        read_canary(at(at(from_, "x-shoal"), "canary"), out_, problems_);
         apply_templates(out_, around_.project, remarks_);
         return std::move(out_);
     }

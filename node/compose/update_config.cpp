@@ -1,9 +1,8 @@
 #include "node/compose/update_config.h"
 
+#include "node/base/ascii.h"
 #include "node/compose/findings.h"
-#include "node/job/port_range.h"
 
-#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -101,15 +100,17 @@ job::UpdatePolicy read_policy_section(const Value& deploy, const std::string& na
     return PolicyReader{section, name, problems}.read();
 }
 
-// What the old and the new replica cannot have at the same time; empty if there is nothing.
-std::string exclusive_resource(const job::Template& container) {
-    if (!job::volumes_of(container.mounts, 0).empty()) return "volume";
-    const bool on_host = container.publish == job::Publish::Host || container.process.host_network;
-    const auto& ports = container.ports;
-    const bool has_port = std::any_of(ports.begin(), ports.end(), [&](const job::PortWish& port) {
-        return job::names_host_port(port) && (on_host || !port.host_ip.empty());
-    });
-    return has_port ? "host port" : "";
+// Returns `otherwise` if the key is missing or empty.
+std::uint32_t read_canary_number(const Value& canary, const std::string& key, std::uint32_t least,
+                                 std::uint32_t most, std::uint32_t otherwise, Problems& problems) {
+    const Value& value = at(canary, key);
+    if (!is_said(value) || is_empty_text(value)) return otherwise;
+    const auto number = parse_number<std::uint32_t>(value.text);
+    if (number && *number >= least && *number <= most) return *number;
+    problems.unfit(value, "canary." + key,
+                   "a whole number from " + std::to_string(least) + " to " + std::to_string(most) +
+                       ", as in {replicas: 1, weight: 10}");
+    return otherwise;
 }
 
 }  // namespace
@@ -127,13 +128,28 @@ void read_update_config(const Value& deploy, const std::vector<Path>& ignored, S
                                 "a rollback is never rolled back; expected pause or continue"});
     }
     if (out.job.update.order != job::UpdateOrder::StartFirst) return;
-    const auto resource = exclusive_resource(out.job.container);
+    const auto resource = job::exclusive_resource(out.job.container);
     if (resource.empty()) return;
     remarks.push_back({at(at(deploy, "update_config"), "order").mark,
                        "services." + out.name +
                            ": replicas are replaced stop-first despite 'order: start-first', "
                            "because the old and the new one need the same " +
                            resource});
+}
+
+void read_canary(const Value& canary, Service& out, Problems& problems) {
+    if (!is_said(canary)) return;
+    if (canary.kind != Value::Kind::Map) {
+        problems.unfit(canary, "canary", "a map, such as {replicas: 1, weight: 10}");
+        return;
+    }
+    job::Hold& hold = out.job.hold;
+    hold.canary = read_canary_number(canary, "replicas", 0, job::kReplicasMax, 1, problems);
+    hold.weight = read_canary_number(canary, "weight", 1, job::kCanaryWeightMax, 0, problems);
+    if (hold.canary == 0) return hold.clear_canary();
+    if (const auto obstacle = job::canary_obstacle(out.job); !obstacle.empty()) {
+        problems.add(canary.mark, "canary: " + obstacle + "; remove this key");
+    }
 }
 
 }  // namespace shoal::compose

@@ -83,7 +83,8 @@ TEST(JobJson, ComesBackAsItWent) {
         "health": {"test": ["CMD", "curl", "x"], "interval_ms": 1000},
         "update": {"parallelism": 1, "order": "stop-first", "delay_ms": 0, "monitor_ms": 30000,
                    "max_failure_ratio": 0.25, "failure_action": "rollback"},
-        "rollback": {"parallelism": 0, "failure_action": "continue"}, "hold": {"paused": true},
+        "rollback": {"parallelism": 0, "failure_action": "continue"},
+        "hold": {"paused": true, "canary": 2, "weight": 10},
         "after": [{"job": "db", "condition": "healthy", "required": false}]})");
     const auto read = parse_job(job);
     ASSERT_TRUE(read) << read.error().detail;

@@ -200,6 +200,11 @@ class Routes(RouteTest):
                      query="?node=" + self.ask(a, "GET /v1/jobs/{name}/explain", "growing")["coordinator"])
         for verb in ("pause", "resume"):
             self.ask(a, f"POST /v1/jobs/{{name}}/{verb}", "growing", body={})
+        self.apply(a, name="trying", image="x")
+        self.settles(a, "GET /v1/jobs/{name}", lambda job: job["healthy"], name="trying")
+        self.apply(a, name="trying", image="y", hold={"canary": 1, "weight": 10})
+        self.settles(a, "GET /v1/jobs/{name}", lambda job: "successor" in job["slots"][0], name="trying")
+        self.ask(a, "POST /v1/jobs/{name}/promote", "trying", body={})
         slow = {"name": "slow", "image": "fake/stubborn", "mode": "global", "stop_grace_ms": 600_000}
         self.ask(a, "PUT /v1/jobs/{name}", "slow", body=slow)
         self.settles(a, "GET /v1/jobs/{name}", lambda job: job["healthy"] == 3, name="slow")

@@ -144,6 +144,10 @@ void resume_job(const Call& call) {
     change_job(call, jobs::Action::Resume);
 }
 
+void promote_job(const Call& call) {
+    change_job(call, jobs::Action::Promote);
+}
+
 void delete_job(const Call& call) {
     const auto options = write_options_of(call.request);
     if (!options) return call.respond(error(options.error()));

@@ -19,6 +19,7 @@ void restart_job(const Call& call);
 void renew_job(const Call& call);
 void pause_job(const Call& call);
 void resume_job(const Call& call);
+void promote_job(const Call& call);
 void delete_job(const Call& call);
 
 }  // namespace shoal::host

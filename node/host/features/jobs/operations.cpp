@@ -16,6 +16,7 @@
 #include "placement/older_nodes.h"
 #include "placement/publishing.h"
 #include "placement/releases/report.h"
+#include "placement/slots.h"
 #include "placement/waiting.h"
 
 #include <algorithm>
@@ -68,6 +69,25 @@ void make_room_for_seal(agent::ClientJob& job, const Signer& signer) {
     }
 }
 
+// Call it once the job has its implied volumes and its shared ports.
+std::optional<OperationError> refuse_canary(const placement::View& view, const job::Spec& spec) {
+    if (spec.hold.canary == 0) return std::nullopt;
+    auto why = job::canary_obstacle(spec);
+    const auto& ports = spec.container.ports;
+    const bool has_own_port = std::any_of(ports.begin(), ports.end(), [](const auto& port) {
+        return job::names_host_port(port) && !port.shared;
+    });
+    if (why.empty() && has_own_port) {
+        why = "a canary runs beside the old replica, but the nodes cannot share its host port";
+    }
+    if (why.empty() && placement::runs_once(view, spec)) {
+        why = "a job that runs once cannot have canaries; a server needs a restart policy";
+    }
+    if (why.empty()) return std::nullopt;
+    return OperationError{Errc::Malformed, "hold.canary: " + why,
+                          "release this job without canaries"};
+}
+
 // While the image is known: the node that runs a replica chooses ports of its host for it before it
 // has the image, and who submits the job can still be told what it would lose.
 void submit_pinned(Member& member, agent::ClientJob job, bool trusted, const SubmitCallback& done) {
@@ -87,6 +107,7 @@ void submit_pinned(Member& member, agent::ClientJob job, bool trusted, const Sub
                             .folders = images::folders_to_keep(image, before, spec.container),
                             .submission = job.submission});
     placement::share_ports(spec, before, placement::can_share_ports(view, member.sight().now));
+    if (auto refused = refuse_canary(view, spec)) return done(reject(std::move(*refused)), {});
     // The digest of its image or an implied volume may have made the job too large.
     if (job.pieces.empty()) job.pieces = job::store_files(spec, member.sight().signer);
     if (!placement::stored_form(view, spec)) make_room_for_seal(job, member.sight().signer);
@@ -120,6 +141,8 @@ const char* path_suffix_of(Action action) {
             return "/pause";
         case Action::Resume:
             return "/resume";
+        case Action::Promote:
+            return "/promote";
         case Action::Restart:
             break;
     }
@@ -165,6 +188,9 @@ OperationResult<job::Spec> changed_spec(job::Spec spec, const ChangeRequest& req
         case Action::Resume:
             spec.hold.paused = request.action == Action::Pause;
             break;
+        case Action::Promote:
+            spec.hold = {};
+            break;
         case Action::Renew:
             if (spec.ttl_ms == 0) return reject(no_ttl_error(spec.name));
             job::set_ttl(spec, request.ttl_ms.value_or(spec.ttl_ms), now);
@@ -181,6 +207,9 @@ OperationResult<job::Spec> spec_to_change(const Sight& sight, const job::Spec& i
     const auto& view = sight.cluster.view();
     const auto& name = in_force.name;
     if (action == Action::Renew) return *view.wish(name);
+    if (action == Action::Promote && !placement::report_release(view, in_force).canary) {
+        return reject(Errc::Conflict, "job '" + name + "' has no canaries to promote");
+    }
     if (action != Action::Pause && action != Action::Resume) return in_force;
     const auto report = placement::report_release(view, in_force);
     if (report.state == ReleaseState::Paused) return in_force;
@@ -192,7 +221,7 @@ OperationResult<job::Spec> spec_to_change(const Sight& sight, const job::Spec& i
         ++again.template_gen;
         return again;
     }
-    if (report.state != ReleaseState::Rolling) {
+    if (report.state != ReleaseState::Rolling && !report.canary) {
         return reject(OperationError{Errc::Conflict, "job '" + name + "' has no release under way",
                                      "to stop its replicas: shoal stop " + name});
     }

@@ -21,7 +21,7 @@ using SubmitCallback = std::function<void(const OperationResult<WriteReceipt>& w
 void submit(Member& member, const Caller& caller, job::Spec spec, const WriteOptions& options,
             const SubmitCallback& done);
 
-enum class Action : std::uint8_t { Scale, Stop, Start, Restart, Renew, Pause, Resume };
+enum class Action : std::uint8_t { Scale, Stop, Start, Restart, Renew, Pause, Resume, Promote };
 
 struct ChangeRequest {
     std::string name{};
@@ -31,7 +31,7 @@ struct ChangeRequest {
 };
 
 // Writes the job that is in force again with one change. NotFound: there is no such job. Conflict:
-// there is no release to pause or to resume.
+// there is no release to pause, to resume or to promote.
 void change(Member& member, const Caller& caller, const ChangeRequest& request,
             const WriteOptions& options, const WriteCallback& done);
 

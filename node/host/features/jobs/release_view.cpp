@@ -38,6 +38,10 @@ void add_release_details(const ClusterView& cluster, const job::Spec& spec, nloh
     release["awaits_verdict"] = report.awaits_verdict;
     release["wait_ms"] = std::chrono::duration_cast<std::chrono::milliseconds>(wait).count();
     if (report.awaits_verdict) release["steady"] = false;
+    if (const auto& canary = report.canary) {
+        release["canary"] = {
+            {"wanted", canary->wanted}, {"ready", canary->ready}, {"weight", canary->weight}};
+    }
     if (!report.failure) return;
     release["failure"] = {{"reason", report.reason},
                           {"index", report.failure->index},

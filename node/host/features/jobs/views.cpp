@@ -39,7 +39,7 @@ const Held* speaking_claim(const ClusterView& agent, const std::vector<Held>& cl
         const bool here = agent.view().is_present(held.node);
         const bool healthy = held.claim.state == ClaimState::Healthy;
         return std::make_tuple(here && healthy, here && is_live(held.claim.state), here,
-                               held.claim.epoch);
+                               !held.claim.canary, held.claim.epoch);
     };
     const Held* best = nullptr;
     for (const Held& held : claims) {
@@ -80,6 +80,7 @@ json view_claim(const ClusterView& agent, const Held& held) {
     }
     const bool ended = claim.state == ClaimState::Complete || claim.state == ClaimState::Failed;
     if (ended) out["exit_code"] = claim.exit_code;
+    if (claim.canary) out["canary"] = true;
     return out;
 }
 
@@ -98,9 +99,10 @@ void tell_successor(const ClusterView& agent, std::vector<Held> claims, json& sl
     const Held* next = speaking_claim(agent, claims);
     if (next != nullptr && view.is_present(next->node)) {
         slot["successor"] = view_claim(agent, *next);
-        detail += "; its replacement on " + display_name(agent, next->node) + " " +
-                  progress_of_successor(next->claim.state);
-        if (next->claim.on_trial) detail += " and must stay so for a short time";
+        detail += next->claim.canary ? "; its canary on " : "; its replacement on ";
+        detail += display_name(agent, next->node) + " " + progress_of_successor(next->claim.state);
+        if (next->claim.on_trial && !next->claim.canary)
+            detail += " and must stay so for a short time";
         if (!next->claim.detail.empty()) detail += ": " + next->claim.detail;
     }
     // A problem of the running replica takes precedence, but an agent restart is not a problem.
