@@ -143,7 +143,7 @@ void Oracles::effect(const Machine& m, const agent::StopContainer& e) {
             const auto& release = view.release(e.id.slot.job);
             const auto* promise = m.agent->placement().ledger().find(e.id);
             good = release.phase == placement::ReleasePhase::Failed || release.is_going_back() ||
-                   (promise != nullptr && promise->stop_first);
+                   (promise != nullptr && (promise->stop_first || promise->spec.hold.canary != 0));
             break;
         }
         case StopReason::NoLedgerEntry:

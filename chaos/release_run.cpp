@@ -4,6 +4,7 @@
 #include "chaos/release_oracle.h"
 #include "chaos/workload.h"
 #include "placement/rank.h"
+#include "placement/releases/canary.h"
 
 #include <algorithm>
 #include <chrono>
@@ -42,10 +43,12 @@ public:
         cluster_.boot_all();
         cluster_.run_for(std::chrono::seconds{5});
         // In the order of ReleaseStory.
-        constexpr std::array kPlays{&ReleaseRun::rolls_back,      &ReleaseRun::two_bad_in_a_row,
-                                    &ReleaseRun::loses_a_node,    &ReleaseRun::fails_on_one_side,
-                                    &ReleaseRun::opens_a_volume,  &ReleaseRun::stops_first,
-                                    &ReleaseRun::loses_the_judge, &ReleaseRun::waits_for_migration};
+        constexpr std::array kPlays{
+            &ReleaseRun::rolls_back,        &ReleaseRun::two_bad_in_a_row,
+            &ReleaseRun::loses_a_node,      &ReleaseRun::fails_on_one_side,
+            &ReleaseRun::opens_a_volume,    &ReleaseRun::stops_first,
+            &ReleaseRun::loses_the_judge,   &ReleaseRun::waits_for_migration,
+            &ReleaseRun::promotes_canaries, &ReleaseRun::ends_canaries};
         (this->*kPlays.at(static_cast<std::size_t>(story)))();
         oracles_.check_cluster();
         return oracles_.violation();
@@ -163,6 +166,90 @@ private:
         release("good-2");
         lose(host_of("good-1"));
         ends_with("good-1", ReleasePhase::Unproven);
+    }
+
+    void promotes_canaries() {
+        begin();
+        const Replicas old = replicas();
+        spec_.hold = {.canary = 1 + static_cast<std::uint32_t>(random_.below(2)), .weight = 10};
+        release("good-2");
+        const Host victim = any_host();
+        cluster_.kill_agent(victim);
+        cluster_.run_for(std::chrono::milliseconds{100});
+        cluster_.boot(victim);
+        keeps_canaries(old);
+        const Host left = host_of("good-2");
+        const Host other = (left + 1) % kReleaseNodes;
+        if (random_.below(2) == 0) {
+            lose(left);
+        } else {
+            const auto& name = cluster_.machine(left).facts.name;
+            spec_.constraints.push_back({"node.name", job::Constraint::Op::NotEquals, name});
+            workload_.submit(other, spec_);
+        }
+        const auto is_whole = [&] {
+            return cluster_.machine(left).containers.empty() && has_canaries("good-2", other);
+        };
+        if (!cluster_.run_until(is_whole, kReleaseTime)) {
+            oracles_.fail("L39", "an old replica or a canary is not replaced");
+        }
+        spec_.hold = {};
+        spec_.template_gen = view_of(other).spec(kReleasedJob)->template_gen;
+        workload_.submit(other, spec_);
+        ends_with("good-2", ReleasePhase::Proven);
+    }
+
+    void ends_canaries() {
+        spec_.update.monitor_ms = 2'000;  // "late" fails after it.
+        begin();
+        const Replicas old = replicas();
+        const auto returns = [&](ReleasePhase phase) {
+            ends_with("good-1", phase);
+            if (replicas() != old) oracles_.fail("S97", "an old replica was stopped for a canary");
+        };
+        spec_.hold.canary = 1;
+        for (const char* image : {"good-2", "good-3"}) {
+            release(image);
+            keeps_canaries(old);
+        }
+        release("good-1");
+        cluster_.run_for(std::chrono::seconds{15});
+        if (replicas() != old) oracles_.fail("S97", "a canary outlives its release");
+        release("late");
+        returns(ReleasePhase::RolledBack);
+        spec_.update.failure_action = job::FailureAction::Pause;
+        release("late");
+        returns(ReleasePhase::Failed);
+    }
+
+    // Lets more time pass than the whole release would take without canaries.
+    void keeps_canaries(const Replicas& old) {
+        const auto is_violated = [&] {
+            const Replicas all = replicas();
+            const auto is_allowed = [&](const auto& one) {
+                return old.contains(one) || one.second.slot.index < spec_.hold.canary;
+            };
+            return !std::includes(all.begin(), all.end(), old.begin(), old.end()) ||
+                   !std::all_of(all.begin(), all.end(), is_allowed);
+        };
+        if (cluster_.run_until(is_violated, std::chrono::seconds{90})) {
+            oracles_.fail("S96", "the release has gone beyond its canaries without a promotion");
+        }
+        if (!has_canaries(spec_.container.image, 0)) oracles_.fail("L39", "a canary is missing");
+    }
+
+    // Every slot runs the first version, and the lowest ones run a ready canary beside it.
+    bool has_canaries(const std::string& image, Host seen_from) {
+        const Replicas all = replicas();
+        const auto count = [&](const std::string& wanted) {
+            return static_cast<std::uint32_t>(
+                std::count_if(all.begin(), all.end(), [&](const auto& one) {
+                    return cluster_.machine(one.first).containers.at(one.second).image == wanted;
+                }));
+        };
+        const placement::View& view = view_of(seen_from);
+        return count("good-1") == spec_.replicas && count(image) == spec_.hold.canary &&
+               placement::ready_canaries(view, *view.spec(kReleasedJob)) == spec_.hold.canary;
     }
 
     void begin() {
