@@ -1,8 +1,10 @@
 #include "placement/releases/replica_monitor.h"
 
+#include "placement/publishing.h"
 #include "placement/releases/pace.h"
 
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
 #include <optional>
 
@@ -10,6 +12,7 @@ namespace shoal::placement {
 namespace {
 
 constexpr std::size_t kStumbleTextMax = 250;
+constexpr Duration kUncheckedMoveTrial = std::chrono::seconds{2};
 
 struct OtherReplicas {
     bool of_other_template = false;  // one of them is live
@@ -47,6 +50,17 @@ Duration trial_length(const View& view, const job::Spec& running) {
     // The old replicas of the first batch keep running for the whole monitor period.
     const bool is_first_batch = !others.has_passed_trial && monitored_pace(view, running);
     return is_first_batch ? std::max(pace.delay, pace.monitor) : pace.delay;
+}
+
+Duration unchecked_trial_length(const View& view, const Promise& promise) {
+    const auto& replaces = promise.replaces;
+    if (!replaces || replaces->kind != ReplaceKind::Moved) return {};
+    if (!any_shared(promise.spec.container.ports)) return {};
+    const auto& claims = view.claims_at(promise.slot);
+    const auto old = claims.find({replaces->node, replaces->epoch});
+    const bool serves =
+        old != claims.end() && stands(old->second) && is_of(old->second, promise.spec);
+    return serves ? kUncheckedMoveTrial : Duration{};
 }
 
 void ReplicaMonitor::begin(Instant now, const View& view, const job::Spec& running) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "node/base/time.h"
+#include "placement/ledger.h"
 #include "placement/view.h"
 
 #include <string>
@@ -12,6 +13,10 @@ namespace shoal::placement {
 // How long a replica that has just become healthy must stay so before the one that it replaces
 // stops. It is 0 unless other replicas of its job still run another template.
 [[nodiscard]] Duration trial_length(const View& view, const job::Spec& running);
+
+// The least trial of a replica without a health check. It is healthy before it listens, so if it
+// moves a shared port from another node, the replica there serves for a moment longer.
+[[nodiscard]] Duration unchecked_trial_length(const View& view, const Promise& promise);
 
 class ReplicaMonitor {
 public:

@@ -67,6 +67,15 @@ TEST_F(ReplicaInRelease, LeavesTheCatalogASecondBeforeItsStopSignal) {
     EXPECT_TRUE(has<StopContainer>(node.waits(seconds{1})));
 }
 
+TEST_F(ReplicaInRelease, GetsTimeToListenIfItMovesASharedPortWithoutACheck) {
+    (void)node.sees(kAnn, claim_of(good, 0, 1));
+    Promise moved{.slot = {good.name, 0}, .epoch = 2, .spec = good};
+    moved.replaces = Replaces{kAnn, 1};
+    EXPECT_EQ(unchecked_trial_length(node.view(), moved), Duration{});
+    moved.spec.container.ports.push_back({.host_port = 80, .container_port = 80, .shared = true});
+    EXPECT_EQ(unchecked_trial_length(node.view(), moved), seconds{2});
+}
+
 TEST_F(ReplicaInRelease, StopsAtOnceIfItsJobIsDeleted) {
     (void)node.learns(good);
     (void)node.runs(good);
