@@ -148,10 +148,11 @@ deep_demo() {
     run_tests release deep -R '^containerd\.(demo|isolation)$'
 }
 
-# Ten projects as people have them, on the images of real servers; databases that lose a node.
+# Ten projects as people have them, on the images of real servers; databases that lose a node; releases
+# and reboots under requests.
 deep_stacks() {
     compile release test_programs shoal
-    run_tests release deep -R '^containerd\.(stacks|failover)$'
+    run_tests release deep -R '^containerd\.(stacks|failover|operations)$'
 }
 
 # Three agents, busy for an hour, or for as long as soak_minutes says.

@@ -22,15 +22,15 @@ add_dependencies(containerd_tests containerd_udp_echo)
 target_compile_definitions(containerd_tests PRIVATE SHOAL_TEST_IMAGE="${image}" SHOAL_TEST_SAVED_IMAGE="${saved}")
 
 # The playground, the demo, interrupted, and the isolation of runs are looked at from outside of any world. The
-# last two take minutes, and so do the stacks and failover: `./dev test deep demo stacks`.
-foreach(name agent bridge bad_cases builds causes configs copy entrances exec failover fixtures flows hanging host_paths image_routes images logs maintenance name_server names networks numbers output passed_pulls ports pulls registries releases servers shutdown specification stacks swarm tunnel tunnel_changes tutorial volumes play demo isolation)
+# last two take minutes, and so do the stacks, failover and operations: `./dev test deep demo stacks`.
+foreach(name agent bridge bad_cases builds canaries causes configs copy entrances exec failover fixtures flows hanging host_paths image_routes images logs maintenance name_server names networks numbers operations output passed_pulls ports pulls registries releases servers shutdown specification stacks swarm tunnel tunnel_changes tutorial volumes play demo isolation)
     set(command ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py)
     if(NOT name MATCHES "demo|isolation|play")
         list(PREPEND command ${world})
     endif()
     add_test(NAME containerd.${name} COMMAND ${command})
     set(label containerd)
-    if(name MATCHES "demo|isolation|stacks|failover")
+    if(name MATCHES "demo|isolation|stacks|failover|operations")
         set(label deep)
     endif()
     set_tests_properties(containerd.${name} PROPERTIES LABELS ${label} TIMEOUT 600 ENVIRONMENT
@@ -38,7 +38,7 @@ foreach(name agent bridge bad_cases builds causes configs copy entrances exec fa
 endforeach()
 
 # Alone: no request may fail that a host with time for it would answer.
-set_tests_properties(containerd.flows containerd.maintenance PROPERTIES RUN_SERIAL TRUE)
+set_tests_properties(containerd.flows containerd.maintenance containerd.operations PROPERTIES RUN_SERIAL TRUE)
 
 # Made once for all clones, with root and the network, which a world has not.
 add_test(NAME containerd.server_images
