@@ -123,6 +123,7 @@ struct CanaryReplica : testing::Test {
 TEST_F(CanaryReplica, StaysOnTrialUntilItIsPromoted) {
     const Claim waiting = said(node.waits(minutes{10}));
     EXPECT_TRUE(waiting.canary && waiting.on_trial && !waiting.watched);
+    (void)node.sees(kSelf, waiting);
     fresh.hold = {};
     EXPECT_TRUE(stands(said(node.learns(fresh, 3))));
 }
