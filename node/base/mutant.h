@@ -110,6 +110,7 @@ enum class Mutant : std::uint8_t {
     LostNodeStumbles,       // the loss of a node counts as a failure of its new replica
     BeforeOnNewData,        // the last good version opens a volume that a newer one has used
     AlwaysStartFirst,       // `order: stop-first` is ignored
+    TrialEndsCanary,        // a canary replaces the old replica when its trial time has passed
     // history
     KeepSecrets,       // the record of a release holds the content of its secrets
     RollbackMigrates,  // a rollback restores a job that runs once, and so runs it again
