@@ -137,6 +137,20 @@ void each_member(Is<Hold> auto& hold, auto&& see) {
     see(Member{"paused", "replace no further replicas until the job is resumed", "", "", 4}, form::Plain{}, hold.paused);
 }
 
+void each_member(Is<ExecHook> auto& hook, auto&& see) {
+    see(Member{"command", "program and its arguments"}, form::Plain{}, hook.command);
+    see(Member{"user", "user to run as: USER or USER:GROUP; default: the container's user"}, form::Plain{}, hook.user);
+    see(Member{"working_dir", "working directory; default: the container's"}, form::Plain{}, hook.working_dir);
+    see(Member{"environment", "environment variables in addition to the container's"}, form::Plain{}, hook.environment);
+    see(Member{"timeout_ms", "time after which the hook is killed and counts as failed; default 30s"}, form::Span{}, hook.timeout_ms);
+}
+
+void each_member(Is<ReleaseHooks> auto& hooks, auto&& see) {
+    see(Member{"kind", "hook jobs only: pre_start or verify", "", "", 4}, form::words<HookKind>({{"none", HookKind::None}, {"pre_start", HookKind::PreStart}, {"verify", HookKind::Verify}}), hooks.kind);
+    see(Member{"revision", "number that a service and its hook jobs share; a new number runs the hooks again", "", "", 4}, form::Plain{}, hooks.revision);
+    see(Member{"verify", "services only: a release is good only after the job SERVICE/verify has completed", "", "", 4}, form::Plain{}, hooks.verify);
+}
+
 void each_member(Is<After> auto& after, auto&& see) {
     see(Member{"job", "name of the job to wait for"}, form::Plain{}, after.job);
     see(Member{"condition", "state that all its replicas must reach: started, healthy or complete"}, form::words<After::Condition>({{"started", After::Condition::Started}, {"healthy", After::Condition::Healthy}, {"complete", After::Condition::Complete}}), after.condition);
@@ -229,6 +243,9 @@ void each_member(Is<Spec> auto& spec, auto&& see) {
     see(Member{"files", "configs and secrets to mount as files"}, kPlain, container.files);
     see(Member{"on_volume_node_loss", "what to do while the node that holds a volume is unavailable: wait, or recreate the volume empty", "--on-volume-node-loss", "POLICY"}, form::words<OnVolumeLoss>({{"wait", OnVolumeLoss::Wait}, {"recreate", OnVolumeLoss::Recreate}}), spec.on_volume_loss);
     see(Member{"health", "health check of the replicas; default: the image's"}, form::Sparse{}, container.health);
+    see(Member{"post_start", "command to run in each container after it has started", "--post-start", "LINE", 4}, kPlain, container.post_start);
+    see(Member{"pre_stop", "command to run in each container before its stop signal", "--pre-stop", "LINE", 4}, kPlain, container.pre_stop);
+    see(Member{"hooks", "how a service and its hook jobs belong together, see below"}, form::Sparse{}, spec.hooks);
     see(Member{"after", "jobs to wait for before this job is first placed"}, kPlain, spec.after);
     see(Member{"update", "how replicas are replaced when the containers change, see below"}, form::Sparse{}, spec.update);
     see(Member{"rollback", "how replicas return to the last good version, see below"}, form::Sparse{}, spec.rollback);

@@ -47,6 +47,7 @@ std::size_t text_of(const Spec& spec) {
     for (const auto& word : container.health.test) {
         out += word.size();
     }
+    out += text_size(container.post_start) + text_size(container.pre_stop);
     return out + text_of(container.process) + text_size(container.mounts) +
            text_size(container.files) + unknown_bytes(spec);
 }
@@ -119,6 +120,7 @@ Result<void> validate_after(const Spec& spec) {
 
 Result<void> validate_release(const Spec& spec) {
     if (auto good = validate(spec.update, spec.rollback); !good) return good;
+    if (auto good = validate_hooks(spec); !good) return good;
     if (!spec.before) return {};
     return validate(with_template(spec, *spec.before));
 }
@@ -221,6 +223,7 @@ Spec with_template(Spec spec, const Before& before) {
     spec.template_gen = before.template_gen;
     spec.template_hash = before.template_hash;
     spec.before.reset();
+    detach_hooks(spec);
     return spec;
 }
 

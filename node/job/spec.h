@@ -11,6 +11,7 @@
 #include "node/job/batch.h"
 #include "node/job/files.h"
 #include "node/job/health.h"
+#include "node/job/hooks.h"
 #include "node/job/mounts.h"
 #include "node/job/names.h"
 #include "node/job/process.h"
@@ -118,6 +119,8 @@ struct Template {
     Publish publish = Publish::Usual;
     Resources reservation{};  // what placement counts; 0: the limit
     bool templates = false;   // the node fills in those of Swarm (node/job/templates.h)
+    std::vector<ExecHook> post_start{};
+    std::vector<ExecHook> pre_stop{};
     Rest rest{};
     friend bool operator==(const Template&, const Template&) = default;
 
@@ -127,7 +130,7 @@ struct Template {
 auto fields(Is<Template> auto& v) {
     return std::tie(v.image, v.entrypoint, v.command, v.environment, v.labels, v.need, v.ports,
                     v.stop_grace_ms, v.init, v.process, v.mounts, v.files, v.health, v.publish,
-                    v.reservation, v.templates, v.rest);
+                    v.reservation, v.templates, v.post_start, v.pre_stop, v.rest);
 }
 
 enum class RestartPolicy : std::uint8_t { Always = 0, OnFailure = 1, Never = 2 };
@@ -200,6 +203,7 @@ struct Spec {
     RollbackPolicy rollback{};
     Hold hold{};
     std::optional<Before> before{};  // set by the accepting node; it has a size limit of its own
+    ReleaseHooks hooks{};
     Rest rest{};
     friend bool operator==(const Spec&, const Spec&) = default;
 
@@ -211,7 +215,7 @@ auto fields(Is<Spec> auto& v) {
                     v.on_partition, v.reconcile, v.template_gen, v.spread, v.naming,
                     v.on_volume_loss, v.after, v.global, v.template_hash, v.remove_after_ms,
                     v.ttl_ms, v.expires, v.schedule, v.manual, v.batch, v.update, v.rollback,
-                    v.hold, v.before, v.rest);
+                    v.hold, v.before, v.hooks, v.rest);
 }
 
 // Starts the job's time to live at `now`. A `ttl_ms` of 0 makes the job permanent.
@@ -238,7 +242,8 @@ inline constexpr Resources kNeedMax{10'000'000,
 
 [[nodiscard]] std::uint64_t template_hash(const Template& container);
 
-// Returns the job with that template in place of its own, and without `before`.
+// Returns the job with that template in place of its own, and without `before`. It is detached
+// from its hook jobs, which belong to its own template.
 [[nodiscard]] Spec with_template(Spec spec, const Before& before);
 
 // What counts towards kSpecTextMax.

@@ -80,6 +80,9 @@ TEST(JobJson, ComesBackAsItWent) {
         "files": [{"target": "/k", "uid": 1, "gid": 2, "mode": "0400", "secret": true,
                    "content_base64": "AP8="}],
         "on_volume_node_loss": "recreate",
+        "post_start": [{"command": ["warm", "up"], "user": "root", "working_dir": "/srv",
+                        "environment": {"K": "w"}, "timeout_ms": 5000}],
+        "pre_stop": [], "hooks": {"revision": 7, "verify": true},
         "health": {"test": ["CMD", "curl", "x"], "interval_ms": 1000},
         "update": {"parallelism": 1, "order": "stop-first", "delay_ms": 0, "monitor_ms": 30000,
                    "max_failure_ratio": 0.25, "failure_action": "rollback"},
@@ -169,6 +172,10 @@ TEST(JobJson, SaysWhatIsWrongAndWhere) {
         {"update", R"({"max_failure_ratio": 1.5})",
          "update.max_failure_ratio: expected a number from 0 to 1"},
         {"update", R"({"order": "random"})", "update.order: expected one of"},
+        {"post_start", "[{}]", "post_start[0].command: expected a program"},
+        {"pre_stop", R"([{"command": ["x"], "timeout_ms": 0}])", "pre_stop[0].timeout_ms"},
+        {"hooks", R"({"verify": true})", "hooks.revision: expected"},
+        {"hooks", R"({"kind": "verify", "revision": 1})", "hooks.kind: expected the job name"},
         {"before", "{}", "before: unknown field"},
         {"process", "[]", "process: expected an object"},
         {"process", R"({"user": 1})", "process.user: expected a string"},
@@ -225,7 +232,8 @@ TEST(Manual, HasTheMembersOfAJob) {
     for (const auto& table :
          {table_of<job::Spec>(), table_of<job::ProcessWish>(), table_of<job::Mount>(),
           table_of<job::File>(), table_of<job::HealthCheck>(), table_of<job::After>(),
-          table_of<job::Schedule>(), table_of<job::BatchOptions>(), table_of<job::UpdatePolicy>(),
+          table_of<job::ExecHook>(), table_of<job::ReleaseHooks>(), table_of<job::Schedule>(),
+          table_of<job::BatchOptions>(), table_of<job::UpdatePolicy>(),
           table_of<job::RollbackPolicy>(), table_of<job::Hold>()}) {
         EXPECT_THAT(manual, HasSubstr(table)) << "docs/reference/api.md lacks this table:\n"
                                               << table;

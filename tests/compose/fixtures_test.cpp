@@ -37,6 +37,7 @@ void expect_file(const std::filesystem::path& path, const std::string& text) {
 Json without_newer_defaults(Json spec) {
     const auto defaults =
         Json::parse(R"({"ttl_ms": 0, "schedule": [], "manual": "allowed", "batch": {},
+                        "post_start": [], "pre_stop": [], "hooks": {},
                         "update": {}, "rollback": {}, "hold": {}})");
     for (const auto& field : defaults.items()) {
         if (spec.at(field.key()) == field.value()) spec.erase(field.key());
