@@ -117,10 +117,13 @@ void Executor::adopt_orphan(Instant now, const ContainerReport& report, Effects&
         spec.template_gen = 0;
         spec.template_hash = 0;
     }
+    // The container may have run for a long time, so its post_start hooks are not repeated.
+    const auto hooks = static_cast<std::uint32_t>(spec.container.post_start.size());
     const Promise& promise = ledger_.add({.slot = report.id.slot,
                                           .epoch = report.id.epoch,
                                           .spec = std::move(spec),
-                                          .token = random_.next()});
+                                          .token = random_.next(),
+                                          .post_start_passed = hooks});
     Run& run = runs_.change(report.id);
     run.synced = true;  // It runs already; what is written now is a record, not a permission.
     Batch rows{ledger_.row(promise)};
@@ -167,13 +170,6 @@ const Claim* Executor::told_before(const ContainerId& id) const {
     const auto& claims = view_.claims_at(id.slot);
     const auto ours = claims.find({view_.self, id.epoch});
     return ours == claims.end() ? nullptr : &ours->second;
-}
-
-// A container that ran on while the agent was away counts as healthy if it was healthy before,
-// until its check says otherwise.
-bool Executor::was_well_before(const ContainerId& id) const {
-    const Claim* told = told_before(id);
-    return told != nullptr && told->state == ClaimState::Healthy && told->health == Health::Healthy;
 }
 
 }  // namespace shoal::placement

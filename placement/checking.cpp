@@ -7,6 +7,15 @@
 #include <string>
 
 namespace shoal::placement {
+namespace {
+
+// A container that ran on while the agent was away counts as healthy if it was healthy before,
+// until its check says otherwise.
+bool was_well_before(const Claim* told) {
+    return told != nullptr && told->state == ClaimState::Healthy && told->health == Health::Healthy;
+}
+
+}  // namespace
 
 // The replica is healthy now. During an update it is on trial first, before an old replica ends for
 // it: a program that crashes after three seconds was healthy, too. Without an update there is no
@@ -33,12 +42,18 @@ void Executor::runs_now(Instant now, const ContainerReport& report, const std::s
         run.times_out = std::min(run.times_out, now + *left);
         out.push_back(Persist{++last_token_, {ledger_.row(*ledger_.find(id))}});
     }
+    if (run.hooks.is_active() || !run.hooks.failure().empty()) return;
+    run.hooks = HookRunner::post_start(*ledger_.find(id), now, report.image_check);
+    if (run.hooks.is_active()) {
+        set_state(now, id, ClaimState::Starting, "running its post_start hooks", out);
+        return;
+    }
     const auto check = resolve(ledger_.find(id)->spec.container.health, report.image_check);
     if (!asks(check) || SHOAL_MUTANT(HealthyOnStart)) {
         got_well(now, id, detail, out);
         return;
     }
-    const bool was_well = adopted && was_well_before(id);
+    const bool was_well = adopted && was_well_before(told_before(id));
     run.watch.begin(now, check, was_well);
     if (was_well) {
         got_well(now, id, detail, out);
@@ -51,12 +66,14 @@ void Executor::runs_now(Instant now, const ContainerReport& report, const std::s
 void Executor::ask_if_well(Instant now, const ContainerId& id, Effects& out) {
     Run& run = runs_.change(id);
     if (!run.running || run.stopping || run.restarting) return;
+    run.hooks.step(now, id, last_check_, grace_max_ms_, out);
     if (!run.watch.ask(now, last_check_ + 1)) return;
     out.push_back(CheckContainer{id, ++last_check_, run.watch.check()});
 }
 
 void Executor::checked(Instant now, const CheckReport& report, Effects& out) {
     if (runs_.find(report.id) == nullptr) return;
+    if (runs_.find(report.id)->hooks.awaits(report)) return hook_ended(now, report, out);
     HealthWatch& watch = runs_.change(report.id).watch;
     const Health before = watch.health();
     const auto failures = watch.failures();
@@ -67,6 +84,29 @@ void Executor::checked(Instant now, const CheckReport& report, Effects& out) {
         // Further failures of an unhealthy replica are not published.
         say(report.id, out);
     }
+}
+
+void Executor::hook_ended(Instant now, const CheckReport& report, Effects& out) {
+    const ContainerId& id = report.id;
+    Run& run = runs_.change(id);
+    run.hooks.finish(now, report);
+    const std::string failure = run.hooks.failure();
+    if (!failure.empty()) tell(id, "has a failed hook", failure, out);
+    if (run.stopping) {
+        run.act_at = now;
+        return;
+    }
+    if (!failure.empty()) {
+        // The container is stopped, and reported() then applies the restart policy.
+        set_state(now, id, ClaimState::Unhealthy, failure, out);
+        restart_unwell(now, id, out);
+        return;
+    }
+    if (report.outcome != CheckOutcome::Passed) return;
+    Promise& promise = *ledger_.find(id);
+    promise.post_start_passed = run.hooks.passed();
+    out.push_back(Persist{++last_token_, {ledger_.row(promise)}});
+    runs_now(now, {.id = id, .image_check = run.hooks.image_check()}, "", out);
 }
 
 void Executor::became(Instant now, const ContainerId& id, Health health, Effects& out) {

@@ -8,6 +8,7 @@
 
 #include <compare>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -112,17 +113,18 @@ auto fields(Is<StopContainer> auto& v) {
     return std::tie(v.id, v.reason, v.grace_ms);
 }
 
-// Run the container's check once. Answered by a CheckReport with the same number, however long that
-// takes.
+// Run the container's check or one of its hooks once. Answered by a CheckReport with the same
+// number, however long that takes.
 struct CheckContainer {
     ContainerId id{};
     std::uint64_t number = 0;
-    HealthCheck check{};  // resolved
+    HealthCheck check{};                  // resolved
+    std::optional<job::ExecHook> hook{};  // if set, `check` repeats its command and timeout
     friend bool operator==(const CheckContainer&, const CheckContainer&) = default;
 };
 
 auto fields(Is<CheckContainer> auto& v) {
-    return std::tie(v.id, v.number, v.check);
+    return std::tie(v.id, v.number, v.check, v.hook);
 }
 
 }  // namespace shoal::placement

@@ -41,7 +41,7 @@ bool Executor::is_synced(const ContainerId& id) const {
 }
 
 Instant Executor::Run::due() const {
-    return std::min({act_at, trial_ends, watch.due(), monitor.due(),
+    return std::min({act_at, trial_ends, watch.due(), monitor.due(), hooks.due(),
                      stopping ? kNever : std::min(yields_at, times_out)});
 }
 
@@ -177,7 +177,10 @@ void Executor::launch(Instant now, const ContainerId& id, Effects& out) {
     }
     if (waits_for_another(now, id, out)) return;
     set_state(now, id, ClaimState::Starting, "", out);
-    if (begin_attempt(*promise)) out.push_back(Persist{++last_token_, {ledger_.row(*promise)}});
+    const bool had_hooks = std::exchange(promise->post_start_passed, 0U) != 0;
+    if (begin_attempt(*promise) || had_hooks) {
+        out.push_back(Persist{++last_token_, {ledger_.row(*promise)}});
+    }
     out.push_back(StartContainer{id, container_to_start(*promise), promise->host_ports});
 }
 
@@ -211,6 +214,7 @@ void Executor::reported(Instant now, const ContainerReport& report, Effects& out
     }
     run.running = false;
     run.watch.end();
+    const HookRunner hooks = std::exchange(run.hooks, HookRunner{});
     run.exit_code = report.exit_code;
     if (report.state == ContainerState::Exited) use_volumes(report.id, out);
     if (run.stopping) {
@@ -219,7 +223,13 @@ void Executor::reported(Instant now, const ContainerReport& report, Effects& out
         report_drained(out);
         return;
     }
-    if (run.restarting) {
+    if (!hooks.failure().empty()) {
+        // The replica has failed, even if its program answered the stop signal with status 0.
+        run.restarting = false;
+        run.act_at = kNever;
+        run.exit_code = 1;
+        exited(now, report.id, {report.id, ContainerState::Exited, 1, hooks.failure()}, out);
+    } else if (run.restarting) {
         run.restarting = false;
         try_again(now, report.id, false, out);
     } else {

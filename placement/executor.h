@@ -12,6 +12,7 @@
 #include "node/base/random.h"
 #include "node/base/time.h"
 #include "placement/agenda.h"
+#include "placement/hooks/hook_runner.h"
 #include "placement/image_shelf.h"
 #include "placement/ledger.h"
 #include "placement/releases/replica_monitor.h"
@@ -130,6 +131,7 @@ private:
         WallTime since{};
         ReplicaMonitor monitor{};
         bool waits_for_stop = false;  // see Claim
+        HookRunner hooks{};
     };
 
     struct PendingAward {
@@ -156,7 +158,7 @@ private:
     void restart_unwell(Instant now, const ContainerId& id, Effects& out);
     // The claim of this replica as this node's own log has it.
     [[nodiscard]] const Claim* told_before(const ContainerId& id) const;
-    [[nodiscard]] bool was_well_before(const ContainerId& id) const;
+    void hook_ended(Instant now, const CheckReport& report, Effects& out);
     void got_well(Instant now, const ContainerId& id, const std::string& detail, Effects& out);
     void exited(Instant now, const ContainerId& id, const ContainerReport& report, Effects& out);
     void pulls(Instant now, const ContainerReport& report, Effects& out);

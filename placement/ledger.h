@@ -57,6 +57,7 @@ struct Promise {
     Epoch after = 0;
     Attempts attempts{};
     bool stop_first = false;  // the replica in `replaces`, on another node, has to stop first
+    std::uint32_t post_start_passed = 0;  // hooks that have passed since the container started
     friend bool operator==(const Promise&, const Promise&) = default;
 
     static constexpr std::size_t kReleasedFields = 9;  // see fields_in_use()
@@ -64,7 +65,7 @@ struct Promise {
 
 auto fields(Is<Promise> auto& v) {
     return std::tie(v.slot, v.epoch, v.spec, v.token, v.host_ports, v.replaces, v.draining,
-                    v.reason, v.after, v.attempts, v.stop_first);
+                    v.reason, v.after, v.attempts, v.stop_first, v.post_start_passed);
 }
 
 [[nodiscard]] Bytes encode_promise(const Promise& promise);

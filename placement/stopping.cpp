@@ -17,6 +17,10 @@ void Executor::stop(Instant now, const ContainerId& id, StopReason reason, Effec
     // that leaves the cluster has a deadline of its own.
     const bool hands_over = run.state == ClaimState::Healthy && reason != StopReason::Draining &&
                             can_hand_over_traffic(view_, *promise);
+    const bool runs_hooks = run.running && !run.restarting;
+    run.hooks = runs_hooks
+                    ? HookRunner::pre_stop(*promise, hands_over ? now + config_.handover : now)
+                    : HookRunner{};
     run.stopping = true;
     run.restarting = false;
     run.watch.end();
@@ -28,7 +32,7 @@ void Executor::stop(Instant now, const ContainerId& id, StopReason reason, Effec
     const std::string why{to_string(reason)};
     set_state(now, id, ClaimState::Draining, why, out);
     tell(id, "stops", why, out);
-    if (!hands_over) ask_to_stop(id, out);
+    if (!hands_over && !run.hooks.is_active()) ask_to_stop(id, out);
 }
 
 void Executor::ask_to_stop(const ContainerId& id, Effects& out) const {
@@ -247,6 +251,9 @@ void Executor::tick(Instant now, Effects& out) {
         ++looks_;
         Run& run = runs_.change(id);
         if (run.stopping) {
+            run.hooks.step(now, id, last_check_, grace_max_ms_, out);
+            run.act_at = kNever;
+            if (run.hooks.is_active()) continue;
             run.act_at = now + config_.stop_retry;
             ask_to_stop(id, out);
             continue;

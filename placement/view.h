@@ -84,6 +84,7 @@ struct View {
             for (const After& after : known.spec->after) {
                 take_out(dependents, after.job, job.job);
             }
+            take_out(dependents, job::service_of_hook(*known.spec), job.job);
             for (const Mount& mount : known.spec->container.mounts) {
                 take_out(users, mount.source, job.job);
             }
@@ -101,6 +102,8 @@ struct View {
         for (const After& after : known.spec->after) {
             dependents[after.job].insert(job.job);
         }
+        if (job::is_hook(*known.spec))
+            dependents[job::service_of_hook(*known.spec)].insert(job.job);
         for (const Mount& mount : known.spec->container.mounts) {
             if (mount.kind == MountKind::Volume) users[mount.source].insert(job.job);
         }

@@ -1,5 +1,6 @@
 #include "placement/waiting.h"
 
+#include "placement/hooks/hook_jobs.h"
 #include "placement/slots.h"
 
 #include <algorithm>
@@ -115,10 +116,14 @@ std::optional<std::string> waits_for(const View& view, const After& after) {
 }  // namespace
 
 std::optional<std::string> waits_for(const View& view, const job::Spec& spec) {
+    if (auto reason = waits_for_service(view, spec)) return reason;
     if (spec.after.empty() || view.has_begun(spec)) return std::nullopt;
     std::string text;
     for (const After& after : spec.after) {
-        const auto one = waits_for(view, after);
+        auto one = waits_for(view, after);
+        if (is_other_revision(view, spec, after)) {
+            one = std::string{"waiting for "}.append(after.job).append(" to run for this release");
+        }
         if (one) text += (text.empty() ? "" : "; ") + *one;
     }
     if (text.empty()) return std::nullopt;

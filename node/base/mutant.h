@@ -110,6 +110,10 @@ enum class Mutant : std::uint8_t {
     LostNodeStumbles,       // the loss of a node counts as a failure of its new replica
     BeforeOnNewData,        // the last good version opens a volume that a newer one has used
     AlwaysStartFirst,       // `order: stop-first` is ignored
+    // hooks
+    AnyCompletionCounts,  // a hook's completion for an earlier release lets a new one start
+    HoleWaitsForHook,     // a lost replica is not replaced while the new version waits for a hook
+    ProveUnverified,      // a release is proven before its verify job has completed
     // subnets
     OwnSubnetFirst,      // of two claims of a subnet every node prefers its own
     ForgetSubnetRank,    // a node that restarts claims its subnet as a newcomer would

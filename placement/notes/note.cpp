@@ -27,6 +27,7 @@ std::vector<ReleaseVerdict> join_verdicts(std::vector<ReleaseVerdict> all,
     all.insert(all.end(), more.begin(), more.end());
     for (ReleaseVerdict& verdict : all) {
         if (verdict.why.size() > kVerdictReasonMax) verdict.why.resize(kVerdictReasonMax);
+        if (!job::is_name(verdict.hook)) verdict.hook.clear();
     }
     std::sort(all.begin(), all.end(), verdict_precedes);
     const auto same_template = [](const ReleaseVerdict& a, const ReleaseVerdict& b) {

@@ -34,11 +34,13 @@ struct ReleaseVerdict {
     std::uint32_t index = 0;
     Epoch epoch = 0;
     NodeId node{};
+    std::string hook{};  // the job of that replica, if it is a hook job
     friend bool operator==(const ReleaseVerdict&, const ReleaseVerdict&) = default;
 };
 
 auto fields(Is<ReleaseVerdict> auto& v) {
-    return std::tie(v.generation, v.hash, v.sees, v.proven, v.why, v.index, v.epoch, v.node);
+    return std::tie(v.generation, v.hash, v.sees, v.proven, v.why, v.index, v.epoch, v.node,
+                    v.hook);
 }
 
 struct Note {

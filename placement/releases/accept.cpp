@@ -42,6 +42,7 @@ std::optional<job::Before> last_good(const View& view, const job::Spec& stored,
 bool gets_verdicts(const View& view, Instant now, const job::Spec& spec) {
     if (view.own_level() < kReleaseLevel || job::is_batch(spec)) return false;
     if (spec.update != job::UpdatePolicy{} || spec.rollback != job::RollbackPolicy{}) return true;
+    if (spec.hooks.verify) return true;
     const bool serves =
         spec.restart == RestartPolicy::Always ||
         (says_it_serves(spec) && spec.remove_after_ms == 0 && !runs_once(view, spec));
@@ -61,6 +62,7 @@ job::Spec accept_job(const View& view, Instant now, job::Spec spec, const job::S
     spec.template_hash = job::template_hash(spec.container);
     spec.before.reset();
     if (stored == nullptr || job::changes_batch(*stored, spec)) return spec;
+    if (job::is_hook(spec) && spec.hooks != stored->hooks) return spec;  // It runs again.
     const InForce current = in_force(*stored, view.notes.joined(spec.name));
     const ReleasePhase phase = current.release.phase;
     const bool is_forced = asked > current.spec.template_gen;

@@ -1,5 +1,6 @@
 #include "placement/releases/release_controller.h"
 
+#include "placement/hooks/hook_jobs.h"
 #include "placement/releases/pace.h"
 #include "placement/releases/report.h"
 #include "placement/slots.h"
@@ -40,16 +41,24 @@ std::uint32_t present_members(const View& view) {
 
 std::optional<ReleaseVerdict> judge_release(const View& view, const job::Spec& spec) {
     const Stumbles stumbles = stumbles_of(view, spec, update_pace(spec));
-    if (!stumbles.too_many && !is_proven(view, spec)) return std::nullopt;
+    const std::optional<Held> hook = stumbles.too_many ? std::nullopt : failed_hook(view, spec);
+    const bool has_failed = stumbles.too_many || hook.has_value();
+    if (!has_failed && !(is_proven(view, spec) && is_verified(view, spec))) return std::nullopt;
     ReleaseVerdict out{.generation = spec.template_gen,
                        .hash = spec.template_hash,
                        .sees = present_members(view),
-                       .proven = !stumbles.too_many};
+                       .proven = !has_failed};
     if (out.proven) return out;
-    const Claim& claim = stumbles.first->claim;
+    const Held& failed = hook ? *hook : *stumbles.first;
+    const Claim& claim = failed.claim;
     out.index = claim.slot.index;
     out.epoch = claim.epoch;
-    out.node = stumbles.first->node;
+    out.node = failed.node;
+    if (hook) {
+        out.hook = claim.slot.job;
+        out.why = "hook " + out.hook + " on " + view.name_of(out.node) + ": " + claim.detail;
+        return out;
+    }
     const std::string replica = spec.global ? spec.name : to_string(claim.slot);
     out.why = replica + " on " + view.name_of(out.node) + ": " + claim.stumbled;
     return out;
@@ -59,6 +68,9 @@ void ReleaseController::step(Instant now, WallTime /*wall*/, const ViewChanges& 
                              Effects& out) {
     for (const auto& name : changes.jobs) {
         follow(name, out);
+        const job::Spec* spec = view_.spec(name);
+        const std::string service = spec == nullptr ? std::string{} : job::service_of_hook(*spec);
+        if (unproven_.contains(service)) to_judge_.insert(service);
     }
     if (changes.nodes) {
         for (const auto& [name, rank] : unproven_) {

@@ -65,6 +65,7 @@ RolloutRules rollout_rules(const View& view, const job::Spec& spec) {
 }
 
 bool waits_with_fallback(const View& view, const job::Spec& spec) {
+    if (SHOAL_MUTANT(HoleWaitsForHook)) return false;
     if (!view.release(spec.name).fallback || !waits_for(view, spec)) return false;
     // A job that was stopped has no replica to keep up.
     for (const auto& [slot, claims] : view.claims_of_job(spec.name)) {
