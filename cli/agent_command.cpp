@@ -96,6 +96,7 @@ Outcome<Exit> end_containers(Context& context, const Arguments& arguments) {
         {.socket = options->containerd_socket,
          .name_space = options->containerd_namespace,
          .runc_root = run_folder + "/runc",
+         .checks_root = run_folder + "/checks",
          .agent_socket = options->socket},
         [&](const std::string& line) { context.world.err << line << std::endl; });
     if (ended) return Exit::Ok;

@@ -1,6 +1,7 @@
 #include "node/host/containerd/check.h"
 
 #include "node/host/containerd/check_output.h"
+#include "node/host/containerd/exec_start.h"
 #include "node/host/containerd/labels.h"
 #include "node/host/containerd/process_group.h"
 #include "node/host/oci/health.h"
@@ -101,9 +102,46 @@ void judge(const Result<Ended>& ended, CheckOutput& output, std::chrono::millise
     }
 }
 
+Awaitable<CheckReport> answer_hook(Site& site, placement::CheckContainer request) {
+    CheckReport out;
+    if (request.hook && !site.closed && site.connected) {
+        const auto name = containerd_id({site.settings.node, request.id});
+        const auto record = co_await site.client.container(name);
+        if (record) out = co_await run_hook(site, *record, *request.hook);
+    }
+    out.id = request.id;
+    out.number = request.number;
+    co_return out;
+}
+
 }  // namespace
 
+Awaitable<CheckReport> run_hook(Site& site, ContainerRecord record, job::ExecHook hook) {
+    CheckReport out;
+    const ExecId id{record.id, fmt::format("hook-{:016x}", random_u64())};
+    const std::chrono::milliseconds timeout{hook.timeout_ms};
+    auto pipe = CheckOutput::open(site.executor, site.settings.checks_root, id.exec);
+    if (!pipe) {
+        out.outcome = CheckOutcome::Failed;
+        out.output = shortened(pipe.error().detail);
+        co_return out;
+    }
+    auto process = co_await process_of_hook(site, std::move(record), std::move(hook));
+    Result<Ended> ended;
+    if (process) {
+        ended = co_await run_process(site, id, std::move(*process), *pipe, timeout);
+    } else {
+        ended = fail(process.error());
+    }
+    judge(ended, **pipe, timeout, out);
+    co_return out;
+}
+
 Awaitable<CheckReport> run_check(std::shared_ptr<Site> site, placement::CheckContainer request) {
+    if (request.hook) {
+        auto report = co_await answer_hook(*site, std::move(request));
+        co_return report;
+    }
     CheckReport out{.id = request.id, .number = request.number};
     const auto place = co_await site->checks.enter();
     if (site->closed || !site->connected) co_return out;

@@ -184,6 +184,19 @@ Awaitable<Result<ExecBegun>> start_command(std::shared_ptr<Site> site, ExecWish 
     co_return ExecBegun{[offer](std::shared_ptr<Pipe> caller) { offer->take(std::move(caller)); }};
 }
 
+Awaitable<Result<std::string>> process_of_hook(Site& site, ContainerRecord record,
+                                               job::ExecHook hook) {
+    ExecWish wish;
+    wish.command = std::move(hook.command);
+    wish.user = std::move(hook.user);
+    wish.directory = std::move(hook.working_dir);
+    for (const auto& variable : hook.environment) {
+        wish.environment.push_back(fmt::format("{}={}", variable.first, variable.second));
+    }
+    auto process = co_await process_of(site, std::move(record), wish);
+    co_return process;
+}
+
 std::vector<ExecId> orphaned_commands(const Settings& settings) {
     std::vector<ExecId> out;
     for (const auto& name : fifos_in(settings.checks_root)) {

@@ -2,11 +2,13 @@
 
 #include "node/api/quantities.h"
 #include "node/base/ascii.h"
+#include "node/host/containerd/check.h"
 #include "node/host/containerd/guarded.h"
 #include "node/host/containerd/labels.h"
 #include "node/host/containerd/launch.h"
 #include "node/host/containerd/site.h"
 #include "node/host/containerd/tasks.h"
+#include "node/host/oci/exec.h"
 
 #include <asio/co_spawn.hpp>
 #include <asio/executor_work_guard.hpp>
@@ -78,7 +80,11 @@ std::string signal_word(int number) {
 class Ending {
 public:
     Ending(const asio::any_io_executor& executor, const Parting& parting, const Tell& tell)
-        : site_(executor, {.socket = parting.socket, .name_space = parting.name_space}, {}),
+        : site_(executor,
+                {.socket = parting.socket,
+                 .name_space = parting.name_space,
+                 .checks_root = parting.checks_root},
+                {}),
           patience_(parting.patience),
           tell_(tell),
           one_less_(executor) {}
@@ -142,10 +148,21 @@ private:
         one_less_.open();
     }
 
+    Awaitable<void> run_pre_stop_hooks(ContainerRecord record) {
+        const auto hooks = oci::pre_stop_in_spec(record.spec);
+        for (const auto& hook : hooks) {
+            const auto report = co_await run_hook(site_, record, hook);
+            if (report.outcome == placement::CheckOutcome::Passed) continue;
+            tell_(name_of(record).append(": a pre_stop hook failed: ").append(report.output));
+            break;
+        }
+    }
+
     // True if it is over.
     Awaitable<bool> end_it(std::string id) {
         auto record = co_await site_.client.container(id);
         if (!record) record = ContainerRecord{.id = id};
+        co_await run_pre_stop_hooks(*record);
         const auto grace = grace_of(*record);
         const auto end = steady_clock::now() + grace;
         const int polite = co_await stop_signal(site_, id);

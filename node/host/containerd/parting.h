@@ -18,14 +18,15 @@ struct Parting {
     std::string socket{};                        // of containerd
     std::string name_space{};                    // of this node, in containerd
     std::string runc_root{};                     // as in Settings
+    std::string checks_root{};                   // as in Settings
     std::string agent_socket{};                  // where its agent would answer
     std::chrono::milliseconds patience{10'000};  // with a containerd that does not answer
 };
 
-// Each container gets its own stop signal and its own grace, all at once, and is killed after that;
-// blocks until the last is gone. `tell` gets lines for a log: among them the containers that had to
-// be killed. Conflict: the agent runs. Unavailable: containerd does not answer, and something may
-// run.
+// Each container runs its pre_stop hooks, and then gets its own stop signal and its own grace, all
+// at once, and is killed after that; blocks until the last is gone. `tell` gets lines for a log:
+// among them the containers that had to be killed. Conflict: the agent runs. Unavailable:
+// containerd does not answer, and something may run.
 [[nodiscard]] Result<void> end_containers(const Parting& parting,
                                           const std::function<void(const std::string&)>& tell);
 

@@ -54,6 +54,39 @@ Result<std::string> exec_process(std::string_view spec, const ExecChanges& chang
     return process.dump(-1, ' ', false, Json::error_handler_t::replace);
 }
 
+std::string pre_stop_annotation(const std::vector<job::ExecHook>& hooks) {
+    auto out = Json::array();
+    for (const auto& hook : hooks) {
+        out.push_back(Json{{"command", hook.command},
+                           {"user", hook.user},
+                           {"working_dir", hook.working_dir},
+                           {"environment", hook.environment},
+                           {"timeout_ms", hook.timeout_ms}});
+    }
+    return out.dump(-1, ' ', false, Json::error_handler_t::replace);
+}
+
+std::vector<job::ExecHook> pre_stop_in_spec(std::string_view spec) {
+    if (spec.find(kPreStopAnnotation) == std::string_view::npos) return {};
+    try {
+        const Json whole = Json::parse(spec);
+        const Json items =
+            Json::parse(whole.at("annotations").at(kPreStopAnnotation).get<std::string>());
+        std::vector<job::ExecHook> out;
+        for (const Json& item : items) {
+            job::ExecHook& hook = out.emplace_back();
+            item.at("command").get_to(hook.command);
+            item.at("user").get_to(hook.user);
+            item.at("working_dir").get_to(hook.working_dir);
+            item.at("environment").get_to(hook.environment);
+            item.at("timeout_ms").get_to(hook.timeout_ms);
+        }
+        return out;
+    } catch (const Json::exception&) {
+        return {};
+    }
+}
+
 Error why_not_started(const Error& error, const std::string& program) {
     std::string why = error.detail;
     for (const std::string_view step : {"exec failed: ", "unable to start container process: "}) {

@@ -5,6 +5,7 @@
 #include "node/api/exec_frame.h"
 #include "node/base/result.h"
 #include "node/host/oci/user.h"
+#include "node/job/hooks.h"
 
 #include <optional>
 #include <string>
@@ -23,6 +24,11 @@ struct ExecChanges {
 
 // Its process spec, made from the runtime spec of the container.
 [[nodiscard]] Result<std::string> exec_process(std::string_view spec, const ExecChanges& changes);
+
+// The runtime spec keeps a container's pre_stop hooks, for a shutdown at which no agent runs.
+inline constexpr const char* kPreStopAnnotation = "shoal.pre-stop";
+[[nodiscard]] std::string pre_stop_annotation(const std::vector<job::ExecHook>& hooks);
+[[nodiscard]] std::vector<job::ExecHook> pre_stop_in_spec(std::string_view spec);
 
 // Why runc did not start it, without the steps through which it heard that. NotFound: the container
 // has no such program.

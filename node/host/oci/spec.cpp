@@ -1,6 +1,7 @@
 #include "node/host/oci/spec.h"
 
 #include "node/base/no_words.h"
+#include "node/host/oci/exec.h"
 #include "node/host/oci/health.h"
 #include "node/host/oci/process.h"
 #include "node/host/oci/seccomp.h"
@@ -326,6 +327,9 @@ Result<std::string> make_spec(const SpecWish& wish) {
     if (!wish.vendor_hooks.empty()) spec["hooks"] = hooks(wish.vendor_hooks);
     if (auto notes = annotations_of(wish.image); !notes.empty())
         spec["annotations"] = std::move(notes);
+    if (!wish.container.pre_stop.empty()) {
+        spec["annotations"][kPreStopAnnotation] = pre_stop_annotation(wish.container.pre_stop);
+    }
     // What is not UTF-8 in a job becomes a replacement character instead of an exception.
     return spec.dump(-1, ' ', false, Json::error_handler_t::replace);
 }

@@ -11,6 +11,7 @@
 #include "node/host/images/records.h"
 #include "node/host/images/unkept.h"
 #include "node/job/port_range.h"
+#include "placement/hooks/hook_jobs.h"
 #include "placement/implied.h"
 #include "placement/level.h"
 #include "placement/older_nodes.h"
@@ -189,6 +190,11 @@ OperationResult<job::Spec> spec_to_change(const Sight& sight, const job::Spec& i
             return reject(Errc::Conflict, "job '" + name + "' has no paused or failed release");
         }
         job::Spec again = *view.wish(name);
+        if (const auto hook = placement::failed_hook(view, again)) {
+            return reject(
+                OperationError{Errc::Conflict, "the hook '" + hook->claim.slot.job + "' has failed",
+                               "to run the hooks again, deploy the service again: shoal up"});
+        }
         ++again.template_gen;
         return again;
     }

@@ -43,6 +43,7 @@ void add_release_details(const ClusterView& cluster, const job::Spec& spec, nloh
                           {"index", report.failure->index},
                           {"node", display_name(cluster, report.failure->node)},
                           {"epoch", report.failure->epoch}};
+    if (!report.failure->hook.empty()) release["failure"]["hook"] = report.failure->hook;
 }
 
 void add_release_to_slots(const placement::View& view, const job::Spec& spec,

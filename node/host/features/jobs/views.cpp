@@ -239,6 +239,7 @@ void add_totals(const ClusterView& agent, json& status) {
     std::uint64_t healthy = 0;
     const auto jobs = agent.jobs();
     for (const auto& job : jobs) {
+        if (job::is_hook(job.spec)) continue;
         wanted += job.wanted;
         healthy += job.healthy;
     }
@@ -268,6 +269,7 @@ json view_jobs(const ClusterView& agent) {
                        {"generation", agent.view().jobs.at(job.name).gen},
                        {"conflict", in_conflict(agent, job::key_of(job.name))}});
         if (agent.view().jobs.at(job.name).sealed_at != 0) out.back()["sealed"] = true;
+        if (job::is_hook(job.spec)) out.back()["hooks"] = to_json(job.spec)["hooks"];
         add_expiry(agent.view(), job.spec, out.back());
         add_release_line(agent.view(), job.spec, out.back());
     }
