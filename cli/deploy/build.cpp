@@ -37,6 +37,20 @@ std::string listed_name(const Service& service) {
     return name ? name->name : image_of(service);
 }
 
+// Adds a service for each image that a pre_start hook names.
+std::vector<Service> with_images_of_hooks(const std::vector<Service>& services) {
+    auto out = services;
+    for (const auto& service : services) {
+        for (const auto& hook : service.pre_start) {
+            if (hook.image.empty() || hook.image == image_of(service)) continue;
+            Service& one = out.emplace_back();
+            one.job.container.image = hook.image;
+            if (service.pull_policy == "always") one.pull_policy = "always";
+        }
+    }
+    return out;
+}
+
 bool needs_build(const Service& service, const std::map<std::string, KnownImage>& known,
                  bool build_all) {
     if (!service.build) return false;
@@ -213,7 +227,7 @@ std::vector<WantedImage> images_to_pull(const compose::Project& project, bool an
         }
     }
     std::vector<WantedImage> out;
-    for (const auto& service : project.services) {
+    for (const auto& service : with_images_of_hooks(project.services)) {
         const auto name = listed_name(service);
         if (service.pull_policy == "never" || only_built.contains(name)) continue;
         out.push_back({.name = image_of(service),

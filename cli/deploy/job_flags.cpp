@@ -127,6 +127,20 @@ Taken taken(form::Plain /*as it is*/, const std::vector<job::Mount>& /*field*/) 
             true};
 }
 
+// Each line is one hook for the container's shell.
+Taken taken(form::Plain /*as it is*/, const std::vector<job::ExecHook>& /*field*/) {
+    return {[](const Texts& lines) -> Result<Json> {
+                Json out = Json::array();
+                for (const auto& line : lines) {
+                    Json hook = Json::object();
+                    hook["command"] = Json::array({"/bin/sh", "-c", line});
+                    out.push_back(std::move(hook));
+                }
+                return out;
+            },
+            true};
+}
+
 Taken taken(form::ProgramWords /*one program, or none*/, const Texts& /*field*/) {
     return one([](const std::string& word) -> Result<Json> {
         return word.empty() ? Json("") : Json::array({word});

@@ -86,11 +86,13 @@ std::vector<std::string> downgrade(job::Spec& spec) {
 void add_refusals(const compose::Service& service, const std::string& node,
                   std::vector<std::string>& out) {
     for (const auto& name : unreleased_members(service.job)) {
+        if (name == "hooks.verify") continue;  // It never comes without a revision.
         out.push_back(fmt::format(
             "services.{}: {}: node {} runs an older shoal, which does not support it", service.name,
-            name == "templates" ? "a template in 'hostname'"
-            : name == "ttl_ms"  ? "--ttl"
-                                : name,
+            name == "templates"        ? "a template in 'hostname'"
+            : name == "ttl_ms"         ? "--ttl"
+            : name == "hooks.revision" ? "pre_start or x-shoal.verify"
+                                       : name,
             node));
     }
 }

@@ -75,6 +75,7 @@ Outcome<ComposeFile> load_selected_services(Context& context, const ComposeWords
         for (const auto& dependency : service->after) {
             pending.push_back(dependency.service);
         }
+        if (!service->verify.empty()) pending.push_back(service->verify);
     }
     deactivate_others(*file, selected);
     return file;

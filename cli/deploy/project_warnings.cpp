@@ -2,6 +2,7 @@
 
 #include "cli/deploy/neighbours.h"
 #include "cli/deploy/volume_plan.h"
+#include "cli/jobs/hooks.h"
 #include "node/compose/render.h"
 
 #include <algorithm>
@@ -26,7 +27,10 @@ void warn_of_project(Context& context, const compose::Project& project) {
     warn_of_each(context, ports_published_twice(jobs));
 }
 
-void warn_of_plan(Context& context, const std::vector<Step>& steps) {
+void warn_of_plan(Context& context, const std::vector<Step>& all_steps) {
+    // A hook job would repeat the warnings about the volumes of its service.
+    auto steps = all_steps;
+    std::erase_if(steps, [](const Step& step) { return !service_of_hook(step.job).empty(); });
     const bool has_volumes = std::ranges::any_of(
         steps, [](const Step& step) { return !volume_mounts(step.job).empty(); });
     const bool has_ports = std::ranges::any_of(

@@ -13,6 +13,6 @@ namespace shoal::cli {
 void warn_of_project(Context& context, const compose::Project& project);
 
 // What the plan means for the cluster as it is now.
-void warn_of_plan(Context& context, const std::vector<Step>& steps);
+void warn_of_plan(Context& context, const std::vector<Step>& all_steps);
 
 }  // namespace shoal::cli

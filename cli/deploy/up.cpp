@@ -20,6 +20,7 @@
 #include "cli/frame/write.h"
 #include "cli/jobs/compose_file.h"
 #include "cli/jobs/compose_place.h"
+#include "cli/jobs/hooks.h"
 #include "cli/jobs/job.h"
 #include "cli/jobs/project_plan.h"
 #include "cli/jobs/refused_keys.h"
@@ -27,6 +28,7 @@
 #include "cli/jobs/wait.h"
 #include "cli/text/human.h"
 #include "cli/text/text.h"
+#include "node/compose/hook_jobs.h"
 #include "node/compose/render.h"
 
 #include <fmt/format.h>
@@ -34,6 +36,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <memory>
+#include <set>
 #include <utility>
 
 namespace shoal::cli {
@@ -57,6 +60,17 @@ struct Plan {
     ProjectTtl ttl{};
 };
 
+// Of the jobs that have left the file, only the hook jobs of the selected services are removed.
+void keep_unselected_jobs(std::vector<Step>& steps) {
+    std::set<std::string> selected;
+    for (const auto& step : steps) {
+        if (step.kind != Step::Kind::Remove) selected.insert(step.name);
+    }
+    std::erase_if(steps, [&](const Step& step) {
+        return step.kind == Step::Kind::Remove && !selected.contains(service_of_hook(step.job));
+    });
+}
+
 // `is_partial`: the command names services, so jobs that have left the file stay.
 Outcome<Plan> plan(Context& context, const ComposeFile& file, bool is_partial) {
     const auto& project = file.project;
@@ -72,11 +86,11 @@ Outcome<Plan> plan(Context& context, const ComposeFile& file, bool is_partial) {
     const FolderOwner owner{project.name, file.folder};
     std::vector<Json> wanted;
     // In that order none is ever written before what it waits for.
-    for (const auto* service : compose::in_order(project.services)) {
-        auto job = compose::job_of(project, *service, folder);
+    for (const auto& service : compose::services_to_deploy(project)) {
+        auto job = with_stored_revision(compose::job_of(project, service, folder), *existing);
         job["ttl_ms"] = ttl.ms;
-        if (!service->says_replicas) job = as_scaled(std::move(job), *existing, project.name);
-        const auto kept = keep_written_files(context, service->travelling, owner, job);
+        if (!service.says_replicas) job = as_scaled(std::move(job), *existing, project.name);
+        const auto kept = keep_written_files(context, service.travelling, owner, job);
         if (!kept) return failed(kept.error());
         wanted.push_back(std::move(job));
     }
@@ -85,7 +99,8 @@ Outcome<Plan> plan(Context& context, const ComposeFile& file, bool is_partial) {
     // Not asked for this time, and still in the file: as they are.
     std::erase_if(*existing, [&](const Json& job) {
         return std::any_of(project.inactive.begin(), project.inactive.end(), [&](const auto& name) {
-            return text_at(job, "name") == compose::job_name(project.name, name);
+            const auto inactive = compose::job_name(project.name, name);
+            return text_at(job, "name") == inactive || service_of_hook(job) == inactive;
         });
     });
     const auto digests = digests_for(context, *existing);
@@ -96,9 +111,8 @@ Outcome<Plan> plan(Context& context, const ComposeFile& file, bool is_partial) {
     }
     auto steps = plan_project(wanted, *existing, *digests, project.name);
     if (!steps) return failed(steps.error());
-    if (is_partial) {
-        std::erase_if(*steps, [](const Step& step) { return step.kind == Step::Kind::Remove; });
-    }
+    plan_hook_runs(*steps, context.world.wall());
+    if (is_partial) keep_unselected_jobs(*steps);
     return Plan{std::move(*steps), std::move(*folders), std::move(ttl)};
 }
 

@@ -5,6 +5,7 @@
 #include "cli/jobs/refused_keys.h"
 #include "cli/text/files.h"
 #include "cli/text/text.h"
+#include "node/compose/hook_jobs.h"
 #include "node/compose/paths.h"
 #include "node/compose/render.h"
 #include "node/job/stored_files.h"
@@ -173,7 +174,7 @@ Outcome<ComposeFile> load_compose_file(Context& context, const ComposeWords& wor
 
 Outcome<void> validate_jobs(const ComposeFile& file) {
     std::vector<std::string> lines;
-    for (const auto& service : file.project.services) {
+    for (const auto& service : compose::services_to_deploy(file.project)) {
         auto spec = compose::spec_of(file.project, service, {});
         for (auto& mount : spec.container.mounts) {
             // Most folders of the host become volumes before a node sees the job.

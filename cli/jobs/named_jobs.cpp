@@ -1,6 +1,7 @@
 #include "cli/jobs/named_jobs.h"
 
 #include "cli/jobs/folder_project.h"
+#include "cli/jobs/hooks.h"
 #include "cli/jobs/job.h"
 #include "cli/text/text.h"
 #include "node/api/nearest.h"
@@ -46,7 +47,8 @@ Outcome<std::vector<std::string>> jobs_to_change(Context& context,
     std::vector<std::string> out;
     for (const auto& word : words) {
         const auto wanted = verb + " '" + word + "'";
-        const auto meant = jobs_meant(context, jobs, job_word(word));
+        auto meant = jobs_meant(context, jobs, job_word(word));
+        remove_hook_jobs(meant, answer->body);  // Restarting a project repeats no migration.
         if (meant.empty()) {
             const auto near = api::nearest(word, {jobs.begin(), jobs.end()});
             return failed({Exit::Failed, wanted,

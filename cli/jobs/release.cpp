@@ -194,12 +194,15 @@ Failure release_failure(Context& context, const Json& job, const std::string& re
     if (is_paused) outcome = "the update is paused";
     if (is_rolling_back(job)) outcome = fmt::format("still rolling back to release {}", good);
     auto hint = fmt::format("shoal logs {0}; to try again, run 'shoal resume {0}'", name);
+    const auto hook = text_at(failure, "hook");
+    if (!hook.empty()) hint = fmt::format("shoal logs {}; to try again, run '{}'", hook, redeploy);
     if (is_paused) hint += fmt::format("; to roll back, run '{}' with the previous file", redeploy);
-    return {Exit::Unhealthy, "update " + name,
-            fmt::format("{0}: {1}{2}\n{0}: {3}; {4} of {5} healthy", name,
-                        text_at(failure, "reason"), last_words_of_epoch(context, name, failure),
-                        outcome, count_at(job, "healthy"), count_at(job, "replicas")),
-            std::move(hint)};
+    return {
+        Exit::Unhealthy, "update " + name,
+        fmt::format("{0}: {1}{2}\n{0}: {3}; {4} of {5} healthy", name, text_at(failure, "reason"),
+                    last_words_of_epoch(context, hook.empty() ? name : hook, failure), outcome,
+                    count_at(job, "healthy"), count_at(job, "replicas")),
+        std::move(hint)};
 }
 
 void add_release_commands(Program& program) {

@@ -1,6 +1,7 @@
 #include "cli/jobs/wait.h"
 
 #include "cli/jobs/batches.h"
+#include "cli/jobs/hooks.h"
 #include "cli/jobs/job.h"
 #include "cli/jobs/last_words.h"
 #include "cli/jobs/progress.h"
@@ -202,6 +203,7 @@ private:
             ahead_[i] =
                 looking_ahead(awaited_[i].any_version ? with_any_version(jobs_[i]) : jobs_[i]);
         }
+        skip_waiting_verify_jobs(ahead_);
         settling_.observe(now(), ahead_);
         if (!settling_.unplaced_since()) reasons_.forget();
         show();

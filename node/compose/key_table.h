@@ -174,9 +174,10 @@ inline constexpr auto kKeyRules = std::to_array<KeyRule>({
     {"services.*.depends_on.*.condition", Treatment::Honoured},
     {"services.*.depends_on.*.required", Treatment::Honoured},
     {"services.*.depends_on.*.restart", Treatment::Warned, "a service is not restarted when its dependency changes; use 'shoal restart'", "false"},
-    {"services.*.post_start.**", Treatment::NotYet, "lifecycle hooks are not implemented"},
-    {"services.*.pre_start.**", Treatment::NotYet, "lifecycle hooks are not implemented"},
-    {"services.*.pre_stop.**", Treatment::NotYet, "lifecycle hooks are not implemented"},
+    {"services.*.post_start.**", Treatment::Honoured},
+    {"services.*.pre_start.**", Treatment::Honoured},
+    {"services.*.pre_stop.**", Treatment::Honoured},
+    {"services.*.x-shoal.verify", Treatment::Honoured},
 
     // How many, and where.
     {"services.*.scale", Treatment::Honoured},

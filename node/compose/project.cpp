@@ -3,6 +3,7 @@
 #include "node/base/ascii.h"
 #include "node/compose/batch.h"
 #include "node/compose/first_release.h"
+#include "node/compose/hook_jobs.h"
 #include "node/compose/model.h"
 #include "node/compose/mount_sources.h"
 #include "node/compose/mounts.h"
@@ -188,6 +189,8 @@ private:
             return;
         }
         const auto profiles = wanted_profiles();
+        const auto verifying = verifying_services(*services, profiles);
+        std::set<std::string> disabled;
         const auto places = written_places(out_.root, source_.read);
         std::vector<Problem> remarks;
         for (const auto& written : services->members) {
@@ -210,7 +213,8 @@ private:
                 }
             }
             check_references(member);
-            if (is_wanted(service, profiles)) {
+            if (!is_wanted(service, profiles)) disabled.insert(service.name);
+            if (!disabled.contains(service.name) || verifying.contains(service.name)) {
                 check_job_name(service);
                 check_size(service, problems_);
                 std::move(service.findings.begin(), service.findings.end(),
@@ -227,6 +231,7 @@ private:
         join_networks(out_, problems_);
         share_volumes();
         settle_order(out_.services, {out_.inactive.begin(), out_.inactive.end()}, problems_);
+        settle_hooks(out_, source_.services, disabled, problems_);
         std::erase_if(out_.findings, [&](const Finding& finding) {
             return is_of_a_service(finding) && std::find(out_.inactive.begin(), out_.inactive.end(),
                                                          finding.path[1]) != out_.inactive.end();
@@ -319,6 +324,21 @@ private:
         return own.empty() || profiles.contains("*") ||
                std::any_of(own.begin(), own.end(),
                            [&](const std::string& one) { return profiles.contains(one); });
+    }
+
+    // The services that verify an enabled service. They are needed whatever their own profiles are.
+    static std::set<std::string> verifying_services(const Value& services,
+                                                    const std::set<std::string>& profiles) {
+        std::set<std::string> out;
+        for (const auto& member : services.members) {
+            const Value& verify = at(at(member.value, "x-shoal"), "verify");
+            if (!is_said(verify)) continue;
+            Problems reported_later;
+            Service service;
+            service.profiles = read_texts(at(member.value, "profiles"), "profiles", reported_later);
+            if (is_wanted(service, profiles)) out.insert(verify.text);
+        }
+        return out;
     }
 
     // Two services may differ in capitals alone; their jobs cannot.

@@ -3,6 +3,7 @@
 #include "node/api/quantities.h"
 #include "node/api/values.h"
 #include "node/base/ascii.h"
+#include "node/base/no_words.h"
 
 #include <algorithm>
 #include <tuple>
@@ -145,6 +146,20 @@ std::vector<std::string> read_texts(const Value& value, std::string_view key, Pr
         if (auto text = read_text(item, key, problems)) out.push_back(std::move(*text));
     }
     return out;
+}
+
+std::vector<std::string> read_words(const Value& value, std::string_view key, Problems& problems) {
+    if (!is_said(value)) return {};
+    if (value.kind == Value::Kind::List || value.kind == Value::Kind::Map) {
+        const bool none = value.kind == Value::Kind::List && value.items.empty();
+        return none ? no_words() : read_texts(value, key, problems);
+    }
+    auto out = split_words(value.text);
+    if (!out) {
+        problems.unfit(value, key, "a string with balanced quotes, or a list of arguments");
+        return {};
+    }
+    return out->empty() ? no_words() : std::move(*out);
 }
 
 std::map<std::string, Setting> read_settings(const Value& value, std::string_view key,

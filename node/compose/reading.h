@@ -71,6 +71,9 @@ std::optional<bool> read_truth(const Value& value, std::string_view key, Problem
 // A list of texts, or one text as a list of one.
 std::vector<std::string> read_texts(const Value& value, std::string_view key, Problems& problems);
 
+// A command as a list or as a line. An empty one is no_words() (node/base/no_words.h).
+std::vector<std::string> read_words(const Value& value, std::string_view key, Problems& problems);
+
 // What a variable or a label is set to; nothing for one that is only named.
 struct Setting {
     std::optional<std::string> value{};

@@ -7,6 +7,7 @@
 #include "node/compose/batch.h"
 #include "node/compose/environment.h"
 #include "node/compose/health.h"
+#include "node/compose/hooks.h"
 #include "node/compose/mounts.h"
 #include "node/compose/names.h"
 #include "node/compose/placement.h"
@@ -98,8 +99,8 @@ public:
             return std::move(out_);
         }
         read_image();
-        container_.entrypoint = words("entrypoint");
-        container_.command = words("command");
+        container_.entrypoint = read_words(at(from_, "entrypoint"), "entrypoint", problems_);
+        container_.command = read_words(at(from_, "command"), "command", problems_);
         if (are_none(container_.entrypoint) && are_none(container_.command)) {
             problems_.add(at(from_, "command").mark,
                           "command: both 'command' and 'entrypoint' are empty, so there is nothing "
@@ -137,6 +138,7 @@ public:
         out_.job.naming = read_names(member_, around_.project, problems_);
         read_endpoint_mode();
         read_update_config(at(from_, "deploy"), around_.ignored, out_, problems_, remarks_);
+        read_hooks(from_, around_, out_, problems_);
         apply_templates(out_, around_.project, remarks_);
         return std::move(out_);
     }
@@ -212,22 +214,6 @@ private:
             problems_.add(out_.mark, "service " + shown(out_.name) +
                                          " has no 'image'; expected an image name");
         }
-    }
-
-    // Said and empty is none at all.
-    std::vector<std::string> words(const char* key) {
-        const auto& value = at(from_, key);
-        if (!is_said(value)) return {};
-        if (value.kind == Value::Kind::List || value.kind == Value::Kind::Map) {
-            const bool none = value.kind == Value::Kind::List && value.items.empty();
-            return none ? no_words() : read_texts(value, key, problems_);
-        }
-        auto out = split_words(value.text);
-        if (!out) {
-            problems_.unfit(value, key, "a string with balanced quotes, or a list of arguments");
-            return {};
-        }
-        return out->empty() ? no_words() : std::move(*out);
     }
 
     void read_mode() {

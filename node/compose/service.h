@@ -16,6 +16,13 @@
 
 namespace shoal::compose {
 
+struct PreStartHook {
+    job::ExecHook process{};  // its timeout is 0 if it has none
+    std::vector<std::string> entrypoint{};
+    std::string image{};  // empty: that of the service
+    bool privileged = false;
+};
+
 struct Service {
     std::string name{};
     Mark mark{};
@@ -39,6 +46,9 @@ struct Service {
     std::vector<Finding> findings{};  // by what a key says
     std::vector<job::Mount>
         travelling{};  // files it gets as they are, though it could write to them
+    std::vector<PreStartHook> pre_start{};
+    std::string verify{};        // the service that `x-shoal.verify` names
+    bool only_verifies = false;  // it runs only as the verify job of other services
 };
 
 struct Surroundings {

@@ -1,0 +1,23 @@
+// The jobs that run a service's `pre_start` hooks and its `x-shoal.verify`. Each is described as a
+// service of its own, named SERVICE/pre-N or SERVICE/verify.
+#pragma once
+
+#include "node/compose/project.h"
+
+#include <set>
+#include <string>
+#include <vector>
+
+namespace shoal::compose {
+
+// Checks what `x-shoal.verify` names, decides which of those services get no job of their own, and
+// adds remarks on the volumes of hooks. `named` are the services on the command line, and
+// `disabled` those whose profiles are not enabled.
+void settle_hooks(Project& project, const std::vector<std::string>& named,
+                  const std::set<std::string>& disabled, Problems& problems);
+
+// Returns everything that becomes a job, in the order in which it is written. A service follows its
+// hook jobs, because writing the service is what starts them.
+[[nodiscard]] std::vector<Service> services_to_deploy(const Project& project);
+
+}  // namespace shoal::compose

@@ -1,0 +1,73 @@
+"""Lifecycle hooks on real agents with the fake runtime."""
+import json
+
+from harness import ProcessTest, main
+
+PASSES = {"image": "fake/exit:0"}
+FAILS = {"image": "fake/exit:3"}
+
+
+def shop(version, smoke=None, **keys):
+    update = {"delay": "0s", "monitor": "0s", "failure_action": "rollback"}
+    services = {"web": {"image": f"example/web:{version}", "restart": "always", "deploy": {"update_config": update},
+                        **keys}}
+    if smoke:
+        services["web"]["x-shoal"] = {"verify": "smoke"}
+        services["smoke"] = smoke
+    return json.dumps({"name": "shop", "services": services}).encode()
+
+
+class Hooks(ProcessTest):
+    def up(self, node, text, code=0):
+        ran = node.cli("up", "-y", "-", stdin=text)
+        self.assertEqual(ran.code, code, ran)
+        return ran
+
+    def epoch(self, node, name):
+        return self.job(node, name.replace("/", "%2F"))["slots"][0]["epoch"]
+
+    def names(self, node):
+        return sorted(job["name"] for job in node.api("GET", "/v1/jobs")[1])
+
+    def test_pre_start_runs_once_for_each_release(self):
+        a, _ = self.cluster("a", "b")
+        self.up(a, shop(1, pre_start=[PASSES]))
+        first = self.epoch(a, "shop/web/pre-1")
+        self.up(a, shop(1, pre_start=[PASSES]))
+        self.assertEqual(a.cli("restart", "-d", "shop").out.count("restarting"), 1)
+        self.assertEqual(self.epoch(a, "shop/web/pre-1"), first)
+
+        ran = self.up(a, shop(2, pre_start=[PASSES]))
+        self.assertIn("change web/pre-1", ran.err)
+        self.assertGreater(self.epoch(a, "shop/web/pre-1"), first)
+
+        self.assertEqual(a.cli("up", "-y", "-d", "-", stdin=shop(2)).code, 0)
+        self.assertEqual(self.names(a), ["shop/web"])
+
+    def test_a_failed_hook_fails_the_release_and_shows_its_output(self):
+        a, = self.cluster("a")
+        self.up(a, shop(1))
+        good = self.epoch(a, "shop/web")
+        ran = self.up(a, shop(2, pre_start=[PASSES, FAILS]), code=4)
+        self.assertIn("failed: hook shop/web/pre-2 on a", ran.err)
+        self.assertIn("fake: exits with status 3", ran.err)
+        self.assertEqual(self.epoch(a, "shop/web"), good)
+        self.assertEqual(a.cli("resume", "shop").code, 6)
+
+        ran = self.up(a, shop(2, smoke=FAILS), code=4)
+        self.assertIn("failed: hook shop/web/verify on a", ran.err)
+        self.assertEqual(self.job(a, "shop%2Fweb")["image"], "example/web:1")
+        self.assertEqual(self.names(a), ["shop/web", "shop/web/verify"])
+        self.up(a, shop(2, smoke=PASSES))
+
+        self.assertEqual(a.cli("down", "-y", "-p", "shop").code, 0)
+        self.assertEqual(self.names(a), [])
+
+    def test_a_failed_post_start_hook_fails_the_replica(self):
+        a, = self.cluster("a")
+        ran = self.up(a, shop(1, restart="no", post_start=[{"command": "true"}, {"command": "false"}]), code=4)
+        self.assertIn("post_start hook 2 failed", ran.err)
+
+
+if __name__ == "__main__":
+    main()
