@@ -9,6 +9,7 @@
 #include "chaos/apart.h"
 #include "chaos/batches.h"
 #include "chaos/expiry_run.h"
+#include "chaos/hook_run.h"
 #include "chaos/maintenance.h"
 #include "chaos/older_node.h"
 #include "chaos/release_run.h"
@@ -130,6 +131,9 @@ const std::vector<Case>& cases() {
         {Mutant::IgnoreParallelism, "IgnoreParallelism", {"S73"}, 3, false, run_batches},
         {Mutant::ForgetAttempts, "ForgetAttempts", {"S74"}, 3, false, run_batches},
         {Mutant::IgnoreTimeout, "IgnoreTimeout", {"L25"}, 3, false, run_batches},
+        {Mutant::AnyCompletionCounts, "AnyCompletionCounts", {"S99"}, 3, false, run_hooks},
+        {Mutant::ProveUnverified, "ProveUnverified", {"S100"}, 3, false, run_hooks},
+        {Mutant::HoleWaitsForHook, "HoleWaitsForHook", {"L40"}, 3, false, run_hooks},
         {Mutant::DrainStopsFirst, "DrainStopsFirst", {"S75", "S9"}, 4, false, run_maintenance},
         {Mutant::ForgetCordon, "ForgetCordon", {"S76"}, 4, false, run_maintenance},
         {Mutant::VerdictForAnyTemplate,

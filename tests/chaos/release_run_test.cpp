@@ -1,6 +1,8 @@
 // Good and bad releases, through whole agents.
 #include "chaos/release_run.h"
 
+#include "chaos/hook_run.h"
+
 #include <gtest/gtest.h>
 
 namespace shoal::chaos {
@@ -13,6 +15,14 @@ TEST(ReleaseStories, KeepAllInvariants) {
             EXPECT_FALSE(violation) << "story " << static_cast<int>(story) << ", seed " << seed
                                     << ": " << violation->invariant << ": " << violation->what;
         }
+    }
+}
+
+TEST(ReleaseStories, WithHooksKeepAllInvariants) {
+    for (std::uint64_t seed = 1; seed <= 6; ++seed) {
+        const auto violation = run_hooks(seed);
+        EXPECT_FALSE(violation) << "seed " << seed << ": " << violation->invariant << ": "
+                                << violation->what;
     }
 }
 

@@ -1,0 +1,233 @@
+#include "chaos/hook_run.h"
+
+#include "chaos/release_oracle.h"
+#include "chaos/workload.h"
+#include "placement/hooks/hook_jobs.h"
+
+#include <algorithm>
+#include <chrono>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+#include <variant>
+#include <vector>
+
+namespace shoal::chaos {
+namespace {
+
+constexpr Host kHookNodes = 3;
+constexpr const char* kPreStartJob = "web/pre-1";
+constexpr const char* kVerifyJob = "web/verify";
+constexpr Duration kHookRunTime = std::chrono::seconds{3};  // of the image "once"
+
+// The hosts and images of the containers that run a replica of the service.
+std::vector<std::pair<Host, std::string>> service_containers(const Cluster& cluster) {
+    std::vector<std::pair<Host, std::string>> out;
+    for (const auto& machine : cluster.machines()) {
+        for (const auto& [id, container] : machine->containers) {
+            if (id.slot.job == kReleasedJob) out.emplace_back(machine->host, container.image);
+        }
+    }
+    return out;
+}
+
+bool runs_only_image(const Cluster& cluster, const std::string& image) {
+    const auto all = service_containers(cluster);
+    return std::all_of(all.begin(), all.end(),
+                       [&](const auto& container) { return container.second == image; });
+}
+
+class HookOracle final : public Observer {
+public:
+    HookOracle(const Cluster& cluster, Oracles& oracles, Observer& next)
+        : cluster_(cluster), oracles_(oracles), next_(next) {}
+
+    void stepped(Instant now, const Machine& machine, const agent::Input& input,
+                 const agent::Effects& effects) override {
+        next_.stepped(now, machine, input, effects);
+        for (const auto& effect : effects) {
+            if (const auto* start = std::get_if<agent::StartContainer>(&effect)) {
+                check_start(now, machine, start->id);
+            }
+            check_pre_stop(machine, effect);
+        }
+        const auto& view = machine.agent->placement().view();
+        if (view.release(kReleasedJob).phase == placement::ReleasePhase::Proven &&
+            !has_completed(now, kVerifyJob, view.wish(kReleasedJob)->hooks.revision)) {
+            oracles_.fail("S100", "a release is proven before its verify job has completed");
+        }
+    }
+
+    void container_runs(Instant now, const Machine& machine,
+                        const placement::ContainerId& id) override {
+        next_.container_runs(now, machine, id);
+    }
+
+    void check_passed(Instant now, const Machine& machine,
+                      const placement::ContainerId& id) override {
+        next_.check_passed(now, machine, id);
+    }
+
+private:
+    [[nodiscard]] bool has_completed(Instant now, const std::string& name,
+                                     std::uint64_t revision) const {
+        const auto found = completes_at_.find({name, revision});
+        return found != completes_at_.end() && found->second <= now;
+    }
+
+    void check_start(Instant now, const Machine& machine, const placement::ContainerId& id) {
+        const auto* promise = machine.agent->placement().ledger().find(id);
+        if (promise == nullptr || promise->spec.hooks.revision == 0) return;
+        const job::Spec& spec = promise->spec;
+        if (spec.container.image == "once") {
+            completes_at_.try_emplace({spec.name, spec.hooks.revision}, now + kHookRunTime);
+        }
+        if (spec.name == kReleasedJob && !has_completed(now, kPreStartJob, spec.hooks.revision)) {
+            oracles_.fail("S99", to_string(id.slot) + " starts before its hook has completed");
+        }
+        const job::Spec* service = machine.agent->placement().view().wish(kReleasedJob);
+        if (spec.name == kVerifyJob && service != nullptr &&
+            !runs_only_image(cluster_, service->container.image)) {
+            oracles_.fail("S100", "the verify job starts beside a replica of an older version");
+        }
+    }
+
+    void check_pre_stop(const Machine& machine, const agent::Effect& effect) {
+        const auto* check = std::get_if<agent::CheckContainer>(&effect);
+        if (check != nullptr && check->hook && check->hook->command.front() == "flush" &&
+            !flushed_.emplace(machine.host, check->id).second) {
+            oracles_.fail("S101", to_string(check->id.slot) + " runs its pre_stop hook twice");
+        }
+        const auto* stop = std::get_if<agent::StopContainer>(&effect);
+        if (stop != nullptr && stop->id.slot.job == kReleasedJob &&
+            machine.containers.contains(stop->id) && !flushed_.contains({machine.host, stop->id})) {
+            oracles_.fail("S101", to_string(stop->id.slot) + " stops without its pre_stop hook");
+        }
+    }
+
+    const Cluster& cluster_;
+    Oracles& oracles_;
+    Observer& next_;
+    // The earliest time at which a revision of a hook job can have completed.
+    std::map<std::pair<std::string, std::uint64_t>, Instant> completes_at_{};
+    std::set<std::pair<Host, placement::ContainerId>> flushed_{};
+};
+
+class HookRun {
+public:
+    explicit HookRun(std::uint64_t seed)
+        : cluster_{{.nodes = kHookNodes}, seed},
+          oracles_{cluster_},
+          workload_{cluster_, oracles_, Random{seed}},
+          releases_{cluster_, oracles_, workload_},
+          oracle_{cluster_, oracles_, releases_},
+          random_{~seed} {
+        cluster_.set_observer(&oracle_);
+    }
+
+    std::optional<Violation> run() {
+        using placement::ReleasePhase;
+        cluster_.boot_all();
+        cluster_.run_for(std::chrono::seconds{5});
+        write_hooks(1, "once", "once");
+        write_service(1, "good-1");
+        await("good-1", ReleasePhase::None);
+
+        // The nodes learn of the service long before they learn of its hooks.
+        write_service(2, "good-2");
+        cluster_.run_for(std::chrono::seconds{10});
+        write_hooks(2, "once", "once");
+        cluster_.run_for(std::chrono::seconds{1});
+        const Host victim = any_host();
+        cluster_.kill_agent(victim);
+        cluster_.run_for(std::chrono::milliseconds{100});
+        cluster_.boot(victim);
+        await("good-2", ReleasePhase::Proven);
+
+        write_hooks(3, "once", "crash");
+        write_service(3, "flawed");
+        await("good-2", ReleasePhase::RolledBack);
+
+        write_hooks(4, "endless", "once");
+        write_service(4, "good-4");
+        cluster_.run_for(std::chrono::seconds{2});
+        lose_a_replica();
+        await("good-2", ReleasePhase::Unproven);
+        oracles_.check_cluster();
+        return oracles_.violation();
+    }
+
+private:
+    void write_hooks(std::uint64_t revision, const char* pre_start, const char* verify) {
+        const auto write = [&](const char* name, job::HookKind kind, const char* image) {
+            job::Spec hook{.name = name, .restart = job::RestartPolicy::Never};
+            hook.container.image = image;
+            hook.batch.enabled = true;
+            hook.hooks = {.kind = kind, .revision = revision};
+            workload_.submit(any_host(), std::move(hook));
+        };
+        write(kPreStartJob, job::HookKind::PreStart, pre_start);
+        write(kVerifyJob, job::HookKind::Verify, verify);
+    }
+
+    void write_service(std::uint64_t revision, const char* image) {
+        job::Spec spec{.name = kReleasedJob, .replicas = kHookNodes};
+        spec.container.image = image;
+        spec.container.post_start.emplace_back().command.emplace_back("warm");
+        spec.container.pre_stop.emplace_back().command.emplace_back("flush");
+        spec.after.push_back({.job = kPreStartJob, .condition = job::After::Condition::Complete});
+        spec.update.failure_action = job::FailureAction::Rollback;
+        spec.hooks = {.revision = revision, .verify = true};
+        workload_.submit(any_host(), std::move(spec));
+    }
+
+    void lose_a_replica() {
+        const auto all = service_containers(cluster_);
+        if (all.empty()) return;  // An earlier step has failed the run.
+        const Host host = all.at(random_.below(all.size())).first;
+        cluster_.kill_host(host);
+        cluster_.machine(host).lost = true;
+        oracles_.disk_lost();
+    }
+
+    // Waits until all nodes agree on the phase, and every slot has one healthy replica of the
+    // image.
+    void await(const std::string& image, placement::ReleasePhase phase) {
+        const auto agrees = [&](const auto& machine) {
+            if (!machine->runs()) return true;
+            const auto& node = machine->agent->placement();
+            const job::Spec* spec = node.view().spec(kReleasedJob);
+            return spec != nullptr && node.view().release(kReleasedJob).phase == phase &&
+                   node.summary_of(*spec).healthy == kHookNodes &&
+                   (phase != placement::ReleasePhase::None || is_verified(node.view(), *spec));
+        };
+        const auto is_over = [&] {
+            const auto& machines = cluster_.machines();
+            return oracles_.violation().has_value() ||
+                   (service_containers(cluster_).size() == kHookNodes &&
+                    runs_only_image(cluster_, image) &&
+                    std::all_of(machines.begin(), machines.end(), agrees));
+        };
+        if (!cluster_.run_until(is_over, std::chrono::seconds{240})) {
+            oracles_.fail("L40", "never: all replicas run " + image);
+        }
+    }
+
+    Host any_host() { return static_cast<Host>(random_.below(kHookNodes)); }
+
+    Cluster cluster_;
+    Oracles oracles_;
+    Workload workload_;
+    ReleaseOracle releases_;
+    HookOracle oracle_;
+    Random random_;
+};
+
+}  // namespace
+
+std::optional<Violation> run_hooks(std::uint64_t seed) {
+    return HookRun{seed}.run();
+}
+
+}  // namespace shoal::chaos
