@@ -114,6 +114,10 @@ enum class Mutant : std::uint8_t {
     // history
     KeepSecrets,       // the record of a release holds the content of its secrets
     RollbackMigrates,  // a rollback restores a job that runs once, and so runs it again
+    // hooks
+    AnyCompletionCounts,  // a hook's completion for an earlier release lets a new one start
+    HoleWaitsForHook,     // a lost replica is not replaced while the new version waits for a hook
+    ProveUnverified,      // a release is proven before its verify job has completed
     // subnets
     OwnSubnetFirst,      // of two claims of a subnet every node prefers its own
     ForgetSubnetRank,    // a node that restarts claims its subnet as a newcomer would

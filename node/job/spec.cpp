@@ -47,6 +47,7 @@ std::size_t text_of(const Spec& spec) {
     for (const auto& word : container.health.test) {
         out += word.size();
     }
+    out += text_size(container.post_start) + text_size(container.pre_stop);
     return out + text_of(container.process) + text_size(container.mounts) +
            text_size(container.files) + unknown_bytes(spec);
 }
@@ -121,6 +122,7 @@ Result<void> validate_release(const Spec& spec) {
     if (auto good = validate(spec.update, spec.rollback); !good) return good;
     if (auto good = validate(spec.release); !good) return good;
     if (auto good = validate(spec.hold); !good) return good;
+    if (auto good = validate_hooks(spec); !good) return good;
     if (!spec.before) return {};
     return validate(with_template(spec, *spec.before));
 }
@@ -224,6 +226,7 @@ Spec with_template(Spec spec, const Before& before) {
     spec.template_hash = before.template_hash;
     spec.release = before.release;
     spec.before.reset();
+    detach_hooks(spec);
     return spec;
 }
 

@@ -2,6 +2,7 @@
 #include "chaos/release_run.h"
 
 #include "chaos/history_run.h"
+#include "chaos/hook_run.h"
 
 #include <gtest/gtest.h>
 
@@ -21,6 +22,14 @@ TEST(ReleaseStories, KeepAllInvariants) {
 TEST(ReleaseHistoryRun, KeepsAllInvariants) {
     for (std::uint64_t seed = 1; seed <= 4; ++seed) {
         const auto violation = run_history(seed);
+        EXPECT_FALSE(violation) << "seed " << seed << ": " << violation->invariant << ": "
+                                << violation->what;
+    }
+}
+
+TEST(ReleaseStories, WithHooksKeepAllInvariants) {
+    for (std::uint64_t seed = 1; seed <= 6; ++seed) {
+        const auto violation = run_hooks(seed);
         EXPECT_FALSE(violation) << "seed " << seed << ": " << violation->invariant << ": "
                                 << violation->what;
     }
