@@ -51,6 +51,7 @@ Json planned_job_json(const Step& step, bool show_values) {
     return {{"name", step.name},
             {"action", std::string{to_string(step.kind)}},
             {"replaces_containers", replaces_containers(step)},
+            {"reloads_containers", reloads_containers(step)},
             {"changes", std::move(changes)}};
 }
 

@@ -1,6 +1,8 @@
 #include "cli/deploy/job_flags.h"
 
+#include "cli/text/files.h"
 #include "cli/text/text.h"
+#include "node/api/content.h"
 #include "node/api/quantities.h"
 #include "node/api/values.h"
 #include "node/base/ascii.h"
@@ -127,6 +129,27 @@ Taken taken(form::Plain /*as it is*/, const std::vector<job::Mount>& /*field*/) 
             true};
 }
 
+// "nginx.conf:/etc/nginx/nginx.conf": the job gets a copy of the local file.
+Result<Json> config_files(const Texts& words) {
+    Json out = Json::array();
+    for (const auto& word : words) {
+        const auto colon = word.find(":/");
+        if (colon == std::string::npos) {
+            return fail(Errc::Malformed,
+                        "'" + word + "' is not FILE:TARGET, such as app.conf:/etc/app.conf");
+        }
+        const auto content = read_file(word.substr(0, colon), job::kFileBytesMax);
+        if (!content) return fail(content.error());
+        out.push_back(
+            Json{{"target", word.substr(colon + 1)}, {"content_base64", api::to_base64(*content)}});
+    }
+    return out;
+}
+
+Taken taken(form::Plain /*as it is*/, const std::vector<job::File>& /*field*/) {
+    return {config_files, true};
+}
+
 Taken taken(form::ProgramWords /*one program, or none*/, const Texts& /*field*/) {
     return one([](const std::string& word) -> Result<Json> {
         return word.empty() ? Json("") : Json::array({word});
@@ -223,6 +246,7 @@ Result<Json> restart_policy(const std::string& word) {
 std::string title_of(const std::string& object) {
     if (object == "schedule" || object == "batch") return "Schedule and batch options";
     if (object == "update" || object == "rollback") return "Update options";
+    if (object == "on_change") return "Update options";
     return object == "process"  ? "Container options"
            : object == "health" ? "Health check options"
                                 : "Options";

@@ -85,6 +85,7 @@ std::vector<std::string> changes_of(const Step& step) {
         out.push_back(fmt::format("and {} more", step.differences.size() - kPlacesMax));
     }
     if (replaces_containers(step)) out.back() += "; its containers are replaced";
+    if (reloads_containers(step)) out.back() += "; its containers are reloaded";
     if (has_constraints) {
         out.back() += is_global(step.job) ? "; replicas on excluded nodes stop"
                                           : "; replicas on excluded nodes move";

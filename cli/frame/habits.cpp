@@ -12,6 +12,9 @@ constexpr std::string_view kLoad = "docker save web:1 | shoal image load -";
 constexpr std::string_view kImagesAreMade =
     "build the image with another tool, then pull or load it";
 constexpr std::string_view kStop = "shoal stop web (keeps the job), shoal rm web (deletes it)";
+constexpr std::string_view kKill =
+    "shoal stop web (keeps the job), shoal rm web (deletes it); to send a signal when a config "
+    "file changes, set 'x-shoal: {on_change: SIGHUP}' and run shoal up";
 constexpr std::string_view kJobs = "shoal ls (jobs), shoal ps (their replicas)";
 constexpr std::string_view kForget =
     "shoal leave, on that node; if it is permanently down: shoal node forget NAME";
@@ -35,7 +38,7 @@ constexpr std::array kHabits = {
     Habit{"images", {}, "shoal image ls"},
     Habit{"import", {}, "shoal image load FILE"},
     Habit{"info", {}, "shoal status, shoal doctor"},
-    Habit{"kill", {}, kStop},
+    Habit{"kill", {}, kKill},
     Habit{"label", {}, "shoal node label NAME KEY=VALUE"},
     Habit{"list", {}, kJobs},
     Habit{"load", {}, "shoal image load FILE"},

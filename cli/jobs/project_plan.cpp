@@ -53,12 +53,13 @@ Json as_told(Json files, const Json& there) {
 // version, so a file without changes to the containers accepts that version.
 api::FieldChange release_change(const Json& existing, const std::vector<api::FieldChange>& others) {
     const std::string state = release_state(existing);
-    const bool retries = state == "failed" ||
+    const bool reloads = std::ranges::any_of(others, &api::FieldChange::reloads_containers);
+    const bool retries = state == "failed" || reloads ||
                          std::any_of(others.begin(), others.end(),
                                      [](const auto& change) { return change.replaces_containers; });
     return {.field = "release",
             .visibility = api::FieldChange::Visibility::Always,
-            .replaces_containers = retries,
+            .replaces_containers = retries && !reloads,
             .before = state,
             .after = retries ? "tried again" : "current"};
 }
@@ -200,6 +201,10 @@ Outcome<std::vector<Step>> plan_project(const std::vector<Json>& wanted,
 bool replaces_containers(const Step& step) {
     return std::any_of(step.differences.begin(), step.differences.end(),
                        [](const api::FieldChange& change) { return change.replaces_containers; });
+}
+
+bool reloads_containers(const Step& step) {
+    return std::ranges::any_of(step.differences, &api::FieldChange::reloads_containers);
 }
 
 std::size_t count_kept(const std::vector<Step>& steps) {

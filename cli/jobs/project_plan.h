@@ -58,6 +58,9 @@ Outcome<std::vector<Step>> plan_project(const std::vector<Json>& wanted,
 // Whether one of the step's differences is part of what shapes a container.
 [[nodiscard]] bool replaces_containers(const Step& step);
 
+// Whether the containers keep running, and get new file contents and a signal.
+[[nodiscard]] bool reloads_containers(const Step& step);
+
 // How many unchanged services are shown. More would hide the changed ones.
 inline constexpr std::size_t kKeptShownMax = 10;
 [[nodiscard]] std::size_t count_kept(const std::vector<Step>& steps);

@@ -145,6 +145,32 @@ void mark_batch_changes(const json& before, const json& after, std::vector<Field
     }
 }
 
+json files_without_contents(const json& object) {
+    json out = entry_or_null(object, "files");
+    for (auto& file : out) {
+        if (!file.is_object()) continue;
+        for (const char* key : {"content", "content_base64", "size", "digest"}) {
+            file.erase(key);
+        }
+    }
+    return out;
+}
+
+// Marks the changes that reload containers according to placement::decide_reload().
+void mark_reloads(const json& before, const json& after, std::vector<FieldChange>& changes) {
+    const auto replaces_anyway = [](const FieldChange& change) {
+        return change.replaces_containers && !change.field.starts_with("files.");
+    };
+    if (!entry_or_null(after, "on_change").contains("signal") ||
+        !entry_or_null(after, "hold").empty() || std::ranges::any_of(changes, replaces_anyway) ||
+        files_without_contents(before) != files_without_contents(after)) {
+        return;
+    }
+    for (auto& change : changes) {
+        change.reloads_containers = std::exchange(change.replaces_containers, false);
+    }
+}
+
 void add_file_digest(const job::File& file, nlohmann::ordered_json& out) {
     out["size"] = file.size();
     out["digest"] = file.is_stored() ? hex_encode(file.stored.digest.bytes)
@@ -191,6 +217,7 @@ std::vector<FieldChange> diff_jobs(const json& before, const json& after) {
         if (old_value != new_value) add_field_changes(field, old_value, new_value, out);
     }
     mark_batch_changes(before, after, out);
+    mark_reloads(before, after, out);
     return out;
 }
 
@@ -215,6 +242,7 @@ nlohmann::ordered_json change_json(const FieldChange& change, bool show_values) 
     out["field"] = change.field;
     out["change"] = word_of_change(change.kind);
     out["replaces_containers"] = change.replaces_containers;
+    if (change.reloads_containers) out["reloads_containers"] = true;
     if (shows_values(change, show_values)) {
         out["before"] = nlohmann::ordered_json(change.before);
         out["after"] = nlohmann::ordered_json(change.after);

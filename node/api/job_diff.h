@@ -26,6 +26,7 @@ struct FieldChange {
     // The values as the API has them. The value of a file describes it, without its content.
     nlohmann::json before{};
     nlohmann::json after{};
+    bool reloads_containers = false;  // The containers keep running, and get new files.
 };
 
 // Compares two jobs in their JSON form, in the order of the table. A field that `before` lacks has
@@ -39,7 +40,8 @@ struct FieldChange {
 // can contain control characters.
 [[nodiscard]] std::string change_text(const FieldChange& change, bool show_values);
 
-// {"field", "change", "replaces_containers"}, with "before" and "after" if the values are shown.
+// {"field", "change", "replaces_containers"}, with "before" and "after" if the values are shown,
+// and with "reloads_containers" if that is true.
 [[nodiscard]] nlohmann::ordered_json change_json(const FieldChange& change, bool show_values);
 
 }  // namespace shoal::api

@@ -157,6 +157,9 @@ inline constexpr auto kKeyRules = std::to_array<KeyRule>({
     {"services.*.x-shoal.publish", Treatment::Honoured},
     {"services.*.x-shoal.reconcile", Treatment::Honoured},
     {"services.*.x-shoal.on_volume_node_loss", Treatment::Honoured},
+    {"services.*.x-shoal.on_change", Treatment::Honoured},
+    {"services.*.x-shoal.on_change.signal", Treatment::Honoured},
+    {"services.*.x-shoal.on_change.check.**", Treatment::Honoured},
 
     // How long it runs and how one knows it is well.
     {"services.*.restart", Treatment::Honoured},

@@ -85,6 +85,7 @@ std::string port_of_item(const Value& item) {
 constexpr auto kMergeRules = std::to_array<MergeRule>({
     {"services.*.command", Merging::Later},
     {"services.*.entrypoint", Merging::Later},
+    {"services.*.x-shoal.on_change.check", Merging::Later},
     {"services.*.healthcheck.test", Merging::Later},
     {"services.*.x-shoal.schedule", Merging::Later},
     {"jobs.*.triggers.schedule", Merging::Later},

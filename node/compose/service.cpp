@@ -9,6 +9,7 @@
 #include "node/compose/health.h"
 #include "node/compose/mounts.h"
 #include "node/compose/names.h"
+#include "node/compose/on_change.h"
 #include "node/compose/placement.h"
 #include "node/compose/ports.h"
 #include "node/compose/process.h"
@@ -305,6 +306,7 @@ private:
             Words<Reconcile, 2>{{{"oldest", Reconcile::Oldest}, {"newest", Reconcile::Newest}}},
             out_.job.reconcile, problems_);
         read_word(at(ours, "publish"), "publish", kPublish, container_.publish, problems_);
+        out_.job.on_change = read_on_change(at(ours, "on_change"), problems_);
     }
 
     void read_what_is_mounted() {

@@ -20,6 +20,9 @@ Result<Opened> open(ByteView bytes, std::uint32_t level) {
     // An older node changes these when it scales, stops, starts or restarts the job.
     inner->replicas = stored->replicas;
     inner->container.labels = std::move(stored->container.labels);
+    if (inner->on_change.reloads() && inner->template_gen != stored->template_gen) {
+        inner->on_change.min_generation = stored->template_gen;
+    }
     inner->template_gen = stored->template_gen;
     inner->template_hash = stored->template_hash;
     inner->before = std::move(stored->before);

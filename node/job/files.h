@@ -1,5 +1,5 @@
 // Files a container finds at some of its paths, whatever its image has there: configs and secrets.
-// Their content, or its digest, is part of the template, so a changed one is a changed container.
+// Their content, or its digest, is part of the template, so a changed one is a new release.
 #pragma once
 
 #include "node/base/bytes.h"

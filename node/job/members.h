@@ -137,6 +137,11 @@ void each_member(Is<Hold> auto& hold, auto&& see) {
     see(Member{"paused", "replace no further replicas until the job is resumed", "", "", 4}, form::Plain{}, hold.paused);
 }
 
+void each_member(Is<OnChange> auto& on_change, auto&& see) {
+    see(Member{"signal", "if only the contents of files change, update them in the running containers and send this signal, such as SIGHUP", "--on-change", "SIGNAL", 4}, form::Plain{}, on_change.signal);
+    see(Member{"check", "command that validates the new files inside the container before the signal is sent", "--on-change-check", "LINE", 4}, form::CheckTest{}, on_change.check);
+}
+
 void each_member(Is<After> auto& after, auto&& see) {
     see(Member{"job", "name of the job to wait for"}, form::Plain{}, after.job);
     see(Member{"condition", "state that all its replicas must reach: started, healthy or complete"}, form::words<After::Condition>({{"started", After::Condition::Started}, {"healthy", After::Condition::Healthy}, {"complete", After::Condition::Complete}}), after.condition);
@@ -226,7 +231,8 @@ void each_member(Is<Spec> auto& spec, auto&& see) {
     see(Member{"process", "process and security settings, see below"}, form::Sparse{}, container.process);
     see(Member{"spread", "spread replicas over the values of node.zone, node.name or node.labels.KEY", "--spread", "ATTRIBUTE"}, kPlain, spec.spread);
     see(Member{"mounts", "mount a volume, which outlives the container, or a directory of the node", "-v,--volume", "[SOURCE:]TARGET[:ro]"}, kPlain, container.mounts);
-    see(Member{"files", "configs and secrets to mount as files"}, kPlain, container.files);
+    see(Member{"files", "configs and secrets to mount as files", "--config", "FILE:TARGET"}, kPlain, container.files);
+    see(Member{"on_change", "how containers reload changed files, see below; default: they are replaced"}, form::Sparse{}, spec.on_change);
     see(Member{"on_volume_node_loss", "what to do while the node that holds a volume is unavailable: wait, or recreate the volume empty", "--on-volume-node-loss", "POLICY"}, form::words<OnVolumeLoss>({{"wait", OnVolumeLoss::Wait}, {"recreate", OnVolumeLoss::Recreate}}), spec.on_volume_loss);
     see(Member{"health", "health check of the replicas; default: the image's"}, form::Sparse{}, container.health);
     see(Member{"after", "jobs to wait for before this job is first placed"}, kPlain, spec.after);

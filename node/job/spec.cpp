@@ -47,6 +47,9 @@ std::size_t text_of(const Spec& spec) {
     for (const auto& word : container.health.test) {
         out += word.size();
     }
+    for (const auto& word : spec.on_change.check.test) {
+        out += word.size();
+    }
     return out + text_of(container.process) + text_size(container.mounts) +
            text_size(container.files) + unknown_bytes(spec);
 }
@@ -119,6 +122,7 @@ Result<void> validate_after(const Spec& spec) {
 
 Result<void> validate_release(const Spec& spec) {
     if (auto good = validate(spec.update, spec.rollback); !good) return good;
+    if (auto good = validate(spec.on_change); !good) return good;
     if (!spec.before) return {};
     return validate(with_template(spec, *spec.before));
 }

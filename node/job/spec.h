@@ -13,6 +13,7 @@
 #include "node/job/health.h"
 #include "node/job/mounts.h"
 #include "node/job/names.h"
+#include "node/job/on_change.h"
 #include "node/job/process.h"
 #include "node/job/release.h"
 
@@ -200,6 +201,7 @@ struct Spec {
     RollbackPolicy rollback{};
     Hold hold{};
     std::optional<Before> before{};  // set by the accepting node; it has a size limit of its own
+    OnChange on_change{};
     Rest rest{};
     friend bool operator==(const Spec&, const Spec&) = default;
 
@@ -211,7 +213,7 @@ auto fields(Is<Spec> auto& v) {
                     v.on_partition, v.reconcile, v.template_gen, v.spread, v.naming,
                     v.on_volume_loss, v.after, v.global, v.template_hash, v.remove_after_ms,
                     v.ttl_ms, v.expires, v.schedule, v.manual, v.batch, v.update, v.rollback,
-                    v.hold, v.before, v.rest);
+                    v.hold, v.before, v.on_change, v.rest);
 }
 
 // Starts the job's time to live at `now`. A `ttl_ms` of 0 makes the job permanent.

@@ -52,6 +52,11 @@ Result<void> validate_submitted(const Spec& spec) {
                     "this is the placeholder that an older node shows for a newer job; read the "
                     "job from an upgraded node");
     }
+    if (spec.on_change.reloads() && (spec.container.files.empty() || is_batch(spec))) {
+        return fail(Errc::Malformed,
+                    "on_change: only a service with configs, secrets or copied files can be "
+                    "reloaded; add a file, or remove the setting");
+    }
     Spec without_content = spec;
     for (File& file : without_content.container.files) {
         file.content = {};

@@ -66,6 +66,20 @@ TEST_F(JobDiff, NeverDescribesASecret) {
     EXPECT_FALSE(change_json(change, true).contains("before"));
 }
 
+TEST_F(JobDiff, ReloadsContainersIfOnlyTheContentsOfFilesChange) {
+    before.container.files.push_back({.target = "/key", .content = to_blob("old"), .secret = true});
+    after.container.files.push_back({.target = "/key", .content = to_blob("new"), .secret = true});
+    EXPECT_FALSE(diff_specs(before, after).at(0).reloads_containers);
+    after.on_change.signal = "SIGHUP";
+    EXPECT_TRUE(diff_specs(before, after).at(0).reloads_containers);
+    EXPECT_FALSE(diff_specs(before, after).at(0).replaces_containers);
+    after.container.files.front().uid = 5;
+    EXPECT_TRUE(diff_specs(before, after).at(0).replaces_containers);
+    after.container.files.front().uid = 0;
+    after.container.environment = {{"A", "1"}};
+    EXPECT_TRUE(diff_specs(before, after).at(1).replaces_containers);
+}
+
 TEST_F(JobDiff, KnowsWhichChangesOfABatchReplaceContainers) {
     after.batch.retries = 1;
     EXPECT_TRUE(diff_specs(before, after).at(0).replaces_containers);

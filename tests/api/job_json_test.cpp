@@ -79,6 +79,7 @@ TEST(JobJson, ComesBackAsItWent) {
                    {"type": "tmpfs", "target": "/t", "read_only": false, "size": 1024, "mode": "0700"}],
         "files": [{"target": "/k", "uid": 1, "gid": 2, "mode": "0400", "secret": true,
                    "content_base64": "AP8="}],
+        "on_change": {"signal": "SIGHUP", "check": ["CMD", "nginx", "-t"]},
         "on_volume_node_loss": "recreate",
         "health": {"test": ["CMD", "curl", "x"], "interval_ms": 1000},
         "update": {"parallelism": 1, "order": "stop-first", "delay_ms": 0, "monitor_ms": 30000,
@@ -224,9 +225,9 @@ TEST(Manual, HasTheMembersOfAJob) {
     const std::string manual{std::istreambuf_iterator<char>{file}, {}};
     for (const auto& table :
          {table_of<job::Spec>(), table_of<job::ProcessWish>(), table_of<job::Mount>(),
-          table_of<job::File>(), table_of<job::HealthCheck>(), table_of<job::After>(),
-          table_of<job::Schedule>(), table_of<job::BatchOptions>(), table_of<job::UpdatePolicy>(),
-          table_of<job::RollbackPolicy>(), table_of<job::Hold>()}) {
+          table_of<job::File>(), table_of<job::OnChange>(), table_of<job::HealthCheck>(),
+          table_of<job::After>(), table_of<job::Schedule>(), table_of<job::BatchOptions>(),
+          table_of<job::UpdatePolicy>(), table_of<job::RollbackPolicy>(), table_of<job::Hold>()}) {
         EXPECT_THAT(manual, HasSubstr(table)) << "docs/reference/api.md lacks this table:\n"
                                               << table;
     }

@@ -35,8 +35,8 @@ void expect_file(const std::filesystem::path& path, const std::string& text) {
 
 // Leaves out the newer fields that have their default, so that a new field changes no fixture.
 Json without_newer_defaults(Json spec) {
-    const auto defaults =
-        Json::parse(R"({"ttl_ms": 0, "schedule": [], "manual": "allowed", "batch": {},
+    const auto defaults = Json::parse(
+        R"({"ttl_ms": 0, "schedule": [], "manual": "allowed", "batch": {}, "on_change": {},
                         "update": {}, "rollback": {}, "hold": {}})");
     for (const auto& field : defaults.items()) {
         if (spec.at(field.key()) == field.value()) spec.erase(field.key());

@@ -183,5 +183,26 @@ TEST(Orders, GoWithoutARestartWithAnother) {
     EXPECT_EQ(finding("false"), "") << "that is how it is anyway";
 }
 
+TEST(OnChange, IsASignalOrAMapWithACheck) {
+    const auto read = [](const std::string& value) {
+        return service("    x-shoal: {on_change: " + value + "}\n").job.on_change;
+    };
+    EXPECT_EQ(read("SIGHUP").signal, "SIGHUP");
+    EXPECT_EQ(read("{signal: HUP, check: nginx -t}").check.kind, job::HealthCheck::Kind::Shell);
+    const job::HealthCheck program{.kind = job::HealthCheck::Kind::Program,
+                                   .test = {"nginx", "-t"}};
+    EXPECT_EQ(read("{signal: HUP, check: [nginx, -t]}").check, program);
+    EXPECT_EQ(read("{signal: HUP, check: [CMD, nginx, -t]}").check, program);
+}
+
+TEST(OnChange, RefusesWhatCannotReload) {
+    const auto problems_of = [](const std::string& value) {
+        return complaints("services:\n  web: {image: web, x-shoal: {on_change: " + value + "}}\n");
+    };
+    EXPECT_THAT(problems_of("SIGKILL"), testing::HasSubstr("such as SIGHUP"));
+    EXPECT_THAT(problems_of("{check: nginx -t}"), testing::HasSubstr("'signal' is missing"));
+    EXPECT_THAT(problems_of("{signal: HUP, check: [CMD]}"), testing::HasSubstr("on_change.check"));
+}
+
 }  // namespace
 }  // namespace shoal::compose

@@ -125,6 +125,7 @@ TEST_F(Usage, CommandsOfOthersAreAnsweredWithOurs) {
     EXPECT_THAT(run({"container", "ls"}).err, HasSubstr("has no command 'container'"))
         << "not 'ls' with a word too many";
     EXPECT_THAT(run({"kill", "web"}).err, HasSubstr("shoal stop web (keeps the job)"));
+    EXPECT_THAT(run({"kill", "-s", "HUP", "web"}).err, HasSubstr("on_change:"));
     EXPECT_THAT(
         run({"run", "-it", "web"}).err,
         AllOf(HasSubstr("shoal run has no flag '-it': a job cannot be attached to a terminal"),
