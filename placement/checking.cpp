@@ -60,8 +60,9 @@ void Executor::checked(Instant now, const CheckReport& report, Effects& out) {
     HealthWatch& watch = runs_.change(report.id).watch;
     const Health before = watch.health();
     const auto failures = watch.failures();
+    const bool awaited = watch.awaits_confirmation();
     if (!watch.answer(now, report.number, report.outcome, report.output)) return;
-    if (watch.health() != before) {
+    if (watch.health() != before || watch.awaits_confirmation() != awaited) {
         became(now, report.id, watch.health(), out);
     } else if (watch.failures() != failures && watch.health() != Health::Unhealthy) {
         // Further failures of an unhealthy replica are not published.

@@ -111,6 +111,19 @@ auto fields(Is<ServedPort> auto& v) {
     return std::tie(v.port, v.host_port, v.count);
 }
 
+// The template whose files a replica is loading, or has failed to load (placement/reload).
+struct ReloadStatus {
+    std::uint64_t template_gen = 0;  // 0: there is none
+    std::uint64_t template_hash = 0;
+    bool failed = false;
+    std::string detail{};  // why it has failed, or what it waits for
+    friend bool operator==(const ReloadStatus&, const ReloadStatus&) = default;
+};
+
+auto fields(Is<ReloadStatus> auto& v) {
+    return std::tie(v.template_gen, v.template_hash, v.failed, v.detail);
+}
+
 struct Claim {
     SlotId slot{};
     Epoch epoch = 0;
@@ -135,6 +148,8 @@ struct Claim {
     bool watched = false;         // healthy, and within the monitor period of its release
     std::string stumbled{};       // how it first failed while it was monitored; this never clears
     bool waits_for_stop = false;  // it starts when the replica in `replaces` has stopped
+    std::uint64_t reload_shape = 0;  // see reload_shape()
+    ReloadStatus reload{};
     friend bool operator==(const Claim&, const Claim&) = default;
 };
 
@@ -142,7 +157,8 @@ auto fields(Is<Claim> auto& v) {
     return std::tie(v.slot, v.epoch, v.template_gen, v.template_hash, v.replaces, v.state, v.since,
                     v.token, v.need, v.host_ports, v.restarts, v.exit_code, v.detail, v.serves,
                     v.health, v.check_failures, v.check_output, v.on_trial, v.of_node,
-                    v.host_port_counts, v.watched, v.stumbled, v.waits_for_stop);
+                    v.host_port_counts, v.watched, v.stumbled, v.waits_for_stop, v.reload_shape,
+                    v.reload);
 }
 
 // Returns the published host ports. A claim does not say their protocols, so all count as TCP.

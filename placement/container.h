@@ -51,7 +51,7 @@ auto fields(Is<ContainerReport> auto& v) {
     return std::tie(v.id, v.state, v.exit_code, v.detail, v.image_check);
 }
 
-// The answer to one CheckContainer.
+// The answer to one CheckContainer or ReloadContainer.
 struct CheckReport {
     ContainerId id{};
     std::uint64_t number = 0;
@@ -110,6 +110,22 @@ struct StopContainer {
 
 auto fields(Is<StopContainer> auto& v) {
     return std::tie(v.id, v.reason, v.grace_ms);
+}
+
+// Overwrite the files of a running container, run the check, and send the signal if it passes. It
+// is answered by a CheckReport with the same number. Failed means that no signal was sent; after
+// Unknown, any of the steps may have happened.
+struct ReloadContainer {
+    ContainerId id{};
+    std::uint64_t number = 0;
+    std::vector<File> files{};  // those that it was started with, except for their contents
+    HealthCheck check{};        // resolved; it may be none
+    std::uint32_t signal = 0;   // 0: none
+    friend bool operator==(const ReloadContainer&, const ReloadContainer&) = default;
+};
+
+auto fields(Is<ReloadContainer> auto& v) {
+    return std::tie(v.id, v.number, v.files, v.check, v.signal);
 }
 
 // Run the container's check once. Answered by a CheckReport with the same number, however long that

@@ -3,6 +3,7 @@
 #include "node/base/mutant.h"
 #include "placement/executor.h"
 #include "placement/older_nodes.h"
+#include "placement/reload/reload_rules.h"
 #include "placement/slots.h"
 #include "placement/waiting.h"
 
@@ -199,6 +200,11 @@ void Coordinator::consider(Instant now, const std::string& name, Job& job, Effec
     if (!may_begin(to_place, job, out)) return;
     if (!may_act(now, name, job, out)) {
         job.look_at = std::min(job.look_at, again);
+        return;
+    }
+    if (has_reloads(missing)) {  // A reload needs no bids. Replacements wait for the next batch.
+        request_reloads(spec, missing, out);
+        job.look_at = std::min(again, now + config_.award_resend);
         return;
     }
     if (rests(now, job, missing)) {

@@ -116,9 +116,9 @@ auto fields(Is<Drained> auto& /*v*/) {
     return std::tie();
 }
 
-using Effect = Choice<
-    std::variant<Send, Persist, PublishClaim, StartContainer, StopContainer, SlotDecided, Drained,
-                 PublishVolume, DeleteVolume, CheckContainer, WriteJob, PublishNote>>;
+using Effect = Choice<std::variant<Send, Persist, PublishClaim, StartContainer, StopContainer,
+                                   SlotDecided, Drained, PublishVolume, DeleteVolume,
+                                   CheckContainer, WriteJob, PublishNote, ReloadContainer>>;
 using Effects = std::vector<Effect>;
 
 }  // namespace shoal::placement

@@ -4,6 +4,7 @@
 #include "node/base/mutant.h"
 #include "placement/batch/batch.h"
 #include "placement/publishing.h"
+#include "placement/reload/reload_rules.h"
 
 #include <algorithm>
 #include <utility>
@@ -69,11 +70,13 @@ Claim Executor::claim_of(const Promise& promise, const Run& run) const {
             .health = run.watch.health(),
             .check_failures = run.watch.failures(),
             .check_output = run.watch.output(),
-            .on_trial = run.trial_ends != kNever,
+            .on_trial = run.trial_ends != kNever || run.watch.awaits_confirmation(),
             .host_port_counts = published_port_counts(promise),
             .watched = run.monitor.is_running(),
             .stumbled = run.monitor.stumble(),
-            .waits_for_stop = run.waits_for_stop};
+            .waits_for_stop = run.waits_for_stop,
+            .reload_shape = reload_shape(promise.spec),
+            .reload = run.reload};
 }
 
 void Executor::say(const ContainerId& id, Effects& out) const {
@@ -101,7 +104,7 @@ void Executor::set_state(Instant /*now*/, const ContainerId& id, ClaimState stat
         run.trial_ends = kNever;
         run.monitor.suspend();
     }
-    run.monitor.restore(told_before(id));
+    run.monitor.restore(told_before(id), ledger_.find(id)->spec);
     say(id, out);
 }
 

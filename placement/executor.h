@@ -86,6 +86,18 @@ public:
     // No member remembers the job any more: forget its epochs, too.
     void forget(const std::string& job, Effects& out);
 
+    // These are for the Reloader (reload/reloader.h). The last four require a promise.
+    [[nodiscard]] std::uint64_t next_check_number() { return ++last_check_; }
+
+    [[nodiscard]] std::optional<Claim> running_claim(const ContainerId& id) const;
+    Token mark_files(const ContainerId& id, std::uint32_t signal, Effects& out);
+    void take_template(Instant now, const ContainerId& id, const job::Before& target, Effects& out);
+    void show_reload(const ContainerId& id, ReloadStatus status, Effects& out);
+
+    [[nodiscard]] const ReloadStatus& reload_status(const ContainerId& id) const {
+        return runs_.find(id)->reload;
+    }
+
     void set_wall(WallTime wall) { wall_ = wall; }
 
     void set_low_disk(std::string which) { low_disk_ = std::move(which); }
@@ -128,6 +140,7 @@ private:
         Instant yields_at = kNever;   // stops then if another replica is still the winner
         Instant times_out = kNever;   // an attempt of a batch is stopped then
         WallTime since{};
+        ReloadStatus reload{};
         ReplicaMonitor monitor{};
         bool waits_for_stop = false;  // see Claim
     };

@@ -18,6 +18,7 @@ void HealthWatch::begin(Instant now, const HealthCheck& check, bool was_well) {
     check_ = check;
     health_ = was_well ? Health::Healthy : Health::Starting;
     has_passed_ = false;
+    is_unconfirmed_ = false;
     since_ = now;
     asked_ = 0;
     failures_ = 0;
@@ -33,6 +34,12 @@ void HealthWatch::rest() {
 void HealthWatch::end() {
     health_ = Health::None;
     rest();
+}
+
+void HealthWatch::confirm_at(Instant when) {
+    is_unconfirmed_ = true;
+    asked_ = 0;
+    due_ = when;
 }
 
 bool HealthWatch::ask(Instant now, std::uint64_t number) {
@@ -54,6 +61,7 @@ bool HealthWatch::answer(Instant now, std::uint64_t number, CheckOutcome outcome
     if (outcome == CheckOutcome::Passed) {
         failures_ = 0;
         has_passed_ = true;
+        is_unconfirmed_ = false;
         health_ = Health::Healthy;
     } else if (outcome == CheckOutcome::Failed) {
         failed();

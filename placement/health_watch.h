@@ -37,6 +37,13 @@ public:
     void rest();
     // The replica has ended. What its last check said is kept.
     void end();
+    // The replica has reloaded its files. It stays healthy, and its next check is due at `when`.
+    void confirm_at(Instant when);
+
+    // Whether it counts as healthy although no check has passed since the reload.
+    [[nodiscard]] bool awaits_confirmation() const {
+        return is_unconfirmed_ && health_ == Health::Healthy;
+    }
 
     [[nodiscard]] bool active() const { return health_ != Health::None; }
 
@@ -66,6 +73,7 @@ private:
     HealthCheck check_{};
     Health health_ = Health::None;
     bool has_passed_ = false;  // since begin()
+    bool is_unconfirmed_ = false;
     Instant since_{};
     Instant asked_at_{};
     Instant due_ = kNever;

@@ -57,6 +57,8 @@ struct Promise {
     Epoch after = 0;
     Attempts attempts{};
     bool stop_first = false;  // the replica in `replaces`, on another node, has to stop first
+    // If it is not 0, a reload has begun: the container's files may differ from those of `spec`.
+    std::uint32_t reload_signal = 0;
     friend bool operator==(const Promise&, const Promise&) = default;
 
     static constexpr std::size_t kReleasedFields = 9;  // see fields_in_use()
@@ -64,7 +66,7 @@ struct Promise {
 
 auto fields(Is<Promise> auto& v) {
     return std::tie(v.slot, v.epoch, v.spec, v.token, v.host_ports, v.replaces, v.draining,
-                    v.reason, v.after, v.attempts, v.stop_first);
+                    v.reason, v.after, v.attempts, v.stop_first, v.reload_signal);
 }
 
 [[nodiscard]] Bytes encode_promise(const Promise& promise);

@@ -6,6 +6,7 @@
 #include "placement/maintenance/cordon.h"
 #include "placement/older_nodes.h"
 #include "placement/publishing.h"
+#include "placement/reload/reload_rules.h"
 #include "placement/slots.h"
 
 #include <algorithm>
@@ -243,7 +244,8 @@ void Coordinator::clear(Instant now, const job::Spec& asked, Job& job, Effects& 
     rounds_.erase(round.request);
     line_up(now);
     Instant again = kNever;
-    const auto missing = needs(now, *view_.spec(asked.name), job, again);
+    auto missing = needs(now, *view_.spec(asked.name), job, again);
+    if (has_reloads(missing)) missing.clear();  // The next look requests them.
     const job::Spec& spec = spec_to_place(view_, asked.name, missing);
     if (!missing.empty() && !may_begin(spec, job, out)) {
         job.look_at = again;  // Meanwhile a job that it comes after has changed.

@@ -225,6 +225,21 @@ auto fields(Is<Status> auto& v) {
     return std::tie(v.request, v.job, v.settled);
 }
 
-using Message = Choice<std::variant<BidRequest, Bid, NoBid, Award, Awarded, StatusRequest, Status>>;
+// The coordinator asks a replica's node to reload it with the template that is in force. The
+// replica's claim is the answer.
+struct ReloadRequest {
+    SlotId slot{};
+    Epoch epoch = 0;
+    std::uint64_t template_gen = 0;
+    std::uint64_t template_hash = 0;
+    friend bool operator==(const ReloadRequest&, const ReloadRequest&) = default;
+};
+
+auto fields(Is<ReloadRequest> auto& v) {
+    return std::tie(v.slot, v.epoch, v.template_gen, v.template_hash);
+}
+
+using Message = Choice<
+    std::variant<BidRequest, Bid, NoBid, Award, Awarded, StatusRequest, Status, ReloadRequest>>;
 
 }  // namespace shoal::placement

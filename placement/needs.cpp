@@ -6,6 +6,7 @@
 #include "placement/coordinator.h"
 #include "placement/maintenance/cordon.h"
 #include "placement/older_nodes.h"
+#include "placement/reload/reload_rules.h"
 #include "placement/slots.h"
 
 #include <algorithm>
@@ -21,6 +22,13 @@ std::vector<Need> of_one_template(std::vector<Need> needs, std::uint32_t rounds_
     const auto is_other = [&](const Need& need) { return need.fallback != fallback; };
     if (!std::all_of(needs.begin(), needs.end(), is_other)) std::erase_if(needs, is_other);
     return needs;
+}
+
+std::optional<Need> reload_of(const Due& due, ReloadDecision decision) {
+    if (decision == ReloadDecision::Wait) return std::nullopt;
+    return Need{.index = due.index,
+                .replaces = Replaces{due.old.node, due.old.claim.epoch, ReplaceKind::Moved},
+                .reload = true};
 }
 
 }  // namespace
@@ -189,7 +197,9 @@ void Coordinator::tell_unseen(const Holding& holding, Survey& survey) const {
 void Coordinator::look_at(const Holding& holding, Survey& survey) const {
     const Claim& claim = *holding.claim;
     const bool moves = is_to_move(holding, survey) || move_target(view_, *holding.node, claim);
-    if (!holding.is_current || moves) {
+    if (is_reloading(claim)) {
+        ++survey.starting;
+    } else if (!holding.is_current || moves) {
         const auto facts = view_.facts.find(*holding.node);
         const bool may_stay = !holding.is_current &&
                               (facts == view_.facts.end() || is_meant(survey.spec, facts->second));
@@ -275,6 +285,8 @@ std::vector<Need> Coordinator::changes_of(Survey& survey, std::size_t slots) con
                             .starting = survey.starting,
                             .batch = survey.rules.pace.batch};
     const auto successor = [&](const Due& due) -> std::optional<Need> {
+        const auto decision = decide_reload(view_, survey.spec, due.old);
+        if (due.may_stay && decision != ReloadDecision::Replace) return reload_of(due, decision);
         const SlotId slot{survey.spec.name, due.index};
         if (waits_for_turn(survey.now, slot, due.old.node, survey.job, survey.again)) {
             return std::nullopt;

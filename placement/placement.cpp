@@ -80,6 +80,7 @@ void Placement::step_controllers(Instant now, Effects& out) {
 
 Instant Placement::wakeup() const {
     Instant next = std::min({executor_.wakeup(), coordinator_.wakeup(), settle_by_, restart_at_});
+    next = std::min(next, reloader_.wakeup());
     for (const auto& controller : controllers_) {
         next = std::min(next, controller->wakeup());
     }
@@ -114,10 +115,12 @@ void Placement::restart_alone(Instant now, Effects& out) {
 
 void Placement::on(Instant now, const RuntimeListed& listed, Effects& out) {
     executor_.listed(now, listed.containers, out);
+    reloader_.listed(out);
 }
 
 void Placement::on(Instant now, const RuntimeReported& reported, Effects& out) {
     executor_.reported(now, reported.report, out);
+    reloader_.reported(reported.report, out);
 }
 
 void Placement::on(Instant /*now*/, const RuntimeTroubled& troubled, Effects& /*out*/) {
@@ -126,6 +129,7 @@ void Placement::on(Instant /*now*/, const RuntimeTroubled& troubled, Effects& /*
 
 void Placement::on(Instant now, const CheckReport& report, Effects& out) {
     executor_.checked(now, report, out);
+    reloader_.checked(now, report, out);
 }
 
 void Placement::on(Instant now, const JobChanged& changed, Effects& out) {
@@ -222,6 +226,7 @@ void Placement::hear(Instant now, NodeId from, const Message& message, Effects& 
     std::visit(Overloaded{
                    [&](const BidRequest& m) { executor_.asked(now, m, from, out); },
                    [&](const Award& m) { executor_.awarded(now, m, from, out); },
+                   [&](const ReloadRequest& m) { reloader_.requested(m, out); },
                    [&](const StatusRequest& m) { coordinator_.hear(now, from, m, out); },
                    [&](const auto& m) { coordinator_.hear(now, from, m); },
                },
@@ -234,10 +239,12 @@ void Placement::on(Instant now, const Drain& drain, Effects& out) {
 
 void Placement::on(Instant now, const Persisted& persisted, Effects& out) {
     executor_.persisted(now, persisted.token, out);
+    reloader_.persisted(persisted.token, out);
 }
 
 void Placement::on(Instant now, const PersistFailed& failed, Effects& out) {
     executor_.persist_failed(now, failed.token, out);
+    reloader_.persist_failed(failed.token, out);
 }
 
 void Placement::on(Instant now, const Tick& tick, Effects& out) {
@@ -250,6 +257,7 @@ void Placement::on(Instant now, const Tick& tick, Effects& out) {
         restart_alone(now, out);
     }
     executor_.tick(now, out);
+    reloader_.tick(now, out);
 }
 
 void Placement::on(Instant /*now*/, const Forget& forget, Effects& out) {

@@ -12,6 +12,7 @@
 #include "placement/coordinator.h"
 #include "placement/executor.h"
 #include "placement/notes/note_keeper.h"
+#include "placement/reload/reloader.h"
 #include "placement/types.h"
 #include "placement/view.h"
 
@@ -109,6 +110,7 @@ private:
 
     View view_;
     Executor executor_;
+    Reloader reloader_{view_, executor_};
     Coordinator coordinator_;
     NoteKeeper notes_{view_};
     std::vector<std::unique_ptr<Controller>> controllers_;

@@ -23,6 +23,7 @@ struct Need {
     bool stop_first = false;       // the old replica ends before the new one starts
     bool stop_elsewhere = false;   // the same, but the new one may start on any node
     bool fallback = false;         // it gets the last good template, not the one in force
+    bool reload = false;           // the replica in `replaces` keeps running, and gets new files
     friend bool operator==(const Need&, const Need&) = default;
 };
 

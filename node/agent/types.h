@@ -210,6 +210,7 @@ using membership::ProbeStream;
 using membership::ResolveSeeds;
 using placement::CheckContainer;
 using placement::DeleteVolume;
+using placement::ReloadContainer;
 using placement::SlotDecided;
 using placement::StartContainer;
 using placement::StopContainer;
@@ -222,7 +223,7 @@ using Effect =
                         WriteDone, MustStop, CheckContainer,
                         // What follows asks for nothing: it is told for logs, events and oracles.
                         MemberChanged, FactChanged, EntryChanged, SlotDecided, membership::Notice,
-                        store::Notice, DeleteVolume>>;
+                        store::Notice, DeleteVolume, ReloadContainer>>;
 using Effects = std::vector<Effect>;
 
 }  // namespace shoal::agent

@@ -110,6 +110,10 @@ enum class Mutant : std::uint8_t {
     LostNodeStumbles,       // the loss of a node counts as a failure of its new replica
     BeforeOnNewData,        // the last good version opens a volume that a newer one has used
     AlwaysStartFirst,       // `order: stop-first` is ignored
+    // reloads
+    KeepRejectedFiles,  // files that fail the check of a reload stay in the container
+    ForgetReload,       // an agent that restarts leaves the files of an interrupted reload
+    RestartReloads,     // a restart reloads replicas instead of replacing them
     // subnets
     OwnSubnetFirst,      // of two claims of a subnet every node prefers its own
     ForgetSubnetRank,    // a node that restarts claims its subnet as a newcomer would

@@ -2,6 +2,7 @@
 
 #include "node/base/mutant.h"
 #include "placement/level.h"
+#include "placement/reload/reload_rules.h"
 #include "placement/slots.h"
 
 #include <optional>
@@ -42,6 +43,7 @@ std::optional<job::Before> last_good(const View& view, const job::Spec& stored,
 bool gets_verdicts(const View& view, Instant now, const job::Spec& spec) {
     if (view.own_level() < kReleaseLevel || job::is_batch(spec)) return false;
     if (spec.update != job::UpdatePolicy{} || spec.rollback != job::RollbackPolicy{}) return true;
+    if (spec.on_change.reloads()) return true;
     const bool serves =
         spec.restart == RestartPolicy::Always ||
         (says_it_serves(spec) && spec.remove_after_ms == 0 && !runs_once(view, spec));
@@ -60,6 +62,7 @@ job::Spec accept_job(const View& view, Instant now, job::Spec spec, const job::S
     const std::uint64_t asked = std::exchange(spec.template_gen, generation);
     spec.template_hash = job::template_hash(spec.container);
     spec.before.reset();
+    spec.on_change.min_generation = min_reload_generation(view, spec, stored, generation);
     if (stored == nullptr || job::changes_batch(*stored, spec)) return spec;
     const InForce current = in_force(*stored, view.notes.joined(spec.name));
     const ReleasePhase phase = current.release.phase;

@@ -1,6 +1,7 @@
 #include "placement/releases/pace.h"
 
 #include "node/base/mutant.h"
+#include "placement/reload/reload_rules.h"
 #include "placement/slots.h"
 
 #include <algorithm>
@@ -70,7 +71,8 @@ Stumbles stumbles_of(const View& view, const job::Spec& spec, const Pace& pace) 
         const NodeId& node = item.first.first;
         const Claim& claim = item.second;
         const bool is_lost = SHOAL_MUTANT(LostNodeStumbles) && !view.is_present(node);
-        return (is_lost || !claim.stumbled.empty()) && is_of(claim, spec) &&
+        const bool has_failed = (is_lost || !claim.stumbled.empty()) && is_of(claim, spec);
+        return (has_failed || has_failed_reload(claim, spec)) &&
                may_have(spec, claim.slot.index, node);
     };
     std::uint64_t failed = 0;
@@ -81,6 +83,7 @@ Stumbles stumbles_of(const View& view, const job::Spec& spec, const Pace& pace) 
         if (!out.first) out.first = Held{found->first.first, found->second};
     }
     if (failed == 0) return out;
+    if (Claim& claim = out.first->claim; !is_of(claim, spec)) claim.stumbled = claim.reload.detail;
     const std::uint64_t slots = std::max<std::uint64_t>(failed, wanted_slots(view, spec).size());
     out.too_many = failed * job::kRatioOne > slots * pace.max_failure_ratio;
     return out;

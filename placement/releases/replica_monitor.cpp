@@ -76,8 +76,10 @@ void ReplicaMonitor::fail(const View& view, const job::Spec& running, const std:
     stumble_ = why.empty() ? std::string{"it exited"} : why.substr(0, kStumbleTextMax);
 }
 
-void ReplicaMonitor::restore(const Claim* published) {
-    if (published != nullptr && stumble_.empty()) stumble_ = published->stumbled;
+void ReplicaMonitor::restore(const Claim* published, const job::Spec& running) {
+    // After a reload, the published claim is still that of the previous template.
+    if (published == nullptr || !is_of(*published, running)) return;
+    if (stumble_.empty()) stumble_ = published->stumbled;
 }
 
 }  // namespace shoal::placement

@@ -29,7 +29,7 @@ public:
     void fail(const View& view, const job::Spec& running, const std::string& why, bool is_final);
 
     // Takes over the failure that a claim from before the agent's restart reports.
-    void restore(const Claim* published);
+    void restore(const Claim* published, const job::Spec& running);
 
     [[nodiscard]] Instant due() const { return ends_; }
 

@@ -1,8 +1,8 @@
-"""A config that does not fit into its job reaches a real container."""
+"""A config that does not fit into its job reaches a real container, and changed files are reloaded in it."""
 import hashlib
 import os
 
-from harness import main
+from harness import main, until
 from one_node import OneNode
 
 PROJECT = b"""
@@ -15,6 +15,19 @@ services:
     command: sleep 1000
     configs: [{source: dashboards, target: /etc/dashboards, uid: "1234", mode: 0440}]
 configs: {dashboards: {file: ./dashboards}}
+"""
+
+RELOADING = b"""
+name: shop
+services:
+  web:
+    image: test/busybox:1
+    restart: always
+    stop_grace_period: 300ms
+    command: [sh, -c, "trap 'cat /etc/site/a >> /run/loaded' HUP; : > /run/loaded; while :; do sleep 1 & wait; done"]
+    volumes: ["./site:/etc/site:ro"]
+    x-shoal: {on_change: {signal: SIGHUP, check: busybox grep ok /etc/site/a}}
+    deploy: {update_config: {delay: 100ms, monitor: 100ms}}
 """
 
 
@@ -36,6 +49,30 @@ class Configs(OneNode):
         first = self.up(config)
         self.assertEqual(self.up(config), first)
         self.assertNotEqual(self.up(config[::-1]), first)
+
+    def test_a_changed_file_is_checked_and_signalled_in_the_same_container(self):
+        os.mkdir(os.path.join(self.root, "site"))
+
+        def up(content):
+            for name, data in (("compose.yaml", RELOADING), ("site/a", content)):
+                with open(os.path.join(self.root, name), "wb") as file:
+                    file.write(data)
+            return self.agent.cli("up", "-y", "-f", os.path.join(self.root, "compose.yaml"))
+
+        def reads(path, text):
+            until(lambda: self.agent.cli("exec", "shop/web", "cat", path).out == text, f"{path} is {text}", self.agent)
+
+        for content in (b"ok, and longer than the next", b"ok 2"):
+            ran = up(content)
+            self.assertEqual(ran.code, 0, ran)
+        self.assertIn("its containers are reloaded", ran.out + ran.err)
+        reads("/run/loaded", "ok 2")
+        ran = up(b"wrong")
+        self.assertEqual(ran.code, 4, ran)
+        reads("/etc/site/a", "ok 2")
+        ran = up(b"ok 3")
+        self.assertEqual(ran.code, 0, ran)
+        reads("/run/loaded", "ok 2ok 3")
 
 
 if __name__ == "__main__":

@@ -48,6 +48,25 @@ class Stacks(RealNodes):
             wiki.shoal("down", "-y", wiki.folder)
             wiki.shoal("up", "-y", wiki.folder)
             wiki.says("front", "start", "it's a page")
+            self.nginx_reloads_its_configuration(wiki)
+
+    def nginx_reloads_its_configuration(self, wiki):
+        def configure(directive):
+            with open(os.path.join(wiki.folder, "nginx.conf"), "w") as file:
+                file.write(f"server {{ listen 80; location / {{ {directive}; }} }}\n")
+            return self.members[0].agent.cli("up", "-y", wiki.folder, timeout=180)
+
+        with open(os.path.join(wiki.folder, "compose.override.yaml"), "w") as file:
+            file.write("services: {front: {x-shoal: {on_change: {signal: SIGHUP, check: nginx -t}}}}\n")
+        before = wiki.containers()
+        ran = configure("return 200 reloaded")
+        self.assertEqual(ran.code, 0, ran)
+        wiki.says("front", "", "reloaded")
+        ran = configure("nonsense")
+        self.assertEqual(ran.code, 4, ran)
+        self.assertIn("unknown directive", " ".join(ran.err.split()))
+        wiki.says("front", "", "reloaded")
+        self.assertEqual(wiki.containers(), before)
 
     def test_photos(self):
         with self.stack("photos") as photos:

@@ -104,6 +104,7 @@ private:
             out.update = {.failure_action = out.update.failure_action};
             out.rollback = {};
         }
+        if (!job::validate(out.on_change)) out.on_change = {.signal = "HUP"};
         if (out.before) out.before->container = out.container;
         if (!feed_.chance(4)) out.container.need = {10, 1U << 20U};
         return out;

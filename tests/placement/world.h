@@ -226,6 +226,8 @@ private:
         }
     }
 
+    void carry(std::size_t /*i*/, const ReloadContainer& /*reload*/) {}
+
     void carry(std::size_t /*i*/, const DeleteVolume& /*volume*/) {}
 
     void carry(std::size_t /*i*/, const SlotDecided& /*decided*/) {}

@@ -179,6 +179,10 @@ class BesideTheSecondRelease(Mixed, ProcessTest):
             ran = node.cli("up", "-y", "-d", "-p", "pr-1", "--ttl", "1h", "-", stdin=text)
             self.assertEqual(ran.code, 6, ran)
             self.assertIn("--ttl: node b runs an older shoal", ran.err)
+        status, answer = a.api("PUT", "/v1/jobs/web", {"name": "web", "image": "web", "on_change": {"signal": "HUP"},
+                                                       "files": [{"target": "/site", "content": "x"}]})
+        self.assertEqual(status, 409, answer)
+        self.assertIn("on_change.signal: node b", answer["error"]["message"])
         status, answer = a.api("PUT", "/v1/jobs/web", {"name": "web", "image": "web", "memory_reservation": "32MiB"})
         self.assertEqual(status, 409, answer)
         self.assertIn("memory_reservation: node b", answer["error"]["message"])

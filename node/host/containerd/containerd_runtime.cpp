@@ -83,6 +83,10 @@ public:
 
     void start(const placement::StartContainer& request) { lane(request.id).start(request); }
 
+    void reload(const placement::ReloadContainer& request, Checked done) {
+        lane(request.id).reload(request, std::move(done));
+    }
+
     void stop(const placement::StopContainer& request) {
         lane(request.id).stop(std::chrono::milliseconds{request.grace_ms});
     }
@@ -377,6 +381,10 @@ void ContainerdRuntime::list(Listed done) {
 
 void ContainerdRuntime::start(const placement::StartContainer& request) {
     keeper_->start(request);
+}
+
+void ContainerdRuntime::reload(const placement::ReloadContainer& request, Checked done) {
+    keeper_->reload(request, std::move(done));
 }
 
 std::optional<oci::Usage> ContainerdRuntime::usage(const placement::ContainerId& id) {

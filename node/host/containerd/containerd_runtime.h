@@ -23,6 +23,7 @@ public:
 
     void list(Listed done) override;
     void start(const placement::StartContainer& request) override;
+    void reload(const placement::ReloadContainer& request, Checked done) override;
     void stop(const placement::StopContainer& request) override;
     void check(const placement::CheckContainer& request, Checked done) override;
     void exec(const ExecWish& wish, ExecAnswer done) override;

@@ -3,6 +3,7 @@
 #include "node/host/containerd/guarded.h"
 #include "node/host/containerd/image_fetch.h"
 #include "node/host/containerd/launch.h"
+#include "node/host/containerd/reload.h"
 #include "node/host/containerd/tasks.h"
 #include "node/host/oci/ending.h"
 #include "node/host/oci/health.h"
@@ -36,6 +37,10 @@ Lane::Lane(std::shared_ptr<Site> site, placement::ContainerId id, std::function<
 
 void Lane::start(placement::StartContainer request) {
     ask(std::move(request));
+}
+
+void Lane::reload(placement::ReloadContainer request, Runtime::Checked done) {
+    ask(Reload{std::move(request), std::move(done)});
 }
 
 void Lane::stop(std::chrono::milliseconds grace) {
@@ -94,6 +99,8 @@ Awaitable<bool> Lane::carry_out(const Work& next) {
         co_await run(*stop);
     } else if (const auto* ended = std::get_if<Ended>(&next)) {
         co_await run(*ended);
+    } else if (const auto* reloading = std::get_if<Reload>(&next)) {
+        co_await run(*reloading);
     } else {
         co_await run(Sweep{});
     }
@@ -229,6 +236,20 @@ Awaitable<void> Lane::tell_of_shortage() {
     runs.detail = oci::describe(shortage_);
     spdlog::warn("{}: {}", to_string(id_.slot), runs.detail);
     site_->say(runs);
+}
+
+// ---- reloading
+
+Awaitable<void> Lane::run(const Reload& reloading) {
+    const placement::CheckReport unknown{.id = id_, .number = reloading.request.number};
+    placement::CheckReport report = unknown;
+    if (running_) {
+        auto working = guarded("a reload", run_reload(site_, reloading.request), unknown);
+        report = co_await std::move(working);
+    }
+    // A check that died with its container says nothing about the files.
+    if (!running_ && report.outcome == placement::CheckOutcome::Failed) report = unknown;
+    if (!site_->closed) reloading.done(std::move(report));
 }
 
 // ---- the end

@@ -26,6 +26,7 @@ public:
     Lane(std::shared_ptr<Site> site, placement::ContainerId id, std::function<void()> finished);
 
     void start(placement::StartContainer request);
+    void reload(placement::ReloadContainer request, Runtime::Checked done);
     void stop(std::chrono::milliseconds grace);
     // The container runs already.
     void adopt();
@@ -44,7 +45,12 @@ private:
 
     struct Sweep {};
 
-    using Work = std::variant<placement::StartContainer, Stop, Ended, Sweep>;
+    struct Reload {
+        placement::ReloadContainer request;
+        Runtime::Checked done;
+    };
+
+    using Work = std::variant<placement::StartContainer, Stop, Ended, Sweep, Reload>;
 
     struct End {
         std::int32_t code = 0;
@@ -60,6 +66,7 @@ private:
     Awaitable<void> run(const Stop& stop);
     Awaitable<void> run(const Ended& ended);
     Awaitable<void> run(const Sweep& sweep);
+    Awaitable<void> run(const Reload& reloading);
 
     Awaitable<Result<void>> fetch_image(std::string name);
     Awaitable<Result<void>> try_start(const placement::StartContainer& request, bool again);

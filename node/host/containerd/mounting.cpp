@@ -9,6 +9,7 @@
 #include <chrono>
 #include <filesystem>
 #include <fstream>
+#include <iterator>
 #include <linux/magic.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
@@ -131,6 +132,22 @@ Result<void> write_file(const std::string& path, const job::File& file) {
     return {};
 }
 
+// A file that has the content already is left alone. Others are shortened last, so that a reader
+// never finds them empty.
+Result<void> overwrite_file(const std::string& path, const job::File& file) {
+    const std::string content = to_text(file.content.view());
+    std::ifstream in{path, std::ios::binary};
+    const std::string present{std::istreambuf_iterator<char>{in}, {}};
+    if (in && present == content) return {};
+    std::fstream out{path, std::ios::binary | std::ios::in | std::ios::out};
+    out << content;
+    out.close();
+    std::error_code error;
+    if (out) fs::resize_file(path, content.size(), error);
+    if (!out || error) return fail(io_error("writing", file.target));
+    return {};
+}
+
 }  // namespace
 
 Awaitable<Result<std::vector<job::Mount>>> resolve_mounts(Site& site,
@@ -191,6 +208,15 @@ Result<std::vector<oci::FileMount>> write_files(const Site& site, const std::str
         out.push_back({path, file.target});
     }
     return out;
+}
+
+Result<void> rewrite_files(const Site& site, const std::string& id,
+                           const std::vector<job::File>& files) {
+    const auto folder = site.settings.files + "/" + id + "/";
+    for (std::size_t i = 0; i < files.size(); ++i) {
+        if (auto done = overwrite_file(folder + std::to_string(i), files[i]); !done) return done;
+    }
+    return {};
 }
 
 void remove_files(const Site& site, const std::string& id) {

@@ -33,6 +33,11 @@ struct RootOf {
                                                               const std::string& id,
                                                               const std::vector<job::File>& files);
 
+// Changes the contents of the files that write_files() wrote. They are overwritten, because the
+// container's bind mounts would keep showing a file that was replaced.
+[[nodiscard]] Result<void> rewrite_files(const Site& site, const std::string& id,
+                                         const std::vector<job::File>& files);
+
 void remove_files(const Site& site, const std::string& id);
 
 }  // namespace shoal::host::ctrd

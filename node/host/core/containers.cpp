@@ -142,6 +142,19 @@ void Containers::start(const agent::StartContainer& what) {
     runtime_->start(whole);
 }
 
+void Containers::reload(agent::ReloadContainer what) {
+    if (!runtime_) return;
+    const auto answer = [weak = std::weak_ptr{alive_}](placement::CheckReport report) {
+        if (const auto self = weak.lock()) {
+            (*self)->world_.feed(agent::CheckReported{std::move(report)});
+        }
+    };
+    const auto loaded = agent::load_files(what.files, cluster_->store(), *world_.signer);
+    if (loaded) return runtime_->reload(what, answer);
+    answer(placement::CheckReport{
+        .id = what.id, .number = what.number, .output = loaded.error().detail});
+}
+
 void Containers::files_changed() {
     for (const auto& [id, what] : std::exchange(awaiting_files_, {})) {
         if (cluster_->ledger().find(id) != nullptr) start(what);

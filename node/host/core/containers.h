@@ -46,6 +46,7 @@ public:
     void begin(const ClusterView& cluster, const Result<void>& opened);
 
     void start(const agent::StartContainer& what);
+    void reload(agent::ReloadContainer what);
     void stop(const agent::StopContainer& what);
     void check(const agent::CheckContainer& what);
 

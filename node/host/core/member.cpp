@@ -243,6 +243,10 @@ void Member::carry(const agent::EntryChanged& effect) {
     reporter_.report(cluster(), effect);
 }
 
+void Member::carry(const agent::ReloadContainer& effect) {
+    containers_->reload(effect);
+}
+
 void Member::carry(const agent::DeleteVolume& effect) {
     volumes_.remove(effect.volume, [this, name = to_string(effect.volume)](Result<void> gone) {
         if (gone) return reporter_.tell("volume", name, "volume " + name + " is removed");

@@ -139,6 +139,7 @@ private:
     void carry(const agent::FactChanged& effect);
     void carry(const agent::EntryChanged& effect);
     void carry(const agent::DeleteVolume& effect);
+    void carry(const agent::ReloadContainer& effect);
 
     void carry(const agent::SlotDecided& effect) { reporter_.report(effect); }
 

@@ -75,6 +75,31 @@ void print(const std::string& log_root, const placement::ContainerId& id, const 
     std::ofstream{folder + stream, std::ios::app} << text;
 }
 
+void print_files(const std::string& log_root, const placement::ContainerId& id,
+                 const std::vector<job::File>& files) {
+    for (const auto& file : files) {
+        const auto digest = oci::sha256(to_text(file.content.view()));
+        print(log_root, id, "stdout", file.target + " " + digest + "\n");
+    }
+}
+
+placement::CheckReport play_reload_check(const placement::ReloadContainer& request) {
+    placement::CheckReport out{request.id, request.number, placement::CheckOutcome::Passed, ""};
+    if (!job::asks(request.check)) return out;
+    const auto words = words_of(request.check);
+    if (words.size() != 4 || words[0] != "grep" || words[1] != "-q") {
+        return play({request.id, request.number, request.check});
+    }
+    const auto has_text = [&](const job::File& file) {
+        return file.target == words[3] &&
+               to_text(file.content.view()).find(words[2]) != std::string::npos;
+    };
+    if (std::any_of(request.files.begin(), request.files.end(), has_text)) return out;
+    out.outcome = placement::CheckOutcome::Failed;
+    out.output = words[3] + " does not contain " + words[2];
+    return out;
+}
+
 }  // namespace
 
 FakeRuntime::FakeRuntime(asio::io_context& loop, Places places, Report report)
@@ -117,12 +142,7 @@ void FakeRuntime::start(const placement::StartContainer& request) {
         print(places_.logs, request.id, "stdout", name + " says hello\n" + name + " is up\n");
         print(places_.logs, request.id, "stderr", name + " has something to complain about\n");
     }
-    if (image == "fake/files") {
-        for (const auto& file : request.container.files) {
-            const auto digest = oci::sha256(to_text(file.content.view()));
-            print(places_.logs, request.id, "stdout", file.target + " " + digest + "\n");
-        }
-    }
+    if (image == "fake/files") print_files(places_.logs, request.id, request.container.files);
     if (const auto written = write_to_volumes(request); !written) {
         say({.id = request.id,
              .state = ContainerState::StartFailed,
@@ -154,6 +174,19 @@ void FakeRuntime::check(const placement::CheckContainer& request, Checked done) 
               .outcome = placement::CheckOutcome::Failed,
               .output = "took longer than " + std::to_string(request.check.timeout_ms) + " ms"});
     });
+}
+
+void FakeRuntime::reload(const placement::ReloadContainer& request, Checked done) {
+    placement::CheckReport answer{.id = request.id, .number = request.number};
+    if (running_.contains(request.id)) {
+        print_files(places_.logs, request.id, request.files);
+        answer = play_reload_check(request);
+    }
+    if (answer.outcome == placement::CheckOutcome::Passed && request.signal != 0) {
+        print(places_.logs, request.id, "stdout",
+              "received signal " + std::to_string(request.signal) + "\n");
+    }
+    asio::post(loop_, [done = std::move(done), answer = std::move(answer)] { done(answer); });
 }
 
 Result<void> FakeRuntime::write_to_volumes(const placement::StartContainer& request) const {

@@ -6,7 +6,8 @@
 // started, "fake/stubborn" takes its whole grace to stop. "fake/talk" says a few lines when it
 // starts and one when it stops; what exits at once says why. "fake/checked:FILE" has a check of its
 // own. Checks are played, not run: `true`, `false`, `sleep` (never ends) and `test -e FILE`.
-// "fake/files" prints the SHA-256 of each file that it is given.
+// "fake/files" prints the SHA-256 of each file that it is given. A reload prints them too, and
+// then the signal. Its check can also be `grep -q TEXT FILE`.
 #pragma once
 
 #include "node/host/runtime/runtime.h"
@@ -33,6 +34,7 @@ public:
 
     void list(Listed done) override;
     void start(const placement::StartContainer& request) override;
+    void reload(const placement::ReloadContainer& request, Checked done) override;
     void stop(const placement::StopContainer& request) override;
     void check(const placement::CheckContainer& request, Checked done) override;
 

@@ -35,6 +35,9 @@ public:
     // Idempotent: an unknown container is reported as Gone.
     virtual void stop(const placement::StopContainer& request) = 0;
 
+    // In the order of starts and stops. The files have their contents.
+    virtual void reload(const placement::ReloadContainer& request, Checked done) = 0;
+
     // Runs the check beside the program of a container that runs, for at most its timeout. Not in
     // the order of starts and stops; several at once, and others wait their turn.
     virtual void check(const placement::CheckContainer& request, Checked done) = 0;

@@ -17,6 +17,8 @@ struct RecordingRuntime : Runtime {
 
     void start(const placement::StartContainer& request) override { started.push_back(request); }
 
+    void reload(const placement::ReloadContainer& /*request*/, Checked /*done*/) override {}
+
     void stop(const placement::StopContainer& /*request*/) override {}
 
     void check(const placement::CheckContainer& /*request*/, Checked /*done*/) override {}

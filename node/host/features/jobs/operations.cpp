@@ -159,6 +159,7 @@ OperationResult<job::Spec> changed_spec(job::Spec spec, const ChangeRequest& req
             break;
         case Action::Restart:
             ++spec.template_gen;  // The replicas are replaced as in an update.
+            if (spec.on_change.reloads()) ++spec.on_change.min_generation;
             spec.hold.paused = false;
             break;
         case Action::Pause:

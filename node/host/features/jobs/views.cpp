@@ -16,6 +16,7 @@
 #include "placement/executor.h"
 #include "placement/implied.h"
 #include "placement/older_nodes.h"
+#include "placement/reload/reload_rules.h"
 #include "placement/slots.h"
 #include "placement/waiting.h"
 
@@ -108,6 +109,15 @@ void tell_successor(const ClusterView& agent, std::vector<Held> claims, json& sl
     if (own.empty() || own.starts_with("adopted")) slot["detail"] = detail;
 }
 
+void describe_reload(const placement::Claim& claim, const job::Spec& spec, json& slot) {
+    const std::string& detail = claim.reload.detail;
+    if (placement::is_reloading(claim)) {
+        slot["detail"] = "is reloading its files" + (detail.empty() ? "" : ": " + detail);
+    } else if (placement::has_failed_reload(claim, spec)) {
+        slot["detail"] = detail;
+    }
+}
+
 // Whether a volume that does not go along keeps a replica where it is.
 bool has_to_stay(const placement::View& view, const job::Spec& spec, const Held& held) {
     const auto& mounts = spec.container.mounts;
@@ -176,6 +186,7 @@ json view_slot(const ClusterView& agent, const std::string& job, std::uint32_t i
     }
     out.update(view_claim(agent, *held));
     if (view.is_outdated(claim)) tell_successor(agent, claims, out);
+    if (spec != nullptr) describe_reload(claim, *spec, out);
     const auto wrong = spec == nullptr ? std::string{} : out_of_place(agent, *spec, *held, beside);
     if (!wrong.empty()) {
         out["outdated"] = true;
