@@ -289,6 +289,7 @@ void Cluster::carry_out(Machine& m, const agent::Effects& effects) {
                         {.id = e.id, .state = placement::ContainerState::Pulling}};
                     schedule(now_ + wait / 2, ForNode{m.host, m.instance, pulls});
                 },
+                [&](const agent::ReloadContainer& e) { reload(m, e); },
                 [&](const agent::StopContainer& e) { stop(m, e); },
                 [&](const agent::CheckContainer& e) {
                     const auto wait = milliseconds{5 + static_cast<int>(random_.below(50))};

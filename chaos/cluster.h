@@ -166,6 +166,7 @@ private:
     void dispatch(What& what);
     void started(const Started& event);
     void stop(Machine& m, const agent::StopContainer& request);
+    void reload(Machine& m, const agent::ReloadContainer& request);
     void stopped(const Stopped& event);
     void checked(const Checked& event);
     void fall_over(Host host, const placement::ContainerId& id);

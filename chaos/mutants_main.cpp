@@ -12,6 +12,7 @@
 #include "chaos/maintenance.h"
 #include "chaos/older_node.h"
 #include "chaos/release_run.h"
+#include "chaos/reload_run.h"
 #include "chaos/run.h"
 #include "node/base/mutant.h"
 
@@ -180,6 +181,9 @@ const std::vector<Case>& cases() {
          3,
          false,
          run_story<ReleaseStory::LosesTheJudge>},
+        {Mutant::KeepRejectedFiles, "KeepRejectedFiles", {"S103"}, 3, false, run_reloads},
+        {Mutant::ForgetReload, "ForgetReload", {"S103"}, 3, false, run_reloads},
+        {Mutant::RestartReloads, "RestartReloads", {"S105"}, 3, false, run_reloads},
         {Mutant::OwnSubnetFirst, "OwnSubnetFirst", {"L13"}},
         {Mutant::ForgetSubnetRank, "ForgetSubnetRank", {"S44"}},
         {Mutant::KeepDisputedSubnet, "KeepDisputedSubnet", {"L13"}, 5},

@@ -3,6 +3,7 @@
 #include "chaos/cluster.h"
 
 #include <algorithm>
+#include <string>
 #include <utility>
 
 namespace shoal::chaos {
@@ -14,7 +15,28 @@ constexpr Duration kRuntimeRetry = milliseconds{100};  // of a stop while the ru
 constexpr Duration kBrief = milliseconds{3'000};
 constexpr Duration kSlowStart = milliseconds{7'000};  // longer than a duplicate is put up with
 
+bool has_content(const std::vector<job::File>& files, const std::string& content) {
+    return std::any_of(files.begin(), files.end(), [&](const job::File& file) {
+        return to_text(file.content.view()) == content;
+    });
+}
+
+// The part of a reload that follows the writing of the files.
+placement::CheckOutcome check_and_signal(Container& container,
+                                         const agent::ReloadContainer& request) {
+    if (job::asks(request.check) && rejects(container.files, request.id.slot)) {
+        return placement::CheckOutcome::Failed;
+    }
+    if (request.signal != 0) container.loaded = container.files;
+    container.sick = container.sick || has_content(container.loaded, "sick");
+    return placement::CheckOutcome::Passed;
+}
+
 }  // namespace
+
+bool rejects(const std::vector<job::File>& files, const placement::SlotId& slot) {
+    return has_content(files, "invalid in slot " + std::to_string(slot.index));
+}
 
 // Once for every process, as soon as the runtime is there: what runs at that instant, and what has
 // ended since anybody looked.
@@ -66,14 +88,17 @@ void Cluster::started(const Started& event) {
         m.ended.erase(id);
         job::Spec spec;
         spec.container = container;
-        m.containers[id] = {.need = placement::reserved(spec),
-                            .image = container.image,
-                            .volumes = volumes,
-                            .check = job::resolve(container.health, {}),
-                            .sick = container.image == "sick",
-                            .up_at = container.image == "slow" ? now_ + kSlowStart : now_,
-                            .deaf = random_.below(8) == 0,
-                            .ports = container.ports};
+        m.containers[id] = {
+            .need = placement::reserved(spec),
+            .image = container.image,
+            .volumes = volumes,
+            .check = job::resolve(container.health, {}),
+            .sick = container.image == "sick" || has_content(container.files, "sick"),
+            .up_at = container.image == "slow" ? now_ + kSlowStart : now_,
+            .deaf = random_.below(8) == 0,
+            .ports = container.ports,
+            .files = container.files,
+            .loaded = container.files};
         if (observer_ != nullptr) observer_->container_runs(now_, m, id);
         if (container.image == "brief" || container.image == "once") fall_over(event.host, id);
     }
@@ -93,6 +118,29 @@ void Cluster::fall_over(Host host, const placement::ContainerId& id) {
         feed(host,
              agent::RuntimeReported{
                  {.id = id, .state = placement::ContainerState::Exited, .exit_code = exit_code}});
+    });
+}
+
+// The agent carries out a reload itself, so its death can interrupt one between the two steps.
+void Cluster::reload(Machine& m, const agent::ReloadContainer& request) {
+    const auto find_container = [&m, instance = m.instance, id = request.id]() -> Container* {
+        const auto found = m.containers.find(id);
+        const bool works = m.instance == instance && m.runtime_trouble.empty();
+        return works && found != m.containers.end() ? &found->second : nullptr;
+    };
+    Instant& last = m.runtime_busy_until[request.id];
+    const Instant written = std::max(now_, last) + milliseconds{1};
+    last = written + milliseconds{20 + static_cast<int>(random_.below(30))};
+    at(written, [find_container, files = request.files] {
+        if (Container* container = find_container()) container->files = files;
+    });
+    at(last, [this, &m, instance = m.instance, find_container, request] {
+        placement::CheckReport report{.id = request.id, .number = request.number};
+        Container* container = find_container();
+        if (container != nullptr && container->files == request.files) {
+            report.outcome = check_and_signal(*container, request);
+        }
+        if (m.instance == instance) feed(m.host, agent::CheckReported{report});
     });
 }
 

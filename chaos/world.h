@@ -33,7 +33,12 @@ struct Container {
     bool passed = false;       // its check has, since it started
     bool deaf = false;         // ends when it is killed, not when it is asked to
     std::vector<job::PortWish> ports{};
+    std::vector<job::File> files{};   // what is in the container now
+    std::vector<job::File> loaded{};  // what its program read at its start or at the last signal
 };
+
+// Whether the check of a reload fails for these files: one of them says "invalid in slot N".
+[[nodiscard]] bool rejects(const std::vector<job::File>& files, const placement::SlotId& slot);
 
 struct Machine {
     explicit Machine(Host number) : host(number), signer(number) {

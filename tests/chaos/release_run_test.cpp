@@ -1,10 +1,20 @@
 // Good and bad releases, through whole agents.
 #include "chaos/release_run.h"
 
+#include "chaos/reload_run.h"
+
 #include <gtest/gtest.h>
 
 namespace shoal::chaos {
 namespace {
+
+TEST(Reloads, KeepAllInvariants) {
+    for (std::uint64_t seed = 1; seed <= 8; ++seed) {
+        const auto violation = run_reloads(seed);
+        EXPECT_FALSE(violation) << "seed " << seed << ": " << violation->invariant << ": "
+                                << violation->what;
+    }
+}
 
 TEST(ReleaseStories, KeepAllInvariants) {
     for (const ReleaseStory story : kReleaseStories) {
