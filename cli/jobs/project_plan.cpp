@@ -54,13 +54,15 @@ Json as_told(Json files, const Json& there) {
 // rollback the last good one. Only the agent knows whether a change leads to the other of the two.
 api::FieldChange release_change(const Json& existing, const std::vector<api::FieldChange>& others) {
     const std::string state = release_state(existing);
-    const bool differs = std::any_of(others.begin(), others.end(),
-                                     [](const auto& change) { return change.replaces_containers; });
+    const bool reloads = std::ranges::any_of(others, &api::FieldChange::reloads_containers);
+    const bool differs =
+        reloads || std::any_of(others.begin(), others.end(),
+                               [](const auto& change) { return change.replaces_containers; });
     const bool retries = state == "failed" && !differs;
     const char* unchanged = retries ? "tried again" : "current";
     return {.field = "release",
             .visibility = api::FieldChange::Visibility::Always,
-            .replaces_containers = retries,
+            .replaces_containers = retries && !reloads,
             .before = state,
             .after = differs ? "replaced" : unchanged};
 }
@@ -219,6 +221,10 @@ bool restarts_running_replicas(const Step& step) {
 bool replaces_containers(const Step& step) {
     return std::any_of(step.differences.begin(), step.differences.end(),
                        [](const api::FieldChange& change) { return change.replaces_containers; });
+}
+
+bool reloads_containers(const Step& step) {
+    return std::ranges::any_of(step.differences, &api::FieldChange::reloads_containers);
 }
 
 std::size_t count_kept(const std::vector<Step>& steps) {

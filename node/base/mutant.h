@@ -118,6 +118,10 @@ enum class Mutant : std::uint8_t {
     AnyCompletionCounts,  // a hook's completion for an earlier release lets a new one start
     HoleWaitsForHook,     // a lost replica is not replaced while the new version waits for a hook
     ProveUnverified,      // a release is proven before its verify job has completed
+    // reloads
+    KeepRejectedFiles,  // files that fail the check of a reload stay in the container
+    ForgetReload,       // an agent that restarts leaves the files of an interrupted reload
+    RestartReloads,     // a restart reloads replicas instead of replacing them
     // subnets
     OwnSubnetFirst,      // of two claims of a subnet every node prefers its own
     ForgetSubnetRank,    // a node that restarts claims its subnet as a newcomer would

@@ -48,6 +48,9 @@ std::size_t text_of(const Spec& spec) {
         out += word.size();
     }
     out += text_size(container.post_start) + text_size(container.pre_stop);
+    for (const auto& word : spec.on_change.check.test) {
+        out += word.size();
+    }
     return out + text_of(container.process) + text_size(container.mounts) +
            text_size(container.files) + unknown_bytes(spec);
 }
@@ -123,6 +126,7 @@ Result<void> validate_release(const Spec& spec) {
     if (auto good = validate(spec.release); !good) return good;
     if (auto good = validate(spec.hold); !good) return good;
     if (auto good = validate_hooks(spec); !good) return good;
+    if (auto good = validate(spec.on_change); !good) return good;
     if (!spec.before) return {};
     return validate(with_template(spec, *spec.before));
 }

@@ -14,6 +14,7 @@
 #include "node/job/hooks.h"
 #include "node/job/mounts.h"
 #include "node/job/names.h"
+#include "node/job/on_change.h"
 #include "node/job/process.h"
 #include "node/job/release.h"
 
@@ -206,6 +207,7 @@ struct Spec {
     std::optional<Before> before{};  // set by the accepting node; it has a size limit of its own
     ReleaseInfo release{};
     ReleaseHooks hooks{};
+    OnChange on_change{};
     Rest rest{};
     friend bool operator==(const Spec&, const Spec&) = default;
 
@@ -217,7 +219,7 @@ auto fields(Is<Spec> auto& v) {
                     v.on_partition, v.reconcile, v.template_gen, v.spread, v.naming,
                     v.on_volume_loss, v.after, v.global, v.template_hash, v.remove_after_ms,
                     v.ttl_ms, v.expires, v.schedule, v.manual, v.batch, v.update, v.rollback,
-                    v.hold, v.before, v.release, v.hooks, v.rest);
+                    v.hold, v.before, v.release, v.hooks, v.on_change, v.rest);
 }
 
 // Starts the job's time to live at `now`. A `ttl_ms` of 0 makes the job permanent.

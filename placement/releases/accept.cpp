@@ -2,6 +2,7 @@
 
 #include "node/base/mutant.h"
 #include "placement/level.h"
+#include "placement/reload/reload_rules.h"
 #include "placement/slots.h"
 
 #include <optional>
@@ -44,7 +45,7 @@ std::optional<job::Before> last_good(const View& view, const job::Spec& stored,
 bool gets_verdicts(const View& view, Instant now, const job::Spec& spec) {
     if (view.own_level() < kReleaseLevel || job::is_batch(spec)) return false;
     if (spec.update != job::UpdatePolicy{} || spec.rollback != job::RollbackPolicy{}) return true;
-    if (spec.hooks.verify) return true;
+    if (spec.hooks.verify || spec.on_change.reloads()) return true;
     const bool serves =
         spec.restart == RestartPolicy::Always ||
         (says_it_serves(spec) && spec.remove_after_ms == 0 && !runs_once(view, spec));
@@ -75,6 +76,7 @@ job::Spec accept_job(const View& view, Instant now, job::Spec spec, const job::S
     const std::uint64_t asked = std::exchange(spec.template_gen, generation);
     spec.template_hash = job::template_hash(spec.container);
     spec.before.reset();
+    spec.on_change.min_generation = min_reload_generation(view, spec, stored, generation);
     const job::Hold requested = spec.hold;
     spec.hold.clear_canary();
     if (stored == nullptr || job::changes_batch(*stored, spec)) return spec;
