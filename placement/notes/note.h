@@ -7,6 +7,7 @@
 #include "node/base/id.h"
 #include "node/base/result.h"
 #include "placement/claim.h"
+#include "placement/runs/run_record.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -43,11 +44,13 @@ auto fields(Is<ReleaseVerdict> auto& v) {
 
 struct Note {
     std::vector<ReleaseVerdict> verdicts{};  // one for each template, the newest first
+    std::int64_t run = 0;                    // the time of the newest run that was started; 0: none
+    std::vector<RunRecord> runs{};           // the newest first
     friend bool operator==(const Note&, const Note&) = default;
 };
 
 auto fields(Is<Note> auto& v) {
-    return std::tie(v.verdicts);
+    return std::tie(v.verdicts, v.run, v.runs);
 }
 
 // Merges two notes field by field. The result depends neither on the order of the notes nor on
