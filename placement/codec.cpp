@@ -49,6 +49,14 @@ Result<NodeSettings> decode_settings(ByteView bytes) {
     return wire::decode<NodeSettings>(bytes);
 }
 
+Bytes encode_webhook(const Webhook& webhook) {
+    return wire::encode(webhook);
+}
+
+Result<Webhook> decode_webhook(ByteView bytes) {
+    return wire::decode<Webhook>(bytes);
+}
+
 Bytes encode_volume(const VolumeRecord& record) {
     return wire::encode(record);
 }

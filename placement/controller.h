@@ -11,6 +11,7 @@
 
 #include <set>
 #include <string>
+#include <vector>
 
 namespace shoal::placement {
 
@@ -19,6 +20,8 @@ struct ViewChanges {
     std::set<std::string> jobs{};  // the job itself or one of its claims
     bool nodes = false;            // the status or the facts of any node
     std::set<VolumeId> volumes{};  // the records of this node's own volumes
+    bool webhooks = false;
+    std::vector<AlertSent> sent_alerts{};
 };
 
 class Controller {

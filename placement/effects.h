@@ -5,6 +5,7 @@
 #include "node/base/fields.h"
 #include "node/base/id.h"
 #include "node/base/journal.h"
+#include "placement/alerts/webhook.h"
 #include "placement/claim.h"
 #include "placement/container.h"
 #include "placement/job_words.h"
@@ -118,7 +119,7 @@ auto fields(Is<Drained> auto& /*v*/) {
 
 using Effect = Choice<
     std::variant<Send, Persist, PublishClaim, StartContainer, StopContainer, SlotDecided, Drained,
-                 PublishVolume, DeleteVolume, CheckContainer, WriteJob, PublishNote>>;
+                 PublishVolume, DeleteVolume, CheckContainer, WriteJob, PublishNote, SendAlert>>;
 using Effects = std::vector<Effect>;
 
 }  // namespace shoal::placement

@@ -1,6 +1,7 @@
 #include "placement/placement.h"
 
 #include "node/base/overloaded.h"
+#include "placement/alerts/alert_controller.h"
 #include "placement/expiry/expiry.h"
 #include "placement/releases/release_controller.h"
 #include "placement/removal/removal.h"
@@ -31,6 +32,7 @@ Placement::Placement(NodeId self, const Config& config, Random random, const Sna
     controllers_.push_back(std::make_unique<ExpiryController>(
         view_, executor_.volumes(), config.coordinator, std::move(actions)));
     controllers_.push_back(std::make_unique<ReleaseController>(view_, notes_));
+    controllers_.push_back(std::make_unique<AlertController>(view_, notes_));
 }
 
 Placement::~Placement() = default;
@@ -40,6 +42,18 @@ Effects Placement::step(Instant now, const Input& input) {
     std::visit(Overloaded{
                    [&](const DiskSpace& space) { executor_.set_low_disk(space.low); },
                    [&](const LocalHealth& health) { executor_.set_unwell(health.bad); },
+                   [&](const AlertSent& sent) { changes_.sent_alerts.push_back(sent); },
+                   [&](const WebhookChanged& changed) {
+                       view_.webhooks.erase(changed.name);
+                       if (changed.webhook) view_.webhooks.emplace(changed.name, *changed.webhook);
+                       changes_.webhooks = true;
+                       changes_.jobs.insert(webhook_note(changed.name));
+                   },
+                   [&](const DrainChanged& changed) {
+                       view_.drained.erase(changed.node);
+                       if (changed.drained) view_.drained.insert(changed.node);
+                       changes_.jobs.insert(node_note(changed.node));
+                   },
                    [&](const ImageSeen& seen) { executor_.images().seen(seen); },
                    [&](const ImageWeighed& weighed) { executor_.images().weighed(weighed); },
                    [&](const OwnFacts& own) { executor_.set_facts(now, own.facts, out); },

@@ -74,6 +74,8 @@ struct View {
     std::uint64_t roster_version = 0;      // changes with the presence or the level of any node
     ChangedJobs changed_jobs{};            // in `jobs` or in `claims`
     Notes notes{};
+    std::map<std::string, Webhook> webhooks{};
+    std::set<NodeId> drained{};  // by an operator
 
     void see(const JobChanged& job) {
         changed_jobs.note(job.job);
@@ -374,6 +376,15 @@ struct View {
                    const auto& wishes = job.second.spec->container.process.devices;
                    return !lacking(*devices, wishes).empty() && lacking(now, wishes).empty();
                });
+    }
+
+    // Whether the job, the member or the webhook that a note is about exists.
+    [[nodiscard]] bool has_subject(const std::string& note) const {
+        if (const auto node = node_of_note(note)) {
+            return *node == self || (peers.contains(*node) && !has_left(*node));
+        }
+        const auto webhook = webhook_of_note(note);
+        return webhook ? webhooks.contains(*webhook) : spec(note) != nullptr;
     }
 
     [[nodiscard]] std::string name_of(const NodeId& node) const {

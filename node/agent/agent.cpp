@@ -59,7 +59,11 @@ Effects Agent::step(Instant now, const Input& input) {
     const bool tells_time =
         std::holds_alternative<Start>(input) || std::holds_alternative<Tick>(input);
     if (!tells_time) tell_time(now);
-    std::visit([&](const auto& event) { on(now, event, out); }, input);
+    std::visit(Overloaded{
+                   [&](const AlertSent& sent) { errands_.push_back(placement::Input{sent}); },
+                   [&](const auto& event) { on(now, event, out); },
+               },
+               input);
     run_errands(now, out);
     if (maintenance_.advance(now, placement_.view())) {
         if (leaving_.step == Leaving::Draining && maintenance_.has_departed()) {

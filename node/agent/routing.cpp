@@ -69,6 +69,23 @@ void queue_note(auto& errands, placement::NoteSeen seen) {
     errands.insert(first_other, placement::Input{std::move(seen)});
 }
 
+// Returns nothing if alerts do not depend on the entry. A webhook that does not decode is ignored.
+std::optional<placement::Input> alert_input_of(const store::EntryChanged& changed,
+                                               const store::Store& store) {
+    const std::string_view key{changed.key};
+    if (key.starts_with(placement::kWebhookPrefix)) {
+        placement::WebhookChanged input{changed.key.substr(placement::kWebhookPrefix.size())};
+        auto webhook = placement::decode_webhook(changed.winner.body.view());
+        if (webhook && !changed.winner.tombstone) input.webhook = std::move(*webhook);
+        return placement::Input{std::move(input)};
+    }
+    if (!key.starts_with(kNodePrefix)) return std::nullopt;
+    const auto node = parse_id<NodeTag>(key.substr(kNodePrefix.size()));
+    if (!node) return std::nullopt;
+    const bool drained = read_settings(store, *node).mode.value == placement::NodeMode::Drained;
+    return placement::Input{placement::DrainChanged{*node, drained}};
+}
+
 store::Publish publication_of(const placement::PublishNote& effect) {
     std::optional<Blob> value;
     if (effect.note) value = Blob{placement::encode_note(*effect.note)};
@@ -332,6 +349,7 @@ void Agent::weigh_image(ByteView record) {
 }
 
 void Agent::tell_placement(const store::EntryChanged& changed) {
+    if (auto input = alert_input_of(changed, store_)) errands_.push_back(std::move(*input));
     if (std::string_view{changed.key}.starts_with(kImagePrefix) && !changed.winner.tombstone) {
         weigh_image(changed.winner.body.view());
     }

@@ -42,6 +42,7 @@ using membership::SeedsResolved;
 using membership::Seek;
 using membership::StreamBroken;
 using membership::StreamProbed;
+using placement::AlertSent;
 using placement::DiskSpace;
 using placement::RuntimeListed;
 using placement::RuntimeReported;
@@ -177,7 +178,7 @@ using Input =
     Choice<std::variant<Start, Receive, SeedsResolved, StreamBroken, StreamProbed, Persisted,
                         PersistFailed, RuntimeListed, RuntimeReported, ClientWrite, ClientJob,
                         Leave, Restarting, Tick, HostFacts, DiskSpace, RuntimeTroubled, SetVolume,
-                        CheckReported, Seek, PrepareShutdown>>;
+                        CheckReported, Seek, PrepareShutdown, AlertSent>>;
 
 // ---- effects, in the order they are to be carried out
 
@@ -210,6 +211,7 @@ using membership::ProbeStream;
 using membership::ResolveSeeds;
 using placement::CheckContainer;
 using placement::DeleteVolume;
+using placement::SendAlert;
 using placement::SlotDecided;
 using placement::StartContainer;
 using placement::StopContainer;
@@ -222,7 +224,7 @@ using Effect =
                         WriteDone, MustStop, CheckContainer,
                         // What follows asks for nothing: it is told for logs, events and oracles.
                         MemberChanged, FactChanged, EntryChanged, SlotDecided, membership::Notice,
-                        store::Notice, DeleteVolume>>;
+                        store::Notice, DeleteVolume, SendAlert>>;
 using Effects = std::vector<Effect>;
 
 }  // namespace shoal::agent

@@ -110,6 +110,10 @@ enum class Mutant : std::uint8_t {
     LostNodeStumbles,       // the loss of a node counts as a failure of its new replica
     BeforeOnNewData,        // the last good version opens a volume that a newer one has used
     AlwaysStartFirst,       // `order: stop-first` is ignored
+    // alerts
+    EveryRankTells,       // every node sends every alert
+    DrainedNodeAlerts,    // the absence of a drained node raises an alert
+    FailureCountsAsTold,  // an alert is not sent again after a failed request
     // subnets
     OwnSubnetFirst,      // of two claims of a subnet every node prefers its own
     ForgetSubnetRank,    // a node that restarts claims its subnet as a newcomer would

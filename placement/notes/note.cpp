@@ -41,6 +41,8 @@ std::vector<ReleaseVerdict> join_verdicts(std::vector<ReleaseVerdict> all,
 
 Note join(const Note& a, const Note& b) {
     Note out;
+    out.alerts = join_alerts(a.alerts, b.alerts);
+    out.webhook = std::max(a.webhook, b.webhook);
     out.verdicts = join_verdicts(a.verdicts, b.verdicts);
     return out;
 }

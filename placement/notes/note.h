@@ -6,6 +6,7 @@
 #include "node/base/fields.h"
 #include "node/base/id.h"
 #include "node/base/result.h"
+#include "placement/alerts/alert.h"
 #include "placement/claim.h"
 #include "placement/runs/run_record.h"
 
@@ -46,11 +47,13 @@ struct Note {
     std::vector<ReleaseVerdict> verdicts{};  // one for each template, the newest first
     std::int64_t run = 0;                    // the time of the newest run that was started; 0: none
     std::vector<RunRecord> runs{};           // the newest first
+    std::vector<Alert> alerts{};
+    WebhookStatus webhook{};  // only in the note of a webhook
     friend bool operator==(const Note&, const Note&) = default;
 };
 
 auto fields(Is<Note> auto& v) {
-    return std::tie(v.verdicts, v.run, v.runs);
+    return std::tie(v.verdicts, v.run, v.runs, v.alerts, v.webhook);
 }
 
 // Merges two notes field by field. The result depends neither on the order of the notes nor on

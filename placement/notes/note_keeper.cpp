@@ -55,8 +55,9 @@ NoteKeeper::Entry& NoteKeeper::entry_of(const std::string& job) {
 
 // An empty note: this node needs no copy.
 Note NoteKeeper::wanted_copy(const std::string& job, Entry& entry) const {
-    if (!view_.jobs.contains(job)) return entry.own;  // The note may arrive before its job.
-    if (view_.spec(job) == nullptr) return {};
+    // The note may arrive before its job.
+    if (job::is_name(job) && !view_.jobs.contains(job)) return entry.own;
+    if (!view_.has_subject(job)) return {};
     if (SHOAL_MUTANT(NoteDiesWithNode)) return entry.own;
     entry.rank.refresh(view_, job);
     Note all = latest(job);

@@ -33,6 +33,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
             if (settings) (void)placement::check_labels(settings->labels);
             return settings;
         });
+    fuzz::fuzz_decoder<placement::Webhook>(
+        data, size, [](const auto& v) { return placement::encode_webhook(v); },
+        [](ByteView bytes) { return placement::decode_webhook(bytes); });
     fuzz::fuzz_decoder<job::Spec>(
         data, size, [](const auto& v) { return job::encode(v); },
         [](ByteView bytes) {

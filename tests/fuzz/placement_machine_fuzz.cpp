@@ -53,6 +53,8 @@ public:
                 if (feed_.chance(4)) return does(feed_.any<NoteSeen>(words()));
                 return does(feed_.any<ClaimsSeen>(words()));
             case 9:
+                if (feed_.chance(4)) return does(feed_.any<WebhookChanged>(words()));
+                if (feed_.chance(4)) return does(feed_.any<AlertSent>(words()));
                 return does(FactsSeen{feed_.pick(words().nodes), facts()});
             case 10:
                 return does(feed_.any<PeerChanged>(words()));

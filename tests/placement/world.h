@@ -228,6 +228,8 @@ private:
 
     void carry(std::size_t /*i*/, const DeleteVolume& /*volume*/) {}
 
+    void carry(std::size_t /*i*/, const SendAlert& /*send*/) {}
+
     void carry(std::size_t /*i*/, const SlotDecided& /*decided*/) {}
 
     void carry(std::size_t /*i*/, const CheckContainer& /*check*/) {}

@@ -1,0 +1,193 @@
+#include "placement/alerts/conditions.h"
+
+#include "node/base/mutant.h"
+#include "node/job/time_zone.h"
+#include "placement/releases/report.h"
+#include "placement/slots.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace shoal::placement {
+namespace {
+
+struct ReplicaTally {
+    std::size_t wanted = 0;
+    std::size_t available = 0;  // healthy, or completed
+    std::size_t failed = 0;     // and not started again
+};
+
+ReplicaTally tally_replicas(const View& view, const job::Spec& spec) {
+    ReplicaTally out;
+    for (const WantedSlot& slot : wanted_slots(view, spec)) {
+        const auto& claims = view.claims_at({spec.name, slot.index});
+        const auto has_ended = [&](ClaimState state) {
+            return std::any_of(claims.begin(), claims.end(), [&](const auto& item) {
+                return item.second.state == state && is_over(item.second, spec);
+            });
+        };
+        const bool healthy = std::any_of(claims.begin(), claims.end(), [&](const auto& item) {
+            return item.second.state == ClaimState::Healthy && view.is_present(item.first.first);
+        });
+        ++out.wanted;
+        if (healthy || has_ended(ClaimState::Complete)) {
+            ++out.available;
+        } else if (has_ended(ClaimState::Failed)) {
+            ++out.failed;
+        }
+    }
+    return out;
+}
+
+std::string describe_tally(const ReplicaTally& tally, bool is_batch) {
+    if (tally.wanted == 0) return "it is stopped";
+    return std::to_string(is_batch ? tally.failed : tally.available) + " of " +
+           std::to_string(tally.wanted) + " replicas " + (is_batch ? "failed" : "healthy");
+}
+
+Duration tolerated_absence(const View& view, const NodeId& node) {
+    const auto facts = view.facts.find(node);
+    if (facts != view.facts.end() && facts->second.availability.departure != Departure::None) {
+        return kShutdownDownAfter;
+    }
+    const auto peer = view.peers.find(node);
+    return peer != view.peers.end() && peer->second.announced ? kRestartDownAfter : kNodeDownAfter;
+}
+
+std::optional<Incident> run_incident(const job::Spec& spec, const Note& note, AlertKind kind) {
+    const bool missed = kind == AlertKind::RunMissed;
+    const auto run = std::find_if(note.runs.begin(), note.runs.end(), [&](const RunRecord& one) {
+        return missed ? one.state == RunState::Missed
+                      : one.state == RunState::Failed || one.state == RunState::Lost;
+    });
+    if (run == note.runs.end() || run->time_ms <= 0) return std::nullopt;
+    const auto time =
+        job::format_time(run->time_ms / 1000,
+                         spec.schedule.empty() ? job::ZoneTable{} : spec.schedule.front().offsets);
+    Incident out{kind, static_cast<std::uint64_t>(run->time_ms),
+                 spec.name + ": run " + time + (missed ? " was missed" : " failed")};
+    if (!run->why.empty()) out.message += ": " + run->why;
+    const bool is_superseded = std::any_of(note.runs.begin(), run, [](const RunRecord& later) {
+        return later.state == RunState::Complete;
+    });
+    if (is_superseded) out.relevant_until = WallTime{run->time_ms};
+    return out;
+}
+
+}  // namespace
+
+OutageReading OutageMonitor::read(bool failing, Duration down_after, Instant now) {
+    if (failing_ != failing) since_ = now;
+    failing_ = failing;
+    const Instant decided_at = since_ + (failing ? down_after : kRecoveredAfter);
+    if (now < decided_at) return {.changes_at = decided_at};
+    return {.state = failing ? OutageReading::State::Down : OutageReading::State::Up};
+}
+
+// Claims only count their restarts, so those that precede the first sight of a claim have no time
+// and are ignored. A new template begins without any.
+void OutageMonitor::count_restarts(const View& view, const job::Spec& spec, Instant now) {
+    if (std::exchange(template_gen_, spec.template_gen) != spec.template_gen) restarted_at_.clear();
+    const auto before = std::exchange(restarts_, {});
+    std::size_t added = 0;
+    for (const auto& [slot, claims] : view.claims_of_job(spec.name)) {
+        for (const auto& [owner, claim] : claims) {
+            if (view.is_obsolete(claim)) continue;
+            const auto replica = std::make_tuple(slot.index, owner.first, owner.second);
+            restarts_[replica] = claim.restarts;
+            const auto known = before.find(replica);
+            if (known == before.end()) continue;
+            added += claim.restarts - std::min(claim.restarts, known->second);
+        }
+    }
+    restarted_at_.insert(restarted_at_.end(), std::min(added, kCrashLoopRestarts), now);
+    while (restarted_at_.size() > kCrashLoopRestarts ||
+           (!restarted_at_.empty() && restarted_at_.front() + kCrashLoopWindow <= now)) {
+        restarted_at_.pop_front();
+    }
+}
+
+OutageReading OutageMonitor::check_job(const View& view, const job::Spec& spec, Instant now) {
+    // The records of its runs tell how a job with a trigger fares.
+    const ReplicaTally tally = job::has_trigger(spec) ? ReplicaTally{} : tally_replicas(view, spec);
+    // The replicas of a batch wait for their turn, and their restarts are retries.
+    const bool is_batch = job::is_batch(spec);
+    if (is_batch || tally.wanted == 0) {
+        restarted_at_.clear();
+    } else {
+        count_restarts(view, spec, now);
+    }
+    const bool crashes = restarted_at_.size() == kCrashLoopRestarts;
+    const bool lacks_replicas = is_batch ? tally.failed > 0 : tally.available < tally.wanted;
+    auto out = read(crashes || lacks_replicas, crashes ? Duration{} : kJobDownAfter, now);
+    out.message = spec.name + (out.state == OutageReading::State::Down ? " is down: " : " is up: ");
+    if (tally.wanted == 0) out.message = spec.name + " is no longer down: ";
+    out.message += describe_tally(tally, is_batch);
+    if (crashes) {
+        out.message += ", and at least 3 restarts in 10 minutes";
+        out.changes_at = restarted_at_.front() + kCrashLoopWindow;
+    }
+    return out;
+}
+
+OutageReading OutageMonitor::check_node(const View& view, const NodeId& node, Instant now) {
+    const bool absent = !view.is_present(node);
+    auto out = read(absent, tolerated_absence(view, node), now);
+    if (absent && view.drained.contains(node) && !SHOAL_MUTANT(DrainedNodeAlerts)) return {};
+    out.message = "node " + view.name_of(node) + (absent ? " is down" : " is up");
+    if (const auto peer = view.peers.find(node); absent && peer != view.peers.end()) {
+        out.message.append(": its status is ").append(to_string(peer->second.standing));
+    }
+    return out;
+}
+
+void DisputeDamper::apply(OutageReading& reading, const Alert* last, Instant now) {
+    constexpr Duration kPauseMax = std::chrono::minutes{5};
+    if (last == nullptr) return;
+    const bool is_new = std::exchange(last_number_, last->number) != last->number;
+    using State = OutageReading::State;
+    if (reading.state != (is_outage(last->kind) ? State::Up : State::Down)) return;
+    if (is_new) {
+        if (now > quiet_until_ + 2 * kPauseMax) pause_ = {};
+        pause_ = std::clamp(pause_ * 2, kRecoveredAfter, kPauseMax);
+        quiet_until_ = now + pause_;
+    }
+    if (now < quiet_until_) reading = {.changes_at = quiet_until_};
+}
+
+std::vector<Incident> incidents_of(const View& view, const job::Spec& spec, const Note& note) {
+    std::vector<Incident> out;
+    const ReleasePhase phase = view.release(spec.name).phase;
+    if (phase == ReleasePhase::Failed || phase == ReleasePhase::RolledBack) {
+        const ReleaseReport report = report_release(view, spec);
+        out.push_back(
+            {AlertKind::ReleaseFailed, report.generation, spec.name + ": " + report.reason});
+        if (phase == ReleasePhase::RolledBack) {
+            out.push_back({AlertKind::ReleaseRolledBack, report.generation,
+                           spec.name + ": " + release_summary(report, spec)});
+        }
+    }
+    for (const AlertKind kind : {AlertKind::RunFailed, AlertKind::RunMissed}) {
+        if (auto incident = run_incident(spec, note, kind)) out.push_back(std::move(*incident));
+    }
+    return out;
+}
+
+Alert new_alert(const View& view, AlertKind kind, std::string message, WallTime wall) {
+    const auto others = std::count_if(view.peers.begin(), view.peers.end(), [](const auto& peer) {
+        return present(peer.second.standing);
+    });
+    Alert out{.kind = kind,
+              .at = wall,
+              .node = view.name_of(view.self),
+              .sees = static_cast<std::uint32_t>(others) + 1,
+              .members = static_cast<std::uint32_t>(view.members()),
+              .message = std::move(message)};
+    if (out.is_from_minority()) {
+        out.message += " (" + out.node + " reaches only " + std::to_string(out.sees) + " of " +
+                       std::to_string(out.members) + " nodes)";
+    }
+    return out;
+}
+
+}  // namespace shoal::placement

@@ -1,0 +1,226 @@
+// Which alerts are raised, who sends them, and how they are retried.
+#include "placement/alerts/alert_controller.h"
+#include "tests/placement/lone_coordinator.h"
+
+#include <gtest/gtest.h>
+
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace shoal::placement {
+namespace {
+
+using AlertKinds = std::vector<AlertKind>;
+
+// One node with a webhook. Its notes reach its view at once, and requests get `response`.
+struct Alerting : testing::Test {
+    Alerting() { adds("ops", {.id = 1}); }
+
+    void adds(const std::string& name, Webhook webhook) {
+        view.webhooks[name] = std::move(webhook);
+        changes.webhooks = true;
+    }
+
+    void learns(const job::Spec& spec) {
+        view.see(JobChanged{spec.name, spec.template_gen, spec});
+        changes.jobs.insert(spec.name);
+    }
+
+    void sees(const Claim& claim) {
+        view.see(ClaimSeen{kSelf, claim.slot, claim.epoch, claim});
+        changes.jobs.insert(claim.slot.job);
+    }
+
+    void meets(const NodeId& node, Standing standing, bool announced = false) {
+        view.see(now, PeerChanged{node, standing, announced});
+        changes.nodes = true;
+    }
+
+    void settle() {
+        for (Effects out;; out.clear()) {
+            const ViewChanges current = std::exchange(changes, {});
+            keeper.step(current, out);
+            controller.step(now, WallTime{1}, current, out);
+            if (out.empty()) return;
+            for (const auto& published : all<PublishNote>(out)) {
+                view.see(NoteSeen{kSelf, published.job, published.note});
+                changes.jobs.insert(published.job);
+            }
+            for (const auto& send : all<SendAlert>(out)) {
+                requests.push_back(send);
+                changes.sent_alerts.push_back({send.request, send.name, response});
+            }
+        }
+    }
+
+    // Returns the kinds that are sent in that time.
+    AlertKinds waits(Duration duration) {
+        requests.clear();
+        const Instant end = now + duration;
+        for (settle(); controller.wakeup() <= end; settle()) {
+            now = std::max(now + Duration{1}, controller.wakeup());
+        }
+        now = std::max(now, end);
+        AlertKinds out;
+        for (const auto& send : requests) {
+            out.push_back(send.alert.kind);
+        }
+        return out;
+    }
+
+    View view{.self = kSelf};
+    NoteKeeper keeper{view};
+    AlertController controller{view, keeper};
+    ViewChanges changes;
+    Instant now = kMorning;
+    std::string response;
+    std::vector<SendAlert> requests;
+};
+
+TEST_F(Alerting, NeedsNoWakeupWithoutAWebhook) {
+    learns(job());
+    EXPECT_EQ(waits(seconds{1}), AlertKinds{});
+    view.webhooks.clear();
+    changes.webhooks = true;
+    settle();
+    EXPECT_EQ(controller.wakeup(), kNever);
+}
+
+TEST_F(Alerting, ReportsAMissingReplicaOnceAndThenItsRecovery) {
+    learns(job(2));
+    sees(claim_of(job(2), 0, 1));
+    EXPECT_EQ(waits(seconds{29}), AlertKinds{});
+    ASSERT_EQ(waits(minutes{10}), AlertKinds{AlertKind::JobDown});
+    EXPECT_EQ(requests[0].alert.message, "web is down: 1 of 2 replicas healthy");
+    EXPECT_EQ(requests[0].id, "job.down/web/1.1");
+
+    adds("later", {.id = 2});
+    adds("elsewhere", {.id = 3, .project = "shop"});
+    ASSERT_EQ(waits(seconds{1}), AlertKinds{AlertKind::JobDown});
+    EXPECT_EQ(requests[0].name, "later");
+    sees(claim_of(job(2), 1, 1));
+    EXPECT_EQ(waits(minutes{1}), AlertKinds(2, AlertKind::JobUp));
+}
+
+TEST_F(Alerting, ReportsThreeRestartsUntilTheyAreTenMinutesOld) {
+    learns(job());
+    auto claim = claim_of(job(), 0, 1);
+    for (claim.restarts = 5; claim.restarts < 8; ++claim.restarts) {
+        sees(claim);
+        EXPECT_EQ(waits(minutes{1}), AlertKinds{});
+    }
+    sees(claim);
+    EXPECT_EQ(waits(minutes{7}), AlertKinds{AlertKind::JobDown});
+    EXPECT_EQ(waits(minutes{2}), AlertKinds{AlertKind::JobUp});
+}
+
+TEST_F(Alerting, IgnoresAJobThatHasCompleted) {
+    auto spec = job();
+    spec.restart = RestartPolicy::Never;
+    learns(spec);
+    sees(claim_of(spec, 0, 1, ClaimState::Complete));
+    EXPECT_EQ(waits(minutes{10}), AlertKinds{});
+}
+
+TEST_F(Alerting, ToleratesAShortRestartAndADrainedNode) {
+    meets(kAnn, Standing::AgentDown, true);
+    EXPECT_EQ(waits(seconds{59}), AlertKinds{});
+    view.drained.insert(kAnn);
+    EXPECT_EQ(waits(minutes{10}), AlertKinds{});
+    view.drained.clear();
+    changes.jobs.insert(node_note(kAnn));
+    EXPECT_EQ(waits(seconds{1}), AlertKinds{AlertKind::NodeDown});
+}
+
+TEST_F(Alerting, WaitsLongerEachTimeThatAnotherNodeContradictsIt) {
+    meets(kAnn, Standing::Unreachable);
+    EXPECT_EQ(waits(minutes{1}), AlertKinds{AlertKind::NodeDown});
+    std::uint64_t number = 0;
+    for (const seconds pause : {seconds{5}, seconds{10}, seconds{20}}) {
+        number += 2;
+        Note note;
+        note.alerts.push_back({.kind = AlertKind::NodeUp, .number = number});
+        view.see(NoteSeen{kAnn, node_note(kAnn), note});
+        changes.jobs.insert(node_note(kAnn));
+        EXPECT_EQ(waits(pause - seconds{1}), AlertKinds{});
+        EXPECT_EQ(waits(seconds{2}), AlertKinds{AlertKind::NodeDown});
+    }
+}
+
+TEST_F(Alerting, TakesOverWithTheSameId) {
+    const auto name = name_with_rank(1, {kAnn});
+    meets(kAnn, Standing::Alive);
+    learns(job(1, 9, name));
+    Note note;
+    note.alerts.push_back({.kind = AlertKind::JobDown, .number = 3, .generation = 4});
+    note.alerts.back().webhooks.push_back(1);
+    view.see(NoteSeen{kAnn, name, note});
+    EXPECT_EQ(waits(minutes{1}), AlertKinds{});
+    meets(kAnn, Standing::Dead);
+    ASSERT_EQ(waits(seconds{1}), AlertKinds{AlertKind::JobDown});
+    EXPECT_EQ(requests[0].id, "job.down/" + name + "/4.3");
+}
+
+TEST_F(Alerting, RetriesALastingOutageForeverAndOtherAlertsForAnHour) {
+    response = "HTTP 500";
+    learns(job());
+    EXPECT_FALSE(waits(minutes{90}).empty());
+    EXPECT_EQ(waits(minutes{5}), AlertKinds(5, AlertKind::JobDown));
+    ASSERT_NE(webhook_failure(view, "ops"), nullptr);
+    EXPECT_EQ(webhook_failure(view, "ops")->error, "HTTP 500");
+    sees(claim_of(job(), 0, 1));
+    EXPECT_FALSE(waits(minutes{70}).empty());
+    EXPECT_EQ(waits(minutes{10}), AlertKinds{});
+
+    changes.sent_alerts.push_back({0, "ops", ""});
+    settle();
+    EXPECT_EQ(webhook_failure(view, "ops"), nullptr);
+}
+
+TEST_F(Alerting, RenewsAnOutageAtAlertmanagerAndResolvesIt) {
+    adds("ops",
+         {.id = 1, .format = WebhookFormat::Alertmanager, .kinds = AlertKinds{AlertKind::JobDown}});
+    learns(job());
+    EXPECT_EQ(waits(minutes{3}), AlertKinds(3, AlertKind::JobDown));
+    sees(claim_of(job(), 0, 1));
+    EXPECT_EQ(waits(minutes{10}), AlertKinds{AlertKind::JobUp});
+}
+
+TEST_F(Alerting, SendsHeartbeatsOnlyToTheWebhookThatAsksForThem) {
+    adds("pulse", {.id = 2, .heartbeat_ms = 60'000});
+    EXPECT_EQ(waits(seconds{150}), AlertKinds(3, AlertKind::Heartbeat));
+}
+
+TEST_F(Alerting, FindsTheNewestFailedAndMissedRuns) {
+    Note note;
+    note.runs.push_back({.time_ms = 180'000, .state = RunState::Failed, .why = "exit code 1"});
+    note.runs.push_back({.time_ms = 120'000, .state = RunState::Complete});
+    note.runs.push_back({.time_ms = 60'000, .state = RunState::Missed});
+    const auto incidents = incidents_of(view, job(), note);
+    ASSERT_EQ(incidents.size(), 2U);
+    EXPECT_EQ(incidents[0].message, "web: run 1970-01-01T00:03:00Z failed: exit code 1");
+    EXPECT_GT(incidents[0].relevant_until.ms, 180'000);
+    EXPECT_EQ(incidents[1].kind, AlertKind::RunMissed);
+    EXPECT_EQ(incidents[1].relevant_until.ms, 60'000);
+}
+
+TEST(AlertJoin, UnitesWhoWasToldAndKeepsTheNewestAlerts) {
+    const Alert lone{.kind = AlertKind::NodeDown, .number = 3, .sees = 1, .members = 3};
+    std::vector<Alert> a(1, lone);
+    std::vector<Alert> b(1, lone);
+    a[0].told.push_back(1);
+    b[0].told.push_back(2);
+    b[0].sees = 2;
+    b.push_back({.kind = AlertKind::NodeDown, .number = 1});
+    b.push_back({.kind = AlertKind::NodeUp, .number = 2});
+    const auto joined = join_alerts(a, b);
+    EXPECT_EQ(joined, join_alerts(b, a));
+    EXPECT_EQ(joined, join_alerts(joined, b));
+    ASSERT_EQ(joined.size(), kAlertsKept);
+    EXPECT_EQ(joined[1].sees, 2U);
+    EXPECT_EQ(joined[1].told.size(), 2U);
+}
+
+}  // namespace
+}  // namespace shoal::placement
