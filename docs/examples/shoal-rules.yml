@@ -3,9 +3,13 @@ groups:
   - name: shoal
     rules:
       - alert: ShoalNodeSilent
-        expr: max by (node) (shoal_node_up) == 0
+        expr: max by (node) (shoal_node_up) == 0 unless max by (node) (shoal_node_drained) == 1
         for: 1m
         annotations: {summary: "no node reaches {{ $labels.node }}"}
+      - alert: ShoalNodeStaysCordoned
+        expr: max by (node) (shoal_node_cordoned + shoal_node_drained) > 0
+        for: 12h
+        annotations: {summary: "{{ $labels.node }} has been cordoned or drained for 12 hours"}
       - alert: ShoalReplicasMissing
         expr: >
           max by (project, service) (shoal_service_replicas_healthy)
@@ -15,6 +19,21 @@ groups:
       - alert: ShoalReplicaRestarts
         expr: increase(shoal_replica_restarts_total[10m]) > 3
         annotations: {summary: "{{ $labels.project }}/{{ $labels.service }}.{{ $labels.replica }} restarts repeatedly"}
+      - alert: ShoalReleaseFailed
+        expr: max by (project, service, state) (shoal_service_release_state{state=~"failed|rolled-back"})
+        annotations: {summary: "the release of {{ $labels.project }}/{{ $labels.service }} has failed"}
+      - alert: ShoalRunFailed
+        expr: >
+          max by (project, service) (shoal_service_last_run_timestamp_seconds{state=~"failed|lost"})
+          >= max by (project, service) (shoal_service_last_run_timestamp_seconds{state!="missed"})
+        annotations: {summary: "the last run of {{ $labels.project }}/{{ $labels.service }} has failed"}
+      - alert: ShoalRunMissed
+        expr: time() - max by (project, service) (shoal_service_last_run_timestamp_seconds{state="missed"}) < 86400
+        annotations: {summary: "{{ $labels.project }}/{{ $labels.service }} has missed a run in the last 24 hours"}
+      - alert: ShoalWebhookFailing
+        expr: max by (webhook) (shoal_webhook_failing) == 1
+        for: 5m
+        annotations: {summary: "webhook {{ $labels.webhook }} does not accept alerts"}
       - alert: ShoalContainerOutOfMemory
         expr: increase(container_oom_events_total{project!=""}[5m]) > 0
         annotations: {summary: "{{ $labels.name }} ran out of memory and was killed"}

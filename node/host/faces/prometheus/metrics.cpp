@@ -3,11 +3,14 @@
 #include "node/base/version.h"
 #include "node/host/core/node_names.h"
 #include "node/host/features/jobs/views.h"
+#include "placement/alerts/outbox.h"
+#include "placement/releases/report.h"
 
 #include <fmt/format.h>
 
 #include <array>
 #include <map>
+#include <set>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -36,10 +39,17 @@ constexpr std::array kMeanings{
     Meaning{"shoal_build_info", "The version of this agent."},
     Meaning{"shoal_node_up", "Whether that node is reachable from this node."},
     Meaning{"shoal_node_standing", "The status of that node as this node sees it."},
+    Meaning{"shoal_node_cordoned", "Whether that node accepts no new replicas."},
+    Meaning{"shoal_node_drained", "Whether an operator has drained that node."},
     Meaning{"shoal_service_replicas_wanted",
             "Desired number of replicas; reported by one node only."},
     Meaning{"shoal_service_replicas_healthy",
             "Number of healthy replicas; reported by one node only."},
+    Meaning{"shoal_service_release_state",
+            "The state of the newest release; reported by one node only."},
+    Meaning{"shoal_service_last_run_timestamp_seconds",
+            "Scheduled time of the newest recorded run in that state; reported by one node only."},
+    Meaning{"shoal_webhook_failing", "Whether the last request to that webhook has failed."},
     Meaning{"shoal_replica_healthy", "Whether a replica of this node is healthy."},
     Meaning{"shoal_replica_restarts_total", "How often a replica of this node was started again."},
     Meaning{"shoal_replica_last_exit_code", "Last exit code of a replica of this node."},
@@ -148,6 +158,33 @@ void add_replicas(Samples& out, const ClusterView& cluster) {
     }
 }
 
+void add_release_and_runs(Samples& out, const placement::View& view, const job::Spec& spec,
+                          Labels labels) {
+    labels.emplace_back("state", to_string(placement::report_release(view, spec).state));
+    out.add("shoal_service_release_state", labels, 1);
+    using placement::RunState;
+    static const std::map<RunState, std::string> kReportedRuns{{RunState::Complete, "complete"},
+                                                               {RunState::Failed, "failed"},
+                                                               {RunState::Lost, "lost"},
+                                                               {RunState::Missed, "missed"}};
+    std::set<RunState> seen;
+    for (const auto& run : view.notes.joined(spec.name).runs) {
+        const auto state = kReportedRuns.find(run.state);
+        if (state == kReportedRuns.end() || !seen.insert(run.state).second) continue;
+        labels.back().second = state->second;
+        out.add("shoal_service_last_run_timestamp_seconds", labels,
+                static_cast<double>(run.time_ms) / 1000);
+    }
+}
+
+void add_node_mode(Samples& out, const placement::View& view, const NodeId& node,
+                   const std::string& name) {
+    const auto facts = view.facts.find(node);
+    const bool is_closed = facts != view.facts.end() && !facts->second.availability.is_open();
+    out.add("shoal_node_cordoned", {{"node", name}}, is_closed ? 1 : 0);
+    out.add("shoal_node_drained", {{"node", name}}, view.drained.contains(node) ? 1 : 0);
+}
+
 }  // namespace
 
 std::string metrics_of(Member& member, WallTime now) {
@@ -166,11 +203,17 @@ std::string metrics_of(Member& member, WallTime now) {
                             {"service", std::string{job::service_of(job.name)}}};
         out.add("shoal_service_replicas_wanted", labels, job.wanted);
         out.add("shoal_service_replicas_healthy", labels, job.healthy);
+        add_release_and_runs(out, view, *view.spec(job.name), labels);
+    }
+    for (const auto& [name, webhook] : view.webhooks) {
+        out.add("shoal_webhook_failing", {{"webhook", name}},
+                placement::webhook_failure(view, name) == nullptr ? 0 : 1);
     }
     for (const auto& one : cluster.membership().members()) {
         if (one.standing == Standing::Left) continue;
         const auto name = display_name(cluster, one.claim.about);
         out.add("shoal_node_up", {{"node", name}}, present(one.standing) ? 1 : 0);
+        add_node_mode(out, view, one.claim.about, name);
         out.add("shoal_node_standing",
                 {{"node", name}, {"standing", std::string{to_string(one.standing)}}}, 1);
     }
