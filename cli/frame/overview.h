@@ -23,7 +23,7 @@ Monitor
   ls, ps, logs, stats              show jobs, replicas, logs and resource usage
   service                          list and register service endpoints
   inspect, explain                 show details; explain placement decisions
-  status, events                   show the cluster status and recent events
+  status, events, notify           show the status and events; send alerts
 Images and data
   pull, image, login, logout       manage images and registry credentials
   volume, kv                       manage volumes and the key-value store

@@ -8,6 +8,7 @@ from debian import PASSWORD, PASSWORDS, Registry
 from documents import Image
 from harness import UnixConnection, main
 from route_list import IN_A_CLUSTER, WITH_CONTAINERS, RouteTest
+from webhook_receiver import Receiver
 
 try:
     from openapi_spec_validator import validate
@@ -125,6 +126,7 @@ class Routes(RouteTest):
         self.jobs(a)
         self.batches(a)
         self.values(a)
+        self.webhooks(a)
         self.services(a)
         self.images()
         self.maintenance(a, b, c)
@@ -222,6 +224,12 @@ class Routes(RouteTest):
         self.ask(a, "GET /v1/history/{key}", "a/b")
         self.ask(a, "GET /v1/kv")
         self.ask(a, "DELETE /v1/kv/{key}", "a/b")
+
+    def webhooks(self, a):
+        self.ask(a, "PUT /v1/notify/{name}", "ops", body={"url": Receiver(self, status=500).url})
+        self.assertFalse(self.ask(a, "POST /v1/notify/{name}/test", "ops", body={})["delivered"])
+        self.settles(a, "GET /v1/notify", lambda webhooks: "failure" in webhooks[0])
+        self.ask(a, "DELETE /v1/notify/{name}", "ops")
 
     def services(self, a):
         check = {"kind": "ttl", "every_ms": 60_000}

@@ -250,6 +250,14 @@ void Member::carry(const agent::DeleteVolume& effect) {
     });
 }
 
+// The first alerts of a start come before the features have begun.
+void Member::carry(const agent::SendAlert& effect) {
+    asio::post(loop_, [weak = std::weak_ptr{alive_}, effect] {
+        const auto self = weak.lock();
+        if (self && (*self)->events_.send_alert) (*self)->events_.send_alert(effect);
+    });
+}
+
 // ---- what people ask
 
 const ClusterView& Member::cluster() const {
@@ -282,6 +290,14 @@ void Member::publish(agent::HostFacts facts) {
 
 void Member::set_volume(agent::SetVolume change) {
     machine_->feed(std::move(change));
+}
+
+void Member::on_alert(std::function<void(const agent::SendAlert&)> send) {
+    events_.send_alert = std::move(send);
+}
+
+void Member::report_alert(agent::AlertSent result) {
+    machine_->feed(std::move(result));
 }
 
 void Member::leave(bool now, Duration deadline, std::uint32_t drain_ms) {

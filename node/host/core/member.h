@@ -60,6 +60,7 @@ public:
         std::function<void(const NodeId&, std::shared_ptr<Pipe>)> relay{};
         // Something of the registry, or a member ("node/ID"), is not as it was.
         std::function<void(const std::string& key)> changed{};
+        std::function<void(const agent::SendAlert&)> send_alert{};  // see on_alert()
     };
 
     // All of these must outlive the member.
@@ -96,6 +97,10 @@ public:
     // Publishes facts of the host in this node's log.
     void publish(agent::HostFacts facts);
     void set_volume(agent::SetVolume change);
+
+    // `send` posts the alerts of this node, and passes each result to report_alert().
+    void on_alert(std::function<void(const agent::SendAlert&)> send);
+    void report_alert(agent::AlertSent result);
 
     void leave(bool now, Duration deadline, std::uint32_t drain_ms);
     void prepare_shutdown(std::uint32_t drain_ms);
@@ -139,6 +144,7 @@ private:
     void carry(const agent::FactChanged& effect);
     void carry(const agent::EntryChanged& effect);
     void carry(const agent::DeleteVolume& effect);
+    void carry(const agent::SendAlert& effect);
 
     void carry(const agent::SlotDecided& effect) { reporter_.report(effect); }
 

@@ -68,6 +68,9 @@ public:
 
     [[nodiscard]] std::optional<ClusterId> cluster() const;
 
+    // Only while the node is in a cluster.
+    [[nodiscard]] const Secret& cluster_key() const { return membership_.value().key; }
+
     [[nodiscard]] bool leaving() const { return leaving_; }
 
     [[nodiscard]] const AgentOptions& options() const { return options_; }

@@ -40,7 +40,7 @@ curl_socket_t open_guarded(void* pointer, curlsocktype /*purpose*/, curl_sockadd
         return CURL_SOCKET_BAD;
     }
     if (const auto why = probe.request.guard(ip.data()); !why.empty()) {
-        probe.forbidden = std::string{ip.data()} + ": " + why;
+        probe.forbidden = probe.request.secret_url ? why : std::string{ip.data()} + ": " + why;
         return CURL_SOCKET_BAD;
     }
     return ::socket(to->family, to->socktype | SOCK_CLOEXEC, to->protocol);
@@ -73,6 +73,7 @@ void prepare_hop(RunningProbe& probe) {
     curl_easy_setopt(handle, CURLOPT_QUICK_EXIT, 1L);  // never waits for a slow name server
     curl_easy_setopt(handle, CURLOPT_CONNECT_ONLY, static_cast<long>(request.connect_only));
     curl_easy_setopt(handle, CURLOPT_NOBODY, static_cast<long>(request.head));
+    if (!request.body.empty()) curl_easy_setopt(handle, CURLOPT_POSTFIELDS, request.body.c_str());
     curl_easy_setopt(handle, CURLOPT_SSL_VERIFYPEER, request.insecure ? 0L : 1L);
     curl_easy_setopt(handle, CURLOPT_SSL_VERIFYHOST, request.insecure ? 0L : 2L);
     // A proxy, or the connection of another check, would get round the guard.
@@ -94,7 +95,8 @@ std::string failure_of(const RunningProbe& probe, CURLcode code) {
         return std::system_category().message(static_cast<int>(number));
     }
     const bool is_tls = code == CURLE_PEER_FAILED_VERIFICATION || code == CURLE_SSL_CONNECT_ERROR;
-    return is_tls && probe.error[0] != 0 ? probe.error.data() : curl_easy_strerror(code);
+    const bool has_detail = is_tls && probe.error[0] != 0 && !probe.request.secret_url;
+    return has_detail ? probe.error.data() : curl_easy_strerror(code);
 }
 
 // Reports the result of a hop. Returns true instead if a redirect is to be followed.

@@ -1,5 +1,5 @@
-// Runs the connections of health checks, all on one thread, which starts with the first of them.
-// It is in this library because it needs libcurl.
+// Runs the requests of health checks and webhooks, all on one thread, which starts with the first
+// of them. It is in this library because it needs libcurl.
 #pragma once
 
 #include <chrono>
@@ -20,6 +20,8 @@ struct ProbeRequest {
     bool insecure = false;
     // Is asked before each connection with the IP address: why it is forbidden, or nothing.
     std::function<std::string(const std::string&)> guard{};
+    std::string body{};       // if it is not empty, the method is POST
+    bool secret_url = false;  // no error names the host or its address
 };
 
 struct ProbeResult {

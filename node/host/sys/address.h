@@ -28,4 +28,12 @@ template <class AsioEndpoint>
 // "1.2.3.4:7373", "[::1]:7373"; without a port `default_port` is taken.
 [[nodiscard]] Result<Endpoint> parse_endpoint(std::string_view text, std::uint16_t default_port);
 
+enum class AddressScope : std::uint8_t { Other, Loopback, LinkLocal };
+
+// Tells the addresses that only this host can reach. Text that is no IP address gives Other.
+[[nodiscard]] AddressScope scope_of(const std::string& ip);
+
+// The host of a URL as it is written, with "localhost" as an address; empty if it has none.
+[[nodiscard]] std::string host_of_url(const std::string& url);
+
 }  // namespace shoal::host

@@ -12,35 +12,9 @@
 namespace shoal::host {
 namespace {
 
-enum class AddressScope : std::uint8_t { Other, Loopback, LinkLocal };
-
-AddressScope scope_of(const std::string& ip) {
-    const auto parsed = to_address(ip.substr(0, ip.find('%')));
-    if (!parsed) return AddressScope::Other;
-    auto address = *parsed;
-    if (address.is_v6() && address.to_v6().is_v4_mapped()) {
-        address = asio::ip::make_address_v4(asio::ip::v4_mapped, address.to_v6());
-    }
-    // A connection to the unspecified address goes to loopback.
-    if (address.is_loopback() || address.is_unspecified()) return AddressScope::Loopback;
-    constexpr std::uint32_t kLinkLocal = 0xA9FE;  // 169.254.0.0/16
-    // Amazon's metadata service has an IPv6 address that is not link-local.
-    const bool is_link_local =
-        address.is_v4() ? address.to_v4().to_uint() >> 16U == kLinkLocal
-                        : address.to_v6().is_link_local() || address.to_string() == "fd00:ec2::254";
-    return is_link_local ? AddressScope::LinkLocal : AddressScope::Other;
-}
-
-// The host of a check as it is written, with "localhost" as an address. Empty: it has none.
+// Empty if the check has no host.
 std::string written_host(const catalog::Check& check) {
-    const auto url = url_of(check).value_or("");
-    if (url.find("://") == std::string::npos) return {};
-    auto host = lower(url.substr(url.find("://") + 3));
-    host.resize(std::min(host.find_first_of("/?#"), host.size()));
-    if (const auto at = host.rfind('@'); at != std::string::npos) host.erase(0, at + 1);
-    if (host.starts_with('[')) return host.substr(1, host.find(']') - 1);
-    host.resize(std::min(host.find(':'), host.size()));
-    return host == "localhost" ? "127.0.0.1" : host;
+    return host_of_url(url_of(check).value_or(""));
 }
 
 }  // namespace

@@ -1,0 +1,194 @@
+// `shoal notify add`, `ls`, `test` and `rm`: the webhooks that receive alerts.
+#include "cli/frame/commands.h"
+#include "cli/frame/write.h"
+#include "cli/nodes/drain.h"
+#include "cli/text/duration.h"
+#include "cli/text/files.h"
+#include "cli/text/text.h"
+
+#include <fmt/format.h>
+
+#include <chrono>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace shoal::cli {
+namespace {
+
+struct WebhookArguments {
+    std::string name{};
+    std::string url_file{};
+    std::string project{};
+    std::vector<std::string> kinds{};
+    std::string format = "json";
+    std::string heartbeat{};
+    bool replace = false;
+};
+
+std::string webhook_path(const std::string& name) {
+    return "/v1/notify/" + url_escaped(name);
+}
+
+// The URL is never an argument, which other users of this machine could read.
+Outcome<std::string> read_webhook_url(Context& context, const std::string& wanted,
+                                      const std::string& file) {
+    if (file.find("://") != std::string::npos) {
+        return failed({Exit::Usage, wanted, "--url-file takes a file that contains the URL",
+                       "--url-file - reads the URL from standard input"});
+    }
+    if (file == "-" && context.world.in_is_terminal) {
+        context.world.err << "URL: " << std::flush;
+        const auto line = context.world.read_secret();
+        context.world.err << '\n';
+        return trimmed(line);
+    }
+    const auto text = file == "-" ? read_all(context.world.in) : read_file(file);
+    if (!text) return failed({Exit::Usage, wanted, "--url-file: " + text.error().detail, {}});
+    return trimmed(*text);
+}
+
+Outcome<Exit> write_webhook_change(Context& context, Request request, const std::string& name,
+                                   const std::string& result) {
+    auto done = send_write(context, std::move(request), name,
+                           fmt::format("webhook '{}' {}", printable(name), result));
+    if (done) return done;
+    Failure failure = naming_older_agent(done.error());
+    if (failure.exit == Exit::Conflict && failure.hint.empty()) {
+        failure.hint = "--replace changes an existing webhook";
+    }
+    return failed(std::move(failure));
+}
+
+Outcome<Exit> run_notify_add(Context& context, const WebhookArguments& arguments) {
+    Request request{.wanted = "add webhook '" + arguments.name + "'",
+                    .method = "PUT",
+                    .path = webhook_path(arguments.name)};
+    Json body = {{"format", arguments.format}, {"project", arguments.project}};
+    for (const auto& list : arguments.kinds) {
+        for (const auto kind : split(list, ',')) {
+            body["on"].push_back(std::string{kind});
+        }
+    }
+    if (!arguments.heartbeat.empty()) {
+        const auto interval = parse_duration(arguments.heartbeat);
+        if (!interval) {
+            return failed(
+                {Exit::Usage, request.wanted, "--heartbeat: " + interval.error().detail, {}});
+        }
+        body["heartbeat_ms"] = static_cast<std::uint64_t>(interval->count());
+    }
+    const auto url = read_webhook_url(context, request.wanted, arguments.url_file);
+    if (!url) return failed(url.error());
+    body["url"] = *url;
+    request.body.emplace(std::move(body));
+    if (!arguments.replace) request.query.emplace_back("if_absent", "1");
+    return write_webhook_change(context, std::move(request), arguments.name, "saved");
+}
+
+Cell webhook_status_cell(const Json& webhook) {
+    const Json& failure = member(webhook, "failure");
+    if (!failure.is_object()) return {"ok", Tone::Good};
+    return {
+        fmt::format("failing since {}: {}", text_at(failure, "since"), text_at(failure, "error")),
+        Tone::Bad};
+}
+
+Outcome<View> webhook_list(Context& context) {
+    constexpr std::size_t kAlertKinds = 8;
+    const auto answer = context.client.call({.wanted = "list the webhooks", .path = "/v1/notify"});
+    if (!answer) return failed(naming_older_agent(answer.error()));
+    Table table{{"NAME", "FORMAT", "PROJECT", "ON", "HEARTBEAT", "STATUS"}};
+    table.wrap_last_column(context.width());
+    for (const auto& webhook : answer->body) {
+        auto kinds = texts_at(webhook, "on");
+        std::erase(kinds, "heartbeat");
+        const std::chrono::milliseconds heartbeat{
+            static_cast<std::int64_t>(count_at(webhook, "heartbeat_ms"))};
+        table.row({{text_at(webhook, "name")},
+                   {text_at(webhook, "format")},
+                   {text_at(webhook, "project")},
+                   {kinds.size() == kAlertKinds ? "all" : join(kinds, ",")},
+                   {heartbeat.count() == 0 ? "" : time_span(heartbeat)},
+                   webhook_status_cell(webhook)});
+    }
+    return View{answer->body, texts_of(answer->body, "name"), context.printed(table), {}};
+}
+
+Outcome<Exit> run_notify_test(Context& context, const std::string& name) {
+    Request request{.wanted = "test webhook '" + name + "'",
+                    .method = "POST",
+                    .path = webhook_path(name) + "/test"};
+    request.body.emplace(Json::object());
+    const auto answer = context.client.call(request);
+    if (!answer) return failed(naming_older_agent(answer.error()));
+    const auto node = text_at(answer->body, "node");
+    if (!is_set(answer->body, "delivered")) {
+        return failed({Exit::Failed, request.wanted,
+                       "the request from " + node + " failed: " + text_at(answer->body, "error"),
+                       "to change the URL: shoal notify add " + name + " --replace --url-file -"});
+    }
+    const auto text = fmt::format("webhook '{}' accepted a test alert from {}\n", printable(name),
+                                  printable(node));
+    print(View{answer->body, {name}, text, {}}, context.flags.shape, context.world.out);
+    return Exit::Ok;
+}
+
+Outcome<Exit> run_notify_rm(Context& context, const std::string& name) {
+    return write_webhook_change(
+        context,
+        {.wanted = "remove webhook '" + name + "'", .method = "DELETE", .path = webhook_path(name)},
+        name, "removed");
+}
+
+}  // namespace
+
+void add_notify_commands(Program& program) {
+    auto& group = program.group("notify", "manage the webhooks that receive alerts");
+    auto arguments = std::make_shared<WebhookArguments>();
+    auto add = program.command(
+        group, "add", "send alerts about jobs, releases, runs and nodes to a webhook",
+        [arguments](Context& context) { return run_notify_add(context, *arguments); },
+        {.acks = true});
+    add.add_option("NAME", arguments->name, "name for the webhook, such as ops").required();
+    add.add_option("--url-file", arguments->url_file,
+                   "file that contains the URL, or - for standard input")
+        .type_name("FILE")
+        .required();
+    add.add_option("--on", arguments->kinds,
+                   "kinds to send, separated by commas: job.down, job.up, release.failed, "
+                   "release.rolled-back, run.failed, run.missed, node.down, node.up, heartbeat "
+                   "(default: all)")
+        .type_name("KINDS")
+        .one_value()
+        .keep_all();
+    add.add_option("--project", arguments->project,
+                   "send only alerts about this project, and node alerts that --on lists")
+        .type_name("NAME");
+    add.add_option("--format", arguments->format,
+                   "json (for Slack, Mattermost, ntfy and scripts; the default) or alertmanager")
+        .type_name("FORMAT");
+    add.add_option("--heartbeat", arguments->heartbeat,
+                   "also send a heartbeat at this interval, such as 1m")
+        .type_name("DURATION");
+    add.add_flag("--replace", arguments->replace, "replace all settings of an existing webhook");
+
+    program.command(group, "ls", "list the webhooks and their status",
+                    [](Context& context) { return show(context, webhook_list); });
+    program
+        .command(
+            group, "test", "send a test alert to a webhook",
+            [arguments](Context& context) { return run_notify_test(context, arguments->name); })
+        .add_option("NAME", arguments->name, "webhook name")
+        .required();
+    program
+        .command(group, "rm", "remove a webhook",
+                 [arguments](Context& context) { return run_notify_rm(context, arguments->name); },
+                 {.acks = true})
+        .add_option("NAME", arguments->name, "webhook name")
+        .required();
+}
+
+}  // namespace shoal::cli
