@@ -6,6 +6,7 @@
 // as what it is.
 //
 //     shoal-mutants [BUG | --share K/N]      one bug, or every N-th of them from the K-th on
+#include "chaos/alert_run.h"
 #include "chaos/apart.h"
 #include "chaos/batches.h"
 #include "chaos/expiry_run.h"
@@ -180,6 +181,14 @@ const std::vector<Case>& cases() {
          3,
          false,
          run_story<ReleaseStory::LosesTheJudge>},
+        {Mutant::EveryRankTells, "EveryRankTells", {"S90"}, 3, false, run_with_webhooks},
+        {Mutant::DrainedNodeAlerts, "DrainedNodeAlerts", {"S91"}, 3, false, run_with_webhooks},
+        {Mutant::FailureCountsAsTold,
+         "FailureCountsAsTold",
+         {"L36", "S92"},
+         3,
+         false,
+         run_with_webhooks},
         {Mutant::OwnSubnetFirst, "OwnSubnetFirst", {"L13"}},
         {Mutant::ForgetSubnetRank, "ForgetSubnetRank", {"S44"}},
         {Mutant::KeepDisputedSubnet, "KeepDisputedSubnet", {"L13"}, 5},

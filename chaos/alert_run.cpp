@@ -1,0 +1,282 @@
+#include "chaos/alert_run.h"
+
+#include "chaos/workload.h"
+#include "node/agent/node_settings.h"
+
+#include <chrono>
+#include <cstddef>
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+#include <variant>
+
+namespace shoal::chaos {
+namespace {
+
+using placement::AlertKind;
+using std::chrono::milliseconds;
+using std::chrono::seconds;
+
+constexpr Host kAlertHosts = 3;
+constexpr std::uint64_t kAlertRunRequests = std::uint64_t{1} << 40U;  // above the workload's
+
+// Plays the webhooks, and checks what arrives at them.
+class AlertReceiver final : public Observer {
+public:
+    struct Attempt {
+        Host host = 0;
+        std::string id{};
+    };
+
+    AlertReceiver(Cluster& cluster, Oracles& oracles, Observer& next)
+        : cluster_(cluster), oracles_(oracles), next_(next) {}
+
+    void stepped(Instant now, const Machine& machine, const agent::Input& input,
+                 const agent::Effects& effects) override {
+        for (const auto& effect : effects) {
+            const auto* send = std::get_if<agent::SendAlert>(&effect);
+            if (send == nullptr) continue;
+            const milliseconds latency{20 + static_cast<int>(cluster_.random().below(200))};
+            cluster_.at(now + latency, [this, host = machine.host, instance = machine.instance,
+                                        copy = *send] { answer(host, instance, copy); });
+        }
+        next_.stepped(now, machine, input, effects);
+    }
+
+    void container_runs(Instant now, const Machine& machine,
+                        const placement::ContainerId& id) override {
+        next_.container_runs(now, machine, id);
+    }
+
+    void check_passed(Instant now, const Machine& machine,
+                      const placement::ContainerId& id) override {
+        next_.check_passed(now, machine, id);
+    }
+
+    void set_failing(bool failing) { failing_ = failing; }
+
+    void allow_repeats() { allows_repeats_ = true; }
+
+    void expect_outage(const std::string& subject) { may_fail_.insert(subject); }
+
+    // Whether that is the last alert of its series about the subject.
+    [[nodiscard]] bool was_told(const std::string& subject, AlertKind kind) const {
+        const auto found = last_.find({subject, placement::series_of(kind)});
+        return found != last_.end() && found->second == kind;
+    }
+
+    [[nodiscard]] bool has_received(const std::string& id) const { return ids_.contains(id); }
+
+    // The last refused request with an alert about a job.
+    [[nodiscard]] const Attempt& refused() const { return refused_; }
+
+    [[nodiscard]] std::size_t heartbeats() const { return heartbeats_; }
+
+private:
+    void answer(Host host, std::uint64_t instance, const agent::SendAlert& send) {
+        if (!failing_) receive(send);
+        if (failing_ && send.alert.kind == AlertKind::JobDown) refused_ = {host, send.id};
+        if (cluster_.machine(host).instance != instance) return;
+        cluster_.feed(host, agent::AlertSent{send.request, send.name, failing_ ? "HTTP 503" : ""});
+    }
+
+    void receive(const agent::SendAlert& send) {
+        const AlertKind kind = send.alert.kind;
+        if (kind == AlertKind::Heartbeat) {
+            ++heartbeats_;
+            return;
+        }
+        if (!ids_.insert(send.id).second) {
+            if (!allows_repeats_) oracles_.fail("S90", send.id + " has arrived twice");
+            return;
+        }
+        if (!may_fail_.contains(send.subject)) {
+            oracles_.fail("S91", "a false alarm: " + send.alert.message);
+        }
+        const AlertKind series = placement::series_of(kind);
+        const bool is_in_order =
+            kind == series ? !was_told(send.subject, kind) : was_told(send.subject, series);
+        if (!is_in_order) oracles_.fail("S92", send.id + " is out of order, or has a second ID");
+        last_[{send.subject, series}] = kind;
+    }
+
+    Cluster& cluster_;
+    Oracles& oracles_;
+    Observer& next_;
+    bool failing_ = false;
+    bool allows_repeats_ = false;
+    std::set<std::string> may_fail_;
+    std::set<std::string> ids_;
+    std::map<std::pair<std::string, AlertKind>, AlertKind> last_;  // by subject and series
+    Attempt refused_;
+    std::size_t heartbeats_ = 0;
+};
+
+class AlertRun {
+public:
+    explicit AlertRun(std::uint64_t seed)
+        : cluster_{{.nodes = kAlertHosts}, seed},
+          oracles_{cluster_},
+          workload_{cluster_, oracles_, Random{seed}},
+          receiver_{cluster_, oracles_, workload_},
+          random_{~seed} {
+        cluster_.set_observer(&receiver_);
+    }
+
+    std::optional<Violation> run() {
+        cluster_.boot_all();
+        cluster_.run_for(seconds{15});
+        add_webhooks();
+        fail_a_job_and_a_release();
+        restart_and_drain();
+        lose_the_sender();
+        partition_and_heal();
+        oracles_.check_cluster();
+        return oracles_.violation();
+    }
+
+private:
+    Host any_host() { return static_cast<Host>(random_.below(kAlertHosts)); }
+
+    std::string name_of(Host host) { return cluster_.machine(host).facts.name; }
+
+    void write(Host host, std::string key, Bytes body) {
+        ++writes_;
+        cluster_.feed(host, agent::ClientWrite{.request = kAlertRunRequests + writes_,
+                                               .key = std::move(key),
+                                               .body = Blob{std::move(body)},
+                                               .submission = {kAlertRunRequests, writes_},
+                                               .wall = cluster_.wall(cluster_.machine(host))});
+        cluster_.run_for(seconds{2});
+    }
+
+    void await(const char* invariant, const std::string& what, const std::function<bool()>& holds) {
+        const auto is_over = [&] { return oracles_.violation().has_value() || holds(); };
+        if (!cluster_.run_until(is_over, seconds{180})) oracles_.fail(invariant, "never: " + what);
+    }
+
+    void await_alert(const std::string& subject, AlertKind kind) {
+        await("L36", std::string{to_string(kind)} + " about " + subject,
+              [&] { return receiver_.was_told(subject, kind); });
+    }
+
+    void add_webhooks() {
+        write(any_host(), "notify/ops", placement::encode_webhook({.id = 1}));
+        placement::Webhook pulse{.id = 2, .heartbeat_ms = 5'000};
+        pulse.kinds.push_back(AlertKind::Heartbeat);
+        write(any_host(), "notify/pulse", placement::encode_webhook(pulse));
+    }
+
+    // Each name is a job of one replica. No node can run it unless it is `placeable`.
+    void submit(const std::string& name, bool placeable) {
+        job::Spec spec{.name = name};
+        spec.container.image = "web";
+        if (!placeable) {
+            spec.constraints.push_back({"node.name", job::Constraint::Op::Equals, "nowhere"});
+            receiver_.expect_outage(name);
+        }
+        workload_.submit(any_host(), std::move(spec));
+    }
+
+    void fail_a_job_and_a_release() {
+        job::Spec api{.name = "api"};
+        api.container.image = "web";
+        api.container.health = quick_check();
+        api.update.monitor_ms = 20'000;
+        api.update.failure_action = job::FailureAction::Rollback;
+        workload_.submit(any_host(), api);
+        submit("steady", true);
+        submit("picky", false);
+        await_alert("picky", AlertKind::JobDown);
+        submit("picky", true);
+        await_alert("picky", AlertKind::JobUp);
+        receiver_.expect_outage("api");
+        api.container.image = "sick";
+        workload_.submit(any_host(), api);
+        await_alert("api", AlertKind::ReleaseFailed);
+        await_alert("api", AlertKind::ReleaseRolledBack);
+        cluster_.run_for(seconds{10});
+    }
+
+    void set_mode(Host host, placement::NodeMode mode) {
+        write(host, agent::mode_key(cluster_.machine(host).id),
+              placement::encode_settings({.mode = {.value = mode}}));
+    }
+
+    // Neither raises an alert, and no new sender repeats an earlier one.
+    void restart_and_drain() {
+        const Host restarted = any_host();
+        cluster_.feed(restarted, agent::Restarting{});
+        cluster_.run_for(milliseconds{500});
+        cluster_.kill_agent(restarted);
+        cluster_.run_for(seconds{18});
+        cluster_.boot(restarted);
+        cluster_.run_for(seconds{15});
+
+        const Host drained = any_host();
+        set_mode(drained, placement::NodeMode::Drained);
+        cluster_.run_for(seconds{45});
+        cluster_.kill_host(drained);
+        cluster_.run_for(seconds{45});
+        cluster_.boot(drained);
+        cluster_.run_for(seconds{15});
+        set_mode(drained, placement::NodeMode::Open);
+    }
+
+    void lose_the_sender() {
+        receiver_.allow_repeats();
+        for (const char* name : {"steady", "picky"}) {
+            receiver_.expect_outage(name);
+        }
+        receiver_.set_failing(true);
+        submit("stuck", false);
+        await("L36", "a request", [&] { return !receiver_.refused().id.empty(); });
+        cluster_.run_for(milliseconds{500 + static_cast<int>(random_.below(5'000))});
+        const auto attempt = receiver_.refused();
+        receiver_.expect_outage(name_of(attempt.host));
+        cluster_.kill_host(attempt.host);
+        cluster_.run_for(seconds{1 + static_cast<int>(random_.below(30))});
+        receiver_.set_failing(false);
+        await("L36", "a successor sends " + attempt.id,
+              [&] { return receiver_.has_received(attempt.id); });
+        await_alert(name_of(attempt.host), AlertKind::NodeDown);
+        const auto before = receiver_.heartbeats();
+        await("L37", "heartbeats continue", [&] { return receiver_.heartbeats() >= before + 3; });
+        cluster_.boot(attempt.host);
+        await_alert(name_of(attempt.host), AlertKind::NodeUp);
+        cluster_.run_for(seconds{10});
+    }
+
+    // Both sides reach the webhook, and each reports the nodes of the other.
+    void partition_and_heal() {
+        for (Host host = 0; host < kAlertHosts; ++host) {
+            receiver_.expect_outage(name_of(host));
+        }
+        cluster_.network().partition({{any_host(), 1U}});
+        for (Host host = 0; host < kAlertHosts; ++host) {
+            await_alert(name_of(host), AlertKind::NodeDown);
+        }
+        cluster_.run_for(seconds{2});
+        cluster_.network().heal();
+        for (Host host = 0; host < kAlertHosts; ++host) {
+            await_alert(name_of(host), AlertKind::NodeUp);
+        }
+    }
+
+    Cluster cluster_;
+    Oracles oracles_;
+    Workload workload_;
+    AlertReceiver receiver_;
+    Random random_;
+    std::uint64_t writes_ = 0;
+};
+
+}  // namespace
+
+std::optional<Violation> run_with_webhooks(std::uint64_t seed) {
+    return AlertRun{seed}.run();
+}
+
+}  // namespace shoal::chaos
