@@ -5,6 +5,7 @@
 #include "node/base/fields.h"
 #include "node/base/id.h"
 #include "node/base/journal.h"
+#include "placement/alerts/webhook.h"
 #include "placement/claim.h"
 #include "placement/container.h"
 #include "placement/job_words.h"
@@ -116,9 +117,10 @@ auto fields(Is<Drained> auto& /*v*/) {
     return std::tie();
 }
 
-using Effect = Choice<std::variant<Send, Persist, PublishClaim, StartContainer, StopContainer,
-                                   SlotDecided, Drained, PublishVolume, DeleteVolume,
-                                   CheckContainer, WriteJob, PublishNote, ReloadContainer>>;
+using Effect =
+    Choice<std::variant<Send, Persist, PublishClaim, StartContainer, StopContainer, SlotDecided,
+                        Drained, PublishVolume, DeleteVolume, CheckContainer, WriteJob, PublishNote,
+                        ReloadContainer, SendAlert>>;
 using Effects = std::vector<Effect>;
 
 }  // namespace shoal::placement

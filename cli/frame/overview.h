@@ -22,8 +22,8 @@ Run and manage jobs
 Monitor
   ls, ps, logs, stats              show jobs, replicas, logs and resource usage
   service                          list and register service endpoints
-  inspect, explain                 show details; explain placement decisions
-  status, events, history, diff    show the cluster status, events and releases
+  inspect, explain, history, diff  show details, placement and past releases
+  status, events, notify           show the status and events; send alerts
 Images and data
   pull, image, login, logout       manage images and registry credentials
   volume, kv                       manage volumes and the key-value store

@@ -122,6 +122,10 @@ enum class Mutant : std::uint8_t {
     KeepRejectedFiles,  // files that fail the check of a reload stay in the container
     ForgetReload,       // an agent that restarts leaves the files of an interrupted reload
     RestartReloads,     // a restart reloads replicas instead of replacing them
+    // alerts
+    EveryRankTells,       // every node sends every alert
+    DrainedNodeAlerts,    // the absence of a drained node raises an alert
+    FailureCountsAsTold,  // an alert is not sent again after a failed request
     // subnets
     OwnSubnetFirst,      // of two claims of a subnet every node prefers its own
     ForgetSubnetRank,    // a node that restarts claims its subnet as a newcomer would
