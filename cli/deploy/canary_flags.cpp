@@ -1,6 +1,7 @@
 #include "cli/deploy/canary_flags.h"
 
 #include "cli/deploy/older_nodes.h"
+#include "cli/jobs/hooks.h"
 #include "cli/jobs/release.h"
 #include "cli/text/human.h"
 #include "cli/text/text.h"
@@ -35,6 +36,7 @@ std::string canary_text(const job::Hold& hold) {
 
 // Whether the job is a migration or the like, which the canaries of other services may need.
 bool is_one_off(const compose::Project& project, const Step& step) {
+    if (!service_of_hook(step.job).empty()) return true;
     const auto& slots = items_at(step.there, "slots");
     const auto is_complete = [](const Json& slot) { return text_at(slot, "state") == "complete"; };
     if (!slots.empty() && std::all_of(slots.begin(), slots.end(), is_complete)) return true;
@@ -53,7 +55,7 @@ bool is_one_off(const compose::Project& project, const Step& step) {
 // The flags override the file, which overrides the settings of the canaries that are running.
 job::Hold canaries_for(const Step& step, const CanaryFlags& flags) {
     job::Hold out = canaries_in(step.job);
-    if (out.canary == 0 && !replaces_containers(step)) out = canaries_in(step.there);
+    if (out.canary == 0 && !changes_containers(step)) out = canaries_in(step.there);
     if (flags.has_replicas) out.canary = canary_flag_value(flags.replicas);
     if (flags.has_weight) out.weight = canary_flag_value(flags.weight);
     if (out.canary == 0) out.clear_canary();
@@ -65,6 +67,10 @@ void set_step_canaries(Step& step, const job::Hold& hold) {
     if (hold.canary == 0) return;
     step.job["hold"]["canary"] = hold.canary;
     if (hold.weight != 0) step.job["hold"]["weight"] = hold.weight;
+    // A canary is a new container, so a release with canaries reloads none.
+    for (api::FieldChange& other : step.differences) {
+        if (std::exchange(other.reloads_containers, false)) other.replaces_containers = true;
+    }
     api::FieldChange change{.field = "canary",
                             .kind = api::FieldChange::Kind::Added,
                             .visibility = api::FieldChange::Visibility::Always};
@@ -125,7 +131,7 @@ Outcome<void> plan_canaries(Context& context, const compose::Project& project,
     bool has_other_release = false;
     std::vector<std::string> obstacles;
     for (Step& step : steps) {
-        const bool is_released = replaces_containers(step) || has_canaries(step.there);
+        const bool is_released = changes_containers(step) || has_canaries(step.there);
         const job::Hold hold = canaries_for(step, flags);
         const bool is_exempt = hold.canary == 0 || !is_released || is_one_off(project, step);
         if (step.kind != Step::Kind::Remove && is_released) {

@@ -27,7 +27,7 @@ Json with_released_modes(Json job, const compose::Project& project,
     const auto steps =
         plan_project(std::vector<Json>(1, released), existing, digests, project.name);
     const bool stays =
-        steps && steps->front().kind != Step::Kind::Create && !replaces_containers(steps->front());
+        steps && steps->front().kind != Step::Kind::Create && !changes_containers(steps->front());
     return stays ? released : job;
 }
 

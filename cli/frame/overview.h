@@ -13,16 +13,16 @@ inline constexpr std::string_view kOverview =
   shoal ps                         list the replicas and their nodes
 
 Run and manage jobs
-  run                              run an image and wait until it is healthy
+  run, job                         run an image; manage jobs defined in JSON
   up, down, build, config          manage the services of a Compose file
   scale, stop, start, restart, rm  change or remove existing jobs
-  pause, resume, promote, rollback hold, continue or undo a release
+  pause, resume, promote           hold or continue the release of a new version
+  history, diff, rollback          list, compare or undo releases
   exec, cp                         run a command in a container; copy files
-  job                              manage jobs that are defined in JSON
 Monitor
   ls, ps, logs, stats              show jobs, replicas, logs and resource usage
   service                          list and register service endpoints
-  inspect, explain, history, diff  show details, placement and past releases
+  inspect, explain                 show details; explain placement decisions
   status, events, notify           show the status and events; send alerts
 Images and data
   pull, image, login, logout       manage images and registry credentials

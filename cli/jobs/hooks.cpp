@@ -27,7 +27,7 @@ bool must_run_hooks(const std::vector<Step*>& group) {
                const bool has_failed = !service_of_hook(step->there).empty() &&
                                        has_replica_in_state(step->there, "failed");
                return has_failed || hook_revision(step->there) != stored ||
-                      replaces_containers(*step);
+                      changes_containers(*step);
            });
 }
 
@@ -87,7 +87,8 @@ void skip_waiting_verify_jobs(std::vector<Json>& jobs) {
         if (text_at(member(job, "hooks"), "kind") != "verify") continue;
         const auto service = service_of_hook(job);
         const bool is_judged = std::any_of(jobs.begin(), jobs.end(), [&](const Json& other) {
-            return text_at(other, "name") == service && awaits_verdict(other);
+            return text_at(other, "name") == service &&
+                   (awaits_verdict(other) || has_canaries(other));
         });
         if (!is_judged || !has_replica_in_state(job, "waiting")) continue;
         job["replicas"] = std::uint64_t{0};

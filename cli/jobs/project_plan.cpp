@@ -62,7 +62,7 @@ api::FieldChange release_change(const Json& existing, const std::vector<api::Fie
     const char* unchanged = retries ? "tried again" : "current";
     return {.field = "release",
             .visibility = api::FieldChange::Visibility::Always,
-            .replaces_containers = retries && !reloads,
+            .replaces_containers = retries,
             .before = state,
             .after = differs ? "replaced" : unchanged};
 }
@@ -225,6 +225,10 @@ bool replaces_containers(const Step& step) {
 
 bool reloads_containers(const Step& step) {
     return std::ranges::any_of(step.differences, &api::FieldChange::reloads_containers);
+}
+
+bool changes_containers(const Step& step) {
+    return replaces_containers(step) || reloads_containers(step);
 }
 
 std::size_t count_kept(const std::vector<Step>& steps) {

@@ -68,6 +68,9 @@ void start_exited_servers(std::vector<Step>& steps, std::vector<Json> existing);
 // Whether the containers keep running, and get new file contents and a signal.
 [[nodiscard]] bool reloads_containers(const Step& step);
 
+// Whether the containers are replaced or reloaded.
+[[nodiscard]] bool changes_containers(const Step& step);
+
 // How many unchanged services are shown. More would hide the changed ones.
 inline constexpr std::size_t kKeptShownMax = 10;
 [[nodiscard]] std::size_t count_kept(const std::vector<Step>& steps);

@@ -153,7 +153,8 @@ std::vector<std::string> released_jobs(const placement::View& view, const std::s
     std::vector<std::string> out;
     for (auto at = view.jobs.lower_bound(prefix);
          at != view.jobs.end() && at->first.starts_with(prefix); ++at) {
-        if (at->second.spec && at->second.spec->remove_after_ms == 0) out.push_back(at->first);
+        const auto& spec = at->second.spec;
+        if (spec && spec->remove_after_ms == 0 && !job::is_hook(*spec)) out.push_back(at->first);
     }
     return out;
 }

@@ -56,6 +56,8 @@ void mark_as_hook(Service& hook, job::HookKind kind, const Service& service) {
     hook.job.batch.enabled = true;
     hook.job.hooks = {.kind = kind, .revision = service.job.hooks.revision};
     hook.job.naming.aliases.clear();
+    hook.job.hold = {};
+    hook.job.on_change = {};
 }
 
 // The service's container without what makes it a server, and with the hook's own settings.

@@ -14,35 +14,27 @@ namespace {
 struct ReplicaTally {
     std::size_t wanted = 0;
     std::size_t available = 0;  // healthy, or completed
-    std::size_t failed = 0;     // and not started again
 };
 
 ReplicaTally tally_replicas(const View& view, const job::Spec& spec) {
     ReplicaTally out;
     for (const WantedSlot& slot : wanted_slots(view, spec)) {
         const auto& claims = view.claims_at({spec.name, slot.index});
-        const auto has_ended = [&](ClaimState state) {
-            return std::any_of(claims.begin(), claims.end(), [&](const auto& item) {
-                return item.second.state == state && is_over(item.second, spec);
-            });
+        const auto is_available = [&](const auto& item) {
+            const Claim& claim = item.second;
+            return (claim.state == ClaimState::Healthy && view.is_present(item.first.first)) ||
+                   (claim.state == ClaimState::Complete && is_over(claim, spec));
         };
-        const bool healthy = std::any_of(claims.begin(), claims.end(), [&](const auto& item) {
-            return item.second.state == ClaimState::Healthy && view.is_present(item.first.first);
-        });
         ++out.wanted;
-        if (healthy || has_ended(ClaimState::Complete)) {
-            ++out.available;
-        } else if (has_ended(ClaimState::Failed)) {
-            ++out.failed;
-        }
+        if (std::any_of(claims.begin(), claims.end(), is_available)) ++out.available;
     }
     return out;
 }
 
-std::string describe_tally(const ReplicaTally& tally, bool is_batch) {
+std::string describe_tally(const ReplicaTally& tally) {
     if (tally.wanted == 0) return "it is stopped";
-    return std::to_string(is_batch ? tally.failed : tally.available) + " of " +
-           std::to_string(tally.wanted) + " replicas " + (is_batch ? "failed" : "healthy");
+    return std::to_string(tally.available) + " of " + std::to_string(tally.wanted) +
+           " replicas healthy";
 }
 
 Duration tolerated_absence(const View& view, const NodeId& node) {
@@ -108,21 +100,19 @@ void OutageMonitor::count_restarts(const View& view, const job::Spec& spec, Inst
 }
 
 OutageReading OutageMonitor::check_job(const View& view, const job::Spec& spec, Instant now) {
-    // The records of its runs tell how a job with a trigger fares.
-    const ReplicaTally tally = job::has_trigger(spec) ? ReplicaTally{} : tally_replicas(view, spec);
-    // The replicas of a batch wait for their turn, and their restarts are retries.
-    const bool is_batch = job::is_batch(spec);
-    if (is_batch || tally.wanted == 0) {
+    // Batches, which include hook jobs and jobs with a trigger, are not meant to stay up.
+    const ReplicaTally tally = job::is_batch(spec) ? ReplicaTally{} : tally_replicas(view, spec);
+    if (tally.wanted == 0) {
         restarted_at_.clear();
     } else {
         count_restarts(view, spec, now);
     }
     const bool crashes = restarted_at_.size() == kCrashLoopRestarts;
-    const bool lacks_replicas = is_batch ? tally.failed > 0 : tally.available < tally.wanted;
+    const bool lacks_replicas = tally.available < tally.wanted;
     auto out = read(crashes || lacks_replicas, crashes ? Duration{} : kJobDownAfter, now);
     out.message = spec.name + (out.state == OutageReading::State::Down ? " is down: " : " is up: ");
     if (tally.wanted == 0) out.message = spec.name + " is no longer down: ";
-    out.message += describe_tally(tally, is_batch);
+    out.message += describe_tally(tally);
     if (crashes) {
         out.message += ", and at least 3 restarts in 10 minutes";
         out.changes_at = restarted_at_.front() + kCrashLoopWindow;

@@ -47,6 +47,8 @@ job::Spec release_settings(job::Spec spec) {
     spec.hold = {};
     spec.before.reset();
     spec.release = {};
+    spec.on_change.min_generation = 0;
+    job::detach_hooks(spec);
     for (job::Schedule& schedule : spec.schedule) {
         schedule.offsets = {};
     }

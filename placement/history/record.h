@@ -46,7 +46,8 @@ auto fields(Is<ReleaseRecord> auto& v) {
 [[nodiscard]] Result<ReleaseRecord> decode_release_record(ByteView bytes);
 
 // Returns the part of a job that a release consists of. What other commands and the accepting node
-// set, such as the number of replicas and the time to live, has its default value.
+// set, such as the number of replicas and the time to live, has its default value. The job is
+// detached from its hook jobs, which have no history.
 [[nodiscard]] job::Spec release_settings(job::Spec spec);
 
 // Removes the content and the digest of each secret.

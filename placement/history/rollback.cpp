@@ -57,7 +57,8 @@ std::vector<job::After> restored_dependencies(const View& view, const job::Spec&
     return out;
 }
 
-// The recorded job with the current number of replicas, time to live and secrets.
+// The recorded job with the current number of replicas, time to live and secrets. It has no
+// canaries and waits for no hook job, because release_settings() resets both.
 Result<job::Spec> restored_job(const View& view, const job::Spec& recorded) {
     const job::Spec& current = *view.spec(recorded.name);
     job::Spec out = release_settings(recorded);
@@ -132,12 +133,24 @@ Result<RollbackStep> rollback_step(const View& view, const JobHistory& history,
     return out;
 }
 
+void add_hook_removals(const View& view, const std::string& service,
+                       std::vector<RollbackStep>& out) {
+    const auto dependents = view.dependents.find(service);
+    if (dependents == view.dependents.end()) return;
+    for (const auto& name : dependents->second) {
+        if (job::service_of_hook(*view.spec(name)) != service) continue;
+        out.push_back(
+            {.job = name, .action = RollbackAction::Remove, .reason = "its service is removed"});
+    }
+}
+
 Result<RollbackPlan> rollback_plan_to(const View& view, const std::vector<JobHistory>& jobs,
                                       const job::ReleaseInfo& from, const job::ReleaseInfo& to) {
     RollbackPlan out{.from = from, .to = to};
     for (const JobHistory& history : jobs) {
         auto step = rollback_step(view, history, to);
         if (!step) return fail(step.error());
+        if (step->action == RollbackAction::Remove) add_hook_removals(view, step->job, out.steps);
         out.steps.push_back(std::move(*step));
     }
     // Jobs are stopped and removed last, because the current versions of others may need them.

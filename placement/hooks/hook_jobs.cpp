@@ -22,6 +22,7 @@ bool every_slot_has(const View& view, const job::Spec& spec, const auto& predica
 
 // No request of a verify job may reach a replica of the previous version.
 bool is_rolled_out(const View& view, const job::Spec& service) {
+    if (service.hold.canary != 0) return false;
     const auto is_ready = [&](const NodeId& node, const Claim& claim) {
         return claim.state == ClaimState::Complete || (stands(claim) && view.is_present(node));
     };

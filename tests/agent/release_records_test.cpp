@@ -143,6 +143,16 @@ TEST_F(RecordedReleases, KeepTheirStoredFiles) {
     EXPECT_FALSE(lone.agent().store().find(first.pieces.at(0).key)->tombstone);
 }
 
+TEST(ReleaseSettings, LeaveOutHooksCanariesAndRestarts) {
+    const job::Spec plain{.name = "shop/web"};
+    job::Spec written = plain;
+    written.hooks = {.revision = 7, .verify = true};
+    written.after.emplace_back().job = "shop/web/pre-1";
+    written.hold.canary = 1;
+    written.on_change.min_generation = 3;
+    EXPECT_TRUE(placement::release_settings(written) == placement::release_settings(plain));
+}
+
 TEST(ReleaseLabels, TellTwoReleasesWithOneNumberApart) {
     const std::vector<job::ReleaseInfo> all{{.number = 7, .id = {0xa1f3ULL << 48U, 0}},
                                             {.number = 7, .id = {0x0b22ULL << 48U, 0}},

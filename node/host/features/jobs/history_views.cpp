@@ -119,7 +119,12 @@ OperationResult<ReleaseHistory> history_of(const ClusterView& cluster, const std
     const auto& view = cluster.view();
     ReleaseHistory out;
     std::vector<std::string> names(1, name);
-    if (view.spec(name) == nullptr) {
+    const job::Spec* spec = view.spec(name);
+    if (spec != nullptr && job::is_hook(*spec)) {
+        return reject(Errc::Conflict, "'" + name + "' is a hook job, which has no history",
+                      "name its service: " + job::service_of_hook(*spec));
+    }
+    if (spec == nullptr) {
         out.project = name.ends_with('/') ? name.substr(0, name.size() - 1) : name;
         names = agent::released_jobs(view, out.project);
     }

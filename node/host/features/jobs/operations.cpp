@@ -271,8 +271,8 @@ void submit(Member& member, const Caller& caller, job::Spec spec, const WriteOpt
     }
     const images::PullWish wish{.image = spec.container.image};
     auto request = client_job(member, std::move(spec), options);
-    // A job that is removed after it has run is no release of its project.
-    if (request.spec.remove_after_ms == 0) request.release = release;
+    // A hook job, or a job that is removed after it has run, is no release of its project.
+    if (request.spec.remove_after_ms == 0 && !job::is_hook(request.spec)) request.release = release;
     find_image(member, wish, member.clock().wall(),
                [&member, job = std::move(request), trusted = caller.is_trusted(),
                 done](Result<std::string> pinned) mutable {
