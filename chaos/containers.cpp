@@ -2,6 +2,7 @@
 #include "chaos/oracles.h"
 #include "chaos/ports.h"
 #include "node/agent/node_settings.h"
+#include "placement/runs/run_rules.h"
 #include "placement/slots.h"
 
 #include <algorithm>
@@ -144,6 +145,12 @@ void Oracles::effect(const Machine& m, const agent::StopContainer& e) {
             const auto* promise = m.agent->placement().ledger().find(e.id);
             good = release.phase == placement::ReleasePhase::Failed || release.is_going_back() ||
                    (promise != nullptr && promise->stop_first);
+            break;
+        }
+        case StopReason::RunEnded: {
+            const auto* promise = m.agent->placement().ledger().find(e.id);
+            good = deleted || (known && promise != nullptr &&
+                               placement::has_run_ended(*job->second.spec, promise->spec));
             break;
         }
         case StopReason::NoLedgerEntry:

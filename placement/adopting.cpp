@@ -3,6 +3,7 @@
 #include "node/base/mutant.h"
 #include "placement/executor.h"
 #include "placement/maintenance/cordon.h"
+#include "placement/runs/run_rules.h"
 
 #include <algorithm>
 #include <utility>
@@ -49,7 +50,13 @@ void Executor::listed(Instant now, const std::vector<ContainerReport>& container
     for (const ContainerId& id : idle()) {
         // The last agent stopped the container, and did not hear the answer.
         const bool timed_out = ledger_.find(id)->attempts.phase == AttemptPhase::TimedOut;
-        if (timed_out) exited(now, id, {.id = id, .state = ContainerState::Gone}, out);
+        if (timed_out) {
+            exited(now, id, {.id = id, .state = ContainerState::Gone}, out);
+        } else if (was_interrupted(view_, *ledger_.find(id))) {
+            runs_.change(id).exit_code = kInterruptedExitCode;
+            runs_.change(id).detail = "was interrupted by a restart of its node";
+            give_up(id, ClaimState::Failed, true, out);
+        }
     }
     move_displaced_ports(out);
     if (may_restart_) {
@@ -111,11 +118,13 @@ void Executor::adopt_orphan(Instant now, const ContainerReport& report, Effects&
     if (const Claim* told = told_before(report.id)) {
         spec.template_gen = told->template_gen;
         spec.template_hash = told->template_hash;
+        spec.run.time_ms = told->run;
     } else if (ledger_.highest_epoch(report.id.slot) >= report.id.epoch) {
         // The replica was given up, and the job may have changed since. Nobody knows which version
         // this container runs, so it must not count as the current one.
         spec.template_gen = 0;
         spec.template_hash = 0;
+        spec.run = {};
     }
     const Promise& promise = ledger_.add({.slot = report.id.slot,
                                           .epoch = report.id.epoch,
@@ -152,7 +161,8 @@ void Executor::may_restart(Instant now, Effects& out) {
         const job::Spec* wanted = view_.spec(id.slot.job);
         const bool done = wanted != nullptr && is_done(id.slot, *wanted);
         if (done || later_runs(id) || healthy_elsewhere(view_, id.slot) ||
-            must_not_have(spec, id.slot.index) || is_evicted(facts_.availability, spec)) {
+            must_not_have(spec, id.slot.index) || is_evicted(facts_.availability, spec) ||
+            is_run_taken_over(view_, *ledger_.find(id))) {
             set_state(now, id, ClaimState::Lost, done ? "has already completed" : "runs elsewhere",
                       out);
             release(id, out);

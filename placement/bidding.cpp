@@ -7,6 +7,7 @@
 #include "placement/older_nodes.h"
 #include "placement/publishing.h"
 #include "placement/releases/rules.h"
+#include "placement/runs/run_rules.h"
 #include "placement/slots.h"
 
 #include <algorithm>
@@ -216,6 +217,7 @@ std::optional<RefusedSlot> Executor::refusal(const Award& award, const AwardedSl
         if (stale) return because(Refusal::StaleSpec);
     }
     if (!may_have(award.spec, wanted.index, view_.self)) return because(Refusal::StaleSpec);
+    if (const auto why = run_refusal(view_, award.spec, wanted.index)) return because(*why);
     if (wanted.epoch <= no.highest_epoch && !SHOAL_MUTANT(AcceptLowerEpoch)) {
         return because(Refusal::LowerEpoch);
     }
@@ -233,7 +235,7 @@ std::optional<RefusedSlot> Executor::refusal(const Award& award, const AwardedSl
         if (stands && !replaced(promise.epoch)) return because(Refusal::Taken);
     }
     for (const Held& held : view_.claims_of(slot)) {
-        if (!is_live(held.claim.state)) continue;
+        if (!is_live(held.claim.state) || is_of_other_run(held.claim, award.spec)) continue;
         // A healthy replica of a newer template runs: the awarded one would be stopped as soon as
         // it ran.
         const bool newer_runs =

@@ -174,6 +174,8 @@ std::string_view to_string(StopReason reason) {
             return "the deadline of the drain has passed";
         case StopReason::Cancelled:
             return "its update was cancelled";
+        case StopReason::RunEnded:
+            return "its run has ended";
     }
     return "unknown";
 }

@@ -135,6 +135,7 @@ struct Claim {
     bool watched = false;         // healthy, and within the monitor period of its release
     std::string stumbled{};       // how it first failed while it was monitored; this never clears
     bool waits_for_stop = false;  // it starts when the replica in `replaces` has stopped
+    std::int64_t run = 0;         // job::LatestRun::time_ms; 0 for a job without a trigger
     friend bool operator==(const Claim&, const Claim&) = default;
 };
 
@@ -142,7 +143,7 @@ auto fields(Is<Claim> auto& v) {
     return std::tie(v.slot, v.epoch, v.template_gen, v.template_hash, v.replaces, v.state, v.since,
                     v.token, v.need, v.host_ports, v.restarts, v.exit_code, v.detail, v.serves,
                     v.health, v.check_failures, v.check_output, v.on_trial, v.of_node,
-                    v.host_port_counts, v.watched, v.stumbled, v.waits_for_stop);
+                    v.host_port_counts, v.watched, v.stumbled, v.waits_for_stop, v.run);
 }
 
 // Returns the published host ports. A claim does not say their protocols, so all count as TCP.
@@ -152,8 +153,14 @@ auto fields(Is<Claim> auto& v) {
 // Returns what the replica serves port by port, without large ranges.
 [[nodiscard]] std::vector<ServedPort> single_served_ports(const Claim& claim);
 
-// Runs what the job wants.
+// True if the job has a run, and the claim belongs to another one or to none.
+[[nodiscard]] inline bool is_of_other_run(const Claim& claim, const job::Spec& spec) {
+    return spec.run.time_ms != 0 && claim.run != spec.run.time_ms;
+}
+
+// Runs what the job wants. A replica of the latest run does, even if the job has changed since.
 [[nodiscard]] inline bool is_of(const Claim& claim, const job::Spec& spec) {
+    if (claim.run != 0 || spec.run.time_ms != 0) return claim.run == spec.run.time_ms;
     const bool same = spec.template_hash == 0 || claim.template_hash == spec.template_hash;
     return claim.template_gen == spec.template_gen && same;
 }

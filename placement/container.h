@@ -92,10 +92,11 @@ enum class StopReason : std::uint8_t {
     TimedOut = 10,       // an attempt of a batch has exceeded its timeout; a retry may follow
     DrainDeadline = 11,  // the node is drained, and the deadline that an operator set has passed
     Cancelled = 12,      // its release failed or was reverted, or its predecessor's node is lost
+    RunEnded = 13,       // its run has a result or was cancelled, or a later run has started
 };
 
 [[nodiscard]] constexpr bool valid(StopReason reason) {
-    return reason <= StopReason::Cancelled;
+    return reason <= StopReason::RunEnded;
 }
 
 [[nodiscard]] std::string_view to_string(StopReason reason);

@@ -84,7 +84,8 @@ struct SlotDecided {
         Replacing,
         Satisfied,
         Replica,
-        Release
+        Release,
+        Run
     } what = What::Pending;
     NodeId node{};
     std::string sentence{};

@@ -73,7 +73,8 @@ Claim Executor::claim_of(const Promise& promise, const Run& run) const {
             .host_port_counts = published_port_counts(promise),
             .watched = run.monitor.is_running(),
             .stumbled = run.monitor.stumble(),
-            .waits_for_stop = run.waits_for_stop};
+            .waits_for_stop = run.waits_for_stop,
+            .run = promise.spec.run.time_ms};
 }
 
 void Executor::say(const ContainerId& id, Effects& out) const {
@@ -250,7 +251,7 @@ void Executor::exited(Instant now, const ContainerId& id, const ContainerReport&
                       Effects& out) {
     Run& run = runs_.change(id);
     if (Promise& promise = *ledger_.find(id); job::is_batch(promise.spec)) {
-        const auto result = end_attempt(promise, report);
+        const auto result = end_attempt(promise, report, trouble_.empty());
         if (!result) return;
         run.times_out = kNever;
         run.exit_code = result->exit_code;

@@ -129,7 +129,8 @@ private:
         Instant times_out = kNever;   // an attempt of a batch is stopped then
         WallTime since{};
         ReplicaMonitor monitor{};
-        bool waits_for_stop = false;  // see Claim
+        bool waits_for_stop = false;   // see Claim
+        bool waits_for_claim = false;  // see awaits_own_claim()
     };
 
     struct PendingAward {

@@ -5,6 +5,7 @@
 #include "placement/executor.h"
 #include "placement/implied.h"
 #include "placement/releases/rules.h"
+#include "placement/runs/run_rules.h"
 
 #include <algorithm>
 #include <utility>
@@ -249,9 +250,16 @@ Epoch Executor::predecessor(const Award& award, const AwardedSlot& wanted) const
     return last;
 }
 
-// True if the replica has to wait for its predecessor to end. That one is then stopped.
+// True if the replica has to wait for its own claim, or for its predecessor to end. That one is
+// then stopped.
 bool Executor::waits_for_another(Instant now, const ContainerId& id, Effects& out) {
     const Promise* promise = ledger_.find(id);
+    const bool waits_for_claim = awaits_own_claim(view_, *promise);
+    runs_.change(id).waits_for_claim = waits_for_claim;
+    if (waits_for_claim) {
+        set_state(now, id, ClaimState::Awarded, "", out);
+        return true;
+    }
     const bool waits_for_stop = predecessor_runs(view_, *promise);
     runs_.change(id).waits_for_stop = waits_for_stop;
     if (waits_for_stop) {

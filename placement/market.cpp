@@ -286,6 +286,7 @@ void Coordinator::clear(Instant now, const job::Spec& asked, Job& job, Effects& 
         }
         Epoch& issued = job.issued[need.index];
         issued = std::max(issued, view_.highest_epoch({spec.name, need.index})) + 1;
+        issued = std::max(issued, spec.run.first_epoch);
         const NodeId& taker = std::get<NodeId>(*best);
         spread.took(taker);
         picks[taker].push_back(

@@ -6,6 +6,7 @@
 #include "placement/coordinator.h"
 #include "placement/maintenance/cordon.h"
 #include "placement/older_nodes.h"
+#include "placement/runs/run_rules.h"
 #include "placement/slots.h"
 
 #include <algorithm>
@@ -46,7 +47,9 @@ Instant Coordinator::takeover_at(const std::string& job) const {
 void Coordinator::note_failure(Instant now, const NodeId& node, const Claim& claim,
                                const job::Spec& spec) const {
     const bool counts = claim.state == ClaimState::Failed && !claim.of_node && is_of(claim, spec);
-    if (!counts || !view_.is_present(node)) return;
+    // The exit code of a batch is the result of its work, and says nothing about the node.
+    const bool is_result = job::is_batch(spec) && is_over(claim, spec);
+    if (!counts || is_result || !view_.is_present(node)) return;
     Failures& failures = failed_on_[{spec.name, spec.template_gen, node}];
     Epoch& known = failures.known[claim.slot.index];
     if (claim.epoch <= known) return;
@@ -82,8 +85,9 @@ Coordinator::Holding Coordinator::holding_of(std::uint32_t index, Survey& survey
             is_over(claim, next) || (claim.state == ClaimState::Complete && is_over(claim, spec));
         if (ends && out.end != ClaimState::Complete) out.end = claim.state;
         note_failure(now, node, claim, next);
-        if (!is_live(claim.state)) continue;
-        const Instant lost = lost_at(view_, config_.delays, node, spec);
+        if (!is_live(claim.state) || is_of_other_run(claim, spec)) continue;
+        const Instant lost =
+            is_never_repeated(spec) ? kNever : lost_at(view_, config_.delays, node, spec);
         const bool held = lost == kNever || lost > now;
         if (held) survey.again = std::min(survey.again, lost);
         // A replica on a lost node does not count if an older one still runs.
@@ -111,7 +115,10 @@ bool Coordinator::waits_for_volume(std::uint32_t index, Pins::Pin& pin, Survey& 
 // Whether awards of a former coordinator may still be on their way.
 bool Coordinator::waits_for_takeover(Survey& survey) const {
     // The same for all slots, and not cheap.
-    if (!survey.takeover) survey.takeover = takeover_at(survey.spec.name);
+    if (!survey.takeover) {
+        survey.takeover =
+            std::max(takeover_at(survey.spec.name), run_placeable_at(view_, survey.spec));
+    }
     if (*survey.takeover <= survey.now) return false;
     survey.again = std::min(survey.again, *survey.takeover);
     return true;

@@ -1,9 +1,11 @@
 #include "placement/placement.h"
 
+#include "node/base/mutant.h"
 #include "node/base/overloaded.h"
 #include "placement/expiry/expiry.h"
 #include "placement/releases/release_controller.h"
 #include "placement/removal/removal.h"
+#include "placement/runs/run_controller.h"
 #include "placement/slots.h"
 
 #include <algorithm>
@@ -31,6 +33,7 @@ Placement::Placement(NodeId self, const Config& config, Random random, const Sna
     controllers_.push_back(std::make_unique<ExpiryController>(
         view_, executor_.volumes(), config.coordinator, std::move(actions)));
     controllers_.push_back(std::make_unique<ReleaseController>(view_, notes_));
+    controllers_.push_back(std::make_unique<RunController>(view_, notes_));
 }
 
 Placement::~Placement() = default;
@@ -76,6 +79,15 @@ void Placement::step_controllers(Instant now, Effects& out) {
         controller->step(now, wall_, changes_, out);
     }
     changes_ = {};
+    if (!SHOAL_MUTANT(AwardBeforeNote)) return;
+    for (const Effect& effect : out) {
+        const auto* published = std::get_if<PublishNote>(&effect);
+        if (published != nullptr &&
+            view_.see(NoteSeen{view_.self, published->job, published->note})) {
+            coordinator_.wake(published->job);
+        }
+    }
+    coordinator_.run(now, out);
 }
 
 Instant Placement::wakeup() const {
@@ -243,6 +255,12 @@ void Placement::on(Instant now, const PersistFailed& failed, Effects& out) {
 void Placement::on(Instant now, const Tick& tick, Effects& out) {
     wall_ = tick.wall;
     executor_.set_wall(tick.wall);
+    for (const auto& job : view_.notes.set_clock(tick.wall)) {
+        changes_.jobs.insert(job);
+        if (!view_.apply_note(job)) continue;
+        executor_.job_changed(now, job, out);
+        coordinator_.wake(job);
+    }
     if (settle_by_ <= now) settle(now, out);
     if (restart_at_ <= now) {
         restart_at_ = kNever;

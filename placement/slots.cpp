@@ -42,24 +42,30 @@ bool is_meant(const job::Spec& spec, const NodeFacts& facts) {
 }
 
 bool may_have(const job::Spec& spec, std::uint32_t index, const NodeId& node) {
-    if (job::has_trigger(spec)) return false;
+    if (job::is_suspended(spec)) return false;
     if (spec.global && SHOAL_MUTANT(ForgetSlotOwner)) return true;
-    return spec.global ? index == slot_of(node) : index < spec.replicas;
+    return spec.global ? index == slot_of(node) : index < std::max(spec.replicas, spec.run.count);
 }
 
 std::vector<WantedSlot> wanted_slots(const View& view, const job::Spec& spec) {
+    if (job::has_trigger(spec) && !spec.run.in_progress) return {};
+    return slots_when_running(view, spec);
+}
+
+std::vector<WantedSlot> slots_when_running(const View& view, const job::Spec& spec) {
     std::vector<WantedSlot> out;
-    if (view.is_expired(spec) || job::has_trigger(spec)) return out;
+    if (view.is_expired(spec) || job::is_suspended(spec)) return out;
     if (!spec.global) {
-        out.resize(spec.replicas);
-        for (std::uint32_t index = 0; index < spec.replicas; ++index) {
+        out.resize(spec.run.in_progress ? spec.run.count : spec.replicas);
+        for (std::uint32_t index = 0; index < out.size(); ++index) {
             out[index].index = index;
         }
         return out;
     }
     std::vector<std::pair<std::string, NodeId>> nodes;
     for (const auto& [node, facts] : view.facts) {
-        const bool could = view.is_present(node) && facts.runtime && !facts.draining;
+        const bool could = view.is_present(node) && facts.runtime && !facts.draining &&
+                           !is_evicted(facts.availability, spec);
         if (!could || !is_meant(spec, facts) || is_too_old(view, node, spec.name)) continue;
         nodes.emplace_back(facts.name, node);
     }

@@ -25,6 +25,9 @@ struct WantedSlot {
 // their names. A job that has expired has none, and a job with a trigger has none between its runs.
 [[nodiscard]] std::vector<WantedSlot> wanted_slots(const View& view, const job::Spec& spec);
 
+// The same, but for a job between its runs, the slots that its next run will have.
+[[nodiscard]] std::vector<WantedSlot> slots_when_running(const View& view, const job::Spec& spec);
+
 // True if the node may have that slot as far as the job says.
 [[nodiscard]] bool may_have(const job::Spec& spec, std::uint32_t index, const NodeId& node);
 

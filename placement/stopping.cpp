@@ -3,6 +3,7 @@
 #include "placement/executor.h"
 #include "placement/maintenance/cordon.h"
 #include "placement/releases/rules.h"
+#include "placement/runs/run_rules.h"
 #include "placement/slots.h"
 
 #include <algorithm>
@@ -49,6 +50,7 @@ std::optional<StopReason> Executor::evidence(Instant now, const ContainerId& id,
     const job::Spec& spec = *job;
     if (view_.is_expired(spec)) return StopReason::Expired;
     if (!may_have(spec, id.slot.index, view_.self)) return StopReason::ScaledDown;
+    if (has_run_ended(spec, promise.spec)) return StopReason::RunEnded;
     if (spec.global && !is_meant(spec, facts_)) return StopReason::ConstraintBroken;
     if (stop_all_) return StopReason::Draining;
     if (is_evicted(facts_.availability, spec)) return StopReason::DrainDeadline;
@@ -73,7 +75,7 @@ std::optional<StopReason> Executor::outdone(Instant now, const Promise& promise,
     // however long this one takes to get healthy.
     auto others = view_.claims_of(promise.slot);
     std::erase_if(others, [&](const Held& held) {
-        return !view_.is_present(held.node) ||
+        return !view_.is_present(held.node) || (ours.run != 0 && held.claim.run != ours.run) ||
                (has_moved(ours.replaces, held.node, held.claim.epoch) &&
                 may_replace(view_, ours, held.claim) && !yields);
     });
@@ -118,7 +120,8 @@ void Executor::reconsider(Instant now, const ContainerId& id, Effects& out) {
     if (run == nullptr || !run->synced || run->stopping || !listed_) return;
     if (const auto reason = evidence(now, id, runs_.change(id))) {
         stop(now, id, *reason, out);
-    } else if (run->waits_for_stop && !predecessor_runs(view_, *ledger_.find(id))) {
+    } else if ((run->waits_for_stop && !predecessor_runs(view_, *ledger_.find(id))) ||
+               (run->waits_for_claim && told_before(id) != nullptr)) {
         launch(now, id, out);
     }
 }

@@ -110,10 +110,13 @@ struct View {
     }
 
     // Returns true if the note of a job that exists has changed.
-    bool see(const NoteSeen& seen) {
-        if (!notes.see(seen) || spec(seen.job) == nullptr) return false;
-        const JobView& known = jobs.at(seen.job);
-        see(JobChanged{seen.job, known.gen, *wish(seen.job), known.sealed_at});
+    bool see(const NoteSeen& seen) { return notes.see(seen) && apply_note(seen.job); }
+
+    // Returns false if there is no such job.
+    bool apply_note(const std::string& job) {
+        if (spec(job) == nullptr) return false;
+        const JobView& known = jobs.at(job);
+        see(JobChanged{job, known.gen, *wish(job), known.sealed_at});
         return true;
     }
 
@@ -283,10 +286,11 @@ struct View {
         }
     }
 
-    // True if the claim runs another template than the job wants now. A claim of a newer version of
-    // the job, which has not reached this node yet, is not outdated.
+    // True if the claim runs another template or run than the job wants now. A claim of a newer
+    // version or run of the job, which has not reached this node yet, is not outdated.
     [[nodiscard]] static bool is_outdated(const JobView& job, const Claim& claim) {
-        return job.spec && claim.template_gen <= job.gen && !is_of(claim, *job.spec);
+        if (!job.spec || claim.template_gen > job.gen || is_of(claim, *job.spec)) return false;
+        return claim.run <= job.spec->run.time_ms || !job::has_trigger(*job.spec);
     }
 
     [[nodiscard]] bool is_outdated(const Claim& claim) const {
@@ -300,8 +304,12 @@ struct View {
         return fallback && is_of(claim, *fallback);
     }
 
-    // True if no slot will get the claim's template again.
+    // True if no slot will get the claim's template again, or if a later run has ended.
     [[nodiscard]] bool is_obsolete(const Claim& claim) const {
+        const job::Spec* known = claim.run == 0 ? nullptr : spec(claim.slot.job);
+        if (known != nullptr && job::has_trigger(*known)) {
+            return claim.run < known->run.last_ended_ms;
+        }
         return is_outdated(claim) && !is_fallback(claim);
     }
 

@@ -1,5 +1,6 @@
 #include "placement/waiting.h"
 
+#include "placement/runs/run_rules.h"
 #include "placement/slots.h"
 
 #include <algorithm>
@@ -112,13 +113,33 @@ std::optional<std::string> waits_for(const View& view, const After& after) {
     return text;
 }
 
+// What the run `time_ms` waits for. A job with a trigger is a step of its chain, and runs for it.
+std::optional<std::string> run_waits_for(const View& view, const After& after,
+                                         std::int64_t time_ms) {
+    const job::Spec* step = view.spec(after.job);
+    if (step == nullptr || !job::has_trigger(*step)) return waits_for(view, after);
+    const RunRecord* run = run_of_step(view, after.job, time_ms);
+    if (run != nullptr && step->run.in_progress && step->run.time_ms == run->time_ms &&
+        after.condition != After::Condition::Complete) {
+        return waits_for(view, after);
+    }
+    const bool has_ended =
+        run == nullptr ? job::is_suspended(*step) : run->state != RunState::Running;
+    if ((run != nullptr && has_succeeded(*run)) || (has_ended && !after.required)) {
+        return std::nullopt;
+    }
+    return "waiting for " + after.job + std::string{aim_of(after.condition)};
+}
+
 }  // namespace
 
 std::optional<std::string> waits_for(const View& view, const job::Spec& spec) {
-    if (spec.after.empty() || view.has_begun(spec)) return std::nullopt;
+    if (spec.after.empty()) return std::nullopt;
+    const std::int64_t run = spec.run.time_ms;
+    if (run == 0 ? view.has_begun(spec) : is_past_dependencies(view, spec)) return std::nullopt;
     std::string text;
     for (const After& after : spec.after) {
-        const auto one = waits_for(view, after);
+        const auto one = run == 0 ? waits_for(view, after) : run_waits_for(view, after, run);
         if (one) text += (text.empty() ? "" : "; ") + *one;
     }
     if (text.empty()) return std::nullopt;

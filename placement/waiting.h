@@ -3,7 +3,8 @@
 //
 // The conditions hold back the first placement of each template generation, and nothing else. Once
 // a replica of that generation has been placed, lost replicas are replaced and further ones placed
-// without asking again: a database that is down must not keep a web server from moving.
+// without asking again: a database that is down must not keep a web server from moving. For a
+// job with a trigger, they hold back the first placement of each run.
 #pragma once
 
 #include "placement/view.h"

@@ -11,6 +11,7 @@
 #include "node/job/sealed.h"
 #include "placement/older_nodes.h"
 #include "placement/releases/accept.h"
+#include "placement/runs/run_rules.h"
 
 #include <algorithm>
 #include <optional>
@@ -268,9 +269,10 @@ void Agent::on(Instant now, const ClientJob& job, Effects& out) {
         auto opened = job::open(known->body.view(), facts_.level);
         if (opened) previous = std::move(opened->spec);
     }
-    const job::Spec spec = placement::accept_job(
-        placement_.view(), now, job.spec, previous ? &*previous : nullptr,
-        known == nullptr ? store_.first_generation(job.wall) : known->gen + 1);
+    const job::Spec* before = previous ? &*previous : nullptr;
+    const auto generation = known == nullptr ? store_.first_generation(job.wall) : known->gen + 1;
+    job::Spec spec = placement::accept_job(placement_.view(), now, job.spec, before, generation);
+    placement::accept_trigger(spec, before, generation, job.wall);
     const auto stored = placement::stored_form(placement_.view(), spec);
     if (!stored) return refuse("more than 64 KiB in one job, counting its encoding");
     const ClientWrite write{.request = job.request,

@@ -95,6 +95,8 @@ enum class Mutant : std::uint8_t {
     KeepChosenPorts,     // a port that the node chose stays although a job names it
     // schedules and batches
     RepeatTheHour,      // a local time that occurs twice is due twice
+    TickBeforeSync,     // a coordinator starts a run before it has synced with a returned member
+    AwardBeforeNote,    // replicas of a run are placed before the run is on disk
     IgnoreParallelism,  // all replicas of a batch are placed at once
     ForgetAttempts,     // an agent that restarts grants a replica all its retries again
     IgnoreTimeout,      // an attempt runs for as long as it takes

@@ -36,6 +36,12 @@ const char* batch_fault(const Spec& spec) {
     if (spec.global && spec.batch.parallelism != 0) {
         return "batch.parallelism: a global job runs on all nodes at once; remove this setting";
     }
+    if (spec.update != UpdatePolicy{}) {
+        return "update: a batch or scheduled job has no rolling updates; remove these settings";
+    }
+    if (spec.rollback != RollbackPolicy{}) {
+        return "rollback: a batch or scheduled job is not rolled back; remove these settings";
+    }
     if (spec.schedule.size() > kSchedulesMax) return "schedule: more than 16 entries";
     if (spec.manual == ManualStart::Only && !spec.schedule.empty()) {
         return "manual: a job with a schedule cannot be manual only; remove one of the two";
@@ -56,6 +62,10 @@ bool is_batch(const Spec& spec) {
     const BatchOptions& batch = spec.batch;
     return batch.enabled || batch.parallelism != 0 || batch.retries != 0 || batch.timeout_ms != 0 ||
            has_trigger(spec);
+}
+
+bool is_suspended(const Spec& spec) {
+    return has_trigger(spec) && spec.replicas == 0;
 }
 
 bool changes_batch(const Spec& before, const Spec& after) {

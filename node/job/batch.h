@@ -76,6 +76,9 @@ inline constexpr std::uint32_t kBatchRetriesMax = 100;
 [[nodiscard]] bool has_trigger(const Spec& spec);
 [[nodiscard]] bool is_batch(const Spec& spec);
 
+// Whether the job has a trigger and is stopped. A global job is stopped with 0 replicas, too.
+[[nodiscard]] bool is_suspended(const Spec& spec);
+
 // Whether a change needs new replicas even if the template is the same: the job becomes a batch or
 // stops being one, or the batch's work is divided among another number of replicas.
 [[nodiscard]] bool changes_batch(const Spec& before, const Spec& after);

@@ -15,6 +15,7 @@
 #include "node/job/names.h"
 #include "node/job/process.h"
 #include "node/job/release.h"
+#include "node/job/run.h"
 
 #include <compare>
 #include <cstdint>
@@ -200,6 +201,8 @@ struct Spec {
     RollbackPolicy rollback{};
     Hold hold{};
     std::optional<Before> before{};  // set by the accepting node; it has a size limit of its own
+    TriggerState trigger{};
+    LatestRun run{};
     Rest rest{};
     friend bool operator==(const Spec&, const Spec&) = default;
 
@@ -211,7 +214,7 @@ auto fields(Is<Spec> auto& v) {
                     v.on_partition, v.reconcile, v.template_gen, v.spread, v.naming,
                     v.on_volume_loss, v.after, v.global, v.template_hash, v.remove_after_ms,
                     v.ttl_ms, v.expires, v.schedule, v.manual, v.batch, v.update, v.rollback,
-                    v.hold, v.before, v.rest);
+                    v.hold, v.before, v.trigger, v.run, v.rest);
 }
 
 // Starts the job's time to live at `now`. A `ttl_ms` of 0 makes the job permanent.

@@ -1,6 +1,7 @@
 #include "placement/batch/batch.h"
 
 #include "node/base/mutant.h"
+#include "placement/runs/run_rules.h"
 
 #include <algorithm>
 #include <chrono>
@@ -49,9 +50,14 @@ std::vector<WantedSlot> admitted_slots(const View& view, const job::Spec& spec,
 
 Template container_to_start(const Promise& promise) {
     Template out = promise.spec.container;
+    const job::LatestRun& run = promise.spec.run;
+    if (run.time_ms != 0) {
+        out.environment["SHOAL_RUN_TIME"] = format_run_time(run.for_ms, run.utc_offset);
+    }
     if (job::is_batch(promise.spec) && !promise.spec.global) {
         out.environment["SHOAL_INDEX"] = std::to_string(promise.slot.index);
-        out.environment["SHOAL_COUNT"] = std::to_string(promise.spec.replicas);
+        out.environment["SHOAL_COUNT"] =
+            std::to_string(run.time_ms != 0 ? run.count : promise.spec.replicas);
     }
     return out;
 }
@@ -76,7 +82,8 @@ std::optional<Duration> time_attempt(Promise& promise, WallTime now) {
     return Duration{std::chrono::milliseconds{timeout_ms - elapsed}};
 }
 
-std::optional<AttemptResult> end_attempt(Promise& promise, const ContainerReport& report) {
+std::optional<AttemptResult> end_attempt(Promise& promise, const ContainerReport& report,
+                                         bool is_node_healthy) {
     Attempts& attempts = promise.attempts;
     const bool timed_out = attempts.phase == AttemptPhase::TimedOut;
     // A container that exits while it is being stopped is reported a second time, as gone.
@@ -88,6 +95,9 @@ std::optional<AttemptResult> end_attempt(Promise& promise, const ContainerReport
     if (timed_out) {
         out.exit_code = kTimedOutExitCode;
         out.detail = describe_timeout(promise.spec.batch.timeout_ms);
+    } else if (report.state == ContainerState::StartFailed && is_node_healthy &&
+               promise.spec.run.time_ms != 0) {
+        out.exit_code = kNotStartedExitCode;  // A run that never ends would block the schedule.
     } else if (report.state != ContainerState::Exited) {
         return out;  // The program has not failed, so the coordinator tries another node.
     } else if (report.exit_code == 0) {

@@ -26,7 +26,8 @@ inline constexpr std::int32_t kTimedOutExitCode = 124;
 [[nodiscard]] std::vector<WantedSlot> admitted_slots(const View& view, const job::Spec& spec,
                                                      std::vector<WantedSlot> wanted);
 
-// Returns the promise's template, with SHOAL_INDEX and SHOAL_COUNT for a replicated batch.
+// Returns the promise's template, with SHOAL_INDEX and SHOAL_COUNT for a replicated batch, and with
+// SHOAL_RUN_TIME for a run.
 [[nodiscard]] Template container_to_start(const Promise& promise);
 
 // The following functions change Promise::attempts, and the caller then persists the promise.
@@ -46,6 +47,7 @@ struct AttemptResult {
 
 // Call when the container has ended. Returns nothing if that end was counted before.
 [[nodiscard]] std::optional<AttemptResult> end_attempt(Promise& promise,
-                                                       const ContainerReport& report);
+                                                       const ContainerReport& report,
+                                                       bool is_node_healthy);
 
 }  // namespace shoal::placement

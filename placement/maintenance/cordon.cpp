@@ -47,7 +47,7 @@ bool may_bid(const Availability& own, const job::Spec* spec, const Ledger& ledge
              const VolumeBook& volumes) {
     if (own.is_open()) return true;
     if (spec == nullptr) return false;
-    if (spec->global) return true;
+    if (spec->global) return !is_evicted(own, *spec);
     if (own.evicting) return false;
     const auto is_held = [&](const Mount& mount) {
         const auto first = volumes.all().lower_bound(VolumeId{mount.source, 0});
@@ -60,7 +60,8 @@ bool may_bid(const Availability& own, const job::Spec* spec, const Ledger& ledge
 
 bool may_accept(const Availability& own, const NodeId& self, const job::Spec& spec,
                 const AwardedSlot& slot, const VolumeBook& volumes) {
-    if (own.is_open() || spec.global) return true;
+    if (own.is_open()) return true;
+    if (spec.global) return !is_evicted(own, spec);
     if (own.evicting) return false;
     const auto needed = job::volumes_of(spec.container.mounts, slot.index);
     return succeeds_replica_on(slot.replaces, self) ||
@@ -69,7 +70,7 @@ bool may_accept(const Availability& own, const NodeId& self, const job::Spec& sp
 }
 
 bool is_evicted(const Availability& own, const job::Spec& spec) {
-    if (spec.global) return false;
+    if (spec.global) return own.evicting && job::is_batch(spec);
     if (SHOAL_MUTANT(DrainStopsFirst)) return own.is_drained();
     return own.evicting;
 }

@@ -1,6 +1,6 @@
 // What a node that is not open still accepts: replicas of global jobs, replicas whose volume it
 // holds, and the successors of its own replicas. After the deadline of a drain, it accepts only
-// those of global jobs. The coordinator and the executor each apply these rules.
+// those of global services. The coordinator and the executor each apply these rules.
 #pragma once
 
 #include "placement/ledger.h"

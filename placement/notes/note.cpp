@@ -42,6 +42,8 @@ std::vector<ReleaseVerdict> join_verdicts(std::vector<ReleaseVerdict> all,
 Note join(const Note& a, const Note& b) {
     Note out;
     out.verdicts = join_verdicts(a.verdicts, b.verdicts);
+    out.requested = std::max(a.requested, b.requested);
+    out.runs = join_runs(a.runs, b.runs);
     return out;
 }
 
@@ -52,14 +54,42 @@ bool Notes::see(const NoteSeen& seen) {
     } else {
         copies.by_node.erase(seen.node);
     }
+    by_newest_run_.erase({copies.newest_run_ms, seen.job});
+    const bool changed = rejoin(copies);
+    if (copies.newest_run_ms != 0) by_newest_run_.emplace(copies.newest_run_ms, seen.job);
+    if (copies.by_node.empty()) jobs_.erase(seen.job);
+    return changed;
+}
+
+bool Notes::rejoin(Copies& copies) const {
     Note all;
+    copies.newest_run_ms = 0;
     for (const auto& [node, note] : copies.by_node) {
-        all = join(all, note);
+        all = join(all, without_future_runs(note));
+        if (note.runs.empty()) continue;
+        copies.newest_run_ms = std::max(copies.newest_run_ms, note.runs.front().time_ms);
     }
     const bool changed = all != copies.joined;
     copies.joined = std::move(all);
-    if (copies.by_node.empty()) jobs_.erase(seen.job);
     return changed;
+}
+
+std::vector<std::string> Notes::set_clock(WallTime now) {
+    constexpr std::int64_t kAheadMaxMs = 300'000;
+    const std::int64_t horizon = std::min(now.ms, job::kLatestTime * 1000) + kAheadMaxMs;
+    const std::int64_t unaffected = std::min(horizon, horizon_ms_);
+    horizon_ms_ = horizon;
+    std::vector<std::string> out;
+    for (auto at = by_newest_run_.rbegin(); at != by_newest_run_.rend() && at->first > unaffected;
+         ++at) {
+        if (rejoin(jobs_.at(at->second))) out.push_back(at->second);
+    }
+    return out;
+}
+
+Note Notes::without_future_runs(Note note) const {
+    std::erase_if(note.runs, [this](const RunRecord& run) { return run.time_ms > horizon_ms_; });
+    return note;
 }
 
 const Note& Notes::joined(const std::string& job) const {

@@ -11,11 +11,14 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <limits>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <tuple>
+#include <utility>
 #include <vector>
 
 namespace shoal::placement {
@@ -44,13 +47,13 @@ auto fields(Is<ReleaseVerdict> auto& v) {
 
 struct Note {
     std::vector<ReleaseVerdict> verdicts{};  // one for each template, the newest first
-    std::int64_t run = 0;                    // the time of the newest run that was started; 0: none
-    std::vector<RunRecord> runs{};           // the newest first
+    std::uint64_t requested = 0;    // the generation of the last request for a run that was served
+    std::vector<RunRecord> runs{};  // the newest first
     friend bool operator==(const Note&, const Note&) = default;
 };
 
 auto fields(Is<Note> auto& v) {
-    return std::tie(v.verdicts, v.run, v.runs);
+    return std::tie(v.verdicts, v.requested, v.runs);
 }
 
 // Merges two notes field by field. The result depends neither on the order of the notes nor on
@@ -88,6 +91,12 @@ public:
     // Returns true if the job's joined note has changed.
     bool see(const NoteSeen& seen);
 
+    // Runs that are over five minutes ahead of this node's clock are left out of the joined notes.
+    // Otherwise a node with a wrong clock could block a schedule until that time. Returns the jobs
+    // whose joined note has changed.
+    [[nodiscard]] std::vector<std::string> set_clock(WallTime now);
+    [[nodiscard]] Note without_future_runs(Note note) const;
+
     // These return an empty note if there is none.
     [[nodiscard]] const Note& joined(const std::string& job) const;
     [[nodiscard]] const Note& copy(const std::string& job, const NodeId& node) const;
@@ -98,9 +107,14 @@ private:
     struct Copies {
         std::map<NodeId, Note> by_node{};
         Note joined{};
+        std::int64_t newest_run_ms = 0;  // of all copies
     };
 
+    bool rejoin(Copies& copies) const;
+
     std::map<std::string, Copies> jobs_{};
+    std::set<std::pair<std::int64_t, std::string>> by_newest_run_{};  // the jobs that have runs
+    std::int64_t horizon_ms_ = std::numeric_limits<std::int64_t>::max();
 };
 
 }  // namespace shoal::placement

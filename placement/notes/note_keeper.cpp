@@ -24,7 +24,8 @@ bool NoteKeeper::is_author(const std::string& job, Rank& rank) const {
 Note NoteKeeper::latest(const std::string& job) const {
     const auto entry = entries_.find(job);
     const Note& joined = view_.notes.joined(job);
-    return entry == entries_.end() ? joined : join(joined, entry->second.own);
+    if (entry == entries_.end()) return joined;
+    return join(joined, view_.notes.without_future_runs(entry->second.own));
 }
 
 void NoteKeeper::add(const std::string& job, const Note& addition, Effects& out) {
@@ -74,6 +75,7 @@ Note NoteKeeper::wanted_copy(const std::string& job, Entry& entry) const {
 }
 
 void NoteKeeper::publish(const std::string& job, Entry& entry, Note note, Effects& out) {
+    trim_runs(note.runs, std::max<std::size_t>(2, kRunRecordsMax / (own_copies_ + 1)));
     if (note == entry.own) return;
     if (entry.own == Note{}) ++own_copies_;
     entry.own = std::move(note);

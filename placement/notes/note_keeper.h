@@ -20,6 +20,8 @@ public:
     static constexpr Duration kSyncWaitMax = std::chrono::seconds{10};
     // Notes share the log with claims. With this many, a node republishes no further ones.
     static constexpr std::size_t kRepublishedMax = 500;
+    // For the same reason, the notes of a node share about this many records of runs.
+    static constexpr std::size_t kRunRecordsMax = 3000;
 
     // `view` must outlive the keeper.
     explicit NoteKeeper(const View& view) : view_(view) {}

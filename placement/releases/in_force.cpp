@@ -31,6 +31,7 @@ const ReleaseVerdict* verdict_on(const job::Spec& spec, const Note& note) {
 InForce in_force(const job::Spec& wish, const Note& note) {
     InForce out{.spec = wish};
     out.spec.before.reset();
+    out.spec.run = run_in_force(wish, note.runs);
     const ReleasePhase phase = phase_of(wish, note);
     out.release.phase = phase;
     if (phase == ReleasePhase::RolledBack) {

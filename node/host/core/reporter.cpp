@@ -132,6 +132,9 @@ void Reporter::report(const ClusterView& cluster, const agent::EntryChanged& eff
 void Reporter::report(const agent::SlotDecided& effect) {
     using What = placement::SlotDecided::What;
     if (effect.what == What::Satisfied) return;
+    if (effect.what == What::Run) {
+        return tell("run", effect.slot.job, effect.slot.job + ": " + effect.sentence);
+    }
     if (effect.what == What::Release) {
         return tell("release", effect.slot.job, effect.slot.job + ": " + effect.sentence);
     }

@@ -81,7 +81,10 @@ TEST(Batches, WithATriggerHaveNoSlotsBetweenTheirRuns) {
     spec.schedule.push_back({.cron = "@daily"});
     LoneCoordinator lone;
     EXPECT_THAT(sent<BidRequest>(lone.learns(spec)), IsEmpty());
-    EXPECT_FALSE(may_have(spec, 0, kSelf));
+    LoneExecutor executor;
+    (void)executor.starts();
+    (void)executor.learns(spec);
+    EXPECT_THAT(accepted(executor.takes(spec, {{0, 1, {}}})), IsEmpty());
 }
 
 TEST(Batches, TellEachContainerItsIndex) {

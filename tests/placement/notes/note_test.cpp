@@ -33,6 +33,22 @@ TEST(NoteJoin, KeepsTheNewestVerdictsInAnyOrder) {
     EXPECT_EQ(decode_note(encode_note(rising)).value(), rising);
 }
 
+TEST(NotesOfManyJobs, ShareTheirRecordsOfRuns) {
+    const View view{.self = kSelf};
+    NoteKeeper keeper{view};
+    Note full;
+    for (std::int64_t time_ms = 20; time_ms > 0; --time_ms) {
+        full.runs.push_back({.time_ms = time_ms, .state = RunState::Complete});
+    }
+    Effects out;
+    for (int number = 0; number < 300; ++number) {
+        keeper.add("job" + std::to_string(number), full, out);
+    }
+    const auto published = all<PublishNote>(out);
+    EXPECT_EQ(published.front().note->runs.size(), 20U);
+    EXPECT_EQ(published.back().note->runs.size(), 10U);
+}
+
 struct NoteKeeping : testing::Test {
     // This node gets that rank among four.
     void ranks(std::size_t rank) {

@@ -1,0 +1,144 @@
+#include "placement/runs/run_result.h"
+
+#include "placement/runs/run_rules.h"
+#include "placement/slots.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <utility>
+
+namespace shoal::placement {
+namespace {
+
+// Why the run cannot start, because of an earlier step of its chain. Empty if it still can.
+std::string broken_step(const View& view, const job::Spec& spec) {
+    if (is_past_dependencies(view, spec)) return {};
+    for (const After& after : spec.after) {
+        const job::Spec* step = view.spec(after.job);
+        if (!after.required || step == nullptr || !job::has_trigger(*step)) continue;
+        const RunRecord* run = run_of_step(view, after.job, spec.run.time_ms);
+        if (run == nullptr && job::is_suspended(*step)) {
+            return "its dependency " + after.job + " is stopped";
+        }
+        if (run != nullptr && run->state != RunState::Running && !has_succeeded(*run)) {
+            return "its dependency " + after.job + " did not complete";
+        }
+    }
+    return {};
+}
+
+// The claim that ends the slot. A success counts before a failure.
+std::optional<Held> final_claim_of(const View& view, const job::Spec& spec, std::uint32_t index) {
+    std::optional<Held> out;
+    for (const auto& [owner, claim] : view.claims_at({spec.name, index})) {
+        if (!is_over(claim, spec) || (out && out->claim.state == ClaimState::Complete)) continue;
+        out = Held{owner.first, claim};
+    }
+    return out;
+}
+
+// Whether a replica of the run on that node will get neither a result nor a replacement.
+bool is_lost_for_run(const View& view, const job::Spec& spec, const NodeId& node) {
+    const auto peer = view.peers.find(node);
+    if (peer == view.peers.end()) return false;
+    const Standing standing = peer->second.standing;
+    if (spec.global) return !present(standing);
+    return is_never_repeated(spec) && (standing == Standing::Dead || standing == Standing::Left);
+}
+
+struct RunTally {
+    std::size_t open = 0;           // wanted slots without a result
+    bool is_running = false;        // a replica is live on a node that is not lost
+    std::optional<Held> lost{};     // a replica on a node that is
+    std::optional<Held> failure{};  // the first
+    std::optional<Held> last{};     // the replica that has ended last
+    std::uint64_t signature = 0;
+};
+
+void tally_live_replicas(const View& view, const job::Spec& spec, RunTally& tally) {
+    for (const auto& [slot, claims] : view.claims_of_job(spec.name)) {
+        for (const auto& [owner, claim] : claims) {
+            if (!is_of(claim, spec) || !is_live(claim.state)) continue;
+            if (!is_lost_for_run(view, spec, owner.first)) {
+                tally.is_running = true;
+            } else if (!final_claim_of(view, spec, slot.index)) {
+                tally.lost = Held{owner.first, claim};
+            }
+        }
+    }
+}
+
+RunTally tally_run(const View& view, const job::Spec& spec) {
+    RunTally out;
+    for (const WantedSlot& slot : wanted_slots(view, spec)) {
+        const auto ended = final_claim_of(view, spec, slot.index);
+        if (!ended) {
+            ++out.open;
+            continue;
+        }
+        // The sides of a network partition run different slots of a global job.
+        if (!spec.global) out.signature ^= ended->claim.token;
+        if (!out.failure && ended->claim.state == ClaimState::Failed) out.failure = ended;
+        if (!out.last || out.last->claim.since < ended->claim.since) out.last = ended;
+    }
+    tally_live_replicas(view, spec, out);
+    return out;
+}
+
+std::string replica_of_run(const View& view, const job::Spec& spec, const Held& held) {
+    const std::string name = spec.global ? spec.name : to_string(held.claim.slot);
+    return name + " on " + view.name_of(held.node);
+}
+
+bool has_been_started(const Claim& claim) {
+    if (claim.state == ClaimState::Failed) return claim.exit_code != 0;
+    return claim.state == ClaimState::Complete ||
+           (claim.state >= ClaimState::Healthy && claim.state <= ClaimState::Backoff);
+}
+
+}  // namespace
+
+RunRecord judge_run(const View& view, const job::Spec& spec, RunRecord run, WallTime now) {
+    const auto end = [&](RunState state, std::string why, WallTime when) {
+        run.state = state;
+        run.why = std::move(why);
+        run.ended_ms = std::max(run.started_ms, std::min(when.ms, now.ms));
+        return run;
+    };
+    if (auto why = broken_step(view, spec); !why.empty()) {
+        return end(RunState::Failed, std::move(why), now);
+    }
+    const RunTally tally = tally_run(view, spec);
+    // The slots behind a lost one may never get their turn.
+    const bool is_blocked = tally.lost && !tally.is_running && !spec.global;
+    if (tally.open != 0 && !is_blocked) return run;
+    if (tally.lost) {
+        run.node = tally.lost->node;
+        return end(RunState::Lost, replica_of_run(view, spec, *tally.lost) + ": the node was lost",
+                   now);
+    }
+    if (!tally.last) return end(RunState::Failed, "no node is eligible", now);
+    const Held& decisive = tally.failure ? *tally.failure : *tally.last;
+    run.node = decisive.node;
+    run.signature = tally.signature;
+    if (!tally.failure) return end(RunState::Complete, "", tally.last->claim.since);
+    const bool is_lost = decisive.claim.of_node;
+    run.exit_code = is_lost ? 0 : decisive.claim.exit_code;
+    return end(is_lost ? RunState::Lost : RunState::Failed,
+               replica_of_run(view, spec, decisive) + ": " + decisive.claim.detail,
+               tally.last->claim.since);
+}
+
+bool has_run_twice(const View& view, const job::Spec& spec) {
+    const auto counts = [&](const auto& item) {
+        return is_of(item.second, spec) && has_been_started(item.second);
+    };
+    const auto slots = view.claims_of_job(spec.name);
+    return std::any_of(slots.begin(), slots.end(), [&](const auto& slot) {
+        return std::count_if(slot.second.begin(), slot.second.end(), counts) > 1;
+    });
+}
+
+}  // namespace shoal::placement
