@@ -18,7 +18,7 @@ Run and manage jobs
   scale, stop, start, restart, rm  change or remove existing jobs
   pause, resume                    hold or continue the release of a new version
   exec, cp                         run a command in a container; copy files
-  job                              manage jobs that are defined in JSON
+  job                              apply a JSON job; run a scheduled job now
 Monitor
   ls, ps, logs, stats              show jobs, replicas, logs and resource usage
   service                          list and register service endpoints

@@ -29,11 +29,22 @@ namespace shoal::cli {
     });
 }
 
-// When the job runs next; empty for a job without a trigger.
+// Whether the run has failed, was lost or was missed.
+[[nodiscard]] inline bool is_bad_run(const Json& run) {
+    const auto state = text_at(run, "state");
+    return state == "failed" || state == "lost" || state == "missed";
+}
+
+// How the job's last run went, and when it runs next; empty for a job without a trigger.
 [[nodiscard]] inline std::string describe_trigger(const Json& job) {
-    if (job.contains("next_run")) return "next run " + text_at(job, "next_run");
     if (!job.contains("trigger")) return {};
-    return text_at(job, "trigger") == "manual" ? "no schedule" : "schedule suspended";
+    const auto last = text_at(member(job, "last_run"), "state");
+    std::string out;
+    if (!last.empty()) out = last == "running" ? "running, " : "last run " + last + ", ";
+    const auto requested = text_at(member(job, "requested_run"), "time");
+    if (!requested.empty()) out += "run requested for " + requested + ", ";
+    if (job.contains("next_run")) return out + "next run " + text_at(job, "next_run");
+    return out + (text_at(job, "trigger") == "manual" ? "no schedule" : "schedule suspended");
 }
 
 }  // namespace shoal::cli

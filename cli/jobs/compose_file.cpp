@@ -182,8 +182,8 @@ Outcome<void> validate_jobs(const ComposeFile& file) {
         const auto valid = job::validate_submitted(spec);
         if (valid) continue;
         const auto& name = file.project.files.at(static_cast<std::size_t>(service.mark.file));
-        lines.push_back(fmt::format("{}: services.{}: {}", compose::place(name, service.mark),
-                                    service.name, valid.error().detail));
+        lines.push_back(fmt::format("{}: {}: {}", compose::place(name, service.mark),
+                                    path_in_file(service), valid.error().detail));
     }
     if (lines.empty()) return {};
     return failed({Exit::Failed, "read " + file.file, join(lines, "\n"), {}});

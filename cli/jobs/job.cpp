@@ -1,10 +1,11 @@
-// `shoal job ls|inspect|scale|rm`. `apply` has its own file.
+// `shoal job ls|inspect|scale|rm`. `apply` and `run` have their own files.
 #include "cli/jobs/job.h"
 
 #include "cli/frame/commands.h"
 #include "cli/frame/write.h"
 #include "cli/jobs/apply.h"
 #include "cli/jobs/conflict.h"
+#include "cli/jobs/manual_run.h"
 #include "cli/jobs/named_jobs.h"
 #include "cli/jobs/release.h"
 #include "cli/jobs/replicas.h"
@@ -269,6 +270,7 @@ Request removal_request(const std::string& name) {
 void add_job_commands(Program& program) {
     auto& group = program.group("job", "manage jobs");
     add_apply_command(program, group);
+    add_manual_run_command(program, group);
     program.command(group, "ls", "list jobs",
                     [](Context& context) { return show(context, job_list); }, {.watch = true});
 

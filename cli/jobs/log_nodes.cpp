@@ -24,6 +24,8 @@ Request request_for(const LogWish& wish) {
                 .path = "/v1/logs/" + url_escaped(wish.job)};
     if (wish.slot) out.query.emplace_back("slot", std::to_string(*wish.slot));
     if (wish.epoch) out.query.emplace_back("epoch", std::to_string(*wish.epoch));
+    if (wish.first_epoch) out.query.emplace_back("first_epoch", std::to_string(*wish.first_epoch));
+    if (wish.last_epoch) out.query.emplace_back("last_epoch", std::to_string(*wish.last_epoch));
     return out;
 }
 

@@ -28,7 +28,9 @@ struct LogWish {
     std::optional<std::uint64_t> tail{};
     std::optional<std::int64_t> since_ms{};  // of the wall clock
     bool tells_who_is_away = true;
-    std::optional<std::uint64_t> epoch{};  // only that container of the slot
+    std::optional<std::uint64_t> epoch{};        // only that container of the slot
+    std::optional<std::uint64_t> first_epoch{};  // with `last_epoch`, the containers of one run
+    std::optional<std::uint64_t> last_epoch{};
 };
 
 class LogNodes {

@@ -9,6 +9,7 @@
 #include "cli/jobs/log_line.h"
 #include "cli/jobs/log_nodes.h"
 #include "cli/jobs/log_targets.h"
+#include "cli/jobs/run_history.h"
 #include "cli/text/text.h"
 #include "node/api/quantities.h"
 #include "node/api/values.h"
@@ -43,6 +44,7 @@ struct Words {
     std::string tail{};
     std::string since{};
     std::string until{};
+    std::string run{};
     bool follow = false;
     bool timestamps = false;
 };
@@ -236,8 +238,25 @@ private:
     bool reachable_ = true;  // somebody answers at all
 };
 
+// Restricts the wish to the containers of the run that `word` names.
+Outcome<void> select_run(Context& context, const std::vector<LogTarget>& targets,
+                         const std::string& word, LogWish& wish) {
+    if (word.empty()) return {};
+    if (targets.size() != 1 || targets.front().jobs.size() != 1) {
+        return failed(usage("--run applies to a single job", "shoal logs shop/report --run last"));
+    }
+    const auto& name = targets.front().jobs.front();
+    const auto job = context.client.call({.wanted = "read logs", .path = job_path(name)});
+    if (!job) return failed(job.error());
+    const auto run = find_started_run(job->body, word);
+    if (!run) return failed(run.error());
+    wish.first_epoch = count_at(*run, "first_epoch");
+    wish.last_epoch = count_at(*run, "last_epoch");
+    return {};
+}
+
 Outcome<Exit> show_logs(Context& context, const Words& words) {
-    const auto wish = wish_of(words, context);
+    auto wish = wish_of(words, context);
     if (!wish) return failed(wish.error());
     const auto until = moment_of("--until", words.until, context.world.wall());
     if (!until) return failed(until.error());
@@ -246,6 +265,8 @@ Outcome<Exit> show_logs(Context& context, const Words& words) {
     }
     auto targets = log_targets(context, words.names, words.project);
     if (!targets) return failed(targets.error());
+    if (auto one = select_run(context, *targets, words.run, *wish); !one)
+        return failed(one.error());
     Logs logs{context, std::move(*targets), *wish, words, *until};
     auto shown = logs.show();
     if (!shown || !words.follow) return shown;
@@ -281,6 +302,10 @@ void add_logs_command(Program& program) {
         .add_option("--until", words->until,
                     "show logs before a time or a duration ago; --follow stops at that time")
         .type_name("TIME");
+    command
+        .add_option("--run", words->run,
+                    "show only one run of a scheduled or manual job: last, or its time")
+        .type_name("RUN");
     command.add_flag("-t,--timestamps", words->timestamps,
                      "show timestamps (accurate to about one second)");
 }

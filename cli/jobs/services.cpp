@@ -52,7 +52,9 @@ States done_of(const Json& slots) {
 
 Cell note_of(const Json& job, const States& troubles, std::uint64_t done, WallTime now) {
     std::vector<std::string> parts;
-    if (text_at(job, "mode") == "replicated" && count_at(job, "replicas") == 0) {
+    const bool has_no_replicas =
+        text_at(job, "mode") == "replicated" && count_at(job, "replicas") == 0;
+    if (job.contains("trigger") ? is_set(job, "suspended") : has_no_replicas) {
         parts.emplace_back("stopped");
     }
     if (job.contains("trigger")) parts.push_back(describe_trigger(job));
@@ -68,6 +70,7 @@ Cell note_of(const Json& job, const States& troubles, std::uint64_t done, WallTi
                      troubles.contains("unhealthy") || troubles.contains("backoff") ||
                      troubles.contains(kFailingUpdate) || has_failed_release(job);
     const bool fine = !is_set(job, "conflict") && troubles.empty() && release.text.empty();
+    if (is_bad_run(member(job, "last_run"))) return {join(parts, ", "), Tone::Bad};
     return {join(parts, ", "), fine ? Tone::Plain : bad ? Tone::Bad : Tone::Warning};
 }
 

@@ -29,6 +29,8 @@ std::uint64_t count_well(const Json& job) {
 }
 
 Json looking_ahead(Json job) {
+    // A run in progress is not part of the change that is waited for.
+    if (job.contains("trigger")) job["slots"] = Json::array();
     const auto slots = job.find("slots");
     if (slots == job.end()) return job;
     for (auto& slot : *slots) {

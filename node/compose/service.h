@@ -38,8 +38,14 @@ struct Service {
     std::set<std::string> replica_volumes{};
     std::vector<Finding> findings{};  // by what a key says
     std::vector<job::Mount>
-        travelling{};  // files it gets as they are, though it could write to them
+        travelling{};     // files it gets as they are, though it could write to them
+    bool is_job = false;  // it is an entry of the top-level `jobs`
 };
+
+// "services.web" or "jobs.report"
+[[nodiscard]] inline std::string path_in_file(const Service& service) {
+    return (service.is_job ? "jobs." : "services.") + service.name;
+}
 
 struct Surroundings {
     const Variables& variables;  // of `.env` and of where the command runs

@@ -211,6 +211,12 @@ class Routes(RouteTest):
         self.apply(a, name="leap", image="x", schedule=[{"cron": "0 0 29 2 *"}], batch={"retries": 1})
         self.ask(a, "GET /v1/jobs")
         self.ask(a, "GET /v1/jobs/{name}", "leap")
+        self.ask(a, "POST /v1/jobs/{name}/run", "leap", body={"at": "2999-01-01T00:00:00Z", "no_deps": True})
+        self.apply(a, name="asked", image="fake/exit:0", manual="only")
+        self.ask(a, "POST /v1/jobs/{name}/run", "asked", body={})
+        self.settles(a, "GET /v1/jobs/{name}", lambda job: "took_ms" in job.get("last_run", {}), name="asked")
+        self.ask(a, "GET /v1/jobs")
+        self.ask(a, "GET /v1/jobs/{name}", "leap")
         self.apply(a, name="work", image="fake/exit:0", batch={"enabled": True})
         self.settles(a, "GET /v1/jobs/{name}", lambda job: job["slots"][0]["attempt"] == 1, name="work")
 

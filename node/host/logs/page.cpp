@@ -89,7 +89,9 @@ std::vector<ContainerId> chosen(const std::string& root, const Question& questio
     auto all = containers_of(root, question.job);
     std::erase_if(all, [&](const auto& id) {
         return (question.slot && id.slot.index != *question.slot) ||
-               (question.epoch && id.epoch != *question.epoch);
+               (question.epoch && id.epoch != *question.epoch) ||
+               id.epoch < question.first_epoch.value_or(0) ||
+               id.epoch > question.last_epoch.value_or(id.epoch);
     });
     if (all.size() <= kContainersMax) return all;
     std::vector<std::pair<std::int64_t, ContainerId>> by_age;

@@ -30,6 +30,8 @@ struct Question {
     std::optional<placement::Epoch> epoch{};
     bool raw = false;          // The output comes in chunks of bytes, and is not split into lines.
     bool per_replica = false;  // `tail` counts the lines of each slot.
+    std::optional<placement::Epoch> first_epoch{};
+    std::optional<placement::Epoch> last_epoch{};
 };
 
 struct Line {

@@ -1,8 +1,10 @@
 #include "node/host/logs/sweep.h"
 
 #include "node/host/logs/layout.h"
+#include "placement/runs/run_record.h"
 
 #include <algorithm>
+#include <map>
 #include <sys/statvfs.h>
 #include <utility>
 #include <vector>
@@ -26,11 +28,20 @@ void sweep(const std::string& root, const Containers& live, const Keeping& keepi
         if (!live.contains(id)) gone.emplace_back(last_written(root, id), std::move(id));
     }
     std::sort(gone.begin(), gone.end());
+    // Only the runs of a job with a trigger have epochs that lie this far apart.
+    constexpr placement::Epoch kEpochsKept = (placement::kRunsKept + 2) * placement::kEpochsPerRun;
+    std::map<std::string, placement::Epoch> latest;  // of each job, the epoch that wrote last
+    for (const auto& [written, id] : gone) {
+        latest[id.slot.job] = id.epoch;
+    }
     for (const auto& [written, id] : gone) {
         if (!go_on()) return;
         const auto age = now_ms - written;
         const bool low = age > keeping.fresh_ms && keeping.disk_is_low && keeping.disk_is_low(root);
-        if (age > keeping.age_max_ms || low) remove_container(root, id, now_ms);
+        const placement::Epoch newest = latest[id.slot.job];
+        const bool is_old_run =
+            age > keeping.fresh_ms && newest > id.epoch && newest - id.epoch >= kEpochsKept;
+        if (age > keeping.age_max_ms || low || is_old_run) remove_container(root, id, now_ms);
     }
 }
 

@@ -1,4 +1,5 @@
-// Which logs go: of containers that are gone, by age, and the oldest first when the disk gets low.
+// Which logs go: of containers that are gone, by age, when their run has left its job's history,
+// and the oldest first when the disk gets low.
 #pragma once
 
 #include "node/host/logs/page.h"

@@ -249,6 +249,14 @@ TEST_F(Sweeping, RemovesWhatIsOldAndNeverWhatLives) {
     EXPECT_FALSE(std::filesystem::exists(folder_of(folder_.root(), container(0))));
 }
 
+TEST_F(Sweeping, RemovesRunsThatHaveLeftTheHistoryOfTheirJob) {
+    folder_.says(container(0, 1'000), "x", kNow - 3 * kDay);
+    folder_.says(container(0, 2'000), "x", kNow - 2 * kDay);
+    folder_.says(container(0, 23'000), "x", kNow - kDay);
+    sweep();
+    EXPECT_THAT(left(), ElementsAre(container(0, 2'000), container(0, 23'000)));
+}
+
 TEST_F(Sweeping, OnALowDiskTheOldestGoFirstUntilItIsNot) {
     for (std::uint32_t slot = 0; slot < 4; ++slot) {
         folder_.says(container(slot), "x", kNow - (slot + 1) * kDay);

@@ -12,7 +12,7 @@ namespace shoal::host {
 // Gives each replica of a batch its `attempt`, and marks those that wait for their turn.
 void add_batch_progress(const placement::View& view, const job::Spec& spec, nlohmann::json& slots);
 
-// Adds `trigger` and `next_run` to a job or to its line in the list.
+// Adds `trigger`, `suspended` and `next_run` to a job or to its line in the list.
 void add_trigger(const job::Spec& spec, WallTime now, nlohmann::json& out);
 
 }  // namespace shoal::host

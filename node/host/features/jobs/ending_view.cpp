@@ -17,6 +17,7 @@ bool holds_something(ClaimState state) {
 }
 
 bool is_wanted(const job::Spec& spec, const placement::SlotId& slot) {
+    if (job::has_trigger(spec)) return !job::is_suspended(spec);
     return spec.global || slot.index < spec.replicas;
 }
 

@@ -3,6 +3,7 @@
 #include "node/host/core/node_names.h"
 #include "node/host/features/jobs/job_routes.h"
 #include "node/host/features/jobs/newer_job.h"
+#include "node/host/features/jobs/run_routes.h"
 #include "node/host/features/jobs/time_zones.h"
 #include "node/host/features/jobs/volume_remarks.h"
 #include "placement/level.h"
@@ -16,12 +17,14 @@ namespace {
 // clang-format off
 
 constexpr auto kJobShapes = std::to_array<Shape>({
-    {"JobLine", "name:text image:text mode:text replicas:number healthy:number pending:number ports:[text] generation:number conflict:flag sealed?:flag expires?:text expired?:flag trigger?:text next_run?:text release?:ReleaseLine"},
+    {"JobLine", "name:text image:text mode:text replicas:number healthy:number pending:number ports:[text] generation:number conflict:flag sealed?:flag expires?:text expired?:flag trigger?:text suspended?:flag next_run?:text last_run?:JobRun requested_run?:RequestedRun release?:ReleaseLine"},
     {"ReleaseLine", "state:text generation:number summary:text"},
     {"JobRelease", "ReleaseLine job:text"},
     {"ReleaseFailure", "reason:text index:number node:text epoch:number"},
     {"Release", "ReleaseLine wanted:number updated:number healthy:number steady:flag awaits_verdict:flag wait_ms:number failure?:ReleaseFailure"},
     {"Before", "generation:number image:text"},
+    {"JobRun", "time:text state:text detail:text twice:flag node:text started?:text first_epoch?:number last_epoch?:number request?:number took_ms?:number exit_code?:number"},
+    {"RequestedRun", "request:number time:text"},
     {"Losing", "author:text at:text deleted:flag"},
     {"Replica", "state:text node:text epoch:number restarts:number since:text detail:text ports:[number] health:text check_failures:number check_output:text address?:text exit_code?:number"},
     {"Slot", "Replica index:number of?:text outdated?:flag successor?:Replica last_node?:text attempt?:number"},
@@ -34,13 +37,14 @@ constexpr auto kJobShapes = std::to_array<Shape>({
 constexpr auto kJobRoutes = std::to_array<Route>({
     {"GET", "/v1/jobs", Who::Member, "", "", "[JobLine]", "lists the jobs", list_jobs},
     {"GET", "/v1/jobs/{name}/explain", Who::Member, "", "", "name:text coordinator:text wanted:number healthy:number pending:[Pending] nodes:[Bid] remark?:text release?:ReleaseLine", "explains why replicas of a job are not placed", explain_job},
-    {"GET", "/v1/jobs/{name}", Who::Member, "", "", "Job generation:number conflict:flag losing:[Losing] healthy:number release:Release before?:Before slots:[Slot] expires?:text expired?:flag trigger?:text next_run?:text timezone_outdated:flag", "returns a job and its replicas", show_job},
+    {"GET", "/v1/jobs/{name}", Who::Member, "", "", "Job generation:number conflict:flag losing:[Losing] healthy:number release:Release before?:Before slots:[Slot] expires?:text expired?:flag trigger?:text suspended?:flag next_run?:text last_run?:JobRun requested_run?:RequestedRun runs?:[JobRun] timezone_outdated:flag", "returns a job and its replicas", show_job},
     {"PUT", "/v1/jobs/{name}", Who::Member, kOfNewWrite, "NewJob", "Written name:text unkept:[text]", "creates or updates a job", put_job},
     {"DELETE", "/v1/jobs/{name}", Who::Member, kOfWrite, "", "Written name:text", "removes a job", delete_job},
     {"POST", "/v1/jobs/{name}/scale", Who::Member, kOfNewWrite, "replicas:number", "Written name:text", "sets the number of replicas of a job", scale_job},
     {"POST", "/v1/jobs/{name}/stop", Who::Member, kOfWrite, "{}", "Written name:text", "stops a job's replicas and remembers their number", stop_job},
     {"POST", "/v1/jobs/{name}/start", Who::Member, kOfWrite, "{}", "Written name:text", "starts the replicas of a stopped job", start_job},
     {"POST", "/v1/jobs/{name}/restart", Who::Member, kOfWrite, "{}", "Written name:text", "replaces a job's replicas with a rolling update", restart_job},
+    {"POST", "/v1/jobs/{name}/run", Who::Member, kOfWrite, "at?:text no_deps?:flag", "Written name:text", "requests a run of a scheduled or manual job", request_run},
     {"POST", "/v1/jobs/{name}/renew", Who::Member, kOfWrite, "ttl_ms?:number", "Written name:text", "restarts the time to live of a job", renew_job},
     {"POST", "/v1/jobs/{name}/pause", Who::Member, kOfWrite, "{}", "Written name:text", "pauses the release that is under way", pause_job},
     {"POST", "/v1/jobs/{name}/resume", Who::Member, kOfWrite, "{}", "Written name:text", "resumes a paused release, or tries a failed one again", resume_job},

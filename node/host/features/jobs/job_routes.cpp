@@ -5,6 +5,7 @@
 #include "node/host/features/jobs/ending_view.h"
 #include "node/host/features/jobs/meant_job.h"
 #include "node/host/features/jobs/operations.h"
+#include "node/host/features/jobs/run_routes.h"
 #include "node/host/features/jobs/time_zones.h"
 #include "node/host/features/jobs/views.h"
 #include "node/host/router/answers.h"
@@ -51,7 +52,9 @@ void list_jobs(const Call& call) {
     json lines = view_jobs(cluster);
     for (auto& line : lines) {
         const auto* spec = cluster.view().spec(line["name"].get<std::string>());
-        if (spec != nullptr) add_trigger(*spec, call.clock().wall(), line);
+        if (spec == nullptr) continue;
+        add_trigger(*spec, call.clock().wall(), line);
+        add_run_summary(cluster, *spec, line);
     }
     call.respond(answer(lines));
 }

@@ -16,6 +16,7 @@
 #include "placement/older_nodes.h"
 #include "placement/publishing.h"
 #include "placement/releases/report.h"
+#include "placement/runs/run_rules.h"
 #include "placement/waiting.h"
 
 #include <algorithm>
@@ -120,6 +121,8 @@ const char* path_suffix_of(Action action) {
             return "/pause";
         case Action::Resume:
             return "/resume";
+        case Action::Run:
+            return "/run";
         case Action::Restart:
             break;
     }
@@ -135,7 +138,8 @@ std::uint32_t replicas_before_stop(const job::Spec& spec) {
 
 OperationResult<job::Spec> changed_spec(job::Spec spec, const ChangeRequest& request,
                                         WallTime now) {
-    if (spec.global && (request.action == Action::Scale || request.action == Action::Stop)) {
+    const bool stops_replicas = request.action == Action::Stop && !job::has_trigger(spec);
+    if (spec.global && (request.action == Action::Scale || stops_replicas)) {
         return reject(Errc::Malformed,
                       "'" + request.name + "' is global: it has one replica on each node");
     }
@@ -165,11 +169,34 @@ OperationResult<job::Spec> changed_spec(job::Spec spec, const ChangeRequest& req
         case Action::Resume:
             spec.hold.paused = request.action == Action::Pause;
             break;
+        case Action::Run:
+            spec.trigger.request = request.run;
+            spec.trigger.request.time_ms = now.ms;
+            break;
         case Action::Renew:
             if (spec.ttl_ms == 0) return reject(no_ttl_error(spec.name));
             job::set_ttl(spec, request.ttl_ms.value_or(spec.ttl_ms), now);
             break;
     }
+    return spec;
+}
+
+// Returns the job if a user may request a run of it now.
+OperationResult<job::Spec> runnable_spec(const placement::View& view, const job::Spec& spec) {
+    const auto conflict = [&](const char* why, const std::string& hint) {
+        return reject(Errc::Conflict, "job '" + spec.name + "' " + why, hint);
+    };
+    const auto cancel = "to cancel it: shoal stop " + spec.name + ", then shoal start " + spec.name;
+    if (!job::has_trigger(spec)) return conflict("is neither scheduled nor manual", "");
+    if (spec.manual == job::ManualStart::Forbidden) return conflict("forbids manual runs", "");
+    if (job::is_suspended(spec)) return conflict("is stopped", "shoal start " + spec.name);
+    if (placement::has_pending_request(spec, view.notes.joined(spec.name))) {
+        return conflict("has a requested run that has not started yet", cancel);
+    }
+    const bool queues =
+        std::any_of(spec.schedule.begin(), spec.schedule.end(),
+                    [](const auto& one) { return one.concurrency == job::Concurrency::Queue; });
+    if (spec.run.in_progress && !queues) return conflict("has a run in progress", cancel);
     return spec;
 }
 
@@ -181,6 +208,7 @@ OperationResult<job::Spec> spec_to_change(const Sight& sight, const job::Spec& i
     const auto& view = sight.cluster.view();
     const auto& name = in_force.name;
     if (action == Action::Renew) return *view.wish(name);
+    if (action == Action::Run) return runnable_spec(view, in_force);
     if (action != Action::Pause && action != Action::Resume) return in_force;
     const auto report = placement::report_release(view, in_force);
     if (report.state == ReleaseState::Paused) return in_force;

@@ -21,17 +21,18 @@ using SubmitCallback = std::function<void(const OperationResult<WriteReceipt>& w
 void submit(Member& member, const Caller& caller, job::Spec spec, const WriteOptions& options,
             const SubmitCallback& done);
 
-enum class Action : std::uint8_t { Scale, Stop, Start, Restart, Renew, Pause, Resume };
+enum class Action : std::uint8_t { Scale, Stop, Start, Restart, Renew, Pause, Resume, Run };
 
 struct ChangeRequest {
     std::string name{};
     Action action = Action::Restart;
     std::optional<std::uint32_t> replicas{};  // required by Action::Scale
     std::optional<std::uint32_t> ttl_ms{};    // for Action::Renew; default: the job's
+    job::RunRequest run{};                    // for Action::Run; its time is set here
 };
 
 // Writes the job that is in force again with one change. NotFound: there is no such job. Conflict:
-// there is no release to pause or to resume.
+// there is no release to pause or to resume, or the job cannot be run now.
 void change(Member& member, const Caller& caller, const ChangeRequest& request,
             const WriteOptions& options, const WriteCallback& done);
 

@@ -8,6 +8,7 @@
 #include "node/host/features/jobs/batch_views.h"
 #include "node/host/features/jobs/job_json.h"
 #include "node/host/features/jobs/release_view.h"
+#include "node/host/features/jobs/run_routes.h"
 #include "node/host/features/jobs/time_zones.h"
 #include "node/host/features/jobs/volume_remarks.h"
 #include "node/host/images/copier.h"
@@ -156,7 +157,10 @@ json view_slot(const ClusterView& agent, const std::string& job, std::uint32_t i
              {"check_failures", 0}, {"check_output", ""},     {"address", ""}};
     const auto& view = agent.view();
     const auto* spec = view.spec(job);
-    const auto claims = view.claims_of({job, index});
+    auto claims = view.claims_of({job, index});
+    std::erase_if(claims, [&](const Held& one) {
+        return spec != nullptr && placement::is_of_other_run(one.claim, *spec);
+    });
     const Held* held = speaking_claim(agent, claims);
     if (held == nullptr) {
         const auto reason = spec == nullptr ? std::nullopt : placement::waits_for(view, *spec);
@@ -297,8 +301,13 @@ std::optional<json> view_job(const ClusterView& agent, const std::string& name, 
     out["slots"] = slots_of(agent, name, *spec);
     out["replicas"] = out["slots"].size();
     out["release"] = api::release_json(api::release_status(out, now));
-    // A job with a trigger has no replicas between its runs, and keeps their number.
-    if (job::has_trigger(*spec) && !spec->global) out["replicas"] = spec->replicas;
+    if (job::has_trigger(*spec)) {
+        // It has no replicas between its runs, and a new version of it has none to replace.
+        out["replicas"] = spec->global ? placement::slots_when_running(agent.view(), *spec).size()
+                                       : std::size_t{spec->replicas};
+        out["release"] = api::release_json({.steady = true});
+    }
+    add_runs(agent, *spec, out);
     add_trigger(*spec, now, out);
     out["timezone_outdated"] = has_outdated_time_zone(*spec, now);
     add_release_details(agent, *spec, out);

@@ -55,7 +55,7 @@ std::string volume_away(const ClusterView& agent, const std::string& job, std::u
 std::string with_stale_copies(const ClusterView& cluster, const job::Spec& spec,
                               std::string remark) {
     std::set<job::VolumeId> ids;
-    for (const auto& wanted : placement::wanted_slots(cluster.view(), spec)) {
+    for (const auto& wanted : placement::slots_when_running(cluster.view(), spec)) {
         const auto of_replica = job::volumes_of(spec.container.mounts, wanted.index);
         ids.insert(of_replica.begin(), of_replica.end());
     }

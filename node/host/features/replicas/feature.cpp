@@ -23,7 +23,7 @@ constexpr auto kReplicaShapes = std::to_array<Shape>({
 constexpr auto kReplicaRoutes = std::to_array<Route>({
     {"POST", "/v1/slots/{name}/exec", Who::Holder, "", "command:[text] epoch?:number user?:text directory?:text environment?:[text] input?:flag terminal?:flag rows?:number columns?:number", "shoal-exec", "runs a command in the container of a replica", run_command},
     {"GET", "/v1/stats", Who::Member, "job:text", "", "node:text at_ns:number containers:[Usage]", "returns the resource usage of this node's containers", show_stats},
-    {"GET", "/v1/logs/{name}", Who::Member, "slot:number epoch:number raw:flag tail:number per_replica:flag since:text cursor:text wait_ms:number|text", "", "node:text job:text lines:[LogLine] gaps:[LogGap] containers:[LoggedContainer] cursor:text more:flag", "returns the logs of a job's containers on this node", show_logs},
+    {"GET", "/v1/logs/{name}", Who::Member, "slot:number epoch:number first_epoch:number last_epoch:number raw:flag tail:number per_replica:flag since:text cursor:text wait_ms:number|text", "", "node:text job:text lines:[LogLine] gaps:[LogGap] containers:[LoggedContainer] cursor:text more:flag", "returns the logs of a job's containers on this node", show_logs},
 });
 
 // clang-format on

@@ -64,6 +64,16 @@ Result<std::optional<std::uint64_t>> since_of(const http::Request& request, Wall
         "since: milliseconds since 1970, a time as 2026-01-31T10:00:00Z, or a duration as 1h30m");
 }
 
+Result<void> read_epoch_range(const http::Request& request, logs::Question& question) {
+    const auto first = number(request, "first_epoch", std::numeric_limits<placement::Epoch>::max());
+    if (!first) return fail(first.error());
+    const auto last = number(request, "last_epoch", std::numeric_limits<placement::Epoch>::max());
+    if (!last) return fail(last.error());
+    question.first_epoch = *first;
+    question.last_epoch = *last;
+    return {};
+}
+
 Result<Asked> read_question(const http::Request& request, const std::string& name, WallTime now) {
     if (!job::is_name(name)) {
         return fail(Errc::Malformed, "'" + name.substr(0, 64) + "' is not a valid job name");
@@ -88,6 +98,7 @@ Result<Asked> read_question(const http::Request& request, const std::string& nam
     if (*slot) out.question.slot = static_cast<std::uint32_t>(**slot);
     if (*tail) out.question.tail = static_cast<std::size_t>(**tail);
     if (*since) out.question.since_ms = static_cast<std::int64_t>(**since);
+    if (const auto read = read_epoch_range(request, out.question); !read) return fail(read.error());
     if (const auto cursor = request.query.find("cursor"); cursor != request.query.end()) {
         auto decoded = logs::decode_cursor(cursor->second);
         if (!decoded) return fail(decoded.error());

@@ -23,7 +23,7 @@ using placement::VolumeRecord;
 
 void add_slots_mounting(const placement::View& view, const job::Spec& spec, const job::Mount& mount,
                         const VolumeId& id, std::vector<std::string>& out) {
-    for (const auto& wanted : placement::wanted_slots(view, spec)) {
+    for (const auto& wanted : placement::slots_when_running(view, spec)) {
         if ((mount.shared ? 0 : wanted.index) != id.index) continue;
         auto slot = to_string(placement::SlotId{spec.name, wanted.index});
         if (out.empty() || out.back() != slot) out.push_back(std::move(slot));

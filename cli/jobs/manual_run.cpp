@@ -1,0 +1,219 @@
+#include "cli/jobs/manual_run.h"
+
+#include "cli/frame/write.h"
+#include "cli/jobs/job.h"
+#include "cli/jobs/log_line.h"
+#include "cli/jobs/log_nodes.h"
+#include "cli/jobs/named_jobs.h"
+#include "cli/text/text.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <ostream>
+#include <string>
+#include <utility>
+
+namespace shoal::cli {
+namespace {
+
+constexpr std::chrono::milliseconds kManualRunPoll{300};
+constexpr std::chrono::milliseconds kManualRunSilenceMax{10'000};  // an agent restarts within it
+
+struct ManualRunOptions {
+    std::string name{};
+    std::string at{};
+    bool detach = false;
+    bool no_deps = false;
+};
+
+// Follows the run that the write with the generation `request` has asked for.
+class ManualRunFollower {
+public:
+    ManualRunFollower(Context& context, std::string name, std::uint64_t request)
+        : context_(context),
+          name_(std::move(name)),
+          request_(request),
+          printer_(context, LogPrinter::Times::Off) {}
+
+    Outcome<Exit> follow() {
+        const auto begun = context_.world.now();
+        answered_at_ = begun;
+        for (;;) {
+            if (auto polled = poll(); !polled) return failed(polled.error());
+            if (run_.is_object() && text_at(run_, "state") != "running") return finish();
+            if (was_cancelled()) {
+                return failed({Exit::Conflict, wanted(),
+                               "the request was cancelled, because the job was stopped or changed "
+                               "on another node at the same time",
+                               history_hint()});
+            }
+            show_progress();
+            (void)show_output();
+            if (context_.flags.timeout && context_.world.now() - begun >= *context_.flags.timeout) {
+                return failed({Exit::TimedOut, wanted(),
+                               "the run has not ended, and continues in the background",
+                               history_hint()});
+            }
+            if (!context_.world.pause(kManualRunPoll)) {
+                say("stopped waiting; the run continues in the background");
+                return Exit::Interrupted;
+            }
+        }
+    }
+
+private:
+    [[nodiscard]] std::string wanted() const { return "run job '" + name_ + "'"; }
+
+    [[nodiscard]] std::string history_hint() const { return "shoal history " + name_ + " -o wide"; }
+
+    Outcome<void> poll() {
+        auto answer = context_.client.call({.wanted = wanted(), .path = job_path(name_)});
+        if (!answer) {
+            const bool may_return = answer.error().exit == Exit::Unreachable &&
+                                    context_.world.now() - answered_at_ < kManualRunSilenceMax;
+            if (may_return) return {};
+            return failed(answer.error());
+        }
+        answered_at_ = context_.world.now();
+        job_ = std::move(answer->body);
+        for (const auto& run : items_at(job_, "runs")) {
+            if (count_at(run, "request") == request_) run_ = run;
+        }
+        return {};
+    }
+
+    [[nodiscard]] bool was_cancelled() const {
+        return !run_.is_object() && count_at(job_, "generation") >= request_ &&
+               count_at(member(job_, "requested_run"), "request") != request_;
+    }
+
+    void say(const std::string& text) {
+        if (!context_.talkative() || std::exchange(last_said_, text) == text) return;
+        context_.world.err << printable(name_ + ": " + text) << '\n' << std::flush;
+    }
+
+    // Tells why the run has no replica yet.
+    void show_progress() {
+        const auto& slots = items_at(job_, "slots");
+        if (!run_.is_object() || slots.empty()) return;
+        const auto detail = text_at(slots.front(), "detail");
+        if (text_at(slots.front(), "node").empty() && !detail.empty()) say(detail);
+    }
+
+    // The output of a single replica is passed on without a prefix, each stream to its own.
+    void show_line(const LogLine& line) {
+        if (text_at(job_, "mode") == "global" || count_at(job_, "replicas") > 1) {
+            return printer_.print(line);
+        }
+        const bool is_error = line.stream == "stderr";
+        const bool is_terminal =
+            is_error ? context_.world.err_is_terminal : context_.world.out_is_terminal;
+        auto& stream = is_error ? context_.world.err : context_.world.out;
+        stream << (is_terminal ? tame(line.text) : line.text) << '\n';
+    }
+
+    // Returns true if there was any.
+    bool show_output() {
+        if (!context_.talkative() || !run_.is_object()) return false;
+        if (!logs_) {
+            const LogWish wish{.job = name_,
+                               .first_epoch = count_at(run_, "first_epoch"),
+                               .last_epoch = count_at(run_, "last_epoch")};
+            logs_.emplace(context_, wish, Until::Stopped);
+        }
+        if (!logs_->discover()) return false;
+        logs_->ask_all();
+        bool any = false;
+        while (const auto line = logs_->take()) {
+            show_line(*line);
+            any = true;
+        }
+        context_.world.out.flush();
+        return any;
+    }
+
+    Outcome<Exit> finish() {
+        // The last lines can reach their file a moment after the container's exit.
+        bool more = context_.talkative();
+        while (more) {
+            more = context_.world.pause(kManualRunPoll) && show_output();
+        }
+        const auto state = text_at(run_, "state");
+        const auto time = text_at(run_, "time");
+        if (!context_.talkative()) {
+            print(View{run_, {time}, {}, {}}, context_.flags.shape, context_.world.out);
+        }
+        if (is_set(run_, "twice")) warn(context_, "a replica of this run was started on two nodes");
+        if (state == "complete" || state == "twice") {
+            say("run " + time + " is complete");
+            return Exit::Ok;
+        }
+        const auto code = std::min<std::uint64_t>(count_at(run_, "exit_code"), 255);
+        return failed({code == 0 ? Exit::Unhealthy : static_cast<Exit>(code), wanted(),
+                       fmt::format("run {} did not complete: {}", time, text_at(run_, "detail")),
+                       history_hint()});
+    }
+
+    Context& context_;
+    std::string name_;
+    std::uint64_t request_;
+    LogPrinter printer_;
+    std::optional<LogNodes> logs_{};
+    Json job_{};
+    Json run_{};  // null until it has started
+    std::string last_said_{};
+    std::chrono::milliseconds answered_at_{};
+};
+
+Outcome<Exit> start_manual_run(Context& context, const ManualRunOptions& options) {
+    const auto wanted = "run job '" + options.name + "'";
+    const auto job = ask_of_job(context, job_word(options.name), [&](const std::string& name) {
+        return context.client.call({.wanted = wanted, .path = job_path(name)});
+    });
+    if (!job) return failed(job.error());
+    const auto name = text_at(job->body, "name");
+    // An older agent does not know the route, and has no job with a trigger.
+    if (!job->body.contains("trigger")) {
+        return failed({Exit::Conflict, wanted, "only scheduled and manual jobs have runs",
+                       "to start its replicas again: shoal restart " + name});
+    }
+    Json body = Json::object();
+    if (!options.at.empty()) body["at"] = options.at;
+    if (options.no_deps) body["no_deps"] = true;
+    const auto answer =
+        write(context,
+              {.wanted = wanted, .method = "POST", .path = job_path(name) + "/run", .body = body});
+    if (!answer) return failed(answer.error());
+    if (options.detach) {
+        show_written(context, *answer, name, fmt::format("run of '{}' requested", printable(name)));
+        return Exit::Ok;
+    }
+    if (context.world.heed_interrupt) context.world.heed_interrupt();
+    return ManualRunFollower{context, name, count_at(*answer, "generation")}.follow();
+}
+
+}  // namespace
+
+void add_manual_run_command(Program& program, CLI::App& group) {
+    auto options = std::make_shared<ManualRunOptions>();
+    auto command =
+        program.command(group, "run", "run a scheduled or manual job now, and show its output",
+                        [options](Context& context) { return start_manual_run(context, *options); },
+                        {.acks = true, .objects = Objects::Jobs});
+    command.add_option("NAME", options->name, "name of the job").required();
+    command.add_flag("-d,--detach", options->detach, "do not wait for the run");
+    command.add_flag("--no-deps", options->no_deps,
+                     "do not run or wait for the jobs that this job depends on");
+    command
+        .add_option("--at", options->at,
+                    "value of SHOAL_RUN_TIME, such as 2027-03-02T02:00:00+08:00; the run waits "
+                    "for a time in the future")
+        .type_name("TIME");
+}
+
+}  // namespace shoal::cli

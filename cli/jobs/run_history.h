@@ -1,0 +1,16 @@
+// The runs of a scheduled or manual job. `job` is always the answer to GET /v1/jobs/NAME.
+#pragma once
+
+#include "cli/frame/context.h"
+
+#include <string>
+
+namespace shoal::cli {
+
+// Prints the job's runs, the newest first, in the format that the flags ask for.
+Outcome<Exit> show_run_history(Context& context, const Json& job);
+
+// Returns the newest run that was started and that `word` names: "last", or its time.
+[[nodiscard]] Outcome<Json> find_started_run(const Json& job, const std::string& word);
+
+}  // namespace shoal::cli

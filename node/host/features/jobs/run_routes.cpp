@@ -1,0 +1,106 @@
+#include "node/host/features/jobs/run_routes.h"
+
+#include "node/api/values.h"
+#include "node/host/core/node_names.h"
+#include "node/host/features/jobs/operations.h"
+#include "node/host/router/answers.h"
+#include "node/host/router/requests.h"
+#include "node/host/sys/clock.h"
+#include "placement/runs/run_rules.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+namespace shoal::host {
+namespace {
+
+Result<job::RunRequest> run_request_in(const nlohmann::json& body) {
+    job::RunRequest out;
+    for (const auto& field : body.items()) {
+        const auto& value = field.value();
+        if (field.key() == "no_deps" && value.is_boolean()) {
+            out.no_deps = value.get<bool>();
+            continue;
+        }
+        if (field.key() != "at") {
+            return fail(Errc::Malformed,
+                        R"(expected an object with "at": TIME, "no_deps": BOOLEAN, or neither)");
+        }
+        const auto time = api::parse_time(value.is_string() ? value.get<std::string>() : "");
+        if (!time || time->ms <= 0 || time->ms > job::kLatestTime * 1000) {
+            return fail(Errc::Malformed,
+                        "at: expected a time with its zone, such as 2027-03-02T02:00:00+08:00");
+        }
+        out.at_ms = time->ms;
+    }
+    return out;
+}
+
+// The node of a run in progress is that of its first replica that runs.
+NodeId node_of_run(const placement::View& view, const job::Spec& spec,
+                   const placement::RunRecord& run) {
+    if (run.state != placement::RunState::Running) return run.node;
+    for (const auto& [slot, claims] : view.claims_of_job(spec.name)) {
+        for (const auto& [owner, claim] : claims) {
+            const bool runs = is_live(claim.state) && view.is_present(owner.first);
+            if (runs && claim.run == run.time_ms) return owner.first;
+        }
+    }
+    return {};
+}
+
+nlohmann::json view_run(const ClusterView& cluster, const job::Spec& spec,
+                        const placement::RunRecord& run) {
+    const NodeId node = node_of_run(cluster.view(), spec, run);
+    nlohmann::json out{{"time", placement::format_run_time(run.for_ms, run.utc_offset)},
+                       {"state", std::string{to_string(run.state)}},
+                       {"detail", run.why},
+                       {"twice", run.twice},
+                       {"node", node == NodeId{} ? std::string{} : display_name(cluster, node)}};
+    if (!was_started(run)) return out;
+    out["started"] = show_time(WallTime{run.started_ms});
+    out["first_epoch"] = run.first_epoch;
+    out["last_epoch"] = run.first_epoch + placement::kEpochsPerRun - 1;
+    if (run.request != 0) out["request"] = run.request;
+    if (run.ended_ms != 0) out["took_ms"] = std::max(run.ended_ms, run.started_ms) - run.started_ms;
+    if (has_succeeded(run) || run.exit_code != 0) out["exit_code"] = run.exit_code;
+    return out;
+}
+
+}  // namespace
+
+void request_run(const Call& call) {
+    const auto options = write_options_of(call.request);
+    if (!options) return call.respond(error(options.error()));
+    const auto run = run_request_in(call.body);
+    if (!run) return call.respond(error(run.error()));
+    const jobs::ChangeRequest request{.name = call.name, .action = jobs::Action::Run, .run = *run};
+    jobs::change(call.member(), call.caller, request, *options, answering(call, "name", call.name));
+}
+
+void add_run_summary(const ClusterView& cluster, const job::Spec& spec, nlohmann::json& out) {
+    if (!job::has_trigger(spec)) return;
+    const placement::Note& note = cluster.view().notes.joined(spec.name);
+    const auto last = std::find_if(note.runs.begin(), note.runs.end(), [](const auto& run) {
+        return run.state != placement::RunState::Skipped;
+    });
+    if (last != note.runs.end()) out["last_run"] = view_run(cluster, spec, *last);
+    if (!placement::has_pending_request(spec, note)) return;
+    const job::RunRequest& request = spec.trigger.request;
+    out["requested_run"] = {
+        {"request", request.generation},
+        {"time", placement::format_run_time(std::max(request.time_ms, request.at_ms), 0)}};
+}
+
+void add_runs(const ClusterView& cluster, const job::Spec& spec, nlohmann::json& out) {
+    if (!job::has_trigger(spec)) return;
+    add_run_summary(cluster, spec, out);
+    auto runs = nlohmann::json::array();
+    for (const auto& run : cluster.view().notes.joined(spec.name).runs) {
+        runs.push_back(view_run(cluster, spec, run));
+    }
+    out["runs"] = std::move(runs);
+}
+
+}  // namespace shoal::host
