@@ -86,12 +86,12 @@ std::vector<std::string> downgrade(job::Spec& spec) {
 void add_refusals(const compose::Service& service, const std::string& node,
                   std::vector<std::string>& out) {
     for (const auto& name : unreleased_members(service.job)) {
-        out.push_back(fmt::format(
-            "services.{}: {}: node {} runs an older shoal, which does not support it", service.name,
-            name == "templates" ? "a template in 'hostname'"
-            : name == "ttl_ms"  ? "--ttl"
-                                : name,
-            node));
+        out.push_back(fmt::format("{}: {}: node {} runs an older shoal, which does not support it",
+                                  path_in_file(service),
+                                  name == "templates" ? "a template in 'hostname'"
+                                  : name == "ttl_ms"  ? "--ttl"
+                                                      : name,
+                                  node));
     }
 }
 
@@ -115,9 +115,9 @@ Outcome<void> adapt_to_older_nodes(Context& context, ComposeFile& file) {
         if (is_sealed(jobs->body, compose::job_name(file.project.name, service.name))) continue;
         for (const auto& loss : downgrade(service.job)) {
             warnings.push_back(
-                fmt::format("services.{}: node {} runs an older shoal, so {}; upgrade it and run "
+                fmt::format("{}: node {} runs an older shoal, so {}; upgrade it and run "
                             "'shoal up' again",
-                            service.name, node, loss));
+                            path_in_file(service), node, loss));
         }
         add_refusals(service, node, refusals);
     }

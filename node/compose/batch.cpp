@@ -188,13 +188,14 @@ void turn_restart_into_retries(const Value& keys, Service& out, Problems& proble
 
 }  // namespace
 
-void move_jobs_to_services(Value& root, Problems& problems) {
+std::set<std::string> move_jobs_to_services(Value& root, Problems& problems) {
+    std::set<std::string> moved;
     const Value jobs = at(root, "jobs");
     std::erase_if(root.members, [](const Member& member) { return member.key == "jobs"; });
     if (is_said(jobs) && jobs.kind != Value::Kind::Map) {
         problems.unfit(jobs, "jobs", "a map, such as NAME: {image: ..., triggers: {manual: true}}");
     }
-    if (jobs.members.empty()) return;
+    if (jobs.members.empty()) return moved;
     if (root.find("services") == nullptr) root.members.push_back({"services", jobs.mark, Value{}});
     Value& services = std::find_if(root.members.begin(), root.members.end(), [](const Member& one) {
                           return one.key == "services";
@@ -208,6 +209,35 @@ void move_jobs_to_services(Value& root, Problems& problems) {
         }
         check_job_entry(entry, problems);
         services.members.push_back(entry);
+        moved.insert(entry.key);
+    }
+    return moved;
+}
+
+void name_job_entries(const std::set<std::string>& jobs, std::vector<Problem>& messages) {
+    constexpr std::string_view kGroup = "services.";
+    for (Problem& message : messages) {
+        const auto begin = message.what.find(kGroup);
+        if (begin == std::string::npos || (begin != 0 && message.what[begin - 1] != ' ')) continue;
+        const std::string rest = message.what.substr(begin + kGroup.size());
+        const auto is_named = [&](const std::string& name) {
+            return rest.starts_with(name) && rest.find_first_of(".:; ", name.size()) == name.size();
+        };
+        if (std::any_of(jobs.begin(), jobs.end(), is_named)) {
+            message.what.resize(begin);
+            message.what.append("jobs.").append(rest);
+        }
+    }
+}
+
+void name_job_entries(const std::set<std::string>& jobs, Project& project) {
+    name_job_entries(jobs, project.remarks);
+    for (Service& service : project.services) {
+        service.is_job = jobs.contains(service.name);
+        name_job_entries(jobs, service.privileges);
+    }
+    for (Finding& finding : project.findings) {
+        if (is_of_a_service(finding) && jobs.contains(finding.path[1])) finding.path[0] = "jobs";
     }
 }
 

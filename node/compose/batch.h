@@ -4,12 +4,19 @@
 
 #include "node/compose/project.h"
 
+#include <set>
+#include <string>
 #include <vector>
 
 namespace shoal::compose {
 
 // Moves the entries of `jobs` into `services`, where their key `triggers` tells them apart.
-void move_jobs_to_services(Value& root, Problems& problems);
+// Returns their names.
+[[nodiscard]] std::set<std::string> move_jobs_to_services(Value& root, Problems& problems);
+
+// These turn "services.NAME" back into "jobs.NAME" in what is reported about those entries.
+void name_job_entries(const std::set<std::string>& jobs, std::vector<Problem>& messages);
+void name_job_entries(const std::set<std::string>& jobs, Project& project);
 
 // Call after the service's mode, replicas and restart policy were read.
 void read_batch(const Value& keys, const Surroundings& around, Service& out, Problems& problems,

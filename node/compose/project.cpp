@@ -56,7 +56,7 @@ public:
         if (!read_root() || !resolve_name()) return failed();
         const auto unhonoured = find_unhonoured(out_.root, problems_);
         out_.findings.insert(out_.findings.end(), unhonoured.begin(), unhonoured.end());
-        move_jobs_to_services(out_.root, problems_);
+        job_entries_ = move_jobs_to_services(out_.root, problems_);
         read_services();
         check_batches(out_, problems_);
         revert_first_release_keys(out_, as_before_);
@@ -66,6 +66,7 @@ public:
         if (!problems_.empty()) return failed();
         imply_restart(out_);
         add_remarks(out_);
+        name_job_entries(job_entries_, out_);
         sort_by_place(out_.remarks);
         // What several services extend is read for each of them.
         const auto twice = std::unique(out_.remarks.begin(), out_.remarks.end());
@@ -96,6 +97,7 @@ public:
 private:
     tl::unexpected<std::vector<Problem>> failed() {
         auto problems = problems_.take();
+        name_job_entries(job_entries_, problems);
         for (auto& problem : problems) {
             problem.file = documents_.name_of(problem.mark);
         }
@@ -369,6 +371,7 @@ private:
     Problems problems_{};
     Documents documents_;
     Variables variables_{};
+    std::set<std::string> job_entries_{};  // the names under the top-level `jobs`
     std::map<std::string, std::shared_ptr<const Variables>> own_variables_{};  // of services
     std::map<std::string, std::string> jobs_{};  // name of a job to its service's
     // Volumes to the services that mount them, whether a profile wants these or not: what a volume

@@ -98,7 +98,11 @@ job::UpdatePolicy read_policy_section(const Value& deploy, const std::string& na
         out.findings.push_back(std::move(*left_out));
         return {};
     }
-    return PolicyReader{section, name, problems}.read();
+    job::UpdatePolicy policy = PolicyReader{section, name, problems}.read();
+    if (!job::is_batch(out.job)) return policy;
+    out.findings.push_back({path, section.mark, Treatment::Warned,
+                            "a batch or scheduled job has no rolling updates or rollbacks"});
+    return {};
 }
 
 // What the old and the new replica cannot have at the same time; empty if there is nothing.

@@ -50,6 +50,22 @@ TEST(ComposeJobs, AreRenderedAsJobsAgain) {
     EXPECT_EQ(loaded(rendered.dump()).services.at(1).job, project.services.at(1).job);
 }
 
+TEST(ComposeJobs, AreReportedUnderTheirOwnKey) {
+    const auto project = loaded(std::string{R"(
+jobs:
+  a:
+    image: x
+    triggers: {manual: true}
+    restart: on-failure
+    deploy: {update_config: {failure_action: rollback}}
+)"});
+    EXPECT_EQ(project.services.at(0).job.update, job::UpdatePolicy{});
+    ASSERT_EQ(project.findings.size(), 1U);
+    EXPECT_EQ(to_string(project.findings[0].path), "jobs.a.deploy.update_config");
+    ASSERT_EQ(project.remarks.size(), 1U);
+    EXPECT_THAT(project.remarks[0].what, HasSubstr("jobs.a: a replica that fails"));
+}
+
 TEST(ComposeJobs, AreMergedLikeServices) {
     auto source = source_of(
         "jobs: {a: {image: x, command: [one], triggers: {schedule: ['@daily']}, uts: host}}\n");
