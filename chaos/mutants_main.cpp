@@ -13,6 +13,7 @@
 #include "chaos/older_node.h"
 #include "chaos/release_run.h"
 #include "chaos/run.h"
+#include "chaos/schedules.h"
 #include "node/base/mutant.h"
 
 #include <algorithm>
@@ -130,6 +131,24 @@ const std::vector<Case>& cases() {
         {Mutant::IgnoreParallelism, "IgnoreParallelism", {"S73"}, 3, false, run_batches},
         {Mutant::ForgetAttempts, "ForgetAttempts", {"S74"}, 3, false, run_batches},
         {Mutant::IgnoreTimeout, "IgnoreTimeout", {"L25"}, 3, false, run_batches},
+        {Mutant::TickBeforeSync,
+         "TickBeforeSync",
+         {"S89"},
+         3,
+         false,
+         run_schedule_story<ScheduleStory::KeptPartitions>},
+        {Mutant::AwardBeforeNote,
+         "AwardBeforeNote",
+         {"S86"},
+         3,
+         false,
+         run_schedule_story<ScheduleStory::ClocksGoBack>},
+        {Mutant::RepeatTheHour,
+         "RepeatTheHour",
+         {"S88"},
+         3,
+         false,
+         run_schedule_story<ScheduleStory::ClocksGoBack>},
         {Mutant::DrainStopsFirst, "DrainStopsFirst", {"S75", "S9"}, 4, false, run_maintenance},
         {Mutant::ForgetCordon, "ForgetCordon", {"S76"}, 4, false, run_maintenance},
         {Mutant::VerdictForAnyTemplate,

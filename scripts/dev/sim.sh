@@ -22,7 +22,7 @@ sim() {
 # How much a simulated node costs; --long adds the large cluster, which takes many minutes.
 bench() {
     case ${1:-} in
-        first-light | membership | images | network | registry)
+        first-light | membership | images | network | registry | schedules)
             "bench_${1/-/_}" "${@:2}"
             return
             ;;
@@ -75,6 +75,14 @@ bench_registry() {
     as_root 'measuring in a network of its own' env ETCD="$found/bin/etcd" WRK="$found/bin/wrk" \
         DNSPERF="$found/bin/dnsperf" UNBOUND="$found/sbin/unbound" LD_LIBRARY_PATH="$found/lib/x86_64-linux-gnu" \
         tests/bench/alone.py registry_rounds.py "$@"
+}
+
+# Ticks under kills, and what idle schedules cost.
+bench_schedules() {
+    need build
+    compile release shoal >&2
+    SHOAL="$root/build/release/cli/shoal" PYTHONPATH="$root/tests/process" PYTHONDONTWRITEBYTECODE=1 \
+        python3 "$root/tests/bench/schedules.py" "$@"
 }
 
 bench_sim() {

@@ -128,13 +128,17 @@ class Counts(ProcessTest):
         agent = Agent(self)
         self.assert_flat(agent.counts_at(FEW), agent.counts_at(MANY))
 
-    def idle_minute(self, jobs):
+    def idle_minute(self, jobs, *cron):
         profile = os.path.join(self.root, f"idle-{jobs}")
-        subprocess.run([*callgrind(profile), os.environ["SHOAL_IDLE_MINUTE"], str(jobs)], check=True)
-        return {"an idle minute": instructions(profile, 1, f"an idle minute {jobs}")}
+        subprocess.run([*callgrind(profile), os.environ["SHOAL_IDLE_MINUTE"], str(jobs), *cron], check=True)
+        name = "an idle minute of schedules" if cron else "an idle minute"
+        return {name: instructions(profile, 1, f"{name} {jobs}")}
 
     def test_an_idle_minute_of_three_simulated_nodes(self):
         self.assert_flat(self.idle_minute(FEW), self.idle_minute(MANY))
+
+    def test_an_idle_minute_between_the_ticks_of_schedules(self):
+        self.assert_flat(self.idle_minute(FEW, "0 2 * * *"), self.idle_minute(MANY, "0 2 * * *"))
 
 
 if __name__ == "__main__":

@@ -1,0 +1,286 @@
+#include "chaos/schedules.h"
+
+#include "chaos/workload.h"
+#include "placement/notes/note_keeper.h"
+
+#include <chrono>
+#include <map>
+#include <set>
+#include <string>
+#include <tuple>
+#include <utility>
+#include <variant>
+#include <vector>
+
+namespace shoal::chaos {
+namespace {
+
+constexpr Host kScheduleHosts = 3;
+
+// Its replicas succeed after 3 s.
+job::Spec triggered_job(const std::string& name, const std::string& cron) {
+    job::Spec spec{.name = name};
+    spec.container.image = "once";
+    spec.container.stop_grace_ms = 500;
+    spec.restart = job::RestartPolicy::Never;
+    if (cron.empty()) {
+        spec.manual = job::ManualStart::Only;
+    } else {
+        spec.schedule.push_back({.cron = cron});
+    }
+    return spec;
+}
+
+// Checks the containers that start against the runs that any node has recorded.
+class ScheduleOracle final : public Observer {
+public:
+    ScheduleOracle(Cluster& cluster, Oracles& oracles, Workload& workload, ScheduleStory story)
+        : cluster_(cluster), oracles_(oracles), workload_(workload), story_(story) {}
+
+    void stepped(Instant now, const Machine& machine, const agent::Input& input,
+                 const agent::Effects& effects) override {
+        workload_.stepped(now, machine, input, effects);
+        for (const auto& effect : effects) {
+            std::visit([&](const auto& one) { this->check(machine, one); }, effect);
+        }
+    }
+
+    void container_runs(Instant now, const Machine& machine,
+                        const placement::ContainerId& id) override {
+        workload_.container_runs(now, machine, id);
+        const std::int64_t run = run_of_.at({machine.host, id});
+        const int starts = ++starts_[{id.slot.job, run, id.slot.index}];
+        if (story_ == ScheduleStory::HostKills || story_ == ScheduleStory::Partitions) return;
+        if (starts > 1) {
+            oracles_.fail("S85", to_string(id.slot) + " starts twice for " + std::to_string(run));
+        }
+        if (id.slot.job == "report" && !has_finished("settle", run)) {
+            oracles_.fail("S87", "report starts before settle for " + std::to_string(run));
+        }
+    }
+
+    void check_passed(Instant now, const Machine& machine,
+                      const placement::ContainerId& id) override {
+        workload_.check_passed(now, machine, id);
+    }
+
+    // L34: each tick in that time has a final record, and at least half of them have run.
+    void check_ticks(const std::string& job, std::int64_t period_ms, WallTime from, WallTime to) {
+        std::int64_t balance = 0;
+        for (auto time = (from.ms / period_ms + 1) * period_ms; time <= to.ms; time += period_ms) {
+            const auto found = records_[job].find(time);
+            if (found == records_[job].end() ||
+                found->second.state == placement::RunState::Running) {
+                return oracles_.fail("L34", job + " has no result for " + std::to_string(time));
+            }
+            const bool has_run = starts_.contains({job, time, 0U});
+            if (has_succeeded(found->second) && !has_run) {
+                return oracles_.fail("L34", job + " has not run for " + std::to_string(time));
+            }
+            balance += has_run ? 1 : -1;
+        }
+        if (balance < 0) oracles_.fail("L34", "most ticks of " + job + " have not run");
+    }
+
+    [[nodiscard]] std::size_t all_starts() const { return starts_.size(); }
+
+private:
+    void check(const Machine& /*machine*/, const auto& /*effect*/) {}
+
+    void check(const Machine& /*machine*/, const agent::FactChanged& changed) {
+        if (!changed.key.starts_with(placement::kNotePrefix) || !changed.value) return;
+        auto& known = records_[changed.key.substr(placement::kNotePrefix.size())];
+        const auto note = placement::decode_note(changed.value->view());
+        if (!note) return oracles_.fail("S86", changed.key + " does not decode");
+        for (const auto& run : note->runs) {
+            auto& record = known.try_emplace(run.time_ms, run).first->second;
+            const std::vector<placement::RunRecord> both{record, run};
+            record = placement::join_runs(both, {}).front();
+        }
+    }
+
+    void check(const Machine& machine, const agent::StartContainer& start) {
+        const auto* promise = machine.agent->placement().ledger().find(start.id);
+        run_of_[{machine.host, start.id}] = promise == nullptr ? 0 : promise->spec.run.time_ms;
+    }
+
+    // S86: no node asks for bids for a run that is in nobody's log.
+    void check(const Machine& machine, const agent::Transmit& sent) {
+        const auto* market = std::get_if<placement::Message>(&sent.message);
+        if (market == nullptr) return;
+        const auto* request = std::get_if<placement::BidRequest>(market);
+        if (request == nullptr) return;
+        const auto* spec = machine.agent->placement().view().spec(request->job);
+        if (spec != nullptr && !records_[spec->name].contains(spec->run.time_ms)) {
+            oracles_.fail("S86", machine.facts.name + " places " + spec->name + " before its note");
+        }
+    }
+
+    // S89: no node starts a run while it has not synced with a member that has just returned.
+    void check(const Machine& machine, const agent::SlotDecided& decided) {
+        if (story_ != ScheduleStory::KeptPartitions || !decided.sentence.ends_with(": running")) {
+            return;
+        }
+        for (const auto& [peer, since] : machine.agent->placement().view().unsynced) {
+            if (cluster_.now() - since >= placement::NoteKeeper::kSyncWaitMax) continue;
+            oracles_.fail("S89", machine.facts.name + " starts a run before it has synced");
+        }
+    }
+
+    // Whether both replicas of the step have started for that run, and none of them runs any more.
+    [[nodiscard]] bool has_finished(const std::string& job, std::int64_t run) const {
+        for (const auto& machine : cluster_.machines()) {
+            for (const auto& [id, container] : machine->containers) {
+                if (id.slot.job == job && run_of_.at({machine->host, id}) == run) return false;
+            }
+        }
+        return starts_.contains({job, run, 0U}) && starts_.contains({job, run, 1U});
+    }
+
+    Cluster& cluster_;
+    Oracles& oracles_;
+    Workload& workload_;
+    ScheduleStory story_;
+    std::map<std::string, std::map<std::int64_t, placement::RunRecord>> records_;
+    std::map<std::pair<Host, placement::ContainerId>, std::int64_t> run_of_;
+    std::map<std::tuple<std::string, std::int64_t, std::uint32_t>, int> starts_;  // job, run, slot
+};
+
+class ScheduleRun {
+public:
+    ScheduleRun(ScheduleStory story, std::uint64_t seed)
+        : cluster_{{.nodes = kScheduleHosts, .hash = false}, seed},
+          oracles_{cluster_},
+          workload_{cluster_, oracles_, Random{seed}},
+          oracle_{cluster_, oracles_, workload_, story},
+          random_{seed},
+          story_(story) {
+        cluster_.set_observer(&oracle_);
+    }
+
+    std::optional<Violation> run() {
+        cluster_.boot_all();
+        cluster_.run_for(std::chrono::seconds{5});
+        if (story_ == ScheduleStory::ClocksGoBack) {
+            set_clocks_back();
+        } else if (story_ == ScheduleStory::KeptPartitions) {
+            partition_around_ticks();
+        } else {
+            tick_under_faults();
+        }
+        oracles_.check_cluster();
+        return oracles_.violation();
+    }
+
+private:
+    [[nodiscard]] WallTime wall() const { return cluster_.wall(*cluster_.machines().front()); }
+
+    void run_up_to(std::uint64_t ms) {
+        cluster_.run_for(
+            std::chrono::milliseconds{200 + static_cast<std::int64_t>(random_.below(ms))});
+    }
+
+    void inject_fault() {
+        const auto host = static_cast<Host>(random_.below(kScheduleHosts));
+        if (story_ == ScheduleStory::AgentKills) {
+            // The exit of a container that is not on disk yet dies with the agent.
+            (void)cluster_.run_until(
+                [&] { return cluster_.machine(host).synced_until < cluster_.now(); },
+                std::chrono::seconds{5}, std::chrono::milliseconds{1});
+            cluster_.kill_agent(host);
+            run_up_to(8'000);
+        } else if (story_ == ScheduleStory::HostKills) {
+            cluster_.kill_host(host);
+            run_up_to(30'000);
+        } else {
+            cluster_.network().partition({{host, 1}});
+            run_up_to(40'000);
+            return cluster_.network().heal();
+        }
+        cluster_.boot(host);
+    }
+
+    void tick_under_faults() {
+        auto settle = triggered_job("settle", "");
+        settle.replicas = 2;
+        settle.batch.parallelism = 1;
+        auto report = triggered_job("report", "@every 30s");
+        report.after.push_back({.job = "settle", .condition = job::After::Condition::Complete});
+        workload_.submit(0, settle);
+        workload_.submit(1, report);
+        workload_.submit(2, triggered_job("pulse", "@every 10s"));
+        cluster_.run_for(std::chrono::seconds{1});
+        const WallTime from = wall();
+        const WallTime to{from.ms + (story_ == ScheduleStory::AgentKills ? 2'000'000 : 600'000)};
+        while (wall() < to && !oracles_.violation()) {
+            run_up_to(40'000);
+            inject_fault();
+        }
+        cluster_.run_for(std::chrono::seconds{90});
+        oracle_.check_ticks("pulse", 10'000, from, to);
+        oracle_.check_ticks("report", 30'000, from, to);
+        check_growth();
+    }
+
+    // L35: a slot keeps the claims of its last runs only.
+    void check_growth() {
+        for (const auto& machine : cluster_.machines()) {
+            for (const auto& [slot, claims] : machine->agent->placement().view().claims) {
+                if (claims.size() > 3) oracles_.fail("L35", to_string(slot) + " keeps old claims");
+            }
+        }
+    }
+
+    // First no side has a majority, and then each node is alone in turn. No partition begins in the
+    // seconds of a tick.
+    void partition_around_ticks() {
+        auto spec = triggered_job("pulse", "* * * * *");
+        spec.on_partition = job::OnPartition::Keep;
+        workload_.submit(0, spec);
+        const WallTime from = wall();
+        for (Host round = 0; round <= kScheduleHosts; ++round) {
+            cluster_.run_for(std::chrono::milliseconds{75'000 - wall().ms % 60'000});
+            if (round == 0) {
+                cluster_.network().partition({{0, 1}, {1, 2}});
+            } else {
+                cluster_.network().partition({{round - 1, 1}});
+            }
+            cluster_.run_for(std::chrono::seconds{55});
+            run_up_to(10'000);
+            cluster_.network().heal();
+        }
+        const WallTime to = wall();
+        cluster_.run_for(std::chrono::seconds{90});
+        oracle_.check_ticks("pulse", 60'000, from, to);
+    }
+
+    // S88. The zone's clocks go back by two minutes, half a minute after the daily tick.
+    void set_clocks_back() {
+        const job::UnixSeconds tick = (wall().ms / 60'000 + 1) * 60;
+        const job::UnixSeconds local = (tick + 120) % job::kSecondsPerDay;
+        auto spec = triggered_job("daily", std::to_string(local / 60 % 60) + " " +
+                                               std::to_string(local / 3600) + " * * *");
+        spec.schedule.front().offsets.push_back({0, 120});
+        spec.schedule.front().offsets.push_back({tick + 30, 0});
+        workload_.submit(0, spec);
+        cluster_.run_for(std::chrono::minutes{4});
+        if (oracle_.all_starts() != 1) {
+            oracles_.fail("S88", "daily has " + std::to_string(oracle_.all_starts()) + " runs");
+        }
+    }
+
+    Cluster cluster_;
+    Oracles oracles_;
+    Workload workload_;
+    ScheduleOracle oracle_;
+    Random random_;
+    ScheduleStory story_;
+};
+
+}  // namespace
+
+std::optional<Violation> run_schedules(ScheduleStory story, std::uint64_t seed) {
+    return ScheduleRun{story, seed}.run();
+}
+
+}  // namespace shoal::chaos
