@@ -17,6 +17,7 @@
 #include "chaos/release_run.h"
 #include "chaos/reload_run.h"
 #include "chaos/run.h"
+#include "chaos/schedules.h"
 #include "node/base/mutant.h"
 
 #include <algorithm>
@@ -137,6 +138,24 @@ const std::vector<Case>& cases() {
         {Mutant::AnyCompletionCounts, "AnyCompletionCounts", {"S99"}, 3, false, run_hooks},
         {Mutant::ProveUnverified, "ProveUnverified", {"S100"}, 3, false, run_hooks},
         {Mutant::HoleWaitsForHook, "HoleWaitsForHook", {"L40"}, 3, false, run_hooks},
+        {Mutant::TickBeforeSync,
+         "TickBeforeSync",
+         {"S89"},
+         3,
+         false,
+         run_schedule_story<ScheduleStory::KeptPartitions>},
+        {Mutant::AwardBeforeNote,
+         "AwardBeforeNote",
+         {"S86"},
+         3,
+         false,
+         run_schedule_story<ScheduleStory::ClocksGoBack>},
+        {Mutant::RepeatTheHour,
+         "RepeatTheHour",
+         {"S88"},
+         3,
+         false,
+         run_schedule_story<ScheduleStory::ClocksGoBack>},
         {Mutant::DrainStopsFirst, "DrainStopsFirst", {"S75", "S9"}, 4, false, run_maintenance},
         {Mutant::ForgetCordon, "ForgetCordon", {"S76"}, 4, false, run_maintenance},
         {Mutant::VerdictForAnyTemplate,

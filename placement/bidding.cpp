@@ -8,6 +8,7 @@
 #include "placement/publishing.h"
 #include "placement/releases/canary.h"
 #include "placement/releases/rules.h"
+#include "placement/runs/run_rules.h"
 #include "placement/slots.h"
 
 #include <algorithm>
@@ -217,6 +218,7 @@ std::optional<RefusedSlot> Executor::refusal(const Award& award, const AwardedSl
         if (stale) return because(Refusal::StaleSpec);
     }
     if (!may_have(award.spec, wanted.index, view_.self)) return because(Refusal::StaleSpec);
+    if (const auto why = run_refusal(view_, award.spec, wanted.index)) return because(*why);
     if (wanted.epoch <= no.highest_epoch && !SHOAL_MUTANT(AcceptLowerEpoch)) {
         return because(Refusal::LowerEpoch);
     }
@@ -238,6 +240,7 @@ std::optional<RefusedSlot> Executor::refusal(const Award& award, const AwardedSl
     }
     for (const Held& held : view_.claims_of(slot)) {
         if (!is_live(held.claim.state) || held.claim.canary != as_canary) continue;
+        if (is_of_other_run(held.claim, award.spec)) continue;
         // A healthy replica of a newer template runs: the awarded one would be stopped as soon as
         // it ran.
         const bool newer_runs =

@@ -80,7 +80,8 @@ Claim Executor::claim_of(const Promise& promise, const Run& run) const {
             .waits_for_stop = run.waits_for_stop,
             .canary = canary,
             .reload_shape = reload_shape(promise.spec),
-            .reload = run.reload};
+            .reload = run.reload,
+            .run = promise.spec.run.time_ms};
 }
 
 void Executor::say(const ContainerId& id, Effects& out) const {
@@ -267,7 +268,7 @@ void Executor::exited(Instant now, const ContainerId& id, const ContainerReport&
                       Effects& out) {
     Run& run = runs_.change(id);
     if (Promise& promise = *ledger_.find(id); job::is_batch(promise.spec)) {
-        const auto result = end_attempt(promise, report);
+        const auto result = end_attempt(promise, report, trouble_.empty());
         if (!result) return;
         run.times_out = kNever;
         run.exit_code = result->exit_code;

@@ -143,7 +143,8 @@ private:
         WallTime since{};
         ReloadStatus reload{};
         ReplicaMonitor monitor{};
-        bool waits_for_stop = false;  // see Claim
+        bool waits_for_stop = false;   // see Claim
+        bool waits_for_claim = false;  // see awaits_own_claim()
         HookRunner hooks{};
     };
 

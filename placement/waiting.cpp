@@ -1,6 +1,7 @@
 #include "placement/waiting.h"
 
 #include "placement/hooks/hook_jobs.h"
+#include "placement/runs/run_rules.h"
 #include "placement/slots.h"
 
 #include <algorithm>
@@ -115,17 +116,38 @@ std::optional<std::string> waits_for(const View& view, const After& after) {
     return text;
 }
 
+// What the run `time_ms` waits for. A job with a trigger is a step of its chain, and runs for it.
+std::optional<std::string> run_waits_for(const View& view, const After& after,
+                                         std::int64_t time_ms) {
+    const job::Spec* step = view.spec(after.job);
+    if (step == nullptr || !job::has_trigger(*step)) return waits_for(view, after);
+    const RunRecord* run = run_of_step(view, after.job, time_ms);
+    if (run != nullptr && step->run.in_progress && step->run.time_ms == run->time_ms &&
+        after.condition != After::Condition::Complete) {
+        return waits_for(view, after);
+    }
+    const bool has_ended =
+        run == nullptr ? job::is_suspended(*step) : run->state != RunState::Running;
+    if ((run != nullptr && has_succeeded(*run)) || (has_ended && !after.required)) {
+        return std::nullopt;
+    }
+    return "waiting for " + after.job + std::string{aim_of(after.condition)};
+}
+
 }  // namespace
 
 std::optional<std::string> waits_for(const View& view, const job::Spec& spec) {
     if (auto reason = waits_for_service(view, spec)) return reason;
-    if (spec.after.empty() || view.has_begun(spec)) return std::nullopt;
+    if (spec.after.empty()) return std::nullopt;
+    const std::int64_t run = spec.run.time_ms;
+    if (run == 0 ? view.has_begun(spec) : is_past_dependencies(view, spec)) return std::nullopt;
     // A rollback does not wait: the migration of the release that it undoes may have failed.
     const job::ReleaseInfo& release = spec.release;
-    if (release.restores != 0 && release.template_gen == spec.template_gen) return std::nullopt;
+    if (run == 0 && release.restores != 0 && release.template_gen == spec.template_gen)
+        return std::nullopt;
     std::string text;
     for (const After& after : spec.after) {
-        auto one = waits_for(view, after);
+        auto one = run == 0 ? waits_for(view, after) : run_waits_for(view, after, run);
         if (is_other_revision(view, spec, after)) {
             one = std::string{"waiting for "}.append(after.job).append(" to run for this release");
         }

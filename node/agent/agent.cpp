@@ -12,6 +12,7 @@
 #include "node/job/sealed.h"
 #include "placement/older_nodes.h"
 #include "placement/releases/accept.h"
+#include "placement/runs/run_rules.h"
 
 #include <algorithm>
 #include <optional>
@@ -283,11 +284,11 @@ void Agent::on(Instant now, const ClientJob& job, Effects& out) {
     if (previous && (job.release || job.spec.release.number != 0)) {
         previous->release = release_of(store_, *previous);
     }
-    job::Spec spec = placement::accept_job(
-        placement_.view(), now, job.spec, previous ? &*previous : nullptr,
-        known == nullptr ? store_.first_generation(job.wall) : known->gen + 1);
-    auto record =
-        assign_release(store_, placement_.view(), job, previous ? &*previous : nullptr, spec);
+    const job::Spec* before = previous ? &*previous : nullptr;
+    const auto generation = known == nullptr ? store_.first_generation(job.wall) : known->gen + 1;
+    job::Spec spec = placement::accept_job(placement_.view(), now, job.spec, before, generation);
+    placement::accept_trigger(spec, before, generation, job.wall);
+    auto record = assign_release(store_, placement_.view(), job, before, spec);
     if (const auto valid = job::validate(spec.release); !valid) return refuse(valid.error().detail);
     const auto stored = placement::stored_form(placement_.view(), spec);
     if (!stored) return refuse("more than 64 KiB in one job, counting its encoding");

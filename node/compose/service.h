@@ -49,7 +49,13 @@ struct Service {
     std::vector<PreStartHook> pre_start{};
     std::string verify{};        // the service that `x-shoal.verify` names
     bool only_verifies = false;  // it runs only as the verify job of other services
+    bool is_job = false;         // it is an entry of the top-level `jobs`
 };
+
+// "services.web" or "jobs.report"
+[[nodiscard]] inline std::string path_in_file(const Service& service) {
+    return (service.is_job ? "jobs." : "services.") + service.name;
+}
 
 struct Surroundings {
     const Variables& variables;  // of `.env` and of where the command runs

@@ -17,6 +17,7 @@
 #include "node/job/on_change.h"
 #include "node/job/process.h"
 #include "node/job/release.h"
+#include "node/job/run.h"
 
 #include <compare>
 #include <cstdint>
@@ -208,6 +209,8 @@ struct Spec {
     ReleaseInfo release{};
     ReleaseHooks hooks{};
     OnChange on_change{};
+    TriggerState trigger{};
+    LatestRun run{};
     Rest rest{};
     friend bool operator==(const Spec&, const Spec&) = default;
 
@@ -219,7 +222,7 @@ auto fields(Is<Spec> auto& v) {
                     v.on_partition, v.reconcile, v.template_gen, v.spread, v.naming,
                     v.on_volume_loss, v.after, v.global, v.template_hash, v.remove_after_ms,
                     v.ttl_ms, v.expires, v.schedule, v.manual, v.batch, v.update, v.rollback,
-                    v.hold, v.before, v.release, v.hooks, v.on_change, v.rest);
+                    v.hold, v.before, v.release, v.hooks, v.on_change, v.trigger, v.run, v.rest);
 }
 
 // Starts the job's time to live at `now`. A `ttl_ms` of 0 makes the job permanent.

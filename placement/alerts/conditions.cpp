@@ -59,9 +59,7 @@ std::optional<Incident> run_incident(const job::Spec& spec, const Note& note, Al
     Incident out{kind, static_cast<std::uint64_t>(run->time_ms),
                  spec.name + ": run " + time + (missed ? " was missed" : " failed")};
     if (!run->why.empty()) out.message += ": " + run->why;
-    const bool is_superseded = std::any_of(note.runs.begin(), run, [](const RunRecord& later) {
-        return later.state == RunState::Complete;
-    });
+    const bool is_superseded = std::any_of(note.runs.begin(), run, has_succeeded);
     if (is_superseded) out.relevant_until = WallTime{run->time_ms};
     return out;
 }

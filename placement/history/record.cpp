@@ -48,6 +48,8 @@ job::Spec release_settings(job::Spec spec) {
     spec.before.reset();
     spec.release = {};
     spec.on_change.min_generation = 0;
+    spec.trigger = {};
+    spec.run = {};
     job::detach_hooks(spec);
     for (job::Schedule& schedule : spec.schedule) {
         schedule.offsets = {};

@@ -26,17 +26,28 @@ void submit(Member& member, const Caller& caller, job::Spec spec, const WriteOpt
 void restore(Member& member, const Caller& caller, job::Spec spec, const WriteOptions& options,
              const job::ReleaseInfo& release, const WriteCallback& done);
 
-enum class Action : std::uint8_t { Scale, Stop, Start, Restart, Renew, Pause, Resume, Promote };
+enum class Action : std::uint8_t {
+    Scale,
+    Stop,
+    Start,
+    Restart,
+    Renew,
+    Pause,
+    Resume,
+    Promote,
+    Run
+};
 
 struct ChangeRequest {
     std::string name{};
     Action action = Action::Restart;
     std::optional<std::uint32_t> replicas{};  // required by Action::Scale
     std::optional<std::uint32_t> ttl_ms{};    // for Action::Renew; default: the job's
+    job::RunRequest run{};                    // for Action::Run; its time is set here
 };
 
 // Writes the job that is in force again with one change. NotFound: there is no such job. Conflict:
-// there is no release to pause, to resume or to promote.
+// there is no release to pause, to resume or to promote, or the job cannot be run now.
 void change(Member& member, const Caller& caller, const ChangeRequest& request,
             const WriteOptions& options, const WriteCallback& done);
 
