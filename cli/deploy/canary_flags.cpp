@@ -138,6 +138,8 @@ Outcome<void> plan_canaries(Context& context, const compose::Project& project,
             set_step_canaries(step, is_exempt ? job::Hold{} : hold);
             has_any = has_any || !is_exempt;
             has_other_release = has_other_release || is_exempt;
+        } else if (hold.canary == 0) {
+            set_step_canaries(step, hold);
         }
         add_canary_obstacle(step, obstacles);
     }
@@ -146,8 +148,8 @@ Outcome<void> plan_canaries(Context& context, const compose::Project& project,
         return failed({Exit::Failed, wanted, join(obstacles, "\n"),
                        "release that service without canaries first: shoal up --canary 0 SERVICE"});
     }
-    if (has_any)
-        return is_asked ? require_current_nodes(context, wanted, "--canary") : Outcome<void>{};
+    if (has_any && is_asked) return require_current_nodes(context, wanted, "--canary");
+    if (has_any) return {};
     if (flags.has_weight && !is_asked && has_other_release) {
         return failed(
             {Exit::Usage, {}, "--weight: no service has canaries", "--canary 1 --weight 10"});

@@ -1,5 +1,6 @@
 #include "cli/deploy/schedules.h"
 
+#include "cli/jobs/batches.h"
 #include "node/base/ascii.h"
 #include "node/job/cron.h"
 
@@ -55,8 +56,7 @@ Outcome<void> apply_batch_flags(const RunWords& words, Json& job) {
         job["replicas"] = *count;
         job["batch"]["enabled"] = true;
     }
-    const bool is_triggered =
-        job.contains("schedule") || (job.contains("manual") && text_at(job, "manual") != "allowed");
+    const bool is_triggered = specifies_trigger(job);
     if (is_triggered && words.remove) {
         return bad_batch_flag("--rm cannot be used together with --cron or --manual",
                               "leave out --rm, and remove the job later with 'shoal rm'");

@@ -73,7 +73,6 @@ constexpr std::array kHabits = {
     Habit{"job list", {}, kJobs},
     Habit{"job logs", {}, "shoal logs web"},
     Habit{"job restart", {}, "shoal restart web"},
-    Habit{"job run", {}, "shoal job apply FILE (JSON), shoal run IMAGE"},
     Habit{"job status", {}, "shoal ps web, shoal ls"},
     Habit{"job stop", {}, kStop},
     Habit{"node list", {}, "shoal node ls"},

@@ -29,6 +29,12 @@ namespace shoal::cli {
     });
 }
 
+// Whether a job that is about to be submitted runs on a schedule or on request.
+[[nodiscard]] inline bool specifies_trigger(const Json& job) {
+    const auto manual = text_at(job, "manual");
+    return !items_at(job, "schedule").empty() || (!manual.empty() && manual != "allowed");
+}
+
 // Whether the run has failed, was lost or was missed.
 [[nodiscard]] inline bool is_bad_run(const Json& run) {
     const auto state = text_at(run, "state");

@@ -1,5 +1,6 @@
 #include "cli/jobs/project_plan.h"
 
+#include "cli/jobs/batches.h"
 #include "cli/jobs/exited.h"
 #include "cli/jobs/job.h"
 #include "cli/jobs/release.h"
@@ -77,7 +78,14 @@ std::vector<api::FieldChange> differences_of(Json wanted, const Json& existing,
     if (wanted.contains("files")) {
         wanted["files"] = as_told(member(wanted, "files"), member(existing, "files"));
     }
+    wanted.erase("hold");  // Flags can override it, so plan_canaries() applies it to the plan.
     auto out = api::diff_jobs(nlohmann::json(existing), nlohmann::json(wanted));
+    if (existing.contains("trigger") && specifies_trigger(wanted)) {
+        // The changes apply to the next run, and a run in progress keeps its containers.
+        for (auto& change : out) {
+            change.replaces_containers = false;
+        }
+    }
     if (is_set(existing, "timezone_outdated")) {
         // Submitting the job again stores the current rules. No container is replaced.
         out.push_back({.field = "timezone_rules",

@@ -40,6 +40,25 @@ TEST_F(Environments, ADryRunPrintsTheChangesAndWritesNothing) {
     EXPECT_THAT(writes(), IsEmpty());
 }
 
+TEST_F(Environments, AChangeOfAScheduledJobReplacesNoContainer) {
+    auto jobs = jobs_of("services: {web: {image: a, x-shoal: {schedule: '@daily'}}}");
+    jobs[0]["trigger"] = "schedule";
+    node_has(jobs);
+    const auto ran =
+        run({"up", "--dry-run", file_with("{web: {image: b, x-shoal: {schedule: '@daily'}}}")});
+    EXPECT_THAT(ran.out, HasSubstr("changes  image\n")) << ran.err;
+}
+
+TEST_F(Environments, ChangedFilesAreReloadedOnlyWithoutCanaries) {
+    const std::string services =
+        "{web: {image: a, configs: [c], x-shoal: {on_change: SIGHUP, canary: {replicas: 1}}}}\n";
+    node_has(jobs_of("services: " + services + "configs: {c: {content: one}}"));
+    const auto file = file_with(services + "configs: {c: {content: two}}");
+    EXPECT_THAT(run({"up", "--dry-run", file}).out, HasSubstr("its containers are replaced"));
+    EXPECT_THAT(run({"up", "--dry-run", "--canary", "0", file}).out,
+                HasSubstr("its containers are reloaded"));
+}
+
 TEST_F(Environments, StoredVariablesOverrideTheEnvFileAndNotTheShell) {
     node_.answers("GET /v1/kv", R"([{"key": "p/A"}, {"key": "p/B"}, {"key": "p/x/C"}])");
     node_.answers("GET /v1/kv/p/A", R"({"value": "stored"})");

@@ -264,7 +264,7 @@ TEST_F(Usage, CompletionKnowsCommandsFlagsAndWhatIsInTheCluster) {
         return ran.out;
     };
     EXPECT_EQ(complete({"jo"}), "join\njob\n");
-    EXPECT_EQ(complete({"job", ""}), "apply\nls\ninspect\nscale\nrm\n");
+    EXPECT_EQ(complete({"job", ""}), "apply\nrun\nls\ninspect\nscale\nrm\n");
     EXPECT_EQ(complete({"job", "inspect", "w"}), "web\nworker\n");
     EXPECT_EQ(complete({"explain", ""}), "web\nworker\ndb\n");
     EXPECT_EQ(complete({"node", "inspect", ""}), "a\n");
