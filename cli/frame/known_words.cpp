@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <array>
 #include <string_view>
+#include <utility>
 
 namespace shoal::cli {
 namespace {
@@ -33,6 +34,16 @@ std::string name_in(const std::string& word) {
 std::string guess(std::string_view word, const std::vector<std::string>& known) {
     const auto meant = api::nearest(word, {known.begin(), known.end()});
     return meant ? fmt::format("; did you mean '{}'?", *meant) : "";
+}
+
+// Suggests nothing if a command that is never guessed is nearer than all others.
+std::string guess_command(std::string_view word, std::vector<std::string> commands) {
+    const auto may_be_guessed = [](std::string_view one) {
+        return std::find(kNeverGuessed.begin(), kNeverGuessed.end(), one) == kNeverGuessed.end();
+    };
+    std::stable_partition(commands.begin(), commands.end(), may_be_guessed);  // These win a tie.
+    const auto meant = api::nearest(word, {commands.begin(), commands.end()});
+    return meant && may_be_guessed(*meant) ? guess(word, commands) : "";
 }
 
 void answer_with(const Habit& habit, Failure& out) {
@@ -117,11 +128,7 @@ Failure misuse(const CLI::App& command, const std::vector<std::string>& left,
             answer_with(*habit, out);
             return out;
         }
-        std::erase_if(commands, [](const std::string& one) {
-            return std::find(kNeverGuessed.begin(), kNeverGuessed.end(), one) !=
-                   kNeverGuessed.end();
-        });
-        out.happened += guess(word, commands);
+        out.happened += guess_command(word, std::move(commands));
     }
     return out;
 }
