@@ -1,4 +1,5 @@
-shoal_library(chaos DEPENDS shoal::agent shoal::catalog EXCLUDE main.cpp mutants_main.cpp PRECOMPILE <node/agent/agent.h>)
+shoal_library(chaos DEPENDS shoal::agent shoal::catalog EXCLUDE main.cpp mutants_main.cpp FOLDERS scenarios
+    PRECOMPILE <node/agent/agent.h>)
 
 add_executable(shoal-sim main.cpp)
 target_link_libraries(shoal-sim PRIVATE shoal::chaos)

@@ -62,12 +62,15 @@ struct Counters {
 class Observer {
 public:
     virtual ~Observer() = default;
-    virtual void stepped(Instant now, const Machine& machine, const agent::Input& input,
-                         const agent::Effects& effects) = 0;
-    virtual void container_runs(Instant now, const Machine& machine,
-                                const placement::ContainerId& id) = 0;
-    virtual void check_passed(Instant now, const Machine& machine,
-                              const placement::ContainerId& id) = 0;
+
+    virtual void stepped(Instant /*now*/, const Machine& /*machine*/, const agent::Input& /*input*/,
+                         const agent::Effects& /*effects*/) {}
+
+    virtual void container_runs(Instant /*now*/, const Machine& /*machine*/,
+                                const placement::ContainerId& /*id*/) {}
+
+    virtual void check_passed(Instant /*now*/, const Machine& /*machine*/,
+                              const placement::ContainerId& /*id*/) {}
 };
 
 class Cluster {

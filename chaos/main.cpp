@@ -1,6 +1,7 @@
 // shoal-sim: runs seeds through the simulator and says what broke, or that nothing did.
 #include "chaos/apart.h"
 #include "chaos/run.h"
+#include "chaos/scenarios/scenarios.h"
 #include "node/agent/recording.h"
 
 #include <CLI/CLI.hpp>
@@ -11,6 +12,7 @@
 #include <fstream>
 #include <iterator>
 #include <string>
+#include <vector>
 
 namespace {
 
@@ -32,6 +34,7 @@ struct Options {
     bool everyday = false;
     bool keep_going = false;
     std::string replay{};
+    std::string scenario{};
 };
 
 double milliseconds_of(Duration duration) {
@@ -134,6 +137,11 @@ bool uses_wire(const Options& options) {
     return options.wire || (!options.no_wire && options.nodes <= 100);
 }
 
+void print_violation(const Violation& violation) {
+    std::printf("sim: %s violated at %.3f s: %s\n", violation.invariant.c_str(),
+                milliseconds_of(violation.at.time_since_epoch()) / 1000, violation.what.c_str());
+}
+
 Share run_seed(const Options& options, std::uint64_t seed) {
     const double before = cpu_seconds();
     const auto result =
@@ -156,11 +164,7 @@ Share run_seed(const Options& options, std::uint64_t seed) {
             milliseconds_of(result.l1) / 1000, milliseconds_of(result.l2) / 1000,
             milliseconds_of(result.l3) / 1000, static_cast<unsigned long long>(result.trace));
     }
-    if (result.violation) {
-        std::printf("sim: %s violated at %.3f s: %s\n", result.violation->invariant.c_str(),
-                    milliseconds_of(result.violation->at.time_since_epoch()) / 1000,
-                    result.violation->what.c_str());
-    }
+    if (result.violation) print_violation(*result.violation);
     std::fflush(stdout);
     return {result.counters,
             static_cast<double>(options.nodes) * milliseconds_of(result.simulated) / 3.6e6,
@@ -208,6 +212,56 @@ int sweep(const Options& options) {
     return options.hash_only || did_enough(total.counters, seeds, options) ? 0 : 1;
 }
 
+// Returns whether the seed passes. If it does not, prints the line that replays it.
+bool run_scenario_seed(const Options& options, const NamedScenario& scenario, std::uint64_t seed) {
+    const auto passes = [&] {
+        const auto violation = scenario.run({.seed = seed, .narrate = options.log});
+        if (violation) print_violation(*violation);
+        return !violation.has_value();
+    };
+    // A single seed stays in this process, for a debugger.
+    if (options.seed != 0 ? passes() : apart(passes).value_or(false)) return true;
+    std::printf("replay: ./dev sim --scenario %s --seed %llu\n", scenario.name,
+                static_cast<unsigned long long>(seed));
+    return false;
+}
+
+int sweep_scenarios(const Options& options) {
+    const std::uint64_t first = options.seed != 0 ? options.seed : options.first;
+    const std::uint64_t seeds = options.seed != 0 ? 1 : options.seeds;
+    int status = 0;
+    for (const NamedScenario& scenario : all_scenarios()) {
+        if (options.scenario != "all" && options.scenario != scenario.name) continue;
+        std::uint64_t passed = 0;
+        for (std::uint64_t seed = first; seed < first + seeds; ++seed) {
+            if (run_scenario_seed(options, scenario, seed)) {
+                ++passed;
+            } else if (!options.keep_going) {
+                return 1;
+            }
+        }
+        std::printf("%s: %llu of %llu seeds pass\n", scenario.name,
+                    static_cast<unsigned long long>(passed),
+                    static_cast<unsigned long long>(seeds));
+        if (passed != seeds) status = 1;
+    }
+    return status;
+}
+
+void add_scenario_option(CLI::App& app, Options& options) {
+    std::vector<std::string> names{"all"};
+    for (const NamedScenario& scenario : all_scenarios()) {
+        names.emplace_back(scenario.name);
+    }
+    CLI::Option* option = app.add_option("--scenario", options.scenario,
+                                         "run this scenario instead of the general run");
+    option->check(CLI::IsMember(names));
+    for (const char* other : {"--nodes", "--records", "--duration", "--wire", "--no-wire",
+                              "--hostile", "--everyday", "--hash", "--replay"}) {
+        option->excludes(app.get_option(other));
+    }
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -233,6 +287,8 @@ int main(int argc, char** argv) {
     app.add_flag("--keep-going", options.keep_going,
                  "go on after a seed that fails, and count those at the end");
     app.add_option("--replay", options.replay, "replay a recording of `shoal agent --record`");
+    add_scenario_option(app, options);
     CLI11_PARSE(app, argc, argv);
+    if (!options.scenario.empty()) return sweep_scenarios(options);
     return options.replay.empty() ? sweep(options) : replay_recording(options.replay);
 }

@@ -6,18 +6,10 @@
 // as what it is.
 //
 //     shoal-mutants [BUG | --share K/N]      one bug, or every N-th of them from the K-th on
-#include "chaos/alert_run.h"
 #include "chaos/apart.h"
-#include "chaos/batches.h"
-#include "chaos/expiry_run.h"
-#include "chaos/history_run.h"
-#include "chaos/hook_run.h"
-#include "chaos/maintenance.h"
-#include "chaos/older_node.h"
-#include "chaos/release_run.h"
-#include "chaos/reload_run.h"
 #include "chaos/run.h"
-#include "chaos/schedules.h"
+#include "chaos/scenarios/scenarios.h"
+#include "node/base/check.h"
 #include "node/base/mutant.h"
 
 #include <algorithm>
@@ -29,6 +21,7 @@
 #include <string>
 #include <string_view>
 #include <unistd.h>
+#include <utility>
 #include <vector>
 
 namespace {
@@ -42,7 +35,7 @@ struct Case {
     std::vector<std::string> caught_by{};  // any of these
     std::uint32_t nodes = 3;
     bool everyday = false;  // whether the run goes on with everyday use, where alone the bug shows
-    std::optional<Violation> (*scenario)(std::uint64_t seed) = nullptr;  // replaces the usual run
+    const NamedScenario* scenario = nullptr;  // replaces the general run
 };
 
 constexpr std::uint64_t kSeeds = 200;
@@ -50,9 +43,11 @@ constexpr std::uint64_t kSeeds = 200;
 // else, and its bugs are caught in the first seeds.
 constexpr std::uint64_t kEverydaySeeds = 20;
 
-template <ReleaseStory Story>
-std::optional<Violation> run_story(std::uint64_t seed) {
-    return run_release(Story, seed);
+Case in_scenario(const char* scenario, Mutant mutant, const char* name,
+                 std::vector<std::string> caught_by) {
+    const NamedScenario* found = find_scenario(scenario);
+    SHOAL_CHECK(found != nullptr);
+    return {.mutant = mutant, .name = name, .caught_by = std::move(caught_by), .scenario = found};
 }
 
 const std::vector<Case>& cases() {
@@ -113,8 +108,8 @@ const std::vector<Case>& cases() {
         {Mutant::RunOnceTwice, "RunOnceTwice", {"S30"}},
         {Mutant::RemoveTooSoon, "RemoveTooSoon", {"S39"}},
         {Mutant::KeepEndedJobs, "KeepEndedJobs", {"L8"}},
-        {Mutant::RemoveInACut, "RemoveInACut", {"S71"}, 3, false, run_with_expiring_jobs},
-        {Mutant::ExpireByWall, "ExpireByWall", {"S70"}, 3, false, run_with_expiring_jobs},
+        in_scenario("expiry", Mutant::RemoveInACut, "RemoveInACut", {"S71"}),
+        in_scenario("expiry", Mutant::ExpireByWall, "ExpireByWall", {"S70"}),
         {Mutant::IgnoreOrder, "IgnoreOrder", {"S20"}},
         {Mutant::ForgetSlotOwner, "ForgetSlotOwner", {"L3"}},
         {Mutant::KeepBuriedLogs, "KeepBuriedLogs", {"S25", "L2"}},
@@ -128,103 +123,40 @@ const std::vector<Case>& cases() {
         {Mutant::NeverBrake, "NeverBrake", {"S22"}, 12},
         {Mutant::BidWhileUnwell, "BidWhileUnwell", {"S24"}, 5},
         {Mutant::ShareWithAnyJob, "ShareWithAnyJob", {"S43"}},
-        {Mutant::NeverSeal, "NeverSeal", {"S46"}, 4, false, run_beside_older_node},
-        {Mutant::NeverSealLate, "NeverSealLate", {"S46"}, 4, false, run_beside_older_node},
-        {Mutant::WaitForOlder, "WaitForOlder", {"L14"}, 4, false, run_beside_older_node},
+        in_scenario("older-node", Mutant::NeverSeal, "NeverSeal", {"S46"}),
+        in_scenario("older-node", Mutant::NeverSealLate, "NeverSealLate", {"S46"}),
+        in_scenario("older-node", Mutant::WaitForOlder, "WaitForOlder", {"L14"}),
         {Mutant::KeepChosenPorts, "KeepChosenPorts", {"S43"}},
-        {Mutant::IgnoreParallelism, "IgnoreParallelism", {"S73"}, 3, false, run_batches},
-        {Mutant::ForgetAttempts, "ForgetAttempts", {"S74"}, 3, false, run_batches},
-        {Mutant::IgnoreTimeout, "IgnoreTimeout", {"L25"}, 3, false, run_batches},
-        {Mutant::AnyCompletionCounts, "AnyCompletionCounts", {"S99"}, 3, false, run_hooks},
-        {Mutant::ProveUnverified, "ProveUnverified", {"S100"}, 3, false, run_hooks},
-        {Mutant::HoleWaitsForHook, "HoleWaitsForHook", {"L40"}, 3, false, run_hooks},
-        {Mutant::TickBeforeSync,
-         "TickBeforeSync",
-         {"S89"},
-         3,
-         false,
-         run_schedule_story<ScheduleStory::KeptPartitions>},
-        {Mutant::AwardBeforeNote,
-         "AwardBeforeNote",
-         {"S86"},
-         3,
-         false,
-         run_schedule_story<ScheduleStory::ClocksGoBack>},
-        {Mutant::RepeatTheHour,
-         "RepeatTheHour",
-         {"S88"},
-         3,
-         false,
-         run_schedule_story<ScheduleStory::ClocksGoBack>},
-        {Mutant::DrainStopsFirst, "DrainStopsFirst", {"S75", "S9"}, 4, false, run_maintenance},
-        {Mutant::ForgetCordon, "ForgetCordon", {"S76"}, 4, false, run_maintenance},
-        {Mutant::VerdictForAnyTemplate,
-         "VerdictForAnyTemplate",
-         {"S78"},
-         3,
-         false,
-         run_story<ReleaseStory::RollsBack>},
-        {Mutant::RollBackAsNew,
-         "RollBackAsNew",
-         {"S79"},
-         3,
-         false,
-         run_story<ReleaseStory::RollsBack>},
-        {Mutant::BeforeIsPrevious,
-         "BeforeIsPrevious",
-         {"S80"},
-         3,
-         false,
-         run_story<ReleaseStory::TwoBadInARow>},
-        {Mutant::LostNodeStumbles,
-         "LostNodeStumbles",
-         {"S81"},
-         3,
-         false,
-         run_story<ReleaseStory::LosesANode>},
-        {Mutant::LoneNodeProves,
-         "LoneNodeProves",
-         {"S82"},
-         3,
-         false,
-         run_story<ReleaseStory::FailsOnOneSide>},
-        {Mutant::BeforeOnNewData,
-         "BeforeOnNewData",
-         {"S83"},
-         3,
-         false,
-         run_story<ReleaseStory::OpensAVolume>},
-        {Mutant::AlwaysStartFirst,
-         "AlwaysStartFirst",
-         {"S84"},
-         3,
-         false,
-         run_story<ReleaseStory::StopsFirst>},
-        {Mutant::NoteDiesWithNode,
-         "NoteDiesWithNode",
-         {"L33"},
-         3,
-         false,
-         run_story<ReleaseStory::LosesTheJudge>},
-        {Mutant::KeepSecrets, "KeepSecrets", {"S93"}, 3, false, run_history},
-        {Mutant::RollbackMigrates, "RollbackMigrates", {"S94"}, 3, false, run_history},
-        {Mutant::TrialEndsCanary,
-         "TrialEndsCanary",
-         {"S96"},
-         3,
-         false,
-         run_story<ReleaseStory::PromotesCanaries>},
-        {Mutant::KeepRejectedFiles, "KeepRejectedFiles", {"S103"}, 3, false, run_reloads},
-        {Mutant::ForgetReload, "ForgetReload", {"S103"}, 3, false, run_reloads},
-        {Mutant::RestartReloads, "RestartReloads", {"S105"}, 3, false, run_reloads},
-        {Mutant::EveryRankTells, "EveryRankTells", {"S90"}, 3, false, run_with_webhooks},
-        {Mutant::DrainedNodeAlerts, "DrainedNodeAlerts", {"S91"}, 3, false, run_with_webhooks},
-        {Mutant::FailureCountsAsTold,
-         "FailureCountsAsTold",
-         {"L36", "S92"},
-         3,
-         false,
-         run_with_webhooks},
+        in_scenario("batches", Mutant::IgnoreParallelism, "IgnoreParallelism", {"S73"}),
+        in_scenario("batches", Mutant::ForgetAttempts, "ForgetAttempts", {"S74"}),
+        in_scenario("batches", Mutant::IgnoreTimeout, "IgnoreTimeout", {"L25"}),
+        in_scenario("hooks", Mutant::AnyCompletionCounts, "AnyCompletionCounts", {"S99"}),
+        in_scenario("hooks", Mutant::ProveUnverified, "ProveUnverified", {"S100"}),
+        in_scenario("hooks", Mutant::HoleWaitsForHook, "HoleWaitsForHook", {"L40"}),
+        in_scenario("schedule-keep", Mutant::TickBeforeSync, "TickBeforeSync", {"S89"}),
+        in_scenario("schedule-clock-change", Mutant::AwardBeforeNote, "AwardBeforeNote", {"S86"}),
+        in_scenario("schedule-clock-change", Mutant::RepeatTheHour, "RepeatTheHour", {"S88"}),
+        in_scenario("maintenance", Mutant::DrainStopsFirst, "DrainStopsFirst", {"S75", "S9"}),
+        in_scenario("maintenance", Mutant::ForgetCordon, "ForgetCordon", {"S76"}),
+        in_scenario("release-rollback", Mutant::VerdictForAnyTemplate, "VerdictForAnyTemplate",
+                    {"S78"}),
+        in_scenario("release-rollback", Mutant::RollBackAsNew, "RollBackAsNew", {"S79"}),
+        in_scenario("release-two-bad", Mutant::BeforeIsPrevious, "BeforeIsPrevious", {"S80"}),
+        in_scenario("release-lost-node", Mutant::LostNodeStumbles, "LostNodeStumbles", {"S81"}),
+        in_scenario("release-partition", Mutant::LoneNodeProves, "LoneNodeProves", {"S82"}),
+        in_scenario("release-volume", Mutant::BeforeOnNewData, "BeforeOnNewData", {"S83"}),
+        in_scenario("release-stop-first", Mutant::AlwaysStartFirst, "AlwaysStartFirst", {"S84"}),
+        in_scenario("release-lost-coordinator", Mutant::NoteDiesWithNode, "NoteDiesWithNode",
+                    {"L33"}),
+        in_scenario("history", Mutant::KeepSecrets, "KeepSecrets", {"S93"}),
+        in_scenario("history", Mutant::RollbackMigrates, "RollbackMigrates", {"S94"}),
+        in_scenario("canary-promotion", Mutant::TrialEndsCanary, "TrialEndsCanary", {"S96"}),
+        in_scenario("reloads", Mutant::KeepRejectedFiles, "KeepRejectedFiles", {"S103"}),
+        in_scenario("reloads", Mutant::ForgetReload, "ForgetReload", {"S103"}),
+        in_scenario("reloads", Mutant::RestartReloads, "RestartReloads", {"S105"}),
+        in_scenario("alerts", Mutant::EveryRankTells, "EveryRankTells", {"S90"}),
+        in_scenario("alerts", Mutant::DrainedNodeAlerts, "DrainedNodeAlerts", {"S91"}),
+        in_scenario("alerts", Mutant::FailureCountsAsTold, "FailureCountsAsTold", {"L36", "S92"}),
         {Mutant::OwnSubnetFirst, "OwnSubnetFirst", {"L13"}},
         {Mutant::ForgetSubnetRank, "ForgetSubnetRank", {"S44"}},
         {Mutant::KeepDisputedSubnet, "KeepDisputedSubnet", {"L13"}, 5},
@@ -241,7 +173,7 @@ std::string outcome(const Case& one, std::uint64_t seed) {
         active_mutant = one.mutant;
         const RunOptions options{.nodes = one.nodes, .seed = seed, .everyday = one.everyday};
         const auto violation =
-            one.scenario != nullptr ? one.scenario(seed) : run(options).violation;
+            one.scenario != nullptr ? one.scenario->run({.seed = seed}) : run(options).violation;
         Name out{};
         if (violation) violation->invariant.copy(out.data(), out.size() - 1);
         return out;
@@ -253,6 +185,12 @@ bool is_caught(const Case& one) {
     for (std::uint64_t seed = 1; seed <= kSeeds; ++seed) {
         const std::string name = outcome(one, seed);
         if (name.empty()) continue;
+        // A scenario that fails by itself proves nothing. is_clean() checks the general run.
+        if (one.scenario != nullptr && !outcome({.scenario = one.scenario}, seed).empty()) {
+            std::printf("%-24s FAILS WITHOUT A BUG: ./dev sim --scenario %s --seed %llu\n",
+                        one.name, one.scenario->name, static_cast<unsigned long long>(seed));
+            return false;
+        }
         const bool by_right =
             std::find(one.caught_by.begin(), one.caught_by.end(), name) != one.caught_by.end();
         std::printf("%-24s %s by %s in seed %llu\n", one.name,

@@ -100,7 +100,10 @@ deep_clang4() { clang_quarter 4; }
 # The other compiler's optimiser must not change the order of anything.
 deep_traces() { same_traces clang; }
 
-deep_sim() { sweep 20 100; }
+deep_sim() {
+    sweep 20 100
+    both 'sim --scenario all --keep-going --seeds 10' 'sim --scenario all --keep-going --first-seed 11 --seeds 10'
+}
 
 # Small clusters, which most people have: 3,000 short runs of seeds that nobody has tried. All of them are
 # run, whatever fails, and each that fails says how it is replayed.

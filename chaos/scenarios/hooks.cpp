@@ -1,7 +1,9 @@
-#include "chaos/hook_run.h"
-
-#include "chaos/release_oracle.h"
-#include "chaos/workload.h"
+// A run in which a service with hooks gets several releases, under the invariants S99 to S101, L40
+// and all others. Its hook is written late, its verify job fails, and it loses a node while a hook
+// does not end.
+#include "chaos/scenarios/release_oracle.h"
+#include "chaos/scenarios/scenario_run.h"
+#include "chaos/scenarios/scenarios.h"
 #include "placement/hooks/hook_jobs.h"
 
 #include <algorithm>
@@ -40,12 +42,10 @@ bool runs_only_image(const Cluster& cluster, const std::string& image) {
 
 class HookOracle final : public Observer {
 public:
-    HookOracle(const Cluster& cluster, Oracles& oracles, Observer& next)
-        : cluster_(cluster), oracles_(oracles), next_(next) {}
+    HookOracle(const Cluster& cluster, Oracles& oracles) : cluster_(cluster), oracles_(oracles) {}
 
-    void stepped(Instant now, const Machine& machine, const agent::Input& input,
+    void stepped(Instant now, const Machine& machine, const agent::Input& /*input*/,
                  const agent::Effects& effects) override {
-        next_.stepped(now, machine, input, effects);
         for (const auto& effect : effects) {
             if (const auto* start = std::get_if<agent::StartContainer>(&effect)) {
                 check_start(now, machine, start->id);
@@ -57,16 +57,6 @@ public:
             !has_completed(now, kVerifyJob, view.wish(kReleasedJob)->hooks.revision)) {
             oracles_.fail("S100", "a release is proven before its verify job has completed");
         }
-    }
-
-    void container_runs(Instant now, const Machine& machine,
-                        const placement::ContainerId& id) override {
-        next_.container_runs(now, machine, id);
-    }
-
-    void check_passed(Instant now, const Machine& machine,
-                      const placement::ContainerId& id) override {
-        next_.check_passed(now, machine, id);
     }
 
 private:
@@ -108,41 +98,34 @@ private:
 
     const Cluster& cluster_;
     Oracles& oracles_;
-    Observer& next_;
     // The earliest time at which a revision of a hook job can have completed.
     std::map<std::pair<std::string, std::uint64_t>, Instant> completes_at_{};
     std::set<std::pair<Host, placement::ContainerId>> flushed_{};
 };
 
-class HookRun {
+class HookRun final : public ScenarioRun {
 public:
-    explicit HookRun(std::uint64_t seed)
-        : cluster_{{.nodes = kHookNodes}, seed},
-          oracles_{cluster_},
-          workload_{cluster_, oracles_, Random{seed}},
-          releases_{cluster_, oracles_, workload_},
-          oracle_{cluster_, oracles_, releases_},
-          random_{~seed} {
-        cluster_.set_observer(&oracle_);
+    explicit HookRun(const ScenarioOptions& options)
+        : ScenarioRun{kHookNodes, options},
+          releases_{cluster(), oracles()},
+          oracle_{cluster(), oracles()} {
+        watch(releases_);
+        watch(oracle_);
     }
 
     std::optional<Violation> run() {
         using placement::ReleasePhase;
-        cluster_.boot_all();
-        cluster_.run_for(std::chrono::seconds{5});
+        start(std::chrono::seconds{5});
         write_hooks(1, "once", "once");
         write_service(1, "good-1");
         await("good-1", ReleasePhase::None);
 
         // The nodes learn of the service long before they learn of its hooks.
         write_service(2, "good-2");
-        cluster_.run_for(std::chrono::seconds{10});
+        cluster().run_for(std::chrono::seconds{10});
         write_hooks(2, "once", "once");
-        cluster_.run_for(std::chrono::seconds{1});
-        const Host victim = any_host();
-        cluster_.kill_agent(victim);
-        cluster_.run_for(std::chrono::milliseconds{100});
-        cluster_.boot(victim);
+        cluster().run_for(std::chrono::seconds{1});
+        crash_agent(any_host());
         await("good-2", ReleasePhase::Proven);
 
         write_hooks(3, "once", "crash");
@@ -151,11 +134,10 @@ public:
 
         write_hooks(4, "endless", "once");
         write_service(4, "good-4");
-        cluster_.run_for(std::chrono::seconds{2});
+        cluster().run_for(std::chrono::seconds{2});
         lose_a_replica();
         await("good-2", ReleasePhase::Unproven);
-        oracles_.check_cluster();
-        return oracles_.violation();
+        return finish();
     }
 
 private:
@@ -165,7 +147,7 @@ private:
             hook.container.image = image;
             hook.batch.enabled = true;
             hook.hooks = {.kind = kind, .revision = revision};
-            workload_.submit(any_host(), std::move(hook));
+            workload().submit(any_host(), std::move(hook));
         };
         write(kPreStartJob, job::HookKind::PreStart, pre_start);
         write(kVerifyJob, job::HookKind::Verify, verify);
@@ -179,16 +161,13 @@ private:
         spec.after.push_back({.job = kPreStartJob, .condition = job::After::Condition::Complete});
         spec.update.failure_action = job::FailureAction::Rollback;
         spec.hooks = {.revision = revision, .verify = true};
-        workload_.submit(any_host(), std::move(spec));
+        workload().submit(any_host(), std::move(spec));
     }
 
     void lose_a_replica() {
-        const auto all = service_containers(cluster_);
+        const auto all = service_containers(cluster());
         if (all.empty()) return;  // An earlier step has failed the run.
-        const Host host = all.at(random_.below(all.size())).first;
-        cluster_.kill_host(host);
-        cluster_.machine(host).lost = true;
-        oracles_.disk_lost();
+        lose(all.at(random().below(all.size())).first);
     }
 
     // Waits until all nodes agree on the phase, and every slot has one healthy replica of the
@@ -203,31 +182,22 @@ private:
                    (phase != placement::ReleasePhase::None || is_verified(node.view(), *spec));
         };
         const auto is_over = [&] {
-            const auto& machines = cluster_.machines();
-            return oracles_.violation().has_value() ||
-                   (service_containers(cluster_).size() == kHookNodes &&
-                    runs_only_image(cluster_, image) &&
-                    std::all_of(machines.begin(), machines.end(), agrees));
+            const auto& machines = cluster().machines();
+            return service_containers(cluster()).size() == kHookNodes &&
+                   runs_only_image(cluster(), image) &&
+                   std::all_of(machines.begin(), machines.end(), agrees);
         };
-        if (!cluster_.run_until(is_over, std::chrono::seconds{240})) {
-            oracles_.fail("L40", "never: all replicas run " + image);
-        }
+        expect("L40", "never: all replicas run " + image, is_over, std::chrono::seconds{240});
     }
 
-    Host any_host() { return static_cast<Host>(random_.below(kHookNodes)); }
-
-    Cluster cluster_;
-    Oracles oracles_;
-    Workload workload_;
     ReleaseOracle releases_;
     HookOracle oracle_;
-    Random random_;
 };
 
 }  // namespace
 
-std::optional<Violation> run_hooks(std::uint64_t seed) {
-    return HookRun{seed}.run();
+std::optional<Violation> run_hooks(const ScenarioOptions& options) {
+    return HookRun{options}.run();
 }
 
 }  // namespace shoal::chaos

@@ -21,9 +21,7 @@ struct ReleaseExpectations {
 
 class ReleaseOracle final : public Observer {
 public:
-    // Passes every event on to `next`, and reports to `oracles`.
-    ReleaseOracle(Cluster& cluster, Oracles& oracles, Observer& next)
-        : cluster_(cluster), oracles_(oracles), next_(next) {}
+    ReleaseOracle(Cluster& cluster, Oracles& oracles) : cluster_(cluster), oracles_(oracles) {}
 
     [[nodiscard]] ReleaseExpectations& expects() { return expects_; }
 
@@ -32,18 +30,12 @@ public:
     void container_runs(Instant now, const Machine& machine,
                         const placement::ContainerId& id) override;
 
-    void check_passed(Instant now, const Machine& machine,
-                      const placement::ContainerId& id) override {
-        next_.check_passed(now, machine, id);
-    }
-
 private:
     void check_verdict(const Machine& machine, const job::Spec& wish);
     void fall_ill_later(Instant now, Host host, const placement::ContainerId& id);
 
     Cluster& cluster_;
     Oracles& oracles_;
-    Observer& next_;
     ReleaseExpectations expects_{};
 };
 

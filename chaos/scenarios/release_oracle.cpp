@@ -1,4 +1,4 @@
-#include "chaos/release_oracle.h"
+#include "chaos/scenarios/release_oracle.h"
 
 #include <algorithm>
 #include <chrono>
@@ -19,9 +19,8 @@ const placement::ReleaseVerdict* verdict_naming(const job::Spec& wish,
 
 }  // namespace
 
-void ReleaseOracle::stepped(Instant now, const Machine& machine, const agent::Input& input,
-                            const agent::Effects& effects) {
-    next_.stepped(now, machine, input, effects);
+void ReleaseOracle::stepped(Instant /*now*/, const Machine& machine, const agent::Input& /*input*/,
+                            const agent::Effects& /*effects*/) {
     const job::Spec* wish = machine.agent->placement().view().wish(kReleasedJob);
     if (wish == nullptr) return;
     if (wish->before && !wish->before->container.image.starts_with("good")) {
@@ -53,7 +52,6 @@ void ReleaseOracle::check_verdict(const Machine& machine, const job::Spec& wish)
 
 void ReleaseOracle::container_runs(Instant now, const Machine& machine,
                                    const placement::ContainerId& id) {
-    next_.container_runs(now, machine, id);
     const auto& image = machine.containers.at(id).image;
     if (image == "late" && expects_.spares != machine.host) fall_ill_later(now, machine.host, id);
     if (expects_.keeps_new_data && image.starts_with("good")) {

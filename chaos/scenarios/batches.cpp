@@ -1,6 +1,7 @@
-#include "chaos/batches.h"
-
-#include "chaos/workload.h"
+// A run of batches that succeed, fail and time out, while agents or hosts are killed or the network
+// is partitioned (S73, S74, L25).
+#include "chaos/scenarios/scenario_run.h"
+#include "chaos/scenarios/scenarios.h"
 
 #include <algorithm>
 #include <chrono>
@@ -26,71 +27,44 @@ job::Spec batch_job(const std::string& image, std::uint32_t completions,
     return spec;
 }
 
-class BatchRun final : public Observer {
+class BatchRun final : public ScenarioRun, public Observer {
 public:
-    explicit BatchRun(std::uint64_t seed)
-        : cluster_{{.nodes = kBatchHosts}, seed},
-          oracles_{cluster_},
-          workload_{cluster_, oracles_, Random{seed}},
-          random_{seed},
-          fault_(static_cast<BatchFault>(seed % 4)) {
-        cluster_.set_observer(this);
+    explicit BatchRun(const ScenarioOptions& options)
+        : ScenarioRun{kBatchHosts, options}, fault_(static_cast<BatchFault>(options.seed % 4)) {
+        watch(*this);
     }
 
     std::optional<Violation> run() {
-        cluster_.boot_all();
-        cluster_.run_for(std::chrono::seconds{5});
+        start(std::chrono::seconds{5});
         for (const job::Spec& spec : jobs_) {
-            workload_.submit(any_host(), spec);
+            workload().submit(any_host(), spec);
         }
-        cluster_.run_for(std::chrono::seconds{1});
+        cluster().run_for(std::chrono::seconds{1});
         inject_faults();
-        if (!cluster_.run_until([this] { return unfinished().empty(); }, std::chrono::minutes{3})) {
-            oracles_.fail("L25", unfinished());
+        if (!cluster().run_until([this] { return unfinished().empty(); },
+                                 std::chrono::minutes{3})) {
+            oracles().fail("L25", unfinished());
         }
-        oracles_.check_cluster();
-        return oracles_.violation();
+        return finish();
     }
 
-    void stepped(Instant now, const Machine& machine, const agent::Input& input,
-                 const agent::Effects& effects) override {
-        workload_.stepped(now, machine, input, effects);
-    }
-
-    void container_runs(Instant now, const Machine& machine,
+    void container_runs(Instant /*now*/, const Machine& machine,
                         const placement::ContainerId& id) override {
-        workload_.container_runs(now, machine, id);
         const auto spec = std::find_if(jobs_.begin(), jobs_.end(),
                                        [&](const auto& one) { return one.name == id.slot.job; });
         const std::uint32_t attempts = ++attempts_[id.slot][{machine.host, id.epoch}];
         // An attempt that the loss of its host has ended does not count.
         if (attempts > spec->batch.retries + (fault_ == BatchFault::HostKill ? 2U : 1U)) {
-            oracles_.fail("S74", to_string(id.slot) + " has attempt " + std::to_string(attempts));
+            oracles().fail("S74", to_string(id.slot) + " has attempt " + std::to_string(attempts));
         }
         check_parallelism(*spec);
     }
 
-    void check_passed(Instant now, const Machine& machine,
-                      const placement::ContainerId& id) override {
-        workload_.check_passed(now, machine, id);
-    }
-
 private:
-    Host any_host() { return static_cast<Host>(random_.below(kBatchHosts)); }
-
-    void run_up_to(std::uint64_t ms) {
-        cluster_.run_for(
-            std::chrono::milliseconds{200 + static_cast<std::int64_t>(random_.below(ms))});
-    }
-
-    // What the agent has asked its disk to write before it is killed must not be forgotten.
     void restart_agent(Host host) {
-        (void)cluster_.run_until(
-            [&] { return cluster_.machine(host).synced_until < cluster_.now(); },
-            std::chrono::seconds{5}, std::chrono::milliseconds{1});
-        cluster_.kill_agent(host);
+        kill_agent_after_sync(host);
         run_up_to(3'000);
-        cluster_.boot(host);
+        cluster().boot(host);
     }
 
     void inject_faults() {
@@ -105,13 +79,13 @@ private:
         run_up_to(8'000);
         const Host host = any_host();
         if (fault_ == BatchFault::HostKill) {
-            cluster_.kill_host(host);
+            cluster().kill_host(host);
         } else {
-            cluster_.network().partition({{host, 1}});
+            cluster().network().partition({{host, 1}});
         }
         run_up_to(30'000);
-        cluster_.network().heal();
-        cluster_.boot(host);
+        cluster().network().heal();
+        cluster().boot(host);
     }
 
     // S73: the limit holds unless a slot has got a second replica.
@@ -121,13 +95,13 @@ private:
                 return slot.first.job == spec.name && slot.second.size() > 1;
             });
         std::uint32_t running = 0;
-        for (const auto& machine : cluster_.machines()) {
+        for (const auto& machine : cluster().machines()) {
             for (const auto& [id, container] : machine->containers) {
                 if (id.slot.job == spec.name) ++running;
             }
         }
         if (running > spec.batch.parallelism && !has_duplicate) {
-            oracles_.fail("S73", spec.name + " runs " + std::to_string(running) + " replicas");
+            oracles().fail("S73", spec.name + " runs " + std::to_string(running) + " replicas");
         }
     }
 
@@ -149,12 +123,12 @@ private:
 
     // L25. Returns what has not ended; empty if everything has.
     [[nodiscard]] std::string unfinished() const {
-        for (const auto& machine : cluster_.machines()) {
+        for (const auto& machine : cluster().machines()) {
             if (!machine->containers.empty()) {
                 return to_string(machine->containers.begin()->first.slot) + " still runs";
             }
         }
-        const auto& view = cluster_.machines().front()->agent->placement().view();
+        const auto& view = cluster().machines().front()->agent->placement().view();
         for (const job::Spec& submitted : jobs_) {
             const job::Spec* spec = view.spec(submitted.name);
             for (std::uint32_t index = 0; index < submitted.replicas; ++index) {
@@ -167,10 +141,6 @@ private:
         return {};
     }
 
-    Cluster cluster_;
-    Oracles oracles_;
-    Workload workload_;
-    Random random_;
     BatchFault fault_;
     // The first image succeeds after 3 s, the second one fails then, and the third one never exits.
     std::vector<job::Spec> jobs_{
@@ -183,8 +153,8 @@ private:
 
 }  // namespace
 
-std::optional<Violation> run_batches(std::uint64_t seed) {
-    return BatchRun{seed}.run();
+std::optional<Violation> run_batches(const ScenarioOptions& options) {
+    return BatchRun{options}.run();
 }
 
 }  // namespace shoal::chaos

@@ -1,6 +1,7 @@
-#include "chaos/history_run.h"
-
-#include "chaos/workload.h"
+// A run in which a project gets several releases and is rolled back, under the invariants S93 to
+// S95, L38 and all others.
+#include "chaos/scenarios/scenario_run.h"
+#include "chaos/scenarios/scenarios.h"
 #include "node/agent/release_records.h"
 #include "placement/history/rollback.h"
 
@@ -9,7 +10,6 @@
 #include <cstddef>
 #include <functional>
 #include <string>
-#include <utility>
 #include <vector>
 
 namespace shoal::chaos {
@@ -29,34 +29,28 @@ std::string image_of_release(std::uint64_t number) {
     return "good-" + std::to_string(number);
 }
 
-class HistoryRun {
+class HistoryRun final : public ScenarioRun {
 public:
-    explicit HistoryRun(std::uint64_t seed)
-        : cluster_{{.nodes = kHistoryNodes}, seed},
-          oracles_{cluster_},
-          workload_{cluster_, oracles_, Random{seed}},
-          random_{~seed} {
-        cluster_.set_observer(&workload_);
-    }
+    explicit HistoryRun(const ScenarioOptions& options) : ScenarioRun{kHistoryNodes, options} {}
 
     std::optional<Violation> run() {
-        cluster_.boot_all();
-        cluster_.run_for(std::chrono::seconds{5});
-        const auto restart_after = 1 + random_.below(kLastRelease - 1);
+        start(std::chrono::seconds{5});
+        const auto restart_after = 1 + random().below(kLastRelease - 1);
         for (std::uint64_t number = 1; number < kLastRelease; ++number) {
             release(number);
             await_server(number);
-            if (number == restart_after) restart_agent();
+            if (number != restart_after) continue;
+            crash_agent(any_host());
+            cluster().run_for(std::chrono::seconds{10});
         }
         release(kLastRelease);
         roll_back();
         await_server(kRestoredRelease);
         await("all nodes keep the same records", [&] { return all_keep(2 * agent::kRecordsKept); });
-        workload_.remove(any_host(), kHistoryServer);
-        workload_.remove(any_host(), kHistoryMigration);
+        workload().remove(any_host(), kHistoryServer);
+        workload().remove(any_host(), kHistoryMigration);
         await("the records are deleted with their jobs", [&] { return all_keep(0); });
-        oracles_.check_cluster();
-        return oracles_.violation();
+        return finish();
     }
 
 private:
@@ -79,16 +73,16 @@ private:
 
     void write(const job::Spec& spec, std::uint64_t number) {
         const Host host = any_host();
-        workload_.submit(host, spec,
-                         job::ReleaseInfo{.id = {1, number}, .restores = spec.release.restores});
-        cluster_.run_for(std::chrono::seconds{2});
+        workload().submit(host, spec,
+                          job::ReleaseInfo{.id = {1, number}, .restores = spec.release.restores});
+        cluster().run_for(std::chrono::seconds{2});
         const job::Spec* wish = agent_of(host).placement().view().wish(spec.name);
         if (wish == nullptr || wish->release.number != number) {
-            oracles_.fail("S95", spec.name + " is not in release " + std::to_string(number));
+            oracles().fail("S95", spec.name + " is not in release " + std::to_string(number));
         }
         for (const Blob& record : records_at(host)) {
             if (to_text(record.view()).find("password-") == std::string::npos) continue;
-            oracles_.fail("S93", "the record of a release holds a secret");
+            oracles().fail("S93", "the record of a release holds a secret");
         }
     }
 
@@ -101,32 +95,21 @@ private:
         }
         const auto plan =
             placement::plan_rollback(view, jobs, job::ReleaseInfo{.number = kRestoredRelease});
-        if (!plan) return oracles_.fail("L38", "no rollback: " + plan.error().detail);
+        if (!plan) return oracles().fail("L38", "no rollback: " + plan.error().detail);
         for (const placement::RollbackStep& step : plan->steps) {
             if (step.action == placement::RollbackAction::Keep) continue;
             if (step.job != kHistoryServer) {
-                return oracles_.fail("S94", "a rollback runs " + step.job + " again");
+                return oracles().fail("S94", "a rollback runs " + step.job + " again");
             }
             if (step.spec.container.files.back().content != password_of_release(kLastRelease)) {
-                oracles_.fail("S93", "a rollback brings back an old secret");
+                oracles().fail("S93", "a rollback brings back an old secret");
             }
             write(step.spec, kLastRelease + 1);
         }
     }
 
-    void restart_agent() {
-        const Host host = any_host();
-        cluster_.kill_agent(host);
-        cluster_.run_for(std::chrono::milliseconds{100});
-        cluster_.boot(host);
-        cluster_.run_for(std::chrono::seconds{10});
-    }
-
-    void await(const std::string& what, const std::function<bool()>& predicate) {
-        const auto is_over = [&] { return oracles_.violation().has_value() || predicate(); };
-        if (!cluster_.run_until(is_over, std::chrono::seconds{240})) {
-            oracles_.fail("L38", "never: " + what);
-        }
+    void await(const std::string& what, const std::function<bool()>& holds) {
+        expect("L38", "never: " + what, holds, std::chrono::seconds{240});
     }
 
     // Both replicas run that release, and no node waits for a verdict on it.
@@ -141,7 +124,7 @@ private:
                    placed.summary_of(*spec).healthy == spec->replicas;
         };
         await("the replicas run " + image, [&] {
-            return std::all_of(cluster_.machines().begin(), cluster_.machines().end(), is_done);
+            return std::all_of(cluster().machines().begin(), cluster().machines().end(), is_done);
         });
     }
 
@@ -149,8 +132,8 @@ private:
         std::vector<Blob> out;
         for (const auto& [key, held] : agent_of(host).store().map().all()) {
             const store::Version& version = held.versions.at(held.winner);
-            if (key.starts_with(agent::kPastPrefix) && !version.tombstone)
-                out.push_back(version.body);
+            if (version.tombstone || !key.starts_with(agent::kPastPrefix)) continue;
+            out.push_back(version.body);
         }
         return out;
     }
@@ -162,20 +145,13 @@ private:
         return true;
     }
 
-    const agent::Agent& agent_of(Host host) { return *cluster_.machine(host).agent; }
-
-    Host any_host() { return static_cast<Host>(random_.below(kHistoryNodes)); }
-
-    Cluster cluster_;
-    Oracles oracles_;
-    Workload workload_;
-    Random random_;
+    const agent::Agent& agent_of(Host host) { return *cluster().machine(host).agent; }
 };
 
 }  // namespace
 
-std::optional<Violation> run_history(std::uint64_t seed) {
-    return HistoryRun{seed}.run();
+std::optional<Violation> run_history(const ScenarioOptions& options) {
+    return HistoryRun{options}.run();
 }
 
 }  // namespace shoal::chaos

@@ -1,18 +1,18 @@
-#include "chaos/release_run.h"
-
+// Runs in which one job gets good and bad releases, under the invariants S78 to S84, S96, S97,
+// L33, L39 and all others.
 #include "chaos/nemesis.h"
-#include "chaos/release_oracle.h"
-#include "chaos/workload.h"
+#include "chaos/scenarios/release_oracle.h"
+#include "chaos/scenarios/scenario_run.h"
+#include "chaos/scenarios/scenarios.h"
 #include "placement/rank.h"
 #include "placement/releases/canary.h"
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <cstddef>
 #include <functional>
-#include <set>
 #include <string>
-#include <utility>
 
 namespace shoal::chaos {
 namespace {
@@ -22,15 +22,11 @@ using placement::ReleasePhase;
 constexpr Host kReleaseNodes = 3;
 constexpr Duration kReleaseTime = std::chrono::seconds{240};
 
-class ReleaseRun {
+class ReleaseRun final : public ScenarioRun {
 public:
-    explicit ReleaseRun(std::uint64_t seed)
-        : cluster_{{.nodes = kReleaseNodes}, seed},
-          oracles_{cluster_},
-          workload_{cluster_, oracles_, Random{seed}},
-          oracle_{cluster_, oracles_, workload_},
-          random_{~seed} {
-        cluster_.set_observer(&oracle_);
+    explicit ReleaseRun(const ScenarioOptions& options)
+        : ScenarioRun{kReleaseNodes, options}, oracle_{cluster(), oracles()} {
+        watch(oracle_);
         spec_.name = kReleasedJob;
         spec_.replicas = 3;
         spec_.container.health = quick_check();
@@ -40,8 +36,7 @@ public:
     }
 
     std::optional<Violation> run(ReleaseStory story) {
-        cluster_.boot_all();
-        cluster_.run_for(std::chrono::seconds{5});
+        start(std::chrono::seconds{5});
         // In the order of ReleaseStory.
         constexpr std::array kPlays{
             &ReleaseRun::rolls_back,        &ReleaseRun::two_bad_in_a_row,
@@ -50,29 +45,27 @@ public:
             &ReleaseRun::loses_the_judge,   &ReleaseRun::waits_for_migration,
             &ReleaseRun::promotes_canaries, &ReleaseRun::ends_canaries};
         (this->*kPlays.at(static_cast<std::size_t>(story)))();
-        oracles_.check_cluster();
-        return oracles_.violation();
+        return finish();
     }
 
 private:
-    using Replicas = std::set<std::pair<Host, placement::ContainerId>>;
-
     void rolls_back() {
         begin();
-        const Replicas before = replicas();
+        const Replicas before = replicas(kReleasedJob);
         constexpr std::array kBad{"late", "sick", "crash", "typo"};
-        release(kBad.at(random_.below(kBad.size())));
-        cluster_.run_for(std::chrono::milliseconds{static_cast<int>(random_.below(9'000))});
-        const Host victim = any_host();
-        cluster_.kill_agent(victim);
-        cluster_.run_for(std::chrono::milliseconds{100});
-        cluster_.boot(victim);
+        release(kBad.at(random().below(kBad.size())));
+        cluster().run_for(std::chrono::milliseconds{static_cast<int>(random().below(9'000))});
+        crash_agent(any_host());
         ends_with("good-1", ReleasePhase::RolledBack);
-        cluster_.run_for(std::chrono::seconds{30});
-        if (replicas() != before) oracles_.fail("S79", "the rollback has replaced a good replica");
+        cluster().run_for(std::chrono::seconds{30});
+        if (replicas(kReleasedJob) != before) {
+            oracles().fail("S79", "the rollback has replaced a good replica");
+        }
         release("good-2");
         await("the next release is proven", [&] {
-            if (replicas().size() < spec_.replicas) oracles_.fail("S84", "a replica is missing");
+            if (replicas(kReleasedJob).size() < spec_.replicas) {
+                oracles().fail("S84", "a replica is missing");
+            }
             return has_ended_with("good-2", ReleasePhase::Proven);
         });
     }
@@ -97,12 +90,12 @@ private:
         const Host other = (lone + 1) % kReleaseNodes;
         oracle_.expects().spares = lone;
         release("late");
-        cluster_.network().partition({{lone, 1}});
+        cluster().network().partition({{lone, 1}});
         await("each side has judged", [&] {
             return phase_at(lone) == ReleasePhase::Proven &&
                    phase_at(other) == ReleasePhase::RolledBack;
         });
-        cluster_.network().heal();
+        cluster().network().heal();
         ends_with("good-1", ReleasePhase::RolledBack);
     }
 
@@ -114,7 +107,7 @@ private:
         oracle_.expects().keeps_new_data = true;
         release("sick");
         ends_with("sick", ReleasePhase::Failed);
-        cluster_.run_for(std::chrono::seconds{60});
+        cluster().run_for(std::chrono::seconds{60});
         oracle_.expects().keeps_new_data = false;
         release("good-1");
         ends_with("good-1", ReleasePhase::Reverted);
@@ -127,7 +120,7 @@ private:
         begin();
         release("good-2");
         ends_with("good-2", ReleasePhase::Proven);
-        const Machine& left = cluster_.machine(host_of("good-2"));
+        const Machine& left = cluster().machine(host_of("good-2"));
         spec_.constraints.push_back({"node.name", job::Constraint::Op::NotEquals, left.facts.name});
         release("good-2");
         await("the replicas have moved", [&] {
@@ -142,27 +135,27 @@ private:
         begin();
         release("sick");
         ends_with("good-1", ReleasePhase::Failed);
-        cluster_.run_for(std::chrono::seconds{1});
+        cluster().run_for(std::chrono::seconds{1});
         oracle_.expects().stays_failed = true;
         const Host judge = coordinator();
         const Host other = (judge + 1) % kReleaseNodes;
-        const NodeId id = cluster_.machine(judge).id;
+        const NodeId id = cluster().machine(judge).id;
         lose(judge);
         await("the loss is noticed", [&] { return !view_of(other).is_present(id); });
-        dig_grave(cluster_, other, *cluster_.machine(other).agent->membership().find(id), 1);
-        cluster_.run_for(std::chrono::seconds{5});
+        dig_grave(cluster(), other, *cluster().machine(other).agent->membership().find(id), 1);
+        cluster().run_for(std::chrono::seconds{5});
         ends_with("good-1", ReleasePhase::Failed);
     }
 
     void waits_for_migration() {
         job::Spec migration{.name = "migrate", .restart = job::RestartPolicy::Never};
         migration.container.image = "once";
-        workload_.submit(0, migration);
+        workload().submit(0, migration);
         spec_.after.push_back({.job = "migrate", .condition = job::After::Condition::Complete});
         begin();
         migration.container.image = "crash";
-        workload_.submit(0, migration);
-        cluster_.run_for(std::chrono::seconds{2});
+        workload().submit(0, migration);
+        cluster().run_for(std::chrono::seconds{2});
         release("good-2");
         lose(host_of("good-1"));
         ends_with("good-1", ReleasePhase::Unproven);
@@ -170,42 +163,41 @@ private:
 
     void promotes_canaries() {
         begin();
-        const Replicas old = replicas();
-        spec_.hold = {.canary = 1 + static_cast<std::uint32_t>(random_.below(2)), .weight = 10};
+        const Replicas old = replicas(kReleasedJob);
+        spec_.hold = {.canary = 1 + static_cast<std::uint32_t>(random().below(2)), .weight = 10};
         release("good-2");
-        const Host victim = any_host();
-        cluster_.kill_agent(victim);
-        cluster_.run_for(std::chrono::milliseconds{100});
-        cluster_.boot(victim);
+        crash_agent(any_host());
         keeps_canaries(old);
         const Host left = host_of("good-2");
         const Host other = (left + 1) % kReleaseNodes;
-        if (random_.below(2) == 0) {
+        if (random().below(2) == 0) {
             lose(left);
         } else {
-            const auto& name = cluster_.machine(left).facts.name;
+            const auto& name = cluster().machine(left).facts.name;
             spec_.constraints.push_back({"node.name", job::Constraint::Op::NotEquals, name});
-            workload_.submit(other, spec_);
+            workload().submit(other, spec_);
         }
         const auto is_whole = [&] {
-            return cluster_.machine(left).containers.empty() && has_canaries("good-2", other);
+            return cluster().machine(left).containers.empty() && has_canaries("good-2", other);
         };
-        if (!cluster_.run_until(is_whole, kReleaseTime)) {
-            oracles_.fail("L39", "an old replica or a canary is not replaced");
+        if (!cluster().run_until(is_whole, kReleaseTime)) {
+            oracles().fail("L39", "an old replica or a canary is not replaced");
         }
         spec_.hold = {};
         spec_.template_gen = view_of(other).spec(kReleasedJob)->template_gen;
-        workload_.submit(other, spec_);
+        workload().submit(other, spec_);
         ends_with("good-2", ReleasePhase::Proven);
     }
 
     void ends_canaries() {
         spec_.update.monitor_ms = 2'000;  // "late" fails after it.
         begin();
-        const Replicas old = replicas();
+        const Replicas old = replicas(kReleasedJob);
         const auto returns = [&](ReleasePhase phase) {
             ends_with("good-1", phase);
-            if (replicas() != old) oracles_.fail("S97", "an old replica was stopped for a canary");
+            if (replicas(kReleasedJob) != old) {
+                oracles().fail("S97", "an old replica was stopped for a canary");
+            }
         };
         spec_.hold.canary = 1;
         for (const char* image : {"good-2", "good-3"}) {
@@ -213,8 +205,8 @@ private:
             keeps_canaries(old);
         }
         release("good-1");
-        cluster_.run_for(std::chrono::seconds{15});
-        if (replicas() != old) oracles_.fail("S97", "a canary outlives its release");
+        cluster().run_for(std::chrono::seconds{15});
+        if (replicas(kReleasedJob) != old) oracles().fail("S97", "a canary outlives its release");
         release("late");
         returns(ReleasePhase::RolledBack);
         spec_.update.failure_action = job::FailureAction::Pause;
@@ -225,26 +217,26 @@ private:
     // Lets more time pass than the whole release would take without canaries.
     void keeps_canaries(const Replicas& old) {
         const auto is_violated = [&] {
-            const Replicas all = replicas();
+            const Replicas all = replicas(kReleasedJob);
             const auto is_allowed = [&](const auto& one) {
                 return old.contains(one) || one.second.slot.index < spec_.hold.canary;
             };
             return !std::includes(all.begin(), all.end(), old.begin(), old.end()) ||
                    !std::all_of(all.begin(), all.end(), is_allowed);
         };
-        if (cluster_.run_until(is_violated, std::chrono::seconds{90})) {
-            oracles_.fail("S96", "the release has gone beyond its canaries without a promotion");
+        if (cluster().run_until(is_violated, std::chrono::seconds{90})) {
+            oracles().fail("S96", "the release has gone beyond its canaries without a promotion");
         }
-        if (!has_canaries(spec_.container.image, 0)) oracles_.fail("L39", "a canary is missing");
+        if (!has_canaries(spec_.container.image, 0)) oracles().fail("L39", "a canary is missing");
     }
 
     // Every slot runs the first version, and the lowest ones run a ready canary beside it.
     bool has_canaries(const std::string& image, Host seen_from) {
-        const Replicas all = replicas();
+        const Replicas all = replicas(kReleasedJob);
         const auto count = [&](const std::string& wanted) {
             return static_cast<std::uint32_t>(
                 std::count_if(all.begin(), all.end(), [&](const auto& one) {
-                    return cluster_.machine(one.first).containers.at(one.second).image == wanted;
+                    return cluster().machine(one.first).containers.at(one.second).image == wanted;
                 }));
         };
         const placement::View& view = view_of(seen_from);
@@ -260,19 +252,12 @@ private:
     // Writes the job at some node. All nodes know it afterwards.
     void release(const std::string& image) {
         spec_.container.image = image;
-        workload_.submit(any_host(), spec_);
-        cluster_.run_for(std::chrono::seconds{2});
+        workload().submit(any_host(), spec_);
+        cluster().run_for(std::chrono::seconds{2});
     }
 
-    void lose(Host host) {
-        cluster_.kill_host(host);
-        cluster_.machine(host).lost = true;
-        oracles_.disk_lost();
-    }
-
-    void await(const std::string& what, const std::function<bool()>& predicate) {
-        const auto is_over = [&] { return oracles_.violation().has_value() || predicate(); };
-        if (!cluster_.run_until(is_over, kReleaseTime)) oracles_.fail("L33", "never: " + what);
+    void await(const std::string& what, const std::function<bool()>& holds) {
+        expect("L33", "never: " + what, holds, kReleaseTime);
     }
 
     void ends_with(const std::string& image, ReleasePhase phase) {
@@ -281,9 +266,9 @@ private:
 
     // All nodes agree on the phase, and every slot runs that image once, healthy if it is good.
     bool has_ended_with(const std::string& image, ReleasePhase phase) {
-        const Replicas all = replicas();
+        const Replicas all = replicas(kReleasedJob);
         const auto has_image = [&](const auto& one) {
-            return cluster_.machine(one.first).containers.at(one.second).image == image;
+            return cluster().machine(one.first).containers.at(one.second).image == image;
         };
         const auto agrees = [&](const auto& machine) {
             if (!machine->runs()) return true;
@@ -293,24 +278,14 @@ private:
             return healthy == spec_.replicas || !image.starts_with("good");
         };
         return all.size() == spec_.replicas && std::all_of(all.begin(), all.end(), has_image) &&
-               std::all_of(cluster_.machines().begin(), cluster_.machines().end(), agrees);
-    }
-
-    [[nodiscard]] Replicas replicas() const {
-        Replicas out;
-        for (const auto& machine : cluster_.machines()) {
-            for (const auto& [id, container] : machine->containers) {
-                if (id.slot.job == kReleasedJob) out.emplace(machine->host, id);
-            }
-        }
-        return out;
+               std::all_of(cluster().machines().begin(), cluster().machines().end(), agrees);
     }
 
     Host host_of(const std::string& image) {
-        for (const auto& [host, id] : replicas()) {
-            if (cluster_.machine(host).containers.at(id).image == image) return host;
+        for (const auto& [host, id] : replicas(kReleasedJob)) {
+            if (cluster().machine(host).containers.at(id).image == image) return host;
         }
-        oracles_.fail("L33", "no replica runs " + image);
+        oracles().fail("L33", "no replica runs " + image);
         return 0;
     }
 
@@ -323,26 +298,16 @@ private:
         return 0;
     }
 
-    Host any_host() { return static_cast<Host>(random_.below(kReleaseNodes)); }
-
-    const placement::View& view_of(Host host) {
-        return cluster_.machine(host).agent->placement().view();
-    }
-
     ReleasePhase phase_at(Host host) { return view_of(host).release(kReleasedJob).phase; }
 
-    Cluster cluster_;
-    Oracles oracles_;
-    Workload workload_;
     ReleaseOracle oracle_;
-    Random random_;
     job::Spec spec_{};
 };
 
 }  // namespace
 
-std::optional<Violation> run_release(ReleaseStory story, std::uint64_t seed) {
-    return ReleaseRun{seed}.run(story);
+std::optional<Violation> run_release(ReleaseStory story, const ScenarioOptions& options) {
+    return ReleaseRun{options}.run(story);
 }
 
 }  // namespace shoal::chaos

@@ -1,6 +1,7 @@
-#include "chaos/alert_run.h"
-
-#include "chaos/workload.h"
+// A run in which jobs, releases and nodes fail while webhooks listen: first without other faults,
+// then with a failing receiver, a sender that dies and a network partition (S90 to S92, L36, L37).
+#include "chaos/scenarios/scenario_run.h"
+#include "chaos/scenarios/scenarios.h"
 #include "node/agent/node_settings.h"
 
 #include <chrono>
@@ -20,7 +21,6 @@ using std::chrono::milliseconds;
 using std::chrono::seconds;
 
 constexpr Host kAlertHosts = 3;
-constexpr std::uint64_t kAlertRunRequests = std::uint64_t{1} << 40U;  // above the workload's
 
 // Plays the webhooks, and checks what arrives at them.
 class AlertReceiver final : public Observer {
@@ -30,10 +30,9 @@ public:
         std::string id{};
     };
 
-    AlertReceiver(Cluster& cluster, Oracles& oracles, Observer& next)
-        : cluster_(cluster), oracles_(oracles), next_(next) {}
+    AlertReceiver(Cluster& cluster, Oracles& oracles) : cluster_(cluster), oracles_(oracles) {}
 
-    void stepped(Instant now, const Machine& machine, const agent::Input& input,
+    void stepped(Instant now, const Machine& machine, const agent::Input& /*input*/,
                  const agent::Effects& effects) override {
         for (const auto& effect : effects) {
             const auto* send = std::get_if<agent::SendAlert>(&effect);
@@ -42,17 +41,6 @@ public:
             cluster_.at(now + latency, [this, host = machine.host, instance = machine.instance,
                                         copy = *send] { answer(host, instance, copy); });
         }
-        next_.stepped(now, machine, input, effects);
-    }
-
-    void container_runs(Instant now, const Machine& machine,
-                        const placement::ContainerId& id) override {
-        next_.container_runs(now, machine, id);
-    }
-
-    void check_passed(Instant now, const Machine& machine,
-                      const placement::ContainerId& id) override {
-        next_.check_passed(now, machine, id);
     }
 
     void set_failing(bool failing) { failing_ = failing; }
@@ -104,7 +92,6 @@ private:
 
     Cluster& cluster_;
     Oracles& oracles_;
-    Observer& next_;
     bool failing_ = false;
     bool allows_repeats_ = false;
     std::set<std::string> may_fail_;
@@ -114,47 +101,33 @@ private:
     std::size_t heartbeats_ = 0;
 };
 
-class AlertRun {
+class AlertRun final : public ScenarioRun {
 public:
-    explicit AlertRun(std::uint64_t seed)
-        : cluster_{{.nodes = kAlertHosts}, seed},
-          oracles_{cluster_},
-          workload_{cluster_, oracles_, Random{seed}},
-          receiver_{cluster_, oracles_, workload_},
-          random_{~seed} {
-        cluster_.set_observer(&receiver_);
+    explicit AlertRun(const ScenarioOptions& options)
+        : ScenarioRun{kAlertHosts, options}, receiver_{cluster(), oracles()} {
+        watch(receiver_);
     }
 
     std::optional<Violation> run() {
-        cluster_.boot_all();
-        cluster_.run_for(seconds{15});
+        start(seconds{15});
         add_webhooks();
         fail_a_job_and_a_release();
         restart_and_drain();
         lose_the_sender();
         partition_and_heal();
-        oracles_.check_cluster();
-        return oracles_.violation();
+        return finish();
     }
 
 private:
-    Host any_host() { return static_cast<Host>(random_.below(kAlertHosts)); }
-
-    std::string name_of(Host host) { return cluster_.machine(host).facts.name; }
+    std::string name_of(Host host) { return cluster().machine(host).facts.name; }
 
     void write(Host host, std::string key, Bytes body) {
-        ++writes_;
-        cluster_.feed(host, agent::ClientWrite{.request = kAlertRunRequests + writes_,
-                                               .key = std::move(key),
-                                               .body = Blob{std::move(body)},
-                                               .submission = {kAlertRunRequests, writes_},
-                                               .wall = cluster_.wall(cluster_.machine(host))});
-        cluster_.run_for(seconds{2});
+        write_entry(host, std::move(key), std::move(body));
+        cluster().run_for(seconds{2});
     }
 
     void await(const char* invariant, const std::string& what, const std::function<bool()>& holds) {
-        const auto is_over = [&] { return oracles_.violation().has_value() || holds(); };
-        if (!cluster_.run_until(is_over, seconds{180})) oracles_.fail(invariant, "never: " + what);
+        expect(invariant, "never: " + what, holds, seconds{180});
     }
 
     void await_alert(const std::string& subject, AlertKind kind) {
@@ -177,7 +150,7 @@ private:
             spec.constraints.push_back({"node.name", job::Constraint::Op::Equals, "nowhere"});
             receiver_.expect_outage(name);
         }
-        workload_.submit(any_host(), std::move(spec));
+        workload().submit(any_host(), std::move(spec));
     }
 
     void fail_a_job_and_a_release() {
@@ -186,7 +159,7 @@ private:
         api.container.health = quick_check();
         api.update.monitor_ms = 20'000;
         api.update.failure_action = job::FailureAction::Rollback;
-        workload_.submit(any_host(), api);
+        workload().submit(any_host(), api);
         submit("steady", true);
         submit("picky", false);
         await_alert("picky", AlertKind::JobDown);
@@ -194,34 +167,34 @@ private:
         await_alert("picky", AlertKind::JobUp);
         receiver_.expect_outage("api");
         api.container.image = "sick";
-        workload_.submit(any_host(), api);
+        workload().submit(any_host(), api);
         await_alert("api", AlertKind::ReleaseFailed);
         await_alert("api", AlertKind::ReleaseRolledBack);
-        cluster_.run_for(seconds{10});
+        cluster().run_for(seconds{10});
     }
 
     void set_mode(Host host, placement::NodeMode mode) {
-        write(host, agent::mode_key(cluster_.machine(host).id),
+        write(host, agent::mode_key(cluster().machine(host).id),
               placement::encode_settings({.mode = {.value = mode}}));
     }
 
     // Neither raises an alert, and no new sender repeats an earlier one.
     void restart_and_drain() {
         const Host restarted = any_host();
-        cluster_.feed(restarted, agent::Restarting{});
-        cluster_.run_for(milliseconds{500});
-        cluster_.kill_agent(restarted);
-        cluster_.run_for(seconds{18});
-        cluster_.boot(restarted);
-        cluster_.run_for(seconds{15});
+        cluster().feed(restarted, agent::Restarting{});
+        cluster().run_for(milliseconds{500});
+        cluster().kill_agent(restarted);
+        cluster().run_for(seconds{18});
+        cluster().boot(restarted);
+        cluster().run_for(seconds{15});
 
         const Host drained = any_host();
         set_mode(drained, placement::NodeMode::Drained);
-        cluster_.run_for(seconds{45});
-        cluster_.kill_host(drained);
-        cluster_.run_for(seconds{45});
-        cluster_.boot(drained);
-        cluster_.run_for(seconds{15});
+        cluster().run_for(seconds{45});
+        cluster().kill_host(drained);
+        cluster().run_for(seconds{45});
+        cluster().boot(drained);
+        cluster().run_for(seconds{15});
         set_mode(drained, placement::NodeMode::Open);
     }
 
@@ -233,20 +206,20 @@ private:
         receiver_.set_failing(true);
         submit("stuck", false);
         await("L36", "a request", [&] { return !receiver_.refused().id.empty(); });
-        cluster_.run_for(milliseconds{500 + static_cast<int>(random_.below(5'000))});
+        cluster().run_for(milliseconds{500 + static_cast<int>(random().below(5'000))});
         const auto attempt = receiver_.refused();
         receiver_.expect_outage(name_of(attempt.host));
-        cluster_.kill_host(attempt.host);
-        cluster_.run_for(seconds{1 + static_cast<int>(random_.below(30))});
+        cluster().kill_host(attempt.host);
+        cluster().run_for(seconds{1 + static_cast<int>(random().below(30))});
         receiver_.set_failing(false);
         await("L36", "a successor sends " + attempt.id,
               [&] { return receiver_.has_received(attempt.id); });
         await_alert(name_of(attempt.host), AlertKind::NodeDown);
         const auto before = receiver_.heartbeats();
         await("L37", "heartbeats continue", [&] { return receiver_.heartbeats() >= before + 3; });
-        cluster_.boot(attempt.host);
+        cluster().boot(attempt.host);
         await_alert(name_of(attempt.host), AlertKind::NodeUp);
-        cluster_.run_for(seconds{10});
+        cluster().run_for(seconds{10});
     }
 
     // Both sides reach the webhook, and each reports the nodes of the other.
@@ -254,29 +227,24 @@ private:
         for (Host host = 0; host < kAlertHosts; ++host) {
             receiver_.expect_outage(name_of(host));
         }
-        cluster_.network().partition({{any_host(), 1U}});
+        cluster().network().partition({{any_host(), 1U}});
         for (Host host = 0; host < kAlertHosts; ++host) {
             await_alert(name_of(host), AlertKind::NodeDown);
         }
-        cluster_.run_for(seconds{2});
-        cluster_.network().heal();
+        cluster().run_for(seconds{2});
+        cluster().network().heal();
         for (Host host = 0; host < kAlertHosts; ++host) {
             await_alert(name_of(host), AlertKind::NodeUp);
         }
     }
 
-    Cluster cluster_;
-    Oracles oracles_;
-    Workload workload_;
     AlertReceiver receiver_;
-    Random random_;
-    std::uint64_t writes_ = 0;
 };
 
 }  // namespace
 
-std::optional<Violation> run_with_webhooks(std::uint64_t seed) {
-    return AlertRun{seed}.run();
+std::optional<Violation> run_alerts(const ScenarioOptions& options) {
+    return AlertRun{options}.run();
 }
 
 }  // namespace shoal::chaos

@@ -1,13 +1,14 @@
-#include "chaos/maintenance.h"
-
+// A run of its own, in which operators cordon, drain, reboot and rebalance nodes while jobs are
+// updated: first without faults, then with them. It checks S75 to S77, L31 and L32, besides the
+// safety invariants of every run.
 #include "chaos/nemesis.h"
-#include "chaos/workload.h"
+#include "chaos/scenarios/scenario_run.h"
+#include "chaos/scenarios/scenarios.h"
 #include "node/agent/node_settings.h"
 #include "placement/maintenance/rebalance.h"
 
 #include <algorithm>
 #include <chrono>
-#include <functional>
 #include <set>
 #include <string>
 #include <utility>
@@ -22,7 +23,6 @@ using std::chrono::milliseconds;
 using std::chrono::seconds;
 
 constexpr Host kMaintainedNodes = 4;  // Host 0 stays open, so there is always a place.
-constexpr std::uint64_t kSettingRequests = std::uint64_t{1} << 41U;  // far from all others
 constexpr std::uint32_t kSimulatedDrainMs = 180'000;
 
 bool is_tied_to_node(const std::string& name) {
@@ -47,15 +47,14 @@ bool is_serving(const Container& container) {
     return container.passed || !job::asks(container.check);
 }
 
-// Checks S75 and S76 at every step, and passes the step on.
+// Checks S75 and S76 at every step.
 class MaintenanceOracle final : public Observer {
 public:
-    MaintenanceOracle(Cluster& cluster, Oracles& oracles, Observer& next)
-        : cluster_(cluster), oracles_(oracles), next_(next) {}
+    MaintenanceOracle(Cluster& cluster, Oracles& oracles) : cluster_(cluster), oracles_(oracles) {}
 
     void set_faults(bool faults) { faults_ = faults; }
 
-    void stepped(Instant now, const Machine& m, const agent::Input& input,
+    void stepped(Instant /*now*/, const Machine& m, const agent::Input& /*input*/,
                  const agent::Effects& effects) override {
         bool settings_changed = false;
         for (const auto& effect : effects) {
@@ -73,15 +72,6 @@ public:
             const bool is_new = promised_.emplace(m.host, id).second;
             if (is_new && !settings_changed) check_may_accept(m, promise);
         }
-        next_.stepped(now, m, input, effects);
-    }
-
-    void container_runs(Instant now, const Machine& m, const ContainerId& id) override {
-        next_.container_runs(now, m, id);
-    }
-
-    void check_passed(Instant now, const Machine& m, const ContainerId& id) override {
-        next_.check_passed(now, m, id);
     }
 
     // S75: without faults, a replica that serves ends only while another of its slot serves.
@@ -113,21 +103,16 @@ private:
 
     Cluster& cluster_;
     Oracles& oracles_;
-    Observer& next_;
     bool faults_ = false;
     std::set<std::pair<Host, ContainerId>> promised_;
     std::set<std::pair<Host, ContainerId>> ending_;
 };
 
-class MaintenanceRun {
+class MaintenanceRun final : public ScenarioRun {
 public:
-    explicit MaintenanceRun(std::uint64_t seed)
-        : cluster_{{.nodes = kMaintainedNodes}, seed},
-          oracles_{cluster_},
-          workload_{cluster_, oracles_, Random{seed}},
-          oracle_{cluster_, oracles_, workload_},
-          random_{~seed} {
-        cluster_.set_observer(&oracle_);
+    explicit MaintenanceRun(const ScenarioOptions& options)
+        : ScenarioRun{kMaintainedNodes, options}, oracle_{cluster(), oracles()} {
+        watch(oracle_);
     }
 
     std::optional<Violation> run() {
@@ -135,32 +120,31 @@ public:
              {&MaintenanceRun::deploy, &MaintenanceRun::maintain,
               &MaintenanceRun::maintain_in_faults, &MaintenanceRun::drain_and_rebalance,
               &MaintenanceRun::shut_down_together}) {
-            if (!oracles_.violation()) (this->*phase)();
+            if (!oracles().violation()) (this->*phase)();
         }
-        if (!oracles_.violation()) oracles_.check_at_rest();
-        return oracles_.violation();
+        if (!oracles().violation()) oracles().check_at_rest();
+        return oracles().violation();
     }
 
 private:
     void deploy() {
-        cluster_.boot_all();
-        cluster_.run_for(seconds{5});
+        start(seconds{5});
         for (const auto* name : {"web", "single", "slow", "data", "logs"}) {
-            workload_.submit(0, maintained_job(name, 0));
+            workload().submit(0, maintained_job(name, 0));
         }
         settle();
         const Host cordoned = any_other();
         set_mode(0, cordoned, {.value = NodeMode::Cordoned});
-        cluster_.run_for(seconds{3});
+        cluster().run_for(seconds{3});
         restart_agent(cordoned);
-        cluster_.run_for(seconds{3});
-        workload_.submit(0, maintained_job("wide", 0));
+        cluster().run_for(seconds{3});
+        workload().submit(0, maintained_job("wide", 0));
         settle();
     }
 
     void maintain() {
-        for (int step = 0; step < 12 && !oracles_.violation(); ++step) {
-            const auto kind = random_.below(6);
+        for (int step = 0; step < 12 && !oracles().violation(); ++step) {
+            const auto kind = random().below(6);
             if (kind == 0) {
                 reboot(any_other());
             } else if (kind == 1) {
@@ -168,7 +152,7 @@ private:
             } else {
                 change_something(0, false);
             }
-            cluster_.run_for(milliseconds{500 + static_cast<int>(random_.below(5'000))});
+            cluster().run_for(milliseconds{500 + static_cast<int>(random().below(5'000))});
         }
     }
 
@@ -177,18 +161,18 @@ private:
         Faults faults;
         faults.full_disks = faults.rollbacks = faults.leaves = faults.lost_host = false;
         faults.forgeries = faults.graves = false;
-        nemesis_.emplace(cluster_, oracles_, faults, random_.fork())
-            .run_until(cluster_.now() + seconds{40});
+        nemesis_.emplace(cluster(), oracles(), faults, random().fork())
+            .run_until(cluster().now() + seconds{40});
         for (int step = 0; step < 20; ++step) {
-            change_something(static_cast<Host>(random_.below(kMaintainedNodes)), true);
-            cluster_.run_for(seconds{2});
-            oracles_.check_cluster();
+            change_something(any_host(), true);
+            cluster().run_for(seconds{2});
+            oracles().check_cluster();
         }
         nemesis_->heal();
         expect("L2", "the stores differ",
-               [&] { return !oracles_.l1_views_are_true() && !oracles_.l2_stores_are_equal(); });
+               [&] { return !oracles().l1_views_are_true() && !oracles().l2_stores_are_equal(); });
         // Faults that were scheduled before the healing end by then.
-        cluster_.run_for(seconds{15});
+        cluster().run_for(seconds{15});
     }
 
     void drain_and_rebalance() {
@@ -196,7 +180,7 @@ private:
         for (Host host = 1; host < kMaintainedNodes; ++host) {
             set_mode(0, host, {.value = host == drained ? NodeMode::Drained : NodeMode::Open});
         }
-        const auto& containers = cluster_.machine(drained).containers;
+        const auto& containers = cluster().machine(drained).containers;
         expect("L31", "a drained node keeps a replica that could move", [&] {
             return std::all_of(containers.begin(), containers.end(), [](const auto& item) {
                 return is_tied_to_node(item.first.slot.job);
@@ -207,73 +191,73 @@ private:
         settle();
         oracle_.set_faults(false);
         const auto plan = placement::plan_rebalance(view_of(0));
-        if (plan.moves.empty()) oracles_.fail("L32", "a rebalance leaves a node empty");
+        if (plan.moves.empty()) oracles().fail("L32", "a rebalance leaves a node empty");
         for (const auto& move : plan.moves) {
             carry_out(move);
         }
         settle();
         if (!placement::plan_rebalance(view_of(0)).moves.empty()) {
-            oracles_.fail("L32", "a second rebalance moves a replica");
+            oracles().fail("L32", "a second rebalance moves a replica");
         }
     }
 
     // S77: nodes that shut down together wait for nothing, and move nothing, also when they boot.
     void shut_down_together() {
-        const auto before = running();
+        const auto before = replicas();
         for (Host host = 0; host < kMaintainedNodes; ++host) {
-            cluster_.feed(host, agent::PrepareShutdown{kSimulatedDrainMs});
-            cluster_.run_for(milliseconds{static_cast<int>(random_.below(150))});
+            cluster().feed(host, agent::PrepareShutdown{kSimulatedDrainMs});
+            cluster().run_for(milliseconds{static_cast<int>(random().below(150))});
         }
-        cluster_.run_for(seconds{2});
+        cluster().run_for(seconds{2});
         for (Host host = 0; host < kMaintainedNodes; ++host) {
-            if (!has_departed(host)) oracles_.fail("S77", "a node waits although all shut down");
-            cluster_.kill_host(host);
+            if (!has_departed(host)) oracles().fail("S77", "a node waits although all shut down");
+            cluster().kill_host(host);
         }
-        cluster_.boot_all();
+        cluster().boot_all();
         settle();
-        if (running() != before) oracles_.fail("S77", "a replica moved although all shut down");
+        if (replicas() != before) oracles().fail("S77", "a replica moved although all shut down");
     }
 
     void change_something(Host asked, bool with_deadline) {
-        const auto kind = random_.below(5);
+        const auto kind = random().below(5);
         if (kind < 2) {
             const std::vector<std::string> names{"web", "single", "slow", "data", "logs"};
-            const auto& name = names[random_.below(names.size())];
-            workload_.submit(asked, maintained_job(name, ++changes_));
+            const auto& name = names[random().below(names.size())];
+            workload().submit(asked, maintained_job(name, ++changes_));
             return;
         }
         placement::ModeSetting mode{.value = static_cast<NodeMode>(kind - 2)};
-        if (with_deadline && mode.value == NodeMode::Drained && random_.below(2) == 0) {
-            mode.deadline = WallTime{cluster_.wall(cluster_.machine(asked)).ms + 2'000};
+        if (with_deadline && mode.value == NodeMode::Drained && random().below(2) == 0) {
+            mode.deadline = WallTime{cluster().wall(cluster().machine(asked)).ms + 2'000};
         }
         set_mode(asked, any_other(), mode);
     }
 
     void restart_agent(Host host) {
-        cluster_.feed(host, agent::Restarting{});
-        cluster_.run_for(milliseconds{150});
-        cluster_.kill_agent(host);
-        cluster_.boot(host);
+        cluster().feed(host, agent::Restarting{});
+        cluster().run_for(milliseconds{150});
+        cluster().kill_agent(host);
+        cluster().boot(host);
     }
 
     void reboot(Host host) {
-        cluster_.feed(host, agent::PrepareShutdown{kSimulatedDrainMs});
-        cluster_.run_for(milliseconds{500});
+        cluster().feed(host, agent::PrepareShutdown{kSimulatedDrainMs});
+        cluster().run_for(milliseconds{500});
         expect("L31", "the drain before a shutdown does not end",
                [&] { return has_departed(host); });
-        for (const auto& [id, container] : cluster_.machine(host).containers) {
-            oracle_.check_is_replaced(cluster_.machine(host), id);
+        for (const auto& [id, container] : cluster().machine(host).containers) {
+            oracle_.check_is_replaced(cluster().machine(host), id);
         }
-        cluster_.feed(host, agent::Restarting{});
-        cluster_.run_for(milliseconds{150});
-        cluster_.kill_host(host);
-        cluster_.run_for(seconds{1 + static_cast<int>(random_.below(10))});
-        cluster_.boot(host);
+        cluster().feed(host, agent::Restarting{});
+        cluster().run_for(milliseconds{150});
+        cluster().kill_host(host);
+        cluster().run_for(seconds{1 + static_cast<int>(random().below(10))});
+        cluster().boot(host);
     }
 
     void carry_out(const placement::PlannedMove& move) {
         const placement::ReplicaMove wish{move.slot, move.epoch, move.to,
-                                          cluster_.wall(cluster_.machine(0))};
+                                          cluster().wall(cluster().machine(0))};
         write(0, agent::move_key(move.from), {.move = wish});
         expect("L32", to_string(move.slot) + " does not move as planned", [&] {
             const auto claims = view_of(0).claims_of(move.slot);
@@ -282,42 +266,21 @@ private:
     }
 
     void set_mode(Host asked, Host host, const placement::ModeSetting& mode) {
-        write(asked, agent::mode_key(cluster_.machine(host).id), {.mode = mode});
+        write(asked, agent::mode_key(cluster().machine(host).id), {.mode = mode});
     }
 
     void write(Host asked, std::string key, const placement::NodeSettings& settings) {
-        ++changes_;
-        cluster_.feed(asked, agent::ClientWrite{.request = kSettingRequests + changes_,
-                                                .key = std::move(key),
-                                                .body = Blob{placement::encode_settings(settings)},
-                                                .submission = {kSettingRequests, changes_},
-                                                .wall = cluster_.wall(cluster_.machine(asked))});
-    }
-
-    void expect(const char* invariant, const std::string& otherwise,
-                const std::function<bool()>& holds) {
-        if (oracles_.violation() || cluster_.run_until(holds, seconds{170})) return;
-        oracles_.fail(invariant, otherwise);
+        write_entry(asked, std::move(key), placement::encode_settings(settings));
     }
 
     // Waits until all jobs are complete and up to date, and their trials are over.
     void settle() {
-        cluster_.run_for(seconds{2});
+        cluster().run_for(seconds{2});
         expect("L3", "the jobs do not settle", [&] {
-            return !oracles_.l3_jobs_are_whole() && !oracles_.l4_nothing_waits() &&
-                   !oracles_.l6_jobs_are_up_to_date();
+            return !oracles().l3_jobs_are_whole() && !oracles().l4_nothing_waits() &&
+                   !oracles().l6_jobs_are_up_to_date();
         });
-        cluster_.run_for(seconds{6});
-    }
-
-    [[nodiscard]] std::set<std::pair<Host, ContainerId>> running() const {
-        std::set<std::pair<Host, ContainerId>> out;
-        for (const auto& m : cluster_.machines()) {
-            for (const auto& [id, container] : m->containers) {
-                out.emplace(m->host, id);
-            }
-        }
-        return out;
+        cluster().run_for(seconds{6});
     }
 
     [[nodiscard]] bool has_departed(Host host) const {
@@ -325,27 +288,19 @@ private:
         return view.facts.at(view.self).availability.departure == placement::Departure::Finished;
     }
 
-    [[nodiscard]] const placement::View& view_of(Host host) const {
-        return cluster_.machines()[host]->agent->placement().view();
-    }
-
     [[nodiscard]] Host any_other() {
-        return 1 + static_cast<Host>(random_.below(kMaintainedNodes - 1));
+        return 1 + static_cast<Host>(random().below(kMaintainedNodes - 1));
     }
 
-    Cluster cluster_;
-    Oracles oracles_;
-    Workload workload_;
     MaintenanceOracle oracle_;
-    Random random_;
     std::optional<Nemesis> nemesis_;  // events that it has scheduled refer to it
     std::uint64_t changes_ = 0;
 };
 
 }  // namespace
 
-std::optional<Violation> run_maintenance(std::uint64_t seed) {
-    return MaintenanceRun{seed}.run();
+std::optional<Violation> run_maintenance(const ScenarioOptions& options) {
+    return MaintenanceRun{options}.run();
 }
 
 }  // namespace shoal::chaos

@@ -1,11 +1,11 @@
-#include "chaos/expiry_run.h"
-
-#include "chaos/workload.h"
+// A run in which jobs expire, or are removed after their end, while clocks step, the network is
+// partitioned and an agent restarts (S70 to S72, L30).
+#include "chaos/scenarios/scenario_run.h"
+#include "chaos/scenarios/scenarios.h"
 
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
-#include <set>
 #include <string>
 #include <utility>
 
@@ -20,26 +20,18 @@ constexpr std::chrono::seconds kFirstTtl{90};
 constexpr std::chrono::seconds kRenewedTtl{300};
 constexpr std::chrono::seconds kExpiryPatience{120};
 
-class ExpiryRun {
+class ExpiryRun final : public ScenarioRun {
 public:
-    explicit ExpiryRun(std::uint64_t seed)
-        : cluster_{{.nodes = kExpiryHosts}, seed},
-          oracles_{cluster_},
-          workload_{cluster_, oracles_, Random{seed}},
-          random_{~seed} {
-        cluster_.set_observer(&workload_);
-    }
+    explicit ExpiryRun(const ScenarioOptions& options) : ScenarioRun{kExpiryHosts, options} {}
 
     std::optional<Violation> run() {
-        cluster_.boot_all();
-        cluster_.run_for(std::chrono::seconds{15});
+        start(std::chrono::seconds{15});
         create_jobs();
         step_clocks();
         change_jobs_in_partition();
         await_renewals();
         await_expiry();
-        oracles_.check_cluster();
-        return oracles_.violation();
+        return finish();
     }
 
 private:
@@ -62,12 +54,10 @@ private:
         return spec;
     }
 
-    Host any_host() { return static_cast<Host>(random_.below(kExpiryHosts)); }
-
     void submit_with_ttl(Host host, job::Spec spec, std::chrono::milliseconds ttl) {
         job::set_ttl(spec, static_cast<std::uint32_t>(ttl.count()),
-                     cluster_.wall(cluster_.machine(host)));
-        workload_.submit(host, std::move(spec));
+                     cluster().wall(cluster().machine(host)));
+        workload().submit(host, std::move(spec));
     }
 
     // The volume "common" is created under a time to live, and a permanent job mounts it later.
@@ -78,27 +68,27 @@ private:
         auto sharing = server("pr/db");
         sharing.container.mounts.push_back({.source = "common", .target = "/c", .shared = true});
         submit_with_ttl(any_host(), sharing, kFirstTtl);
-        cluster_.run_for(std::chrono::seconds{10});
+        cluster().run_for(std::chrono::seconds{10});
         sharing.name = "other/db";
-        workload_.submit(any_host(), std::move(sharing));
-        cluster_.run_for(std::chrono::seconds{5});
+        workload().submit(any_host(), std::move(sharing));
+        cluster().run_for(std::chrono::seconds{5});
     }
 
     void step_clocks() {
-        const auto before = containers();
+        const auto before = replicas();
         for (const std::int64_t direction : {1, -1}) {
             for (Host host = 0; host < kExpiryHosts; ++host) {
-                const auto hours = 1 + static_cast<std::int64_t>(random_.below(48));
-                cluster_.machine(host).wall_skew_ms = direction * hours * 3'600'000;
-                cluster_.run_for(std::chrono::seconds{3});
+                const auto hours = 1 + static_cast<std::int64_t>(random().below(48));
+                cluster().machine(host).wall_skew_ms = direction * hours * 3'600'000;
+                cluster().run_for(std::chrono::seconds{3});
             }
         }
         for (Host host = 0; host < kExpiryHosts; ++host) {
-            cluster_.machine(host).wall_skew_ms = 0;
+            cluster().machine(host).wall_skew_ms = 0;
         }
-        const auto after = containers();
+        const auto after = replicas();
         if (!std::includes(after.begin(), after.end(), before.begin(), before.end())) {
-            oracles_.fail("S70", "a replica stopped when a clock stepped");
+            oracles().fail("S70", "a replica stopped when a clock stepped");
         }
     }
 
@@ -109,26 +99,26 @@ private:
             spec.container.image = "once";
             spec.restart = job::RestartPolicy::Never;
             spec.remove_after_ms = 40'000;
-            workload_.submit(any_host(), std::move(spec));
+            workload().submit(any_host(), std::move(spec));
         }
-        cluster_.run_for(std::chrono::seconds{10});
+        cluster().run_for(std::chrono::seconds{10});
         const Host isolated = any_host();
-        cluster_.network().partition({{isolated, 1U}});
+        cluster().network().partition({{isolated, 1U}});
         for (std::uint32_t number = 0; number < kExpiryJobs; number += 2) {
             submit_with_ttl(isolated, web_server(number), kRenewedTtl);
-            workload_.submit(isolated, server(task(number)));
+            workload().submit(isolated, server(task(number)));
         }
-        cluster_.run_for(std::chrono::seconds{90});
+        cluster().run_for(std::chrono::seconds{90});
         for (std::uint32_t number = 0; number < kExpiryJobs; ++number) {
             for (const auto& name : {web(number), task(number)}) {
                 if (nodes_knowing(name) == kExpiryHosts) continue;
-                oracles_.fail("S71", name + " was deleted while a member was away");
+                oracles().fail("S71", name + " was deleted while a member was away");
             }
             if (number % 2 == 1 && running(web(number)) != 0) {
-                oracles_.fail("L30", web(number) + " still runs after its time to live");
+                oracles().fail("L30", web(number) + " still runs after its time to live");
             }
         }
-        cluster_.network().heal();
+        cluster().network().heal();
     }
 
     void await_renewals() {
@@ -143,58 +133,42 @@ private:
             return true;
         };
         const auto volumes = volumes_named(volume(0));
-        if (!cluster_.run_until(is_settled, kExpiryPatience)) {
-            oracles_.fail("L30", "after the partition, not exactly the changed jobs are left");
+        if (!cluster().run_until(is_settled, kExpiryPatience)) {
+            oracles().fail("L30", "after the partition, not exactly the changed jobs are left");
         }
         if (volumes_named(volume(0)) < volumes) {
-            oracles_.fail("S72", "a volume of a renewed job was deleted");
+            oracles().fail("S72", "a volume of a renewed job was deleted");
         }
     }
 
     void await_expiry() {
         const Host restarted = any_host();
-        cluster_.kill_agent(restarted);
-        cluster_.boot(restarted);
+        cluster().kill_agent(restarted);
+        cluster().boot(restarted);
         const auto all_gone = [this] {
             for (std::uint32_t number = 0; number < kExpiryJobs; ++number) {
                 if (!is_gone(number)) return false;
             }
             return nodes_knowing("pr/db") == 0;
         };
-        if (!cluster_.run_until(all_gone, kRenewedTtl + kExpiryPatience)) {
-            oracles_.fail("L30", "an expired job or its volume is left");
+        if (!cluster().run_until(all_gone, kRenewedTtl + kExpiryPatience)) {
+            oracles().fail("L30", "an expired job or its volume is left");
         }
         // Nothing mounts the volume any more, and its first time to live is long over.
-        workload_.remove(any_host(), "other/db");
-        cluster_.run_for(std::chrono::seconds{30});
+        workload().remove(any_host(), "other/db");
+        cluster().run_for(std::chrono::seconds{30});
         if (volumes_named("common") == 0) {
-            oracles_.fail("S72", "a volume that a permanent job has mounted was deleted");
+            oracles().fail("S72", "a volume that a permanent job has mounted was deleted");
         }
-    }
-
-    [[nodiscard]] std::set<placement::ContainerId> containers() const {
-        std::set<placement::ContainerId> out;
-        for (const auto& machine : cluster_.machines()) {
-            for (const auto& [id, container] : machine->containers) {
-                out.insert(id);
-            }
-        }
-        return out;
     }
 
     [[nodiscard]] std::size_t running(const std::string& name) const {
-        std::size_t out = 0;
-        for (const auto& machine : cluster_.machines()) {
-            for (const auto& [id, container] : machine->containers) {
-                if (id.slot.job == name) ++out;
-            }
-        }
-        return out;
+        return replicas(name).size();
     }
 
     [[nodiscard]] std::size_t nodes_knowing(const std::string& name) const {
         std::size_t out = 0;
-        for (const auto& machine : cluster_.machines()) {
+        for (const auto& machine : cluster().machines()) {
             if (machine->runs() && machine->agent->placement().view().spec(name) != nullptr) ++out;
         }
         return out;
@@ -202,7 +176,7 @@ private:
 
     [[nodiscard]] std::size_t volumes_named(const std::string& name) const {
         std::size_t out = 0;
-        for (const auto& machine : cluster_.machines()) {
+        for (const auto& machine : cluster().machines()) {
             for (const auto& id : machine->volumes) {
                 if (id.name == name) ++out;
             }
@@ -214,17 +188,12 @@ private:
         return nodes_knowing(web(number)) == 0 && running(web(number)) == 0 &&
                volumes_named(volume(number)) == 0;
     }
-
-    Cluster cluster_;
-    Oracles oracles_;
-    Workload workload_;
-    Random random_;
 };
 
 }  // namespace
 
-std::optional<Violation> run_with_expiring_jobs(std::uint64_t seed) {
-    return ExpiryRun{seed}.run();
+std::optional<Violation> run_expiry(const ScenarioOptions& options) {
+    return ExpiryRun{options}.run();
 }
 
 }  // namespace shoal::chaos

@@ -1,11 +1,10 @@
-#include "chaos/schedules.h"
-
-#include "chaos/workload.h"
+// Runs of scheduled jobs and chains under faults (S85 to S89, L34, L35).
+#include "chaos/scenarios/scenario_run.h"
+#include "chaos/scenarios/scenarios.h"
 #include "placement/notes/note_keeper.h"
 
 #include <chrono>
 #include <map>
-#include <set>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -34,20 +33,18 @@ job::Spec triggered_job(const std::string& name, const std::string& cron) {
 // Checks the containers that start against the runs that any node has recorded.
 class ScheduleOracle final : public Observer {
 public:
-    ScheduleOracle(Cluster& cluster, Oracles& oracles, Workload& workload, ScheduleStory story)
-        : cluster_(cluster), oracles_(oracles), workload_(workload), story_(story) {}
+    ScheduleOracle(Cluster& cluster, Oracles& oracles, ScheduleStory story)
+        : cluster_(cluster), oracles_(oracles), story_(story) {}
 
-    void stepped(Instant now, const Machine& machine, const agent::Input& input,
+    void stepped(Instant /*now*/, const Machine& machine, const agent::Input& /*input*/,
                  const agent::Effects& effects) override {
-        workload_.stepped(now, machine, input, effects);
         for (const auto& effect : effects) {
             std::visit([&](const auto& one) { this->check(machine, one); }, effect);
         }
     }
 
-    void container_runs(Instant now, const Machine& machine,
+    void container_runs(Instant /*now*/, const Machine& machine,
                         const placement::ContainerId& id) override {
-        workload_.container_runs(now, machine, id);
         const std::int64_t run = run_of_.at({machine.host, id});
         const int starts = ++starts_[{id.slot.job, run, id.slot.index}];
         if (story_ == ScheduleStory::HostKills || story_ == ScheduleStory::Partitions) return;
@@ -57,11 +54,6 @@ public:
         if (id.slot.job == "report" && !has_finished("settle", run)) {
             oracles_.fail("S87", "report starts before settle for " + std::to_string(run));
         }
-    }
-
-    void check_passed(Instant now, const Machine& machine,
-                      const placement::ContainerId& id) override {
-        workload_.check_passed(now, machine, id);
     }
 
     // L34: each tick in that time has a final record, and at least half of them have run.
@@ -139,28 +131,23 @@ private:
 
     Cluster& cluster_;
     Oracles& oracles_;
-    Workload& workload_;
     ScheduleStory story_;
     std::map<std::string, std::map<std::int64_t, placement::RunRecord>> records_;
     std::map<std::pair<Host, placement::ContainerId>, std::int64_t> run_of_;
     std::map<std::tuple<std::string, std::int64_t, std::uint32_t>, int> starts_;  // job, run, slot
 };
 
-class ScheduleRun {
+class ScheduleRun final : public ScenarioRun {
 public:
-    ScheduleRun(ScheduleStory story, std::uint64_t seed)
-        : cluster_{{.nodes = kScheduleHosts, .hash = false}, seed},
-          oracles_{cluster_},
-          workload_{cluster_, oracles_, Random{seed}},
-          oracle_{cluster_, oracles_, workload_, story},
-          random_{seed},
+    ScheduleRun(ScheduleStory story, const ScenarioOptions& options)
+        : ScenarioRun{kScheduleHosts, options},
+          oracle_{cluster(), oracles(), story},
           story_(story) {
-        cluster_.set_observer(&oracle_);
+        watch(oracle_);
     }
 
     std::optional<Violation> run() {
-        cluster_.boot_all();
-        cluster_.run_for(std::chrono::seconds{5});
+        start(std::chrono::seconds{5});
         if (story_ == ScheduleStory::ClocksGoBack) {
             set_clocks_back();
         } else if (story_ == ScheduleStory::KeptPartitions) {
@@ -168,36 +155,26 @@ public:
         } else {
             tick_under_faults();
         }
-        oracles_.check_cluster();
-        return oracles_.violation();
+        return finish();
     }
 
 private:
-    [[nodiscard]] WallTime wall() const { return cluster_.wall(*cluster_.machines().front()); }
-
-    void run_up_to(std::uint64_t ms) {
-        cluster_.run_for(
-            std::chrono::milliseconds{200 + static_cast<std::int64_t>(random_.below(ms))});
-    }
+    [[nodiscard]] WallTime wall() const { return cluster().wall(*cluster().machines().front()); }
 
     void inject_fault() {
-        const auto host = static_cast<Host>(random_.below(kScheduleHosts));
+        const auto host = any_host();
         if (story_ == ScheduleStory::AgentKills) {
-            // The exit of a container that is not on disk yet dies with the agent.
-            (void)cluster_.run_until(
-                [&] { return cluster_.machine(host).synced_until < cluster_.now(); },
-                std::chrono::seconds{5}, std::chrono::milliseconds{1});
-            cluster_.kill_agent(host);
+            kill_agent_after_sync(host);
             run_up_to(8'000);
         } else if (story_ == ScheduleStory::HostKills) {
-            cluster_.kill_host(host);
+            cluster().kill_host(host);
             run_up_to(30'000);
         } else {
-            cluster_.network().partition({{host, 1}});
+            cluster().network().partition({{host, 1}});
             run_up_to(40'000);
-            return cluster_.network().heal();
+            return cluster().network().heal();
         }
-        cluster_.boot(host);
+        cluster().boot(host);
     }
 
     void tick_under_faults() {
@@ -206,17 +183,17 @@ private:
         settle.batch.parallelism = 1;
         auto report = triggered_job("report", "@every 30s");
         report.after.push_back({.job = "settle", .condition = job::After::Condition::Complete});
-        workload_.submit(0, settle);
-        workload_.submit(1, report);
-        workload_.submit(2, triggered_job("pulse", "@every 10s"));
-        cluster_.run_for(std::chrono::seconds{1});
+        workload().submit(0, settle);
+        workload().submit(1, report);
+        workload().submit(2, triggered_job("pulse", "@every 10s"));
+        cluster().run_for(std::chrono::seconds{1});
         const WallTime from = wall();
         const WallTime to{from.ms + (story_ == ScheduleStory::AgentKills ? 2'000'000 : 600'000)};
-        while (wall() < to && !oracles_.violation()) {
+        while (wall() < to && !oracles().violation()) {
             run_up_to(40'000);
             inject_fault();
         }
-        cluster_.run_for(std::chrono::seconds{90});
+        cluster().run_for(std::chrono::seconds{90});
         oracle_.check_ticks("pulse", 10'000, from, to);
         oracle_.check_ticks("report", 30'000, from, to);
         check_growth();
@@ -224,9 +201,9 @@ private:
 
     // L35: a slot keeps the claims of its last runs only.
     void check_growth() {
-        for (const auto& machine : cluster_.machines()) {
+        for (const auto& machine : cluster().machines()) {
             for (const auto& [slot, claims] : machine->agent->placement().view().claims) {
-                if (claims.size() > 3) oracles_.fail("L35", to_string(slot) + " keeps old claims");
+                if (claims.size() > 3) oracles().fail("L35", to_string(slot) + " keeps old claims");
             }
         }
     }
@@ -236,21 +213,21 @@ private:
     void partition_around_ticks() {
         auto spec = triggered_job("pulse", "* * * * *");
         spec.on_partition = job::OnPartition::Keep;
-        workload_.submit(0, spec);
+        workload().submit(0, spec);
         const WallTime from = wall();
         for (Host round = 0; round <= kScheduleHosts; ++round) {
-            cluster_.run_for(std::chrono::milliseconds{75'000 - wall().ms % 60'000});
+            cluster().run_for(std::chrono::milliseconds{75'000 - wall().ms % 60'000});
             if (round == 0) {
-                cluster_.network().partition({{0, 1}, {1, 2}});
+                cluster().network().partition({{0, 1}, {1, 2}});
             } else {
-                cluster_.network().partition({{round - 1, 1}});
+                cluster().network().partition({{round - 1, 1}});
             }
-            cluster_.run_for(std::chrono::seconds{55});
+            cluster().run_for(std::chrono::seconds{55});
             run_up_to(10'000);
-            cluster_.network().heal();
+            cluster().network().heal();
         }
         const WallTime to = wall();
-        cluster_.run_for(std::chrono::seconds{90});
+        cluster().run_for(std::chrono::seconds{90});
         oracle_.check_ticks("pulse", 60'000, from, to);
     }
 
@@ -262,25 +239,21 @@ private:
                                                std::to_string(local / 3600) + " * * *");
         spec.schedule.front().offsets.push_back({0, 120});
         spec.schedule.front().offsets.push_back({tick + 30, 0});
-        workload_.submit(0, spec);
-        cluster_.run_for(std::chrono::minutes{4});
+        workload().submit(0, spec);
+        cluster().run_for(std::chrono::minutes{4});
         if (oracle_.all_starts() != 1) {
-            oracles_.fail("S88", "daily has " + std::to_string(oracle_.all_starts()) + " runs");
+            oracles().fail("S88", "daily has " + std::to_string(oracle_.all_starts()) + " runs");
         }
     }
 
-    Cluster cluster_;
-    Oracles oracles_;
-    Workload workload_;
     ScheduleOracle oracle_;
-    Random random_;
     ScheduleStory story_;
 };
 
 }  // namespace
 
-std::optional<Violation> run_schedules(ScheduleStory story, std::uint64_t seed) {
-    return ScheduleRun{story, seed}.run();
+std::optional<Violation> run_schedules(ScheduleStory story, const ScenarioOptions& options) {
+    return ScheduleRun{story, options}.run();
 }
 
 }  // namespace shoal::chaos

@@ -1,0 +1,54 @@
+#include "chaos/scenarios/scenarios.h"
+
+namespace shoal::chaos {
+namespace {
+
+template <ReleaseStory Story>
+std::optional<Violation> run_release_story(const ScenarioOptions& options) {
+    return run_release(Story, options);
+}
+
+template <ScheduleStory Story>
+std::optional<Violation> run_schedule_story(const ScenarioOptions& options) {
+    return run_schedules(Story, options);
+}
+
+}  // namespace
+
+const std::vector<NamedScenario>& all_scenarios() {
+    static const std::vector<NamedScenario> kAll{
+        {"alerts", run_alerts, 6},
+        {"batches", run_batches, 16},
+        {"expiry", run_expiry, 6},
+        {"history", run_history, 4},
+        {"hooks", run_hooks, 6},
+        {"maintenance", run_maintenance, 6},
+        {"older-node", run_beside_older_node, 8},
+        {"reloads", run_reloads, 8},
+        {"release-rollback", run_release_story<ReleaseStory::RollsBack>, 6},
+        {"release-two-bad", run_release_story<ReleaseStory::TwoBadInARow>, 6},
+        {"release-lost-node", run_release_story<ReleaseStory::LosesANode>, 6},
+        {"release-partition", run_release_story<ReleaseStory::FailsOnOneSide>, 6},
+        {"release-volume", run_release_story<ReleaseStory::OpensAVolume>, 6},
+        {"release-stop-first", run_release_story<ReleaseStory::StopsFirst>, 6},
+        {"release-lost-coordinator", run_release_story<ReleaseStory::LosesTheJudge>, 6},
+        {"release-migration", run_release_story<ReleaseStory::WaitsForMigration>, 6},
+        {"canary-promotion", run_release_story<ReleaseStory::PromotesCanaries>, 6},
+        {"canary-end", run_release_story<ReleaseStory::EndsCanaries>, 6},
+        {"schedule-agent-kills", run_schedule_story<ScheduleStory::AgentKills>, 2},
+        {"schedule-host-kills", run_schedule_story<ScheduleStory::HostKills>, 3},
+        {"schedule-partitions", run_schedule_story<ScheduleStory::Partitions>, 3},
+        {"schedule-keep", run_schedule_story<ScheduleStory::KeptPartitions>, 3},
+        {"schedule-clock-change", run_schedule_story<ScheduleStory::ClocksGoBack>, 1},
+    };
+    return kAll;
+}
+
+const NamedScenario* find_scenario(std::string_view name) {
+    for (const NamedScenario& scenario : all_scenarios()) {
+        if (name == scenario.name) return &scenario;
+    }
+    return nullptr;
+}
+
+}  // namespace shoal::chaos

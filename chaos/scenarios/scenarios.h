@@ -1,0 +1,63 @@
+// Scenarios: scripted runs of a small cluster, each about one feature. The seed varies the timing
+// and chooses the nodes that fail.
+#pragma once
+
+#include "chaos/oracles.h"
+
+#include <cstdint>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+namespace shoal::chaos {
+
+struct ScenarioOptions {
+    std::uint64_t seed = 1;
+    bool narrate = false;
+};
+
+struct NamedScenario {
+    const char* name = "";
+    std::optional<Violation> (*run)(const ScenarioOptions& options) = nullptr;
+    std::uint64_t test_seeds = 1;  // how many seeds the unit tests run
+};
+
+[[nodiscard]] const std::vector<NamedScenario>& all_scenarios();
+// Returns null for an unknown name.
+[[nodiscard]] const NamedScenario* find_scenario(std::string_view name);
+
+enum class ReleaseStory : std::uint8_t {
+    RollsBack,          // a version fails at once or late, while an agent restarts
+    TwoBadInARow,       // a second bad version is written during the release of the first
+    LosesANode,         // a good version loses the node of its first replica
+    FailsOnOneSide,     // a version fails in a partition, except on the node that is alone
+    OpensAVolume,       // a version fails after it has used the volume
+    StopsFirst,         // an update, a move and a failure with `order: stop-first`
+    LosesTheJudge,      // the node that noted a failure is lost and forgotten
+    WaitsForMigration,  // a node is lost while the new version waits for a job that has failed
+    PromotesCanaries,   // canaries outlast an agent's restart and a lost or excluded node
+    EndsCanaries,       // canaries are replaced, taken back, and fail
+};
+
+enum class ScheduleStory : std::uint8_t {
+    AgentKills,      // 200 ticks
+    HostKills,       // 60 ticks
+    Partitions,      // 60 ticks
+    KeptPartitions,  // of a job with `on_partition: keep`
+    ClocksGoBack,    // a local time occurs twice
+};
+
+[[nodiscard]] std::optional<Violation> run_alerts(const ScenarioOptions& options);
+[[nodiscard]] std::optional<Violation> run_batches(const ScenarioOptions& options);
+[[nodiscard]] std::optional<Violation> run_expiry(const ScenarioOptions& options);
+[[nodiscard]] std::optional<Violation> run_history(const ScenarioOptions& options);
+[[nodiscard]] std::optional<Violation> run_hooks(const ScenarioOptions& options);
+[[nodiscard]] std::optional<Violation> run_maintenance(const ScenarioOptions& options);
+[[nodiscard]] std::optional<Violation> run_beside_older_node(const ScenarioOptions& options);
+[[nodiscard]] std::optional<Violation> run_reloads(const ScenarioOptions& options);
+[[nodiscard]] std::optional<Violation> run_release(ReleaseStory story,
+                                                   const ScenarioOptions& options);
+[[nodiscard]] std::optional<Violation> run_schedules(ScheduleStory story,
+                                                     const ScenarioOptions& options);
+
+}  // namespace shoal::chaos
