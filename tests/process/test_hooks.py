@@ -43,6 +43,7 @@ class Hooks(ProcessTest):
 
         self.assertEqual(a.cli("up", "-y", "-d", "-", stdin=shop(2)).code, 0)
         self.assertEqual(self.names(a), ["shop/web"])
+        self.assertEqual(a.api("GET", "/v1/rollbacks/shop?to=1")[1]["removed"], [])
 
     def test_a_failed_hook_fails_the_release_and_shows_its_output(self):
         a, = self.cluster("a")

@@ -18,10 +18,10 @@ namespace {
 // clang-format off
 
 constexpr auto kJobShapes = std::to_array<Shape>({
-    {"JobLine", "name:text image:text mode:text replicas:number healthy:number pending:number ports:[text] generation:number conflict:flag sealed?:flag expires?:text expired?:flag trigger?:text suspended?:flag next_run?:text last_run?:JobRun requested_run?:RequestedRun release?:ReleaseLine"},
+    {"JobLine", "name:text image:text mode:text replicas:number healthy:number pending:number ports:[text] generation:number conflict:flag sealed?:flag hooks?:{} expires?:text expired?:flag trigger?:text suspended?:flag next_run?:text last_run?:JobRun requested_run?:RequestedRun release?:ReleaseLine"},
     {"ReleaseLine", "state:text generation:number summary:text"},
     {"JobRelease", "ReleaseLine job:text"},
-    {"ReleaseFailure", "reason:text index:number node:text epoch:number"},
+    {"ReleaseFailure", "reason:text index:number node:text epoch:number hook?:text"},
     {"Release", "ReleaseLine number:number wanted:number updated:number healthy:number steady:flag awaits_verdict:flag wait_ms:number failure?:ReleaseFailure canary?:Canaries"},
     {"Canaries", "wanted:number ready:number weight:number"},
     {"Before", "generation:number release:number image:text"},

@@ -98,7 +98,12 @@ Result<const job::Spec*> spec_in_release(const placement::JobHistory& history,
     return version == nullptr ? nullptr : &version->spec;
 }
 
-// Their history was deleted with them.
+// Only the name is left of a removed job. `name` is the part of it after the project.
+bool is_hook_job_name(std::string_view name) {
+    return name.ends_with("/verify") || name.find("/pre-") != std::string_view::npos;
+}
+
+// Their history was deleted with them. Hook jobs are left out, because no rollback restores one.
 json jobs_removed_since(const ClusterView& cluster, const std::string& project, WallTime since) {
     auto out = json::array();
     const auto prefix = job::key_of(project + "/");
@@ -106,9 +111,10 @@ json jobs_removed_since(const ClusterView& cluster, const std::string& project, 
     for (auto at = all.lower_bound(prefix); at != all.end() && at->first.starts_with(prefix);
          ++at) {
         const store::Version& version = at->second.versions.at(at->second.winner);
-        if (version.tombstone && version.wall > since && out.size() < kRemovedListedMax) {
-            out.push_back(at->first.substr(agent::kJobPrefix.size()));
-        }
+        if (!version.tombstone || version.wall <= since) continue;
+        if (is_hook_job_name(std::string_view{at->first}.substr(prefix.size()))) continue;
+        out.push_back(at->first.substr(agent::kJobPrefix.size()));
+        if (out.size() == kRemovedListedMax) break;
     }
     return out;
 }
