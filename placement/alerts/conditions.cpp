@@ -3,6 +3,7 @@
 #include "node/base/mutant.h"
 #include "node/job/time_zone.h"
 #include "placement/releases/report.h"
+#include "placement/runs/run_result.h"
 #include "placement/slots.h"
 
 #include <algorithm>
@@ -61,6 +62,20 @@ std::optional<Incident> run_incident(const job::Spec& spec, const Note& note, Al
     if (!run->why.empty()) out.message += ": " + run->why;
     const bool is_superseded = std::any_of(note.runs.begin(), run, has_succeeded);
     if (is_superseded) out.relevant_until = WallTime{run->time_ms};
+    return out;
+}
+
+// A batch without a trigger has no records of runs. The time of its first failure identifies the
+// incident, so further replicas that fail raise no further alert. A hook job fails its release.
+std::optional<Incident> batch_incident(const View& view, const job::Spec& spec) {
+    if (!job::is_batch(spec) || job::has_trigger(spec) || job::is_hook(spec)) return std::nullopt;
+    const auto failure = earliest_batch_failure(view, spec);
+    if (!failure) return std::nullopt;
+    const Claim& claim = failure->claim;
+    Incident out{AlertKind::RunFailed,
+                 static_cast<std::uint64_t>(std::max<std::int64_t>(claim.since.ms, 1)),
+                 spec.name + ": the batch failed on " + view.name_of(failure->node)};
+    if (!claim.detail.empty()) out.message += ": " + claim.detail;
     return out;
 }
 
@@ -158,6 +173,7 @@ std::vector<Incident> incidents_of(const View& view, const job::Spec& spec, cons
     for (const AlertKind kind : {AlertKind::RunFailed, AlertKind::RunMissed}) {
         if (auto incident = run_incident(spec, note, kind)) out.push_back(std::move(*incident));
     }
+    if (auto incident = batch_incident(view, spec)) out.push_back(std::move(*incident));
     return out;
 }
 

@@ -66,7 +66,7 @@ private:
     Instant quiet_until_{};
 };
 
-// A failed release, or a run that has failed or was missed.
+// A failed release or batch, or a run that has failed or was missed.
 struct Incident {
     AlertKind kind = AlertKind::ReleaseFailed;
     std::uint64_t number = 0;  // see Alert

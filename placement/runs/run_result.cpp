@@ -131,6 +131,16 @@ RunRecord judge_run(const View& view, const job::Spec& spec, RunRecord run, Wall
                tally.last->claim.since);
 }
 
+std::optional<Held> earliest_batch_failure(const View& view, const job::Spec& spec) {
+    std::optional<Held> out;
+    for (const auto& [slot, claims] : view.claims_of_job(spec.name)) {
+        auto ended = final_claim_of(view, spec, slot.index);
+        if (!ended || ended->claim.state != ClaimState::Failed) continue;
+        if (!out || ended->claim.since < out->claim.since) out = std::move(ended);
+    }
+    return out;
+}
+
 bool has_run_twice(const View& view, const job::Spec& spec) {
     const auto counts = [&](const auto& item) {
         return is_of(item.second, spec) && has_been_started(item.second);

@@ -123,6 +123,29 @@ TEST_F(Alerting, IgnoresAJobThatHasCompleted) {
     EXPECT_EQ(waits(minutes{10}), AlertKinds{});
 }
 
+TEST_F(Alerting, ReportsABatchOnceForEachTimeThatItFails) {
+    auto spec = job(2);
+    spec.restart = RestartPolicy::Never;
+    spec.batch.retries = 1;
+    const auto exits = [&](std::uint32_t index, ClaimState state, std::int64_t at_ms) {
+        auto claim = claim_of(spec, index, spec.template_gen, state);
+        claim.exit_code = 3;
+        claim.since = WallTime{at_ms};
+        claim.detail = "exit code 3";
+        sees(claim);
+        return waits(minutes{10});
+    };
+    learns(spec);
+    EXPECT_EQ(exits(1, ClaimState::Backoff, 1000), AlertKinds{});
+    ASSERT_EQ(exits(1, ClaimState::Failed, 2000), AlertKinds{AlertKind::RunFailed});
+    EXPECT_EQ(requests[0].alert.message,
+              "web: the batch failed on " + view.name_of(kSelf) + ": exit code 3");
+    EXPECT_EQ(exits(0, ClaimState::Failed, 3000), AlertKinds{});
+    spec.template_gen = 2;
+    learns(spec);
+    EXPECT_EQ(exits(0, ClaimState::Failed, 4000), AlertKinds{AlertKind::RunFailed});
+}
+
 TEST_F(Alerting, ToleratesAShortRestartAndADrainedNode) {
     meets(kAnn, Standing::AgentDown, true);
     EXPECT_EQ(waits(seconds{59}), AlertKinds{});
