@@ -28,8 +28,8 @@ namespace shoal::store {
 
 class OwnLog {
 public:
-    struct Limits {  // in bytes of weight(), together less than a log may have
-        std::size_t live_keys = 2'000;
+    struct Limits {                     // in bytes of weight(), together less than a log may have
+        std::size_t live_keys = 4'000;  // Other nodes check only the bytes.
         std::size_t live_bytes = 768 * 1024;
         std::size_t tombstone_bytes = 224 * 1024;
         Duration tombstones_for = std::chrono::minutes{15};
