@@ -1,6 +1,7 @@
 #include "placement/batch/batch.h"
 
 #include "node/base/mutant.h"
+#include "placement/releases/pace.h"
 #include "placement/runs/run_rules.h"
 
 #include <algorithm>
@@ -8,17 +9,6 @@
 
 namespace shoal::placement {
 namespace {
-
-bool has_outdated_replicas(const View& view, const std::string& name) {
-    for (auto at = view.claims.lower_bound({name, 0});
-         at != view.claims.end() && at->first.job == name; ++at) {
-        for (const auto& [owner, claim] : at->second) {
-            const bool runs = is_live(claim.state) || claim.state == ClaimState::Draining;
-            if (runs && view.is_present(owner.first) && view.is_outdated(claim)) return true;
-        }
-    }
-    return false;
-}
 
 bool slot_has_ended(const View& view, const job::Spec& spec, std::uint32_t index) {
     const auto& claims = view.claims_at({spec.name, index});
@@ -36,7 +26,7 @@ std::string describe_timeout(std::uint32_t ms) {
 std::vector<WantedSlot> admitted_slots(const View& view, const job::Spec& spec,
                                        std::vector<WantedSlot> wanted) {
     if (!job::is_batch(spec)) return wanted;
-    if (has_outdated_replicas(view, spec.name)) return {};
+    if (has_outdated_replicas(view, spec)) return {};
     if (spec.batch.parallelism == 0 || SHOAL_MUTANT(IgnoreParallelism)) return wanted;
     std::vector<WantedSlot> out;
     std::uint32_t unfinished = 0;

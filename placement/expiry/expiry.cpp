@@ -15,9 +15,8 @@ namespace {
 constexpr Duration kExpiryStartup = std::chrono::seconds{5};
 
 bool has_running_replica(const View& view, const std::string& name) {
-    for (auto at = view.claims.lower_bound({name, 0});
-         at != view.claims.end() && at->first.job == name; ++at) {
-        for (const auto& [owner, claim] : at->second) {
+    for (const auto& [slot, claims] : view.claims_of_job(name)) {
+        for (const auto& [owner, claim] : claims) {
             const bool runs = is_live(claim.state) || claim.state == ClaimState::Draining;
             if (runs && !view.has_left(owner.first)) return true;
         }

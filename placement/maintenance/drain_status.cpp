@@ -61,9 +61,8 @@ private:
             return {DrainState::NoPlace, std::move(*obstacles)};
         }
         Finding out{DrainState::Pending, "no other node has taken it"};
-        for (auto at = view_.claims.lower_bound({spec.name, 0});
-             at != view_.claims.end() && at->first.job == spec.name; ++at) {
-            for (const auto& [owner, claim] : at->second) {
+        for (const auto& [slot, claims] : view_.claims_of_job(spec.name)) {
+            for (const auto& [owner, claim] : claims) {
                 if (!is_elsewhere(owner.first) || !is_live(claim.state) || stands(claim)) continue;
                 if (claim.canary) continue;  // Moves do not wait for it.
                 if (claim.state <= ClaimState::Healthy) {
@@ -91,7 +90,7 @@ private:
             all.resize(kObstaclesShown);
             all.emplace_back("and others");
         }
-        return join(all, "; ");
+        return shoal::join(all, "; ");
     }
 
     const View& view_;

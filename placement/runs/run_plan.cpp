@@ -231,6 +231,7 @@ private:
 }  // namespace
 
 RunPlan plan_runs(const View& view, const job::Spec& spec, const Note& note, WallTime now) {
+    if (view.is_expired(spec)) return {};  // It has no slots, so every run would fail.
     return RunPlanner{view, spec, note, now}.plan();
 }
 

@@ -146,6 +146,14 @@ TEST_F(PlannedRuns, EndWithAStopAndMissNothingUntilTheStart) {
     EXPECT_EQ(plan(60), "running failed");
 }
 
+TEST_F(PlannedRuns, DoNotStartAfterTheJobHasExpired) {
+    auto spec = every_ten_minutes();
+    job::set_ttl(spec, 60'000, WallTime{kRunsBegin});
+    submit(spec);
+    view_.expired[spec.name] = spec.expires;
+    EXPECT_EQ(plan(10), "");
+}
+
 TEST_F(PlannedRuns, AreLeftAloneByAChangeOfTheJob) {
     auto spec = every_ten_minutes();
     submit(spec);
