@@ -125,6 +125,7 @@ class Routes(RouteTest):
         self.ask(b, "POST /v1/join", body={"seeds": [a.address], "token": self.token_of(a)})
         self.jobs(a)
         self.batches(a)
+        self.hooks(a)
         self.history(a)
         self.values(a)
         self.webhooks(a)
@@ -227,6 +228,18 @@ class Routes(RouteTest):
         self.ask(a, "GET /v1/jobs/{name}", "leap")
         self.apply(a, name="work", image="fake/exit:0", batch={"enabled": True})
         self.settles(a, "GET /v1/jobs/{name}", lambda job: job["slots"][0]["attempt"] == 1, name="work")
+
+    def hooks(self, a):
+        web = {"name": "hooked/web", "image": "x", "update": {"monitor_ms": 0}}
+        self.ask(a, "PUT /v1/jobs/{name}", web["name"], body=web)
+        self.settles(a, "GET /v1/jobs/{name}", lambda job: job["healthy"], name=web["name"])
+        hook = {"name": "hooked/web/pre-1", "image": "fake/exit:3", "batch": {"enabled": True},
+                "hooks": {"kind": "pre_start", "revision": 1}}
+        web.update(image="y", hooks={"revision": 1}, after=[{"job": hook["name"], "condition": "complete"}])
+        for job in (hook, web):
+            self.ask(a, "PUT /v1/jobs/{name}", job["name"], body=job)
+        self.settles(a, "GET /v1/jobs/{name}", lambda job: "failure" in job["release"], name=web["name"])
+        self.ask(a, "GET /v1/jobs")
 
     def history(self, a):
         for image in ("x", "y"):
