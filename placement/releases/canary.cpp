@@ -85,7 +85,8 @@ bool is_canary(const View& view, const Promise& promise) {
 }
 
 std::optional<StopReason> canary_stop_reason(const View& view, const Claim& ours) {
-    if (!ours.canary) return std::nullopt;
+    // The award can reach this node before the version of the job that it belongs to.
+    if (!ours.canary || ours.template_gen > view.jobs.at(ours.slot.job).gen) return std::nullopt;
     const job::Spec& spec = *view.spec(ours.slot.job);
     const bool is_wanted = is_of(ours, spec) && ours.slot.index < spec.hold.canary &&
                            view.release(spec.name).phase == ReleasePhase::Unproven;

@@ -151,14 +151,18 @@ bool can_hand_over_traffic(const View& view, const Promise& promise) {
 }
 
 void mark_opened(const View& view, const job::Spec& running, VolumeRecord& record) {
-    const job::Spec* fallback = view.release(running.name).fallback.get();
-    if (fallback == nullptr) {
-        record.opened_by.erase(running.name);
-    } else if (running.template_gen > fallback->template_gen) {
+    const auto known = view.jobs.find(running.name);
+    if (known == view.jobs.end()) return;
+    const job::Spec* fallback = known->second.release.fallback.get();
+    // The award can reach this node before the version of the job that it belongs to.
+    const std::uint64_t good = fallback == nullptr ? known->second.gen : fallback->template_gen;
+    if (running.template_gen > good) {
         // Entries of jobs whose release has ended mean nothing any more.
         std::erase_if(record.opened_by,
                       [&](const auto& entry) { return !view.release(entry.first).fallback; });
         record.opened_by[running.name] = running.template_gen;
+    } else if (fallback == nullptr) {
+        record.opened_by.erase(running.name);
     }
 }
 

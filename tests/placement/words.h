@@ -76,4 +76,10 @@ inline const PublishClaim* last_said(const Effects& effects, const ContainerId& 
     return out;
 }
 
+// The claim that was published last for a replica; an empty one if there is none.
+inline Claim last_claim(const Effects& effects, const ContainerId& id) {
+    const PublishClaim* last = last_said(effects, id);
+    return last == nullptr ? Claim{} : last->claim.value_or(Claim{});
+}
+
 }  // namespace shoal::placement

@@ -109,11 +109,6 @@ struct ContainerHooks : testing::Test {
         return node.runs(spec);
     }
 
-    static Claim said(const Effects& effects, const ContainerId& id) {
-        const PublishClaim* last = last_said(effects, id);
-        return last == nullptr ? Claim{} : last->claim.value_or(Claim{});
-    }
-
     LoneExecutor node;
     job::Spec spec = job();
 };
@@ -126,7 +121,7 @@ TEST_F(ContainerHooks, PostStartHooksRunInOrderAndOnceForEachStart) {
 
     LoneExecutor restarted{node.disk()};
     (void)restarted.starts(facts_of("self"), {ContainerReport{.id = id}});
-    EXPECT_EQ(said(answers(restarted, "second", CheckOutcome::Passed), id).state,
+    EXPECT_EQ(last_claim(answers(restarted, "second", CheckOutcome::Passed), id).state,
               ClaimState::Healthy);
 
     (void)restarted.reports(id, ContainerState::Exited, 1);
@@ -140,7 +135,7 @@ TEST_F(ContainerHooks, AFailedPostStartHookFailsTheReplica) {
     spec.restart = RestartPolicy::Never;
     const ContainerId id = runs();
     EXPECT_TRUE(has<StopContainer>(answers(node, "warm", CheckOutcome::Failed)));
-    const Claim claim = said(node.reports(id, ContainerState::Exited, 0), id);
+    const Claim claim = last_claim(node.reports(id, ContainerState::Exited, 0), id);
     EXPECT_EQ(claim.state, ClaimState::Failed);
     EXPECT_EQ(claim.detail, "post_start hook 1 failed: its output");
     EXPECT_TRUE(is_over(claim, spec));
@@ -151,7 +146,7 @@ TEST_F(ContainerHooks, TheStopSignalFollowsThePreStopHooksEvenIfOneFails) {
     add(spec.container.pre_stop, "close");
     const ContainerId id = runs();
     const Effects deleted = node.learns_of_deletion(spec.name);
-    EXPECT_EQ(said(deleted, id).state, ClaimState::Draining);
+    EXPECT_EQ(last_claim(deleted, id).state, ClaimState::Draining);
     EXPECT_FALSE(has<StopContainer>(deleted));
     (void)answers(node, "flush", CheckOutcome::Passed);
     (void)answers(node, "close", CheckOutcome::Failed);

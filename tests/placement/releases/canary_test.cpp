@@ -85,6 +85,12 @@ TEST_F(CanaryRelease, PlacesOneCanaryBesideTheOldReplica) {
     EXPECT_EQ(canary_weight(*view.spec("web")), 25U);
 }
 
+TEST_F(CanaryRelease, KeepsACanaryWhoseVersionHasNotArrivedYet) {
+    Claim early = canary();
+    ++early.template_gen;
+    EXPECT_FALSE(canary_stop_reason(view, early).has_value());
+}
+
 TEST_F(CanaryRelease, AppliesTheFailureRatioToTheCanaries) {
     job::Spec tolerant = version(2, 1);
     tolerant.update.max_failure_ratio = job::kRatioOne / 2;
@@ -109,10 +115,7 @@ struct CanaryReplica : testing::Test {
         id = node.runs(*node.view().spec("web"), 0, 2);
     }
 
-    [[nodiscard]] Claim said(const Effects& effects) const {
-        const PublishClaim* last = last_said(effects, id);
-        return last == nullptr ? Claim{} : last->claim.value_or(Claim{});
-    }
+    [[nodiscard]] Claim said(const Effects& effects) const { return last_claim(effects, id); }
 
     LoneExecutor node;
     job::Spec good = job(1, 1);

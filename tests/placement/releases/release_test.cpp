@@ -117,6 +117,15 @@ TEST_F(Releases, AFailedReleaseFillsHolesWithTheLastGoodTemplate) {
     EXPECT_EQ(held_template(view, spec, 0).container, good.container);
 }
 
+TEST_F(Releases, MarkAVolumeEvenIfTheirVersionHasNotArrivedYet) {
+    notes(fresh, true);
+    VolumeRecord record;
+    mark_opened(view, job(2, 3), record);
+    EXPECT_EQ(record.opened_by.at("web"), 3U);
+    mark_opened(view, fresh, record);
+    EXPECT_TRUE(record.opened_by.empty());
+}
+
 TEST_F(Releases, AreProvenOnceEveryReplicaHasPassedItsMonitorPeriod) {
     shows(claim_of(fresh, 0, 2));
     Claim last = claim_of(fresh, 1, 2);

@@ -20,12 +20,11 @@ struct ReplicaInRelease : testing::Test {
     ContainerId runs_beside_the_old() {
         (void)node.learns(fresh, 2);
         (void)node.sees(kAnn, claim_of(good, 0, 1));
-        return node.runs(*node.view().spec(good.name), 0, 2);
-    }
-
-    static Claim said(const Effects& effects, const ContainerId& id) {
-        const PublishClaim* last = last_said(effects, id);
-        return last == nullptr ? Claim{} : last->claim.value_or(Claim{});
+        const AwardedSlot slot{.index = 0, .epoch = 2, .replaces = Replaces{kAnn, 1}};
+        EXPECT_TRUE(has<StartContainer>(node.takes(*node.view().spec(good.name), {slot})));
+        ContainerId id{{good.name, 0}, 2};
+        (void)node.reports(id, ContainerState::Running);
+        return id;
     }
 
     LoneExecutor node;
@@ -36,7 +35,7 @@ struct ReplicaInRelease : testing::Test {
 TEST_F(ReplicaInRelease, IsMonitoredForTheConfiguredPeriod) {
     const ContainerId id = runs_beside_the_old();
     EXPECT_EQ(last_said(node.waits(seconds{29}), id), nullptr);
-    const Claim claim = said(node.waits(seconds{2}), id);
+    const Claim claim = last_claim(node.waits(seconds{2}), id);
     EXPECT_EQ(claim.state, ClaimState::Healthy);
     EXPECT_FALSE(claim.watched || claim.on_trial);
 }
@@ -44,7 +43,7 @@ TEST_F(ReplicaInRelease, IsMonitoredForTheConfiguredPeriod) {
 TEST_F(ReplicaInRelease, StumblesIfItExitsMeanwhile) {
     const ContainerId id = runs_beside_the_old();
     (void)node.waits(seconds{20});
-    EXPECT_FALSE(said(node.reports(id, ContainerState::Exited, 3), id).stumbled.empty());
+    EXPECT_FALSE(last_claim(node.reports(id, ContainerState::Exited, 3), id).stumbled.empty());
 }
 
 TEST_F(ReplicaInRelease, WaitsUntilTheOldOneOnAnotherNodeHasStopped) {
@@ -62,7 +61,7 @@ TEST_F(ReplicaInRelease, LeavesTheCatalogASecondBeforeItsStopSignal) {
     const ContainerId id = node.runs(good);
     (void)node.learns(fresh, 2);
     const Effects superseded = node.sees(kAnn, claim_of(fresh, 0, 2));
-    EXPECT_EQ(said(superseded, id).state, ClaimState::Draining);
+    EXPECT_EQ(last_claim(superseded, id).state, ClaimState::Draining);
     EXPECT_FALSE(has<StopContainer>(superseded));
     EXPECT_TRUE(has<StopContainer>(node.waits(seconds{1})));
 }
