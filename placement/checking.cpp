@@ -26,8 +26,9 @@ void Executor::got_well(Instant now, const ContainerId& id, const std::string& d
     run.well_since = now;
     const job::Spec& spec = ledger_.find(id)->spec;
     Duration trial = trial_length(view_, spec);
-    if (!run.watch.active())
+    if (!run.watch.active()) {
         trial = std::max(trial, unchecked_trial_length(view_, *ledger_.find(id)));
+    }
     run.trial_ends = trial > Duration{} ? now + trial : kNever;
     run.monitor.begin(now, view_, spec);
     set_state(now, id, ClaimState::Healthy, detail, out);

@@ -180,7 +180,7 @@ auto fields(Is<PeerChanged> auto& v) {
     return std::tie(v.peer, v.standing, v.announced);
 }
 
-struct SyncedWith {  // The store has completed one exchange with this member since boot.
+struct SyncedWith {  // The store has completed an exchange with this member.
     NodeId peer{};
 };
 

@@ -104,8 +104,9 @@ struct View {
         for (const After& after : known.spec->after) {
             dependents[after.job].insert(job.job);
         }
-        if (job::is_hook(*known.spec))
+        if (job::is_hook(*known.spec)) {
             dependents[job::service_of_hook(*known.spec)].insert(job.job);
+        }
         for (const Mount& mount : known.spec->container.mounts) {
             if (mount.kind == MountKind::Volume) users[mount.source].insert(job.job);
         }

@@ -43,14 +43,15 @@ bool is_met(const View& view, const Held& held, After::Condition condition) {
     return false;
 }
 
-struct Progress {
+struct DependencyProgress {
     std::uint32_t wanted = 0;
     std::uint32_t met = 0;
     std::uint32_t given_up = 0;  // not met, and no replica is trying
 };
 
-Progress progress_of(const View& view, const job::Spec& spec, After::Condition condition) {
-    Progress out;
+DependencyProgress progress_of(const View& view, const job::Spec& spec,
+                               After::Condition condition) {
+    DependencyProgress out;
     for (const WantedSlot& slot : wanted_slots(view, spec)) {
         ++out.wanted;
         bool met = false;
@@ -143,8 +144,9 @@ std::optional<std::string> waits_for(const View& view, const job::Spec& spec) {
     if (run == 0 ? view.has_begun(spec) : is_past_dependencies(view, spec)) return std::nullopt;
     // A rollback does not wait: the migration of the release that it undoes may have failed.
     const job::ReleaseInfo& release = spec.release;
-    if (run == 0 && release.restores != 0 && release.template_gen == spec.template_gen)
+    if (run == 0 && release.restores != 0 && release.template_gen == spec.template_gen) {
         return std::nullopt;
+    }
     std::string text;
     for (const After& after : spec.after) {
         auto one = run == 0 ? waits_for(view, after) : run_waits_for(view, after, run);

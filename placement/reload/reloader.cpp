@@ -33,8 +33,9 @@ void Reloader::requested(const ReloadRequest& request, Effects& out) {
     if (tasks_.find(id) != nullptr || !is_in_force(id, target)) return;
     const job::Spec& spec = *view_.spec(id.slot.job);
     const auto claim = executor_.running_claim(id);
-    if (!claim || decide_reload(view_, spec, {view_.self, *claim}) != ReloadDecision::Reload)
+    if (!claim || decide_reload(view_, spec, {view_.self, *claim}) != ReloadDecision::Reload) {
         return;
+    }
     target.container = spec.container;
     const auto signal = static_cast<std::uint32_t>(job::signal_number(spec.on_change.signal));
     const Token token = executor_.mark_files(id, signal, out);
