@@ -86,6 +86,9 @@ Effects Agent::step(Instant now, const Input& input) {
     while (tells_time && leaving_.next_by <= now) {
         follow_leave(now, out);
         run_errands(now, out);
+        // Announcing the departure makes gossip due at once.
+        if (membership_.wakeup() <= now) errands_.push_back(membership::Input{membership::Tick{}});
+        run_errands(now, out);
     }
     return out;
 }
