@@ -39,7 +39,7 @@ class Reloads(ProcessTest):
         self.shows(a, ("logs", "shop/web"), "received signal 1",
                    *(hashlib.sha256(text.encode()).hexdigest() for text in (LARGE, "2")))
 
-        failed = self.up(a, shop("broken", secret="2"), code=4)
+        failed = self.up(a, shop("invalid", secret="2"), code=4)
         self.assertIn("could not reload its files: /site does not contain ok", " ".join(failed.err.split()))
         self.assertEqual(self.job(a, WEB)["release"]["state"], "rolled-back")
         self.assertEqual(self.replicas(a), first)
