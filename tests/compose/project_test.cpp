@@ -226,7 +226,7 @@ TEST(Problems, OfAFileAreAllSaidAtOnceInItsOrder) {
         "with ports from 1 to 65535\n"
         "f:5:3: service 'db' has no 'image'; expected an image name\n"
         "f:6:12: scale: '-1' is not valid; expected a whole number from 0 to 10000\n"
-        "f:7:1: unknown key 'foo'; valid keys are name, version, services, include, models, "
+        "f:7:1: unknown key 'foo'; valid keys are name, version, services, jobs, include, models, "
         "networks, volumes, secrets, configs\n");
 }
 
