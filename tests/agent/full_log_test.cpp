@@ -1,4 +1,5 @@
 // A node whose own log is full: what it runs is heard of as soon as there is room again.
+#include "store/own_log.h"
 #include "tests/agent/lone.h"
 
 #include <gtest/gtest.h>
@@ -13,7 +14,7 @@ TEST(FullLog, HidesAReplicaOnlyUntilThereIsRoom) {
     (void)lone.starts();
     const auto fill = [&](const std::optional<Blob>& value) {
         HostFacts facts;
-        for (int i = 0; i < 2'000; ++i) {
+        for (std::size_t i = 0; i < store::OwnLog::Limits{}.live_keys; ++i) {
             facts.facts.push_back({"image/" + std::to_string(i), value});
         }
         (void)lone.synced(lone.step(facts));
