@@ -11,6 +11,8 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
+#include <memory>
+#include <set>
 #include <sstream>
 #include <utility>
 
@@ -47,11 +49,32 @@ Outcome<std::string> bearer(const World& world) {
     return trimmed(*text);
 }
 
+// CLI11 lists excluded flags in the order of their addresses, which differs between runs.
+class HelpFormatter final : public CLI::Formatter {
+public:
+    [[nodiscard]] std::string make_option_opts(const CLI::Option* option) const override {
+        auto text = CLI::Formatter::make_option_opts(option);
+        const std::string label = "Excludes:";
+        const auto start = text.rfind(label);
+        if (start == std::string::npos) return text;
+        text.erase(start + label.size());
+        std::set<std::string> names;
+        for (const CLI::Option* excluded : option->get_excludes()) {
+            names.insert(excluded->get_name());
+        }
+        for (const auto& name : names) {
+            text.append(" ").append(name);
+        }
+        return text;
+    }
+};
+
 }  // namespace
 
 Program::Program(World& world)
     : world_(world),
       app_(std::make_unique<CLI::App>("A container scheduler with no master.", "shoal")) {
+    app_->formatter(std::make_shared<HelpFormatter>());
     app_->require_subcommand(1);
     app_->fallthrough();  // global flags may stand after the command
     app_->footer(kFooter);
