@@ -57,8 +57,9 @@ std::vector<StoredRecord> all_records_of(const store::Store& store, const std::s
         const auto number = take_key_number(rest);
         out.push_back({&key, &version, number, take_key_number(rest)});
     });
-    std::stable_sort(out.begin(), out.end(),
-                     [](const auto& a, const auto& b) { return a.generation > b.generation; });
+    std::sort(out.begin(), out.end(), [](const auto& a, const auto& b) {
+        return a.generation != b.generation ? a.generation > b.generation : *a.key < *b.key;
+    });
     return out;
 }
 

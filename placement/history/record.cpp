@@ -103,15 +103,16 @@ const ReleaseRecord* version_at(const JobHistory& history, const job::ReleaseInf
 }
 
 std::vector<job::ReleaseInfo> releases_of(const std::vector<JobHistory>& jobs) {
+    const auto is_newer = [](const job::ReleaseInfo& a, const job::ReleaseInfo& b) {
+        return std::tie(a.number, a.id, a.at) > std::tie(b.number, b.id, b.at);
+    };
     std::vector<job::ReleaseInfo> all;
     for (const JobHistory& history : jobs) {
         for (const ReleaseRecord& version : history) {
-            all.push_back(version.spec.release);
+            const job::ReleaseInfo& release = version.spec.release;
+            all.insert(std::upper_bound(all.begin(), all.end(), release, is_newer), release);
         }
     }
-    std::stable_sort(all.begin(), all.end(), [](const auto& a, const auto& b) {
-        return std::tie(a.number, a.id, a.at) > std::tie(b.number, b.id, b.at);
-    });
     std::vector<job::ReleaseInfo> out;
     for (job::ReleaseInfo& release : all) {
         if (out.empty() || !is_same_release(out.back(), release)) out.push_back(std::move(release));

@@ -154,8 +154,9 @@ Result<RollbackPlan> rollback_plan_to(const View& view, const std::vector<JobHis
         out.steps.push_back(std::move(*step));
     }
     // Jobs are stopped and removed last, because the current versions of others may need them.
-    std::stable_sort(out.steps.begin(), out.steps.end(),
-                     [](const auto& a, const auto& b) { return a.action < b.action; });
+    std::sort(out.steps.begin(), out.steps.end(), [](const auto& a, const auto& b) {
+        return a.action != b.action ? a.action < b.action : a.job < b.job;
+    });
     return out;
 }
 
