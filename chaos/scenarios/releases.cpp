@@ -240,8 +240,10 @@ private:
                 }));
         };
         const placement::View& view = view_of(seen_from);
-        return count("good-1") == spec_.replicas && count(image) == spec_.hold.canary &&
-               placement::ready_canaries(view, *view.spec(kReleasedJob)) == spec_.hold.canary;
+        const job::Spec* known = view.spec(kReleasedJob);
+        return known != nullptr && count("good-1") == spec_.replicas &&
+               count(image) == spec_.hold.canary &&
+               placement::ready_canaries(view, *known) == spec_.hold.canary;
     }
 
     void begin() {

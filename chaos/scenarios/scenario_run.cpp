@@ -17,8 +17,12 @@ ScenarioRun::ScenarioRun(Host nodes, const ScenarioOptions& options)
 }
 
 void ScenarioRun::start(Duration duration) {
+    // Node 0 joins nobody. If it did not answer yet, the others would form a cluster without it.
+    constexpr std::chrono::milliseconds kHeadStart{20};
+    cluster_.boot(0);
+    cluster_.run_for(kHeadStart);
     cluster_.boot_all();
-    cluster_.run_for(duration);
+    cluster_.run_for(duration - kHeadStart);
 }
 
 std::optional<Violation> ScenarioRun::finish() {
