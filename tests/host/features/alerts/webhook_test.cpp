@@ -43,15 +43,16 @@ TEST(AlertBody, ResolvesAnOutageAtAlertmanagerWithTheSameLabels) {
     placement::SendAlert send{.webhook = {.format = placement::WebhookFormat::Alertmanager},
                               .subject = "shop/web",
                               .alert = {.kind = placement::AlertKind::JobDown}};
-    const auto down = nlohmann::json::parse(alert_request(send, "c1", {}).body);
+    const WallTime now{1'000};
+    const auto down = nlohmann::json::parse(alert_request(send, "c1", now).body);
     send.alert.kind = placement::AlertKind::JobUp;
-    const auto up = nlohmann::json::parse(alert_request(send, "c1", {}).body);
+    const auto up = nlohmann::json::parse(alert_request(send, "c1", now).body);
     EXPECT_EQ(down.at(0).at("labels").dump(),
               R"({"alertname":"ShoalJobDown","cluster":"c1","project":"shop","service":"web",)"
               R"("severity":"critical"})");
     EXPECT_EQ(up.at(0).at("labels").dump(), down.at(0).at("labels").dump());
-    EXPECT_EQ(down.at(0).at("endsAt").get<std::string>(), "1970-01-01T00:05:00.000Z");
-    EXPECT_EQ(up.at(0).at("endsAt").get<std::string>(), "1970-01-01T00:00:00.000Z");
+    EXPECT_EQ(down.at(0).at("endsAt").get<std::string>(), "1970-01-01T00:05:01.000Z");
+    EXPECT_EQ(up.at(0).at("endsAt").get<std::string>(), "1970-01-01T00:00:01.000Z");
 }
 
 }  // namespace
