@@ -16,22 +16,6 @@ using placement::ClaimState;
 
 namespace {
 
-std::string position(const store::OriginLog* log) {
-    if (log == nullptr || log->empty()) return "nothing";
-    return "(" + std::to_string(log->head().log_epoch) + ", " + std::to_string(log->head().seq) +
-           ")";
-}
-
-// The first log the two stand differently in.
-std::string difference(const Cluster& cluster, const store::Store& a, const store::Store& b) {
-    for (const auto& m : cluster.machines()) {
-        const std::string one = position(a.log(m->id));
-        const std::string other = position(b.log(m->id));
-        if (one != other) return ": of " + m->facts.name + " " + one + " and " + other;
-    }
-    return "";
-}
-
 // What it comes after is there, and so on: jobs never wait in a circle here.
 bool may_run(const placement::View& view, const job::Spec& spec) {
     return std::all_of(spec.after.begin(), spec.after.end(), [&](const job::After& after) {
@@ -122,29 +106,6 @@ std::optional<std::string> Oracles::l1_views_are_true() const {
 }
 
 // L2: everybody holds the same, and knows whose it is.
-std::optional<std::string> Oracles::l2_stores_are_equal() const {
-    const Machine* first = nullptr;
-    for (const auto& m : cluster_.machines()) {
-        if (!m->runs()) continue;
-        if (first == nullptr) first = m.get();
-        const auto& a = first->agent->store();
-        const auto& b = m->agent->store();
-        if (a.logs_fingerprint() != b.logs_fingerprint()) {
-            return first->facts.name + " and " + m->facts.name + " hold different logs" +
-                   difference(cluster_, a, b);
-        }
-        if (a.map_fingerprint() != b.map_fingerprint()) {
-            return first->facts.name + " and " + m->facts.name + " hold different maps";
-        }
-        for (const auto& [origin, log] : b.logs()) {
-            if (m->agent->membership().find(origin)) continue;
-            return m->facts.name + " holds the log of " + to_short(origin) +
-                   " and does not know who that is";
-        }
-    }
-    return std::nullopt;
-}
-
 // A slot with a volume whose holder is away, leaving or full has to wait: whatever else would be
 // empty. So has a job that comes after such a one.
 bool Oracles::waits_rightly(const placement::SlotId& slot, const job::Spec& spec) const {
@@ -356,31 +317,6 @@ std::optional<std::string> Oracles::l7_all_run_where_they_may() const {
             if (!surplus && placement::is_meant(*spec, m->facts)) continue;
             return m->facts.name + " runs " + to_string(id.slot) +
                    ", which its job does not want there";
-        }
-    }
-    return std::nullopt;
-}
-
-// L5: whoever is started anew holds all it showed before: no disk lacks what it had room for.
-std::optional<std::string> Oracles::l5_disks_hold_what_is_shown() const {
-    const auto behind = [](const store::OriginLog* one, const store::OriginLog& other) {
-        return one == nullptr || std::tie(one->head().log_epoch, one->head().seq) <
-                                     std::tie(other.head().log_epoch, other.head().seq);
-    };
-    for (const auto& m : cluster_.machines()) {
-        if (!m->runs()) continue;
-        const auto& shown = m->agent->store();
-        const store::Store reborn{m->id, {}, Random{1}, m->signer, m->disk.written()};
-        if (reborn.map_fingerprint() != shown.map_fingerprint()) {
-            return m->facts.name + " has another map on its disk than it shows";
-        }
-        bool lacks_logs = behind(&reborn.own_log(), shown.own_log());
-        for (const auto& [origin, log] : shown.logs()) {
-            lacks_logs = lacks_logs || behind(reborn.log(origin), log);
-        }
-        if (lacks_logs) {
-            return m->facts.name + " shows logs its disk lacks" +
-                   difference(cluster_, shown, reborn);
         }
     }
     return std::nullopt;

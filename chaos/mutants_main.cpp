@@ -36,6 +36,10 @@ struct Case {
     std::uint32_t nodes = 3;
     bool everyday = false;  // whether the run goes on with everyday use, where alone the bug shows
     const NamedScenario* scenario = nullptr;  // replaces the general run
+
+    [[nodiscard]] bool expects(const std::string& invariant) const {
+        return std::find(caught_by.begin(), caught_by.end(), invariant) != caught_by.end();
+    }
 };
 
 constexpr std::uint64_t kSeeds = 200;
@@ -175,7 +179,11 @@ std::string outcome(const Case& one, std::uint64_t seed) {
         const auto violation =
             one.scenario != nullptr ? one.scenario->run({.seed = seed}) : run(options).violation;
         Name out{};
-        if (violation) violation->invariant.copy(out.data(), out.size() - 1);
+        if (!violation) return out;
+        violation->invariant.copy(out.data(), out.size() - 1);
+        if (!one.expects(violation->invariant)) {
+            std::printf("%s: %s\n", out.data(), violation->what.c_str());
+        }
         return out;
     });
     return name ? name->data() : "check";
@@ -191,8 +199,7 @@ bool is_caught(const Case& one) {
                         one.name, one.scenario->name, static_cast<unsigned long long>(seed));
             return false;
         }
-        const bool by_right =
-            std::find(one.caught_by.begin(), one.caught_by.end(), name) != one.caught_by.end();
+        const bool by_right = one.expects(name);
         std::printf("%-24s %s by %s in seed %llu\n", one.name,
                     by_right ? "caught" : "CAUGHT BY ANOTHER,", name.c_str(),
                     static_cast<unsigned long long>(seed));

@@ -79,6 +79,7 @@ RunResult await_recovery(Cluster& cluster, Oracles& oracles,
     const Duration replaced = lost ? limits.replace_lost : Duration{};
     result.l3 = check("L3", limits.l3 + replaced, &Oracles::l3_jobs_are_whole);
     const auto l6 = check("L6", limits.l6 + replaced, &Oracles::l6_jobs_are_up_to_date);
+    (void)check("L2", l6 + limits.l3, &Oracles::l2_stores_are_equal);  // No piece is disputed now.
     (void)check("L3", l6 + limits.l3, &Oracles::l3_jobs_are_whole);
     (void)check("L4", l6 + limits.l4 + replaced, &Oracles::l4_nothing_waits);
     (void)check("L8", l6 + limits.l4 + replaced, &Oracles::l8_ended_jobs_are_gone);

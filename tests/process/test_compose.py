@@ -193,6 +193,10 @@ services:
         until(lambda: self.healthy_on(a, "much") == ["b"], "and after a restart", a, b)
         # A job that needs nothing any more is permitted nothing any more.
         self.assertEqual(b.api("PUT", "/v1/jobs/much", {"name": "much", "image": "example/all"})[0], 200)
+        # Before the update has ended, the next write would return to the replica that still runs.
+        for node in b, a:
+            until(lambda: self.job(node, "much")["generation"] == self.job(b, "much")["generation"] and
+                  self.job(node, "much")["release"]["state"] == "current", "the update has ended", a, b)
         status, answer = a.api("PUT", "/v1/jobs/much", {"name": "much", "image": "example/all",
                                                         "process": {"privileged": True}})
         self.assertEqual(status, 200, answer)
