@@ -26,7 +26,7 @@ namespace shoal {
 using Token = std::uint64_t;  // Unique within one boot of one machine; strictly increasing.
 
 enum class Table : std::uint8_t {
-    Meta = 0,     // membership: incarnation limit; store: own log_epoch, boots
+    Meta = 0,     // membership: incarnation limit; store: own log_epoch, boots; trust: records
     Members = 1,  // membership: the roster, to rejoin without seeds
     Log = 2,      // store: origin logs, own and foreign
     Heads = 3,    // store: signed heads

@@ -128,6 +128,18 @@ enum class Mutant : std::uint8_t {
     EveryRankTells,       // every node sends every alert
     DrainedNodeAlerts,    // the absence of a drained node raises an alert
     FailureCountsAsTold,  // an alert is not sent again after a failed request
+    // trust
+    OnceAMember,             // a record is accepted if its signer has ever been a member
+    OldAdmissionCounts,      // an admission counts for epochs that it does not name
+    UniteLists,              // a node is a member if any head lists it
+    SkipAfter,               // a record is accepted before the epochs that it names
+    RecordsOnlyFromMembers,  // records are ignored if their sender is not a member
+    AnswerBeforeSync,        // a node is admitted before its admission is on disk
+    TokenOutlivesEpoch,      // a token stays valid after a revocation
+    OutMeansLeave,           // a node that is excluded stops its containers
+    OldLineCounts,           // a record from before a recovery is accepted
+    LeftOutIsDead,           // a node that is only left out counts as dead
+    ScopeFollowsToken,       // a node loses its rights when its join token is removed
     // subnets
     OwnSubnetFirst,      // of two claims of a subnet every node prefers its own
     ForgetSubnetRank,    // a node that restarts claims its subnet as a newcomer would

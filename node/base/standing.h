@@ -43,4 +43,11 @@ enum class Standing : std::uint8_t {
     return standing == Standing::Alive || standing == Standing::Suspect;
 }
 
+// Why the member list (trust/) does not include a node.
+enum class Exclusion : std::uint8_t {
+    None = 0,
+    LeftOut = 1,  // It counts as unreachable, and its volumes are not replaced.
+    Revoked = 2,  // It counts as dead.
+};
+
 }  // namespace shoal

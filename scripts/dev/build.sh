@@ -73,7 +73,7 @@ check() {
 # By folder, not by git: an exported tree has no repository.
 sources() {
     local folder folders=()
-    for folder in membership store placement node cli chaos tests cmake; do
+    for folder in membership store placement trust node cli chaos tests cmake; do
         [ ! -d "$folder" ] || folders+=("$folder")
     done
     find "${folders[@]}" \( -name '*.h' -o -name '*.cpp' \) -print0

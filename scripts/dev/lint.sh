@@ -73,7 +73,7 @@ run_clang_tidy() {
         say 'clang-tidy: NOT RUN, because only changed lines count; over everything: ./dev lint all' | tee "$tidy_summary"
         return
     fi
-    files=$(grep -E '^(membership|store|placement|node|cli|chaos|tests)/.*\.(h|cpp)$') || true
+    files=$(grep -E '^(membership|store|placement|trust|node|cli|chaos|tests)/.*\.(h|cpp)$') || true
     unknown=$(python3 -B "$tidy" unknown "$verdicts" "$since" <<<"$files") || return
     if [ -n "$unknown" ]; then
         # Not a build: only what says how each source is compiled, and what protoc makes of containerd's API.

@@ -13,13 +13,14 @@ LAYERS = {
     "store/": ("store/", "node/base/"),
     "node/job/": ("node/job/", "node/base/"),
     "placement/": ("placement/", "node/job/", "node/base/"),
-    "node/agent/": ("node/agent/", "membership/", "store/", "placement/", "node/job/", "node/base/"),
+    "trust/": ("trust/", "node/base/"),
+    "node/agent/": ("node/agent/", "membership/", "store/", "placement/", "trust/", "node/job/", "node/base/"),
     "node/catalog/": ("node/catalog/", "placement/", "node/job/", "node/base/"),
     "node/api/": ("node/api/", "node/job/", "node/base/"),
     "node/compose/": ("node/compose/", "node/api/", "node/job/", "node/base/"),
-    "node/host/": ("node/", "membership/", "store/", "placement/"),
+    "node/host/": ("node/", "membership/", "store/", "placement/", "trust/"),
     "chaos/": ("chaos/", "node/agent/", "node/catalog/", "membership/", "store/", "placement/", "node/job/",
-               "node/base/"),
+               "trust/", "node/base/"),
     "cli/": ("cli/", "node/api/", "node/compose/", "node/job/", "node/os/", "node/base/"),
     # The one command that starts the daemon; it knows no more of the host than that door, and hands
     # it the runtime the host does not link.
@@ -27,7 +28,7 @@ LAYERS = {
 }
 
 # The machines: no clock, no socket, no thread, no chance. What is not listed is not allowed.
-PURE = ("node/base/", "node/job/", "membership/", "store/", "placement/", "node/agent/", "node/catalog/")
+PURE = ("node/base/", "node/job/", "membership/", "store/", "placement/", "trust/", "node/agent/", "node/catalog/")
 PURE_HEADERS = set("""algorithm array bit bitset cctype charconv chrono cinttypes cmath compare concepts
     cstddef cstdint cstdio cstdlib cstring deque functional initializer_list iterator limits list map
     memory numeric optional queue set span stdexcept string string_view tuple type_traits utility

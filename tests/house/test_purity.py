@@ -14,6 +14,7 @@ ARCHIVES = {
     "membership": "membership/libshoal_membership.a",
     "store": "store/libshoal_store.a",
     "placement": "placement/libshoal_placement.a",
+    "trust": "trust/libshoal_trust.a",
     "agent": "node/agent/libshoal_agent.a",
     "catalog": "node/catalog/libshoal_catalog.a",
 }
@@ -24,7 +25,8 @@ MAY_USE = {
     "membership": ("base",),
     "store": ("base",),
     "placement": ("base", "job"),
-    "agent": ("base", "job", "membership", "store", "placement"),
+    "trust": ("base",),
+    "agent": ("base", "job", "membership", "store", "placement", "trust"),
     "catalog": ("base", "job", "placement"),
 }
 

@@ -2,7 +2,7 @@
 import os
 import re
 
-PRODUCT = ("cli", "membership", "node", "placement", "store")
+PRODUCT = ("cli", "membership", "node", "placement", "store", "trust")
 # Static programs that link nothing of shoal.
 EXEMPT = "node/host/containerd/helpers/"
 

@@ -1,0 +1,1 @@
+shoal_tests(trust DEPENDS shoal::trust)

@@ -1,0 +1,1 @@
+shoal_library(trust DEPENDS shoal::base)

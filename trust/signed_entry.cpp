@@ -1,0 +1,40 @@
+#include "trust/signed_entry.h"
+
+#include "node/base/mutant.h"
+#include "trust/codec.h"
+
+#include <utility>
+
+namespace shoal::trust {
+
+Result<Bytes> sign_entry(const MemberList& list, const std::string& key, Blob payload,
+                         const Signer& signer) {
+    if (list.exclusion_of(signer.id_of(signer.public_key())) != Exclusion::None) {
+        return fail(Errc::Denied, "this node is not a member of the cluster; use another node");
+    }
+    Bytes body = encode_entry({key, list.heads(), signer.public_key(), std::move(payload)});
+    if (body.size() > kEntryBytesMax) {
+        return fail(Errc::TooLarge, "a signed entry can have at most 64 KiB");
+    }
+    return encode_signed(sign(Purpose::Entry, std::move(body), signer));
+}
+
+Result<ValidEntry> open_entry(const MemberList& list, const std::string& key, ByteView value,
+                              const Signer& signer) {
+    const auto outer = decode_signed(value);
+    if (!outer) return fail(Errc::Malformed, "the entry is not signed");
+    auto entry = decode_entry(outer->body.view());
+    if (!entry || entry->key != key || !verify(Purpose::Entry, *outer, entry->by, signer)) {
+        return fail(Errc::Malformed, "the signature of the entry is invalid");
+    }
+    const NodeId author = signer.id_of(entry->by);
+    if (list.exclusion_of(author) != Exclusion::None) {
+        return fail(Errc::Denied, "the node that signed the entry is not a member");
+    }
+    if (!list.covers_revocations(entry->after) && !SHOAL_MUTANT(TokenOutlivesEpoch)) {
+        return fail(Errc::Denied, "the entry was signed without knowledge of every revocation");
+    }
+    return ValidEntry{author, std::move(entry->payload)};
+}
+
+}  // namespace shoal::trust

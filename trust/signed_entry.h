@@ -1,0 +1,51 @@
+// Entries of the shared map that grant rights, such as `ticket/ID`. Any node can write any entry,
+// so these are signed. One is valid while its signer is a member and had seen every revocation when
+// it signed. A revocation therefore ends all of them, including those that a thief has written.
+#pragma once
+
+#include "node/base/bytes.h"
+#include "node/base/fields.h"
+#include "node/base/id.h"
+#include "node/base/result.h"
+#include "node/base/signer.h"
+#include "trust/member_list.h"
+
+#include <cstddef>
+#include <string>
+#include <tuple>
+#include <vector>
+
+namespace shoal::trust {
+
+inline constexpr std::size_t kEntryBytesMax = std::size_t{64} << 10U;
+
+// What is signed. The key is part of it, so that an entry cannot be copied to another key.
+struct EntryBody {
+    std::string key{};
+    std::vector<Digest> after{};  // the signer's heads; empty without a member list
+    PublicKey by{};
+    Blob payload{};
+
+    friend bool operator==(const EntryBody&, const EntryBody&) = default;
+};
+
+auto fields(Is<EntryBody> auto& v) {
+    return std::tie(v.key, v.after, v.by, v.payload);
+}
+
+struct ValidEntry {
+    NodeId author{};
+    Blob payload{};
+};
+
+// Returns the value to write under `key`. It fails if the signer is not a member (Errc::Denied) or
+// the payload is too large.
+[[nodiscard]] Result<Bytes> sign_entry(const MemberList& list, const std::string& key, Blob payload,
+                                       const Signer& signer);
+
+// Fails with Errc::Denied if the entry has ended, and with Errc::Malformed if it never was valid.
+// The result depends only on the value and the list, so it can be cached until either changes.
+[[nodiscard]] Result<ValidEntry> open_entry(const MemberList& list, const std::string& key,
+                                            ByteView value, const Signer& signer);
+
+}  // namespace shoal::trust
