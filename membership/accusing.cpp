@@ -34,7 +34,7 @@ std::size_t Membership::electorate(Instant now) {
 
 void Membership::accuse(Instant now, const NodeId& node, bool refused, Effects& out) {
     Entry* entry = roster_.find(node);
-    if (entry == nullptr || entry->claim->health > Health::AgentDown) return;
+    if (entry == nullptr || entry->excluded || entry->claim->health > Health::AgentDown) return;
     if (entry->claim->health == Health::AgentDown && refused) return;  // That is known.
     entry->link = refused ? Reach::Refused : Reach::Silent;
     // A node whose local health is bad accuses nobody (Lifeguard), and neither does one that hears
@@ -189,7 +189,7 @@ bool Membership::holds(Instant now, const Claim& claim) {
         const NodeId voter = signer_.id_of(vote.witness);
         const bool accuser = voter == accusation.accuser;
         if (vote.reach == Reach::Answered || voter == claim.about || !voted.insert(voter).second ||
-            !is_signed(question, vote, signer_) ||
+            roster_.excludes(voter) || !is_signed(question, vote, signer_) ||
             !(before_us || may_vote(now, claim, voter, accuser))) {
             return false;
         }

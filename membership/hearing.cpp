@@ -250,7 +250,8 @@ void Membership::report_change(const Entry& entry, std::optional<Standing> befor
                                 .boot = entry.claim->boot,
                                 .before = before,
                                 .after = standing_of(entry),
-                                .announced = entry.announced});
+                                .announced = entry.announced,
+                                .exclusion = entry.exclusion()});
 }
 
 }  // namespace shoal::membership

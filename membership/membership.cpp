@@ -5,6 +5,7 @@
 #include "node/base/check.h"
 #include "node/base/hash.h"
 #include "node/base/mutant.h"
+#include "node/base/overloaded.h"
 
 #include <algorithm>
 #include <utility>
@@ -48,7 +49,8 @@ Member member_of(const Entry& entry) {
             .health = entry.health,
             .link = entry.link,
             .heard = entry.heard.instant(),
-            .streams_blocked = entry.streams_blocked};
+            .streams_blocked = entry.streams_blocked,
+            .exclusion = entry.exclusion()};
 }
 
 Zone zone_of(const std::string& name) {
@@ -85,7 +87,17 @@ Effects Membership::step(Instant now, const Input& input) {
     SHOAL_CHECK(now >= last_step_);
     last_step_ = now;
     Effects out;
-    std::visit([&](const auto& event) { on(now, event, out); }, input);
+    const auto apply_list = [&](const Restrict& list) {
+        electorate_ = 0;
+        for (const auto& change : roster_.restrict_to(list.members, list.revoked, now)) {
+            inquiries_.clear();  // They may hold votes that no longer count.
+            // Start reports all entries.
+            if (speaking_ || reserve_token_ != 0) report_change(*change.entry, change.before, out);
+        }
+    };
+    std::visit(Overloaded{[&](const Restrict& list) { apply_list(list); },
+                          [&](const auto& event) { on(now, event, out); }},
+               input);
     return out;
 }
 

@@ -36,6 +36,7 @@ struct Member {
     Reach link = Reach::Answered;  // how our own last probe of it ended
     Instant heard{};               // when it last spoke to us itself; the epoch = never
     bool streams_blocked = false;  // it answers pings, but accepts no connection from here
+    Exclusion exclusion = Exclusion::None;
 };
 
 struct Config {

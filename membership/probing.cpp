@@ -107,6 +107,7 @@ void Membership::look_for_the_absent(Instant now, Effects& out) {
     std::vector<Claim> absent;
     for (std::size_t i = 0; i < all.size() && absent.size() < most; ++i) {
         const Entry& entry = all[(next_absent_ + i) % all.size()];
+        if (entry.excluded) continue;
         const bool left = entry.claim->health == Health::Left;
         if (is_present(entry) || (left && !(also_given_up && is_given_up(*entry.claim)))) continue;
         if (is_verdict(entry.claim->health) && !also_certified) continue;

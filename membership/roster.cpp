@@ -8,6 +8,10 @@
 namespace shoal::membership {
 
 Standing standing_of(const Entry& entry) {
+    if (entry.excluded && entry.claim->health != Health::Left) {
+        return entry.revoked || SHOAL_MUTANT(LeftOutIsDead) ? Standing::Dead
+                                                            : Standing::Unreachable;
+    }
     switch (entry.claim->health) {
         case Health::Left:
             return Standing::Left;
@@ -78,6 +82,7 @@ Roster::Merged Roster::merge(const Shared<Claim>& claim, Instant now) {
     if (known == nullptr) {
         if (is_full()) return Merged::Nothing;
         entries_.push_back({.claim = claim, .since = Moment{now}});
+        mark_exclusion(entries_.back());
         if (entries_.size() * 3 > index_.size() * 2) {
             index_anew(std::max<std::size_t>(8, index_.size() * 2));
         } else {
@@ -102,6 +107,32 @@ Roster::Merged Roster::merge(const Shared<Claim>& claim, Instant now) {
     known->claim = claim;
     if (standing_of(*known) != before) known->since = Moment{now};
     return Merged::Changed;
+}
+
+bool Roster::excludes(const NodeId& node) const {
+    return members_ && !std::binary_search(members_->begin(), members_->end(), node);
+}
+
+void Roster::mark_exclusion(Entry& entry) const {
+    entry.excluded = excludes(entry.claim->about);
+    entry.revoked = std::binary_search(revoked_.begin(), revoked_.end(), entry.claim->about);
+}
+
+std::vector<Roster::ExclusionChange> Roster::restrict_to(const std::vector<NodeId>& members,
+                                                         const std::vector<NodeId>& revoked,
+                                                         Instant now) {
+    members_ = members;
+    revoked_ = revoked;
+    std::vector<ExclusionChange> out;
+    for (Entry& entry : entries_) {
+        const Standing before = standing_of(entry);
+        const Exclusion was = entry.exclusion();
+        mark_exclusion(entry);
+        if (entry.exclusion() == was || before == Standing::Left) continue;
+        if (standing_of(entry) != before) entry.since = Moment{now};
+        out.push_back({&entry, before});
+    }
+    return out;
 }
 
 std::optional<NodeId> Roster::forget_a_leaver() {

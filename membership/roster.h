@@ -59,6 +59,13 @@ struct Entry {
     bool streams_blocked : 1 = false;    // the same for connections from here to it
     bool announced : 1 = false;          // it said it would restart, in this incarnation
     bool unwritten : 1 = false;          // the journal does not hold what is known
+    bool excluded : 1 = false;           // the member list does not include it
+    bool revoked : 1 = false;            // ... because it was revoked
+
+    [[nodiscard]] Exclusion exclusion() const {
+        if (!excluded) return Exclusion::None;
+        return revoked ? Exclusion::Revoked : Exclusion::LeftOut;
+    }
 
     [[nodiscard]] Duration round_trip() const { return std::chrono::microseconds{rtt * 100}; }
 };
@@ -88,6 +95,18 @@ public:
 
     // Takes the claim if it outranks what is known. A higher incarnation ends every finding.
     Merged merge(const Shared<Claim>& claim, Instant now);
+
+    struct ExclusionChange {
+        const Entry* entry = nullptr;
+        Standing before = Standing::Alive;
+    };
+
+    // Applies a member list, also to later entries. Both vectors are sorted. Returns the entries
+    // whose exclusion has changed, except those that have left.
+    std::vector<ExclusionChange> restrict_to(const std::vector<NodeId>& members,
+                                             const std::vector<NodeId>& revoked, Instant now);
+
+    [[nodiscard]] bool excludes(const NodeId& node) const;
 
     // Takes a newcomer only in place of somebody who has left.
     [[nodiscard]] bool is_full() const { return entries_.size() >= members_max_; }
@@ -137,6 +156,7 @@ private:
         const NodeId& node) const;  // in index_: its own or a free one
     void index_anew(std::size_t places);
     void count(const Claim& claim, bool comes);
+    void mark_exclusion(Entry& entry) const;
 
     std::vector<Entry> entries_;
     std::vector<std::uint32_t> index_;  // open addressing: places in entries_, from 1; 0 = free
@@ -145,6 +165,8 @@ private:
     std::size_t staying_ = 0;
     std::size_t given_up_ = 0;
     std::uint64_t fingerprint_ = 0;
+    std::optional<std::vector<NodeId>> members_;  // nothing: there is no member list
+    std::vector<NodeId> revoked_;
 };
 
 // The name of a claim where tables are compared.

@@ -139,9 +139,20 @@ auto fields(Is<Stranger> auto& /*v*/) {
     return std::tie();
 }
 
-using Input =
-    Choice<std::variant<Start, Receive, SeedsResolved, StreamBroken, StreamProbed, Leave,
-                        Restarting, Persisted, PersistFailed, Tick, Forget, Seek, Stranger>>;
+// The cluster has a member list. Every node that is not in `members` is excluded: it is not probed,
+// has no vote, and counts as dead if it is in `revoked`, and otherwise as unreachable.
+struct Restrict {
+    std::vector<NodeId> members{};  // sorted
+    std::vector<NodeId> revoked{};  // sorted
+};
+
+auto fields(Is<Restrict> auto& v) {
+    return std::tie(v.members, v.revoked);
+}
+
+using Input = Choice<
+    std::variant<Start, Receive, SeedsResolved, StreamBroken, StreamProbed, Leave, Restarting,
+                 Persisted, PersistFailed, Tick, Forget, Seek, Stranger, Restrict>>;
 
 // ---- effects
 
@@ -213,12 +224,14 @@ struct MemberChanged {
     std::optional<Standing> before{};  // nothing: first heard of
     Standing after = Standing::Alive;
     bool announced = false;
+    Exclusion exclusion = Exclusion::None;
 
     friend bool operator==(const MemberChanged&, const MemberChanged&) = default;
 };
 
 auto fields(Is<MemberChanged> auto& v) {
-    return std::tie(v.node, v.endpoint, v.incarnation, v.boot, v.before, v.after, v.announced);
+    return std::tie(v.node, v.endpoint, v.incarnation, v.boot, v.before, v.after, v.announced,
+                    v.exclusion);
 }
 
 // Something a person should read; the host logs it, rate-limited by kind and node.

@@ -61,7 +61,7 @@ bool is_first_of(std::uint64_t its_score, std::size_t members) {
 }  // namespace
 
 bool counts(const Entry& entry, Instant now) {
-    if (entry.claim->health == Health::Left) return false;
+    if (entry.claim->health == Health::Left || entry.excluded) return false;
     return entry.claim->health != Health::Dead || now - entry.since.instant() <= kCountsFor;
 }
 

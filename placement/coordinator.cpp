@@ -66,11 +66,11 @@ void Coordinator::settled() {
 }
 
 Instant Coordinator::wakeup() const {
-    return settled_ ? std::min(jobs_.next(), room_.due()) : kNever;
+    return settled_ && !view_.excluded ? std::min(jobs_.next(), room_.due()) : kNever;
 }
 
 void Coordinator::run(Instant now, Effects& out) {
-    if (!settled_) return;
+    if (!settled_ || view_.excluded) return;
     lined_up_ = false;
     if (room_.due() <= now) tell_of_room(now);
     for (const auto& name : jobs_.due(now)) {

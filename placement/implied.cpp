@@ -77,6 +77,8 @@ void imply(job::Spec& spec, const Writing& writing) {
 }
 
 bool may_leave_behind(const View& view, const job::Spec& spec, const NodeId& node, bool implied) {
+    const auto peer = view.peers.find(node);
+    if (peer != view.peers.end() && peer->second.left_out) return false;
     if (!view.is_present(node)) return implied || spec.on_volume_loss == OnVolumeLoss::Recreate;
     const auto facts = view.facts.find(node);
     return implied && facts != view.facts.end() && !is_meant(spec, facts->second);

@@ -30,7 +30,7 @@ void imply(job::Spec& spec, const Writing& writing);
 // Whether a slot may start on another node with an empty volume, although `node` holds one. While
 // the node is away, it may if the volume is implied or the job says `on_volume_node_loss:
 // recreate`. While the node is there, it may only if the volume is implied and the node no longer
-// meets the job's constraints.
+// meets the job's constraints. It never may while the node is left out of the member list.
 [[nodiscard]] bool may_leave_behind(const View& view, const job::Spec& spec, const NodeId& node,
                                     bool implied);
 

@@ -174,10 +174,21 @@ struct PeerChanged {
     NodeId peer{};
     Standing standing = Standing::Alive;
     bool announced = false;
+    bool left_out = false;  // of the member list, without being revoked: it may still run
 };
 
 auto fields(Is<PeerChanged> auto& v) {
-    return std::tie(v.peer, v.standing, v.announced);
+    return std::tie(v.peer, v.standing, v.announced, v.left_out);
+}
+
+// Whether the member list excludes this node. While it does, the node runs its own replicas and
+// decides nothing else.
+struct SelfExcluded {
+    bool excluded = false;
+};
+
+auto fields(Is<SelfExcluded> auto& v) {
+    return std::tie(v.excluded);
 }
 
 struct SyncedWith {  // The store has completed an exchange with this member.
@@ -270,6 +281,6 @@ using Input =
                         PeerChanged, SyncedWith, Receive, Drain, Persisted, PersistFailed, Tick,
                         DiskSpace, RuntimeTroubled, VolumeSeen, SetVolume, CheckReport, ImageSeen,
                         LocalHealth, ClaimRefused, ImageWeighed, Forget, PermitSeen, HostDevices,
-                        OwnFacts, NoteSeen, WebhookChanged, DrainChanged, AlertSent>>;
+                        OwnFacts, NoteSeen, WebhookChanged, DrainChanged, AlertSent, SelfExcluded>>;
 
 }  // namespace shoal::placement

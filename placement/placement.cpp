@@ -45,6 +45,7 @@ Effects Placement::step(Instant now, const Input& input) {
     std::visit(Overloaded{
                    [&](const DiskSpace& space) { executor_.set_low_disk(space.low); },
                    [&](const LocalHealth& health) { executor_.set_unwell(health.bad); },
+                   [&](const SelfExcluded& self) { view_.excluded = self.excluded; },
                    [&](const AlertSent& sent) { changes_.sent_alerts.push_back(sent); },
                    [&](const WebhookChanged& changed) {
                        view_.webhooks.erase(changed.name);
@@ -87,7 +88,7 @@ Effects Placement::step(Instant now, const Input& input) {
 }
 
 void Placement::step_controllers(Instant now, Effects& out) {
-    if (!settled()) return;
+    if (!settled() || view_.excluded) return;
     notes_.step(changes_, out);
     for (const auto& controller : controllers_) {
         controller->step(now, wall_, changes_, out);
@@ -107,6 +108,7 @@ void Placement::step_controllers(Instant now, Effects& out) {
 Instant Placement::wakeup() const {
     Instant next = std::min({executor_.wakeup(), coordinator_.wakeup(), settle_by_, restart_at_});
     next = std::min(next, reloader_.wakeup());
+    if (view_.excluded) return next;
     for (const auto& controller : controllers_) {
         next = std::min(next, controller->wakeup());
     }

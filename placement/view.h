@@ -37,6 +37,7 @@ struct PeerView {
     Standing standing = Standing::Alive;
     Instant since{};  // when it got this standing
     bool announced = false;
+    bool left_out = false;  // see PeerChanged
 };
 
 inline constexpr std::size_t kSlotsRememberedMax = 200'000;
@@ -76,6 +77,7 @@ struct View {
     Notes notes{};
     std::map<std::string, Webhook> webhooks{};
     std::set<NodeId> drained{};  // by an operator
+    bool excluded = false;       // see SelfExcluded
 
     void see(const JobChanged& job) {
         changed_jobs.note(job.job);
@@ -212,7 +214,7 @@ struct View {
             !is_new && peer.standing == changed.standing && peer.announced == changed.announced;
         if (!is_new && peer.standing != Standing::Left) --staying;
         if (changed.standing != Standing::Left) ++staying;
-        peer = {changed.standing, same ? peer.since : now, changed.announced};
+        peer = {changed.standing, same ? peer.since : now, changed.announced, changed.left_out};
     }
 
     // All members that have not left, this node included.

@@ -5,6 +5,7 @@
 #include "node/agent/node_settings.h"
 #include "node/agent/release_records.h"
 #include "node/agent/tokens.h"
+#include "node/agent/trust_routing.h"
 #include "node/agent/undertaker.h"
 #include "node/base/check.h"
 #include "node/base/mutant.h"
@@ -53,11 +54,11 @@ void queue_writes(auto& errands, std::vector<store::Write> writes) {
 Agent::Agent(Identity identity, const Config& config, Random random, const Signer& signer,
              const Snapshot& rows)
     : self_(identity.self),
-      boot_(identity.boot),
       membership_(identity.self, config.membership, random.fork(), identity.boot, signer, rows),
       store_(identity.self, config.store, random.fork(), signer, rows),
       placement_(identity.self, config.placement, random.fork(), rows),
-      files_(config.files, store_, placement_) {}
+      files_(config.files, store_, placement_),
+      trust_(identity.self, random.fork(), signer, rows) {}
 
 Agent::~Agent() = default;
 
@@ -68,11 +69,14 @@ Effects Agent::step(Instant now, const Input& input) {
     const bool tells_time =
         std::holds_alternative<Start>(input) || std::holds_alternative<Tick>(input);
     if (!tells_time) tell_time(now);
-    std::visit(Overloaded{
-                   [&](const AlertSent& sent) { errands_.push_back(placement::Input{sent}); },
-                   [&](const auto& event) { on(now, event, out); },
-               },
-               input);
+    const auto route = Overloaded{
+        [&](const AlertSent& sent) { errands_.push_back(placement::Input{sent}); },
+        [&](const Restarting& event) { errands_.push_back(membership::Input{event}); },
+        [&](const Seek& event) { errands_.push_back(membership::Input{event}); },
+        [&](const trust::Request& request) { errands_.push_back(trust::Input{request}); },
+        [&](const auto& event) { on(now, event, out); },
+    };
+    if (!refuse_untrusted(input, out)) std::visit(route, input);
     run_errands(now, out);
     if (maintenance_.advance(now, placement_.view())) {
         if (leaving_.step == Leaving::Draining && maintenance_.has_departed()) {
@@ -90,13 +94,14 @@ Effects Agent::step(Instant now, const Input& input) {
         if (membership_.wakeup() <= now) errands_.push_back(membership::Input{membership::Tick{}});
         run_errands(now, out);
     }
+    drop_untrusted(trust_, out);
     return out;
 }
 
 Instant Agent::wakeup() const {
     const Instant next =
         std::min({membership_.wakeup(), store_.wakeup(), placement_.wakeup(), leaving_.next_by});
-    return std::min({next, maintenance_.wakeup(), wall_read_at_ + kWallEvery});
+    return std::min({next, maintenance_.wakeup(), trust_.wakeup(), wall_read_at_ + kWallEvery});
 }
 
 // The wall time, from the last reading and the time that has passed since.
@@ -122,26 +127,29 @@ void Agent::run_errands(Instant now, Effects& out) {
                 carry(now, effect, out);
             }
         };
-        std::visit(Overloaded{
-                       [&](const membership::Input& in) {
-                           carry_all(membership_.step(now, in));
-                           tell_own_health();
-                       },
-                       [&](const store::Input& in) {
-                           carry_all(store_.step(now, in));
-                           if (leaving_.step == Leaving::HandingOver && store_.is_handed_over()) {
-                               leaving_.next_by = std::min(leaving_.next_by, now);
-                           }
-                       },
-                       [&](const placement::Input& in) { carry_all(placement_.step(now, in)); },
-                   },
-                   errand);
+        std::visit(
+            Overloaded{
+                [&](const membership::Input& in) {
+                    carry_all(membership_.step(now, in));
+                    tell_own_health();
+                },
+                [&](const store::Input& in) {
+                    carry_all(store_.step(now, in));
+                    if (leaving_.step == Leaving::HandingOver && store_.is_handed_over()) {
+                        leaving_.next_by = std::min(leaving_.next_by, now);
+                    }
+                },
+                [&](const placement::Input& in) { carry_all(placement_.step(now, in)); },
+                [&](const trust::Input& in) { carry_all(trust_.step(now, wall_at(now), in)); },
+            },
+            errand);
     }
 }
 
 void Agent::on(Instant now, const Start& start, Effects& out) {
     wall_ = start.wall;
     wall_read_at_ = time_told_at_ = now;
+    errands_.push_back(trust::Input{trust::Start{}});
     errands_.push_back(
         membership::Input{membership::Start{start.advertised, start.has_seeds, start.facts.zone}});
     run_errands(now, out);  // Now membership has its incarnation and its old roster.
@@ -150,7 +158,8 @@ void Agent::on(Instant now, const Start& start, Effects& out) {
         placement::Start{maintenance_.applied_to(start.facts),
                          starts_alone(membership_, self_, start.has_seeds), start.volumes}});
     errands_.push_back(placement::Input{placement::Tick{wall_}});
-    errands_.push_back(store::Input{store::Start{membership_.incarnation(), boot_}});
+    const auto boot = membership_.find(self_)->claim.boot;
+    errands_.push_back(store::Input{store::Start{membership_.incarnation(), boot}});
     facts_ = start.facts;
     publish_facts();
 }
@@ -166,26 +175,29 @@ void Agent::on(Instant now, const Receive& receive, Effects& /*out*/) {
     if (receive.from == self_ && !std::holds_alternative<membership::Message>(receive.message)) {
         return;  // A twin of this node: only membership deals with it.
     }
-    std::visit(Overloaded{
-                   [&](const membership::Message& m) {
-                       errands_.push_back(
-                           membership::Input{membership::Receive{receive.from, receive.source, m}});
-                   },
-                   [&](const store::Message& m) {
-                       const auto* entry = std::get_if<store::Entry>(&m);
-                       const bool is_lie =
-                           entry != nullptr && is_made_up(entry->version, wall_at(now));
-                       if (is_lie && !SHOAL_MUTANT(BelieveGenerations)) return;
-                       auto instead =
-                           entry == nullptr ? std::nullopt : files_.overrule(*entry, wall_at(now));
-                       errands_.push_back(instead ? store::Input{std::move(*instead)}
-                                                  : store::Input{store::Receive{receive.from, m}});
-                   },
-                   [&](const placement::Message& m) {
-                       errands_.push_back(placement::Input{placement::Receive{receive.from, m}});
-                   },
-               },
-               receive.message);
+    std::visit(
+        Overloaded{
+            [&](const membership::Message& m) {
+                errands_.push_back(
+                    membership::Input{membership::Receive{receive.from, receive.source, m}});
+            },
+            [&](const store::Message& m) {
+                const auto* entry = std::get_if<store::Entry>(&m);
+                const bool is_lie = entry != nullptr && is_made_up(entry->version, wall_at(now));
+                if (is_lie && !SHOAL_MUTANT(BelieveGenerations)) return;
+                auto instead =
+                    entry == nullptr ? std::nullopt : files_.overrule(*entry, wall_at(now));
+                errands_.push_back(instead ? store::Input{std::move(*instead)}
+                                           : store::Input{store::Receive{receive.from, m}});
+            },
+            [&](const placement::Message& m) {
+                errands_.push_back(placement::Input{placement::Receive{receive.from, m}});
+            },
+            [&](const trust::Message& m) {
+                errands_.push_back(trust::Input{trust::Receive{receive.from, receive.source, m}});
+            },
+        },
+        receive.message);
 }
 
 void Agent::on(Instant /*now*/, const SeedsResolved& resolved, Effects& /*out*/) {
@@ -213,6 +225,9 @@ void Agent::on(Instant /*now*/, const Persisted& persisted, Effects& /*out*/) {
         case Owner::Placement:
             errands_.push_back(placement::Input{placement::Persisted{token}});
             break;
+        case Owner::Trust:
+            errands_.push_back(trust::Input{trust::Persisted{token}});
+            break;
     }
 }
 
@@ -227,6 +242,9 @@ void Agent::on(Instant /*now*/, const PersistFailed& failed, Effects& /*out*/) {
             break;
         case Owner::Placement:
             errands_.push_back(placement::Input{placement::PersistFailed{token}});
+            break;
+        case Owner::Trust:
+            errands_.push_back(trust::Input{trust::PersistFailed{token, failed.why}});
             break;
     }
 }
@@ -330,14 +348,6 @@ void Agent::on(Instant now, const PrepareShutdown& shutdown, Effects& /*out*/) {
     maintenance_.depart(now, std::chrono::milliseconds{shutdown.drain_ms});
 }
 
-void Agent::on(Instant /*now*/, const Restarting& /*restarting*/, Effects& /*out*/) {
-    errands_.push_back(membership::Input{membership::Restarting{}});
-}
-
-void Agent::on(Instant /*now*/, const Seek& /*seek*/, Effects& /*out*/) {
-    errands_.push_back(membership::Input{membership::Seek{}});
-}
-
 // Begins the next step of leaving, because the last one is done or its time is over.
 void Agent::follow_leave(Instant now, Effects& out) {
     leaving_.next_by = kNever;
@@ -359,6 +369,7 @@ void Agent::on(Instant now, const Tick& tick, Effects& /*out*/) {
     wall_read_at_ = time_told_at_ = now;
     if (membership_.wakeup() <= now) errands_.push_back(membership::Input{membership::Tick{}});
     if (store_.wakeup() <= now) errands_.push_back(store::Input{store::Tick{}});
+    if (trust_.wakeup() <= now) errands_.push_back(trust::Input{trust::Tick{}});
     // Even if placement has nothing due: claims carry this time.
     errands_.push_back(placement::Input{placement::Tick{wall_}});
     if (now - graves_looked_for_ >= kGravesEvery) {

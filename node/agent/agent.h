@@ -1,4 +1,4 @@
-// One whole node, pure: membership, store and placement composed into one deterministic machine.
+// One whole node, pure: membership, store, placement and trust composed into one machine.
 //
 // It only routes: an effect of one machine becomes an input of another (a member's change, a claim
 // for the own log, a job's new version), or an effect for the driver. Whatever decides anything is
@@ -19,6 +19,7 @@
 #include "placement/maintenance/node_maintenance.h"
 #include "placement/placement.h"
 #include "store/store.h"
+#include "trust/trust.h"
 
 #include <cstdint>
 #include <deque>
@@ -59,12 +60,15 @@ public:
 
     [[nodiscard]] const placement::Placement& placement() const { return placement_; }
 
+    [[nodiscard]] const trust::Trust& trust() const { return trust_; }
+
     [[nodiscard]] NodeId self() const { return self_; }
 
 private:
     // What one machine is to be told next. First in, first out: the order of effects is the order
     // in which they were asked for, and no machine is entered while it is inside a step.
-    using Errand = Choice<std::variant<membership::Input, store::Input, placement::Input>>;
+    using Errand =
+        Choice<std::variant<membership::Input, store::Input, placement::Input, trust::Input>>;
 
     void on(Instant now, const Start& start, Effects& out);
     void on(Instant now, const Receive& receive, Effects& out);
@@ -82,8 +86,6 @@ private:
     void on(Instant now, const ClientJob& job, Effects& out);
     void on(Instant now, const Leave& leave, Effects& out);
     void on(Instant now, const PrepareShutdown& shutdown, Effects& out);
-    void on(Instant now, const Restarting& restarting, Effects& out);
-    void on(Instant now, const Seek& seek, Effects& out);
     void on(Instant now, const Tick& tick, Effects& out);
     void on(Instant now, const HostFacts& told, Effects& out);
     void on(Instant now, const DiskSpace& space, Effects& out);
@@ -92,6 +94,8 @@ private:
     void carry(Instant now, const membership::Effect& effect, Effects& out);
     void carry(Instant now, const store::Effect& effect, Effects& out);
     void carry(Instant now, const placement::Effect& effect, Effects& out);
+    void carry(Instant now, const trust::Effect& effect, Effects& out);
+    [[nodiscard]] bool refuse_untrusted(const Input& input, Effects& out);
     void bury(const Grave& grave, const Blob& epitaph);
     void bury_the_long_dead(Instant now);
     void forget_the_gone();
@@ -110,7 +114,6 @@ private:
     void send_stream(NodeId to, Message message, Effects& out);
 
     NodeId self_;
-    std::uint64_t boot_;
     Instant last_step_ = Instant::min();
     WallTime wall_{};  // as it was read last
     Instant wall_read_at_{};
@@ -142,6 +145,7 @@ private:
     store::Store store_;
     placement::Placement placement_;
     FileKeeper files_;
+    trust::Trust trust_;
     std::deque<Errand> errands_;
 };
 

@@ -3,13 +3,14 @@
 #include "membership/codec.h"
 #include "placement/codec.h"
 #include "store/codec.h"
+#include "trust/codec.h"
 
 #include <utility>
 
 namespace shoal::agent {
 namespace {
 
-enum class Plane : std::uint8_t { Membership = 1, Store = 2, Placement = 3 };
+enum class Plane : std::uint8_t { Membership = 1, Store = 2, Placement = 3, Trust = 4 };
 
 constexpr std::size_t kDatagramMax = 1200;
 
@@ -41,6 +42,8 @@ Result<Message> decode_message(ByteView bytes, Channel channel) {
             return widen(store::decode_message(body));
         case Plane::Placement:
             return widen(placement::decode_message(body));
+        case Plane::Trust:
+            return widen(trust::decode_message(body));
     }
     return fail(Errc::Malformed, "a message of an unknown plane");
 }

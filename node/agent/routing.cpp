@@ -7,6 +7,7 @@
 #include "node/agent/node_settings.h"
 #include "node/agent/release_records.h"
 #include "node/agent/tokens.h"
+#include "node/agent/trust_routing.h"
 #include "node/base/hash.h"
 #include "node/base/mutant.h"
 #include "node/base/overloaded.h"
@@ -121,8 +122,8 @@ void Agent::carry(Instant now, const membership::Effect& effect, Effects& out) {
                         strangers_.pause = Duration{};
                     }
                     errands_.push_back(store::Input{store::PeerChanged{e.node, e.after}});
-                    errands_.push_back(
-                        placement::Input{placement::PeerChanged{e.node, e.after, e.announced}});
+                    errands_.push_back(trust::Input{trust::PeerChanged{e.node, e.after}});
+                    errands_.push_back(placement::Input{peer_change_of(e)});
                 }
                 out.push_back(e);
             },
@@ -350,6 +351,7 @@ void Agent::weigh_image(ByteView record) {
 }
 
 void Agent::tell_placement(const store::EntryChanged& changed) {
+    if (auto ticket = ticket_change_of(changed)) errands_.push_back(trust::Input{*ticket});
     if (auto input = alert_input_of(changed, store_)) errands_.push_back(std::move(*input));
     if (std::string_view{changed.key}.starts_with(kImagePrefix) && !changed.winner.tombstone) {
         weigh_image(changed.winner.body.view());

@@ -1,4 +1,4 @@
-// One journal, three machines: the two low bits of a token say whose batch it was.
+// One journal, four machines: the two low bits of a token say whose batch it was.
 #pragma once
 
 #include "node/base/journal.h"
@@ -7,7 +7,7 @@
 
 namespace shoal::agent {
 
-enum class Owner : std::uint8_t { Membership = 0, Store = 1, Placement = 2 };
+enum class Owner : std::uint8_t { Membership = 0, Store = 1, Placement = 2, Trust = 3 };
 
 [[nodiscard]] constexpr Token agent_token(Owner owner, Token own) {
     return (own << 2U) | static_cast<Token>(owner);

@@ -11,6 +11,7 @@
 #include "node/job/stored_files.h"
 #include "placement/types.h"
 #include "store/types.h"
+#include "trust/types.h"
 
 #include <cstdint>
 #include <string>
@@ -22,7 +23,8 @@ namespace shoal::agent {
 
 // What travels between agents. The driver encodes it (node/agent/envelope.h), seals it and adds who
 // sent it.
-using Message = Choice<std::variant<membership::Message, store::Message, placement::Message>>;
+using Message =
+    Choice<std::variant<membership::Message, store::Message, placement::Message, trust::Message>>;
 
 enum class Channel : std::uint8_t {
     Datagram = 0,  // may be lost, reordered, doubled; small
@@ -182,7 +184,7 @@ using Input =
     Choice<std::variant<Start, Receive, SeedsResolved, StreamBroken, StreamProbed, Persisted,
                         PersistFailed, RuntimeListed, RuntimeReported, ClientWrite, ClientJob,
                         Leave, Restarting, Tick, HostFacts, DiskSpace, RuntimeTroubled, SetVolume,
-                        CheckReported, Seek, PrepareShutdown, AlertSent>>;
+                        CheckReported, Seek, PrepareShutdown, AlertSent, trust::Request>>;
 
 // ---- effects, in the order they are to be carried out
 
@@ -229,7 +231,8 @@ using Effect =
                         WriteDone, MustStop, CheckContainer,
                         // What follows asks for nothing: it is told for logs, events and oracles.
                         MemberChanged, FactChanged, EntryChanged, SlotDecided, membership::Notice,
-                        store::Notice, DeleteVolume, ReloadContainer, SendAlert>>;
+                        store::Notice, DeleteVolume, ReloadContainer, SendAlert, trust::Done,
+                        trust::ListChanged>>;
 using Effects = std::vector<Effect>;
 
 }  // namespace shoal::agent

@@ -16,11 +16,12 @@ bool holds_volume(const placement::View& view, const NodeId& node) {
 }
 
 // A node that left by itself is buried if its log is still here; any other if witnesses have
-// certified that it is gone.
+// certified that it is gone, or if it was revoked. A node that is only left out may still run.
 bool is_to_be_buried(const membership::Member& member, const store::Store& store) {
     if (member.claim.health == membership::Health::Left) {
         return store.log(member.claim.about) != nullptr;
     }
+    if (member.exclusion != Exclusion::None) return member.exclusion == Exclusion::Revoked;
     return membership::is_verdict(member.claim.health);
 }
 

@@ -38,6 +38,7 @@ void each_of_every_plane(std::uint64_t seed, const Check& check) {
     each<membership::Message>(random, check);
     each<store::Message>(random, check);
     each<placement::Message>(random, check);
+    check(Message{tests::arbitrary<trust::Message>(random)});
 }
 
 TEST(Envelope, BringsEveryMessageBackOnBothChannels) {
@@ -71,7 +72,7 @@ TEST(Envelope, IsNeverEmptyNorOfAPlaneNobodyKnows) {
     Bytes bytes = encode_message(membership::Message{membership::Nack{{0, 1}, 2}});
     for (unsigned plane = 0; plane < 256; ++plane) {
         bytes[0] = static_cast<std::uint8_t>(plane);
-        if (plane >= 1 && plane <= 3) continue;
+        if (plane >= 1 && plane <= 4) continue;
         const auto message = decode_message(bytes, Channel::Stream);
         ASSERT_FALSE(message.has_value()) << plane;
         EXPECT_EQ(message.error().detail, "a message of an unknown plane");

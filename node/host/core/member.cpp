@@ -1,6 +1,7 @@
 #include "node/host/core/member.h"
 
 #include "node/agent/facts.h"
+#include "node/base/overloaded.h"
 #include "node/host/core/containers.h"
 #include "node/host/core/journal.h"
 #include "node/host/core/machine.h"
@@ -161,7 +162,9 @@ void Member::runtime_troubled(const std::string& why) {
 // ---- what the agent wants done
 
 void Member::carry_out(const agent::Effect& effect) {
-    std::visit([this](const auto& one) { carry(one); }, effect);
+    std::visit(Overloaded{[](const trust::Done&) {}, [](const trust::ListChanged&) {},
+                          [this](const auto& one) { carry(one); }},
+               effect);
 }
 
 void Member::carry(const agent::Persist& effect) {

@@ -1,0 +1,64 @@
+// What the member list does to the other machines of a node.
+#include "tests/agent/lone.h"
+#include "trust/codec.h"
+
+#include <gtest/gtest.h>
+
+namespace shoal::agent {
+namespace {
+
+struct TrustRouting : testing::Test {
+    TrustRouting() {
+        (void)lone.starts();
+        (void)lone.meets(kAnn);
+        (void)lone.meets(kBob);
+    }
+
+    // Bob is left out.
+    void revoke_ann() {
+        trust::Revoke request{.request = 1};
+        request.revoked.push_back(kAnn);
+        const auto done = all<trust::Done>(lone.synced(lone.step(trust::Request{request})));
+        EXPECT_EQ(done.at(0).error, std::nullopt);
+    }
+
+    Lone lone;
+};
+
+TEST_F(TrustRouting, RevokedIsDeadAndLeftOutIsUnreachableAlsoAfterARestart) {
+    revoke_ann();
+    (void)lone.waits(seconds{2});  // The roster is written meanwhile.
+    for (int boot = 0; boot < 2; ++boot) {
+        EXPECT_EQ(lone.view().peers.at(kAnn).standing, Standing::Dead);
+        EXPECT_EQ(lone.view().peers.at(kBob).standing, Standing::Unreachable);
+        EXPECT_FALSE(lone.view().peers.at(kAnn).left_out);
+        EXPECT_TRUE(lone.view().peers.at(kBob).left_out);
+        lone.boots_again();
+    }
+}
+
+TEST_F(TrustRouting, AnExcludedNodeGetsRecordsAndNothingElse) {
+    revoke_ann();
+    const Effects answer = lone.hears(kAnn, membership::Message{membership::Ping{}});
+    EXPECT_EQ(all<Transmit>(answer).size(), 1U);
+    EXPECT_EQ(sent<trust::Summary>(answer).size(), 1U);
+    const Effects later = lone.waits(seconds{10});
+    EXPECT_FALSE(has<Transmit>(later));
+    EXPECT_FALSE(has<ProbeStream>(later));
+}
+
+TEST_F(TrustRouting, ARevokedNodeIsolatesItselfAndRefusesWrites) {
+    trust::Epoch epoch;
+    epoch.members.push_back(kAnn);
+    epoch.revoked.push_back(lone.self());
+    trust::Records message;
+    message.records.push_back(trust::sign_record({.change = epoch}, tests::TestSigner{kAnn}));
+    (void)lone.synced(lone.hears(kBob, trust::Message{message}));
+    EXPECT_TRUE(lone.view().excluded);
+    EXPECT_EQ(lone.view().peers.at(kAnn).standing, Standing::Unreachable);
+    EXPECT_EQ(all<WriteDone>(lone.submits(job())).at(0).outcome, store::WriteOutcome::Failed);
+    EXPECT_EQ(lone.agent().store().find("job/web"), nullptr);
+}
+
+}  // namespace
+}  // namespace shoal::agent
