@@ -7,7 +7,7 @@ target_link_libraries(shoal-sim PRIVATE shoal::chaos)
 # The same simulator with the seeded bugs of node/base/mutant.h compiled in. Only the sources that have one
 # are compiled again: found here first, they keep their twins in the libraries from being linked.
 set(sources mutants_main.cpp)
-foreach(library base job membership store placement agent catalog)
+foreach(library base job membership store placement trust agent catalog)
     get_target_property(files shoal_${library} SOURCES)
     foreach(file IN LISTS files)
         file(STRINGS ${file} bugs REGEX "SHOAL_MUTANT\\(")

@@ -99,7 +99,7 @@ void Cluster::probe(Machine& from, const agent::ProbeStream& effect) {
             answer.reach = membership::Reach::Refused;
             wait = network_.delay() + network_.delay();
         } else if (there == Call::Passes && target.runs() && !target.paused &&
-                   target.id == effect.peer) {
+                   target.id == effect.peer && trust_each_other(from, target)) {
             answer.reach = membership::Reach::Answered;
             answer.heard_our_datagrams = true;
             wait = network_.delay() + network_.delay();

@@ -73,6 +73,8 @@ std::string tell(const agent::Effect& effect) {
             [](const agent::SlotDecided& e) {
                 return "  decides " + to_string(e.slot) + ": " + e.sentence;
             },
+            [](const trust::ListChanged&) { return std::string{"  has a new member list"}; },
+            [](const trust::Done& e) { return e.error ? "  refuses: " + e.why : std::string{}; },
             [](const agent::MustStop&) { return std::string{"  must stop"}; },
             [](const store::Notice& e) {
                 return "  notices of " + to_short(e.node) + ": " + e.detail;

@@ -60,6 +60,10 @@ void Oracles::stepped(Instant /*now*/, const Machine& m, const agent::Input& inp
     process(m).changed.clear();
     bool ledger_moved = false;
     for (const auto& one : effects) {
+        // The member list decides who reaches whom, as the network does.
+        if (std::holds_alternative<trust::ListChanged>(one)) {
+            network_changed_ = process(m).list_changed = cluster_.now();
+        }
         std::visit([&](const auto& e) { effect(m, e); }, one);
         ledger_moved = ledger_moved || std::holds_alternative<agent::Persist>(one);
     }

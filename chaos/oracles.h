@@ -129,6 +129,7 @@ private:
         Token own_words = 0;              // the last batch of its own log
         std::map<placement::ContainerId, std::int32_t> ended{};  // was told so, and the status
         RecentAwards awards{};
+        Instant list_changed = Instant::min();
         // For each question to witnesses: the process that asked it. The next process inherits
         // this.
         std::map<std::uint64_t, std::uint64_t> questions{};

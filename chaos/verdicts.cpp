@@ -28,7 +28,7 @@ bool Oracles::could_reach(const NodeId& witness, const Machine& target) const {
     const auto found =
         std::find_if(all.begin(), all.end(), [&](const auto& m) { return m->id == witness; });
     return found != all.end() && steady(**found) && steady(target) && network_changed_ < looked &&
-           network.weather().loss_per_million == 0 &&
+           trust_each_other(**found, target) && network.weather().loss_per_million == 0 &&
            network.reaches((*found)->host, target.host) &&
            network.reaches(target.host, (*found)->host);
 }
@@ -57,7 +57,9 @@ void Oracles::check_verdict(const Machine& m, const agent::MemberChanged& e) {
     // hears of later, or made before its last start, the truth of that time is gone.
     const auto& questions = process(m).questions;
     const auto asked = questions.find(question);
-    const bool is_earlier = asked != questions.end() && asked->second != m.instance;
+    // A change of the member list reports earlier verdicts again.
+    const bool is_earlier = (asked != questions.end() && asked->second != m.instance) ||
+                            process(m).list_changed == cluster_.now();
     const bool fresh =
         accuser == m.id && !is_earlier && m.steady_since + kVoteTime < cluster_.now();
     std::set<NodeId> against;
@@ -77,7 +79,8 @@ void Oracles::check_verdict(const Machine& m, const agent::MemberChanged& e) {
     const auto members = m.agent->membership().members();
     const auto count = static_cast<std::size_t>(
         std::count_if(members.begin(), members.end(), [&](const membership::Member& one) {
-            return one.standing != Standing::Left && one.since + kVoteTime < cluster_.now();
+            return one.standing != Standing::Left && one.exclusion == Exclusion::None &&
+                   one.since + kVoteTime < cluster_.now();
         }));
     if (fresh && count <= kMajorityUpTo && against.size() * 2 <= count) {
         wrong("only " + std::to_string(against.size()) + " of " + std::to_string(count) +

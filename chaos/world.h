@@ -85,4 +85,9 @@ struct Machine {
     [[nodiscard]] bool runs() const { return power == Power::On && agent != nullptr; }
 };
 
+// Whether the handshake of a stream between two running agents passes their member lists.
+[[nodiscard]] inline bool trust_each_other(const Machine& one, const Machine& other) {
+    return one.agent->trust().trusts(other.id) && other.agent->trust().trusts(one.id);
+}
+
 }  // namespace shoal::chaos

@@ -55,6 +55,10 @@ enum class ScheduleStory : std::uint8_t {
 [[nodiscard]] std::optional<Violation> run_maintenance(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_beside_older_node(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_reloads(const ScenarioOptions& options);
+[[nodiscard]] std::optional<Violation> run_trust_absence(const ScenarioOptions& options);
+[[nodiscard]] std::optional<Violation> run_trust_recovery(const ScenarioOptions& options);
+[[nodiscard]] std::optional<Violation> run_trust_thief(const ScenarioOptions& options);
+[[nodiscard]] std::optional<Violation> run_trust_tokens(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_release(ReleaseStory story,
                                                    const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_schedules(ScheduleStory story,
