@@ -99,9 +99,6 @@ std::vector<std::string> changes_of(const Step& step) {
 
 // Why an unchanged service is started, or why it is left as it is.
 std::vector<std::string> exit_notes_of(const Step& step) {
-    if (restarts_running_replicas(step)) {
-        return {"some replicas have exited or failed; all are replaced in a rolling update"};
-    }
     if (step.kind == Step::Kind::Start) return {"its replicas have exited or failed"};
     if (step.kind != Step::Kind::Keep) return {};
     if (release_state(step.there) == "paused") return {paused_hint(step.there)};

@@ -227,7 +227,6 @@ namespace {
 // What runs is replaced or ended; what is created takes nothing from anybody.
 bool ends_something(const std::vector<Step>& steps) {
     return std::any_of(steps.begin(), steps.end(), [](const Step& step) {
-        if (restarts_running_replicas(step)) return true;
         const bool changes = step.kind == Step::Kind::Change || step.kind == Step::Kind::Remove;
         return changes && (is_global(step.there) || count_at(step.there, "replicas") > 0);
     });

@@ -47,6 +47,16 @@ bool has_exited_replicas(const Json& job) {
     return count_at(job, "replicas") > 0 && std::any_of(slots.begin(), slots.end(), has_exited);
 }
 
+bool has_only_exited_replicas(const Json& job) {
+    const auto& slots = items_at(job, "slots");
+    return has_exited_replicas(job) && std::all_of(slots.begin(), slots.end(), has_exited);
+}
+
+bool is_completed_dependency(const Json& job, const std::vector<Json>& jobs) {
+    return count_completed(job) >= count_at(job, "replicas") &&
+           is_awaited_as(job, jobs, "complete");
+}
+
 bool is_server_job(const Json& job, const std::vector<Json>& jobs) {
     if (is_awaited_as(job, jobs, "complete")) return false;
     const auto test = texts_at(member(job, "health"), "test");
@@ -84,8 +94,15 @@ std::string replica_summary(const std::vector<Json>& jobs) {
 }
 
 std::string rerun_hint(const Json& job) {
-    return fmt::format("{0} is a one-off job that has exited; to run it again: shoal start {0}",
-                       text_at(job, "name"));
+    const auto name = text_at(job, "name");
+    if (has_only_exited_replicas(job)) {
+        return fmt::format(
+            "{0} is a one-off job that has exited; to run it again: shoal restart {0}", name);
+    }
+    return fmt::format(
+        "some replicas of {0} have exited or failed, and are not started again while others run; "
+        "to replace all of them in a rolling update: shoal restart {0}",
+        name);
 }
 
 }  // namespace shoal::cli

@@ -1,4 +1,4 @@
-// Replicas that have exited or failed: how they are counted, and which jobs `up` starts again.
+// Replicas that have exited or failed: how they are counted, and which jobs are started again.
 #pragma once
 
 #include "cli/text/json.h"
@@ -14,6 +14,12 @@ namespace shoal::cli {
 // False for a batch and for a job with a trigger, whose replicas are meant to exit.
 [[nodiscard]] bool has_exited_replicas(const Json& job);
 
+// Only such a job is started again: the agents can restart a job, but not a single replica.
+[[nodiscard]] bool has_only_exited_replicas(const Json& job);
+
+// True if the job has completed, and one of `jobs` waits for its completion.
+[[nodiscard]] bool is_completed_dependency(const Json& job, const std::vector<Json>& jobs);
+
 // True if the job is meant to keep running. `jobs` are those that may depend on it. Unlike in
 // placement::runs_once, neither several replicas nor `on-failure` make a server: batch jobs have
 // both, and must not run twice.
@@ -23,7 +29,7 @@ namespace shoal::cli {
 // trigger are not counted.
 [[nodiscard]] std::string replica_summary(const std::vector<Json>& jobs);
 
-// Says how to run a one-off job again.
+// Says why a job with exited replicas is not started again, and how to restart it.
 [[nodiscard]] std::string rerun_hint(const Json& job);
 
 }  // namespace shoal::cli

@@ -216,14 +216,9 @@ void start_exited_servers(std::vector<Step>& steps, std::vector<Json> existing) 
         existing.push_back(step.job);  // A dependency may be new in the file.
     }
     for (auto& step : steps) {
-        if (step.kind != Step::Kind::Keep || !has_exited_replicas(step.there)) continue;
+        if (step.kind != Step::Kind::Keep || !has_only_exited_replicas(step.there)) continue;
         if (is_server_job(step.job, existing)) step.kind = Step::Kind::Start;
     }
-}
-
-bool restarts_running_replicas(const Step& step) {
-    const auto& slots = items_at(step.there, "slots");
-    return step.kind == Step::Kind::Start && !std::all_of(slots.begin(), slots.end(), has_exited);
 }
 
 bool replaces_containers(const Step& step) {

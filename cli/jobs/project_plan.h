@@ -55,12 +55,9 @@ Outcome<std::vector<Step>> plan_project(const std::vector<Json>& wanted,
                                         const std::vector<Json>& existing, const Digests& digests,
                                         const std::string& project);
 
-// Turns the steps that keep a server with exited replicas into steps that start it. `existing` are
-// all jobs of the project.
+// Turns the steps that keep a server whose replicas have all exited into steps that start it.
+// `existing` are all jobs of the project.
 void start_exited_servers(std::vector<Step>& steps, std::vector<Json> existing);
-
-// Whether the step starts a job of which some replicas have not exited. They are replaced too.
-[[nodiscard]] bool restarts_running_replicas(const Step& step);
 
 // Whether one of the step's differences is part of what shapes a container.
 [[nodiscard]] bool replaces_containers(const Step& step);

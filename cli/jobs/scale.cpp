@@ -115,16 +115,51 @@ struct Verb {
 constexpr Verb kStop{"stop", "stopped",
                      "stop all replicas of jobs and keep the jobs; 'start' runs them again"};
 constexpr Verb kStart{"start", "started",
-                      "start jobs that are stopped, or whose replicas have exited or failed"};
+                      "start jobs that are stopped, or whose replicas have all exited or failed"};
 constexpr Verb kRestart{"restart", "restarting", "restart jobs with a rolling update"};
 
+// Returns the jobs that may depend on the job: those of its project, or all if it has no project.
+Outcome<std::vector<Json>> possible_dependents(Context& context, const std::string& name) {
+    const auto wanted = "start job '" + name + "'";
+    const auto listed = context.client.call({.wanted = wanted, .path = "/v1/jobs"});
+    if (!listed) return failed(listed.error());
+    const auto slash = name.find('/');
+    const auto prefix = slash == std::string::npos ? std::string{} : name.substr(0, slash + 1);
+    std::vector<Json> out;
+    for (const auto& other : texts_of(listed->body, "name")) {
+        if (!other.starts_with(prefix)) continue;
+        auto job = context.client.call({.wanted = wanted, .path = job_path(other)});
+        if (!job) return failed(job.error());
+        out.push_back(std::move(job->body));
+    }
+    return out;
+}
+
+// False if only the job's project is among the words.
+bool is_named_directly(const std::string& name, const std::vector<std::string>& words) {
+    return std::any_of(words.begin(), words.end(), [&](const std::string& word) {
+        return name == job_word(word) || name.ends_with("/" + job_word(word));
+    });
+}
+
 // A job whose replicas have exited is not stopped, so only a restart runs them again.
-Outcome<Verb> verb_for_job(Context& context, const Verb& verb, const std::string& name) {
+Outcome<Verb> verb_for_job(Context& context, const Verb& verb, const std::string& name,
+                           const std::vector<std::string>& words) {
     if (&verb != &kStart) return verb;
-    const auto job =
+    const auto answer =
         context.client.call({.wanted = "start job '" + name + "'", .path = job_path(name)});
-    if (!job) return failed(job.error());
-    return has_exited_replicas(job->body) ? kRestart : kStart;
+    if (!answer) return failed(answer.error());
+    const auto& job = answer->body;
+    if (has_only_exited_replicas(job)) {
+        const auto others = possible_dependents(context, name);
+        if (!others) return failed(others.error());
+        const bool restarts = is_named_directly(name, words)
+                                  ? !is_completed_dependency(job, *others)
+                                  : is_server_job(job, *others);
+        if (restarts) return kRestart;
+    }
+    if (has_exited_replicas(job)) warn(context, rerun_hint(job));
+    return kStart;
 }
 
 // `stop`, `start` and `restart`.
@@ -133,7 +168,7 @@ Outcome<Exit> turn(Context& context, const Verb& verb, const ScaleArguments& arg
     if (!jobs) return failed(jobs.error());
     Written done;
     for (const auto& job : *jobs) {
-        const auto action = verb_for_job(context, verb, job);
+        const auto action = verb_for_job(context, verb, job, arguments.words);
         if (!action) {
             note_failure(context, action.error(), done);
             continue;
@@ -144,7 +179,7 @@ Outcome<Exit> turn(Context& context, const Verb& verb, const ScaleArguments& arg
                            .path = job_path(name) + "/" + action->word,
                            .body = Json::object()};
         };
-        write_one(context, job, action->done, request, done);
+        write_one(context, job, verb.done, request, done);
     }
     if (&verb != &kStop) return await_written(context, done, arguments.detach, &verb == &kStart);
     warn_of(context, done.answers);

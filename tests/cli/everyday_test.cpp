@@ -222,8 +222,43 @@ TEST_F(Turning, StartRestartsOnlyJobsWhoseReplicasHaveExited) {
     node_.answers("POST /v1/jobs/web/start", written("web"));
     const auto ran = run({"start", "-d", "done", "broken", "web"});
     EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
-    EXPECT_THAT(ran.out, AllOf(HasSubstr("'done' restarting"), HasSubstr("'broken' restarting"),
+    EXPECT_THAT(ran.out, AllOf(HasSubstr("'done' started"), HasSubstr("'broken' started"),
                                HasSubstr("'web' started")));
+}
+
+// The node refuses each write for which a test has set no answer.
+TEST_F(Turning, StartReplacesNoReplicaThatRuns) {
+    node_.answers("GET /v1/jobs", R"([{"name": "web"}])");
+    job_becomes(node_, "web", {{.state = "complete"}, {.state = "healthy"}});
+    node_.answers("POST /v1/jobs/web/start", written("web"));
+    const auto ran = run({"start", "-d", "web"});
+    EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
+    EXPECT_THAT(ran.err, HasSubstr("rolling update: shoal restart web\n"));
+}
+
+TEST_F(Turning, StartRepeatsNoMigrationAndOnlyAOneOffJobThatIsNamed) {
+    node_.answers("GET /v1/jobs", R"([{"name": "p/api"}, {"name": "p/db"}, {"name": "p/seed"}])");
+    for (const std::string name : {"p/api", "p/db", "p/seed"}) {
+        auto job = job_now(name, {{.state = "complete"}});
+        const bool is_server = name == "p/api";
+        if (is_server) {
+            job["restart"] = "always";
+            job["after"] =
+                nlohmann::ordered_json::parse(R"([{"job": "p/db", "condition": "complete"}])");
+        }
+        const auto path = "/v1/jobs/" + url_escaped(name);
+        node_.answers("GET " + path, job.dump());
+        node_.answers("POST " + path + (is_server ? "/restart" : "/start"), written(name));
+    }
+    auto ran = run({"start", "-d", "p"});
+    EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
+    EXPECT_THAT(ran.err,
+                AllOf(HasSubstr("shoal restart p/db\n"), HasSubstr("shoal restart p/seed\n")));
+    node_.answers("POST /v1/jobs/p%2Fseed/restart", written("p/seed"));
+    ran = run({"start", "-d", "p/db", "seed"});
+    EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
+    EXPECT_THAT(ran.err,
+                AllOf(HasSubstr("shoal restart p/db\n"), ::testing::Not(HasSubstr("p/seed"))));
 }
 
 using Registering = CliTest;

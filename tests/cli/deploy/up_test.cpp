@@ -181,16 +181,18 @@ TEST_F(Compose, UpStartsServersThatHaveExitedAndNoOneOffJob) {
                                                           "POST /v1/jobs/p%2Fdb/restart",
                                                           "POST /v1/jobs/p%2Fapi/restart"));
     EXPECT_THAT(ran.err, AllOf(HasSubstr("  start web: 1 replica of a\n"),
-                               HasSubstr("to run it again: shoal start p/migrate\n")));
+                               HasSubstr("to run it again: shoal restart p/migrate\n")));
 }
 
-TEST_F(Compose, UpAsksBeforeItRestartsAServerThatStillRunsInPart) {
+TEST_F(Compose, UpLeavesAServerAloneThatStillRunsInPart) {
     auto jobs = running(jobs_of(kShop));
     jobs[0]["slots"][0]["state"] = "failed";
     node_has(jobs);
     const auto ran = run({"up", "-d", "-"}, kShop);
-    EXPECT_EQ(ran.exit, Exit::Usage);
-    EXPECT_THAT(ran.err, HasSubstr("start shop/web; this needs confirmation"));
+    EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
+    EXPECT_THAT(writes(), ::testing::IsEmpty());
+    EXPECT_THAT(ran.out, AllOf(HasSubstr("some replicas of shop/web have exited or failed"),
+                               HasSubstr("rolling update: shoal restart shop/web\n")));
 }
 
 TEST_F(Compose, ADryRunShowsThatAnExitedServerWouldStart) {
@@ -220,7 +222,7 @@ TEST_F(Compose, UpDoesNotCallACompletedJobHealthy) {
     node_has(jobs);
     EXPECT_EQ(run({"up", "-"}, text).out,
               "project p is up to date with standard input: 0 of 1 replica healthy, 1 exited\n"
-              "p/seed is a one-off job that has exited; to run it again: shoal start p/seed\n");
+              "p/seed is a one-off job that has exited; to run it again: shoal restart p/seed\n");
 }
 
 TEST_F(Compose, UpAgainWaitsForWhatTheLastOneBegan) {
