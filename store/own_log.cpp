@@ -139,10 +139,15 @@ void OwnLog::forget_surplus_tombstones() {
         floor_ = std::max(floor_, seq);
         bytes -= weight(key, records.at(key).record.value);
     }
+    // Other nodes refuse a log over its budget. A log in a new epoch has no tombstones.
+    if (live_bytes_ + bytes > limits_.live_bytes + limits_.tombstone_bytes) {
+        raise_above(log_.head());
+    }
 }
 
 Batch OwnLog::stage(Instant now) {
     SHOAL_CHECK(ready());
+    if (!reset_) forget_surplus_tombstones();
     Staged next;
     std::uint64_t seq = std::max(log_.head().seq, seq_above_);
     std::map<std::string, OriginLog::Stored> changed;
@@ -160,8 +165,6 @@ Batch OwnLog::stage(Instant now) {
             }
         }
         floor_ = 0;
-    } else {
-        forget_surplus_tombstones();
     }
     for (const auto& [key, value] : queue_) {
         if (reset_ && !value) {

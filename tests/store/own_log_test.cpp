@@ -171,6 +171,25 @@ TEST_F(OwnLogs, TakeANewFactHoweverManyWereDeleted) {
     EXPECT_TRUE(log.delta_from(1, 10).reset);
 }
 
+// One batch deletes every fact, and as many others that were waiting take their room.
+TEST_F(OwnLogs, StayWithinWhatOtherNodesAcceptWhenAllFactsAreReplaced) {
+    const Config config{};
+    const auto facts = [&](const std::string& prefix, const std::optional<Blob>& value) {
+        Publish out;
+        for (std::size_t i = 0; i < config.own.live_keys; ++i) {
+            out.facts.push_back({prefix + std::to_string(i), value});
+        }
+        return out;
+    };
+    const Blob value{Bytes(110)};
+    (void)lone.synced(lone.step(facts("alloc/shop/old/", value)));
+    (void)lone.synced(lone.step(facts("alloc/shop/new/", value)));
+    (void)lone.synced(lone.step(facts("alloc/shop/old/", std::nullopt)));
+    EXPECT_EQ(text("alloc/shop/old/0"), std::nullopt);
+    EXPECT_NE(text("alloc/shop/new/0"), std::nullopt);
+    EXPECT_LE(weight(lone.store().own_log().delta_from(0, 0)), config.log_bytes_max);
+}
+
 TEST_F(OwnLogs, SayWhatDidNotFitAsSoonAsThereIsRoom) {
     Config small;
     small.own.live_keys = 2;
