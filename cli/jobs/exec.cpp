@@ -120,7 +120,9 @@ void add_exec_command(Program& program) {
                                        return run_in_container(context, *words);
                                    },
                                    {.tail = true, .objects = Objects::Jobs});
-    command.add_option("NAME", words->name, "job or replica, such as web, web.2 or logs@b")
+    command
+        .add_option("NAME", words->name,
+                    "job or replica, such as web, web.2, web.2-canary or logs@b")
         .required();
     // Named for the help alone: these words are cut off before (cli/frame/tail.h).
     command.add_option("CMD", words->command, "command and its arguments");

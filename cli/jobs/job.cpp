@@ -180,6 +180,15 @@ bool is_silent_node(Context& context, const std::string& name) {
     });
 }
 
+Outcome<Json> find_canary(const Json& slot, const std::string& wanted) {
+    auto canary = canary_of(slot);
+    if (canary.is_object()) return canary;
+    const auto job = text_at(slot, "job");
+    return failed({Exit::Failed, wanted,
+                   fmt::format("{}.{} has no canary", job, count_at(slot, "index")),
+                   "shoal ps " + job});
+}
+
 }  // namespace
 
 std::string job_word(std::string word) {
@@ -218,9 +227,12 @@ ReplicaWord replica_word(const std::string& word) {
         return {job_word(word.substr(0, at)), {}, word.substr(at + 1)};
     }
     const auto dot = word.rfind('.');
-    const auto slot = dot == std::string::npos ? std::nullopt : parse_number(word.substr(dot + 1));
+    auto number = dot == std::string::npos ? std::string{} : word.substr(dot + 1);
+    const bool canary = number.ends_with(kCanarySuffix);
+    if (canary) number.resize(number.size() - kCanarySuffix.size());
+    const auto slot = parse_number(number);
     if (!slot || dot == 0) return {job_word(word), {}, {}};
-    return {job_word(word.substr(0, dot)), slot, {}};
+    return {job_word(word.substr(0, dot)), slot, {}, canary};
 }
 
 Outcome<Json> find_replica(Context& context, const ReplicaWord& word, const std::string& wanted) {
@@ -232,6 +244,7 @@ Outcome<Json> find_replica(Context& context, const ReplicaWord& word, const std:
     for (const auto& slot : slots) {
         const bool same =
             word.slot ? count_at(slot, "index") == *word.slot : text_at(slot, "of") == word.node;
+        if (same && word.canary) return find_canary(slot, wanted);
         if (same) return slot;
     }
     if (!word.slot && is_silent_node(context, word.node)) {

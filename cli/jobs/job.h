@@ -22,12 +22,13 @@ Outcome<View> job_view(Context& context, const std::string& name);
 struct ReplicaWord {
     std::string job{};
     std::optional<std::uint64_t> slot{};
-    std::string node{};  // instead of `slot`: whose replica of a global job
+    std::string node{};   // instead of `slot`: whose replica of a global job
+    bool canary = false;  // the canary that runs beside the replica `slot`
 
     [[nodiscard]] bool is_one() const { return slot || !node.empty(); }
 };
 
-// "web", "web.2" or "logs@b"; no job has an @ in its name.
+// "web", "web.2", "web.2-canary" or "logs@b"; no job has an @ in its name.
 [[nodiscard]] ReplicaWord replica_word(const std::string& word);
 
 // The one replica a word means, as the job has it now. `wanted`: what for.

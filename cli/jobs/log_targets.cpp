@@ -19,10 +19,11 @@ std::vector<std::string> listed_jobs(Context& context) {
 Outcome<LogTarget> log_target(Context& context, const std::string& name) {
     const auto replica = replica_word(name);
     LogTarget out{.name = replica.job, .slot = replica.slot};
-    if (!replica.node.empty()) {
+    if (!replica.node.empty() || replica.canary) {
         const auto found = find_replica(context, replica, "read logs");
         if (!found) return failed(found.error());
         out.slot = count_at(*found, "index");
+        if (replica.canary) out.epoch = count_at(*found, "epoch");
     }
     if (out.name.find('/') == std::string::npos) {
         out.jobs = jobs_meant(context, listed_jobs(context), out.name);
@@ -67,7 +68,8 @@ Outcome<std::vector<LogTarget>> log_targets(Context& context, std::vector<std::s
 
 std::vector<LogWish> wishes_for(const std::vector<LogTarget>& targets, const LogWish& common) {
     const auto covers = [](const LogWish& wide, const LogWish& narrow) {
-        return wide.job == narrow.job && (!wide.slot || wide.slot == narrow.slot);
+        return wide.job == narrow.job && (!wide.slot || wide.slot == narrow.slot) &&
+               (!wide.epoch || wide.epoch == narrow.epoch);
     };
     std::vector<LogWish> out;
     for (const auto& target : targets) {
@@ -75,6 +77,7 @@ std::vector<LogWish> wishes_for(const std::vector<LogTarget>& targets, const Log
             auto wish = common;
             wish.job = job;
             wish.slot = target.slot;
+            wish.epoch = target.epoch;
             const auto covers_it = [&](const LogWish& known) { return covers(known, wish); };
             if (std::any_of(out.begin(), out.end(), covers_it)) continue;
             std::erase_if(out, [&](const LogWish& known) { return covers(wish, known); });

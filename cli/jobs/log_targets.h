@@ -13,7 +13,8 @@ namespace shoal::cli {
 struct LogTarget {
     std::string name{};  // as it was typed, without the replica
     std::optional<std::uint64_t> slot{};
-    std::vector<std::string> jobs{};  // never empty: a job that was removed has logs as well
+    std::vector<std::string> jobs{};       // never empty: a job that was removed has logs as well
+    std::optional<std::uint64_t> epoch{};  // of the canary, if one was named
 };
 
 // With `project`, the names are its services. Without names, the target is that project, or the one

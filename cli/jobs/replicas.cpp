@@ -16,19 +16,30 @@ std::vector<Json> with_canary_rows(const std::vector<Json>& slots) {
     std::vector<Json> out;
     for (const auto& slot : slots) {
         out.push_back(slot);
-        const Json& successor = member(slot, "successor");
-        if (is_set(successor, "canary")) {
-            out.push_back(slot);
-            out.back().erase("port_ranges");
-            out.back().update(successor);
-        }
+        if (is_set(member(slot, "successor"), "canary")) out.push_back(canary_of(slot));
         Json& last = out.back();
         if (is_set(last, "canary") && text_at(last, "state") == "healthy") last["state"] = "canary";
     }
     return out;
 }
 
+std::string name_in_row(const Json& slot) {
+    auto name = slot_name(text_at(slot, "job"), slot);
+    if (is_set(slot, "canary")) name += kCanarySuffix;
+    return name;
+}
+
 }  // namespace
+
+Json canary_of(const Json& slot) {
+    const Json& successor = member(slot, "successor");
+    if (!is_set(successor, "canary")) return is_set(slot, "canary") ? slot : Json{};
+    Json out = slot;
+    out.erase("port_ranges");
+    out.erase("successor");
+    out.update(successor);
+    return out;
+}
 
 std::vector<Json> slots_of(const Json& job) {
     std::vector<Json> out;
@@ -43,8 +54,8 @@ std::vector<Json> slots_of(const Json& job) {
 
 std::vector<std::string> names_of(const std::vector<Json>& slots) {
     std::vector<std::string> out;
-    for (const auto& slot : slots) {
-        out.push_back(slot_name(text_at(slot, "job"), slot));
+    for (const auto& slot : with_canary_rows(slots)) {
+        out.push_back(name_in_row(slot));
     }
     return out;
 }
@@ -62,7 +73,7 @@ std::string replica_table(const Context& context, const std::vector<Json>& slots
     for (const auto& slot : with_canary_rows(slots)) {
         const auto since = text_at(slot, "since");
         std::vector<Cell> row = {
-            {slot_name(text_at(slot, "job"), slot)},
+            {name_in_row(slot)},
             {text_at(slot, "node")},
             slot_cell(text_at(slot, "state")),
             {age_of(since, context.world.wall())},

@@ -6,6 +6,7 @@
 #include "cli/jobs/exited.h"
 #include "cli/jobs/job.h"
 #include "cli/jobs/named_jobs.h"
+#include "cli/jobs/release.h"
 #include "cli/jobs/wait.h"
 #include "cli/text/human.h"
 #include "cli/text/text.h"
@@ -127,6 +128,17 @@ Outcome<Verb> verb_for_job(Context& context, const Verb& verb, const std::string
     return has_exited_replicas(job->body) ? kRestart : kStart;
 }
 
+// A restart is a new version of the job, and before a promotion only the canaries get that.
+void warn_of_canary_restarts(Context& context, const std::vector<std::string>& names) {
+    for (const auto& name : names) {
+        const auto job = context.client.call({.path = job_path(name)});
+        if (!job || !has_canaries(job->body)) continue;
+        warn(context, name +
+                          " has canaries, so only they are restarted; to restart the other "
+                          "replicas, promote or roll back the release first");
+    }
+}
+
 // `stop`, `start` and `restart`.
 Outcome<Exit> turn(Context& context, const Verb& verb, const ScaleArguments& arguments) {
     const auto jobs = jobs_to_change(context, arguments.words, verb.word);
@@ -146,6 +158,7 @@ Outcome<Exit> turn(Context& context, const Verb& verb, const ScaleArguments& arg
         };
         write_one(context, job, action->done, request, done);
     }
+    if (&verb == &kRestart) warn_of_canary_restarts(context, done.names);
     if (&verb != &kStop) return await_written(context, done, arguments.detach, &verb == &kStart);
     warn_of(context, done.answers);
     auto told = answered(context, done);

@@ -50,6 +50,20 @@ std::string rollback_advice(const Json& any_job, const std::string& name, Ending
                        ending == Ending::Project ? "up" : "job apply");
 }
 
+// The job serves, so the advice is never to remove it. Scaling down stops the highest replicas.
+std::string hint_beside_healthy_replicas(const std::string& name, const Json& job) {
+    auto hint = fmt::format(
+        "shoal explain {}; shoal keeps trying, and the healthy replicas keep running", name);
+    const auto slots = slots_of(job);
+    const auto rest = std::find_if_not(slots.begin(), slots.end(), is_well);
+    if (is_global(job) || rest == slots.begin() || rest == slots.end() ||
+        std::any_of(rest, slots.end(), is_well) || is_batch_replica(*rest)) {
+        return hint;
+    }
+    return fmt::format("{}; to run only those: shoal scale {}={}", hint, name,
+                       rest - slots.begin());
+}
+
 class Waiting {
 public:
     Waiting(Context& context, std::vector<Awaited> awaited, Ending ending)
@@ -173,8 +187,14 @@ private:
     }
 
     [[nodiscard]] std::string hint() const {
-        return fmt::format("shoal explain {}; shoal keeps trying until you run '{}'", lacking(),
-                           removal());
+        const auto& name = lacking();
+        for (std::size_t i = 0; i < ahead_.size(); ++i) {
+            if (awaited_[i].name != name || count_well(ahead_[i]) == 0) continue;
+            return hint_beside_healthy_replicas(name, ahead_[i]);
+        }
+        // `scale` and `start` did not create the job, so they do not suggest deleting it.
+        return fmt::format("shoal explain {}; shoal keeps trying until you run '{}'", name,
+                           awaited_.front().any_version ? "shoal stop " + name : removal());
     }
 
     // False: no node says anything of it, which may pass.

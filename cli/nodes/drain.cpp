@@ -3,6 +3,7 @@
 
 #include "cli/frame/write.h"
 #include "cli/jobs/job.h"
+#include "cli/jobs/replicas.h"
 #include "cli/text/text.h"
 #include "node/api/values.h"
 
@@ -27,6 +28,7 @@ constexpr milliseconds kPendingPatience{10'000};
 constexpr milliseconds kNoPlacePatience{2'000};
 // An agent that hangs must not hold up the shutdown for much longer than its drain could.
 constexpr milliseconds kShutdownSlack{5'000};
+constexpr milliseconds kDrainEventsTimeout{2'000};
 
 bool has_replica_in(const Json& status, std::initializer_list<std::string_view> states) {
     const auto& replicas = items_at(status, "replicas");
@@ -84,6 +86,7 @@ Outcome<Exit> conclude_drain(Context& context, const std::string& wanted, const 
         return failed({Exit::Conflict, wanted, "another command has cancelled the drain", {}});
     }
     warn_if_absent(context, status);
+    if (const auto remark = text_at(status, "remark"); !remark.empty()) warn(context, remark);
     std::vector<std::string> unplaced;
     for (const auto& replica : items_at(status, "replicas")) {
         const auto state = text_at(replica, "state");
@@ -100,6 +103,28 @@ Outcome<Exit> conclude_drain(Context& context, const std::string& wanted, const 
                    fmt::format("they keep running, and move when a node can take them; "
                                "'shoal node drain {} --deadline 1m' stops them",
                                name)});
+}
+
+// The events of a node after the one numbered `since`; null if the node does not answer.
+Json events_of_node(Context& context, const Json& node, std::uint64_t since) {
+    if (is_node_absent(node)) return {};
+    Request request{.wanted = "read the events", .path = "/v1/events"};
+    request.query.emplace_back("since", std::to_string(since));
+    request.timeout = kDrainEventsTimeout;
+    auto answer = context.client.call_at(text_at(node, "id"), request);
+    if (!answer) return {};
+    return std::move(answer->body);
+}
+
+// Only the node that ran a hook knows of its failure. `earlier` has its events before the drain.
+void warn_of_failed_stop_hooks(Context& context, const Json& node, const Json& earlier) {
+    const auto& known = items_at(earlier, "events");
+    if (known.empty()) return;
+    const auto later = events_of_node(context, node, count_at(known.back(), "sequence"));
+    for (const auto& event : items_at(later, "events")) {
+        const auto text = text_at(event, "text");
+        if (text.find(": pre_stop hook ") != std::string::npos) warn(context, text);
+    }
 }
 
 struct DrainArguments {
@@ -124,6 +149,7 @@ Outcome<Exit> run_node_drain(Context& context, const DrainArguments& arguments) 
         context.client.call({.wanted = wanted, .path = "/v1/nodes/" + url_escaped(arguments.name)});
     if (!node) return failed(node.error());
     const auto id = text_at(node->body, "id");
+    const auto events = arguments.detach ? Json{} : events_of_node(context, node->body, 0);
     const auto answer = change_node(context, wanted, id, "drain", std::move(body));
     if (!answer) return failed(answer.error());
     if (arguments.detach) {
@@ -142,6 +168,7 @@ Outcome<Exit> run_node_drain(Context& context, const DrainArguments& arguments) 
             }
             return is_drain_over(now, context.world.now() - last_progress);
         });
+    warn_of_failed_stop_hooks(context, node->body, events);
     if (!status) return failed(status.error());
     return conclude_drain(context, wanted, *status);
 }
@@ -204,7 +231,8 @@ void warn_if_absent(Context& context, const Json& status) {
 }
 
 std::string replica_label(const Json& replica) {
-    return fmt::format("{}.{}", text_at(replica, "job"), count_at(replica, "index"));
+    return fmt::format("{}.{}{}", text_at(replica, "job"), count_at(replica, "index"),
+                       is_set(replica, "canary") ? kCanarySuffix : std::string_view{});
 }
 
 const Json* find_remaining(const Json& status, const Json& replica) {
@@ -223,7 +251,9 @@ std::string current_node_of(Context& context, const Json& replica) {
     const auto answer = context.client.call({.wanted = "inspect " + name, .path = job_path(name)});
     if (!answer) return {};
     for (const auto& slot : items_at(answer->body, "slots")) {
-        if (count_at(slot, "index") == count_at(replica, "index")) return text_at(slot, "node");
+        if (count_at(slot, "index") != count_at(replica, "index")) continue;
+        if (is_set(replica, "canary")) return text_at(canary_of(slot), "node");
+        if (!is_set(slot, "canary")) return text_at(slot, "node");
     }
     return {};
 }

@@ -30,7 +30,7 @@ Outcome<Json> await_node(Context& context, const std::string& wanted, const std:
 // Warns that an absent node applies the change later.
 void warn_if_absent(Context& context, const Json& status);
 
-// "web.1", of an object with the fields `job` and `index`.
+// "web.1" or "web.1-canary", of an object with the fields `job`, `index` and `canary`.
 [[nodiscard]] std::string replica_label(const Json& replica);
 
 // The entry of a drain status that has the job, index and epoch of `replica`; null if it is gone.

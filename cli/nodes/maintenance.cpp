@@ -55,11 +55,13 @@ struct LabelArguments {
 };
 
 Outcome<Exit> run_node_label(Context& context, const LabelArguments& arguments) {
-    NodeChange change{arguments.node, "label", "labels", "is labeled"};
+    NodeChange change{arguments.node, "label", "labels"};
+    std::vector<std::string> added;
     for (const auto& label : arguments.labels) {
         const auto equals = label.find('=');
         if (equals != std::string::npos && equals > 0) {
             change.body["set"][label.substr(0, equals)] = label.substr(equals + 1);
+            added.push_back(label);
         } else if (equals == std::string::npos && label.size() > 1 && label.ends_with('-')) {
             change.body["remove"].push_back(label.substr(0, label.size() - 1));
         } else {
@@ -68,6 +70,12 @@ Outcome<Exit> run_node_label(Context& context, const LabelArguments& arguments) 
                            "disk=ssd sets a label, and disk- removes it"});
         }
     }
+    std::vector<std::string> results;
+    if (!added.empty()) results.push_back("is labeled " + join(added, ", "));
+    if (const auto removed = texts_at(change.body, "remove"); !removed.empty()) {
+        results.push_back("is no longer labeled " + join(removed, ", "));
+    }
+    change.result = printable(join(results, " and "));
     return apply_node_change(context, change);
 }
 

@@ -26,7 +26,7 @@ public:
         auto [state, detail] = spec == nullptr || claim.state == ClaimState::Draining
                                    ? Finding{DrainState::Stopping, "it is stopping"}
                                    : of_replica(*spec, claim);
-        return {claim.slot, claim.epoch, state, std::move(detail)};
+        return {claim.slot, claim.epoch, state, std::move(detail), claim.canary};
     }
 
 private:

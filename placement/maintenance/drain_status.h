@@ -34,6 +34,7 @@ struct RemainingReplica {
     Epoch epoch = 0;
     DrainState state = DrainState::Pending;
     std::string detail{};
+    bool canary = false;
 };
 
 [[nodiscard]] std::vector<RemainingReplica> drain_status(const View& view, const NodeId& node);

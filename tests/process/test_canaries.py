@@ -43,7 +43,8 @@ class Canaries(ProcessTest):
         self.assertEqual(self.endpoints(a), {"0": 9, "0-canary": 2, "1": 9})
         for words in (["ls"], ["status"], ["explain", "shop/web"]):
             self.shows(b, words, "release 2 is a canary")
-        self.assertRegex(a.cli("ps").out, r"shop/web\.0 +[ab] +canary ")
+        self.assertRegex(a.cli("ps").out, r"shop/web\.0-canary +[ab] +canary ")
+        self.assertEqual(a.cli("ps", "-q").out, "shop/web.0\nshop/web.0-canary\nshop/web.1\n")
 
         self.up(a, shop("example/web:2"), "-d", "--weight", "50")
         until(lambda: self.endpoints(a) == {"0": 1, "0-canary": 2, "1": 1}, "the weight has changed", a)
@@ -51,6 +52,24 @@ class Canaries(ProcessTest):
         self.assertEqual(ran.code, 0, ran)
         self.assertEqual(self.job(a, WEB)["release"]["state"], "current")
         self.assertEqual(self.endpoints(a), {"0": 1, "1": 1})
+
+    def test_commands_tell_a_canary_from_the_replica_beside_it(self):
+        a, b = self.cluster("a", "b")
+        self.assertEqual(a.cli("node", "cordon", "a").code, 0)
+        self.up(a, shop("fake/talk"), "-d")
+        until(lambda: self.job(a, WEB)["healthy"] == 2, "the first version is healthy", a)
+        self.up(a, shop("fake/talk", environment={"V": "2"}), "-d", "--canary", "1")
+        until(lambda: self.job(a, WEB)["release"]["canary"]["ready"] == 1, "the canary is ready", a)
+        epoch = self.job(a, WEB)["slots"][0]["successor"]["epoch"]
+        lines = a.cli("logs", "-o", "json", "shop/web.0-canary").out.splitlines()
+        self.assertEqual({json.loads(line)["epoch"] for line in lines}, {epoch})
+        for words in (["logs", "shop/web.1-canary"], ["exec", "shop/web.1-canary", "true"]):
+            self.assertIn("shop/web.1 has no canary", a.cli(*words).err)
+
+        self.assertEqual(a.cli("node", "uncordon", "a").code, 0)
+        self.assertCountEqual(a.cli("node", "drain", "b").out.splitlines(), [
+            "shop/web.0 moved to a", "shop/web.0-canary moved to a", "shop/web.1 moved to a", "b is drained"])
+        self.assertIn("only they are restarted", a.cli("restart", "-d", "shop/web").err)
 
     def test_a_failure_and_the_old_file_end_the_canaries(self):
         a, = self.cluster("a")

@@ -56,7 +56,7 @@ class Maintenance(ProcessTest):
         self.runs_on(a, "logs", "a", "b")
         self.shows(a, ("node", "ls"), "cordoned")
         self.shows(a, ("status",), "b is cordoned", "shoal node uncordon b")
-        self.shows(a, ("explain", "web"), "is cordoned")
+        self.shows(a, ("explain", "web"), "maintenance: is cordoned")
         self.shows(a, ("events",), "b is cordoned")
         self.assertEqual(self.succeeds(a, "rebalance", "-y"), "nothing to move\n")
 
@@ -91,24 +91,50 @@ class Maintenance(ProcessTest):
 
         self.assertEqual(self.succeeds(a, "node", "drain", "b", "--deadline", "0"), "db.0 has stopped\nb is drained\n")
         self.shows(a, ("explain", "db"), "b is drained")
+        self.shows(a, ("ps", "db"), "b is drained and holds volume rows", "shoal node uncordon b")
         self.assertEqual(self.healthy_on(a, "db"), [])
         self.succeeds(a, "node", "uncordon", "b")
         self.runs_on(a, "db", "b")
         self.runs_on(a, "web", "b")
+
+    def test_a_drain_reports_a_failed_pre_stop_hook(self):
+        a, b = self.cluster("a", "b")
+        self.succeeds(a, "node", "cordon", "a")
+        self.succeeds(a, "run", "-d", "--name", "web", "--restart", "always", "--pre-stop", "false", "example/web")
+        self.runs_on(a, "web", "b")
+        self.succeeds(a, "node", "uncordon", "a")
+        ran = a.cli("node", "drain", "b")
+        self.assertEqual(ran.code, 0, ran)
+        self.assertRegex(ran.err, "warning: .*has a failed hook on b: pre_stop hook")
+
+    def test_an_older_node_that_joins_during_a_drain_is_named_and_the_drain_still_holds(self):
+        a, b = self.cluster("a", "b")
+        self.succeeds(a, "node", "drain", "b")
+        old = self.node("old", program=releases.unpack("0.2.0", self.root))
+        old.start()
+        ran = old.cli("join", a.address, "--token-file", "-", stdin=self.token_of(a).encode())
+        self.assertEqual(ran.code, 0, ran)
+        self.shows(a, ("status",), "old runs an older shoal that does not support cordons and drains")
+        self.apply(old, name="web", image="example/web", replicas=3)
+        until(lambda: len(self.healthy_on(a, "web")) == 3, "web runs", a, old)
+        self.assertNotIn("b", self.healthy_on(a, "web"))
 
     def test_labels_override_the_configuration_and_survive_a_restart(self):
         a, b = self.joined(self.node("a"), self.node("b", flags=["--label", "gpu=yes", "--label", "disk=hdd"]))
         self.apply(a, name="train", image="x", mode="global", constraints=["node.labels.gpu"])
         self.apply(a, name="web", image="x", constraints=["node.labels.disk == ssd"])
         self.runs_on(a, "train", "b")
-        self.succeeds(a, "node", "label", "b", "disk=ssd", "gpu-")
+        until(lambda: "gpu" in a.api("GET", "/v1/nodes/b")[1]["labels"], "a knows the labels of b", a)
+        self.assertEqual(self.succeeds(a, "node", "label", "b", "disk=ssd", "gpu-"),
+                         "b is labeled disk=ssd and is no longer labeled gpu\n")
+        self.succeeds(a, "node", "label", "b", "gpu-")
         self.runs_on(a, "web", "b")
         until(lambda: [slot["job"] for slot in a.api("GET", "/v1/nodes/b")[1]["slots"]] == ["web"], "train stops", b)
         b.terminate()
         b.start()
         self.assertEqual(b.api("GET", "/v1/nodes/b")[1]["labels"], {"disk": "ssd"})
         for words, code in ((["b", "disk"], 2), (["b", "a=1", "a-"], 1), (["b", "a=" + "x" * 300], 1),
-                            (["nobody", "a=1"], 1)):
+                            (["nobody", "a=1"], 1), (["b", "nope-"], 1), (["b", "a b=c"], 1)):
             self.assertEqual(a.cli("node", "label", *words).code, code, words)
         self.assertEqual(a.api("POST", "/v1/nodes/b/drain", {"deadline": "1m"})[0], 400)
         node = a.api("GET", "/v1/nodes/b")[1]

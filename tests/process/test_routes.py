@@ -306,6 +306,7 @@ class Routes(RouteTest):
 
     def maintenance(self, a, b, c):
         self.ask(a, "GET /v1/ready")
+        self.ask(a, "POST /v1/nodes/{name}/labels", "b", body={"set": {"gpu": "yes"}})
         self.ask(a, "POST /v1/nodes/{name}/labels", "b", body={"set": {"disk": "ssd"}, "remove": ["gpu"]})
         for node in (b, c):
             self.ask(a, "POST /v1/nodes/{name}/cordon", node.name, body={})

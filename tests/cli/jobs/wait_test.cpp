@@ -135,6 +135,8 @@ TEST_F(Waits, NeverPlacedIsExit3WithEveryNodesReasons) {
                                    "       web: 1 of 2 replicas healthy\n"
                                    "       web.1 pending: no node has room\n"
                                    "       try: shoal explain web; shoal keeps trying"));
+    EXPECT_THAT(ran.err, HasSubstr("to run only those: shoal scale web=1"));
+    EXPECT_THAT(ran.err, Not(HasSubstr("shoal rm")));
     EXPECT_THAT(ran.out, HasSubstr("memory: needs 64 GiB"));
     EXPECT_THAT(ran.out, Not(HasSubstr("next:")));
 }

@@ -373,9 +373,13 @@ json reasons_in(const placement::Verdict& verdict, const job::Spec& spec) {
     const bool has_volumes = !job::volumes_of(spec.container.mounts, 0).empty();
     json out = json::array();
     for (const auto& reason : verdict.reasons) {
+        std::string text{to_string(reason.filter)};
         // An update in place binds a slot to its node as a volume does, with the same filter.
-        const bool is_update = reason.filter == placement::Filter::Volume && !has_volumes;
-        std::string text{is_update ? "update" : to_string(reason.filter)};
+        if (reason.filter == placement::Filter::Volume && !has_volumes) text = "update";
+        // Cordons, drains and shutdowns share the filter of a node that leaves the cluster.
+        if (reason.filter == placement::Filter::Draining && reason.detail != "is draining") {
+            text = "maintenance";
+        }
         out.push_back(text.append(": ").append(reason.detail));
     }
     return out;

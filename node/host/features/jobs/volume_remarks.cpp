@@ -20,6 +20,12 @@ std::string advice_for_absent(const std::string& node, Standing standing) {
            "' lets it start elsewhere, with an empty one";
 }
 
+bool is_past_drain_deadline(const placement::View& view, const NodeId& node) {
+    const auto facts = view.facts.find(node);
+    return facts != view.facts.end() && view.is_present(node) &&
+           facts->second.availability.evicting;
+}
+
 // Adds a sentence for each stale copy of the volume that is on a present node.
 void add_stale_copies(const ClusterView& cluster, const job::VolumeId& id,
                       std::vector<std::string>& out) {
@@ -40,11 +46,19 @@ void add_stale_copies(const ClusterView& cluster, const job::VolumeId& id,
 std::string volume_away(const ClusterView& agent, const std::string& job, std::uint32_t index) {
     const auto& view = agent.view();
     const auto* spec = view.spec(job);
-    if (spec == nullptr || spec->on_volume_loss == job::OnVolumeLoss::Recreate) return {};
+    if (spec == nullptr) return {};
     for (const auto& id : job::volumes_of(spec->container.mounts, index)) {
         const auto holder = view.holder(id);
-        if (!holder || view.is_present(*holder)) continue;
+        if (!holder) continue;
         const auto name = display_name(agent, *holder);
+        if (!spec->global && is_past_drain_deadline(view, *holder)) {
+            return fmt::format(
+                "{0} is drained and holds volume {1}; to start the replica again: shoal node "
+                "uncordon {0}",
+                name, to_string(id));
+        }
+        if (view.is_present(*holder) || spec->on_volume_loss == job::OnVolumeLoss::Recreate)
+            continue;
         const auto standing = standing_of(agent, *holder);
         return fmt::format("waiting for {}, which holds volume {} and is {}; {}", name,
                            to_string(id), to_string(standing), advice_for_absent(name, standing));

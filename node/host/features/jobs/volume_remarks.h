@@ -10,7 +10,7 @@
 
 namespace shoal::host {
 
-// Why a replica can start only on a node that is away; empty if it can start elsewhere.
+// Why a replica can start only on a node that is away or drained; empty if it can start elsewhere.
 [[nodiscard]] std::string volume_away(const ClusterView& agent, const std::string& job,
                                       std::uint32_t index);
 

@@ -90,8 +90,34 @@ void set_node_mode(const Call& call, NodeMode mode) {
     write_node_settings(call, *node, agent::mode_key(*node), {.mode = setting});
 }
 
+// Finds likely typing errors. `facts` is null if the node's labels are not known yet. A removal may
+// be repeated, and may name any key that the node's configuration has.
+Result<void> check_label_change(const placement::LabelSettings& change,
+                                const placement::LabelSettings& stored,
+                                const placement::NodeFacts* facts) {
+    const auto is_blank = [](char c) { return static_cast<unsigned char>(c) <= 0x20U; };
+    for (const auto& [key, value] : change.set) {
+        if (std::none_of(key.begin(), key.end(), is_blank)) continue;
+        return fail(
+            Errc::Malformed,
+            fmt::format("label '{}': a key cannot contain spaces or control characters", key));
+    }
+    for (const auto& key : change.removed) {
+        if (change.set.contains(key)) {
+            return fail(Errc::Malformed, fmt::format("label '{}' is both set and removed", key));
+        }
+        const bool is_known =
+            facts == nullptr || facts->labels.contains(key) || stored.set.contains(key) ||
+            std::find(stored.removed.begin(), stored.removed.end(), key) != stored.removed.end();
+        if (!is_known) return fail(Errc::NotFound, fmt::format("the node has no label '{}'", key));
+    }
+    return {};
+}
+
 // A removal is stored, because the label may also be in the node's configuration.
-Result<placement::LabelSettings> changed_labels(placement::LabelSettings labels, const json& body) {
+Result<placement::LabelSettings> changed_labels(placement::LabelSettings labels,
+                                                const placement::NodeFacts* facts,
+                                                const json& body) {
     std::string wrong;
     FieldReader reader{body, wrong};
     const auto added = reader.text_map("set");
@@ -104,10 +130,10 @@ Result<placement::LabelSettings> changed_labels(placement::LabelSettings labels,
     if (const auto good = placement::check_labels({added, removed}); !good) {
         return fail(good.error());
     }
+    if (const auto good = check_label_change({added, removed}, labels, facts); !good) {
+        return fail(good.error());
+    }
     for (const auto& key : removed) {
-        if (added.contains(key)) {
-            return fail(Errc::Malformed, fmt::format("label '{}' is both set and removed", key));
-        }
         labels.set.erase(key);
         std::erase(labels.removed, key);
         labels.removed.push_back(key);
@@ -171,7 +197,10 @@ void label_node(const Call& call) {
     if (!node) return call.respond(error(node.error()));
     const auto supported = require_maintenance_at(cluster, *node);
     if (!supported) return call.respond(error(supported.error()));
-    auto labels = changed_labels(agent::read_settings(cluster.store(), *node).labels, call.body);
+    const auto known = cluster.view().facts.find(*node);
+    const auto* facts = known == cluster.view().facts.end() ? nullptr : &known->second;
+    auto labels =
+        changed_labels(agent::read_settings(cluster.store(), *node).labels, facts, call.body);
     if (!labels) return call.respond(error(labels.error()));
     write_node_settings(call, *node, agent::labels_key(*node), {.labels = std::move(*labels)});
 }

@@ -53,6 +53,15 @@ std::string why_not_ready(const Node& node) {
     return serves ? std::string{} : placement::closed_reason(facts->second);
 }
 
+// An older node can join or return after a cordon or a drain has begun.
+std::string older_node_remark(const ClusterView& cluster) {
+    const auto older = placement::older_peer(cluster.view());
+    if (!older) return {};
+    return display_name(cluster, *older) +
+           " runs an older shoal that does not support cordons and drains, so replicas of the jobs "
+           "that it coordinates may not move or start; upgrade it";
+}
+
 }  // namespace
 
 json view_maintenance(const ClusterView& cluster, const NodeId& node) {
@@ -71,17 +80,14 @@ json view_drain(const ClusterView& cluster, const NodeId& node) {
                             {"index", replica.slot.index},
                             {"epoch", replica.epoch},
                             {"state", std::string{placement::to_string(replica.state)}},
-                            {"detail", replica.detail}});
+                            {"detail", replica.detail},
+                            {"canary", replica.canary}});
     }
     json out = view_maintenance(cluster, node);
     out["name"] = display_name(cluster, node);
     out["standing"] = std::string{to_string(standing_of(cluster, node))};
     out["replicas"] = std::move(replicas);
-    out["remark"] = "";
-    if (const auto older = placement::older_peer(cluster.view())) {
-        out["remark"] = display_name(cluster, *older) +
-                        " runs an older shoal that does not support drains; upgrade it";
-    }
+    out["remark"] = older_node_remark(cluster);
     return out;
 }
 
@@ -104,6 +110,9 @@ std::vector<std::string> maintenance_warnings(const ClusterView& cluster) {
         out.push_back(fmt::format("{} {} {}; to allow new replicas again: shoal node uncordon {}",
                                   join(nodes, ", "), one ? "is" : "are", placement::to_string(mode),
                                   one ? nodes.front() : std::string{"NODE"}));
+    }
+    if (auto remark = older_node_remark(cluster); !out.empty() && !remark.empty()) {
+        out.push_back(std::move(remark));
     }
     return out;
 }

@@ -59,7 +59,8 @@ json outline(const Sight& sight, const membership::Member& member) {
                              {"state", std::string{to_string(claim.state)}},
                              {"epoch", claim.epoch},
                              {"restarts", claim.restarts},
-                             {"detail", claim.detail}});
+                             {"detail", claim.detail},
+                             {"canary", claim.canary}});
         }
     }
     out["committed"] = to_json(committed);
