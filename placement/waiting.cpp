@@ -121,7 +121,12 @@ std::optional<std::string> waits_for(const View& view, const After& after) {
 std::optional<std::string> run_waits_for(const View& view, const After& after,
                                          std::int64_t time_ms) {
     const job::Spec* step = view.spec(after.job);
-    if (step == nullptr || !job::has_trigger(*step)) return waits_for(view, after);
+    if (step == nullptr) return waits_for(view, after);
+    if (!job::has_trigger(*step)) {
+        if (!after.required || !wanted_slots(view, *step).empty()) return waits_for(view, after);
+        return "waiting for " + after.job + std::string{aim_of(after.condition)} +
+               ": it has no replicas";
+    }
     const RunRecord* run = run_of_step(view, after.job, time_ms);
     if (run != nullptr && step->run.in_progress && step->run.time_ms == run->time_ms &&
         after.condition != After::Condition::Complete) {

@@ -173,6 +173,10 @@ std::vector<Incident> incidents_of(const View& view, const job::Spec& spec, cons
     for (const AlertKind kind : {AlertKind::RunFailed, AlertKind::RunMissed}) {
         if (auto incident = run_incident(spec, note, kind)) out.push_back(std::move(*incident));
     }
+    if (const auto blockage = run_blockage(view, spec, note.runs)) {
+        out.push_back({AlertKind::RunMissed, static_cast<std::uint64_t>(blockage->time_ms),
+                       spec.name + ": " + blockage->message});
+    }
     if (auto incident = batch_incident(view, spec)) out.push_back(std::move(*incident));
     return out;
 }

@@ -49,7 +49,7 @@ void RunController::step(Instant now, WallTime wall, const ViewChanges& changes,
                   : now + time_until(WallTime{timers_.begin()->first}, wall, kRunTimerMaxMs);
 }
 
-// The change of a job also concerns the steps before and after it in a chain.
+// The change of a job also concerns the steps before it in a chain, and the jobs that depend on it.
 void RunController::follow(const std::string& name) {
     const job::Spec* spec = view_.spec(name);
     const auto mark = [&](const std::string& other) {
@@ -61,15 +61,15 @@ void RunController::follow(const std::string& name) {
         for (const After& after : spec->after) {
             mark(after.job);
         }
-        if (const auto later = view_.dependents.find(name); later != view_.dependents.end()) {
-            for (const auto& other : later->second) {
-                mark(other);
-            }
-        }
     } else if (const auto known = jobs_.find(name); known != jobs_.end()) {
         set_timer(name, known->second, std::nullopt);
         jobs_.erase(known);
         to_plan_.erase(name);
+    }
+    if (const auto later = view_.dependents.find(name); later != view_.dependents.end()) {
+        for (const auto& other : later->second) {
+            mark(other);
+        }
     }
 }
 

@@ -12,6 +12,7 @@ namespace shoal::placement {
 namespace {
 
 constexpr std::int64_t kTickLateMs = 60'000;  // from then on `missed_fires: skip` applies
+constexpr std::int64_t kRunOverdueMs = 300'000;
 constexpr const char* kOverlapReason = "the previous run was still in progress";
 
 RunRecord record_of_tick(const job::ScheduledTick& tick) {
@@ -111,7 +112,23 @@ private:
         const bool is_open = run.state == RunState::Running && spec_.run.in_progress;
         RunRecord judged = is_open ? judge_run(view_, spec_, run, WallTime{now_}) : run;
         judged.twice = judged.twice || has_run_twice(view_, spec_);
+        if (judged.state == RunState::Running && judged.why.empty()) mark_if_overdue(judged);
         if (judged != run) record(judged);
+    }
+
+    // A run that has waited too long for its first replica gets a reason, which raises an alert.
+    // The time that earlier steps of its chain take does not count.
+    void mark_if_overdue(RunRecord& run) {
+        auto reason = why_run_waits(view_, spec_);
+        if (!reason) return;
+        std::int64_t since_ms = run.started_ms;
+        for (const After& after : spec_.after) {
+            const RunRecord* step = latest_started(view_.notes.joined(after.job).runs);
+            if (step == nullptr || run.no_deps) continue;
+            if (step->state == RunState::Running) return;
+            since_ms = std::max(since_ms, step->ended_ms);
+        }
+        if (is_due(since_ms + kRunOverdueMs)) run.why = std::move(*reason);
     }
 
     // The oldest run of a later step of a chain that waits for a run of this job.

@@ -2,6 +2,7 @@
 
 #include "placement/runs/run_rules.h"
 #include "placement/slots.h"
+#include "placement/waiting.h"
 
 #include <algorithm>
 #include <cstddef>
@@ -12,18 +13,25 @@
 namespace shoal::placement {
 namespace {
 
-// Why the run cannot start, because of an earlier step of its chain. Empty if it still can.
-std::string broken_step(const View& view, const job::Spec& spec) {
+constexpr std::ptrdiff_t kSkippedRunsReported = 2;
+
+// Why the dependency can no longer be met for the run `time_ms`. Null if it still can.
+const char* dependency_fault(const View& view, const After& after, std::int64_t time_ms) {
+    const job::Spec* other = view.spec(after.job);
+    if (other == nullptr) return "does not exist";
+    const RunRecord* run =
+        job::has_trigger(*other) ? run_of_step(view, after.job, time_ms) : nullptr;
+    if (run == nullptr) return other->replicas == 0 ? "is stopped" : nullptr;
+    return run->state == RunState::Running || has_succeeded(*run) ? nullptr : "did not complete";
+}
+
+// Why the run cannot start, because of a job that it depends on. Empty if it still can.
+std::string broken_dependency(const View& view, const job::Spec& spec) {
     if (is_past_dependencies(view, spec)) return {};
     for (const After& after : spec.after) {
-        const job::Spec* step = view.spec(after.job);
-        if (!after.required || step == nullptr || !job::has_trigger(*step)) continue;
-        const RunRecord* run = run_of_step(view, after.job, spec.run.time_ms);
-        if (run == nullptr && job::is_suspended(*step)) {
-            return "its dependency " + after.job + " is stopped";
-        }
-        if (run != nullptr && run->state != RunState::Running && !has_succeeded(*run)) {
-            return "its dependency " + after.job + " did not complete";
+        if (!after.required) continue;
+        if (const char* fault = dependency_fault(view, after, spec.run.time_ms)) {
+            return std::string{"its dependency "}.append(after.job).append(" ").append(fault);
         }
     }
     return {};
@@ -107,7 +115,7 @@ RunRecord judge_run(const View& view, const job::Spec& spec, RunRecord run, Wall
         run.ended_ms = std::max(run.started_ms, std::min(when.ms, now.ms));
         return run;
     };
-    if (auto why = broken_step(view, spec); !why.empty()) {
+    if (auto why = broken_dependency(view, spec); !why.empty()) {
         return end(RunState::Failed, std::move(why), now);
     }
     const RunTally tally = tally_run(view, spec);
@@ -129,6 +137,40 @@ RunRecord judge_run(const View& view, const job::Spec& spec, RunRecord run, Wall
     return end(is_lost ? RunState::Lost : RunState::Failed,
                replica_of_run(view, spec, decisive) + ": " + decisive.claim.detail,
                tally.last->claim.since);
+}
+
+std::optional<std::string> why_run_waits(const View& view, const job::Spec& spec) {
+    if (!spec.run.in_progress) return std::nullopt;
+    for (const auto& [slot, claims] : view.claims_of_job(spec.name)) {
+        for (const auto& [owner, claim] : claims) {
+            if (is_of(claim, spec)) return std::nullopt;
+        }
+    }
+    return waits_for(view, spec).value_or("waiting for a node");
+}
+
+std::optional<RunBlockage> run_blockage(const View& view, const job::Spec& spec,
+                                        const std::vector<RunRecord>& runs) {
+    const RunRecord* run = latest_started(runs);
+    if (run == nullptr || run->state != RunState::Running || view.is_expired(spec)) {
+        return std::nullopt;
+    }
+    const auto reachable =
+        std::count_if(view.peers.begin(), view.peers.end(),
+                      [](const auto& peer) { return present(peer.second.standing); });
+    // A minority does not know how the run has ended.
+    if (2 * (static_cast<std::size_t>(reachable) + 1) < view.members()) return std::nullopt;
+    const auto skipped = std::count_if(runs.begin(), runs.end(), [&](const RunRecord& later) {
+        return later.state == RunState::Skipped && later.time_ms > run->time_ms;
+    });
+    const auto reason = why_run_waits(view, spec);
+    const bool is_overdue = reason && !run->why.empty();
+    if (!is_overdue && skipped < kSkippedRunsReported) return std::nullopt;
+    std::string text = "run " + format_run_time(run->for_ms, run->utc_offset);
+    text += reason ? " has not started" : " is still in progress";
+    if (skipped != 0) text += ", and later runs are skipped";
+    if (reason) text.append(": ").append(*reason);
+    return RunBlockage{run->time_ms, std::move(text)};
 }
 
 std::optional<Held> earliest_batch_failure(const View& view, const job::Spec& spec) {

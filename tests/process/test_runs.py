@@ -63,6 +63,19 @@ class Runs(ProcessTest):
         self.assertEqual(self.job(a, "long")["slots"], [])
         self.assertEqual(a.api("DELETE", "/v1/volumes/data.0")[0], 409, "the next run needs the volume")
 
+    def test_a_waiting_run_fails_when_its_service_is_stopped_or_removed(self):
+        (a,) = self.cluster("a")
+        self.apply(a, name="db", image="x")
+        self.apply(a, name="backup", image="fake/exit:0", manual="only", after=[{"job": "db", "condition": "complete"}])
+        self.assertEqual(a.cli("job", "run", "-d", "backup").code, 0)
+        self.shows(a, ("history", "backup", "-o", "wide"), "waiting")
+        self.assertEqual(a.cli("stop", "db").code, 0)
+        until(lambda: self.states(a, "backup") == ["failed"], "the run has failed", a)
+        self.assertEqual(a.cli("rm", "-y", "db").code, 0)
+        ran = a.cli("job", "run", "backup")
+        self.assertEqual(ran.code, 4, ran)
+        self.assertIn("its dependency db does not exist", ran.err)
+
     def test_a_container_that_cannot_start_fails_its_run(self):
         (a,) = self.cluster("a")
         self.apply(a, name="typo", image="fake/missing", manual="only")

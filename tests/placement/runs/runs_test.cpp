@@ -1,4 +1,5 @@
 // Runs: their records, what the coordinator plans, and what the executor accepts.
+#include "placement/alerts/conditions.h"
 #include "placement/batch/batch.h"
 #include "placement/maintenance/cordon.h"
 #include "placement/runs/run_plan.h"
@@ -69,6 +70,15 @@ protected:
         auto last = every_ten_minutes();
         last.after.push_back({.job = "step", .condition = After::Condition::Complete});
         submit(last);
+    }
+
+    // Returns the messages of the job's incidents, a line each.
+    [[nodiscard]] std::string alerts() const {
+        std::string out;
+        for (const Incident& incident : incidents_of(view_, web(), view_.notes.joined("web"))) {
+            out.append(incident.message).append("\n");
+        }
+        return out;
     }
 
     [[nodiscard]] const job::Spec& web() const { return *view_.spec("web"); }
@@ -197,6 +207,55 @@ TEST_F(PlannedRuns, OfAChainShareOneTime) {
     replica(ClaimState::Failed, 1, "step");
     plan(21, "step");
     EXPECT_EQ(plan(21), "failed complete");
+}
+
+TEST_F(PlannedRuns, FailIfARequiredDependencyIsStoppedOrRemoved) {
+    submit(job(0, 1, "db"));
+    auto spec = every_ten_minutes();
+    spec.after.push_back({.job = "db", .condition = After::Condition::Healthy});
+    submit(spec);
+    plan(10);
+    EXPECT_TRUE(waits_for(view_, web()).has_value());
+    EXPECT_EQ(plan(10), "failed");
+    EXPECT_THAT(alerts(), ::testing::HasSubstr("its dependency db is stopped"));
+    view_.see(JobChanged{"db", ++generation_, std::nullopt});
+    plan(20);
+    EXPECT_EQ(plan(20), "failed failed");
+    EXPECT_THAT(alerts(), ::testing::HasSubstr("its dependency db does not exist"));
+    spec.after.front().required = false;
+    submit(spec, 21);
+    plan(30);
+    EXPECT_EQ(plan(30), "running failed failed");
+    EXPECT_FALSE(waits_for(view_, web()).has_value());
+}
+
+TEST_F(PlannedRuns, RaiseAnAlertIfTheyDoNotStartOrKeepBeingSkipped) {
+    submit(every_ten_minutes());
+    plan(10);
+    EXPECT_EQ(plan_runs(view_, web(), view_.notes.joined("web"), {at_minute(11)}).next_ms,
+              at_minute(15));
+    plan(14);
+    EXPECT_EQ(alerts(), "");
+    plan(15);
+    EXPECT_EQ(alerts(), "web: run 2027-01-15T08:10:00Z has not started: waiting for a node\n");
+    replica(ClaimState::Healthy);
+    plan(20);
+    EXPECT_EQ(alerts(), "");
+    plan(30);
+    EXPECT_THAT(alerts(), ::testing::HasSubstr("is still in progress, and later runs are skipped"));
+    replica(ClaimState::Complete);
+    EXPECT_EQ(plan(31), "skipped skipped complete");
+    EXPECT_EQ(view_.notes.joined("web").runs.back().why, "");
+    EXPECT_EQ(alerts(), "");
+}
+
+TEST_F(PlannedRuns, AreNotOverdueWhileAnEarlierStepRuns) {
+    submit_chain();
+    plan(10);
+    plan(10, "step");
+    replica(ClaimState::Healthy, 0, "step");
+    plan(19);
+    EXPECT_EQ(alerts(), "");
 }
 
 TEST_F(PlannedRuns, ServeARequestOnce) {

@@ -6,6 +6,7 @@
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
 #include "node/host/sys/clock.h"
+#include "placement/runs/run_result.h"
 #include "placement/runs/run_rules.h"
 
 #include <algorithm>
@@ -59,6 +60,9 @@ nlohmann::json view_run(const ClusterView& cluster, const job::Spec& spec,
                        {"twice", run.twice},
                        {"node", node == NodeId{} ? std::string{} : display_name(cluster, node)}};
     if (!was_started(run)) return out;
+    if (run.state == placement::RunState::Running) {
+        out["detail"] = placement::why_run_waits(cluster.view(), spec).value_or("");
+    }
     out["started"] = show_time(WallTime{run.started_ms});
     out["first_epoch"] = run.first_epoch;
     out["last_epoch"] = run.first_epoch + placement::kEpochsPerRun - 1;
