@@ -115,6 +115,18 @@ void read_triggers(const Value& keys, job::Spec& out, Problems& problems) {
     }
 }
 
+void remark_on_intervals(const Service& service, std::vector<Problem>& remarks) {
+    const auto is_interval_with_zone = [](const job::Schedule& schedule) {
+        const auto cron = job::parse_cron(schedule.cron);
+        return cron && cron->interval != 0 && schedule.timezone != job::kUtc;
+    };
+    if (std::ranges::none_of(service.job.schedule, is_interval_with_zone)) return;
+    remarks.push_back(
+        {service.mark, "services." + service.name +
+                           ": '@every' counts from midnight UTC in every time zone; "
+                           "for a local time, use an expression such as '0 0 * * *'"});
+}
+
 void read_job_mode(const Value& mode, const Surroundings& around, Service& out) {
     if (mode.text != "replicated-job" && mode.text != "global-job") return;
     const Path path{"services", out.name, "deploy", "mode"};
@@ -141,6 +153,9 @@ void read_batch_options(const Value& ours, Service& out, Problems& problems) {
     out.job.batch.parallelism = count("parallelism", job::kReplicasMax).value_or(0);
     out.job.batch.retries = count("retries", job::kBatchRetriesMax).value_or(0);
     if (const auto completions = count("completions", job::kReplicasMax)) {
+        if (*completions == 0 && problems.empty()) {
+            problems.unfit(at(ours, "completions"), "completions", "a number from 1 to 10000");
+        }
         if (out.says_replicas && out.job.replicas != *completions) {
             problems.add(at(ours, "completions").mark,
                          "completions: conflicts with the number of replicas; remove one of them");
@@ -248,6 +263,10 @@ void read_batch(const Value& keys, const Surroundings& around, Service& out, Pro
     read_job_mode(mode, around, out);
     read_triggers(at(keys, "triggers"), out.job, problems);
     read_triggers(at(keys, "x-shoal"), out.job, problems);
+    if (out.job.manual == job::ManualStart::Only && !out.job.schedule.empty()) {
+        out.job.manual = job::ManualStart::Allowed;  // "manual: true" beside a schedule
+    }
+    remark_on_intervals(out, remarks);
     read_batch_options(at(keys, "x-shoal"), out, problems);
     if (!job::is_batch(out.job)) return;
     if (out.job.global && out.says_replicas && !had_replicas_and_global) {

@@ -66,6 +66,18 @@ jobs:
     EXPECT_THAT(project.remarks[0].what, HasSubstr("jobs.a: a replica that fails"));
 }
 
+TEST(ComposeJobs, CanBeManualAndScheduled) {
+    const auto project = loaded(std::string{R"(
+jobs:
+  a:
+    image: x
+    triggers: {manual: true, schedule: [{cron: "@every 1d", timezone: Asia/Kolkata}]}
+)"});
+    EXPECT_EQ(project.services.at(0).job.manual, job::ManualStart::Allowed);
+    ASSERT_EQ(project.remarks.size(), 1U);
+    EXPECT_THAT(project.remarks[0].what, HasSubstr("jobs.a: '@every' counts from midnight UTC"));
+}
+
 TEST(ComposeJobs, AreMergedLikeServices) {
     auto source = source_of(
         "jobs: {a: {image: x, command: [one], triggers: {schedule: ['@daily']}, uts: host}}\n");
@@ -124,7 +136,7 @@ TEST(ComposeJobs, AreRefusedWithThePlace) {
         {with("triggers: {schedule: [{cron: '@daily', zone: UTC}]}"), "unknown key 'zone'"},
         {with("triggers: {schedule: [{timezone: UTC}]}"), "'cron' is missing"},
         {with("triggers: {schedule: []}"), "the list is empty"},
-        {with("triggers: {manual: true, schedule: ['@daily']}"), "cannot be manual only"},
+        {with(manual + "x-shoal: {completions: 0}"), "a number from 1 to 10000"},
         {with(manual + "imge: y"), "unknown key 'imge' in jobs.a; did you mean 'image'?"},
         {with(manual + "restart: always"), "expected no or on-failure"},
         {with(manual + "extends: b"), "a job cannot extend"},
