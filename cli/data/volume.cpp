@@ -59,6 +59,7 @@ std::string note_of(const Json& volume) {
         return "anonymous volume of the image; removed with its job";
     }
     if (volume.contains("path")) return "host directory " + text_at(volume, "path");
+    if (volume.contains("expires")) return "expires at " + text_at(volume, "expires");
     return is_set(volume, "used") ? "" : "not used yet";
 }
 

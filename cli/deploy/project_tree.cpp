@@ -1,6 +1,7 @@
 #include "cli/deploy/project_tree.h"
 
 #include "cli/deploy/volume_plan.h"
+#include "cli/jobs/batches.h"
 #include "cli/jobs/exited.h"
 #include "cli/jobs/release.h"
 #include "cli/jobs/settling.h"
@@ -74,6 +75,22 @@ void branch(std::string& out, std::string_view what, const std::vector<std::stri
     out += fmt::format("    {:<8} {}\n", what, printable(join(items, ", ")));
 }
 
+void add_trigger_branches(std::string& out, const Json& job) {
+    if (!specifies_trigger(job)) return;
+    const auto& schedules = items_at(job, "schedule");
+    if (schedules.empty()) {
+        branch(out, "runs", {text_at(job, "manual") == "only" ? "on request" : "as a dependency"});
+    } else {
+        branch(out, "schedule", {api::schedules_text(nlohmann::json(schedules))});
+    }
+    std::vector<std::string> dependencies;
+    for (const auto& after : items_at(job, "after")) {
+        dependencies.push_back(
+            fmt::format("{} is {}", text_at(after, "job"), text_at(after, "condition")));
+    }
+    branch(out, "after", dependencies);
+}
+
 // "restart, environment.MODE; its containers are replaced"
 std::vector<std::string> changes_of(const Step& step) {
     std::vector<std::string> out;
@@ -99,6 +116,9 @@ std::vector<std::string> changes_of(const Step& step) {
 
 // Why an unchanged service is started, or why it is left as it is.
 std::vector<std::string> exit_notes_of(const Step& step) {
+    if (step.kind == Step::Kind::Change && is_set(step.there, "expired")) {
+        return {"it has expired, and is renewed"};
+    }
     if (restarts_running_replicas(step)) {
         return {"some replicas have exited or failed; all are replaced in a rolling update"};
     }
@@ -158,7 +178,7 @@ std::string project_tree(const ComposeFile& file, const std::vector<Step>& steps
                            replicas_of(step), printable(short_image(text_at(job, "image"))));
         if (step.kind != Step::Kind::Remove) {
             branch(out, "ports", texts_at(job, "ports"));
-            branch(out, "schedule", texts_of(items_at(job, "schedule"), "cron"));
+            add_trigger_branches(out, job);
             branch(out, "volumes", mounts_of(job, folders));
         }
         branch(out, "changes", changes_of(step));

@@ -44,12 +44,14 @@ namespace shoal::cli {
 // How the job's last run went, and when it runs next; empty for a job without a trigger.
 [[nodiscard]] inline std::string describe_trigger(const Json& job) {
     if (!job.contains("trigger")) return {};
+    if (is_set(job, "expired")) return "no further runs";
     const auto last = text_at(member(job, "last_run"), "state");
     std::string out;
     if (!last.empty()) out = last == "running" ? "running, " : "last run " + last + ", ";
     const auto requested = text_at(member(job, "requested_run"), "time");
     if (!requested.empty()) out += "run requested for " + requested + ", ";
     if (job.contains("next_run")) return out + "next run " + text_at(job, "next_run");
+    if (text_at(job, "trigger") == "dependency") return out + "runs only as a dependency";
     return out + (text_at(job, "trigger") == "manual" ? "no schedule" : "schedule suspended");
 }
 

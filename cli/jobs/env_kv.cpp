@@ -44,6 +44,7 @@ Outcome<void> add_kv_variables(Context& context, const std::string& prefix, Envi
     for (const auto& key : texts_of(listed->body, "key")) {
         if (!key.starts_with(prefix)) continue;
         const auto name = key.substr(prefix.size());
+        if (name.find('/') != std::string::npos) continue;  // It belongs to another prefix.
         if (!is_kv_variable_name(name)) {
             warn(context, fmt::format("--env-kv: key '{}' is ignored, because '{}' is not a "
                                       "variable name",

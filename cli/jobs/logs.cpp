@@ -113,6 +113,7 @@ public:
           targets_(std::move(targets)),
           tail_(wish.tail),
           until_ms_(until_ms),
+          is_of_one_run_(!words.run.empty()),
           nodes_(context, wishes_for(targets_, asked_of_nodes(wish, until_ms)),
                  words.follow ? Until::Stopped : Until::Now),
           printer_(context, words.timestamps ? LogPrinter::Times::On : LogPrinter::Times::Off) {}
@@ -153,6 +154,13 @@ public:
     }
 
 private:
+    [[nodiscard]] const char* why_no_output() {
+        if (nodes_.misses_a_node()) return " has no output on the nodes that answer\n";
+        return is_of_one_run_ ? " has no output from this run; 'shoal history -o wide' shows "
+                                "whether it started\n"
+                              : " has not written anything yet\n";
+    }
+
     // Called if no node has logs: fails if that is because there is no such job.
     Outcome<void> exists(const LogTarget& target) {
         const auto job = context_.client.call({.wanted = "read the logs of '" + target.name + "'",
@@ -164,10 +172,7 @@ private:
                 if (!replica) return failed(replica.error());
             }
             if (context_.talkative()) {
-                context_.world.err
-                    << printable(target.name)
-                    << (nodes_.misses_a_node() ? " has no output on the nodes that answer\n"
-                                               : " has not written anything yet\n");
+                context_.world.err << printable(target.name) << why_no_output();
             }
             return {};
         }
@@ -234,6 +239,7 @@ private:
     std::vector<LogTarget> targets_;
     std::optional<std::uint64_t> tail_;
     std::optional<std::int64_t> until_ms_;
+    bool is_of_one_run_;
     LogJobs nodes_;
     LogPrinter printer_;
     bool reachable_ = true;  // somebody answers at all

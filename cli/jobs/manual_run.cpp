@@ -6,6 +6,7 @@
 #include "cli/jobs/log_nodes.h"
 #include "cli/jobs/named_jobs.h"
 #include "cli/text/text.h"
+#include "node/api/values.h"
 
 #include <fmt/format.h>
 
@@ -46,6 +47,7 @@ public:
         for (;;) {
             if (auto polled = poll(); !polled) return failed(polled.error());
             if (run_.is_object() && text_at(run_, "state") != "running") return finish();
+            if (is_set(job_, "expired")) return failed(job_is_gone());
             if (was_cancelled()) {
                 return failed({Exit::Conflict, wanted(),
                                "the request was cancelled, because the job was stopped or changed "
@@ -55,8 +57,9 @@ public:
             show_progress();
             (void)show_output();
             if (context_.flags.timeout && context_.world.now() - begun >= *context_.flags.timeout) {
-                return failed({Exit::TimedOut, wanted(),
-                               "the run has not ended, and continues in the background",
+                return failed({Exit::TimedOut,
+                               {},
+                               name_ + ": the run has not ended, and continues in the background",
                                history_hint()});
             }
             if (!context_.world.pause(kManualRunPoll)) {
@@ -71,12 +74,26 @@ private:
 
     [[nodiscard]] std::string history_hint() const { return "shoal history " + name_ + " -o wide"; }
 
+    [[nodiscard]] Failure job_is_gone() const {
+        const auto expires = api::parse_time(text_at(job_, "expires"));
+        if (is_set(job_, "expired") || (expires && *expires <= context_.world.wall())) {
+            return {Exit::Failed,
+                    {},
+                    name_ + ": the job expired before the run had a result",
+                    "give its project more time: shoal up --ttl TIME"};
+        }
+        return {Exit::Failed, {}, name_ + ": the job was removed before the run had a result", {}};
+    }
+
     Outcome<void> poll() {
         auto answer = context_.client.call({.wanted = wanted(), .path = job_path(name_)});
         if (!answer) {
             const bool may_return = answer.error().exit == Exit::Unreachable &&
                                     context_.world.now() - answered_at_ < kManualRunSilenceMax;
             if (may_return) return {};
+            if (job_.is_object() && answer.error().happened.starts_with("there is no job '")) {
+                return failed(job_is_gone());
+            }
             return failed(answer.error());
         }
         answered_at_ = context_.world.now();
@@ -154,9 +171,11 @@ private:
             return Exit::Ok;
         }
         const auto code = std::min<std::uint64_t>(count_at(run_, "exit_code"), 255);
-        return failed({code == 0 ? Exit::Unhealthy : static_cast<Exit>(code), wanted(),
-                       fmt::format("run {} did not complete: {}", time, text_at(run_, "detail")),
-                       history_hint()});
+        return failed(
+            {code == 0 ? Exit::Unhealthy : static_cast<Exit>(code),
+             {},
+             fmt::format("{}: run {} did not complete: {}", name_, time, text_at(run_, "detail")),
+             history_hint()});
     }
 
     Context& context_;

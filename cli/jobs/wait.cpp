@@ -99,7 +99,10 @@ private:
         return join(names(), separator);
     }
 
-    [[nodiscard]] std::string wanted() const { return "get " + names(", ") + " healthy"; }
+    [[nodiscard]] std::string wanted() const {
+        if (std::ranges::all_of(jobs_, has_batch_replicas)) return "complete " + names(", ");
+        return "get " + names(", ") + " healthy";
+    }
 
     // The first job whose release was paused or has failed since it was written; null if none has.
     [[nodiscard]] const Json* stopped_release() const {
@@ -388,6 +391,8 @@ void show_jobs(Context& context, const Waiting& waiting, Ending ending) {
               waiting.names(),
               replica_table(context, slots) + waiting.reasons().tables(),
               {}};
+    const auto has_trigger = [](const Json& job) { return job.contains("trigger"); };
+    if (slots.empty() && std::ranges::all_of(jobs, has_trigger)) view.text.clear();
     print(view, context.flags.shape, context.world.out);
     for (const auto& job : jobs) {
         if (!context.talkative() || !job.contains("trigger")) continue;

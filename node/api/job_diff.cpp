@@ -2,11 +2,13 @@
 
 #include "node/api/content.h"
 #include "node/api/job_json.h"
+#include "node/api/stopped.h"
 #include "node/base/ascii.h"
 #include "node/job/members.h"
 
 #include <algorithm>
 #include <array>
+#include <cstdint>
 #include <functional>
 #include <string_view>
 #include <utility>
@@ -191,7 +193,33 @@ const char* word_of_change(FieldChange::Kind kind) {
     return kind == FieldChange::Kind::Removed ? "removed" : "changed";
 }
 
+std::string ttl_text(std::uint64_t ms) {
+    if (ms == 0) return "none";
+    if (ms % 3'600'000 == 0) return std::to_string(ms / 3'600'000) + "h";
+    if (ms % 60'000 == 0) return std::to_string(ms / 60'000) + "m";
+    return ms % 1000 == 0 ? std::to_string(ms / 1000) + "s" : std::to_string(ms) + "ms";
+}
+
+// "0 2 * * * (Asia/Shanghai, concurrency: queue)". Default values are left out.
+std::string schedule_text(const json& schedule) {
+    const auto text_in = [&](const char* key) {
+        const auto& value = entry_or_null(schedule, key);
+        return value.is_string() ? value.get<std::string>() : std::string{};
+    };
+    std::string settings = text_in("timezone") == "UTC" ? std::string{} : text_in("timezone");
+    const auto add = [&](const char* text) {
+        settings.append(settings.empty() ? "" : ", ").append(text);
+    };
+    if (text_in("concurrency") == "queue") add("concurrency: queue");
+    if (text_in("missed_fires") == "skip") add("missed_fires: skip");
+    return settings.empty() ? text_in("cron") : text_in("cron") + " (" + settings + ")";
+}
+
 std::string text_of_value(const FieldChange& change, const json& value) {
+    if (change.field == "schedule") return schedules_text(value);
+    if (change.field == "ttl_ms" && value.is_number()) {
+        return ttl_text(value.get<std::uint64_t>());
+    }
     if (!value.is_string() || value == "" || change.visibility != Visibility::Always) {
         return value.dump(-1, ' ', false, json::error_handler_t::replace);
     }
@@ -225,8 +253,21 @@ std::vector<FieldChange> diff_specs(const job::Spec& before, const job::Spec& af
     return diff_jobs(comparable_json(before), comparable_json(after));
 }
 
+std::string schedules_text(const json& schedules) {
+    std::string out;
+    for (const auto& schedule : schedules) {
+        out.append(out.empty() ? "" : "; ").append(schedule_text(schedule));
+    }
+    return out.empty() ? "none" : out;
+}
+
 std::string change_text(const FieldChange& change, bool show_values) {
-    const auto head = change.field + ": ";
+    if (change.field == std::string{"labels."} + kStoppedLabel &&
+        change.kind != FieldChange::Kind::Changed) {
+        return change.kind == FieldChange::Kind::Added ? "the job is stopped"
+                                                       : "the job is no longer stopped";
+    }
+    const auto head = (change.field == "ttl_ms" ? "time to live" : change.field) + ": ";
     const std::string word = word_of_change(change.kind);
     if (!shows_values(change, show_values)) {
         return head + word + (change.visibility == Visibility::Never ? " (secret)" : "");

@@ -40,6 +40,9 @@ struct FieldChange {
 // can contain control characters.
 [[nodiscard]] std::string change_text(const FieldChange& change, bool show_values);
 
+// The field `schedule` of a job as text: "0 2 * * * (Asia/Shanghai); @weekly".
+[[nodiscard]] std::string schedules_text(const nlohmann::json& schedules);
+
 // {"field", "change", "replaces_containers"}, with "before" and "after" if the values are shown,
 // and with "reloads_containers" if that is true.
 [[nodiscard]] nlohmann::ordered_json change_json(const FieldChange& change, bool show_values);

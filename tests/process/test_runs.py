@@ -1,4 +1,6 @@
 """The runs of scheduled and manual jobs, on real agents with the fake runtime."""
+from concurrent.futures import ThreadPoolExecutor
+
 from harness import ProcessTest, main, until
 
 CHAIN = """{name: shop, jobs: {
@@ -32,6 +34,7 @@ class Runs(ProcessTest):
     def test_a_chain_runs_its_steps_and_fails_with_them(self):
         (a,) = self.cluster("a")
         self.up(a, 0)
+        self.assertNotIn("shoal down", a.cli("job", "run", "shop").err)
         ran = a.cli("job", "run", "shop/report", "--at", "2020-03-02T02:00:00+08:00")
         self.assertEqual(ran.code, 0, ran)
         self.assertEqual(ran.err.count("exits with status 0"), 1, ran)
@@ -75,6 +78,15 @@ class Runs(ProcessTest):
         ran = a.cli("job", "run", "backup")
         self.assertEqual(ran.code, 4, ran)
         self.assertIn("its dependency db does not exist", ran.err)
+
+    def test_a_run_that_outlasts_its_job_names_the_expiry(self):
+        (a,) = self.cluster("a")
+        self.apply(a, name="long", image="example/one", manual="only", ttl_ms=3_600_000)
+        with ThreadPoolExecutor() as pool:
+            waiting = pool.submit(a.cli, "job", "run", "long")
+            until(lambda: self.healthy_on(a, "long") == ["a"], "the run has started", a)
+            self.assertEqual(a.api("POST", "/v1/jobs/long/renew", {"ttl_ms": 2000})[0], 200)
+            self.assertIn("the job expired before the run had a result", waiting.result().err)
 
     def test_a_container_that_cannot_start_fails_its_run(self):
         (a,) = self.cluster("a")

@@ -49,6 +49,20 @@ TEST_F(Environments, AChangeOfAScheduledJobReplacesNoContainer) {
     EXPECT_THAT(ran.out, HasSubstr("changes  image\n")) << ran.err;
 }
 
+TEST_F(Environments, ThePlanShowsZonesAndChains) {
+    node_has(jobs_of("services: {web: {image: a, x-shoal: {schedule: '@daily'}}}"));
+    node_.answers("GET /v1/timezones/Japan", "{}");
+    const auto file = file_with(
+        "{dump: {image: a, x-shoal: {manual: true}}, web: {image: a, depends_on: [dump], "
+        "x-shoal: {schedule: {cron: '@hourly', timezone: Japan}}}}");
+    const auto ran = run({"up", "--dry-run", file});
+    EXPECT_THAT(ran.out, AllOf(HasSubstr("schedule @hourly (Japan)\n"),
+                               HasSubstr("schedule: @daily -> @hourly (Japan)\n"),
+                               HasSubstr("runs     on request\n"),
+                               HasSubstr("after    shop/dump is started\n")))
+        << ran.err;
+}
+
 TEST_F(Environments, ChangedFilesAreReloadedOnlyWithoutCanaries) {
     const std::string services =
         "{web: {image: a, configs: [c], x-shoal: {on_change: SIGHUP, canary: {replicas: 1}}}}\n";
@@ -60,7 +74,8 @@ TEST_F(Environments, ChangedFilesAreReloadedOnlyWithoutCanaries) {
 }
 
 TEST_F(Environments, StoredVariablesOverrideTheEnvFileAndNotTheShell) {
-    node_.answers("GET /v1/kv", R"([{"key": "p/A"}, {"key": "p/B"}, {"key": "p/x/C"}])");
+    node_.answers("GET /v1/kv",
+                  R"([{"key": "p/A"}, {"key": "p/B"}, {"key": "p/x/C"}, {"key": "p/a-b"}])");
     node_.answers("GET /v1/kv/p/A", R"({"value": "stored"})");
     node_.answers("GET /v1/kv/p/B", R"({"value": "stored"})");
     environment_["A"] = "shell";
@@ -68,7 +83,7 @@ TEST_F(Environments, StoredVariablesOverrideTheEnvFileAndNotTheShell) {
     const auto ran =
         run({"config", "--env-kv", "p", file_with("{web: {image: '${A}-${B}-${C}'}}")});
     EXPECT_THAT(ran.out, HasSubstr("shell-stored-file")) << ran.err;
-    EXPECT_THAT(ran.err, HasSubstr("key 'p/x/C' is ignored"));
+    EXPECT_THAT(ran.err, AllOf(HasSubstr("key 'p/a-b' is ignored"), Not(HasSubstr("p/x/C"))));
 }
 
 TEST_F(Environments, APrefixWithoutVariablesIsAnError) {

@@ -30,7 +30,8 @@ void add_batch_progress(const placement::View& view, const job::Spec& spec, nloh
 
 void add_trigger(const job::Spec& spec, WallTime now, nlohmann::json& out) {
     if (!job::has_trigger(spec)) return;
-    out["trigger"] = spec.schedule.empty() ? "manual" : "schedule";
+    const char* unscheduled = spec.manual == job::ManualStart::Only ? "manual" : "dependency";
+    out["trigger"] = spec.schedule.empty() ? unscheduled : "schedule";
     const bool is_stopped = job::is_suspended(spec);
     out["suspended"] = is_stopped;
     if (const auto tick = job::next_tick(spec.schedule, now.ms / 1000); tick && !is_stopped) {

@@ -46,7 +46,9 @@ bool is_project(const ClusterView& cluster, const std::string& name) {
 OperationError no_such_job(const ClusterView& cluster, const std::string& name, Guess guess) {
     if (is_project(cluster, name)) {
         return {Errc::NotFound, "there is no job '" + name + "'; it is the name of a project",
-                "shoal ls lists its jobs; to remove all of them: shoal down -p " + name};
+                guess == Guess::Sure  // the guess of a removal
+                    ? "shoal ls lists its jobs; to remove all of them: shoal down -p " + name
+                    : "shoal ls lists its jobs; name one of them, as in " + name + "/SERVICE"};
     }
     const auto meant = meant_job(cluster, name, guess);
     return {Errc::NotFound,

@@ -226,6 +226,7 @@ OperationResult<job::Spec> runnable_spec(const placement::View& view, const job:
     const auto cancel = "to cancel it: shoal stop " + spec.name + ", then shoal start " + spec.name;
     if (!job::has_trigger(spec)) return conflict("is neither scheduled nor manual", "");
     if (spec.manual == job::ManualStart::Forbidden) return conflict("forbids manual runs", "");
+    if (view.is_expired(spec)) return conflict("has expired", "to renew its project: shoal up");
     if (job::is_suspended(spec)) return conflict("is stopped", "shoal start " + spec.name);
     if (placement::has_pending_request(spec, view.notes.joined(spec.name))) {
         return conflict("has a requested run that has not started yet", cancel);

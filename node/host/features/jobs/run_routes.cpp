@@ -31,7 +31,8 @@ Result<job::RunRequest> run_request_in(const nlohmann::json& body) {
         const auto time = api::parse_time(value.is_string() ? value.get<std::string>() : "");
         if (!time || time->ms <= 0 || time->ms > job::kLatestTime * 1000) {
             return fail(Errc::Malformed,
-                        "at: expected a time with its zone, such as 2027-03-02T02:00:00+08:00");
+                        "at: expected a date that exists, from 1970 on, with a time and a zone, "
+                        "such as 2027-03-02T02:00:00+08:00");
         }
         out.at_ms = time->ms;
     }
@@ -92,9 +93,11 @@ void add_run_summary(const ClusterView& cluster, const job::Spec& spec, nlohmann
     if (last != note.runs.end()) out["last_run"] = view_run(cluster, spec, *last);
     if (!placement::has_pending_request(spec, note)) return;
     const job::RunRequest& request = spec.trigger.request;
-    out["requested_run"] = {
-        {"request", request.generation},
-        {"time", placement::format_run_time(std::max(request.time_ms, request.at_ms), 0)}};
+    const std::int64_t time_ms = std::max(request.time_ms, request.at_ms);
+    const std::int32_t offset =
+        spec.schedule.empty() ? 0 : job::offset_at(spec.schedule.front().offsets, time_ms / 1000);
+    out["requested_run"] = {{"request", request.generation},
+                            {"time", placement::format_run_time(time_ms, offset)}};
 }
 
 void add_runs(const ClusterView& cluster, const job::Spec& spec, nlohmann::json& out) {
