@@ -154,7 +154,7 @@ public:
     }
 
 private:
-    [[nodiscard]] const char* why_no_output() {
+    [[nodiscard]] const char* why_no_output() const {
         if (nodes_.misses_a_node()) return " has no output on the nodes that answer\n";
         return is_of_one_run_ ? " has no output from this run; 'shoal history -o wide' shows "
                                 "whether it started\n"

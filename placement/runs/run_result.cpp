@@ -21,7 +21,8 @@ const char* dependency_fault(const View& view, const After& after, std::int64_t 
     if (other == nullptr) return "does not exist";
     const RunRecord* run =
         job::has_trigger(*other) ? run_of_step(view, after.job, time_ms) : nullptr;
-    if (run == nullptr) return other->replicas == 0 ? "is stopped" : nullptr;
+    const bool is_stopped = job::is_suspended(*other) || (other->replicas == 0 && !other->global);
+    if (run == nullptr) return is_stopped ? "is stopped" : nullptr;
     return run->state == RunState::Running || has_succeeded(*run) ? nullptr : "did not complete";
 }
 
