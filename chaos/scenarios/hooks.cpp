@@ -34,10 +34,11 @@ std::vector<std::pair<Host, std::string>> service_containers(const Cluster& clus
     return out;
 }
 
+// `image` may be the beginning of a name.
 bool runs_only_image(const Cluster& cluster, const std::string& image) {
     const auto all = service_containers(cluster);
     return std::all_of(all.begin(), all.end(),
-                       [&](const auto& container) { return container.second == image; });
+                       [&](const auto& container) { return container.second.starts_with(image); });
 }
 
 class HookOracle final : public Observer {
@@ -132,11 +133,18 @@ public:
         write_service(3, "flawed");
         await("good-2", ReleasePhase::RolledBack);
 
-        write_hooks(4, "endless", "once");
-        write_service(4, "good-4");
+        // In half of the runs, the replicas run a release that never got a verdict.
+        const bool is_superseded = random().below(2) == 0;
+        if (is_superseded) {
+            write_hooks(4, "once", "endless");
+            write_service(4, "good-4");
+            await("good-4", ReleasePhase::Unproven);
+        }
+        write_hooks(5, "endless", "once");
+        write_service(5, "good-5");
         cluster().run_for(std::chrono::seconds{2});
         lose_a_replica();
-        await("good-2", ReleasePhase::Unproven);
+        await(is_superseded ? "good-" : "good-2", ReleasePhase::Unproven);
         return finish();
     }
 

@@ -5,6 +5,7 @@
 #include "placement/reload/reload_rules.h"
 #include "placement/slots.h"
 
+#include <algorithm>
 #include <optional>
 #include <utility>
 
@@ -26,12 +27,26 @@ bool runs_alone_and_well(const View& view, const job::Spec& spec) {
     return any;
 }
 
-std::optional<job::Before> last_good(const View& view, const job::Spec& stored,
-                                     ReleasePhase phase) {
+// A pre_start hook can take long. Without a last good template, the one that is still starting has
+// to replace lost replicas meanwhile.
+bool must_outlast_hook(const View& view, const job::Spec& stored, const job::Spec& next) {
+    const auto is_hook = [&](const job::After& after) { return job::is_own_hook(next, after.job); };
+    if (stored.before || std::none_of(next.after.begin(), next.after.end(), is_hook)) return false;
+    for (const auto& [slot, claims] : view.claims_of_job(stored.name)) {
+        for (const auto& [owner, claim] : claims) {
+            const bool starts = claim.state == ClaimState::Starting && claim.restarts == 0;
+            if (starts && is_of(claim, stored)) return true;
+        }
+    }
+    return false;
+}
+
+std::optional<job::Before> last_good(const View& view, const job::Spec& stored, ReleasePhase phase,
+                                     const job::Spec& next) {
     const bool is_good = phase == ReleasePhase::Proven || phase == ReleasePhase::Reverted ||
                          SHOAL_MUTANT(BeforeIsPrevious) ||
                          (phase == ReleasePhase::None && runs_alone_and_well(view, stored));
-    if (!is_good) return stored.before;
+    if (!is_good && !must_outlast_hook(view, stored, next)) return stored.before;
     return job::Before{.container = stored.container,
                        .template_gen = stored.template_gen,
                        .template_hash = stored.template_hash,
@@ -95,7 +110,7 @@ job::Spec accept_job(const View& view, Instant now, job::Spec spec, const job::S
         spec.before = stored->before;
         // A new schedule, or new rules of its time zone, do not resume a release.
         if (spec.schedule != stored->schedule) spec.hold = stored->hold;
-    } else if (auto good = last_good(view, *stored, phase)) {
+    } else if (auto good = last_good(view, *stored, phase, spec)) {
         const bool goes_back = equals(good->container);
         // A stopped job starts with a new generation, so it waits for its dependencies again.
         if (goes_back && stored->replicas == 0 && !stored->global) return spec;

@@ -74,7 +74,7 @@ bool waits_with_fallback(const View& view, const job::Spec& spec) {
     // A job that was stopped has no replica to keep up.
     for (const auto& [slot, claims] : view.claims_of_job(spec.name)) {
         for (const auto& [owner, claim] : claims) {
-            if (is_live(claim.state) && view.is_fallback(claim)) return true;
+            if (is_live(claim.state) && view.is_outdated(claim)) return true;
         }
     }
     return false;

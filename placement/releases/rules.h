@@ -28,7 +28,7 @@ struct RolloutRules {
 
 [[nodiscard]] RolloutRules rollout_rules(const View& view, const job::Spec& spec);
 
-// Whether the new template waits for the jobs that it depends on while the last good one runs.
+// Whether the new template waits for the jobs that it depends on while an earlier one runs.
 // Then the release is held too, so that lost replicas are replaced.
 [[nodiscard]] bool waits_with_fallback(const View& view, const job::Spec& spec);
 

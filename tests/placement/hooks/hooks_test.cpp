@@ -1,6 +1,8 @@
 // When hook jobs run and count, and how the executor runs the hooks of a container.
 #include "placement/hooks/hook_jobs.h"
+#include "placement/releases/accept.h"
 #include "placement/releases/release_controller.h"
+#include "placement/releases/rules.h"
 #include "placement/waiting.h"
 #include "tests/placement/lone_executor.h"
 
@@ -84,6 +86,26 @@ TEST_F(HookJobs, TheLastGoodVersionWaitsForNoHook) {
     const job::Spec& fallback = *view.release("web").fallback;
     EXPECT_TRUE(fallback.after.empty());
     EXPECT_EQ(fallback.hooks.revision, 0U);
+}
+
+TEST_F(HookJobs, ReplicasOfAnUnprovenReleaseAreKeptUpWhileTheNextOneWaits) {
+    job::Spec next = job(1, 3);
+    next.before = service.before;
+    next.after = service.after;
+    next.hooks = {.revision = 3};
+    learns(next);
+    EXPECT_FALSE(waits_with_fallback(view, *view.spec("web"))) << "a stopped job stays stopped";
+    shows(claim_of(service, 0, 2));
+    EXPECT_TRUE(waits_with_fallback(view, *view.spec("web")));
+}
+
+TEST_F(HookJobs, AFirstVersionThatStillStartsIsKeptUpWhileTheNextOneWaits) {
+    learns(good);
+    shows(claim_of(good, 0, 1, ClaimState::Starting));
+    service.before.reset();
+    EXPECT_TRUE(accept_job(view, Instant{}, service, &good, 2).before.has_value());
+    service.after.clear();
+    EXPECT_FALSE(accept_job(view, Instant{}, service, &good, 2).before.has_value());
 }
 
 struct ContainerHooks : testing::Test {
