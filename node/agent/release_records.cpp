@@ -124,6 +124,7 @@ store::Write record_write(const placement::ReleaseRecord& record, std::uint64_t 
     const job::ReleaseInfo& release = record.spec.release;
     auto key = record_prefix(record.spec.name) + std::to_string(release.number) + "-" +
                std::to_string(generation) + "-" + to_short(release.id);
+    if (placement::is_overwritten(record)) key += "-lost";
     if (!job::piece_keys(record.spec).empty()) key += kHasFilesMark;
     const SubmissionId submission{siphash({generation, kRecordWritten}, to_bytes(key)), generation};
     return {.key = std::move(key),
@@ -137,6 +138,22 @@ store::Write record_deletion(const StoredRecord& record, WallTime wall) {
     return {.key = *record.key,
             .submission = {siphash({gen, kRecordDeleted}, to_bytes(*record.key)), gen},
             .wall = wall};
+}
+
+// Whether the winning version of a job was written without knowledge of the one in the view. The
+// winner can arrive before its ancestors; then the node that accepted the release assumes so.
+bool may_have_lost(const store::Store& store, const placement::View& view, const job::Spec& wish) {
+    const auto key = job::key_of(wish.name);
+    const auto& held = *store.map().held(key);
+    const auto parent = held.versions.at(held.winner).parent;
+    if (parent != 0 && !held.versions.contains(parent) && wish.release.node == view.self) {
+        return true;
+    }
+    if (!held.conflict) return false;
+    const auto losing = store.map().losing(key);
+    return std::any_of(losing.begin(), losing.end(), [&](const store::Version& version) {
+        return version.gen == view.jobs.at(wish.name).gen;
+    });
 }
 
 }  // namespace
@@ -171,7 +188,31 @@ placement::JobHistory read_history(const store::Store& store, const placement::V
         const bool is_valid = record && record->spec.name == name && job::validate(record->spec);
         if (is_valid) out.push_back(std::move(*record));
     }
+    // A release that the winning side knew too was not overwritten.
+    std::set<SubmissionId> known;
+    for (const auto& version : out) {
+        if (!placement::is_overwritten(version)) known.insert(version.spec.release.id);
+    }
+    std::erase_if(out, [&](const placement::ReleaseRecord& version) {
+        return placement::is_overwritten(version) && known.contains(version.spec.release.id);
+    });
     return out;
+}
+
+std::optional<store::Write> record_overwritten(const store::Store& store,
+                                               const placement::View& view, const job::Spec& winner,
+                                               WallTime wall) {
+    const job::Spec* wish = view.wish(winner.name);
+    if (wish == nullptr || wish->release.id.is_zero() ||
+        placement::is_same_release(wish->release, winner.release) ||
+        !may_have_lost(store, view, *wish)) {
+        return std::nullopt;
+    }
+    auto record = placement::record_release(view, *wish);
+    record.until = wish->release.number;
+    auto write = record_write(record, view.jobs.at(winner.name).gen, wall);
+    if (store.find(write.key) != nullptr) return std::nullopt;
+    return write;
 }
 
 std::optional<store::Write> assign_release(const store::Store& store, const placement::View& view,

@@ -38,6 +38,13 @@ inline constexpr std::size_t kRecordsKept = 5;  // of each job, and that of its 
                                                          const job::Spec* stored,
                                                          job::Spec& accepted);
 
+// Returns the write of the record if `winner`, which the store has and the view does not have yet,
+// overwrites a concurrent release.
+[[nodiscard]] std::optional<store::Write> record_overwritten(const store::Store& store,
+                                                             const placement::View& view,
+                                                             const job::Spec& winner,
+                                                             WallTime wall);
+
 // Encodes the stored form of a job. Its release is left out if older nodes would reject the size.
 [[nodiscard]] Blob job_body(const placement::View& view, job::Spec stored);
 

@@ -362,6 +362,9 @@ void Agent::tell_placement(const store::EntryChanged& changed) {
         if (!opened || opened->spec.name != job.job || !job::validate(opened->spec)) return;
         job.spec = std::move(opened->spec);
         job.sealed_at = opened->sealed_at;
+        if (auto record = record_overwritten(store_, placement_.view(), *job.spec, wall_)) {
+            errands_.push_back(store::Input{std::move(*record)});
+        }
     }
     // Who makes a job of that name anew has to be permitted again.
     if (!job.spec && placement_.view().permits.find(job.job, self()) != nullptr) {

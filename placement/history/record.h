@@ -42,6 +42,11 @@ auto fields(Is<ReleaseRecord> auto& v) {
     return std::tie(v.spec, v.until, v.outcome, v.completed);
 }
 
+// Whether the release lost against a concurrent write, so that no later release builds on it.
+[[nodiscard]] inline bool is_overwritten(const ReleaseRecord& record) {
+    return record.until == record.spec.release.number;
+}
+
 [[nodiscard]] Bytes encode_release_record(const ReleaseRecord& record);
 [[nodiscard]] Result<ReleaseRecord> decode_release_record(ByteView bytes);
 

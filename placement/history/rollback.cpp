@@ -160,12 +160,14 @@ Result<RollbackPlan> rollback_plan_to(const View& view, const std::vector<JobHis
     return out;
 }
 
-// False if that release would give some job a version that failed, or that a rollback has left.
+// False if that release would give some job a version that failed, was overwritten, or that a
+// rollback has left.
 bool is_default_target(const View& view, const std::vector<JobHistory>& jobs,
                        const job::ReleaseInfo& release) {
     return std::all_of(jobs.begin(), jobs.end(), [&](const JobHistory& history) {
         const ReleaseRecord* wanted = version_at(history, release);
         if (wanted == nullptr || wanted == &history.front()) return true;
+        if (is_overwritten(*wanted)) return false;
         const bool goes_back = original_number(*wanted) <= original_number(history.front());
         return (goes_back && wanted->outcome == RecordedOutcome::Good) ||
                is_one_off_task(view, *wanted);

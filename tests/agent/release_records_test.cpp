@@ -132,6 +132,41 @@ TEST_F(RecordedReleases, CannotRestoreASecretThatIsGone) {
     EXPECT_THAT(refused.error().detail, HasSubstr("needs the secret /key"));
 }
 
+struct OverwrittenReleases : RecordedReleases {
+    // Another node, which knew only release 1, has made that many releases.
+    void hears_of_other_side(std::uint64_t releases) {
+        deploy({service("web", "a")});
+        deploy({service("web", "ours")});
+        const auto key = job::key_of("shop/web");
+        store::Version theirs = *lone.agent().store().find(key);
+        job::Spec spec = *lone.view().wish("shop/web");
+        spec.container.image = "theirs";
+        spec.release.id = {2, 2};
+        spec.release.number = 1 + releases;
+        theirs.gen += releases - 1;
+        if (releases > 1) theirs.parent = 77;  // It has not arrived yet.
+        theirs.wall = WallTime{9000};
+        theirs.author = kBob;
+        theirs.submission = {2, 2};
+        theirs.body = Blob{job::encode(spec)};
+        (void)lone.meets(kBob);
+        (void)lone.synced(
+            lone.hears(kBob, store::Message{store::Entry{.key = key, .version = theirs}}));
+    }
+};
+
+TEST_F(OverwrittenReleases, StayInTheHistoryButAreNoDefaultTarget) {
+    hears_of_other_side(1);
+    EXPECT_THAT(numbers("web"), ElementsAre(2U, 2U, 1U));
+    EXPECT_EQ(plan().value().to.number, 1U);
+}
+
+TEST_F(OverwrittenReleases, StayIfTheWinnerArrivesBeforeItsAncestors) {
+    hears_of_other_side(2);
+    EXPECT_THAT(numbers("web"), ElementsAre(3U, 2U, 1U));
+    EXPECT_EQ(plan().value().to.number, 1U);
+}
+
 TEST_F(RecordedReleases, KeepTheirStoredFiles) {
     const tests::TestSigner signer{1};
     auto first = request_for(service("web", "a"));

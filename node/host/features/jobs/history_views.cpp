@@ -57,10 +57,13 @@ json released_job_json(const placement::View& view, const placement::JobHistory&
     const auto version = std::find_if(history.begin(), history.end(), is_it);
     if (version == history.end()) return {};
     // A release that an automatic rollback restored is in the history twice.
-    const auto previous = std::find_if(history.rbegin(), history.rend(), is_it).base();
+    const auto earlier = std::find_if(history.rbegin(), history.rend(), is_it).base();
+    const auto previous = std::find_if(earlier, history.end(), [&](const auto& other) {
+        return !placement::is_overwritten(other) && other.spec.release.number != release.number;
+    });
     auto changed = json::array();
     if (previous != history.end()) {
-        for (const auto& change : release_changes(previous->spec, std::prev(previous)->spec)) {
+        for (const auto& change : release_changes(previous->spec, std::prev(earlier)->spec)) {
             changed.push_back(change.field);
         }
     }
