@@ -98,7 +98,7 @@ Outcome<Exit> diff_command(Context& context, const HistoryArguments& arguments) 
     const auto& jobs = items_at(*diff, "jobs");
     auto text = printable(fmt::format("{}, from release {} to release {}", subject_name(*subject),
                                       text_at(*diff, "from"), text_at(*diff, "to")));
-    text += jobs.empty() ? ": no differences; the contents of secrets are not compared\n" : "\n";
+    text += jobs.empty() ? ": no differences\n" : "\n";
     text += job_change_lines(jobs);
     print(View{*diff, texts_of(jobs, "name"), text, {}}, context.flags.shape, context.world.out);
     return Exit::Ok;

@@ -51,7 +51,7 @@ std::string rollback_plan_text(const std::string& subject, const Json& plan) {
 void warn_of_removed_jobs(Context& context, const Json& plan) {
     const auto removed = texts_at(plan, "removed");
     if (removed.empty()) return;
-    warn(context, fmt::format("jobs that were removed after release {} are not restored: {}",
+    warn(context, fmt::format("jobs that were removed in or after release {} are not restored: {}",
                               text_at(plan, "to"), join(removed, ", ")));
 }
 

@@ -27,12 +27,17 @@ bool is_one_off_task(const View& view, const ReleaseRecord& version) {
     return false;
 }
 
-// The secret as the running version has it, or else as the written or the last good one has it.
+// The secret as the version in force has it, or else as the written or the last good one has it.
+// The secrets of a failed release come last, because they may be what made it fail.
 const job::File* current_secret(const View& view, const std::string& name,
                                 const std::string& target) {
     const job::Spec& wish = *view.wish(name);
     std::vector<const job::Template*> containers{&view.spec(name)->container, &wish.container};
-    if (wish.before) containers.push_back(&wish.before->container);
+    if (wish.before) {
+        const bool has_failed = view.release(name).phase == ReleasePhase::Failed;
+        containers.insert(has_failed ? containers.begin() : containers.end(),
+                          &wish.before->container);
+    }
     for (const job::Template* container : containers) {
         for (const job::File& file : container->files) {
             if (file.secret && file.target == target) return &file;
@@ -107,6 +112,19 @@ RollbackStep step_for_newer_job(const job::Spec& spec) {
                 "it was created later, and has a volume");
 }
 
+std::string remark_on_restore(const ReleaseRecord& wanted, bool restores_secrets) {
+    std::string out;
+    if (wanted.outcome == RecordedOutcome::Failed ||
+        wanted.outcome == RecordedOutcome::RolledBack) {
+        out =
+            "warning: this version failed in release " + std::to_string(wanted.spec.release.number);
+    }
+    if (restores_secrets) {
+        out.append(out.empty() ? "" : "; ").append("it gets the secrets of its last good version");
+    }
+    return out;
+}
+
 Result<RollbackStep> rollback_step(const View& view, const JobHistory& history,
                                    const job::ReleaseInfo& to) {
     const ReleaseRecord& current = history.front();
@@ -123,24 +141,45 @@ Result<RollbackStep> rollback_step(const View& view, const JobHistory& history,
     }
     auto restored = restored_job(view, wanted->spec);
     if (!restored) return fail(restored.error());
-    if (without_secrets(release_settings(*restored)) == release_settings(current.spec)) {
-        if (current.spec.release.changes_secrets) out.reason = "secrets are not rolled back";
+    const bool restores_secrets = differ_in_secrets(*restored, *view.wish(out.job));
+    if (!restores_secrets &&
+        without_secrets(release_settings(*restored)) == release_settings(current.spec)) {
+        if (current.spec.release.changes_secrets) {
+            out.reason = "secrets are not rolled back; restore their contents and run 'shoal up'";
+        }
         return out;
     }
+    out.reason = remark_on_restore(*wanted, restores_secrets);
     out.action = RollbackAction::Restore;
     out.spec = std::move(*restored);
     out.spec.release.restores = original_number(*wanted);
     return out;
 }
 
-void add_hook_removals(const View& view, const std::string& service,
-                       std::vector<RollbackStep>& out) {
-    const auto dependents = view.dependents.find(service);
+bool is_running_migration(const View& view, const job::Spec& hook) {
+    const auto& claims = view.claims_at({hook.name, 0});
+    return hook.hooks.kind == job::HookKind::PreStart &&
+           std::any_of(claims.begin(), claims.end(),
+                       [](const auto& item) { return is_live(item.second.state); });
+}
+
+// A restored service has no use for the hook jobs of the release that it leaves. A migration is
+// not interrupted, because it may leave its data half changed.
+void add_hook_steps(const View& view, const RollbackStep& service, std::vector<RollbackStep>& out) {
+    const bool is_removed = service.action == RollbackAction::Remove;
+    if (!is_removed && service.action != RollbackAction::Restore) return;
+    const auto dependents = view.dependents.find(service.job);
     if (dependents == view.dependents.end()) return;
     for (const auto& name : dependents->second) {
-        if (job::service_of_hook(*view.spec(name)) != service) continue;
-        out.push_back(
-            {.job = name, .action = RollbackAction::Remove, .reason = "its service is removed"});
+        const job::Spec& hook = *view.spec(name);
+        if (job::service_of_hook(hook) != service.job) continue;
+        RollbackStep step{.job = name, .action = RollbackAction::Remove};
+        step.reason = is_removed ? "its service is removed" : "its release is rolled back";
+        if (!is_removed && is_running_migration(view, hook)) {
+            step.action = RollbackAction::Keep;
+            step.reason = "warning: this hook is still running; to stop it: shoal rm " + name;
+        }
+        out.push_back(std::move(step));
     }
 }
 
@@ -150,7 +189,7 @@ Result<RollbackPlan> rollback_plan_to(const View& view, const std::vector<JobHis
     for (const JobHistory& history : jobs) {
         auto step = rollback_step(view, history, to);
         if (!step) return fail(step.error());
-        if (step->action == RollbackAction::Remove) add_hook_removals(view, step->job, out.steps);
+        add_hook_steps(view, *step, out.steps);
         out.steps.push_back(std::move(*step));
     }
     // Jobs are stopped and removed last, because the current versions of others may need them.

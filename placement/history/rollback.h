@@ -20,7 +20,7 @@ enum class RollbackAction : std::uint8_t { Restore, Stop, Remove, Keep };
 struct RollbackStep {
     std::string job{};
     RollbackAction action = RollbackAction::Keep;
-    std::string reason{};  // empty if the job is restored, or has that version already
+    std::string reason{};  // why it is not restored, or a remark; may be empty
     job::Spec spec{};      // the job to write, with `release.restores`; only for Restore
 };
 

@@ -44,6 +44,7 @@ class History(ProcessTest):
         self.assertIn("environment.V: changed", self.succeeds(b, "diff", "shop").out)
         shown = self.succeeds(b, "diff", "shop", "1", "2", "--show-values").out
         self.assertIn('environment.V: "one" -> "two"', shown)
+        self.assertIn("secrets: changed in release 2", shown)
         self.assertNotIn("/run/secrets", shown)
         self.assertIn("it has 2, 1", b.cli("rollback", "shop", "--to", "9").err)
         self.assertEqual(a.cli("rollback", "shop").code, 2, "it asks first")
@@ -55,6 +56,13 @@ class History(ProcessTest):
         self.assertEqual(web["release"]["number"], 3)
         self.assertIsNone(self.job(a, "shop%2Fcache"))
         self.assertEqual(a.cli("rollback", "-y", "shop").code, 6, "there is nothing earlier")
+        self.assertEqual(a.api("GET", "/v1/rollbacks/shop?to=3")[1]["removed"], [], "release 3 removed the cache")
+
+    def test_the_last_good_release_is_current_while_it_runs(self):
+        a, = self.cluster("a")
+        self.succeeds(a, "up", "-y", "-", stdin=project(web=("example/web", "1")))
+        self.assertEqual(a.cli("up", "-y", "-", stdin=project(web=("fake/exit:3", "1"))).code, 4)
+        self.assertEqual(self.states(a), [("2", "failed"), ("1", "current")])
 
     def test_the_example_script_takes_back_all_services_when_one_fails(self):
         a, = self.cluster("a")

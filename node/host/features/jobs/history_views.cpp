@@ -38,12 +38,41 @@ json release_changes_json(const job::Spec& from, const job::Spec& to, bool show_
     return out;
 }
 
+// Whether replicas still run this release as the last good one, while a later one is not proven.
+bool runs_as_last_good(const placement::View& view, const job::Spec& version) {
+    const auto& fallback = view.release(version.name).fallback;
+    if (!fallback || !placement::is_same_release(version.release, fallback->release)) return false;
+    for (const auto& [slot, claims] : view.claims_of_job(version.name)) {
+        for (const auto& [owner, claim] : claims) {
+            if (is_live(claim.state) && view.is_fallback(claim)) return true;
+        }
+    }
+    return false;
+}
+
+// The history has no contents of secrets, but it knows which releases changed them.
+void add_secret_changes(const placement::JobHistory& history, const job::Spec& from,
+                        const job::Spec& to, json& changes) {
+    const auto low = std::min(from.release.number, to.release.number);
+    const auto high = std::max(from.release.number, to.release.number);
+    const auto last = std::find_if(history.begin(), history.end(), [&](const auto& version) {
+        const job::ReleaseInfo& release = version.spec.release;
+        return release.changes_secrets && low < release.number && release.number <= high;
+    });
+    if (last == history.end()) return;
+    changes.push_back(
+        {{"field", "secrets"},
+         {"replaces_containers", !to.on_change.reloads()},
+         {"text", "secrets: changed in release " + std::to_string(last->spec.release.number)}});
+}
+
 std::string state_of_version(const placement::View& view, const placement::ReleaseRecord& version) {
     const job::Spec& in_force = *view.spec(version.spec.name);
     if (version.until == placement::kNotReplaced) {
         return std::string{to_string(placement::report_release(view, in_force).state)};
     }
     if (placement::is_same_release(version.spec.release, in_force.release)) return "current";
+    if (runs_as_last_good(view, version.spec)) return "current";
     if (version.outcome == placement::RecordedOutcome::Failed) return "failed";
     return version.outcome == placement::RecordedOutcome::RolledBack ? "rolled-back" : "replaced";
 }
@@ -107,14 +136,17 @@ bool is_hook_job_name(std::string_view name) {
 }
 
 // Their history was deleted with them. Hook jobs are left out, because no rollback restores one.
-json jobs_removed_since(const ClusterView& cluster, const std::string& project, WallTime since) {
+json jobs_removed_since(const ClusterView& cluster, const std::string& project,
+                        const job::ReleaseInfo& since) {
     auto out = json::array();
     const auto prefix = job::key_of(project + "/");
     const auto& all = cluster.store().map().all();
     for (auto at = all.lower_bound(prefix); at != all.end() && at->first.starts_with(prefix);
          ++at) {
         const store::Version& version = at->second.versions.at(at->second.winner);
-        if (!version.tombstone || version.wall <= since) continue;
+        if (!version.tombstone || version.wall <= since.at) continue;
+        if (version.submission == since.id)
+            continue;  // That release is a rollback that removed it.
         if (is_hook_job_name(std::string_view{at->first}.substr(prefix.size()))) continue;
         out.push_back(at->first.substr(agent::kJobPrefix.size()));
         if (out.size() == kRemovedListedMax) break;
@@ -177,6 +209,7 @@ Result<json> view_release_diff(const ReleaseHistory& history, const job::Release
         const bool is_in_both = *before != nullptr && *after != nullptr;
         auto changes =
             is_in_both ? release_changes_json(**before, **after, show_values) : json::array();
+        if (is_in_both) add_secret_changes(versions, **before, **after, changes);
         if (is_in_both && changes.empty()) continue;
         const char* action = *before == nullptr ? "create" : "remove";
         jobs.push_back({{"name", versions.front().spec.name},
@@ -201,9 +234,8 @@ json view_rollback(const ClusterView& cluster, const ReleaseHistory& history,
                         {"reason", step.reason},
                         {"changes", std::move(changes)}});
     }
-    auto removed = history.project.empty()
-                       ? json::array()
-                       : jobs_removed_since(cluster, history.project, plan.to.at);
+    auto removed = history.project.empty() ? json::array()
+                                           : jobs_removed_since(cluster, history.project, plan.to);
     return {{"from", placement::release_label(plan.from, history.releases)},
             {"from_id", to_hex(plan.from.id)},
             {"to", placement::release_label(plan.to, history.releases)},
