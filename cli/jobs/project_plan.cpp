@@ -1,6 +1,5 @@
 #include "cli/jobs/project_plan.h"
 
-#include "cli/jobs/batches.h"
 #include "cli/jobs/exited.h"
 #include "cli/jobs/job.h"
 #include "cli/jobs/release.h"
@@ -80,12 +79,6 @@ std::vector<api::FieldChange> differences_of(Json wanted, const Json& existing,
     }
     wanted.erase("hold");  // Flags can override it, so plan_canaries() applies it to the plan.
     auto out = api::diff_jobs(nlohmann::json(existing), nlohmann::json(wanted));
-    if (existing.contains("trigger") && specifies_trigger(wanted)) {
-        // The changes apply to the next run, and a run in progress keeps its containers.
-        for (auto& change : out) {
-            change.replaces_containers = false;
-        }
-    }
     if (is_set(existing, "timezone_outdated")) {
         // Submitting the job again stores the current rules. No container is replaced.
         out.push_back({.field = "timezone_rules",

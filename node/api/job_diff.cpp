@@ -125,11 +125,16 @@ void add_field_changes(const ComparedField& field, const json& before, const jso
                                         : change_between(field, before, after));
 }
 
+// The JSON form of job::has_trigger().
+bool describes_trigger(const json& object) {
+    const auto& manual = entry_or_null(object, "manual");
+    return !entry_or_null(object, "schedule").empty() ||
+           (manual.is_string() && manual != "allowed");
+}
+
 // The JSON form of job::is_batch().
 bool describes_batch(const json& object) {
-    const auto& manual = entry_or_null(object, "manual");
-    return !entry_or_null(object, "batch").empty() || !entry_or_null(object, "schedule").empty() ||
-           (manual.is_string() && manual != "allowed");
+    return !entry_or_null(object, "batch").empty() || describes_trigger(object);
 }
 
 // Marks the changes that replace containers according to job::changes_batch().
@@ -191,12 +196,27 @@ const char* word_of_change(FieldChange::Kind kind) {
     return kind == FieldChange::Kind::Removed ? "removed" : "changed";
 }
 
+constexpr std::size_t kDigitsShown = 12;
+
+// "digest 8a769a460778, gid 0, mode 0444, size 4, uid 0"
+std::string text_of_file(const json& file) {
+    std::string out;
+    for (const auto& entry : file.items()) {
+        const json& value = entry.value();
+        auto text = value.is_string() ? value.get<std::string>()
+                                      : value.dump(-1, ' ', false, json::error_handler_t::replace);
+        if (entry.key() == "digest") text.resize(std::min(text.size(), kDigitsShown));
+        out.append(out.empty() ? "" : ", ").append(entry.key()).append(" ").append(text);
+    }
+    return out;
+}
+
 std::string text_of_value(const FieldChange& change, const json& value) {
+    if (value.is_object() && change.field.starts_with("files.")) return text_of_file(value);
     if (!value.is_string() || value == "" || change.visibility != Visibility::Always) {
         return value.dump(-1, ' ', false, json::error_handler_t::replace);
     }
     constexpr std::string_view kDigestMark = "@sha256:";
-    constexpr std::size_t kDigitsShown = 12;
     auto text = value.get<std::string>();
     const auto mark = change.field == "image" ? text.find(kDigestMark) : std::string::npos;
     if (mark == std::string::npos) return text;
@@ -218,6 +238,12 @@ std::vector<FieldChange> diff_jobs(const json& before, const json& after) {
     }
     mark_batch_changes(before, after, out);
     mark_reloads(before, after, out);
+    if (describes_trigger(before) && describes_trigger(after)) {
+        // The changes apply to the next run, and a run in progress keeps its containers.
+        for (auto& change : out) {
+            change.replaces_containers = false;
+        }
+    }
     return out;
 }
 

@@ -91,6 +91,19 @@ TEST_F(JobDiff, KnowsWhichChangesOfABatchReplaceContainers) {
     EXPECT_TRUE(diff_specs(before, after).at(0).replaces_containers);
 }
 
+TEST_F(JobDiff, ReplacesNoContainerOfAScheduledJob) {
+    before.schedule.emplace_back();
+    after = before;
+    after.container.image = "web:2";
+    EXPECT_FALSE(diff_specs(before, after).at(0).replaces_containers);
+}
+
+TEST_F(JobDiff, DescribesAFileInWords) {
+    after.container.files.push_back({.target = "/c", .content = to_blob("text")});
+    EXPECT_THAT(lines(true).at(0), testing::StartsWith("files./c: added digest "));
+    EXPECT_THAT(lines(true).at(0), testing::HasSubstr(", size 4"));
+}
+
 TEST_F(JobDiff, TakesTheDefaultForAFieldThatAnOlderNodeOmits) {
     const auto old_job = nlohmann::json::parse(R"({"image": "a", "replicas": 3})");
     EXPECT_TRUE(
