@@ -1,10 +1,14 @@
 #include "cli/jobs/hooks.h"
 
+#include "cli/frame/write.h"
+#include "cli/jobs/job.h"
 #include "cli/jobs/release.h"
+#include "cli/text/text.h"
 
 #include <algorithm>
 #include <cstdint>
 #include <map>
+#include <ostream>
 #include <utility>
 
 namespace shoal::cli {
@@ -31,6 +35,23 @@ bool must_run_hooks(const std::vector<Step*>& group) {
            });
 }
 
+// A rollback detaches a service from its hook jobs. Attaching it again is part of running them, and
+// no change that the user has made.
+void hide_attachment(Step& service) {
+    const auto is_own_hook = [&](const nlohmann::json& after) {
+        return after.value("job", std::string{}).starts_with(service.name + "/");
+    };
+    std::erase_if(service.differences, [&](const api::FieldChange& change) {
+        if (change.field != "after" || !change.after.is_array())
+            return change.field == "hooks.verify";
+        auto others = nlohmann::json::array();
+        for (const auto& after : change.after) {
+            if (!is_own_hook(after)) others.push_back(after);
+        }
+        return others == change.before;
+    });
+}
+
 void start_hook_revision(const std::vector<Step*>& group, WallTime now) {
     // The time keeps a project that is created again from reusing a revision.
     auto revision = static_cast<std::uint64_t>(std::max<std::int64_t>(now.ms, 1));
@@ -41,6 +62,7 @@ void start_hook_revision(const std::vector<Step*>& group, WallTime now) {
         step->job["hooks"]["revision"] = revision;
         if (step->kind == Step::Kind::Create) continue;
         step->kind = Step::Kind::Change;
+        if (hook_revision(step->there) == 0) hide_attachment(*step);
         step->differences.push_back(
             {.field = "hooks",
              .visibility = api::FieldChange::Visibility::Always,
@@ -103,6 +125,25 @@ void remove_hook_jobs(std::vector<std::string>& names, const Json& listed) {
         if (!service_of_hook(job).empty()) std::erase(others, text_at(job, "name"));
     }
     if (!others.empty()) names = std::move(others);
+}
+
+Outcome<void> delete_hook_jobs_of(Context& context, const std::vector<std::string>& services) {
+    // Only `up` creates hook jobs, so only a service of a project has any.
+    const auto is_in_project = [](const std::string& name) {
+        return name.find('/') != std::string::npos;
+    };
+    if (std::none_of(services.begin(), services.end(), is_in_project)) return {};
+    const auto all = context.client.call({.wanted = "find the hook jobs", .path = "/v1/jobs"});
+    if (!all) return failed(all.error());
+    for (const Json& job : all->body) {
+        if (std::count(services.begin(), services.end(), service_of_hook(job)) == 0) continue;
+        const auto name = text_at(job, "name");
+        const auto answer = send(context, removal_request(name));
+        if (!answer) return failed(answer.error());
+        if (context.talkative())
+            context.world.err << "hook job '" << printable(name) << "' deleted\n";
+    }
+    return {};
 }
 
 }  // namespace shoal::cli

@@ -27,4 +27,7 @@ void skip_waiting_verify_jobs(std::vector<Json>& jobs);
 // Removes the hook jobs from `names`, unless there is no other job. `listed` is GET /v1/jobs.
 void remove_hook_jobs(std::vector<std::string>& names, const Json& listed);
 
+// Deletes the hook jobs of these services, which have been deleted.
+Outcome<void> delete_hook_jobs_of(Context& context, const std::vector<std::string>& services);
+
 }  // namespace shoal::cli

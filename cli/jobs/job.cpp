@@ -5,6 +5,7 @@
 #include "cli/frame/write.h"
 #include "cli/jobs/apply.h"
 #include "cli/jobs/conflict.h"
+#include "cli/jobs/hooks.h"
 #include "cli/jobs/manual_run.h"
 #include "cli/jobs/named_jobs.h"
 #include "cli/jobs/release.h"
@@ -165,8 +166,12 @@ Outcome<Exit> remove_by_name(Context& context, const std::string& name) {
     auto request = removal_request(name);
     const auto sure = confirm(context, request.wanted, "all its replicas stop");
     if (!sure) return failed(sure.error());
-    return send_write(context, std::move(request), name,
-                      fmt::format("job '{}' deleted", printable(name)));
+    auto deleted = send_write(context, std::move(request), name,
+                              fmt::format("job '{}' deleted", printable(name)));
+    if (!deleted) return deleted;
+    const auto hooks = delete_hook_jobs_of(context, std::vector<std::string>(1, name));
+    if (!hooks) return failed(hooks.error());
+    return deleted;
 }
 
 // A global job has no slot for such a node, although its container may still run.

@@ -86,7 +86,9 @@ std::vector<api::FieldChange> differences_of(Json wanted, const Json& existing,
                        .before = "outdated",
                        .after = "current"});
     }
-    if (has_failed_release(existing)) out.push_back(release_change(existing, out));
+    // After a rollback, the changes to the running version say all.
+    const bool is_told = release_state(existing) == "rolled-back" && !out.empty();
+    if (has_failed_release(existing) && !is_told) out.push_back(release_change(existing, out));
     return out;
 }
 

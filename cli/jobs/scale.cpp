@@ -4,6 +4,7 @@
 #include "cli/frame/write.h"
 #include "cli/jobs/ending.h"
 #include "cli/jobs/exited.h"
+#include "cli/jobs/hooks.h"
 #include "cli/jobs/job.h"
 #include "cli/jobs/named_jobs.h"
 #include "cli/jobs/wait.h"
@@ -168,6 +169,9 @@ Outcome<Exit> remove_job(Context& context, const ScaleArguments& arguments) {
     Written done;
     for (const auto& name : names) {
         write_one(context, name, "deleted", removal_request, done);
+    }
+    if (const auto hooks = delete_hook_jobs_of(context, done.names); !hooks) {
+        note_failure(context, hooks.error(), done);
     }
     warn_of(context, done.answers);
     return answered(context, done);

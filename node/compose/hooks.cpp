@@ -87,13 +87,14 @@ private:
             };
             if (is_in(kHookKeys) || member.key.starts_with("x-")) continue;
             if (!is_pre_start) {
-                problems_.add(member.mark, ("unknown key " + shown(member.key))
-                                               .append(" in a hook; valid keys are command, user, "
-                                                       "privileged, working_dir, environment"));
+                problems_.add(member.mark,
+                              ("unknown key " + shown(member.key))
+                                  .append(" in a hook; valid keys are command, user, "
+                                          "privileged, working_dir, environment, x-shoal.timeout"));
             } else if (!is_in(kPreStartKeys)) {
                 refuse(member.key,
                        "a pre_start hook can set only command, entrypoint, image, user, "
-                       "privileged, working_dir and environment");
+                       "privileged, working_dir, environment and x-shoal.timeout");
             }
         }
     }

@@ -59,10 +59,19 @@ class Hooks(ProcessTest):
         self.assertIn("failed: hook shop/web/verify on a", ran.err)
         self.assertEqual(self.job(a, "shop%2Fweb")["image"], "example/web:1")
         self.assertEqual(self.names(a), ["shop/web", "shop/web/verify"])
-        self.up(a, shop(2, smoke=PASSES))
+        plan = self.up(a, shop(2, smoke=PASSES, pre_start=[PASSES])).err
+        for internal in ("hooks.verify", "after:", "rolled-back ->"):
+            self.assertNotIn(internal, plan)
 
         self.assertEqual(a.cli("down", "-y", "-p", "shop").code, 0)
         self.assertEqual(self.names(a), [])
+
+    def test_rm_deletes_the_hook_jobs_of_a_service(self):
+        a, = self.cluster("a")
+        for command in (["rm"], ["job", "rm"]):
+            self.assertEqual(a.cli("up", "-y", "-d", "-", stdin=shop(1, smoke=PASSES, pre_start=[PASSES])).code, 0)
+            self.assertEqual(a.cli(*command, "-y", "shop/web").code, 0)
+            self.assertEqual(self.names(a), [])
 
     def test_a_failed_post_start_hook_fails_the_replica(self):
         a, = self.cluster("a")
