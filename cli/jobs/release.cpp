@@ -251,12 +251,15 @@ Failure release_failure(Context& context, const Json& job) {
     const auto hook = text_at(failure, "hook");
     if (!hook.empty()) hint = fmt::format("shoal logs {}; to try again, run 'shoal up'", hook);
     if (is_paused) hint += fmt::format("; to roll back, run 'shoal rollback {}'", name);
-    return {
-        Exit::Unhealthy, "update " + name,
-        fmt::format("{0}: {1}{2}\n{0}: {3}; {4} of {5} healthy", name, text_at(failure, "reason"),
-                    last_words_of_epoch(context, hook.empty() ? name : hook, failure), outcome,
-                    count_at(job, "healthy"), count_at(job, "replicas")),
-        std::move(hint)};
+    const auto reason = text_at(failure, "reason");
+    // The container of a failed reload keeps running, and its log says nothing about the failure.
+    const auto log = reason.find(": could not reload its files: ") == std::string::npos
+                         ? last_words_of_epoch(context, hook.empty() ? name : hook, failure)
+                         : std::string{};
+    return {Exit::Unhealthy, "update " + name,
+            fmt::format("{0}: {1}{2}\n{0}: {3}; {4} of {5} healthy", name, reason, log, outcome,
+                        count_at(job, "healthy"), count_at(job, "replicas")),
+            std::move(hint)};
 }
 
 void add_release_commands(Program& program) {

@@ -40,7 +40,11 @@ class Reloads(ProcessTest):
                    *(hashlib.sha256(text.encode()).hexdigest() for text in (LARGE, "2")))
 
         failed = self.up(a, shop("invalid", secret="2"), code=4)
-        self.assertIn("could not reload its files: /site does not contain ok", " ".join(failed.err.split()))
+        self.assertIn("could not reload its files: the on_change check failed: /site does not contain ok",
+                      " ".join(failed.err.split()))
+        self.assertNotIn("received signal", failed.err, "the container's log says nothing about the check")
+        for slot in self.job(a, WEB)["slots"]:
+            self.assertLessEqual(slot["detail"].count("could not reload"), 1)
         self.assertEqual(self.job(a, WEB)["release"]["state"], "rolled-back")
         self.assertEqual(self.replicas(a), first)
 

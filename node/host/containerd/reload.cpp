@@ -24,6 +24,9 @@ Awaitable<placement::CheckReport> run_reload(std::shared_ptr<Site> site,
     if (job::asks(request.check)) {
         placement::CheckContainer check{request.id, request.number, request.check};
         auto checked = co_await run_check(site, std::move(check));
+        if (checked.outcome == placement::CheckOutcome::Failed) {
+            checked.output = "the on_change check failed: " + checked.output;
+        }
         if (checked.outcome != placement::CheckOutcome::Passed) co_return checked;
     }
     if (request.signal != 0) {

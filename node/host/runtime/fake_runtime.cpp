@@ -96,7 +96,7 @@ placement::CheckReport play_reload_check(const placement::ReloadContainer& reque
     };
     if (std::any_of(request.files.begin(), request.files.end(), has_text)) return out;
     out.outcome = placement::CheckOutcome::Failed;
-    out.output = words[3] + " does not contain " + words[2];
+    out.output = "the on_change check failed: " + words[3] + " does not contain " + words[2];
     return out;
 }
 

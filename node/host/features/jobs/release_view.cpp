@@ -66,8 +66,9 @@ void add_release_to_slots(const placement::View& view, const job::Spec& spec,
             is_paused ? slot.contains("outdated") : slot["index"] == report.failure->index;
         if (!is_concerned) continue;
         auto detail = slot["detail"].get<std::string>();
-        if (!detail.empty()) detail += "; ";
-        detail += placement::release_summary(report, spec);
+        const auto summary = placement::release_summary(report, spec);
+        if (summary.find(detail) != std::string::npos) detail.clear();
+        detail.append(detail.empty() ? "" : "; ").append(summary);
         slot["detail"] = std::move(detail);
     }
 }
