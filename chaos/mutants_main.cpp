@@ -157,6 +157,8 @@ const std::vector<Case>& cases() {
         in_scenario("alerts", Mutant::EveryRankTells, "EveryRankTells", {"S90"}),
         in_scenario("alerts", Mutant::DrainedNodeAlerts, "DrainedNodeAlerts", {"S91"}),
         in_scenario("alerts", Mutant::FailureCountsAsTold, "FailureCountsAsTold", {"L36", "S92"}),
+        in_scenario("alerts", Mutant::MinorityMissesRuns, "MinorityMissesRuns", {"S106"}),
+        in_scenario("alerts", Mutant::MinorityTimeCounts, "MinorityTimeCounts", {"S107"}),
         {Mutant::OwnSubnetFirst, "OwnSubnetFirst", {"L13"}},
         {Mutant::ForgetSubnetRank, "ForgetSubnetRank", {"S44"}},
         {Mutant::KeepDisputedSubnet, "KeepDisputedSubnet", {"L13"}, 5},

@@ -1,13 +1,16 @@
 // A run in which jobs, releases and nodes fail while webhooks listen: first without other faults,
-// then with a failing receiver, a sender that dies and a network partition (S90 to S92, L36, L37).
+// then with a failing receiver, a sender that dies and network partitions (S90 to S92, S106, S107,
+// L36, L37).
 #include "chaos/scenarios/scenario_run.h"
 #include "chaos/scenarios/scenarios.h"
 #include "node/agent/node_settings.h"
 
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -45,6 +48,9 @@ public:
 
     void set_failing(bool failing) { failing_ = failing; }
 
+    // The webhook is on the other side: the host does not reach it while it is in a minority.
+    void isolate(Host host) { isolated_ = host; }
+
     void allow_repeats() { allows_repeats_ = true; }
 
     void expect_outage(const std::string& subject) { may_fail_.insert(subject); }
@@ -64,10 +70,24 @@ public:
 
 private:
     void answer(Host host, std::uint64_t instance, const agent::SendAlert& send) {
-        if (!failing_) receive(send);
+        const bool fails = failing_ || (isolated_ == host && send.alert.is_from_minority());
+        if (!fails) receive(send);
         if (failing_ && send.alert.kind == AlertKind::JobDown) refused_ = {host, send.id};
         if (cluster_.machine(host).instance != instance) return;
-        cluster_.feed(host, agent::AlertSent{send.request, send.name, failing_ ? "HTTP 503" : ""});
+        cluster_.feed(host, agent::AlertSent{send.request, send.name, fails ? "HTTP 503" : ""});
+    }
+
+    void check_missed_run(const agent::SendAlert& send) {
+        for (const auto& machine : cluster_.machines()) {
+            if (!machine->runs()) continue;
+            for (const auto& run :
+                 machine->agent->placement().view().notes.joined(send.subject).runs) {
+                if (static_cast<std::uint64_t>(run.time_ms) == send.alert.number &&
+                    placement::has_succeeded(run)) {
+                    oracles_.fail("S106", "the run has completed: " + send.alert.message);
+                }
+            }
+        }
     }
 
     void receive(const agent::SendAlert& send) {
@@ -83,6 +103,12 @@ private:
         if (!may_fail_.contains(send.subject)) {
             oracles_.fail("S91", "a false alarm: " + send.alert.message);
         }
+        if (kind == AlertKind::RunMissed) check_missed_run(send);
+        if (kind == AlertKind::RunMissed || kind == AlertKind::RunFailed) return;
+        if (kind == AlertKind::NodeDown && isolated_ &&
+            send.subject != cluster_.machine(*isolated_).facts.name) {
+            oracles_.fail("S107", "the node was in the majority: " + send.alert.message);
+        }
         const AlertKind series = placement::series_of(kind);
         const bool is_in_order =
             kind == series ? !was_told(send.subject, kind) : was_told(send.subject, series);
@@ -94,6 +120,7 @@ private:
     Oracles& oracles_;
     bool failing_ = false;
     bool allows_repeats_ = false;
+    std::optional<Host> isolated_;
     std::set<std::string> may_fail_;
     std::set<std::string> ids_;
     std::map<std::pair<std::string, AlertKind>, AlertKind> last_;  // by subject and series
@@ -115,6 +142,7 @@ public:
         restart_and_drain();
         lose_the_sender();
         partition_and_heal();
+        isolate_each_node();
         return finish();
     }
 
@@ -235,6 +263,34 @@ private:
         cluster().network().heal();
         for (Host host = 0; host < kAlertHosts; ++host) {
             await_alert(name_of(host), AlertKind::NodeUp);
+        }
+    }
+
+    // The isolated node misses the runs that the majority starts. It meets one node of the majority
+    // again before the other.
+    void isolate_each_node() {
+        job::Spec tick{.name = "tick"};
+        tick.container.image = "once";
+        tick.container.stop_grace_ms = 500;
+        tick.restart = job::RestartPolicy::Never;
+        tick.on_partition = job::OnPartition::Keep;
+        tick.schedule.push_back({.cron = "@every 10s"});
+        receiver_.expect_outage(tick.name);  // A run may be lost with the isolated node.
+        workload().submit(any_host(), tick);
+        cluster().run_for(seconds{10});
+        for (Host host = 0; host < kAlertHosts; ++host) {
+            receiver_.isolate(host);
+            cluster().network().partition({{host, 1U}});
+            cluster().run_for(seconds{28});
+            await_alert(name_of(host), AlertKind::NodeDown);
+            const Host late = (host + 1) % kAlertHosts;
+            cluster().network().heal();
+            cluster().network().block(host, late);
+            cluster().network().block(late, host);
+            cluster().run_for(seconds{3});
+            cluster().network().heal();
+            await_alert(name_of(host), AlertKind::NodeUp);
+            cluster().run_for(seconds{10});
         }
     }
 

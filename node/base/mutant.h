@@ -128,6 +128,8 @@ enum class Mutant : std::uint8_t {
     EveryRankTells,       // every node sends every alert
     DrainedNodeAlerts,    // the absence of a drained node raises an alert
     FailureCountsAsTold,  // an alert is not sent again after a failed request
+    MinorityMissesRuns,   // a run that only a minority has missed is reported
+    MinorityTimeCounts,   // a node that rejoins a majority reports the nodes that return after it
     // subnets
     OwnSubnetFirst,      // of two claims of a subnet every node prefers its own
     ForgetSubnetRank,    // a node that restarts claims its subnet as a newcomer would

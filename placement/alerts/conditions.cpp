@@ -1,7 +1,6 @@
 #include "placement/alerts/conditions.h"
 
 #include "node/base/mutant.h"
-#include "node/job/time_zone.h"
 #include "placement/releases/report.h"
 #include "placement/runs/run_result.h"
 #include "placement/slots.h"
@@ -11,6 +10,14 @@
 
 namespace shoal::placement {
 namespace {
+
+// Including this node.
+std::uint32_t count_present_members(const View& view) {
+    const auto others = std::count_if(view.peers.begin(), view.peers.end(), [](const auto& peer) {
+        return present(peer.second.standing);
+    });
+    return static_cast<std::uint32_t>(others) + 1;
+}
 
 struct ReplicaTally {
     std::size_t wanted = 0;
@@ -47,16 +54,17 @@ Duration tolerated_absence(const View& view, const NodeId& node) {
     return peer != view.peers.end() && peer->second.announced ? kRestartDownAfter : kNodeDownAfter;
 }
 
-std::optional<Incident> run_incident(const job::Spec& spec, const Note& note, AlertKind kind) {
+std::optional<Incident> run_incident(const View& view, const job::Spec& spec, const Note& note,
+                                     AlertKind kind) {
     const bool missed = kind == AlertKind::RunMissed;
     const auto run = std::find_if(note.runs.begin(), note.runs.end(), [&](const RunRecord& one) {
         return missed ? one.state == RunState::Missed
                       : one.state == RunState::Failed || one.state == RunState::Lost;
     });
     if (run == note.runs.end() || run->time_ms <= 0) return std::nullopt;
-    const auto time =
-        job::format_time(run->time_ms / 1000,
-                         spec.schedule.empty() ? job::ZoneTable{} : spec.schedule.front().offsets);
+    // The majority may have started the run. Its record arrives when the partition ends.
+    if (missed && is_in_minority(view) && !SHOAL_MUTANT(MinorityMissesRuns)) return std::nullopt;
+    const auto time = format_run_time(run->for_ms, run->utc_offset);
     Incident out{kind, static_cast<std::uint64_t>(run->time_ms),
                  spec.name + ": run " + time + (missed ? " was missed" : " failed")};
     if (!run->why.empty()) out.message += ": " + run->why;
@@ -72,17 +80,49 @@ std::optional<Incident> batch_incident(const View& view, const job::Spec& spec) 
     const auto failure = earliest_batch_failure(view, spec);
     if (!failure) return std::nullopt;
     const Claim& claim = failure->claim;
-    Incident out{AlertKind::RunFailed,
-                 static_cast<std::uint64_t>(std::max<std::int64_t>(claim.since.ms, 1)),
-                 spec.name + ": the batch failed on " + view.name_of(failure->node)};
+    const std::string replica = spec.global ? spec.name : to_string(claim.slot);
+    Incident out{
+        AlertKind::RunFailed, static_cast<std::uint64_t>(std::max<std::int64_t>(claim.since.ms, 1)),
+        spec.name + ": the batch failed: " + replica + " on " + view.name_of(failure->node)};
     if (!claim.detail.empty()) out.message += ": " + claim.detail;
     return out;
 }
 
+// `shoal rollback` and `up --rollback` undo a failed release with a release of their own.
+std::optional<Incident> requested_rollback_incident(const View& view, const job::Spec& spec,
+                                                    const Note& note) {
+    if (spec.release.restores == 0) return std::nullopt;
+    // The last good version gets its old generation back, and an earlier version gets a new one.
+    const auto& before = view.wish(spec.name)->before;
+    const bool has_new_generation = before && view.jobs.at(spec.name).gen == spec.template_gen;
+    const std::uint64_t last_good = has_new_generation ? before->template_gen : spec.template_gen;
+    const auto verdict = std::find_if(
+        note.verdicts.begin(), note.verdicts.end(),
+        [&](const ReleaseVerdict& one) { return one.generation != spec.template_gen; });
+    if (verdict == note.verdicts.end() || verdict->proven || verdict->generation <= last_good) {
+        return std::nullopt;
+    }
+    return Incident{AlertKind::ReleaseRolledBack, verdict->generation,
+                    spec.name + ": rolled back to the version of release " +
+                        std::to_string(spec.release.restores) +
+                        " after a failed release: " + verdict->why,
+                    spec.release.at};
+}
+
 }  // namespace
 
-OutageReading OutageMonitor::read(bool failing, Duration down_after, Instant now) {
-    if (failing_ != failing) since_ = now;
+bool is_in_minority(const View& view) {
+    return std::size_t{count_present_members(view)} * 2 < view.members();
+}
+
+// After a network partition the other nodes return one by one. The time that this node has spent in
+// a minority says nothing about those that are still absent, so it starts counting again.
+OutageReading OutageMonitor::read(const View& view, bool failing, Duration down_after,
+                                  Instant now) {
+    const bool was_in_minority = std::exchange(fails_in_minority_, failing && is_in_minority(view));
+    const bool has_rejoined =
+        was_in_minority && !fails_in_minority_ && !SHOAL_MUTANT(MinorityTimeCounts);
+    if (failing_ != failing || has_rejoined) since_ = now;
     failing_ = failing;
     const Instant decided_at = since_ + (failing ? down_after : kRecoveredAfter);
     if (now < decided_at) return {.changes_at = decided_at};
@@ -122,20 +162,20 @@ OutageReading OutageMonitor::check_job(const View& view, const job::Spec& spec, 
     }
     const bool crashes = restarted_at_.size() == kCrashLoopRestarts;
     const bool lacks_replicas = tally.available < tally.wanted;
-    auto out = read(crashes || lacks_replicas, crashes ? Duration{} : kJobDownAfter, now);
+    auto out = read(view, crashes || lacks_replicas, crashes ? Duration{} : kJobDownAfter, now);
     out.message = spec.name + (out.state == OutageReading::State::Down ? " is down: " : " is up: ");
     if (tally.wanted == 0) out.message = spec.name + " is no longer down: ";
-    out.message += describe_tally(tally);
     if (crashes) {
-        out.message += ", and at least 3 restarts in 10 minutes";
+        out.message = spec.name + " keeps restarting: at least 3 restarts in 10 minutes, ";
         out.changes_at = restarted_at_.front() + kCrashLoopWindow;
     }
+    out.message += describe_tally(tally);
     return out;
 }
 
 OutageReading OutageMonitor::check_node(const View& view, const NodeId& node, Instant now) {
     const bool absent = !view.is_present(node);
-    auto out = read(absent, tolerated_absence(view, node), now);
+    auto out = read(view, absent, tolerated_absence(view, node), now);
     if (absent && view.drained.contains(node) && !SHOAL_MUTANT(DrainedNodeAlerts)) return {};
     out.message = "node " + view.name_of(node) + (absent ? " is down" : " is up");
     if (const auto peer = view.peers.find(node); absent && peer != view.peers.end()) {
@@ -169,22 +209,23 @@ std::vector<Incident> incidents_of(const View& view, const job::Spec& spec, cons
             out.push_back({AlertKind::ReleaseRolledBack, report.generation,
                            spec.name + ": " + release_summary(report, spec)});
         }
+    } else if (auto rollback = requested_rollback_incident(view, spec, note)) {
+        out.push_back(std::move(*rollback));
     }
     for (const AlertKind kind : {AlertKind::RunFailed, AlertKind::RunMissed}) {
-        if (auto incident = run_incident(spec, note, kind)) out.push_back(std::move(*incident));
+        if (auto incident = run_incident(view, spec, note, kind)) {
+            out.push_back(std::move(*incident));
+        }
     }
     if (auto incident = batch_incident(view, spec)) out.push_back(std::move(*incident));
     return out;
 }
 
 Alert new_alert(const View& view, AlertKind kind, std::string message, WallTime wall) {
-    const auto others = std::count_if(view.peers.begin(), view.peers.end(), [](const auto& peer) {
-        return present(peer.second.standing);
-    });
     Alert out{.kind = kind,
               .at = wall,
               .node = view.name_of(view.self),
-              .sees = static_cast<std::uint32_t>(others) + 1,
+              .sees = count_present_members(view),
               .members = static_cast<std::uint32_t>(view.members()),
               .message = std::move(message)};
     if (out.is_from_minority()) {

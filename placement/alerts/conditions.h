@@ -42,11 +42,13 @@ public:
     [[nodiscard]] OutageReading check_node(const View& view, const NodeId& node, Instant now);
 
 private:
-    [[nodiscard]] OutageReading read(bool failing, Duration down_after, Instant now);
+    [[nodiscard]] OutageReading read(const View& view, bool failing, Duration down_after,
+                                     Instant now);
     void count_restarts(const View& view, const job::Spec& spec, Instant now);
 
     std::optional<bool> failing_;
-    Instant since_{};  // the last change of failing_
+    bool fails_in_minority_ = false;
+    Instant since_{};  // the last change of failing_, or this node's return to a majority
     std::uint64_t template_gen_ = 0;
     std::map<std::tuple<std::uint32_t, NodeId, Epoch>, std::uint32_t> restarts_;  // by replica
     std::deque<Instant> restarted_at_;                                            // the last few
@@ -78,6 +80,9 @@ struct Incident {
 // Returns the newest incident of each kind. `spec` is the job in force.
 [[nodiscard]] std::vector<Incident> incidents_of(const View& view, const job::Spec& spec,
                                                  const Note& note);
+
+// Whether fewer than half of the members are present for this node.
+[[nodiscard]] bool is_in_minority(const View& view);
 
 // An alert as this node raises it, without a number and without addressees.
 [[nodiscard]] Alert new_alert(const View& view, AlertKind kind, std::string message, WallTime wall);

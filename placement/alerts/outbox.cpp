@@ -26,8 +26,17 @@ bool is_lasting_outage(const Note& note, const Alert& alert) {
 // A node that was cut off has taken all others for lost. Nobody sends that after the partition,
 // unless the majority raises the alert again.
 bool is_outdated_outage(const View& view, const Alert& alert) {
-    return is_outage(alert.kind) && alert.is_from_minority() &&
-           !new_alert(view, alert.kind, {}, {}).is_from_minority();
+    return is_outage(alert.kind) && alert.is_from_minority() && !is_in_minority(view);
+}
+
+// Whether the record from the other side of a network partition has disproved an alert about a run.
+bool is_disproved_run_alert(const Note& note, const Alert& alert) {
+    if (SHOAL_MUTANT(MinorityMissesRuns)) return false;
+    return std::any_of(note.runs.begin(), note.runs.end(), [&](const RunRecord& run) {
+        if (static_cast<std::uint64_t>(run.time_ms) != alert.number) return false;
+        if (alert.kind == AlertKind::RunMissed) return run.state != RunState::Missed;
+        return alert.kind == AlertKind::RunFailed && has_succeeded(run);
+    });
 }
 
 }  // namespace
@@ -59,7 +68,9 @@ std::optional<Alert> AlertOutbox::next_alert(const std::string& name, const std:
         if (!lists_webhook(alert.webhooks, webhook.id) || !webhook.subscribes(alert.kind)) continue;
         const bool is_due =
             !lists_webhook(alert.told, webhook.id) || (renews && is_lasting_outage(latest, alert));
-        if (is_due && !is_outdated_outage(view_, alert)) return alert;
+        if (is_due && !is_outdated_outage(view_, alert) && !is_disproved_run_alert(latest, alert)) {
+            return alert;
+        }
     }
     return std::nullopt;
 }

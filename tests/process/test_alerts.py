@@ -67,6 +67,19 @@ class Alerts(FacesTest):
         self.assertIn('shoal_service_release_state{project="shop",service="web",state="rolled-back"} 1', metrics)
         self.assertIn('shoal_node_drained{node="a"} 0', metrics)
 
+    def test_the_rollback_of_a_failed_release_on_request_is_reported(self):
+        a, = self.cluster("a")
+        receiver = Receiver(self)
+        self.add(a, "ops", receiver.url)
+        self.apply(a, name="shop/web", image="example/web")
+        until(lambda: self.healthy_on(a, "shop%2Fweb") == ["a"], "the first version runs", a)
+        self.apply(a, name="shop/web", image="fake/exit:3", update={"monitor_ms": 1000})
+        self.receives(receiver, "release.failed")
+        ran = a.cli("rollback", "-y", "shop/web")
+        self.assertEqual(ran.code, 0, ran)
+        self.assertIn("shop/web: rolled back to the version of release",
+                      self.receives(receiver, "release.rolled-back")["message"])
+
     def test_a_failed_run_is_reported(self):
         a, = self.with_faces("a")
         receiver = Receiver(self)

@@ -111,7 +111,9 @@ TEST_F(Alerting, ReportsThreeRestartsUntilTheyAreTenMinutesOld) {
         EXPECT_EQ(waits(minutes{1}), AlertKinds{});
     }
     sees(claim);
-    EXPECT_EQ(waits(minutes{7}), AlertKinds{AlertKind::JobDown});
+    ASSERT_EQ(waits(minutes{7}), AlertKinds{AlertKind::JobDown});
+    EXPECT_EQ(requests[0].alert.message,
+              "web keeps restarting: at least 3 restarts in 10 minutes, 1 of 1 replicas healthy");
     EXPECT_EQ(waits(minutes{2}), AlertKinds{AlertKind::JobUp});
 }
 
@@ -139,7 +141,7 @@ TEST_F(Alerting, ReportsABatchOnceForEachTimeThatItFails) {
     EXPECT_EQ(exits(1, ClaimState::Backoff, 1000), AlertKinds{});
     ASSERT_EQ(exits(1, ClaimState::Failed, 2000), AlertKinds{AlertKind::RunFailed});
     EXPECT_EQ(requests[0].alert.message,
-              "web: the batch failed on " + view.name_of(kSelf) + ": exit code 3");
+              "web: the batch failed: web.1 on " + view.name_of(kSelf) + ": exit code 3");
     EXPECT_EQ(exits(0, ClaimState::Failed, 3000), AlertKinds{});
     spec.template_gen = 2;
     learns(spec);
@@ -169,6 +171,45 @@ TEST_F(Alerting, WaitsLongerEachTimeThatAnotherNodeContradictsIt) {
         EXPECT_EQ(waits(pause - seconds{1}), AlertKinds{});
         EXPECT_EQ(waits(seconds{2}), AlertKinds{AlertKind::NodeDown});
     }
+}
+
+TEST_F(Alerting, CountsAnAbsenceAgainAfterItRejoinsAMajority) {
+    meets(kAnn, Standing::Unreachable);
+    meets(kBob, Standing::Unreachable);
+    OutageMonitor monitor;
+    const auto state_after = [&](seconds time) {
+        return monitor.check_node(view, kBob, now + time).state;
+    };
+    EXPECT_EQ(state_after(seconds{0}), OutageReading::State::Undecided);
+    EXPECT_EQ(state_after(seconds{45}), OutageReading::State::Down);
+    meets(kAnn, Standing::Alive);
+    EXPECT_EQ(state_after(seconds{46}), OutageReading::State::Undecided);
+    EXPECT_EQ(state_after(seconds{56}), OutageReading::State::Down);
+}
+
+TEST_F(Alerting, ReportsNoMissedRunFromAMinority) {
+    Note note;
+    note.runs.push_back({.time_ms = 60'000, .state = RunState::Missed});
+    meets(kAnn, Standing::Unreachable);
+    meets(kBob, Standing::Unreachable);
+    EXPECT_TRUE(incidents_of(view, job(), note).empty());
+    meets(kAnn, Standing::Alive);
+    EXPECT_EQ(incidents_of(view, job(), note).size(), 1U);
+}
+
+TEST_F(Alerting, DropsAnAlertAboutARunThatHasCompletedElsewhere) {
+    learns(job(0));
+    const auto notes = [&](RunState state) {
+        Note note;
+        note.runs.push_back({.time_ms = 1, .state = state});
+        view.see(NoteSeen{kAnn, "web", note});
+        changes.jobs.insert("web");
+    };
+    response = "HTTP 500";
+    notes(RunState::Lost);
+    EXPECT_FALSE(waits(seconds{5}).empty());
+    notes(RunState::Complete);
+    EXPECT_EQ(waits(minutes{5}), AlertKinds{});
 }
 
 TEST_F(Alerting, TakesOverWithTheSameId) {
@@ -217,12 +258,16 @@ TEST_F(Alerting, SendsHeartbeatsOnlyToTheWebhookThatAsksForThem) {
 
 TEST_F(Alerting, FindsTheNewestFailedAndMissedRuns) {
     Note note;
-    note.runs.push_back({.time_ms = 180'000, .state = RunState::Failed, .why = "exit code 1"});
+    note.runs.push_back({.time_ms = 180'000,
+                         .state = RunState::Failed,
+                         .why = "exit code 1",
+                         .for_ms = 180'000,
+                         .utc_offset = 8 * 3600});
     note.runs.push_back({.time_ms = 120'000, .state = RunState::Complete});
     note.runs.push_back({.time_ms = 60'000, .state = RunState::Missed});
     const auto incidents = incidents_of(view, job(), note);
     ASSERT_EQ(incidents.size(), 2U);
-    EXPECT_EQ(incidents[0].message, "web: run 1970-01-01T00:03:00Z failed: exit code 1");
+    EXPECT_EQ(incidents[0].message, "web: run 1970-01-01T08:03:00+08:00 failed: exit code 1");
     EXPECT_GT(incidents[0].relevant_until.ms, 180'000);
     EXPECT_EQ(incidents[1].kind, AlertKind::RunMissed);
     EXPECT_EQ(incidents[1].relevant_until.ms, 60'000);
