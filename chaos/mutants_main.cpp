@@ -161,6 +161,8 @@ const std::vector<Case>& cases() {
         in_scenario("alerts", Mutant::EveryRankTells, "EveryRankTells", {"S90"}),
         in_scenario("alerts", Mutant::DrainedNodeAlerts, "DrainedNodeAlerts", {"S91"}),
         in_scenario("alerts", Mutant::FailureCountsAsTold, "FailureCountsAsTold", {"L36", "S92"}),
+        in_scenario("alerts", Mutant::MinorityMissesRuns, "MinorityMissesRuns", {"S106"}),
+        in_scenario("alerts", Mutant::MinorityTimeCounts, "MinorityTimeCounts", {"S107"}),
         in_scenario("trust-thief", Mutant::OnceAMember, "OnceAMember", {"T1"}),
         in_scenario("trust-thief", Mutant::OldAdmissionCounts, "OldAdmissionCounts", {"T2"}),
         in_scenario("trust-thief", Mutant::UniteLists, "UniteLists", {"T2"}),

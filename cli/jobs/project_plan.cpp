@@ -1,6 +1,5 @@
 #include "cli/jobs/project_plan.h"
 
-#include "cli/jobs/batches.h"
 #include "cli/jobs/exited.h"
 #include "cli/jobs/job.h"
 #include "cli/jobs/release.h"
@@ -80,12 +79,6 @@ std::vector<api::FieldChange> differences_of(Json wanted, const Json& existing,
     }
     wanted.erase("hold");  // Flags can override it, so plan_canaries() applies it to the plan.
     auto out = api::diff_jobs(nlohmann::json(existing), nlohmann::json(wanted));
-    if (existing.contains("trigger") && specifies_trigger(wanted)) {
-        // The changes apply to the next run, and a run in progress keeps its containers.
-        for (auto& change : out) {
-            change.replaces_containers = false;
-        }
-    }
     if (is_set(existing, "timezone_outdated")) {
         // Submitting the job again stores the current rules. No container is replaced.
         out.push_back({.field = "timezone_rules",
@@ -93,7 +86,9 @@ std::vector<api::FieldChange> differences_of(Json wanted, const Json& existing,
                        .before = "outdated",
                        .after = "current"});
     }
-    if (has_failed_release(existing)) out.push_back(release_change(existing, out));
+    // After a rollback, the changes to the running version say all.
+    const bool is_told = release_state(existing) == "rolled-back" && !out.empty();
+    if (has_failed_release(existing) && !is_told) out.push_back(release_change(existing, out));
     return out;
 }
 
@@ -216,14 +211,9 @@ void start_exited_servers(std::vector<Step>& steps, std::vector<Json> existing) 
         existing.push_back(step.job);  // A dependency may be new in the file.
     }
     for (auto& step : steps) {
-        if (step.kind != Step::Kind::Keep || !has_exited_replicas(step.there)) continue;
+        if (step.kind != Step::Kind::Keep || !has_only_exited_replicas(step.there)) continue;
         if (is_server_job(step.job, existing)) step.kind = Step::Kind::Start;
     }
-}
-
-bool restarts_running_replicas(const Step& step) {
-    const auto& slots = items_at(step.there, "slots");
-    return step.kind == Step::Kind::Start && !std::all_of(slots.begin(), slots.end(), has_exited);
 }
 
 bool replaces_containers(const Step& step) {
