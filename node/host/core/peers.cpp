@@ -4,6 +4,8 @@
 
 #include <spdlog/spdlog.h>
 
+#include <optional>
+#include <span>
 #include <utility>
 
 namespace shoal::host {
@@ -18,7 +20,21 @@ Peers::Peers(asio::io_context& loop, const Options& options, Reporter& reporter,
       dependencies_(std::move(dependencies)),
       keys_(options.key),
       seeds_(std::make_unique<Seeds>(loop, options.seeds)),
-      transport_(loop, options.transport, keys_, options.signer, transport_events()) {}
+      transport_(loop, transport_config(options), keys_, options.signer, transport_events()) {}
+
+TransportConfig Peers::transport_config(const Options& options) const {
+    TransportConfig config = options.transport;
+    config.key_exchange = [&signer = options.signer](const PublicKey& peer,
+                                                     std::span<std::uint8_t, 32> out) {
+        return signer.key_exchange(peer, out);
+    };
+    config.identity_of = [this](const NodeId& node) -> std::optional<PublicKey> {
+        const auto member = dependencies_.cluster().membership().find(node);
+        if (!member || !member->claim.word) return std::nullopt;
+        return member->claim.word->key;
+    };
+    return config;
+}
 
 void Peers::received(const NodeId& from, const Endpoint& source, agent::Channel channel,
                      ByteView bytes) {

@@ -68,6 +68,7 @@ public:
     [[nodiscard]] std::string calls_from(const NodeId& node) const;
 
 private:
+    [[nodiscard]] TransportConfig transport_config(const Options& options) const;
     [[nodiscard]] TransportEvents transport_events();
     void seed_answered(const Endpoint& at, const NodeId& who, bool heard);
     void received(const NodeId& from, const Endpoint& source, agent::Channel channel,

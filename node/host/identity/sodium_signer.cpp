@@ -58,6 +58,16 @@ TunnelKeys SodiumSigner::tunnel_keys() const {
     return {in_base64(secret), in_base64(told)};
 }
 
+bool SodiumSigner::key_exchange(const PublicKey& peer, std::span<std::uint8_t, 32> out) const {
+    std::array<std::uint8_t, crypto_scalarmult_BYTES> theirs{};
+    if (crypto_sign_ed25519_pk_to_curve25519(theirs.data(), peer.bytes.data()) != 0) return false;
+    std::array<std::uint8_t, crypto_scalarmult_SCALARBYTES> own{};
+    (void)crypto_sign_ed25519_sk_to_curve25519(own.data(), secret_key_.data());
+    const int status = crypto_scalarmult(out.data(), own.data(), theirs.data());
+    sodium_memzero(own.data(), own.size());
+    return status == 0;
+}
+
 NodeId SodiumSigner::id_of(const PublicKey& key) const {
     std::array<std::uint8_t, 16> out{};
     (void)crypto_generichash(out.data(), out.size(), key.bytes.data(), key.bytes.size(), nullptr,

@@ -5,6 +5,8 @@
 #include "node/base/signer.h"
 #include "node/host/sys/secret.h"
 
+#include <cstdint>
+#include <span>
 #include <string>
 
 namespace shoal::host {
@@ -34,6 +36,10 @@ public:
 
     // Derived from the node's key, which cannot be found from them.
     [[nodiscard]] TunnelKeys tunnel_keys() const;
+
+    // The X25519 secret of this key and the peer's, both converted from Ed25519. The result must
+    // be hashed before use. False: the peer's key is invalid.
+    [[nodiscard]] bool key_exchange(const PublicKey& peer, std::span<std::uint8_t, 32> out) const;
 
 private:
     SodiumSigner(PublicKey public_key, Secret secret_key)

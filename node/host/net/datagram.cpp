@@ -56,7 +56,7 @@ tl::expected<Datagram, Stranger> open_datagram(ByteView bytes, ProtoRange own,
     if (head.array<4>() != kDatagramMagic) return tl::unexpected{Stranger::Noise};
     const auto proto_min = head.u8();
     const auto proto_max = head.u8();
-    const auto* key = keys.find(head.u32());
+    const auto* key = head.u32() == kClusterKeyId ? keys.find(kClusterKeyId) : nullptr;
     if (key == nullptr) return tl::unexpected{Stranger::WrongKey};
     const auto nonce = bytes.subspan(kHead, kDatagramNonce);
     const auto sealed = bytes.subspan(kHead + kDatagramNonce);

@@ -1,4 +1,5 @@
-// One sealed datagram, as a pure function of bytes; no socket here, so it can be fuzzed.
+// A datagram of protocol 1, which is encrypted with the cluster key. See pair_cipher.h for
+// protocol 2.
 //
 //     0   4  "shd" 1        4  proto_min   5  proto_max   6  4  key id
 //     10 24  nonce          34  sealed { to 16, from 16, boot 8, counter 8, payload }, tag 16
@@ -30,5 +31,11 @@ struct Datagram {
 
 [[nodiscard]] tl::expected<Datagram, Stranger> open_datagram(ByteView bytes, ProtoRange own,
                                                              const KeyRing& keys);
+
+// The newest protocol of the sender. `bytes` is a datagram of either protocol that has been opened.
+[[nodiscard]] inline std::uint8_t newest_protocol_of(ByteView bytes) {
+    constexpr std::size_t kProtoMaxOffset = 5;
+    return bytes[kProtoMaxOffset];
+}
 
 }  // namespace shoal::host

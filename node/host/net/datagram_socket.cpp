@@ -15,12 +15,13 @@ constexpr int kAtOnceMax = 256;  // a flood must not keep everything else waitin
 }  // namespace
 
 DatagramSocket::DatagramSocket(const TransportConfig& config, const KeyRing& keys,
-                               TransportCounters& counters, Handlers handlers)
+                               const Signer& signer, TransportCounters& counters, Handlers handlers)
     : config_(config),
       keys_(keys),
       counters_(counters),
       handlers_(std::move(handlers)),
-      guard_(config.limits.senders_max) {}
+      guard_(config.limits.senders_max),
+      pairs_(config, keys, signer) {}
 
 void DatagramSocket::start(std::vector<asio::ip::udp::socket> sockets) {
     for (auto& socket : sockets) {
@@ -41,11 +42,47 @@ void DatagramSocket::stop() {
     handlers_ = {};
 }
 
+void DatagramSocket::learn_from(const StreamSession& session, const Endpoint& at) {
+    if (session.key_id != kClusterKeyId) return;
+    pairs_.note_identity(session.peer.key);
+    pairs_.note_protocol(session.peer.from, session.protocol);
+    if (!session.caller || !session.wanted.is_zero()) return;
+    if (seeds_.size() >= config_.limits.senders_max) seeds_.clear();
+    seeds_[at] = session.peer.from;
+}
+
+std::optional<Bytes> DatagramSocket::seal(const NodeId& to, const Endpoint& at, ByteView payload) {
+    Datagram datagram{to, config_.self, config_.boot, ++counter_, {payload.begin(), payload.end()}};
+    const bool pair_keys_only = config_.proto.min >= kProtocol2;
+    if (to.is_zero() && pair_keys_only) {
+        const auto seed = seeds_.find(at);
+        if (seed == seeds_.end()) return std::nullopt;
+        datagram.to = seed->second;
+    }
+    if (!datagram.to.is_zero()) {
+        if (!config_.trust.allows(datagram.to)) return std::nullopt;
+        if (auto paired = pairs_.seal(datagram)) return paired;
+    }
+    if (pair_keys_only) return std::nullopt;
+    auto shared = seal_datagram(datagram, config_.proto, keys_);
+    if (!shared) return std::nullopt;
+    return std::move(*shared);
+}
+
+tl::expected<Datagram, Stranger> DatagramSocket::open(ByteView bytes) {
+    if (is_pair_datagram(bytes)) return pairs_.open(bytes);
+    auto opened = open_datagram(bytes, config_.proto, keys_);
+    if (!opened) return opened;
+    if (config_.proto.min >= kProtocol2 && std::chrono::steady_clock::now() >= shared_until_) {
+        return tl::unexpected{Stranger::SharedKey};
+    }
+    if (!config_.trust.allows(opened->from)) return tl::unexpected{Stranger::NotMember};
+    return opened;
+}
+
 void DatagramSocket::send(const NodeId& to, const Endpoint& at, ByteView payload) {
     const auto address = to_address(at.ip);
-    const auto sealed = seal_datagram(
-        {to, config_.self, config_.boot, ++counter_, {payload.begin(), payload.end()}},
-        config_.proto, keys_);
+    const auto sealed = seal(to, at, payload);
     if (!address || !sealed) {
         ++counters_.datagrams_unsent;
         return;
@@ -93,7 +130,7 @@ void DatagramSocket::take_waiting(Listener& listener) {
 }
 
 void DatagramSocket::take(ByteView bytes, const Endpoint& source) {
-    auto opened = open_datagram(bytes, config_.proto, keys_);
+    auto opened = open(bytes);
     if (!opened) return strange(source, opened.error());
     // Our own packet come back: a reflection, or two nodes with one identity. The latter have
     // different boots and must be heard.
@@ -108,6 +145,8 @@ void DatagramSocket::take(ByteView bytes, const Endpoint& source) {
     }
     ++counters_.datagrams_received;
     counters_.datagram_bytes_received += bytes.size();
+    if (is_pair_datagram(bytes)) ++counters_.pair_datagrams_received;
+    pairs_.note_protocol(opened->from, newest_protocol_of(bytes));
     remember(opened->from);
     if (handlers_.on_datagram) {
         handlers_.on_datagram(opened->from, source, std::move(opened->payload));
@@ -115,6 +154,10 @@ void DatagramSocket::take(ByteView bytes, const Endpoint& source) {
 }
 
 void DatagramSocket::strange(const Endpoint& source, Stranger kind) {
+    if (kind == Stranger::Misaddressed) {
+        ++counters_.misaddressed;
+        return;
+    }
     if (kind == Stranger::Noise) ++counters_.noise;
     if (kind == Stranger::WrongKey) ++counters_.wrong_key;
     if (kind == Stranger::OtherProto) ++counters_.other_proto;

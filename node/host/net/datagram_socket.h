@@ -3,6 +3,8 @@
 #pragma once
 
 #include "node/host/net/datagram.h"
+#include "node/host/net/handshake.h"
+#include "node/host/net/pair_cipher.h"
 #include "node/host/net/replay.h"
 
 #include <asio/io_context.hpp>
@@ -13,6 +15,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <vector>
 
 namespace shoal::host {
@@ -24,9 +27,9 @@ public:
         std::function<void(const Endpoint&, Stranger)> on_stranger{};
     };
 
-    // `config`, `keys` and `counters` outlive it.
-    DatagramSocket(const TransportConfig& config, const KeyRing& keys, TransportCounters& counters,
-                   Handlers handlers);
+    // `config`, `keys`, `signer` and `counters` outlive it.
+    DatagramSocket(const TransportConfig& config, const KeyRing& keys, const Signer& signer,
+                   TransportCounters& counters, Handlers handlers);
 
     // Takes over bound sockets and begins to listen.
     void start(std::vector<asio::ip::udp::socket> sockets);
@@ -35,6 +38,12 @@ public:
     void send(const NodeId& to, const Endpoint& at, ByteView payload);
 
     [[nodiscard]] bool heard(const NodeId& node) const;
+
+    // Takes the peer's public key and protocol from a connection that has opened.
+    void learn_from(const StreamSession& session, const Endpoint& at);
+
+    // If protocol 2 is required, datagrams with the cluster key are still accepted until then.
+    void accept_shared_key_until(std::chrono::steady_clock::time_point end) { shared_until_ = end; }
 
 private:
     struct Listener {
@@ -46,6 +55,8 @@ private:
         std::array<std::uint8_t, kDatagramBytes + 1> buffer{};
     };
 
+    [[nodiscard]] std::optional<Bytes> seal(const NodeId& to, const Endpoint& at, ByteView payload);
+    [[nodiscard]] tl::expected<Datagram, Stranger> open(ByteView bytes);
     void receive(const std::shared_ptr<Listener>& listener);
     void take_waiting(Listener& listener);
     void take(ByteView bytes, const Endpoint& source);
@@ -58,6 +69,9 @@ private:
     Handlers handlers_;
     std::vector<std::shared_ptr<Listener>> listeners_;
     ReplayGuard guard_;
+    PairCipher pairs_;
+    std::map<Endpoint, NodeId> seeds_;  // who answered a connection to an address without an ID
+    std::chrono::steady_clock::time_point shared_until_{};
     std::map<NodeId, std::chrono::steady_clock::time_point> heard_;
     std::uint64_t counter_ = 0;
     bool stopped_ = false;

@@ -26,17 +26,15 @@ SessionId session_id(const HelloBytes& call, const HelloBytes& answer) {
     return out;
 }
 
-SessionKey::SessionKey(const TransportKey& key, const SessionId& session, Direction direction) {
-    const bool from_caller = direction == Direction::FromCaller;
-    derive(key.session, from_caller ? "shoal caller 1" : "shoal answerer 1", session, bytes_);
-}
-
-SessionKey::~SessionKey() {
-    sodium_memzero(bytes_.data(), bytes_.size());
-}
+FrameSeal::FrameSeal(const SessionKey& key, const SessionId& session, Direction direction)
+    : key_(key), session_(session), direction_(direction) {}
 
 FrameSeal::FrameSeal(const TransportKey& key, const SessionId& session, Direction direction)
-    : key_(key, session, direction), session_(session), direction_(direction) {}
+    : session_(session), direction_(direction) {
+    const bool from_caller = direction == Direction::FromCaller;
+    derive(key.session, from_caller ? "shoal caller 1" : "shoal answerer 1", session,
+           key_.writable());
+}
 
 std::array<std::uint8_t, 45> FrameSeal::associated(std::size_t length) const {
     std::array<std::uint8_t, 45> out{};
@@ -81,7 +79,7 @@ Result<Frame> FrameSeal::open(ByteView rest) {
         return fail(Errc::Denied, "a frame that was modified, replayed, reordered or dropped");
     }
     ++counter_;
-    if (inside[0] > static_cast<std::uint8_t>(FrameType::Goodbye)) {
+    if (inside[0] > static_cast<std::uint8_t>(FrameType::Record)) {
         return fail(Errc::Malformed, "a frame of unknown type " + std::to_string(inside[0]));
     }
     Frame out{static_cast<FrameType>(inside[0]), {}};
@@ -100,6 +98,13 @@ Result<std::size_t> frame_length(const std::array<std::uint8_t, kFrameHead>& hea
                                         " bytes, over the limit of " + std::to_string(max));
     }
     return length;
+}
+
+Result<std::size_t> frame_size(ByteView received, std::size_t max) {
+    if (received.size() < kFrameHead) return kFrameHead;
+    const auto length = frame_length(OctetReader{received}.array<kFrameHead>(), max);
+    if (!length) return fail(length.error());
+    return kFrameHead + *length;
 }
 
 }  // namespace shoal::host

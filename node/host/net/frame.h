@@ -2,7 +2,7 @@
 //
 //     0  4  length of the rest     4 24  nonce     28  sealed { type 1, payload }, tag 16
 //
-// Keys are made from both greetings, one per direction, so a frame means nothing on any other
+// The handshake produces a new key for each direction, so a frame means nothing on any other
 // connection nor in the other direction. The authenticated data holds session, direction, a counter
 // that both ends keep, and the length: a frame left out, repeated or moved does not open, and the
 // connection ends. An end without Goodbye is a broken stream, so cutting off a tail is noticed.
@@ -17,6 +17,7 @@ enum class FrameType : std::uint8_t {
     Intro = 0,    // first in each direction, never again
     Data = 1,     //
     Goodbye = 2,  // nothing follows in this direction
+    Record = 3,   // only in the handshake of protocol 2
 };
 
 struct Frame {
@@ -28,34 +29,23 @@ struct Frame {
 
 inline constexpr std::size_t kFrameHead = 4;
 inline constexpr std::size_t kFrameOverhead = 24 + 1 + 16;
+inline constexpr std::size_t kFrameMax = kStreamPayloadMax + kFrameOverhead;
 // Until the peer has introduced itself it may not make us hold more than this.
 inline constexpr std::size_t kIntroFrameMax = 512;
 
 enum class Direction : std::uint8_t { FromCaller = 0, FromAnswerer = 1 };
 
-// 32 bytes both ends compute from the greetings; no two connections share one.
+// A hash of the handshake, which both ends compute; no two connections share one.
 using SessionId = std::array<std::uint8_t, 32>;
 
+// For protocol 1. Protocol 2 uses the handshake hash of Noise.
 [[nodiscard]] SessionId session_id(const HelloBytes& call, const HelloBytes& answer);
-
-// The key of one direction of one connection, wiped when dropped. Not a Secret, whose guard pages
-// would cost more than the rest of a connection; the keys that last are.
-class SessionKey {
-public:
-    SessionKey(const TransportKey& key, const SessionId& session, Direction direction);
-    ~SessionKey();
-    SessionKey(const SessionKey&) = default;
-    SessionKey& operator=(const SessionKey&) = default;
-
-    [[nodiscard]] const std::uint8_t* data() const { return bytes_.data(); }
-
-private:
-    std::array<std::uint8_t, 32> bytes_{};
-};
 
 // One direction of one connection; the same class seals at one end and opens at the other.
 class FrameSeal {
 public:
+    FrameSeal(const SessionKey& key, const SessionId& session, Direction direction);
+    // Protocol 1 derives the key from the pre-shared key and the session.
     FrameSeal(const TransportKey& key, const SessionId& session, Direction direction);
 
     // Appends head and frame to `out`.
@@ -76,5 +66,9 @@ private:
 // The length of the rest, at most `max` and at least that of an empty frame.
 [[nodiscard]] Result<std::size_t> frame_length(const std::array<std::uint8_t, kFrameHead>& head,
                                                std::size_t max);
+
+// The size of the frame that begins with `received`, including its head. While the head is
+// incomplete, it is the size of the head.
+[[nodiscard]] Result<std::size_t> frame_size(ByteView received, std::size_t max);
 
 }  // namespace shoal::host

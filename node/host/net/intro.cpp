@@ -48,6 +48,7 @@ Result<Intro> decode_intro(ByteView bytes, const SessionId& session, Direction d
     }
     out.purpose = static_cast<Purpose>(purpose);
     out.from = signer.id_of(key);
+    out.key = key;
     return out;
 }
 

@@ -24,8 +24,9 @@ struct Intro {
     Purpose purpose = Purpose::Gossip;
     std::uint8_t flags = 0;
     std::uint64_t boot = 0;
-    NodeId to{};    // zero: whoever is there
-    NodeId from{};  // of the verified key; not on the wire
+    NodeId to{};      // zero: whoever is there
+    NodeId from{};    // of the verified key; not on the wire
+    PublicKey key{};  // the verified key; set by decode_intro
 
     friend bool operator==(const Intro&, const Intro&) = default;
 };

@@ -1,17 +1,39 @@
-// Which key seals what goes to a peer, and which opens what came.
+// The pre-shared keys of a transport.
 //
-// Today one key for all, the cluster's. The look-up is per peer, and every packet names its key by
-// a number in clear, so that pair keys and rotation change this file and no other.
+// A greeting names its key by an ID. ID 0 is the cluster key. Any other ID is a join token, which
+// is valid only for connections of protocol 2 that lead to TransportEvents::on_token_stream.
 #pragma once
 
 #include "node/base/id.h"
 #include "node/host/sys/secret.h"
 
+#include <array>
 #include <cstdint>
 #include <span>
 #include <string_view>
 
 namespace shoal::host {
+
+inline constexpr std::uint32_t kClusterKeyId = 0;
+
+// A key for one connection or one peer, which is wiped when it is destroyed. It is not a Secret,
+// whose guard pages would cost more than the rest of a connection.
+class SessionKey {
+public:
+    SessionKey() = default;
+    ~SessionKey();
+    SessionKey(const SessionKey&) = default;
+    SessionKey& operator=(const SessionKey&) = default;
+
+    [[nodiscard]] const std::uint8_t* data() const { return bytes_.data(); }
+
+    [[nodiscard]] ByteView view() const { return bytes_; }
+
+    [[nodiscard]] std::span<std::uint8_t, 32> writable() { return bytes_; }
+
+private:
+    std::array<std::uint8_t, 32> bytes_{};
+};
 
 // The keys made from one secret, one per use, so that no two uses ever share one.
 struct TransportKey {
@@ -19,7 +41,9 @@ struct TransportKey {
 
     Secret datagram;  // XChaCha20-Poly1305
     Secret hello;     // keyed BLAKE2b
-    Secret session;   // root of the keys of one connection
+    Secret session;   // root of the keys of a connection in protocol 1
+    Secret psk;       // the pre-shared key of Noise
+    Secret pair;      // root of the pair keys
 };
 
 // BLAKE2b-256 keyed by `key` over the label and the context.
@@ -45,14 +69,15 @@ class ClusterKeyRing final : public KeyRing {
 public:
     explicit ClusterKeyRing(const Secret& cluster_key) : key_(cluster_key) {}
 
-    [[nodiscard]] Named key_for(const NodeId& /*peer*/) const override { return {kId, &key_}; }
+    [[nodiscard]] Named key_for(const NodeId& /*peer*/) const override {
+        return {kClusterKeyId, &key_};
+    }
 
     [[nodiscard]] const TransportKey* find(std::uint32_t id) const override {
-        return id == kId ? &key_ : nullptr;
+        return id == kClusterKeyId ? &key_ : nullptr;
     }
 
 private:
-    static constexpr std::uint32_t kId = 0;
     TransportKey key_;
 };
 

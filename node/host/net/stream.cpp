@@ -2,10 +2,8 @@
 
 #include <asio/buffer.hpp>
 #include <asio/post.hpp>
-#include <asio/read.hpp>
 #include <asio/write.hpp>
 
-#include <algorithm>
 #include <netinet/tcp.h>
 #include <sys/socket.h>
 #include <utility>
@@ -34,6 +32,7 @@ Stream::Stream(const StreamContext& context, asio::ip::tcp::socket socket, Endpo
       timer_(context.loop),
       at_(std::move(at)),
       handlers_(std::make_shared<const Handlers>(std::move(handlers))),
+      handshake_(context, session_),
       last_used_(std::chrono::steady_clock::now()) {}
 
 void Stream::tune() {
@@ -54,7 +53,7 @@ void Stream::keep_alive() {
 }
 
 void Stream::send(Bytes payload) {
-    if (ended_ || goodbye_queued_) return;
+    if (is_closing()) return;
     last_used_ = std::chrono::steady_clock::now();
     queued_ += payload.size() + kQueueOverhead;
     queue_.push_back({FrameType::Data, std::move(payload)});
@@ -74,6 +73,14 @@ void Stream::drop() {
     const auto handlers = handlers_;
     shut();
     if (handlers->on_dropped) handlers->on_dropped();
+}
+
+void Stream::deny(std::string why) {
+    if (ended_ || ending_) return;
+    ending_ = StreamEnd{EndKind::Denied, std::move(why)};
+    asio::post(context_.loop, [self = shared_from_this()] {
+        if (!self->ended_) self->end(std::move(*self->ending_));
+    });
 }
 
 void Stream::shut() {
@@ -108,32 +115,16 @@ void Stream::resume() {
     if (open_ && !reading_ && !goodbye_read_) read_frames();
 }
 
-void Stream::read_hello(Next next) {
-    HelloBytes& into = caller_ ? answer_ : call_;
-    asio::async_read(socket_, asio::buffer(into),
-                     [self = shared_from_this(), next](const std::error_code& error, std::size_t) {
-                         if (self->ended_) return;
-                         if (error) return self->end_by(error);
-                         (self.get()->*next)();
-                     });
-}
-
-// How many bytes the inbox needs for the next frame, as far as that is known yet.
+// How many bytes the inbox needs for the next message, as far as that is known yet.
 Result<std::size_t> Stream::next_size() const {
-    if (inbox_.held().size() < kFrameHead) return kFrameHead;
-    std::array<std::uint8_t, kFrameHead> head{};
-    std::copy_n(inbox_.held().begin(), head.size(), head.begin());
-    const auto length =
-        frame_length(head, open_ ? kStreamPayloadMax + kFrameOverhead : kIntroFrameMax);
-    if (!length) return fail(length.error());
-    return kFrameHead + *length;
+    return open_ ? frame_size(inbox_.held(), kFrameMax) : handshake_.next_size(inbox_.held());
 }
 
 void Stream::read_frames() {
     reading_ = true;
     const auto size = next_size();
     if (!size || *size <= inbox_.held().size()) {
-        // A pause or the introduction left frames behind. Whoever resumes is not called back from
+        // A pause left frames behind. Whoever resumes is not called back from
         // within that call.
         asio::post(context_.loop, [self = shared_from_this()] { self->take_frames(); });
         return;
@@ -150,23 +141,26 @@ void Stream::read_frames() {
 }
 
 void Stream::take_frames() {
-    while (!ended_ && !paused_ && !goodbye_read_) {
+    while (!ended_ && !ending_ && !paused_ && !goodbye_read_) {
         const auto size = next_size();
         if (!size) return garbled(size.error().detail);
-        if (*size > inbox_.held().size()) return read_frames();
-        const auto sealed = inbox_.held().first(*size).subspan(kFrameHead);
-        inbox_.used(*size);
-        if (!open_) {
-            reading_ = false;
-            return on_intro(sealed);
+        if (*size > inbox_.held().size()) {
+            if (!open_) pump();  // The replies to all handshake messages so far share one write.
+            return read_frames();
         }
-        on_frame(sealed);
+        const auto message = inbox_.held().first(*size);
+        inbox_.used(*size);
+        if (open_) {
+            on_frame(message.subspan(kFrameHead));
+        } else {
+            on_handshake(message);
+        }
     }
     reading_ = false;
 }
 
 void Stream::on_frame(ByteView sealed) {
-    auto frame = unseal_->open(sealed);
+    auto frame = session_.unseal->open(sealed);
     if (!frame) return garbled(frame.error().detail);
     context_.counters.stream_bytes_received += sealed.size() + kFrameHead;
     last_used_ = std::chrono::steady_clock::now();
@@ -174,6 +168,8 @@ void Stream::on_frame(ByteView sealed) {
     switch (frame->type) {
         case FrameType::Intro:
             return garbled("a second identity message");
+        case FrameType::Record:
+            return garbled("a record after the handshake");
         case FrameType::Data:
             if (handlers->on_data) handlers->on_data(*this, std::move(frame->payload));
             break;
@@ -185,11 +181,6 @@ void Stream::on_frame(ByteView sealed) {
     }
 }
 
-void Stream::write_raw(ByteView bytes) {
-    raw_.insert(raw_.end(), bytes.begin(), bytes.end());
-    pump();
-}
-
 void Stream::pump() {
     if (busy_writing_ || ended_) return;
     writing_.clear();
@@ -197,7 +188,7 @@ void Stream::pump() {
     std::size_t taken = 0;
     while (open_ && !queue_.empty() && writing_.size() < kWriteBatch) {
         auto& next = queue_.front();
-        seal_->seal(next.type, next.payload, writing_);
+        session_.seal->seal(next.type, next.payload, writing_);
         taken += next.payload.size() + kQueueOverhead;
         if (next.type == FrameType::Goodbye) goodbye_written_ = true;
         queue_.pop_front();
@@ -229,7 +220,7 @@ void Stream::maybe_over() {
     if (ended_ || busy_writing_ || !goodbye_written_) return;
     if (goodbye_read_) return end({EndKind::Orderly, "goodbye", {}, {}, {}});
     // The peer's goodbye may take as long as it likes on a relay, whose answer is still to come.
-    if (purpose_ == Purpose::Gossip) start_timer(kGoodbyeTimeout);
+    if (session_.purpose == Purpose::Gossip) start_timer(kGoodbyeTimeout);
 }
 
 void Stream::end(StreamEnd end) {
@@ -253,7 +244,7 @@ void Stream::end_by(const std::error_code& error) {
 
 void Stream::garbled(std::string why) {
     StreamEnd told{EndKind::Garbled, std::move(why), {}, {}, {}};
-    if (!caller_ && !open_) told.stranger = Stranger::Noise;
+    if (!session_.caller && !open_) told.stranger = Stranger::Noise;
     end(std::move(told));
 }
 

@@ -1,17 +1,13 @@
 // One sealed connection, from dial or accept to its end.
 //
-// Greetings, then introductions, then frames, each step under one deadline; nothing from a stranger
-// reaches the owner. Whatever way it ends, the owner is told once, by on_end, unless the owner
-// dropped it itself. Writing queues and never blocks; the owner bounds the queue by looking at
-// queued().
+// The handshake (handshake.h) runs under one deadline, and then frames follow; nothing from a
+// stranger reaches the owner. Whatever way it ends, the owner is told once, by on_end, unless the
+// owner dropped it itself. Writing queues and never blocks; the owner bounds the queue by looking
+// at queued().
 #pragma once
 
-#include "node/base/signer.h"
-#include "node/host/net/frame.h"
+#include "node/host/net/handshake.h"
 #include "node/host/net/inbox.h"
-#include "node/host/net/intro.h"
-#include "node/host/net/keyring.h"
-#include "node/host/net/transport_types.h"
 
 #include <asio/io_context.hpp>
 #include <asio/ip/tcp.hpp>
@@ -25,34 +21,11 @@
 namespace shoal::host {
 
 // What all connections of one transport share; outlives them.
-struct StreamContext {
+struct StreamContext : HandshakeContext {
     asio::io_context& loop;
-    const TransportConfig& config;
-    const KeyRing& keys;
-    const Signer& signer;
     TransportCounters& counters;
-    std::function<bool(const NodeId&)> heard;  // a datagram of this node, lately
-};
-
-enum class EndKind : std::uint8_t {
-    Orderly,      // both sides said goodbye
-    Broken,       // the peer's side closed or reset, or stopped acknowledging
-    Garbled,      // bytes that do not open: a stranger, damage, or an attack
-    TimedOut,     // not introduced in time
-    Refused,      // nobody listens there
-    Unreachable,  // could not connect for another reason
-    Rejected,     // turned away, see reject
-    WrongNode,    // another node than the one asked for, see peer()
-    NotForUs,     // the caller wanted another node
-    Ourselves,    // the connection leads back to this very process
-};
-
-struct StreamEnd {
-    EndKind kind = EndKind::Broken;
-    std::string why{};
-    Reject reject = Reject::None;
-    ProtoRange theirs{};
-    std::optional<Stranger> stranger{};  // at the accepting side
+    // Called for every connection that opens, before the handler of its owner.
+    std::function<void(const StreamSession&, const Endpoint&)> authenticated;
 };
 
 class Stream : public std::enable_shared_from_this<Stream> {
@@ -78,6 +51,8 @@ public:
     void goodbye();
     // Ends it at once without telling the owner.
     void drop();
+    // Delivers and accepts nothing more. The owner's on_end follows from the loop.
+    void deny(std::string why);
     // Sets the handlers late, for a stream whose use is known only once it is open.
     void set_handlers(Handlers handlers);
     // Ends it when all that is queued is written and the peer has gone, or after a while.
@@ -89,14 +64,18 @@ public:
     [[nodiscard]] bool is_open() const { return open_; }
 
     // It takes nothing more to send.
-    [[nodiscard]] bool is_closing() const { return ended_ || goodbye_queued_; }
+    [[nodiscard]] bool is_closing() const {
+        return ended_ || ending_.has_value() || goodbye_queued_;
+    }
 
     [[nodiscard]] std::size_t queued() const { return queued_; }
 
     // Zero until the introduction.
-    [[nodiscard]] const NodeId& peer() const { return peer_.from; }
+    [[nodiscard]] const NodeId& peer() const { return session_.peer.from; }
 
-    [[nodiscard]] const Intro& introduction() const { return peer_; }
+    [[nodiscard]] const Intro& introduction() const { return session_.peer; }
+
+    [[nodiscard]] const StreamSession& session() const { return session_; }
 
     [[nodiscard]] const Endpoint& at() const { return at_; }
 
@@ -106,33 +85,20 @@ public:
            Handlers handlers);  // for dial and accept only
 
 private:
-    using Next = void (Stream::*)();
-
     // The way to being open; stream_handshake.cpp.
     void start_timer(std::chrono::milliseconds timeout);
     void connect();
-    void call();
-    void on_answer();
-    void on_call();
-    void turn_away(const Hello& call, const HelloReply& reply);
-    void agree(const TransportKey& key);
-    void send_intro(std::uint8_t flags);
-    void on_intro(ByteView sealed);
-    void check_caller();
-    void check_answerer();
+    void on_handshake(ByteView message);
     void opened();
-    [[nodiscard]] bool is_ourselves() const;
 
     // Bytes; stream.cpp.
     void tune();
     void keep_alive();
     void shut();
-    void read_hello(Next next);
     void read_frames();
     [[nodiscard]] Result<std::size_t> next_size() const;
     void take_frames();
     void on_frame(ByteView sealed);
-    void write_raw(ByteView bytes);
     void pump();
     void on_written(std::size_t bytes);
     void end(StreamEnd end);
@@ -146,17 +112,8 @@ private:
     Endpoint at_;
     std::shared_ptr<const Handlers> handlers_;  // shared: one may drop the stream it is called by
 
-    bool caller_ = false;
-    NodeId wanted_{};
-    Purpose purpose_ = Purpose::Gossip;
-
-    HelloBytes call_{};
-    HelloBytes answer_{};
-    SessionId session_{};
-    std::optional<FrameSeal> seal_;
-    std::optional<FrameSeal> unseal_;
-    Intro peer_{};
-
+    StreamSession session_;
+    Handshake handshake_;
     Inbox inbox_;
 
     struct Queued {
@@ -166,7 +123,7 @@ private:
 
     std::deque<Queued> queue_;
     std::size_t queued_ = 0;  // payload bytes not with the kernel yet
-    Bytes raw_;               // greetings and introductions
+    Bytes raw_;               // messages of the handshake
     Bytes writing_;
 
     bool open_ = false;

@@ -1,4 +1,4 @@
-// How a connection becomes open: connect, greet, introduce.
+// How a connection becomes open: it connects, and then runs the handshake.
 #include "node/host/net/stream.h"
 #include "node/host/sys/address.h"
 
@@ -38,9 +38,9 @@ std::shared_ptr<Stream> Stream::dial(const StreamContext& context, const Endpoin
                                      std::chrono::milliseconds timeout, Handlers handlers) {
     auto out = std::make_shared<Stream>(context, asio::ip::tcp::socket{context.loop}, at,
                                         std::move(handlers));
-    out->caller_ = true;
-    out->wanted_ = wanted;
-    out->purpose_ = purpose;
+    out->session_.caller = true;
+    out->session_.wanted = wanted;
+    out->session_.purpose = purpose;
     out->start_timer(timeout);
     asio::post(context.loop, [out] { out->connect(); });
     return out;
@@ -51,7 +51,7 @@ std::shared_ptr<Stream> Stream::accept(const StreamContext& context, asio::ip::t
     auto out = std::make_shared<Stream>(context, std::move(socket), source, std::move(handlers));
     out->tune();
     out->start_timer(context.config.limits.hello_timeout);
-    out->read_hello(&Stream::on_call);
+    out->read_frames();
     return out;
 }
 
@@ -65,7 +65,7 @@ void Stream::start_timer(std::chrono::milliseconds timeout) {
             return self->end({EndKind::Orderly, "goodbye, unanswered", {}, {}, {}});
         }
         StreamEnd told{EndKind::TimedOut, "no answer in time", {}, {}, {}};
-        if (!self->caller_) told.stranger = Stranger::Stalled;
+        if (!self->session_.caller) told.stranger = Stranger::Stalled;
         self->end(std::move(told));
     });
 }
@@ -83,129 +83,36 @@ void Stream::connect() {
         }
         if (error) return self->end({EndKind::Unreachable, error.message(), {}, {}, {}});
         self->tune();
-        self->call();
+        self->handshake_.call(self->raw_);
+        self->pump();
+        self->read_frames();
     });
 }
 
-void Stream::call() {
-    call_ =
-        make_call(context_.config.cluster, context_.config.proto, context_.keys.key_for(wanted_));
-    write_raw(call_);
-    read_hello(&Stream::on_answer);
-}
-
-void Stream::on_answer() {
-    const auto answer = parse_hello(answer_);
-    if (!answer) return garbled("the peer is not a shoal agent");
-    if (answer->kind == HelloKind::Rejection) {
-        return end({EndKind::Rejected, "connection rejected", answer->reject, answer->proto, {}});
-    }
-    const auto* key = context_.keys.key_for(wanted_).key;
-    if (answer->kind != HelloKind::Answer || !answer_is_genuine(call_, answer_, *key)) {
-        return garbled("the peer does not have the cluster's key");
-    }
-    if (!overlap(context_.config.proto, answer->proto)) {
-        return garbled("no protocol version in common");
-    }
-    agree(*key);
-    send_intro(0);
-    read_frames();
-}
-
-void Stream::on_call() {
-    const auto call = parse_hello(call_);
-    if (!call || call->kind != HelloKind::Call) return garbled("not a shoal handshake");
-    const auto reply =
-        answer_call(call_, *call, context_.config.cluster, context_.config.proto, context_.keys);
-    if (reply.reject != Reject::None) return turn_away(*call, reply);
-    answer_ = reply.bytes;
-    agree(*context_.keys.find(call->key_id));
-    write_raw(answer_);
-    read_frames();
-}
-
-void Stream::turn_away(const Hello& call, const HelloReply& reply) {
-    ++context_.counters.streams_turned_away;
-    StreamEnd told{EndKind::Rejected, "connection rejected", reply.reject, call.proto, {}};
-    told.stranger = reply.reject == Reject::WrongCluster ? Stranger::WrongCluster
-                    : reply.reject == Reject::WrongKey   ? Stranger::WrongKey
-                                                         : Stranger::OtherProto;
-    ending_ = std::move(told);
-    write_raw(reply.bytes);
-}
-
-void Stream::agree(const TransportKey& key) {
-    session_ = session_id(call_, answer_);
-    FrameSeal from_caller{key, session_, Direction::FromCaller};
-    FrameSeal from_answerer{key, session_, Direction::FromAnswerer};
-    seal_.emplace(std::move(caller_ ? from_caller : from_answerer));
-    unseal_.emplace(std::move(caller_ ? from_answerer : from_caller));
-}
-
-void Stream::send_intro(std::uint8_t flags) {
-    const auto direction = caller_ ? Direction::FromCaller : Direction::FromAnswerer;
-    const auto bytes =
-        encode_intro({purpose_, flags, context_.config.boot, caller_ ? wanted_ : peer_.from, {}},
-                     session_, direction, context_.signer);
-    Bytes frame;
-    seal_->seal(FrameType::Intro, bytes, frame);
-    write_raw(frame);
-}
-
-void Stream::on_intro(ByteView sealed) {
-    const auto frame = unseal_->open(sealed);
-    if (!frame) return garbled(frame.error().detail);
-    if (frame->type != FrameType::Intro) return garbled("the peer did not identify itself");
-    const auto direction = caller_ ? Direction::FromAnswerer : Direction::FromCaller;
-    const auto intro = decode_intro(frame->payload, session_, direction, context_.signer);
-    if (!intro) return garbled(intro.error().detail);
-    peer_ = *intro;
-    if (caller_) {
-        check_answerer();
-    } else {
-        check_caller();
-    }
-}
-
-bool Stream::is_ourselves() const {
-    return peer_.from == context_.config.self && peer_.boot == context_.config.boot;
-}
-
-void Stream::check_caller() {
-    purpose_ = peer_.purpose;
-    send_intro(context_.heard(peer_.from) ? kHeardDatagrams : std::uint8_t{0});
-    const bool meant = peer_.to.is_zero() || peer_.to == context_.config.self;
-    if (!meant || is_ourselves()) {
-        // The introduction above tells the caller who is here instead.
-        ending_ =
-            StreamEnd{EndKind::NotForUs, "the connection is meant for another node", {}, {}, {}};
-        if (!busy_writing_) end(std::move(*ending_));
+void Stream::on_handshake(ByteView message) {
+    auto failure = handshake_.receive(message, raw_);
+    if (ended_ || ending_) return;  // A hook has closed the connection.
+    if (!failure) {
+        if (handshake_.done()) opened();
         return;
     }
-    opened();
-}
-
-void Stream::check_answerer() {
-    if (is_ourselves()) {
-        return end({EndKind::Ourselves, "the address belongs to this node", {}, {}, {}});
+    if (failure->kind == EndKind::Rejected && !session_.caller) {
+        ++context_.counters.streams_turned_away;
     }
-    if (!wanted_.is_zero() && peer_.from != wanted_) {
-        return end({EndKind::WrongNode, "a different node is at that address", {}, {}, {}});
-    }
-    opened();
+    ending_ = std::move(failure);
+    pump();
+    if (!busy_writing_) end(std::move(*ending_));
 }
 
 void Stream::opened() {
     timer_.expires_at(std::chrono::steady_clock::time_point::max());
     open_ = true;
-    if (purpose_ == Purpose::Relay) keep_alive();
+    if (session_.purpose == Purpose::Relay) keep_alive();
     last_used_ = std::chrono::steady_clock::now();
-    const auto alive = shared_from_this();
+    context_.authenticated(session_, at_);
+    pump();  // A probe closes the connection in on_open, and its records must be written before.
     const auto handlers = handlers_;
     if (handlers->on_open) handlers->on_open(*this);
-    if (ended_) return;
-    pump();
-    if (!paused_ && !reading_) read_frames();
 }
 
 }  // namespace shoal::host

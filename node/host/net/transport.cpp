@@ -20,6 +20,12 @@ std::string to_string(Stranger kind) {
             return "a node with no protocol version in common";
         case Stranger::Stalled:
             return "a connection that never completed the handshake";
+        case Stranger::NotMember:
+            return "a node that is not a member of this cluster";
+        case Stranger::SharedKey:
+            return "a packet encrypted with the shared key, which this cluster no longer accepts";
+        case Stranger::Misaddressed:
+            return "a packet for another node";
     }
     return "something unknown";
 }
@@ -52,7 +58,7 @@ Transport::Impl::Impl(asio::io_context& loop, TransportConfig config, const KeyR
       config_(std::move(config)),
       events_(std::move(events)),
       datagrams_(std::make_shared<DatagramSocket>(
-          config_, keys, counters_,
+          config_, keys, signer, counters_,
           DatagramSocket::Handlers{
               [this](const NodeId& from, const Endpoint& source, Bytes payload) {
                   tell(events_.on_datagram, from, source, std::move(payload));
@@ -60,8 +66,13 @@ Transport::Impl::Impl(asio::io_context& loop, TransportConfig config, const KeyR
               [this](const Endpoint& source, Stranger kind) {
                   tell(events_.on_stranger, source, kind);
               }})),
-      context_{loop_,  config_,   keys,
-               signer, counters_, [this](const NodeId& node) { return datagrams_->heard(node); }},
+      context_{
+          {config_, keys, signer, [this](const NodeId& node) { return datagrams_->heard(node); }},
+          loop_,
+          counters_,
+          [this](const StreamSession& session, const Endpoint& at) {
+              datagrams_->learn_from(session, at);
+          }},
       sweeper_(loop) {}
 
 Result<void> Transport::Impl::start() {
@@ -103,6 +114,21 @@ void Transport::Impl::stop() {
 
 void Transport::Impl::send_datagram(const NodeId& to, const Endpoint& at, ByteView payload) {
     if (!stopped_) datagrams_->send(to, at, payload);
+}
+
+void Transport::Impl::close_streams(const NodeId& peer) {
+    for (const auto& [serial, stream] : streams_) {
+        if (stream->peer() == peer) stream->deny("this node closed the connection");
+    }
+}
+
+void Transport::Impl::require_protocol_2(std::chrono::milliseconds grace) {
+    if (config_.proto.min >= kProtocol2) return;
+    config_.proto.min = kProtocol2;
+    datagrams_->accept_shared_key_until(Clock::now() + grace);
+    for (const auto& [serial, stream] : streams_) {
+        if (stream->session().protocol == 1) stream->deny("this cluster requires protocol 2");
+    }
 }
 
 void Transport::Impl::sweep() {
@@ -161,6 +187,14 @@ void Transport::probe(const NodeId& peer, const Endpoint& at, std::uint64_t ques
 
 void Transport::open_relay(const NodeId& peer, const Endpoint& at, Relayed done) {
     impl_->open_relay(peer, at, std::move(done));
+}
+
+void Transport::close_streams(const NodeId& peer) {
+    impl_->close_streams(peer);
+}
+
+void Transport::require_protocol_2(std::chrono::milliseconds grace) {
+    impl_->require_protocol_2(grace);
 }
 
 const TransportCounters& Transport::counters() const {

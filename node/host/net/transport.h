@@ -1,9 +1,9 @@
 // How agents reach one another: sealed datagrams and sealed streams on one port.
 //
-// Everything is encrypted and authenticated under the cluster's key (keyring.h); there is no mode
-// without. On streams both ends also prove by a signature which node they are; on datagrams any
-// holder of the cluster's key could claim any sender until certificates exist. Byte by byte:
-// docs/decisions/transport.md.
+// Everything is encrypted and authenticated; there is no mode without. On streams both ends prove
+// by a signature which node they are. A datagram proves its sender if it uses a pair key, but until
+// require_protocol_2() any holder of the cluster key can claim any sender in a datagram of protocol
+// 1. The formats are in docs/decisions/transport.md.
 //
 // One own connection per peer for sending; what peers send arrives on theirs. A connection that
 // ends without a goodbye, whoever opened it, is told at once by on_stream_broken: a process that
@@ -21,6 +21,7 @@
 
 #include <asio/io_context.hpp>
 
+#include <chrono>
 #include <memory>
 #include <vector>
 
@@ -59,6 +60,15 @@ public:
 
     // A pipe to the peer's on_relay handler.
     void open_relay(const NodeId& peer, const Endpoint& at, Relayed done);
+
+    // Closes all connections with the peer, including relays, as if they had broken. Only
+    // TrustHooks::is_member keeps the peer from connecting again.
+    void close_streams(const NodeId& peer);
+
+    // Closes and from now on refuses connections of protocol 1, and sends datagrams only with pair
+    // keys. Datagrams with the cluster key are accepted for `grace` longer. A datagram without a
+    // recipient's ID is sent only after a probe of its address. Later calls have no effect.
+    void require_protocol_2(std::chrono::milliseconds grace);
 
     [[nodiscard]] const TransportCounters& counters() const;
 

@@ -106,6 +106,11 @@ void Transport::Impl::incoming_open(Serial serial, Stream& stream) {
         return forget(serial);
     }
     incoming_.emplace(serial, who);
+    if (const auto key_id = stream.session().key_id; key_id != kClusterKeyId) {
+        if (!events_.on_token_stream) return stream.goodbye();
+        return tell(events_.on_token_stream, key_id, stream.introduction().key,
+                    make_pipe(serial, streams_.at(serial)));
+    }
     if (stream.introduction().purpose == Purpose::Relay) {
         if (!events_.on_relay) return stream.goodbye();
         return tell(events_.on_relay, stream.peer(), make_pipe(serial, streams_.at(serial)));

@@ -111,7 +111,8 @@ void Transport::Impl::explain(const Stream& stream, const NodeId& wanted, const 
         tell(events_.on_reject, stream.at(), end.reject, end.theirs);
     } else if (end.kind == EndKind::WrongNode) {
         tell(events_.on_wrong_node, stream.at(), wanted, stream.peer());
-    } else if (stream.peer().is_zero() || end.kind == EndKind::Ourselves) {
+    } else if (stream.peer().is_zero() || end.kind == EndKind::Ourselves ||
+               end.kind == EndKind::Denied) {
         tell(events_.on_unreachable, stream.at(), end.why);
     }
 }

@@ -6,12 +6,15 @@
 #include "node/base/endpoint.h"
 #include "node/base/id.h"
 #include "node/base/result.h"
+#include "node/base/signer.h"
 
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -31,7 +34,9 @@ struct ProtoRange {
     return a.min <= b.max && b.min <= a.max;
 }
 
-inline constexpr ProtoRange kProto{1, 1};
+// Protocol 2 adds Noise to streams and pair keys to datagrams.
+inline constexpr std::uint8_t kProtocol2 = 2;
+inline constexpr ProtoRange kProto{1, kProtocol2};
 
 // Largest payload of one datagram; with its envelope 1200 bytes, which every path of the Internet
 // carries whole.
@@ -39,6 +44,9 @@ inline constexpr std::size_t kDatagramBytes = 1200;
 inline constexpr std::size_t kDatagramPayloadMax = 1102;
 // Largest payload of one message on a stream: 1 MiB and room for the plane byte and its kin.
 inline constexpr std::size_t kStreamPayloadMax = (1U << 20U) + 64;
+// The most that each side of a handshake sends as its summary and records, including frame
+// overhead.
+inline constexpr std::size_t kRecordBytesMax = 8U << 20U;
 
 // Why a member turned a connection away, in a byte on the wire.
 enum class Reject : std::uint8_t {
@@ -57,6 +65,9 @@ enum class Stranger : std::uint8_t {
     WrongCluster,  // a member of another cluster
     OtherProto,    // no protocol version in common
     Stalled,       // connected and did not finish its hello in time
+    NotMember,     // has the cluster key, but TrustHooks::is_member refuses it
+    SharedKey,     // a datagram of protocol 1 after Transport::require_protocol_2()
+    Misaddressed,  // a datagram with the pair key of another recipient; counted, never reported
 };
 
 [[nodiscard]] std::string to_string(Stranger kind);
@@ -79,7 +90,23 @@ struct TransportLimits {
     std::size_t incoming_per_node_max = 256;
     std::size_t pending_max = 256;            // accepted, not introduced yet
     std::size_t pending_per_source_max = 32;  // of these from one address, or one /64 of IPv6
-    std::size_t senders_max = 16384;          // replay windows kept
+    std::size_t senders_max = 16384;          // replay windows and pair keys kept
+};
+
+// How a member list controls the transport, to which summaries and records are opaque. Each hook is
+// optional. The hooks may call the transport, but must not destroy it.
+struct TrustHooks {
+    // Describes the records that this node has. It is sent in every handshake of protocol 2.
+    std::function<Bytes()> summary{};
+    // The records that a peer with this summary lacks, each of at most kStreamPayloadMax bytes.
+    // The summary is untrusted input.
+    std::function<std::vector<Bytes>(ByteView summary)> missing_records{};
+    // Receives an untrusted record. False ends the connection.
+    std::function<bool(ByteView record)> accept_record{};
+    // Called for every connection after its records, and for every datagram in either direction.
+    std::function<bool(const NodeId& node)> is_member{};
+
+    [[nodiscard]] bool allows(const NodeId& node) const { return !is_member || is_member(node); }
 };
 
 struct TransportConfig {
@@ -90,6 +117,11 @@ struct TransportConfig {
     std::vector<Endpoint> bind{};
     ProtoRange proto = kProto;
     TransportLimits limits{};
+    // Computes the X25519 secret of this node's identity key and a peer's. False: invalid key.
+    std::function<bool(const PublicKey& peer, std::span<std::uint8_t, 32> out)> key_exchange{};
+    // Looks up the public key of a node that has not presented it to the transport.
+    std::function<std::optional<PublicKey>(const NodeId& node)> identity_of{};
+    TrustHooks trust{};
 };
 
 // Called on the io_context's thread, never from inside a call to the transport. Empty ones are
@@ -114,6 +146,10 @@ struct TransportEvents {
     std::function<void(const Endpoint& source, Stranger kind)> on_stranger{};
     // A peer wants to talk to our local API. Without a handler relays are closed.
     std::function<void(const NodeId& from, std::shared_ptr<Pipe> pipe)> on_relay{};
+    // A node has called open_relay() with a key other than the cluster key. It has proven that it
+    // holds that key and `identity`, and nothing else. Without a handler, the pipe is closed.
+    std::function<void(std::uint32_t key_id, const PublicKey& identity, std::shared_ptr<Pipe> pipe)>
+        on_token_stream{};
 };
 
 struct TransportCounters {
@@ -134,6 +170,7 @@ struct TransportCounters {
     std::uint64_t streams_finished = 0;  // after goodbyes
     std::uint64_t stream_bytes_sent = 0;
     std::uint64_t stream_bytes_received = 0;
+    std::uint64_t pair_datagrams_received = 0;  // included in datagrams_received
 };
 
 }  // namespace shoal::host
