@@ -35,7 +35,7 @@ void frame(ByteView bytes) {
     Bytes sealed;
     sender.seal(type, bytes, sealed);
     const auto opened = receiver.open(ByteView{sealed}.subspan(kFrameHead));
-    SHOAL_CHECK(opened.has_value() == (type <= FrameType::Goodbye));
+    SHOAL_CHECK(opened.has_value() == (type <= FrameType::Record));
     SHOAL_CHECK(!opened || std::equal(bytes.begin(), bytes.end(), opened->payload.begin(),
                                       opened->payload.end()));
 }

@@ -15,7 +15,7 @@ LARGER = {
     "placement/coordinator.h:Coordinator": (47, 15),
     "node/agent/agent.h:Agent": (41, 17),
     "chaos/oracles.h:Oracles": (38, 14),
-    "node/host/net/stream.h:Stream": (28, 30),
+    "node/host/net/stream.h:Stream": (17, 23),
     "node/host/net/transport_impl.h:Transport": (26, 17),
     "chaos/crowd/crowd.h:Crowd": (21, 19),
     "node/host/http/connection.h:Connection": (19, 18),

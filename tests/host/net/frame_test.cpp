@@ -123,7 +123,7 @@ TEST_F(HelloTest, IsNotFooledByAnAnswerUnderAnotherKey) {
 TEST_F(HelloTest, TellsAnotherKeyFromAnotherCluster) {
     EXPECT_EQ(answer(make_call(cluster, kProto, others.key_for({}))).reject, Reject::WrongKey);
     EXPECT_EQ(answer(make_call({7, 7}, kProto, keys.key_for({}))).reject, Reject::WrongCluster);
-    EXPECT_EQ(answer(make_call(cluster, {2, 3}, keys.key_for({}))).reject, Reject::ProtoTooNew);
+    EXPECT_EQ(answer(make_call(cluster, {3, 4}, keys.key_for({}))).reject, Reject::ProtoTooNew);
     EXPECT_EQ(answer(make_call(cluster, {0, 0}, keys.key_for({}))).reject, Reject::ProtoTooOld);
 }
 
@@ -179,6 +179,7 @@ TEST(Introduction, ProvesWhoSpeaks) {
     const auto read = decode_intro(bytes, session, Direction::FromCaller, signer_of(2));
     Intro expected = intro;
     expected.from = signer.id();
+    expected.key = signer.public_key();
     EXPECT_EQ(read, expected);
 }
 

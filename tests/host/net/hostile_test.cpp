@@ -4,6 +4,8 @@
 #include "node/host/net/frame.h"
 #include "node/host/net/hello.h"
 #include "node/host/net/intro.h"
+#include "node/host/net/noise.h"
+#include "node/host/net/octets.h"
 #include "tests/host/net/net_pair.h"
 #include "tests/support/seeds.h"
 
@@ -32,8 +34,12 @@ Bytes random_bytes(Random& random, std::size_t size) {
 // A connection driven by hand, as far through the greeting as a test wants.
 class RawCaller {
 public:
-    RawCaller(asio::io_context& loop, const Endpoint& at)
-        : loop_(loop), socket_(loop), signer_(signer(99)), keys_(cluster_key()) {
+    RawCaller(asio::io_context& loop, const Endpoint& at, int protocol = kProtocol2)
+        : loop_(loop),
+          socket_(loop),
+          signer_(signer(99)),
+          keys_(cluster_key()),
+          protocol_(static_cast<std::uint8_t>(protocol)) {
         socket_.connect({asio::ip::make_address(at.ip), at.port});
     }
 
@@ -62,10 +68,11 @@ public:
     }
 
     [[nodiscard]] bool greet() {
-        call_ = make_call({1, 2}, kProto, keys_.key_for({}));
+        call_ = make_call({1, 2}, {1, protocol_}, keys_.key_for({}));
         write(call_);
         HelloBytes answer{};
         if (!read(answer) || parse_hello(answer)->kind != HelloKind::Answer) return false;
+        if (protocol_ == kProtocol2) return exchange_keys(answer);
         session_ = session_id(call_, answer);
         out_.emplace(*keys_.key_for({}).key, session_, Direction::FromCaller);
         return true;
@@ -77,9 +84,15 @@ public:
         return out;
     }
 
+    // In protocol 2, an empty summary and the end of the records follow.
     [[nodiscard]] Bytes introduction(const NodeId& to = {}) {
-        return sealed(FrameType::Intro, encode_intro({Purpose::Gossip, 0, 1, to, {}}, session_,
-                                                     Direction::FromCaller, signer_));
+        Bytes out = sealed(FrameType::Intro, encode_intro({Purpose::Gossip, 0, 1, to, {}}, session_,
+                                                          Direction::FromCaller, signer_));
+        if (protocol_ == kProtocol2) {
+            out_->seal(FrameType::Record, {}, out);
+            out_->seal(FrameType::Record, {}, out);
+        }
+        return out;
     }
 
     // Greets, introduces itself and reads the introduction in return.
@@ -97,10 +110,26 @@ public:
     [[nodiscard]] const SessionId& session() const { return session_; }
 
 private:
+    [[nodiscard]] bool exchange_keys(const HelloBytes& answer) {
+        Bytes prologue;
+        OctetWriter{prologue}.bytes(call_).bytes(answer);
+        SessionKey ephemeral;
+        fill_random(ephemeral.writable());
+        NoiseHandshake noise{prologue, keys_.key_for({}).key->psk, ephemeral};
+        write(*noise.write({}));
+        std::array<std::uint8_t, kNoiseMessageBytes> reply{};
+        if (!read(reply) || !noise.read(reply)) return false;
+        const NoiseKeys split = noise.split();
+        session_ = split.handshake_hash;
+        out_.emplace(split.from_initiator, session_, Direction::FromCaller);
+        return true;
+    }
+
     asio::io_context& loop_;
     tcp::socket socket_;
     SodiumSigner signer_;
     ClusterKeyRing keys_;
+    std::uint8_t protocol_;
     HelloBytes call_{};
     SessionId session_{};
     std::optional<FrameSeal> out_;
@@ -141,6 +170,11 @@ protected:
                     {asio::ip::make_address(victim.at.ip), victim.at.port});
     }
 };
+
+// The parameter is the caller's newest protocol.
+class HostileStreamTest : public HostileTest, public ::testing::WithParamInterface<int> {};
+
+INSTANTIATE_TEST_SUITE_P(Protocols, HostileStreamTest, ::testing::Values(1, 2));
 
 TEST_F(HostileTest, ReplayedDatagramsArriveOnce) {
     const auto sealed = *seal_datagram({victim.id(), {5, 5}, 1, 1, to_bytes("x")}, kProto, keys);
@@ -210,8 +244,8 @@ TEST_F(HostileTest, AGreetingThatNeverComesTimesOut) {
     EXPECT_EQ(victim.strangers, std::vector{Stranger::Stalled});
 }
 
-TEST_F(HostileTest, AnIntroductionThatNeverComesTimesOut) {
-    RawCaller caller{loop, victim.at};
+TEST_P(HostileStreamTest, AnIntroductionThatNeverComesTimesOut) {
+    RawCaller caller{loop, victim.at, GetParam()};
     ASSERT_TRUE(caller.greet());
     EXPECT_TRUE(caller.sees_the_end());
     EXPECT_EQ(victim.strangers, std::vector{Stranger::Stalled});
@@ -230,8 +264,8 @@ TEST_F(HostileTest, ManyMuteConnectionsDoNotKeepOthersOut) {
     expect_alive();
 }
 
-TEST_F(HostileTest, AnOversizeFrameEndsTheConnection) {
-    RawCaller caller{loop, victim.at};
+TEST_P(HostileStreamTest, AnOversizeFrameEndsTheConnection) {
+    RawCaller caller{loop, victim.at, GetParam()};
     ASSERT_TRUE(caller.enter());
     caller.write(Bytes{0x7F, 0xFF, 0xFF, 0xFF, 1, 2, 3});
     EXPECT_TRUE(caller.sees_the_end());
@@ -239,16 +273,16 @@ TEST_F(HostileTest, AnOversizeFrameEndsTheConnection) {
     expect_alive();
 }
 
-TEST_F(HostileTest, AnOversizeIntroductionEndsTheConnection) {
-    RawCaller caller{loop, victim.at};
+TEST_P(HostileStreamTest, AnOversizeIntroductionEndsTheConnection) {
+    RawCaller caller{loop, victim.at, GetParam()};
     ASSERT_TRUE(caller.greet());
     caller.write(Bytes{0, 0, 0x10, 0, 1, 2, 3});
     EXPECT_TRUE(caller.sees_the_end());
     EXPECT_EQ(victim.strangers, std::vector{Stranger::Noise});
 }
 
-TEST_F(HostileTest, AFrameRepeatedOnItsConnectionEndsIt) {
-    RawCaller caller{loop, victim.at};
+TEST_P(HostileStreamTest, AFrameRepeatedOnItsConnectionEndsIt) {
+    RawCaller caller{loop, victim.at, GetParam()};
     ASSERT_TRUE(caller.enter());
     const auto frame = caller.sealed(FrameType::Data, to_bytes("once"));
     caller.write(frame);
@@ -258,8 +292,8 @@ TEST_F(HostileTest, AFrameRepeatedOnItsConnectionEndsIt) {
     EXPECT_EQ(victim.broken, std::vector{caller.id()});
 }
 
-TEST_F(HostileTest, AFlippedFrameEndsTheConnection) {
-    RawCaller caller{loop, victim.at};
+TEST_P(HostileStreamTest, AFlippedFrameEndsTheConnection) {
+    RawCaller caller{loop, victim.at, GetParam()};
     ASSERT_TRUE(caller.enter());
     auto frame = caller.sealed(FrameType::Data, to_bytes("changed"));
     frame.back() ^= 1U;
@@ -268,10 +302,10 @@ TEST_F(HostileTest, AFlippedFrameEndsTheConnection) {
     EXPECT_TRUE(victim.messages.empty());
 }
 
-TEST_F(HostileTest, ARecordedConnectionCannotBePlayedAgain) {
+TEST_P(HostileStreamTest, ARecordedConnectionCannotBePlayedAgain) {
     Bytes recorded;
     {
-        RawCaller caller{loop, victim.at};
+        RawCaller caller{loop, victim.at, GetParam()};
         ASSERT_TRUE(caller.greet());
         const auto intro = caller.introduction();
         const auto frame = caller.sealed(FrameType::Data, to_bytes("pay me"));
@@ -280,23 +314,31 @@ TEST_F(HostileTest, ARecordedConnectionCannotBePlayedAgain) {
         caller.write(recorded);
         ASSERT_TRUE(run_until(loop, [&] { return victim.messages.size() == 1; }));
     }
-    RawCaller again{loop, victim.at};
+    RawCaller again{loop, victim.at, GetParam()};
     ASSERT_TRUE(again.greet());
     again.write(recorded);
     EXPECT_TRUE(again.sees_the_end());
     EXPECT_EQ(victim.messages.size(), 1U);
 }
 
-TEST_F(HostileTest, ASecondIntroductionEndsTheConnection) {
-    RawCaller caller{loop, victim.at};
+TEST_P(HostileStreamTest, ASecondIntroductionEndsTheConnection) {
+    RawCaller caller{loop, victim.at, GetParam()};
     ASSERT_TRUE(caller.enter());
     caller.write(caller.introduction());
     EXPECT_TRUE(caller.sees_the_end());
     expect_alive();
 }
 
-TEST_F(HostileTest, AConnectionMeantForAnotherNodeCarriesNothing) {
-    RawCaller caller{loop, victim.at};
+TEST_P(HostileStreamTest, ARecordAfterTheHandshakeEndsTheConnection) {
+    RawCaller caller{loop, victim.at, GetParam()};
+    ASSERT_TRUE(caller.enter());
+    caller.write(caller.sealed(FrameType::Record, to_bytes("late")));
+    ASSERT_TRUE(run_until(loop, [&] { return !victim.broken.empty(); }));
+    EXPECT_TRUE(victim.messages.empty());
+}
+
+TEST_P(HostileStreamTest, AConnectionMeantForAnotherNodeCarriesNothing) {
+    RawCaller caller{loop, victim.at, GetParam()};
     ASSERT_TRUE(caller.greet());
     caller.write(caller.introduction({8, 8}));
     caller.write(caller.sealed(FrameType::Data, to_bytes("secret of 8")));

@@ -12,7 +12,9 @@
 #include <chrono>
 #include <functional>
 #include <memory>
+#include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace shoal::host::tests {
@@ -55,6 +57,8 @@ struct NodeOptions {
     ProtoRange proto = kProto;
     TransportLimits limits{};
     Endpoint bind{"127.0.0.1", 0};
+    TrustHooks trust{};
+    const KeyRing* keys = nullptr;  // replaces the cluster key
 };
 
 // One node: keys, transport and everything it was told.
@@ -62,11 +66,16 @@ class Node {
 public:
     using Options = NodeOptions;
 
-    explicit Node(asio::io_context& loop, Options options = {})
+    explicit Node(asio::io_context& loop, const Options& options = {})
         : signer_(signer(options.seed)), keys_(cluster_key(options.key)) {
         TransportConfig config{signer_.id(),   options.cluster, options.boot,
                                {options.bind}, options.proto,   options.limits};
-        transport = std::make_unique<Transport>(loop, std::move(config), keys_, signer_, events());
+        config.key_exchange = [this](const PublicKey& peer, std::span<std::uint8_t, 32> out) {
+            return signer_.key_exchange(peer, out);
+        };
+        config.trust = options.trust;
+        const KeyRing* keys = options.keys != nullptr ? options.keys : &keys_;
+        transport = std::make_unique<Transport>(loop, std::move(config), *keys, signer_, events());
         started = transport->start();
         if (started) at = transport->local().front();
     }
@@ -87,6 +96,7 @@ public:
     std::vector<NodeId> answered{};  // probes of an address alone
     std::vector<Stranger> strangers{};
     std::vector<std::shared_ptr<Pipe>> pipes{};
+    std::vector<std::pair<std::uint32_t, NodeId>> token_holders{};
     std::unique_ptr<Transport> transport{};
 
 private:
@@ -114,6 +124,10 @@ private:
         };
         out.on_stranger = [this](const Endpoint&, Stranger kind) { strangers.push_back(kind); };
         out.on_relay = [this](const NodeId&, std::shared_ptr<Pipe> pipe) { pipes.push_back(pipe); };
+        out.on_token_stream = [this](std::uint32_t key_id, const PublicKey& identity,
+                                     const std::shared_ptr<Pipe>&) {
+            token_holders.emplace_back(key_id, signer_.id_of(identity));
+        };
         return out;
     }
 
@@ -123,7 +137,7 @@ private:
 
 class TransportTest : public ::testing::Test {
 protected:
-    Node& node(NodeOptions options = {}) {
+    Node& node(const NodeOptions& options = {}) {
         nodes_.push_back(std::make_unique<Node>(loop, options));
         EXPECT_TRUE(nodes_.back()->started) << nodes_.back()->started.error().detail;
         return *nodes_.back();
