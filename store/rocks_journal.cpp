@@ -65,6 +65,7 @@ rocksdb::Options options(std::shared_ptr<Ear> ear = std::make_shared<Ear>()) {
     out.max_total_wal_size = 16U << 20U;
     out.target_file_size_base = 4U << 20U;  // what is merged to erase one row
     out.max_open_files = 64;
+    out.compression = rocksdb::kNoCompression;  // Encrypted values do not compress.
     return out;
 }
 
@@ -129,14 +130,18 @@ rocksdb::Slice slice(ByteView bytes) {
     return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
 }
 
+std::string cipher_name(Table table, const std::string& key) {
+    return std::string{kFamilies.at(static_cast<std::size_t>(table))} + "/" + key;
+}
+
 }  // namespace
 
 class RocksJournal::Impl {
 public:
     using Moment = std::chrono::steady_clock::time_point;
 
-    Impl(std::string path, std::chrono::milliseconds wipe_after)
-        : path_(std::move(path)), wipe_after_(wipe_after) {}
+    Impl(std::string path, std::chrono::milliseconds wipe_after, RowCipher cipher)
+        : path_(std::move(path)), wipe_after_(wipe_after), cipher_(std::move(cipher)) {}
 
     Impl(const Impl&) = delete;
     Impl& operator=(const Impl&) = delete;
@@ -167,9 +172,9 @@ public:
             const std::unique_ptr<rocksdb::Iterator> at{
                 db_->NewIterator(read, families_[table + 1])};
             for (at->SeekToFirst(); at->Valid(); at->Next()) {
-                const auto value = at->value();
-                rows.push_back({static_cast<Table>(table), at->key().ToString(),
-                                Blob{Bytes{value.data(), value.data() + value.size()}}});
+                auto row = decrypted(static_cast<Table>(table), at->key().ToString(), at->value());
+                if (!row) return fail(row.error());
+                rows.push_back(std::move(*row));
             }
             if (!at->status().ok()) return fail(describe(path_, at->status()));
         }
@@ -322,9 +327,22 @@ private:
     [[nodiscard]] std::optional<Row> as_it_was(const Row& row) const {
         std::string value;
         const auto status = db_->Get({}, family_of(row.table), row.key, &value);
-        if (status.ok()) return Row{row.table, row.key, to_blob(value)};
         if (status.IsNotFound()) return Row{row.table, row.key, std::nullopt};
-        return std::nullopt;
+        if (!status.ok()) return std::nullopt;
+        auto found = decrypted(row.table, row.key, value);
+        if (!found) return std::nullopt;
+        return std::move(*found);
+    }
+
+    [[nodiscard]] Result<Row> decrypted(Table table, const std::string& key,
+                                        const rocksdb::Slice& value) const {
+        Bytes stored{value.data(), value.data() + value.size()};
+        if (!cipher_.decrypt) return Row{table, key, Blob{std::move(stored)}};
+        auto clear = cipher_.decrypt(cipher_name(table, key), stored);
+        if (clear) return Row{table, key, Blob{std::move(*clear)}};
+        const Error& error = clear.error();
+        const char* what = error.code == Errc::Malformed ? " is damaged: " : " cannot be read: ";
+        return fail(error.code, path_ + what + error.detail);
     }
 
     [[nodiscard]] rocksdb::ColumnFamilyHandle* family_of(Table table) const {
@@ -334,7 +352,11 @@ private:
     void add(const Batch& batch, rocksdb::WriteBatch& all) const {
         for (const Row& row : batch) {
             auto* family = family_of(row.table);
-            if (row.value) {
+            if (row.value && cipher_.encrypt) {
+                const Bytes stored =
+                    cipher_.encrypt(cipher_name(row.table, row.key), row.value->view());
+                (void)all.Put(family, row.key, slice(stored));
+            } else if (row.value) {
                 (void)all.Put(family, row.key, slice(row.value->view()));
             } else {
                 (void)all.Delete(family, row.key);
@@ -344,6 +366,7 @@ private:
 
     std::string path_;
     std::chrono::milliseconds wipe_after_;
+    RowCipher cipher_;
     std::shared_ptr<Ear> ear_ = std::make_shared<Ear>();
     std::unique_ptr<rocksdb::DB> db_;
     std::vector<rocksdb::ColumnFamilyHandle*> families_;
@@ -358,10 +381,11 @@ private:
 };
 
 Result<std::unique_ptr<RocksJournal>> RocksJournal::open(const std::string& path,
-                                                         std::chrono::milliseconds wipe_after) {
+                                                         std::chrono::milliseconds wipe_after,
+                                                         RowCipher cipher) {
     if (const auto complete = check_complete(path); !complete) return fail(complete.error());
     if (const auto known = check_known(path); !known) return fail(known.error());
-    auto impl = std::make_unique<Impl>(path, wipe_after);
+    auto impl = std::make_unique<Impl>(path, wipe_after, std::move(cipher));
     if (const auto opened = impl->open(); !opened) return fail(opened.error());
     return std::unique_ptr<RocksJournal>{new RocksJournal{std::move(impl)}};
 }

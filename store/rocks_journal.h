@@ -17,17 +17,28 @@
 
 namespace shoal::store {
 
+// Encrypts the values of rows; their keys stay readable. `name` identifies the table and the key.
+// Without these functions, values are stored as they are.
+struct RowCipher {
+    std::function<Bytes(const std::string& name, ByteView clear)> encrypt{};
+    // Malformed: the value is damaged. No other error counts as damage.
+    std::function<Result<Bytes>(const std::string& name, ByteView stored)> decrypt{};
+};
+
 class RocksJournal {
 public:
     // Called once, on the journal's own thread: nothing if the batch is on disk, else why not.
     using Done = std::function<void(std::optional<std::string> refused)>;
+
+    static constexpr std::chrono::milliseconds kWipeAfter{20'000};
 
     // Opens the journal in `path`, or makes a new one if the folder is empty or missing. Errors:
     // Malformed (damaged, or files missing; says which), Refused (written by a newer shoal),
     // Conflict (another process has it open), Full, Io. Erased rows are gone from the files
     // `wipe_after` later.
     static Result<std::unique_ptr<RocksJournal>> open(
-        const std::string& path, std::chrono::milliseconds wipe_after = std::chrono::seconds{20});
+        const std::string& path, std::chrono::milliseconds wipe_after = kWipeAfter,
+        RowCipher cipher = {});
 
     RocksJournal(const RocksJournal&) = delete;
     RocksJournal& operator=(const RocksJournal&) = delete;

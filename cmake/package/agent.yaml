@@ -14,6 +14,7 @@ runtime: containerd
 # advertise: 192.0.2.1              # address at which other nodes reach this node, if it cannot be detected
 # bind: 192.0.2.1                   # default: all addresses
 # http: 127.0.0.1:7380              # also serve the API on TCP, with the token in /var/lib/shoal/api-token
+# disk-key: /etc/shoal/disk.key     # key that encrypts the data directory; default: /var/lib/shoal/disk.key
 # network: bridge                   # or host: all containers use the host's network
 # bridge-subnet: 10.210.4.0/24      # default: a subnet that no route uses
 # allow-forwarding: true            # let the host also forward traffic that is not from or to containers

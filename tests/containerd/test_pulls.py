@@ -12,6 +12,7 @@ import kernel
 import make_image
 import real_images
 from containerd_process import Containerd
+from data_files import decrypted_file
 from debian import PASSWORD, PASSWORDS, Registry
 from harness import ProcessTest, main, until
 
@@ -269,9 +270,8 @@ class Pulls(ProcessTest):
         a.start()
         self.all_see(others, a, "alive")
         until(lambda: other.cli("logout", host).code == 0, "all can be asked to forget it", *self.nodes)
-        for path in (os.path.join(node.data, "registry-logins") for node in self.nodes if node.name in keepers):
-            with open(path, encoding="utf-8") as file:
-                self.assertEqual(file.read().strip(), "{}")
+        for node in (node for node in self.nodes if node.name in keepers):
+            self.assertEqual(decrypted_file(node.data, "registry-logins").strip(), b"{}")
 
 
 if __name__ == "__main__":

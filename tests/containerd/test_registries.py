@@ -182,6 +182,8 @@ class LookUps(RegistryTest):
         with open(os.open(os.path.join(self.agent.data, "registry-logins"), os.O_WRONLY | os.O_CREAT, 0o600), "w",
                   encoding="utf-8") as file:
             json.dump({host: {"user": "ann", "password": "secret", "identity_token": ""}}, file)
+        self.agent.kill()
+        self.agent.start()  # The upgrade.
         self.ends(0, "pull", f"{host}/x:1")
 
     def test_under_sudo_the_login_of_the_invoking_user_is_found(self):

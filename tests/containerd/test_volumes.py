@@ -5,6 +5,7 @@ import os
 import subprocess
 
 from containerd_process import Containerd
+from data_files import clear_files_with
 from harness import ProcessTest, main, until
 
 IMAGE = os.environ["SHOAL_TEST_IMAGE"]
@@ -141,6 +142,8 @@ class Volumes(ProcessTest):
                      "tmpfs /memory tmpfs", "size=1024k"):
             self.says("files/web", what)
         self.assertNotIn("WRITTEN", self.agent.cli("logs", "files/web", "-q").out)
+        # The container has printed the secret, so its log is the only file that contains it.
+        self.assertEqual({path.split("/")[0] for path in clear_files_with(self.agent.data, b"of the secret")}, {"logs"})
         self.assertEqual(self.agent.cli("down", "-y", "-p", "files").code, 0)
         until(lambda: os.listdir(os.path.join(self.agent.dir, "files")) == [], "no file is left", self.agent)
 

@@ -1,6 +1,7 @@
-// Text a person pasted: join tokens, cluster.yaml, endpoints.
+// Text a person pasted: join tokens, cluster.yaml, endpoints. Also encrypted values on disk.
 #include "node/base/check.h"
 #include "node/host/identity/cluster_file.h"
+#include "node/host/identity/disk_key.h"
 #include "node/host/identity/token.h"
 #include "node/host/sys/address.h"
 
@@ -26,5 +27,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     if (file) SHOAL_CHECK(read_cluster_file(write_cluster_file(*file), 1, "x").has_value());
     const auto endpoint = parse_endpoint(text, 7373);
     if (endpoint) SHOAL_CHECK(parse_endpoint(to_string(*endpoint), 1) == *endpoint);
+    static const DiskKey disk_key{Secret{DiskKey::kBytes}, "disk.key"};
+    Bytes forged = disk_key.encrypt("name", ByteView{data, size});
+    SHOAL_CHECK(disk_key.decrypt("name", forged) == to_bytes(text));
+    forged.resize(8);  // The header, which names the key.
+    forged.insert(forged.end(), data, data + size);
+    SHOAL_CHECK(!disk_key.decrypt("other", forged).has_value());
     return 0;
 }

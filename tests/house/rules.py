@@ -40,6 +40,7 @@ AT_A_START = """
     containerd/helper_files.cpp containerd/make_containerd_runtime.cpp containerd/parting.cpp daemon/agent_main.cpp
     core/journal.cpp core/node.cpp daemon/options_file.cpp http/unix_socket.cpp identity/data_directory.cpp
     sys/files.cpp sys/files.h identity/migration.cpp identity/token.cpp identity/unfinished.cpp
+    identity/disk_encryption.cpp identity/disk_key.cpp identity/disk_key.h
     net/advertise.cpp network/program.cpp network/wire.cpp oci/cgroup_parent.cpp""".split()
 # Files that no disk has: /proc, /sys, /dev, /run. Or a path as a text.
 IN_MEMORY = """
@@ -54,7 +55,8 @@ TOUCHES_FILES = {f"node/host/{name}" for name in ON_A_THREAD + AT_A_START + IN_M
 _FILE_WORK = re.compile(
     r"std::(filesystem|[io]?fstream)\b|\bfs::\w+\(|(?<!\w)::(access|chmod|chown|fdatasync|fstatat|fsync|ftruncate|link"
     r"|lstat|mkdir|mkfifo|mount|open|openat|opendir|pread|pwrite|readlink|rename|rmdir|stat|statfs|statvfs|symlink"
-    r"|truncate|umount2|unlink|utimensat)\(|\b(read_private|write_private|read_small)_file\(|\bsync_directory\(")
+    r"|truncate|umount2|unlink|utimensat)\(|\b(read_private|write_private|read_small)_file\(|\bsync_directory\("
+    r"|\b(read|write)_encrypted_file\(")
 
 _NO_REGISTRY = "no host name of a registry"
 _WORDS = {  # Spelt in halves, so that this file keeps its own rules.

@@ -1,6 +1,5 @@
 """What a registry holds of values that are written again and again, and of those that are deleted."""
-import os
-
+from data_files import readable_files_with
 from harness import ProcessTest, main, until
 
 PASSWORD = "8c1fQe0zT7pLw3"
@@ -9,18 +8,8 @@ SECRET_JOB = (b"services:\n  web:\n    image: example/web\n    restart: always\n
 
 
 def files_with(node, text):
-    """Of its data directory, by which one of its passwords could be read."""
-    found = []
-    for folder, _, names in os.walk(node.data):
-        for name in names:
-            path = os.path.join(folder, name)
-            try:
-                with open(path, "rb") as file:
-                    if text.encode() in file.read():
-                        found.append(os.path.relpath(path, node.data))
-            except FileNotFoundError:  # RocksDB has merged it.
-                pass
-    return found
+    """The files of its data directory from which the text can be read, given the disk key."""
+    return readable_files_with(node.data, text.encode())
 
 
 def memory(node):

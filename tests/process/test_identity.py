@@ -58,7 +58,8 @@ class Identity(ProcessTest):
         a, clone = self.node("a").start(), self.node("clone")
         self.assertEqual(a.cli("init").code, 0)
         os.mkdir(clone.data, 0o700)
-        shutil.copy2(os.path.join(a.data, "identity.key"), clone.data)
+        for name in ("identity.key", "disk.key"):
+            shutil.copy2(os.path.join(a.data, name), clone.data)
         clone.start()
         ran = clone.cli("join", a.address, "--token-file", "-", stdin=self.token_of(a).encode())
         self.assertEqual(ran.code, 1, ran)
@@ -104,7 +105,7 @@ class Identity(ProcessTest):
         with open(key, "r+b") as file:
             file.truncate(7)
         said = self.refuses(a)
-        self.assertIn(f"{key} is damaged: 7 bytes instead of 32", said)
+        self.assertIn(f"{key} is damaged: 7 bytes instead of 80", said)
         self.assertIn("backup", said)
 
     def test_a_missing_cluster_key_is_refused_with_what_to_do(self):

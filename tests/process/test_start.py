@@ -8,8 +8,8 @@ from harness import DEADLINE, SHOAL, ProcessTest, main
 
 
 class Start(ProcessTest):
-    def founded(self, name):
-        node = self.node(name).start()
+    def founded(self, name, *flags):
+        node = self.node(name, flags=flags).start()
         ran = node.cli("init")
         self.assertEqual(ran.code, 0, ran)
         return node
@@ -74,7 +74,7 @@ class Start(ProcessTest):
         path = os.path.join(a.data, "cluster.yaml")
         with open(path, encoding="utf-8") as file:
             text = file.read()
-        newer = text.replace("format: 1\n", "format: 7\n").replace("needs: 0.1.0\n", "needs: 3.2.1\n")
+        newer = text.replace("format: 2\n", "format: 7\n").replace("needs: 0.3.0\n", "needs: 3.2.1\n")
         self.assertNotEqual(newer, text)
         with open(path, "w", encoding="utf-8") as file:
             file.write(newer)
@@ -105,7 +105,7 @@ class Start(ProcessTest):
         self.assertIsNone(self.job(other, "ours"))
 
     def test_a_cluster_file_of_another_cluster_is_refused_with_both_named(self):
-        a, other = self.founded("a"), self.founded("other")
+        a, other = (self.founded(name, "--disk-key", os.path.join(self.root, "key")) for name in ("a", "other"))
         ids = [n.api("GET", "/v1/status")[1]["cluster"] for n in (a, other)]
         a.kill()
         for name in ("cluster.yaml", "cluster.key"):

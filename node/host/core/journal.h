@@ -5,6 +5,7 @@
 #include "node/base/journal.h"
 #include "node/base/result.h"
 #include "node/base/time.h"
+#include "node/host/identity/disk_key.h"
 #include "store/rocks_journal.h"
 
 #include <map>
@@ -20,7 +21,13 @@ struct Journal {
 };
 
 // A damaged journal is set aside as PATH.damaged-DATE, never deleted, and an empty one takes its
-// place. Nothing is touched if this one is in use, of a newer shoal, or cannot be read now.
-[[nodiscard]] Result<Journal> open_journal(const std::string& path, WallTime now);
+// place. Nothing is touched if this one is in use, of a newer shoal, encrypted with another key, or
+// cannot be read now.
+[[nodiscard]] Result<Journal> open_journal(const std::string& path, const SharedDiskKey& key,
+                                           WallTime now);
+
+// Replaces an unencrypted database with an encrypted one, in new files. Damaged databases cannot be
+// encrypted and are deleted. The caller has a backup of all of them, and restores it on a failure.
+[[nodiscard]] Result<void> encrypt_journal(const std::string& path, const SharedDiskKey& key);
 
 }  // namespace shoal::host

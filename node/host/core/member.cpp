@@ -60,7 +60,7 @@ Result<void> Member::open(const Secret& key) {
     if (auto listening = peers_->start(); !listening) return listening;
     auto able = containers_->open();
     if (!able && !birth_.returns) return able;
-    auto journal = open_journal(birth_.state_path, clock_.wall());
+    auto journal = open_journal(birth_.state_path, birth_.disk_key, clock_.wall());
     if (!journal) return fail(journal.error());
     journal_ = std::move(journal->file);
     for (const auto& [about, text] : journal->remarks) {
@@ -114,7 +114,8 @@ void Member::make_parts(const Secret& key, std::uint64_t boot) {
                           .oldest_write = [this] { return journal_->waiting_since(); }});
 
     images_ = std::make_unique<MemberImages>(
-        loop_, birth_.spool_path, birth_.data_dir,
+        loop_, birth_.spool_path,
+        images::Logins{birth_.data_dir + "/registry-logins", birth_.disk_key},
         MemberImages::Dependencies{*peers_, *space_, birth_.disks, view, feed});
 
     Containers::World world{.feed = feed,

@@ -5,6 +5,7 @@
 #include "node/host/core/event_log.h"
 #include "node/host/core/reporter.h"
 #include "node/host/core/sight.h"
+#include "node/host/identity/disk_key.h"
 #include "node/host/identity/sodium_signer.h"
 #include "node/host/runtime/runtime.h"
 #include "node/host/sys/clock.h"
@@ -52,6 +53,7 @@ public:
         placement::NodeFacts facts{};
         std::map<std::string, std::string> environment{};  // of containers that do not set it
         std::shared_ptr<Disks> disks{};  // of this member and its containers; ends with it
+        SharedDiskKey disk_key{};
     };
 
     struct Events {

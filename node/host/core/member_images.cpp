@@ -19,12 +19,12 @@ constexpr std::chrono::minutes kIdleBlobsWhenShort{15};  // of space; longer tha
 
 }  // namespace
 
-MemberImages::MemberImages(asio::io_context& loop, std::string spool_path,
-                           const std::string& data_dir, Dependencies dependencies)
+MemberImages::MemberImages(asio::io_context& loop, std::string spool_path, images::Logins logins,
+                           Dependencies dependencies)
     : loop_(loop),
       spool_path_(std::move(spool_path)),
       dependencies_(std::move(dependencies)),
-      supply_(loop, spool_path_, images::Logins{data_dir + "/registry-logins"}, supply_world()),
+      supply_(loop, spool_path_, std::move(logins), supply_world()),
       tidying_(loop) {}
 
 images::Supply::World MemberImages::supply_world() {

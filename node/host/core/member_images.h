@@ -4,6 +4,7 @@
 #include "node/host/core/peers.h"
 #include "node/host/core/space_watch.h"
 #include "node/host/images/keeper.h"
+#include "node/host/images/logins.h"
 #include "node/host/images/supply.h"
 #include "node/host/runtime/runtime.h"
 #include "node/host/sys/alarm.h"
@@ -27,7 +28,7 @@ public:
         std::function<void(agent::Input)> feed{};
     };
 
-    MemberImages(asio::io_context& loop, std::string spool_path, const std::string& data_dir,
+    MemberImages(asio::io_context& loop, std::string spool_path, images::Logins logins,
                  Dependencies dependencies);
 
     // The runtime has become available. It must outlive this object.

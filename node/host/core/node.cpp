@@ -1,6 +1,7 @@
 #include "node/host/core/node.h"
 
 #include "node/api/quantities.h"
+#include "node/host/core/journal.h"
 #include "node/host/core/own_address.h"
 #include "node/host/core/peers.h"
 #include "node/host/core/seeds.h"
@@ -54,7 +55,7 @@ Node::Node(asio::io_context& loop, const Clock& clock, AgentOptions options,
 Result<std::unique_ptr<Node>> Node::open(asio::io_context& loop, const Clock& clock,
                                          AgentOptions options, MakeRuntime make_containerd,
                                          Events events) {
-    auto data = DataDirectory::open(options.data_dir);
+    auto data = DataDirectory::open(options.data_dir, {options.disk_key, encrypt_journal});
     if (!data) return fail(data.error());
     if (const auto& migrated = data->migrated()) {
         spdlog::info(
@@ -63,6 +64,9 @@ Result<std::unique_ptr<Node>> Node::open(asio::io_context& loop, const Clock& cl
             data->path(), migrated->from, migrated->to, migrated->backup);
     }
     if (!data->finished().empty()) spdlog::warn("{}", data->finished());
+    if (!options.record.empty()) {
+        spdlog::warn("the recording {} is not encrypted, and will contain secrets", options.record);
+    }
     auto membership = data->membership();
     if (!membership) return fail(membership.error());
     const bool nameless = membership->has_value() && !data->has_identity();
@@ -113,6 +117,8 @@ Result<void> Node::become_member(Membership membership, std::vector<std::string>
     auto signer = data_.identity();
     if (!signer) return fail(signer.error());
     signer_ = std::move(*signer);
+    const auto disk_key = data_.disk_key();
+    if (!disk_key) return fail(disk_key.error());
     Member::Birth birth{.state_path = data_.journal_path(),
                         .data_dir = data_.path(),
                         .spool_path = data_.spool_path(),
@@ -126,7 +132,8 @@ Result<void> Node::become_member(Membership membership, std::vector<std::string>
                         .seeds = std::move(seeds),
                         .facts = facts(),
                         .environment = options_.container_environment,
-                        .disks = std::make_shared<Disks>(loop_.get_executor())};
+                        .disks = std::make_shared<Disks>(loop_.get_executor()),
+                        .disk_key = *disk_key};
     birth.make_runtime = runtime_maker(membership.cluster, birth.disks);
     auto member = Member::start(
         {loop_, clock_, *signer_, log_}, std::move(birth), membership.key,

@@ -71,6 +71,16 @@ public:
     // Only while the node is in a cluster.
     [[nodiscard]] const Secret& cluster_key() const { return membership_.value().key; }
 
+    // The unencrypted backups that migrations of the data directory have left.
+    [[nodiscard]] const std::vector<std::string>& format_backups() const {
+        return data_.format_backups();
+    }
+
+    // Deletes them, after which the node cannot be downgraded. Returns their paths.
+    [[nodiscard]] Result<std::vector<std::string>> delete_format_backups() {
+        return data_.delete_format_backups();
+    }
+
     [[nodiscard]] bool leaving() const { return leaving_; }
 
     [[nodiscard]] const AgentOptions& options() const { return options_; }

@@ -191,6 +191,9 @@ const std::vector<Entry>& entries() {
         {{"data-dir", "DIR",
           "directory for this node's identity and data (default /var/lib/shoal)"},
          text(&AgentOptions::data_dir)},
+        {{"disk-key", "FILE",
+          "key that encrypts this node's data (default: disk.key in the data directory)"},
+         text(&AgentOptions::disk_key)},
         {{"socket", "PATH", "the UNIX socket of the API (default /run/shoal/shoal.sock)"},
          text(&AgentOptions::socket)},
         {{"bind", "ADDRESS", "address to listen on and to connect from (default: all addresses)"},
@@ -320,6 +323,7 @@ std::string print_config(const AgentOptions& options) {
         if (!values.empty()) out << YAML::Key << word << YAML::Value << values;
     };
     line("data-dir", options.data_dir);
+    line("disk-key", options.disk_key);
     line("socket", options.socket);
     line("bind", options.bind);
     line("advertise", options.advertise);

@@ -23,7 +23,7 @@ constexpr const char* kClusterKey = "cluster.key";
 constexpr const char* kLock = "lock";
 // Raise together with DataDirectory::kFormat, and add a step to format_plan: the first shoal that
 // reads that format.
-constexpr const char* kNeeds = "0.1.0";
+constexpr const char* kNeeds = "0.3.0";
 
 Result<void> make_private_directory(const std::string& path) {
     std::error_code error;
@@ -78,23 +78,30 @@ constexpr const char* kWithoutIdentity =
 constexpr const char* kWithoutClusterKey =
     "; restore it from a backup, or delete cluster.yaml and join again with a token";
 
-Result<Secret> read_key(const std::string& path, std::size_t size, const char* remedy) {
-    auto text = read_private_file(path, kClusterFileMax);
-    if (!text && text.error().code == Errc::NotFound) {
-        return fail(Errc::NotFound, path + " is missing" + remedy);
-    }
-    if (!text) return fail(text.error());
-    if (text->size() != size) {
-        const auto found = text->size();
-        wipe(*text);
+Result<Secret> read_key(const DiskEncryption& encryption, const std::string& path, std::size_t size,
+                        const char* remedy) {
+    if (!exists(path)) return fail(Errc::NotFound, path + " is missing" + remedy);
+    std::error_code error;
+    const auto found = std::filesystem::file_size(path, error);
+    if (error) return fail(Errc::Io, "reading " + path + ": " + error.message());
+    if (found != size + DiskKey::kOverhead) {
         return fail(Errc::Malformed, path + " is damaged: " + std::to_string(found) +
-                                         " bytes instead of " + std::to_string(size) + remedy);
+                                         " bytes instead of " +
+                                         std::to_string(size + DiskKey::kOverhead) + remedy);
     }
-    Bytes bytes{text->begin(), text->end()};
-    wipe(*text);
-    Secret key{ByteView{bytes}};
-    wipe(bytes);
+    const auto disk_key = encryption.existing_key();
+    if (!disk_key) return fail(disk_key.error());
+    auto bytes = read_encrypted_file(**disk_key, path, size);
+    if (!bytes) return fail(bytes.error().code, bytes.error().detail + remedy);
+    Secret key{ByteView{*bytes}};
+    wipe(*bytes);
     return key;
+}
+
+Result<void> write_key(DiskEncryption& encryption, const std::string& path, const Secret& key) {
+    const auto disk_key = encryption.key();
+    if (!disk_key) return fail(disk_key.error());
+    return write_encrypted_file(**disk_key, path, key.view());
 }
 
 std::string called(const ClusterId& id, const std::string& name) {
@@ -103,7 +110,7 @@ std::string called(const ClusterId& id, const std::string& name) {
 
 }  // namespace
 
-Result<DataDirectory> DataDirectory::open(const std::string& path) {
+Result<DataDirectory> DataDirectory::open(const std::string& path, const DiskOptions& options) {
     std::string clean = path;
     while (clean.size() > 1 && clean.back() == '/') {
         clean.pop_back();
@@ -113,10 +120,30 @@ Result<DataDirectory> DataDirectory::open(const std::string& path) {
     if (!lock) return fail(lock.error());
     DataDirectory out{std::move(clean), *lock};
     if (const auto tidy = out.finish(); !tidy) return fail(tidy.error());
-    auto migrated = migrate(out.path_, format_plan());
+    auto encryption = DiskEncryption::open(out.path_, options.key_file);
+    if (!encryption) return fail(encryption.error());
+    out.encryption_ = std::move(*encryption);
+    const auto encrypt = [&](const std::string& /*directory*/) {
+        return out.encryption_.migrate_format_1(options.encrypt_database);
+    };
+    auto migrated = migrate(out.path_, format_plan(encrypt));
     if (!migrated) return fail(migrated.error());
     out.migrated_ = std::move(*migrated);
+    if (const auto done = out.encryption_.encrypt_clear_files(); !done) return fail(done.error());
+    out.backups_ = backups(out.path_);
     return out;
+}
+
+Result<std::vector<std::string>> DataDirectory::delete_format_backups() {
+    auto found = backups(path_);
+    for (const auto& backup : found) {
+        std::error_code error;
+        std::filesystem::remove_all(backup, error);
+        if (error) return fail(Errc::Io, "deleting " + backup + ": " + error.message());
+    }
+    if (const auto synced = sync_directory(path_); !synced) return fail(synced.error());
+    backups_.clear();
+    return found;
 }
 
 bool DataDirectory::has_identity() const {
@@ -127,11 +154,11 @@ Result<SodiumSigner> DataDirectory::identity() {
     const auto path = file(kIdentity);
     if (!exists(path)) {
         const auto seed = Secret::random(SodiumSigner::kSeedBytes);
-        if (auto written = write_private_file(path, seed.view()); !written) {
+        if (auto written = write_key(encryption_, path, seed); !written) {
             return fail(written.error());
         }
     }
-    const auto seed = read_key(path, SodiumSigner::kSeedBytes, kWithoutIdentity);
+    const auto seed = read_key(encryption_, path, SodiumSigner::kSeedBytes, kWithoutIdentity);
     if (!seed) return fail(seed.error());
     return SodiumSigner::from_seed(*seed);
 }
@@ -143,7 +170,7 @@ Result<std::optional<Membership>> DataDirectory::membership() const {
     if (!text) return fail(text.error());
     auto read = read_cluster_file(*text, kFormat, path);
     if (!read) return fail(read.error());
-    auto key = read_key(file(kClusterKey), kClusterKeyBytes, kWithoutClusterKey);
+    auto key = read_key(encryption_, file(kClusterKey), kClusterKeyBytes, kWithoutClusterKey);
     if (!key) return fail(key.error());
     return std::optional<Membership>{
         Membership{read->cluster, std::move(read->name), std::move(*key)}};
@@ -204,7 +231,7 @@ Result<void> DataDirectory::enter(const Membership& membership) {
         }
         return {};
     }
-    if (auto written = write_private_file(file(kClusterKey), membership.key.view()); !written) {
+    if (auto written = write_key(encryption_, file(kClusterKey), membership.key); !written) {
         return written;
     }
     const auto text = write_cluster_file({kFormat, kNeeds, membership.cluster, membership.name});
@@ -242,6 +269,8 @@ std::vector<std::string> DataDirectory::belongings() const {
     for (auto& path : backups(path_)) {
         out.push_back(std::move(path));
     }
+    // The key goes last, so that an interrupted reset leaves no encrypted file without it.
+    if (exists(file(kDiskKeyFile))) out.push_back(file(kDiskKeyFile));
     return out;
 }
 
@@ -254,16 +283,19 @@ Result<std::vector<std::string>> DataDirectory::reset() {
         std::error_code error;
         std::filesystem::remove_all(path, error);
         if (error) return fail(Errc::Io, "deleting " + path + ": " + error.message());
+        if (path == file(kDiskKeyFile)) encryption_.forget_deleted_key();
         if (auto synced = sync_directory(path_); !synced) return fail(synced.error());
     }
+    backups_.clear();
     for (const auto what : {Doing::Entering, Doing::Leaving, Doing::Resetting}) {
         if (const auto gone = forget_doing(path_, what); !gone) return fail(gone.error());
     }
     return found;
 }
 
-const FormatPlan& format_plan() {
-    static const FormatPlan plan{.newest = DataDirectory::kFormat, .needs = kNeeds, .steps = {}};
+FormatPlan format_plan(std::function<Result<void>(const std::string&)> encrypt) {
+    FormatPlan plan{.newest = DataDirectory::kFormat, .needs = kNeeds, .steps = {}};
+    plan.steps.push_back({1, "encrypts the keys and the database", std::move(encrypt)});
     return plan;
 }
 

@@ -2,6 +2,7 @@
 //
 //     DIR/            0700
 //       lock          held by the one agent that uses DIR
+//       disk.key      0600, unless it is kept elsewhere; encrypts the other keys and the journal
 //       identity.key  0600, the seed of the node's Ed25519 key; who this node is
 //       cluster.yaml  0600, which cluster it belongs to and in which format DIR is written
 //       cluster.key   0600, the cluster's secret
@@ -16,6 +17,7 @@
 
 #include "node/base/id.h"
 #include "node/base/result.h"
+#include "node/host/identity/disk_encryption.h"
 #include "node/host/identity/migration.h"
 #include "node/host/identity/sodium_signer.h"
 #include "node/host/sys/secret.h"
@@ -36,12 +38,12 @@ struct Membership {
 class DataDirectory {
 public:
     // The format this shoal writes; a directory of a newer one is refused, an older one migrated.
-    static constexpr unsigned kFormat = 1;
+    static constexpr unsigned kFormat = 2;
 
     // Creates the directory if there is none, checks its owner and mode, locks it for as long as
     // the object lives, and brings it to this format. Conflict: another agent holds the lock (named
-    // by its process id). Refused: written by a newer shoal.
-    static Result<DataDirectory> open(const std::string& path);
+    // by its process id). Refused: written by a newer shoal, or the disk key is missing or wrong.
+    static Result<DataDirectory> open(const std::string& path, const DiskOptions& options = {});
 
     [[nodiscard]] const std::string& path() const { return path_; }
 
@@ -49,6 +51,15 @@ public:
 
     // What `open` had to do to an older one.
     [[nodiscard]] const std::optional<Migrated>& migrated() const { return migrated_; }
+
+    // The backups of migrations that existed when the directory was opened.
+    [[nodiscard]] const std::vector<std::string>& format_backups() const { return backups_; }
+
+    // Deletes all backups of migrations, and returns their paths.
+    [[nodiscard]] Result<std::vector<std::string>> delete_format_backups();
+
+    // The key for everything secret in this directory. Made on first use.
+    [[nodiscard]] Result<SharedDiskKey> disk_key() { return encryption_.key(); }
 
     // What `open` finished or undid of what an earlier process had begun; empty: nothing.
     [[nodiscard]] const std::string& finished() const { return finished_; }
@@ -106,6 +117,8 @@ private:
     os::Descriptor lock_;
     std::optional<Migrated> migrated_{};
     std::string finished_{};
+    DiskEncryption encryption_{};
+    std::vector<std::string> backups_{};
 };
 
 // A new cluster with a fresh id and key.

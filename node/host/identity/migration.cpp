@@ -27,8 +27,8 @@ Error failed_at(const std::string& doing, const std::error_code& error) {
 // What a format describes: copied, and put back. Anything else in the directory is never touched,
 // above all not what containers keep and wrote. A step that changes more names it here.
 bool travels(const std::string& name) {
-    constexpr const char* kDescribed[] = {kClusterFile, "cluster.key", "identity.key",
-                                          "state",      "api-token",   "bridge-subnet"};
+    constexpr const char* kDescribed[] = {kClusterFile, "cluster.key",   "identity.key",   "state",
+                                          "api-token",  "bridge-subnet", "registry-logins"};
     return std::any_of(std::begin(kDescribed), std::end(kDescribed),
                        [&](const char* described) { return name == described; });
 }

@@ -27,9 +27,9 @@ struct FormatPlan {
     std::vector<MigrationStep> steps{};  // one for each format older than `newest` that is known
 };
 
-// The formats that this version of shoal reads, and the steps between them. There are no steps yet:
-// format 1 is the first.
-[[nodiscard]] const FormatPlan& format_plan();
+// The formats that this version of shoal reads, and the steps between them. `encrypt` is the step
+// from format 1 to format 2.
+[[nodiscard]] FormatPlan format_plan(std::function<Result<void>(const std::string&)> encrypt);
 
 struct Migrated {
     unsigned from = 0;

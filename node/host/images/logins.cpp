@@ -21,9 +21,13 @@ std::string text(const json& login, const char* key) {
 
 Result<Logins::ByHost> Logins::all() const {
     if (!exists(path_)) return ByHost{};
-    const auto read = read_private_file(path_, kFileMax);
-    if (!read) return fail(read.error());
-    const auto parsed = json::parse(*read, nullptr, false);
+    const auto read = read_encrypted_file(*key_, path_, kFileMax);
+    if (!read) {
+        const Errc code = read.error().code;
+        const bool unusable = code == Errc::Malformed || code == Errc::Refused;
+        return fail(code, read.error().detail + (unusable ? "; remove it and log in again" : ""));
+    }
+    const auto parsed = json::parse(to_text(*read), nullptr, false);
     if (!parsed.is_object()) {
         return fail(Errc::Malformed, path_ + " is not a JSON object; remove it and log in again");
     }
@@ -59,7 +63,7 @@ Result<void> Logins::write(const ByHost& logins) const {
     }
     // Passwords may be in any encoding.
     const auto content = out.dump(2, ' ', false, json::error_handler_t::replace) + "\n";
-    return write_private_file(path_, to_bytes(content));
+    return write_encrypted_file(*key_, path_, to_bytes(content));
 }
 
 }  // namespace shoal::host::images

@@ -1,12 +1,14 @@
-// Logins at registries that somebody asked this node to keep: in a file that its user alone reads,
-// and never in what nodes replicate.
+// Logins at registries that somebody asked this node to keep: in a file that is encrypted with the
+// disk key, and never in what nodes replicate.
 #pragma once
 
 #include "node/base/result.h"
+#include "node/host/identity/disk_key.h"
 #include "node/host/registry/registry.h"
 
 #include <map>
 #include <string>
+#include <utility>
 
 namespace shoal::host::images {
 
@@ -20,9 +22,9 @@ public:
     using ByHost = std::map<std::string, KeptLogin>;
 
     // A file that is not there yet holds none.
-    explicit Logins(std::string path) : path_(std::move(path)) {}
+    Logins(std::string path, SharedDiskKey key) : path_(std::move(path)), key_(std::move(key)) {}
 
-    // Denied, Malformed, Io: the file cannot be used, and what puts it right.
+    // Denied, Malformed, Refused, Io: the file cannot be used, and what puts it right.
     [[nodiscard]] Result<ByHost> all() const;
     [[nodiscard]] Result<void> keep(const std::string& host, const KeptLogin& login);
     [[nodiscard]] Result<void> forget(const std::string& host);
@@ -31,6 +33,7 @@ private:
     [[nodiscard]] Result<void> write(const ByHost& logins) const;
 
     std::string path_;
+    SharedDiskKey key_;
 };
 
 }  // namespace shoal::host::images

@@ -266,17 +266,20 @@ TEST_F(DataDirectoryTest, KeepsTheIdentityItMade) {
 TEST_F(DataDirectoryTest, RefusesAKeyOthersCanRead) {
     ASSERT_TRUE(open().identity());
     ASSERT_EQ(::chmod((path + "/identity.key").c_str(), 0644), 0);
-    const auto identity = open().identity();
-    ASSERT_FALSE(identity);
-    EXPECT_THAT(identity.error().detail, HasSubstr("chmod 600 " + path + "/identity.key"));
+    const auto opened = DataDirectory::open(path);
+    ASSERT_FALSE(opened);
+    EXPECT_THAT(opened.error().detail, HasSubstr("chmod 600 " + path + "/identity.key"));
 }
 
 TEST_F(DataDirectoryTest, RefusesADamagedKeyInsteadOfMakingAnother) {
     ASSERT_TRUE(open().identity());
-    std::filesystem::resize_file(path + "/identity.key", 7);
-    const auto identity = open().identity();
-    ASSERT_FALSE(identity);
-    EXPECT_THAT(identity.error().detail, HasSubstr("is damaged: 7 bytes instead of 32"));
+    for (const unsigned size : {32U, 7U}) {  // An unencrypted key has 32 bytes.
+        std::filesystem::resize_file(path + "/identity.key", size);
+        const auto identity = open().identity();
+        ASSERT_FALSE(identity);
+        EXPECT_THAT(identity.error().detail,
+                    HasSubstr("is damaged: " + std::to_string(size) + " bytes instead of 80"));
+    }
 }
 
 TEST_F(DataDirectoryTest, RemembersItsCluster) {
@@ -344,7 +347,7 @@ TEST_F(DataDirectoryTest, ResetsToNothingAndSaysWhatItDeleted) {
     ASSERT_TRUE(deleted);
     EXPECT_EQ(*deleted, expected);
     EXPECT_THAT(*deleted, ElementsAre(path + "/cluster.yaml", path + "/cluster.key",
-                                      path + "/state", path + "/identity.key"));
+                                      path + "/state", path + "/identity.key", path + "/disk.key"));
     EXPECT_TRUE(directory.belongings().empty());
     EXPECT_FALSE(directory.membership()->has_value());
 }

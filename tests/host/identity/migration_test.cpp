@@ -174,7 +174,6 @@ TEST_F(MigrationTest, CutShortAfterTheNumberItIsDone) {
 
 TEST_F(MigrationTest, LeavesNoKeysInBackupsAfterAReset) {
     ASSERT_TRUE(migrate(path, {2, "0.2.0", {appends(1)}}));
-    write("cluster.yaml", write_cluster_file({1, "0.1.0", {1, 2}, "home"}));
     ASSERT_EQ(::chmod(path.c_str(), 0700), 0);
     auto directory = DataDirectory::open(path);
     ASSERT_TRUE(directory) << directory.error().detail;
@@ -184,8 +183,21 @@ TEST_F(MigrationTest, LeavesNoKeysInBackupsAfterAReset) {
     EXPECT_FALSE(exists(path + "/backup-format-1"));
 }
 
+TEST_F(MigrationTest, DeletesTheBackupsOnRequestAndNothingElse) {
+    ASSERT_TRUE(migrate(path, {2, "0.2.0", {appends(1)}}));
+    ASSERT_EQ(::chmod(path.c_str(), 0700), 0);
+    auto directory = DataDirectory::open(path);
+    ASSERT_TRUE(directory) << directory.error().detail;
+    EXPECT_THAT(directory->format_backups(), ElementsAre(path + "/backup-format-1"));
+    EXPECT_THAT(directory->delete_format_backups().value(), ElementsAre(path + "/backup-format-1"));
+    EXPECT_TRUE(directory->format_backups().empty());
+    EXPECT_FALSE(exists(path + "/backup-format-1"));
+    EXPECT_EQ(read("state/db/MANIFEST"), "one+1");
+    EXPECT_TRUE(directory->delete_format_backups().value().empty());
+}
+
 TEST(FormatPlan, HasAStepForEveryFormatThereEverWas) {
-    const auto& plan = format_plan();
+    const auto plan = format_plan({});
     EXPECT_EQ(plan.newest, DataDirectory::kFormat);
     EXPECT_EQ(plan.steps.size(), DataDirectory::kFormat - 1U);
 }

@@ -47,6 +47,11 @@ json view_status(const Node& node, const Features& features) {
     out["absent"] = view_absent(member->sight());
     out["network"] = view_network(member->sight());
     out["warnings"] = features.warnings(*member);
+    for (const auto& backup : node.format_backups()) {
+        out["warnings"].push_back(backup +
+                                  " holds unencrypted keys and secrets from before the upgrade; "
+                                  "once no downgrade is planned, delete it and restart the agent");
+    }
     out["lone_images"] = view_lone_images(cluster);
     add_totals(cluster, out);
     // Among others, whatever the last try found is history.

@@ -1,0 +1,139 @@
+"""The data directories of the releases are migrated to format 2, whenever the agent is killed, and can go back."""
+import itertools
+import os
+import shutil
+import signal
+
+import releases
+import version_fixtures
+from data_files import clear_files_with, contents, decrypted_file
+from harness import AGENT, DEADLINE, SHOAL, ProcessTest, main, until
+
+LOGINS = b'{"registry.example": {"user": "ann", "password": "pw-4c1f9e07", "identity_token": ""}}\n'
+BACKUP = "backup-format-1"
+
+
+class Migration:
+    """What holds for the data directory of every release."""
+    VERSION = None
+
+    def unpacked(self, node):
+        """Replaces the node's data with that of the release, with a login and a damaged database."""
+        shutil.rmtree(node.data, ignore_errors=True)
+        self.held, _ = version_fixtures.unpack(self.VERSION, node.dir)
+        self.held["running"] = [tuple(one) for one in self.held["running"]]
+        with open(os.open(os.path.join(node.data, "registry-logins"), os.O_WRONLY | os.O_CREAT, 0o600), "wb") as file:
+            file.write(LOGINS)
+        os.mkdir(os.path.join(node.data, "state/db.damaged-2026-01-01"))
+        shutil.copy(os.path.join(node.data, "state/db/000004.log"), node.data + "/state/db.damaged-2026-01-01")
+        self.original = {path: data for path, data in contents(node.data).items()
+                         if not path.startswith(("lock", "logs", "volumes"))}
+        self.secrets = [b"hunter2", b"pw-4c1f9e07", self.original["identity.key"], self.original["cluster.key"]]
+        self.assertIn("state/db/000004.log", clear_files_with(node.data, b"hunter2"))
+        return node
+
+    def holds_everything(self, node):
+        until(lambda: version_fixtures.held_by(node) == self.held, f"it holds {self.held}", node)
+
+    def is_encrypted(self, node):
+        self.assertEqual([path for path in clear_files_with(node.data, *self.secrets) if not path.startswith(BACKUP)],
+                         [])
+        self.assertEqual(contents(os.path.join(node.data, BACKUP)), self.original)
+
+    def killed_at(self, node, step):
+        """Starts the agent, which is killed after that step. It is the program without sanitizers."""
+        node.program = SHOAL
+        node.start(wait=False, env={"LD_PRELOAD": os.environ["SHOAL_KILL_AT_STEP"], "KILL_AT_STEP": str(step)})
+        self.assertEqual(node.process.wait(DEADLINE), -signal.SIGKILL, node.read_log())
+        node.kill()
+
+    def test_a_kill_at_any_step_loses_nothing_and_leaves_nothing_unencrypted(self):
+        a = self.node("a")
+        for step in itertools.count(1):
+            self.killed_at(self.unpacked(a), step)
+            left = contents(a.data)
+            if "migrating" in left and "cluster.yaml" not in left:
+                self.killed_at(a, 1 + step % 16)  # The restore of the backup is interrupted too.
+            a.start(env={"LD_PRELOAD": os.environ["SHOAL_KILL_AT_STEP"]})
+            with self.subTest(step=step):
+                self.assertEqual(a.api("GET", "/v1/status")[1]["id"], self.held["id"])
+                self.assertEqual({job["name"]: job["image"] for job in a.api("GET", "/v1/jobs")[1]}, self.held["jobs"])
+                self.assertEqual(a.api("GET", "/v1/kv/greeting")[1]["value"], "hello")
+                self.assertEqual(decrypted_file(a.data, "registry-logins"), LOGINS)
+                self.is_encrypted(a)
+            a.kill()
+            if "migrating" not in left and b"format: 2\n" in left["cluster.yaml"]:
+                break
+        self.assertGreater(step, 20, "the library sees the steps")
+
+    def test_the_release_runs_again_from_the_backup(self):
+        a = self.unpacked(self.node("a")).start()
+        backup = os.path.join(a.data, BACKUP)
+        self.holds_everything(a)
+        self.is_encrypted(a)
+        self.shows(a, ["status"], f"{backup} holds unencrypted keys and secrets")
+        self.assertEqual(a.terminate(), 0)
+        a.program = releases.unpack(self.VERSION, self.root)
+        self.assertIn("format 2", self.refuses(a))
+        # The steps of docs/guides/backup.md.
+        shutil.rmtree(os.path.join(a.data, "state"))
+        os.unlink(os.path.join(a.data, "registry-logins"))
+        shutil.copytree(backup, a.data, dirs_exist_ok=True)
+        shutil.rmtree(backup)
+        self.holds_everything(a.start())
+        self.assertEqual(a.cli("kv", "put", "later", "kept").code, 0)
+        a.kill()
+        a.program = AGENT
+        self.holds_everything(a.start())
+        self.assertEqual(a.cli("kv", "get", "later").out, "kept")
+        a.kill()
+        shutil.rmtree(backup)
+        self.assertNotIn(BACKUP, a.start().cli("status").out)
+        self.assertEqual(clear_files_with(a.data, *self.secrets), [])
+
+    def test_the_release_undoes_an_interrupted_migration(self):
+        a = self.node("a")
+        for step in itertools.count(1):
+            self.killed_at(self.unpacked(a), step)
+            if contents(a.data)["cluster.key"] != self.original["cluster.key"]:
+                break
+        a.program = releases.unpack(self.VERSION, self.root)
+        self.holds_everything(a.start())
+
+
+class OfTheFirstRelease(Migration, ProcessTest):
+    VERSION = "0.1.0"
+
+
+class OfTheSecondRelease(Migration, ProcessTest):
+    VERSION = "0.2.0"
+
+    def test_an_external_key_is_used_from_the_start(self):
+        a = self.unpacked(self.node("a"))
+        self.assertIn("disk key", self.refuses(a, "--disk-key", os.path.join(self.root, "no-directory/key")))
+        self.assertNotIn(BACKUP, os.listdir(a.data))
+        self.holds_everything(a.start("--disk-key", os.path.join(self.root, "key")))
+        self.assertNotIn("disk.key", os.listdir(a.data))
+        self.is_encrypted(a)
+
+    def test_a_damaged_database_stays_in_the_backup_and_the_agent_starts(self):
+        a = self.unpacked(self.node("a"))
+        os.unlink(os.path.join(a.data, "state/db/CURRENT"))
+        del self.original["state/db/CURRENT"]
+        a.start()
+        self.assertIn("CURRENT is missing. It is kept only in the backup", a.read_log())
+        self.shows(a, ["status"], "there was no database")
+        self.is_encrypted(a)
+
+    def test_a_node_in_no_cluster_encrypts_what_the_release_left(self):
+        a = self.unpacked(self.node("a"))
+        shutil.rmtree(os.path.join(a.data, "state"))
+        for name in ("cluster.yaml", "cluster.key"):
+            os.unlink(os.path.join(a.data, name))
+        a.start("--init")
+        self.assertEqual(a.api("GET", "/v1/status")[1]["id"], self.held["id"])
+        self.assertEqual(clear_files_with(a.data, *self.secrets), [])
+
+
+if __name__ == "__main__":
+    main()
