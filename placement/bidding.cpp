@@ -262,6 +262,7 @@ std::optional<RefusedSlot> Executor::refusal(const Award& award, const AwardedSl
         !view_.permits.cover(award.spec, view_.self)) {
         return because(Refusal::Privilege);
     }
+    if (lacks_strict_permit(view_, award.spec, view_.self)) return because(Refusal::Privilege);
     if (!forbidden_bind(award.spec.container.mounts, facts_.binds).empty()) {
         return because(Refusal::Bind);
     }

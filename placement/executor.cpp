@@ -183,6 +183,11 @@ void Executor::launch(Instant now, const ContainerId& id, Effects& out) {
         give_up(id, ClaimState::Failed, false, out);
         return;
     }
+    if (lacks_strict_permit(view_, promise->spec, view_.self)) {
+        run.detail = kNoStrictPermit;
+        give_up(id, ClaimState::Failed, false, out);
+        return;
+    }
     if (waits_for_another(now, id, out)) return;
     set_state(now, id, ClaimState::Starting, "", out);
     const bool had_hooks = std::exchange(promise->post_start_passed, 0U) != 0;

@@ -53,6 +53,8 @@ std::vector<Reason> unfit_by_facts(const View& view, const NodeId& node, const j
     if (needs_privilege(spec.container.process) && !facts.privileged &&
         !view.permits.cover(spec, node)) {
         out.push_back({Filter::Privilege, 0, 0, std::string{kNoPrivilege}});
+    } else if (lacks_strict_permit(view, spec, node)) {
+        out.push_back({Filter::Privilege, 0, 0, std::string{kNoStrictPermit}});
     }
     if (facts.runtime && !facts.routes && any_shared(spec.container.ports)) {
         out.push_back({Filter::Constraint, 0, 0, std::string{kNoRoutes}});

@@ -3,10 +3,27 @@
 #include "node/base/mutant.h"
 #include "node/base/wire.h"
 #include "node/job/process.h"
+#include "placement/view.h"
 
 #include <algorithm>
 
 namespace shoal::placement {
+namespace {
+
+bool is_restricted_directory(const View& view, const job::Mount& mount, const NodeId& node) {
+    if (mount.kind != job::MountKind::Volume) return false;
+    for (auto at = view.volumes.lower_bound(job::VolumeId{mount.source, 0});
+         at != view.volumes.end() && at->first.name == mount.source; ++at) {
+        const auto record = at->second.find(node);
+        if (record == at->second.end() || record->second.path.empty()) continue;
+        const std::vector<job::Mount> bind{
+            {.kind = job::MountKind::Bind, .source = record->second.path}};
+        if (!job::forbidden_bind(bind, view.facts.at(node).binds).empty()) return true;
+    }
+    return false;
+}
+
+}  // namespace
 
 Bytes encode_permit(const Permit& permit) {
     return wire::encode(permit);
@@ -42,6 +59,53 @@ bool Permits::cover(const job::Spec& spec, const NodeId& node) const {
     return std::all_of(reach.begin(), reach.end(), [permit](const std::string& one) {
         return std::find(permit->reach.begin(), permit->reach.end(), one) != permit->reach.end();
     });
+}
+
+std::optional<Digest> Permits::digest_of(const job::Template& container) const {
+    if (signer_ == nullptr) return std::nullopt;
+    return signer_->digest(job::encode(job::Spec{.container = container}));
+}
+
+bool Permits::lists(const std::string& job, const job::Template& container,
+                    const NodeId& node) const {
+    const Permit* permit = find(job, node);
+    if (permit == nullptr || permit->templates.empty()) return false;
+    const auto digest = digest_of(container);
+    const auto& listed = permit->templates;
+    return digest && std::find(listed.begin(), listed.end(), *digest) != listed.end();
+}
+
+bool needs_strict_permit(const View& view, const job::Spec& spec, const NodeId& node) {
+    const auto facts = view.facts.find(node);
+    if (facts == view.facts.end() || !facts->second.strict_permits) return false;
+    if (job::needs_privilege(spec.container.process) && !facts->second.privileged) return true;
+    const auto& mounts = spec.container.mounts;
+    return std::any_of(mounts.begin(), mounts.end(), [&](const job::Mount& mount) {
+        return is_restricted_directory(view, mount, node);
+    });
+}
+
+bool lacks_strict_permit(const View& view, const job::Spec& spec, const NodeId& node) {
+    return needs_strict_permit(view, spec, node) &&
+           !view.permits.lists(spec.name, spec.container, node);
+}
+
+void pin_templates(const View& view, const job::Spec& spec, Permit& permit) {
+    const auto pin = [&](const job::Template& container) {
+        if (const auto digest = view.permits.digest_of(container)) {
+            permit.templates.push_back(*digest);
+        }
+    };
+    if (needs_strict_permit(view, spec, view.self)) pin(spec.container);
+    const job::Spec* written = view.wish(spec.name);
+    if (written == nullptr || !written->before) return;
+    const job::Template& before = written->before->container;
+    if (!view.permits.lists(spec.name, before, view.self)) return;
+    pin(before);
+    for (const auto& one : job::reach_of(before.process)) {
+        auto& reach = permit.reach;
+        if (std::find(reach.begin(), reach.end(), one) == reach.end()) reach.push_back(one);
+    }
 }
 
 }  // namespace shoal::placement

@@ -42,6 +42,9 @@ public:
     Placement(const Placement&) = delete;
     Placement& operator=(const Placement&) = delete;
 
+    // The signer computes the digests of strict permits, and must outlive this object.
+    void use_signer(const Signer& signer) { view_.permits.use_signer(signer); }
+
     // The only way in. `now` never runs backwards.
     Effects step(Instant now, const Input& input);
 

@@ -57,7 +57,9 @@ Agent::Agent(Identity identity, const Config& config, Random random, const Signe
       membership_(identity.self, config.membership, random.fork(), identity.boot, signer, rows),
       store_(identity.self, config.store, random.fork(), signer, rows),
       placement_(identity.self, config.placement, random.fork(), rows),
-      files_(config.files, store_, placement_) {}
+      files_(config.files, store_, placement_) {
+    placement_.use_signer(signer);
+}
 
 Agent::~Agent() = default;
 

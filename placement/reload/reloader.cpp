@@ -32,6 +32,7 @@ void Reloader::requested(const ReloadRequest& request, Effects& out) {
                        .template_hash = request.template_hash};
     if (tasks_.find(id) != nullptr || !is_in_force(id, target)) return;
     const job::Spec& spec = *view_.spec(id.slot.job);
+    if (lacks_strict_permit(view_, spec, view_.self)) return;
     const auto claim = executor_.running_claim(id);
     if (!claim || decide_reload(view_, spec, {view_.self, *claim}) != ReloadDecision::Reload) {
         return;
