@@ -15,6 +15,7 @@ LAYERS = {
     "placement/": ("placement/", "node/job/", "node/base/"),
     "node/agent/": ("node/agent/", "membership/", "store/", "placement/", "node/job/", "node/base/"),
     "node/catalog/": ("node/catalog/", "placement/", "node/job/", "node/base/"),
+    "node/access/": ("node/access/", "placement/", "node/job/", "node/base/"),
     "node/api/": ("node/api/", "node/job/", "node/base/"),
     "node/compose/": ("node/compose/", "node/api/", "node/job/", "node/base/"),
     "node/host/": ("node/", "membership/", "store/", "placement/"),
@@ -27,7 +28,8 @@ LAYERS = {
 }
 
 # The machines: no clock, no socket, no thread, no chance. What is not listed is not allowed.
-PURE = ("node/base/", "node/job/", "membership/", "store/", "placement/", "node/agent/", "node/catalog/")
+PURE = ("node/base/", "node/job/", "membership/", "store/", "placement/", "node/agent/", "node/catalog/",
+        "node/access/")
 PURE_HEADERS = set("""algorithm array bit bitset cctype charconv chrono cinttypes cmath compare concepts
     cstddef cstdint cstdio cstdlib cstring deque functional initializer_list iterator limits list map
     memory numeric optional queue set span stdexcept string string_view tuple type_traits utility

@@ -16,6 +16,7 @@ ARCHIVES = {
     "placement": "placement/libshoal_placement.a",
     "agent": "node/agent/libshoal_agent.a",
     "catalog": "node/catalog/libshoal_catalog.a",
+    "access": "node/access/libshoal_access.a",
 }
 # What each may use of the others: siblings are strangers.
 MAY_USE = {
@@ -26,6 +27,7 @@ MAY_USE = {
     "placement": ("base", "job"),
     "agent": ("base", "job", "membership", "store", "placement"),
     "catalog": ("base", "job", "placement"),
+    "access": ("base", "job", "placement"),
 }
 
 

@@ -1,0 +1,1 @@
+shoal_library(access DEPENDS shoal::placement)

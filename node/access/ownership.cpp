@@ -1,0 +1,182 @@
+#include "node/access/ownership.h"
+
+#include "node/job/plain_name.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <string_view>
+
+namespace shoal::access {
+namespace {
+
+using JobIndex = std::map<std::string, std::set<std::string>>;
+
+bool has_covered_user(const Grant& grant, const JobIndex& index, const std::string& name) {
+    const auto users = index.find(name);
+    return users != index.end() &&
+           std::any_of(users->second.begin(), users->second.end(),
+                       [&](const std::string& user) { return grant.covers_job(user); });
+}
+
+template <class Predicate>
+bool any_volume_record(const placement::View& view, const std::string& volume,
+                       const Predicate& predicate) {
+    for (auto at = view.volumes.lower_bound(job::VolumeId{volume, 0});
+         at != view.volumes.end() && at->first.name == volume; ++at) {
+        for (const auto& held : at->second) {
+            if (predicate(held.second)) return true;
+        }
+    }
+    return false;
+}
+
+bool project_exists(const placement::View& view, const std::string& project) {
+    const auto prefix = project + "/";
+    for (auto at = view.jobs.lower_bound(prefix);
+         at != view.jobs.end() && at->first.starts_with(prefix); ++at) {
+        if (at->second.spec) return true;
+    }
+    return false;
+}
+
+// Compose derives "blog_data" and "blog.data" from the project "blog", which may need them later.
+bool has_foreign_prefix(const Grant& grant, const placement::View& view, const std::string& name) {
+    for (auto end = name.find_last_of("_."); end != std::string::npos && end != 0;
+         end = name.find_last_of("_.", end - 1)) {
+        const auto project = name.substr(0, end);
+        if (grant.covers_project(project)) return false;
+        if (project_exists(view, project)) return true;
+    }
+    return false;
+}
+
+// Returns an empty string if the container stays isolated from its host.
+std::string host_access_of(const placement::View& view, const job::Template& container) {
+    const auto reach = job::reach_of(container.process);
+    if (!reach.empty()) return reach.front();
+    const auto bind = job::forbidden_bind(container.mounts, {});
+    if (!bind.empty()) return "the host directory " + bind;
+    for (const auto& mount : container.mounts) {
+        if (mount.kind == job::MountKind::Volume && is_host_directory(view, mount.source)) {
+            return "the host directory of the volume " + mount.source;
+        }
+    }
+    return {};
+}
+
+bool may_mount(const Grant& grant, const Inventory& inventory, const std::string& volume) {
+    if (!is_unused_volume(inventory.view, volume)) return covers_volume(grant, inventory, volume);
+    return !has_foreign_prefix(grant, inventory.view, volume);
+}
+
+bool may_join(const Grant& grant, const placement::View& view, const std::string& network) {
+    constexpr std::string_view kWholeProject = "_default";
+    if (has_covered_user(grant, view.networks, network)) return true;
+    if (network.ends_with(kWholeProject)) {
+        return grant.covers_project(network.substr(0, network.size() - kWholeProject.size()));
+    }
+    return !view.networks.contains(network) && !has_foreign_prefix(grant, view, network);
+}
+
+bool has_link_to(const job::Spec* spec, const std::string& target) {
+    return spec != nullptr && std::any_of(spec->naming.links.begin(), spec->naming.links.end(),
+                                          [&](const auto& link) { return link.second == target; });
+}
+
+tl::unexpected<Error> deny_shared_name(const Grant& grant, const std::string& kind,
+                                       const std::string& name) {
+    return deny(grant, "use the " + kind + " '" + name + "', which is outside its projects");
+}
+
+Result<void> check_naming(const Grant& grant, const placement::View& view, const job::Spec& spec) {
+    for (const auto& network : spec.naming.networks) {
+        if (!may_join(grant, view, network)) return deny_shared_name(grant, "network", network);
+    }
+    for (const auto& link : spec.naming.links) {
+        if (grant.covers_job(link.second) || has_link_to(view.spec(spec.name), link.second)) {
+            continue;
+        }
+        return deny_shared_name(grant, "linked job", link.second);
+    }
+    const auto plain = job::plain_name_of(spec.name, spec.container.labels);
+    if (view.plain_names.contains(plain) && !has_covered_user(grant, view.plain_names, plain)) {
+        return deny_shared_name(grant, "service name", plain);
+    }
+    return {};
+}
+
+}  // namespace
+
+Result<void> check_host_access(const Grant& grant, const placement::View& view,
+                               const job::Spec& spec) {
+    if (grant.is_admin()) return {};
+    auto found = host_access_of(view, spec.container);
+    if (found.empty() && spec.before) found = host_access_of(view, spec.before->container);
+    if (found.empty()) return {};
+    return deny(grant,
+                "manage the job '" + spec.name + "', which has access to the host: " + found);
+}
+
+Result<void> check_job_name(const Grant& grant, const placement::View& view,
+                            const std::string& name) {
+    if (grant.is_admin()) return {};
+    if (grant.role != Role::Deploy) return deny(grant, "manage the job '" + name + "'");
+    if (!grant.covers_job(name)) {
+        return deny(grant, "manage the job '" + name + "', which is outside its projects");
+    }
+    const job::Spec* written = view.wish(name);
+    return written == nullptr ? Result<void>{} : check_host_access(grant, view, *written);
+}
+
+Result<void> check_job(const Grant& grant, const Inventory& inventory, const job::Spec& spec) {
+    if (grant.is_admin()) return {};
+    const auto& view = inventory.view;
+    auto checked = check_job_name(grant, view, spec.name);
+    if (checked && job::is_hook(spec)) {
+        checked = check_job_name(grant, view, job::service_of_hook(spec));
+    }
+    if (checked) checked = check_host_access(grant, view, spec);
+    if (!checked) return checked;
+    for (const auto& mount : spec.container.mounts) {
+        if (mount.kind == job::MountKind::Volume && !may_mount(grant, inventory, mount.source)) {
+            return deny_shared_name(grant, "volume", mount.source);
+        }
+    }
+    return check_naming(grant, view, spec);
+}
+
+bool is_unused_volume(const placement::View& view, const std::string& volume) {
+    const auto exists = [](const placement::VolumeRecord& /*record*/) { return true; };
+    return !view.users.contains(volume) && !any_volume_record(view, volume, exists);
+}
+
+bool is_host_directory(const placement::View& view, const std::string& volume) {
+    return any_volume_record(
+        view, volume, [](const placement::VolumeRecord& record) { return !record.path.empty(); });
+}
+
+bool covers_volume(const Grant& grant, const Inventory& inventory, const std::string& volume) {
+    const auto is_of_covered_job = [&](const placement::VolumeRecord& record) {
+        return grant.covers_job(record.job);
+    };
+    return grant.covers_project(inventory.volume_owner(volume)) ||
+           has_covered_user(grant, inventory.view.users, volume) ||
+           any_volume_record(inventory.view, volume, is_of_covered_job);
+}
+
+Result<void> check_image_change(const Grant& grant, const ImageUse& image) {
+    if (grant.is_admin()) return {};
+    const auto is_own_project = [&](const std::string& one) { return grant.covers_project(one); };
+    const auto is_own_job = [&](const std::string& one) { return grant.covers_job(one); };
+    // An image that an administrator has loaded belongs to the projects that run it.
+    const bool is_own =
+        image.projects.empty()
+            ? !image.from_registry && !image.jobs.empty() &&
+                  std::all_of(image.jobs.begin(), image.jobs.end(), is_own_job)
+            : std::all_of(image.projects.begin(), image.projects.end(), is_own_project);
+    if (is_own && grant.role == Role::Deploy) return {};
+    return deny(grant, "change the image name '" + image.name + "', which is outside its projects");
+}
+
+}  // namespace shoal::access

@@ -1,0 +1,285 @@
+#include "node/access/policy.h"
+
+#include <array>
+#include <cstdint>
+#include <span>
+
+namespace shoal::access {
+namespace {
+
+// The role admin has every permission. The comments name the other roles that have it.
+enum class Permission : std::uint8_t {
+    Administer,
+    ViewState,      // deploy and read
+    ViewProject,    // deploy and read, for a job or a project of theirs
+    ViewCatalog,    // all roles
+    Register,       // service
+    Deploy,         // deploy; the operation checks the ownership of names
+    ManageJob,      // deploy, for a job of its projects that has no access to the host
+    ManageProject,  // the same for a job, or for all jobs of a project
+    ManageVolume,   // deploy, for a volume of its projects
+    ManageSecret,   // deploy, if the query names one of its projects
+    ListKeys,       // deploy and service
+    UseKey,         // deploy and service, below their prefixes
+};
+
+struct PolicyRow {
+    std::string_view method;  // "*" fits any
+    std::string_view path;
+    Permission permission;
+};
+
+// clang-format off
+
+// Within a method, a pattern must precede the patterns that would also fit its paths.
+constexpr auto kOwnApiPolicy = std::to_array<PolicyRow>({
+    {"GET", "/v1/kv", Permission::ListKeys},
+    {"GET", "/v1/kv/{key}", Permission::UseKey},
+    {"PUT", "/v1/kv/{key}", Permission::UseKey},
+    {"DELETE", "/v1/kv/{key}", Permission::UseKey},
+    {"GET", "/v1/history/{key}", Permission::UseKey},
+
+    {"GET", "/v1/services", Permission::ViewState},
+    {"POST", "/v1/services/{id}/health", Permission::Register},
+    {"POST", "/v1/services/{id}/eureka", Permission::Register},
+    {"PUT", "/v1/services/{id}", Permission::Register},
+    {"DELETE", "/v1/services/{id}", Permission::Register},
+    {"GET", "/v1/watch", Permission::ViewState},
+
+    {"GET", "/v1/openapi.json", Permission::ViewState},
+    {"GET", "/v1/version", Permission::ViewState},
+    {"GET", "/v1/status", Permission::ViewState},
+    {"GET", "/v1/ready", Permission::ViewState},
+    {"GET", "/v1/events", Permission::ViewState},
+    {"GET", "/v1/token", Permission::Administer},
+    {"POST", "/v1/init", Permission::Administer},
+    {"POST", "/v1/join", Permission::Administer},
+    {"POST", "/v1/leave", Permission::Administer},
+    {"POST", "/v1/reset", Permission::Administer},
+    {"POST", "/v1/shutdown/drain", Permission::Administer},
+    {"GET", "/v1/nodes", Permission::ViewState},
+    {"GET", "/v1/nodes/{name}/drain", Permission::ViewState},
+    {"POST", "/v1/nodes/{name}/drain", Permission::Administer},
+    {"POST", "/v1/nodes/{name}/cordon", Permission::Administer},
+    {"POST", "/v1/nodes/{name}/uncordon", Permission::Administer},
+    {"POST", "/v1/nodes/{name}/labels", Permission::Administer},
+    {"GET", "/v1/nodes/{name}", Permission::ViewState},
+    {"DELETE", "/v1/nodes/{name}", Permission::Administer},
+    {"GET", "/v1/links", Permission::ViewState},
+    {"GET", "/v1/rebalance", Permission::Administer},
+    {"POST", "/v1/rebalance/moves", Permission::Administer},
+
+    {"GET", "/v1/jobs", Permission::ViewState},
+    {"GET", "/v1/jobs/{name}/explain", Permission::ViewState},
+    {"GET", "/v1/jobs/{name}", Permission::ViewState},
+    {"PUT", "/v1/jobs/{name}", Permission::ManageJob},
+    {"DELETE", "/v1/jobs/{name}", Permission::ManageJob},
+    {"POST", "/v1/jobs/{name}/scale", Permission::ManageJob},
+    {"POST", "/v1/jobs/{name}/stop", Permission::ManageJob},
+    {"POST", "/v1/jobs/{name}/start", Permission::ManageJob},
+    {"POST", "/v1/jobs/{name}/restart", Permission::ManageJob},
+    {"POST", "/v1/jobs/{name}/run", Permission::ManageJob},
+    {"POST", "/v1/jobs/{name}/renew", Permission::ManageJob},
+    {"POST", "/v1/jobs/{name}/pause", Permission::ManageJob},
+    {"POST", "/v1/jobs/{name}/resume", Permission::ManageJob},
+    {"POST", "/v1/jobs/{name}/promote", Permission::ManageJob},
+    {"GET", "/v1/releases/{name}", Permission::ViewProject},
+    {"GET", "/v1/diffs/{name}", Permission::ManageProject},
+    {"GET", "/v1/rollbacks/{name}", Permission::ManageProject},
+    {"POST", "/v1/rollbacks/{name}", Permission::ManageProject},
+    {"GET", "/v1/timezones/{name}", Permission::ViewState},
+
+    {"GET", "/v1/slots", Permission::ViewState},
+    {"POST", "/v1/slots/{name}/exec", Permission::ManageJob},
+    {"GET", "/v1/stats", Permission::ViewState},
+    {"GET", "/v1/logs/{name}", Permission::ManageJob},
+
+    {"GET", "/v1/volumes", Permission::ViewState},
+    {"PUT", "/v1/volumes/{name}", Permission::Administer},
+    {"DELETE", "/v1/volumes/{name}", Permission::ManageVolume},
+
+    {"GET", "/v1/images", Permission::ViewState},
+    {"GET", "/v1/images/disk", Permission::ViewState},
+    {"POST", "/v1/images/prune", Permission::Administer},
+    {"DELETE", "/v1/images/{name}", Permission::Deploy},
+    {"POST", "/v1/pulls", Permission::Deploy},
+    {"GET", "/v1/pulls/{id}", Permission::Deploy},
+    {"PUT", "/v1/logins/{registry}", Permission::Administer},
+    {"DELETE", "/v1/logins/{registry}", Permission::Administer},
+    {"POST", "/v1/uploads", Permission::Deploy},
+    {"PUT", "/v1/uploads/{id}", Permission::Deploy},
+    {"POST", "/v1/uploads/{id}/load", Permission::Deploy},
+    {"GET", "/v1/uploads/{id}", Permission::Deploy},
+    {"DELETE", "/v1/uploads/{id}", Permission::Deploy},
+    {"GET", "/v1/blobs/{digest}", Permission::Administer},
+
+    {"GET", "/v1/notify", Permission::Administer},
+    {"POST", "/v1/notify/{name}/test", Permission::Administer},
+    {"PUT", "/v1/notify/{name}", Permission::Administer},
+    {"DELETE", "/v1/notify/{name}", Permission::Administer},
+
+    {"GET", "/v1/secrets", Permission::Deploy},
+    {"PUT", "/v1/secrets/{name}", Permission::ManageSecret},
+    {"DELETE", "/v1/secrets/{name}", Permission::ManageSecret},
+
+    {"GET", "/v1/access", Permission::Administer},
+    {"POST", "/v1/access/{name}", Permission::Administer},
+    {"DELETE", "/v1/access/{name}", Permission::Administer},
+    {"GET", "/v1/audit", Permission::Administer},
+});
+
+// A key or a registration is checked again when it is known, by its path in shoal's own API. Old
+// clients of Consul also write with GET.
+constexpr auto kConsulPolicy = std::to_array<PolicyRow>({
+    {"*", "/v1/kv/{key}", Permission::ListKeys},
+    {"*", "/v1/agent/service/register", Permission::Register},
+    {"*", "/v1/agent/service/deregister/{id}", Permission::Register},
+    {"*", "/v1/agent/service/maintenance/{id}", Permission::Register},
+    {"*", "/v1/agent/check/{action}", Permission::Register},
+    {"GET", "/v1/agent/{read}", Permission::ViewCatalog},
+    {"GET", "/v1/catalog/{read}", Permission::ViewCatalog},
+    {"GET", "/v1/health/{read}", Permission::ViewCatalog},
+    {"GET", "/v1/status/{read}", Permission::ViewCatalog},
+});
+
+// Eureka's paths have several optional prefixes, and its methods tell reads from writes.
+constexpr auto kEurekaPolicy = std::to_array<PolicyRow>({
+    {"GET", "/{read}", Permission::ViewCatalog},
+    {"POST", "/{application}", Permission::Register},
+    {"PUT", "/{instance}", Permission::Register},
+    {"DELETE", "/{instance}", Permission::Register},
+});
+
+constexpr auto kPrometheusPolicy = std::to_array<PolicyRow>({
+    {"GET", "/metrics", Permission::ViewState},
+    {"GET", "/v1/ready", Permission::ViewCatalog},
+    {"GET", "/targets", Permission::ViewCatalog},
+    {"GET", "/targets/{kind}", Permission::ViewCatalog},
+});
+
+// clang-format on
+
+std::span<const PolicyRow> policy_of(std::string_view api) {
+    if (api.empty()) return kOwnApiPolicy;
+    if (api == "consul") return kConsulPolicy;
+    if (api == "eureka") return kEurekaPolicy;
+    if (api == "prometheus") return kPrometheusPolicy;
+    return {};
+}
+
+tl::unexpected<Error> deny_request(const Grant& grant, const Request& request) {
+    return deny(grant, std::string{request.method}.append(" ").append(request.path));
+}
+
+// A name without a slash means the job of that name if there is one, and otherwise a project.
+std::string project_meant(const placement::View& view, const std::string& name) {
+    const bool is_job = name.find('/') != std::string::npos || view.spec(name) != nullptr;
+    return is_job ? std::string{job::project_of(name)} : name;
+}
+
+Result<void> check_project(const Grant& grant, const placement::View& view,
+                           const std::string& name) {
+    if (view.spec(name) != nullptr) return check_job_name(grant, view, name);
+    const auto prefix = name.ends_with('/') ? name : name + "/";
+    auto checked = check_job_name(grant, view, prefix);
+    for (auto at = view.jobs.lower_bound(prefix);
+         checked && at != view.jobs.end() && at->first.starts_with(prefix); ++at) {
+        checked = check_job_name(grant, view, at->first);
+    }
+    return checked;
+}
+
+// `name` has the form "shop_data.0".
+bool may_manage_volume(const Grant& grant, const Inventory& inventory, const std::string& name) {
+    const auto volume = name.substr(0, name.rfind('.'));
+    return grant.role == Role::Deploy && covers_volume(grant, inventory, volume) &&
+           !is_host_directory(inventory.view, volume);
+}
+
+bool has_permission(const Grant& grant, Permission permission, const Request& request,
+                    const std::string& name) {
+    const bool deploys = grant.role == Role::Deploy;
+    const bool views = deploys || grant.role == Role::Read;
+    const Inventory* inventory = request.inventory;
+    switch (permission) {
+        case Permission::ViewState:
+            return views;
+        case Permission::ViewProject:
+            return views && inventory != nullptr &&
+                   grant.covers_project(project_meant(inventory->view, name));
+        case Permission::ViewCatalog:
+            return true;
+        case Permission::Register:
+            return grant.role == Role::Service;
+        case Permission::Deploy:
+            return deploys;
+        case Permission::ManageVolume:
+            return inventory != nullptr && may_manage_volume(grant, *inventory, name);
+        case Permission::ManageSecret:
+            return deploys && grant.covers_project(request.project);
+        case Permission::ListKeys:
+            return deploys || grant.role == Role::Service;
+        case Permission::Administer:
+        case Permission::ManageJob:
+        case Permission::ManageProject:
+        case Permission::UseKey:
+            break;
+    }
+    return false;
+}
+
+// `name` is the parameter of the path. That of a replica, "shop/web.0", counts as its job.
+Result<void> check_permission(const Grant& grant, Permission permission, const Request& request,
+                              const std::string& name) {
+    if (permission == Permission::UseKey) {
+        if (grant.covers_key(name)) return {};
+        return deny(grant, "use the key '" + name + "'");
+    }
+    if (grant.is_admin()) return {};
+    if (permission == Permission::ManageJob && request.inventory != nullptr) {
+        const auto job_name = name.substr(0, name.rfind('.'));
+        if (!job::is_name(job_name)) return deny_request(grant, request);
+        return check_job_name(grant, request.inventory->view, job_name);
+    }
+    if (permission == Permission::ManageProject && request.inventory != nullptr) {
+        return check_project(grant, request.inventory->view, name);
+    }
+    if (has_permission(grant, permission, request, name)) return {};
+    return deny_request(grant, request);
+}
+
+}  // namespace
+
+Result<void> allow(const Grant& grant, const Request& request) {
+    if (grant.role == Role::Service && request.listener.empty()) {
+        return deny(grant, "use this API, only the compatible APIs");
+    }
+    if (request.route == kUnknownRoute) {
+        return check_permission(grant, Permission::Administer, request, {});
+    }
+    const std::string_view method = request.method == "HEAD" ? "GET" : request.method;
+    for (const PolicyRow& row : policy_of(request.api)) {
+        if (row.method != method && row.method != "*") continue;
+        if (!request.route.empty() && row.path != request.route) continue;
+        const auto name = match_path(request.path, row.path);
+        if (name) return check_permission(grant, row.permission, request, *name);
+    }
+    // A compatible API that asks for no token explains to anybody what it does not support.
+    if (!request.api.empty() && grant.name.empty()) return {};
+    return deny_request(grant, request);
+}
+
+std::optional<std::string> match_path(std::string_view path, std::string_view pattern) {
+    const auto open = pattern.find('{');
+    if (open == std::string_view::npos) {
+        return path == pattern ? std::optional{std::string{}} : std::nullopt;
+    }
+    const auto before = pattern.substr(0, open);
+    const auto after = pattern.substr(pattern.find('}') + 1);
+    const bool fits = path.size() >= before.size() + after.size() && path.starts_with(before) &&
+                      path.ends_with(after);
+    if (!fits) return std::nullopt;
+    return std::string{path.substr(before.size(), path.size() - before.size() - after.size())};
+}
+
+}  // namespace shoal::access

@@ -1,0 +1,1 @@
+shoal_tests(access DEPENDS shoal::access)

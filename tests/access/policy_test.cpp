@@ -1,0 +1,174 @@
+// The rights of each role, and what keeps a deploy token within its projects.
+#include "node/access/policy.h"
+
+#include "tests/support/codec.h"
+
+#include <gtest/gtest.h>
+
+#include <map>
+#include <string>
+#include <vector>
+
+namespace shoal::access {
+namespace {
+
+class Policy : public testing::Test {
+protected:
+    static job::Spec named(const std::string& name) {
+        job::Spec spec{.name = name};
+        spec.container.image = "example/web";
+        return spec;
+    }
+
+    static job::Spec mounting(const std::string& name, const std::string& volume) {
+        auto spec = named(name);
+        spec.container.mounts.push_back({.source = volume, .target = "/data"});
+        return spec;
+    }
+
+    void store_job(const job::Spec& spec) { view_.see(placement::JobChanged{spec.name, 1, spec}); }
+
+    placement::VolumeRecord& store_volume(const std::string& name) {
+        return view_.volumes[job::VolumeId{name, 0}][NodeId{1, 1}];
+    }
+
+    // The initials of the roles that may make the request.
+    [[nodiscard]] std::string roles_for(Request request) const {
+        request.inventory = &inventory_;
+        std::string out;
+        for (const Grant* grant : {&admin_, &deploy_, &read_, &service_}) {
+            if (allow(*grant, request)) out += role_name(grant->role).front();
+        }
+        return out;
+    }
+
+    [[nodiscard]] bool may_write(const job::Spec& spec) const {
+        return check_job(deploy_, inventory_, spec).has_value();
+    }
+
+    Grant admin_{.name = "ops"};
+    Grant deploy_{"ci", Role::Deploy, {"shop"}, {"shop/"}};
+    Grant read_{"view", Role::Read};
+    Grant service_{"app", Role::Service, {}, {"app/"}};
+    placement::View view_;
+    std::map<std::string, std::string> owners_;
+    Inventory inventory_{view_, [this](const std::string& volume) { return owners_[volume]; }};
+};
+
+TEST_F(Policy, GivesEachRoleItsRoutes) {
+    EXPECT_EQ(roles_for({"GET", "/v1/status"}), "adr");
+    EXPECT_EQ(roles_for({"POST", "/v1/nodes/a/drain"}), "a");
+    EXPECT_EQ(roles_for({"POST", "/v1/slots/shop/web.0/exec"}), "ad");
+    EXPECT_EQ(roles_for({"GET", "/v1/logs/blog/web"}), "a");
+    EXPECT_EQ(roles_for({"GET", "/v1/logs/shop/../blog/web"}), "a");
+    EXPECT_EQ(roles_for({"PUT", "/v1/jobs/shopping/web"}), "a");
+    EXPECT_EQ(roles_for({"POST", "/v1/jobs/shop/scale"}), "a");
+    EXPECT_EQ(roles_for({"GET", "/v1/kv/shop/a"}), "ad");
+    EXPECT_EQ(roles_for({"GET", "/v1/kv/app/a"}), "a");
+    EXPECT_EQ(roles_for({.method = "GET", .path = "/v1/kv/app/a", .listener = "consul"}), "as");
+    EXPECT_EQ(roles_for({"PUT", "/v1/secrets/key"}), "a");
+    EXPECT_EQ(roles_for({.method = "PUT", .path = "/v1/secrets/key", .project = "shop"}), "ad");
+}
+
+TEST_F(Policy, RefusesWhatItDoesNotList) {
+    EXPECT_EQ(roles_for({"GET", "/v1/new"}), "");
+    EXPECT_EQ(roles_for({"GET", "/v1/jobs/shop/web/new", "/v1/jobs/{name}/new"}), "");
+    EXPECT_EQ(roles_for({"GET", "/v1/new", "", "consul", "consul"}), "");
+    EXPECT_EQ(roles_for({"GET", "/v1/new", kUnknownRoute}), "a");
+}
+
+TEST_F(Policy, TellsAProjectFromAJobOfTheSameName) {
+    EXPECT_EQ(roles_for({"GET", "/v1/diffs/shop"}), "ad");
+    store_job(named("shop"));
+    EXPECT_EQ(roles_for({"GET", "/v1/diffs/shop"}), "a");
+    EXPECT_EQ(roles_for({"GET", "/v1/releases/shop"}), "ar");
+    EXPECT_EQ(roles_for({"GET", "/v1/diffs/shop/"}), "ad");
+    auto hook = named("shop/verify");
+    hook.hooks.kind = job::HookKind::Verify;
+    EXPECT_FALSE(may_write(hook));
+}
+
+TEST_F(Policy, KeepsADeployTokenAwayFromTheHost) {
+    auto privileged = named("shop/agent");
+    privileged.container.process.host_network = true;
+    EXPECT_FALSE(may_write(privileged));
+    auto bound = named("shop/web");
+    bound.container.mounts.push_back({job::MountKind::Bind, "/srv", "/srv"});
+    EXPECT_FALSE(may_write(bound));
+    owners_["shop.data"] = "shop";
+    store_volume("shop.data").path = "/srv/data";
+    EXPECT_FALSE(may_write(mounting("shop/web", "shop.data")));
+    EXPECT_EQ(roles_for({"DELETE", "/v1/volumes/shop.data.0"}), "a");
+
+    store_job(privileged);
+    EXPECT_FALSE(may_write(named("shop/agent")));
+    EXPECT_EQ(roles_for({"POST", "/v1/slots/shop/agent.0/exec"}), "a");
+    EXPECT_EQ(roles_for({"POST", "/v1/rollbacks/shop"}), "a");
+}
+
+TEST_F(Policy, GivesAVolumeToTheProjectThatFirstUsedIt) {
+    EXPECT_TRUE(may_write(mounting("shop/db", "data")));
+    store_job(mounting("blog/db", "data"));
+    EXPECT_FALSE(may_write(mounting("shop/db", "data")));
+    EXPECT_FALSE(may_write(mounting("shop/db", "blog_uploads")));
+    store_volume("left");
+    EXPECT_FALSE(may_write(mounting("shop/db", "left")));
+    EXPECT_EQ(roles_for({"DELETE", "/v1/volumes/left.0"}), "a");
+    owners_["left"] = "shop";
+    EXPECT_TRUE(may_write(mounting("shop/db", "left")));
+    EXPECT_EQ(roles_for({"DELETE", "/v1/volumes/left.0"}), "ad");
+}
+
+TEST_F(Policy, KeepsAJobOutOfTheNetworksAndNamesOfOthers) {
+    auto proxy = named("edge/proxy");
+    proxy.naming.networks = {"front"};
+    store_job(proxy);
+    auto web = named("shop/web");
+    for (const char* network : {"front", "blog_default"}) {
+        web.naming.networks = {network};
+        EXPECT_FALSE(may_write(web)) << network;
+    }
+    web.naming.networks = {"front"};
+    store_job(web);  // as an administrator would
+    EXPECT_TRUE(may_write(web));
+    web.naming.links["proxy"] = "edge/proxy";
+    EXPECT_FALSE(may_write(web));
+    auto impostor = named("shop/other");
+    impostor.container.labels["shoal.name"] = "edge-proxy";
+    EXPECT_FALSE(may_write(impostor));
+}
+
+TEST_F(Policy, GivesAnImageNameToTheProjectThatLoadedIt) {
+    const auto may_change = [this](const ImageUse& image) {
+        return check_image_change(deploy_, image).has_value();
+    };
+    EXPECT_TRUE(may_change({.projects = {"shop"}}));
+    EXPECT_FALSE(may_change({.projects = {"blog"}, .jobs = {"shop/web"}}));
+    EXPECT_TRUE(may_change({.jobs = {"shop/web"}}));
+    EXPECT_FALSE(may_change({.from_registry = true, .jobs = {"shop/web"}}));
+    EXPECT_FALSE(may_change({.jobs = {"blog/web"}}));
+    EXPECT_FALSE(may_change({.name = "unused"}));
+}
+
+TEST_F(Policy, LimitsKeysToThoseOfBothTheTokenAndTheListener) {
+    using Prefixes = std::vector<std::string>;
+    EXPECT_EQ(with_key_limit(admin_, Prefixes(1, "a/")).kv_prefixes, Prefixes(1, "a/"));
+    EXPECT_EQ(with_key_limit(service_, Prefixes(1, "app/x")).kv_prefixes, Prefixes(1, "app/x"));
+    EXPECT_EQ(with_key_limit(service_, Prefixes(1, "a")).kv_prefixes, Prefixes(1, "app/"));
+    EXPECT_FALSE(with_key_limit(service_, Prefixes(1, "b/")).covers_key("b/c"));
+    EXPECT_FALSE(with_key_limit(read_, Prefixes(1, "b/")).covers_key("b/c"));
+}
+
+TEST_F(Policy, DecodesOnlyValidRecords) {
+    const TokenRecord record{.grant = deploy_, .created = {5}, .expires = {9}};
+    EXPECT_TRUE(decode_token_record(encode_token_record(record)) == record);
+    tests::expect_only_whole(encode_token_record(record), decode_token_record);
+    EXPECT_FALSE(record.has_expired({8}));
+    EXPECT_TRUE(record.has_expired({9}));
+    EXPECT_FALSE(decode_grant(encode_grant({})));
+    EXPECT_FALSE(decode_grant(encode_grant({"ci", Role::Deploy})));
+    EXPECT_FALSE(decode_grant(encode_grant({"ci", static_cast<Role>(9)})));
+}
+
+}  // namespace
+}  // namespace shoal::access
