@@ -38,6 +38,7 @@ void add_commands(Program& program) {
     add_kv_commands(program);
     add_events_command(program);
     add_notify_commands(program);
+    add_access_commands(program);
     add_doctor_command(program);
     add_version_command(program);
     add_completion_commands(program);

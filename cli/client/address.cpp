@@ -1,6 +1,7 @@
 #include "cli/client/address.h"
 
 #include "cli/text/text.h"
+#include "node/api/access_token.h"
 #include "node/base/overloaded.h"
 
 #include <fmt/format.h>
@@ -110,6 +111,11 @@ std::string to_string(const Address& address) {
                                      return "ssh://" + a.destination + port;
                                  }},
                       address);
+}
+
+bool sends_token(const Address& address, std::string_view token) {
+    if (token.starts_with(api::kAccessTokenPrefix)) return true;
+    return !token.empty() && std::holds_alternative<HttpAddress>(address);
 }
 
 }  // namespace shoal::cli

@@ -39,4 +39,7 @@ using Address = std::variant<UnixAddress, HttpAddress, SshAddress>;
 
 [[nodiscard]] std::string to_string(const Address& address);
 
+// An access token limits the caller's rights at any address. The API token is for HTTP only.
+[[nodiscard]] bool sends_token(const Address& address, std::string_view token);
+
 }  // namespace shoal::cli

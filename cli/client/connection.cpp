@@ -167,7 +167,7 @@ tl::expected<HttpResponse, Silence> Connection::exchange(const HttpRequest& requ
     add(headers, "Expect:");
     if (!request.body.empty()) add(headers, "Content-Type: " + request.content_type);
     if (http == nullptr) add(headers, "Host: localhost");
-    if (http != nullptr && !bearer_.empty()) add(headers, "Authorization: Bearer " + bearer_);
+    if (sends_token(address_, bearer_)) add(headers, "Authorization: Bearer " + bearer_);
 
     HttpResponse response;
     curl_easy_setopt(handle, CURLOPT_URL, url.c_str());

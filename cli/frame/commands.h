@@ -36,6 +36,7 @@ void add_copy_command(Program& program);
 void add_kv_commands(Program& program);
 void add_events_command(Program& program);
 void add_notify_commands(Program& program);
+void add_access_commands(Program& program);
 void add_doctor_command(Program& program);
 void add_version_command(Program& program);
 void add_completion_commands(Program& program);

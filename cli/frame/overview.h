@@ -30,7 +30,7 @@ Images and data
 Cluster
   init, token, join, leave, reset  create, join or leave a cluster
   node, rebalance, doctor, agent   manage nodes; check this host; run the agent
-Other commands: version, completion
+Other commands: access, version, completion
 
 Run 'shoal help COMMAND' for one command, or 'man shoal' for the full reference.
 Global flags: -o table|wide|json|yaml|name, -q (names only), -y (do not prompt),

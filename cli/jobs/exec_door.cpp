@@ -123,7 +123,7 @@ std::string text_of(const Request& request, const Address& address, const std::s
         "POST {} HTTP/1.1\r\nHost: {}\r\nConnection: Upgrade\r\nUpgrade: {}\r\n"
         "Content-Type: application/json\r\nContent-Length: {}\r\n",
         target, http != nullptr ? http->authority : "localhost", api::kExecProtocol, body.size());
-    if (http != nullptr && !bearer.empty()) out += "Authorization: Bearer " + bearer + "\r\n";
+    if (sends_token(address, bearer)) out += "Authorization: Bearer " + bearer + "\r\n";
     return out + "\r\n" + body;
 }
 

@@ -18,5 +18,6 @@ runtime: containerd
 # bridge-subnet: 10.210.4.0/24      # default: a subnet that no route uses
 # allow-forwarding: true            # let the host also forward traffic that is not from or to containers
 # allow-privileged: true            # accept jobs that request host privileges, such as capabilities or devices
+# strict-permits: true              # run privileged jobs only in the version that this node's socket received
 # drain-on-shutdown: 30s            # maximum time to move replicas away at shutdown; 0 moves none
 # log-level: info

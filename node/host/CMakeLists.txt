@@ -16,6 +16,6 @@ target_compile_definitions(shoal_adapters PUBLIC ASIO_STANDALONE ASIO_NO_DEPRECA
 shoal_sanitized_objects(adapters)
 
 shoal_library(host TOGETHER FOLDERS runtime view images core router features faces daemon
-    DEPENDS shoal::adapters shoal::rocks shoal::registry external::timezone
+    DEPENDS shoal::adapters shoal::access shoal::rocks shoal::registry external::timezone
     PRECOMPILE ${precompiled})
 shoal_sanitized_objects(host)

@@ -41,7 +41,8 @@ class Faces(FacesTest):
                 self.assertEqual(self.ask(port, "GET", path, headers={"Host": host})[0], status, (path, host))
 
     def test_a_face_that_is_none_is_named(self):
-        for wrong in ("consul", "zookeeper=127.0.0.1:2181", "consul=here:8500", "prometheus=127.0.0.1,write"):
+        for wrong in ("consul", "zookeeper=127.0.0.1:2181", "consul=here:8500", "prometheus=127.0.0.1,write",
+                      "dns=127.0.0.1,token", "eureka=127.0.0.1,kv=a/", "consul=127.0.0.1,kv=", "consul=127.0.0.1,"):
             ran = self.node("a").cli("agent", "--face", wrong, "--print-config")
             self.assertNotEqual(ran.code, 0, wrong)
             self.assertIn("NAME=ADDRESS", ran.err)

@@ -129,6 +129,7 @@ class Routes(RouteTest):
         self.history(a)
         self.values(a)
         self.webhooks(a)
+        self.access_tokens(a)
         self.services(a)
         self.images()
         self.maintenance(a, b, c)
@@ -269,6 +270,11 @@ class Routes(RouteTest):
         self.assertFalse(self.ask(a, "POST /v1/notify/{name}/test", "ops", body={})["delivered"])
         self.settles(a, "GET /v1/notify", lambda webhooks: "failure" in webhooks[0])
         self.ask(a, "DELETE /v1/notify/{name}", "ops")
+
+    def access_tokens(self, a):
+        self.ask(a, "POST /v1/access/{name}", "ci", body={"role": "deploy", "projects": ["shop"], "lifetime_ms": "90d"})
+        self.ask(a, "GET /v1/access")
+        self.ask(a, "DELETE /v1/access/{name}", "ci")
 
     def services(self, a):
         check = {"kind": "ttl", "every_ms": 60_000}

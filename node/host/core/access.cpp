@@ -1,5 +1,7 @@
 #include "node/host/core/access.h"
 
+#include "node/access/policy.h"
+
 #include <spdlog/spdlog.h>
 
 #include <cstddef>
@@ -21,12 +23,30 @@ std::string escaped_for_log(const std::string& text) {
 
 bool is_agent_owner(const Caller& caller) {
     const auto* user = std::get_if<http::UnixPeer>(&caller.peer);
-    return user != nullptr && (user->uid == 0 || user->uid == ::geteuid());
+    return user != nullptr && caller.is_trusted() && (user->uid == 0 || user->uid == ::geteuid());
+}
+
+Result<void> apply_policy(const Caller& caller, std::string_view verb, const AccessObject& object) {
+    access::Request request{.method = verb,
+                            .path = object.path,
+                            .route = object.route,
+                            .api = object.is_face_path ? caller.face : std::string_view{},
+                            .listener = caller.face,
+                            .project = object.project};
+    if (object.cluster == nullptr) return access::allow(caller.grant, request);
+    const auto inventory = inventory_of(*object.cluster);
+    request.inventory = &inventory;
+    auto allowed = access::allow(caller.grant, request);
+    if (!allowed || object.spec == nullptr) return allowed;
+    return access::check_job(caller.grant, inventory, *object.spec);
 }
 
 OperationResult<void> apply_access_rules(const Caller& caller, std::string_view verb,
                                          const AccessObject& object) {
-    if (caller.read_only && verb != "GET") {
+    if (const auto allowed = apply_policy(caller, verb, object); !allowed) {
+        return reject(allowed.error());
+    }
+    if (caller.read_only && verb != "GET" && !object.is_face_path) {
         return reject(Errc::Denied, "this listener is read-only",
                       "--face " + std::string{caller.face} + "=ADDRESS,write");
     }
@@ -34,7 +54,8 @@ OperationResult<void> apply_access_rules(const Caller& caller, std::string_view 
         return reject(Errc::Denied, object.path + " is not accepted from another node");
     }
     if (object.audience == Audience::Socket && !caller.is_trusted()) {
-        return reject(Errc::Denied, object.path + " is answered on the UNIX socket only");
+        return reject(Errc::Denied, object.path + " is answered on the UNIX socket only" +
+                                        (caller.has_token ? ", without a token" : ""));
     }
     if (object.audience == Audience::Owner && !is_agent_owner(caller)) {
         return reject(Errc::Denied, object.path + " is available to root only");
@@ -47,16 +68,33 @@ OperationResult<void> apply_access_rules(const Caller& caller, std::string_view 
 OperationResult<void> allow(const Caller& caller, std::string_view verb,
                             const AccessObject& object) {
     auto allowed = apply_access_rules(caller, verb, object);
+    // A compatible API logs its own refusals at a limited rate, and its operations log the writes.
+    const bool is_plain_read = verb == "GET" && object.audience == Audience::Anybody;
+    if (object.is_face_path || (allowed && is_plain_read)) return allowed;
     const auto level = allowed && object.is_heartbeat ? spdlog::level::debug : spdlog::level::info;
     if (!spdlog::should_log(level)) return allowed;
     auto line = escaped_for_log(std::string{verb} + " " + object.path) + " by " +
                 http::to_string(caller.peer);
+    if (!caller.grant.name.empty()) line.append(" with token ").append(caller.grant.name);
     if (!caller.face.empty()) line.append(" through ").append(caller.face);
     if (!allowed) line += ": denied";
     if (line == caller.logged) return allowed;
     spdlog::log(level, "{}", line);
     caller.logged = std::move(line);
     return allowed;
+}
+
+std::string volume_owner_key(const std::string& volume) {
+    return "owner/volume/" + volume;
+}
+
+access::Inventory inventory_of(const ClusterView& cluster) {
+    const auto volume_owner = [cluster](const std::string& volume) {
+        const auto* version = cluster.store().find(volume_owner_key(volume));
+        return version == nullptr || version->tombstone ? std::string{}
+                                                        : to_text(version->body.view());
+    };
+    return {cluster.view(), volume_owner};
 }
 
 }  // namespace shoal::host

@@ -1,7 +1,10 @@
-// Who may change what. Every write passes allow(), which also logs it: the router calls it for each
-// request that is not a read, and each operation calls it, whichever API the request came through.
+// Who may do what. Every request of every API passes allow(), and each operation calls it again for
+// the object that it changes. It applies the table of node/access/policy.h and the rules of the
+// listener, and logs writes and refusals.
 #pragma once
 
+#include "node/access/grant.h"
+#include "node/access/ownership.h"
 #include "node/host/core/operation.h"
 #include "node/host/http/message.h"
 
@@ -19,9 +22,13 @@ struct Caller {
     bool read_only = false;   // the listener accepts no writes
     // The last line that allow() has logged, so that a request that passes it twice is logged once.
     mutable std::string logged{};
+    bool has_token = false;  // an access token, or the API token
+    access::Grant grant{};
 
-    // Whoever may use the UNIX socket counts as root on this node.
-    [[nodiscard]] bool is_trusted() const { return std::holds_alternative<http::UnixPeer>(peer); }
+    // Whoever uses the UNIX socket without a token counts as root on this node.
+    [[nodiscard]] bool is_trusted() const {
+        return !has_token && std::holds_alternative<http::UnixPeer>(peer);
+    }
 
     [[nodiscard]] bool is_node() const { return std::holds_alternative<http::RelayPeer>(peer); }
 };
@@ -39,11 +46,22 @@ struct AccessObject {
     Audience audience = Audience::Anybody;
     // The request is a heartbeat that is not known to change anything. It is logged at debug level.
     bool is_heartbeat = false;
+    std::string_view route{};    // the pattern that the router has matched
+    std::string_view project{};  // the project that the request names, if it is not in the path
+    bool is_face_path = false;   // `path` is instead the one that a compatible API has received
+    // Without the cluster, only admin may use jobs and volumes.
+    const ClusterView* cluster = nullptr;
+    const job::Spec* spec = nullptr;  // the job that is to be written
 };
 
 // Decides whether the caller may do that, and logs it. `verb` is the method that does it in shoal's
 // own API. Denied: the caller may not.
 [[nodiscard]] OperationResult<void> allow(const Caller& caller, std::string_view verb,
                                           const AccessObject& object);
+
+// The key in the cluster state whose value is the project that owns the volume.
+[[nodiscard]] std::string volume_owner_key(const std::string& volume);
+
+[[nodiscard]] access::Inventory inventory_of(const ClusterView& cluster);
 
 }  // namespace shoal::host

@@ -46,7 +46,8 @@ placement::NodeFacts Node::facts() const {
             .binds = options_.allow_bind,
             .level = kLevel,
             .routes = options_.runtime == RuntimeKind::Containerd &&
-                      options_.network == NetworkKind::Bridge};
+                      options_.network == NetworkKind::Bridge,
+            .strict_permits = options_.strict_permits};
 }
 
 Member::MakeRuntimeFor Node::runtime_maker(const ClusterId& cluster,

@@ -37,10 +37,12 @@ enum class NetworkKind : std::uint8_t {
 
 // One --face flag.
 struct FaceOptions {
-    std::string text{};  // as it was given: NAME=ADDRESS[:PORT][,write]
+    std::string text{};  // as it was given: NAME=ADDRESS[:PORT][,OPTION...]
     std::string name{};
     Endpoint at{};
     bool writes = false;  // whether clients may change the cluster state
+    bool requires_token = false;
+    std::vector<std::string> kv_prefixes{};  // the only keys that it serves; empty: all
 };
 
 struct AgentOptions {
@@ -62,6 +64,7 @@ struct AgentOptions {
     std::string bridge_subnet{};    // "10.210.4.0/24"; empty: remembered, or chosen
     std::string service_subnet{};   // the same, for the addresses of services
     bool allow_privileged = false;  // run what could do something to the host
+    bool strict_permits = false;    // see placement/permit.h
     bool allow_forwarding = false;  // where the agent lets the host forward, for others too
     bool token_to_group = false;    // tell the join token to whoever may use the socket
     std::string http{};             // ADDRESS:PORT of the TCP API; empty: none

@@ -1,6 +1,7 @@
 // `shoal agent`: the process around a node. Signals, logging, the API's doors, and the loop.
 #include "node/api/limits.h"
 #include "node/base/version.h"
+#include "node/host/core/access_tokens.h"
 #include "node/host/core/node.h"
 #include "node/host/daemon/daemon.h"
 #include "node/host/daemon/faces.h"
@@ -68,6 +69,9 @@ public:
                 routes_->handle(request, respond);
                 if (which == "POST /v1/reset") renew_api_token();
             });
+        server_->accept_access_tokens([this](std::string_view token) {
+            return verify_access_token(*node_, token).has_value();
+        });
         if (const auto entered = enter(); !entered) return entered;
         if (const auto open = server_->listen_unix(options_.socket); !open) return open;
         if (const auto open = listen_tcp(); !open) return open;

@@ -1,6 +1,10 @@
 #include "node/host/daemon/faces.h"
 
+#include "node/base/ascii.h"
+#include "node/host/core/access_tokens.h"
 #include "node/host/daemon/features.h"
+#include "node/host/faces/consul/consul_words.h"
+#include "node/host/router/answers.h"
 #include "node/host/sys/address.h"
 #include "node/host/sys/contain.h"
 #include "node/host/sys/limited_log.h"
@@ -8,6 +12,8 @@
 
 #include <spdlog/spdlog.h>
 
+#include <cstddef>
+#include <optional>
 #include <string_view>
 #include <utility>
 
@@ -48,6 +54,47 @@ http::Respond logging_refusals(const Node& node, const std::shared_ptr<LimitedLo
     };
 }
 
+// Returns false if this API has no such option.
+bool apply_face_option(const Face& face, std::string_view option, FaceOptions& out) {
+    constexpr std::string_view kPrefixOption = "kv=";
+    if (option == "write" && face.can_write) {
+        out.writes = true;
+    } else if (option == "token" && face.answer != nullptr) {
+        out.requires_token = true;
+    } else if (face.serves_values && option.starts_with(kPrefixOption) && option != kPrefixOption) {
+        out.kv_prefixes.emplace_back(option.substr(kPrefixOption.size()));
+    } else {
+        return false;
+    }
+    return true;
+}
+
+// Returns nothing if the listener requires an access token and the request has no valid one.
+std::optional<Caller> authenticate_at_face(const Node& node, const Face& face,
+                                           const FaceOptions& options, http::Request& request) {
+    std::optional<access::Grant> grant = access::Grant{};
+    if (options.requires_token) {
+        // Older clients of Consul send the token in the query.
+        const auto parameter =
+            face.serves_values ? request.query.extract("token") : http::Fields::node_type{};
+        grant =
+            verify_access_token(node, parameter ? parameter.mapped() : request.token.value_or(""));
+    }
+    if (!grant) return std::nullopt;
+    return Caller{.peer = request.peer,
+                  .face = face.name,
+                  .read_only = !options.writes,
+                  .has_token = options.requires_token,
+                  .grant = access::with_key_limit(std::move(*grant), options.kv_prefixes)};
+}
+
+http::Response unauthorized_at_face() {
+    auto response = unauthorized_response();
+    // Some clients of Eureka send their password only after this challenge.
+    response.headers["WWW-Authenticate"] = "Basic realm=\"shoal\"";
+    return response;
+}
+
 }  // namespace
 
 std::string face_names() {
@@ -62,23 +109,26 @@ std::string face_names() {
 
 Result<void> add_face(AgentOptions& options, const std::string& text) {
     const auto malformed = [] {
-        return fail(Errc::Malformed,
-                    "NAME=ADDRESS[:PORT], NAME being " + face_names() +
-                        ", as consul=127.0.0.1:8500; append ',write' to let clients register and "
-                        "write, and quote the value in a YAML list");
+        return fail(
+            Errc::Malformed,
+            "NAME=ADDRESS[:PORT], NAME being " + face_names() +
+                ", as consul=127.0.0.1:8500; append ',write' to let clients register and "
+                "write (consul, eureka), ',token' to require an access token (not dns) or "
+                "',kv=PREFIX' to limit the keys (consul), and quote the value in a YAML list");
     };
     const auto equals = text.find('=');
     const Face* face = find_face(text.substr(0, equals));
     if (face == nullptr || equals == std::string::npos) return malformed();
-    auto where = std::string_view{text}.substr(equals + 1);
-    constexpr std::string_view kWrite = ",write";
-    const bool writes = face->can_write && where.ends_with(kWrite);
-    if (writes) where.remove_suffix(kWrite.size());
-    const auto at = parse_endpoint(where, face->port);
+    const auto parts = split(std::string_view{text}.substr(equals + 1), ',');
+    const auto at = parse_endpoint(parts.front(), face->port);
     if (!at) return malformed();
     const auto address = to_address(at->ip);
     if (!address) return malformed();
-    options.faces.push_back({text, std::string{face->name}, *at, writes});
+    FaceOptions added{text, std::string{face->name}, *at};
+    for (std::size_t i = 1; i < parts.size(); ++i) {
+        if (!apply_face_option(*face, parts[i], added)) return malformed();
+    }
+    options.faces.push_back(std::move(added));
     // A container has a loopback of its own, so it cannot reach the host's.
     if (face->variables == nullptr || address->is_loopback()) return {};
     const auto from_containers = address->is_unspecified()
@@ -113,20 +163,27 @@ Result<void> Faces::serve(asio::io_context& loop, Node& node, Features& features
         std::make_shared<LimitedLog>([](const std::string& line) { spdlog::warn("{}", line); });
     auto server = std::make_unique<http::HttpServer>(
         loop, limits(),
-        [&node, &features, face = find_face(options.name), log, writes = options.writes](
-            const http::Request& request, const http::Respond& respond) {
+        [&node, &features, face = find_face(options.name), log, options](
+            http::Request request, const http::Respond& respond) {
             const auto which = request.method + " " + request.path;
             const Turn turn{"a request", which};
             if (node.member() == nullptr) {
                 return respond(http::json_error(503, "not-member", "this node is in no cluster",
                                                 "shoal init, or shoal join ADDR"));
             }
-            face->answer({request, node, features, Caller{request.peer, face->name, !writes},
-                          logging_refusals(node, log, face->name, request, respond)});
+            const auto logging = logging_refusals(node, log, face->name, request, respond);
+            const auto caller = authenticate_at_face(node, *face, options, request);
+            if (!caller) return logging(unauthorized_at_face());
+            const auto allowed =
+                allow(*caller, request.method,
+                      {.path = consul::single_slashes(request.path), .is_face_path = true});
+            if (!allowed) return logging(error(allowed.error()));
+            face->answer({request, node, features, *caller, logging});
         });
     const auto at = server->listen_open(options.at);
     if (!at) return fail(at.error());
-    spdlog::info("the {} API listens at {} without authentication{}", options.name, to_string(*at),
+    spdlog::info("the {} API listens at {} {}{}", options.name, to_string(*at),
+                 options.requires_token ? "with access tokens" : "without authentication",
                  options.writes ? ", and accepts writes" : "");
     servers_.push_back(std::move(server));
     return {};

@@ -5,6 +5,7 @@
 #include "node/host/faces/dns/names.h"
 #include "node/host/faces/eureka/eureka.h"
 #include "node/host/faces/prometheus/prometheus.h"
+#include "node/host/features/access/feature.h"
 #include "node/host/features/alerts/feature.h"
 #include "node/host/features/images/feature.h"
 #include "node/host/features/jobs/feature.h"
@@ -26,6 +27,7 @@ std::unique_ptr<Features> make_features(asio::io_context& loop, Node& node) {
     all.push_back(std::make_unique<ServicesFeature>(loop, node));
     all.push_back(std::make_unique<ImagesFeature>(loop));
     all.push_back(std::make_unique<AlertsFeature>(loop, node));
+    all.push_back(std::make_unique<AccessFeature>(node.options()));
     all.push_back(std::make_unique<ValuesFeature>());
     all.push_back(std::make_unique<VolumesFeature>());
     for (const Face* face : all_faces()) {

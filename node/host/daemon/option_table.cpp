@@ -231,13 +231,19 @@ const std::vector<Entry>& entries() {
         {{"allow-bind", "PATH",
           "allow containers to mount this host directory and its subdirectories; repeatable", true},
          apply_bind},
+        {{"strict-permits", "",
+          "run a privileged job or one with a host directory only in the version that was "
+          "submitted "
+          "on this node's socket, and allow exec into it only there"},
+         boolean("strict-permits", &AgentOptions::strict_permits)},
         {{"token-to-group", "", "show the join token to all users of the socket, not only to root"},
          boolean("token-to-group", &AgentOptions::token_to_group)},
         {{"http", "ADDRESS:PORT", "also serve the API on TCP, with a bearer token"},
          text(&AgentOptions::http)},
-        {{"face", "NAME=ADDRESS[:PORT][,write]",
-          "serve a compatible API without authentication: " + face_names() +
-              "; ',write' lets clients register and write; repeatable",
+        {{"face", "NAME=ADDRESS[:PORT][,OPTION...]",
+          "serve a compatible API: " + face_names() +
+              "; ',write' lets clients register and write, ',token' requires an access token, and "
+              "',kv=PREFIX' limits the keys; repeatable",
           true},
          apply_face},
         {{"domain", "NAME", "DNS domain of service names, for --face dns"}, apply_domain},
@@ -344,6 +350,7 @@ std::string print_config(const AgentOptions& options) {
     if (options.allow_forwarding) line("allow-forwarding", "true");
     if (options.token_to_group) line("token-to-group", "true");
     if (options.allow_privileged) line("allow-privileged", "true");
+    if (options.strict_permits) line("strict-permits", "true");
     list("allow-bind", options.allow_bind);
     line("http", options.http);
     std::vector<std::string> faces;

@@ -1,5 +1,6 @@
 // A face is a compatible API: a listener that speaks the protocol of another program, so that the
-// clients of that program find services here unchanged. It admits everybody who can connect.
+// clients of that program find services here unchanged. Without ",token" it admits everybody who
+// can connect.
 #pragma once
 
 #include "node/base/endpoint.h"
@@ -63,6 +64,7 @@ struct Face {
     Result<void> (*listen)(const Endpoint& at, const Node& node, const NameServer& names) = nullptr;
     // The routes that it adds to shoal's own API, whether or not the face is open.
     std::span<const Route> routes{};
+    bool serves_values = false;  // whether it accepts ",kv=PREFIX"
 };
 
 }  // namespace shoal::host

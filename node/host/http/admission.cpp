@@ -1,9 +1,12 @@
 #include "node/host/http/admission.h"
 
+#include "node/api/content.h"
 #include "node/host/http/text.h"
 #include "node/host/sys/address.h"
 
 #include <algorithm>
+#include <string>
+#include <variant>
 
 namespace shoal::host::http {
 namespace {
@@ -30,10 +33,20 @@ bool host_is_ours(std::string_view host, const asio::ip::address& served) {
     return address && (address->is_loopback() || named->ip == to_endpoint(served, 80).ip);
 }
 
-bool token_is_right(std::string_view authorization, const Secret& token) {
-    constexpr std::string_view kScheme = "bearer ";
-    if (lower(authorization.substr(0, kScheme.size())) != kScheme) return false;
-    auto shown = to_bytes(trim(authorization.substr(kScheme.size())));
+// Returns an empty string if the header has another scheme.
+std::string_view credentials_of(std::string_view authorization, std::string_view scheme) {
+    if (lower(authorization.substr(0, scheme.size())) != scheme) return {};
+    return trim(authorization.substr(scheme.size()));
+}
+
+std::string basic_password_of(std::string_view authorization) {
+    const auto pair = api::from_base64(credentials_of(authorization, "basic ")).value_or("");
+    const auto colon = pair.find(':');
+    return colon == std::string::npos ? std::string{} : pair.substr(colon + 1);
+}
+
+bool token_is_right(std::string_view bearer, const Secret& token) {
+    auto shown = to_bytes(bearer);
     // The length is compared first: how long a token is, is no secret.
     const bool right =
         !shown.empty() && shown.size() == token.size() && token.same_as(ByteView{shown});
@@ -52,11 +65,28 @@ std::optional<Refusal> admit(const Request& head, const TcpDoor& door) {
                        "use localhost, a loopback address or the address that the API listens on"};
     }
     if (auto refusal = check_face(head)) return refusal;
-    if (door.token && !token_is_right(value_of(head.headers, "authorization"), *door.token)) {
-        return Refusal{401, "unauthorized", "the bearer token is missing or wrong",
-                       "it is in the file api-token of the data directory"};
+    if (!door.token) return std::nullopt;
+    const auto bearer = credentials_of(value_of(head.headers, "authorization"), "bearer ");
+    if (token_is_right(bearer, *door.token)) return std::nullopt;
+    if (door.is_access_token && door.is_access_token(bearer)) return std::nullopt;
+    return Refusal{401, "unauthorized", "the bearer token is missing, wrong or expired",
+                   "use a token from 'shoal access add', or the file api-token of the data "
+                   "directory"};
+}
+
+void take_credentials(Request& request, const Secret* api_token, bool is_compatible_api) {
+    if (const auto header = request.headers.extract("authorization")) {
+        const auto bearer = credentials_of(header.mapped(), "bearer ");
+        request.has_api_token = api_token != nullptr && token_is_right(bearer, *api_token);
+        request.token = request.has_api_token ? std::string{} : std::string{bearer};
+        if (is_compatible_api && bearer.empty()) request.token = basic_password_of(header.mapped());
     }
-    return std::nullopt;
+    const auto consul_token = request.headers.extract("x-consul-token");
+    if (is_compatible_api && consul_token && !consul_token.mapped().empty()) {
+        request.token = consul_token.mapped();
+    }
+    const auto caller = request.headers.extract("shoal-caller");
+    if (caller && std::holds_alternative<RelayPeer>(request.peer)) request.caller = caller.mapped();
 }
 
 std::optional<Refusal> check_face(const Request& head) {

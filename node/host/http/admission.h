@@ -10,18 +10,28 @@
 
 #include <asio/ip/address.hpp>
 
+#include <functional>
 #include <memory>
 #include <optional>
+#include <string_view>
 
 namespace shoal::host::http {
+
+// Returns true if the text is a valid access token.
+using TokenCheck = std::function<bool(std::string_view token)>;
 
 struct TcpDoor {
     std::shared_ptr<const Secret> token{};  // null: a face, which asks for none
     asio::ip::address served{};             // the address the caller has connected to
+    TokenCheck is_access_token{};           // empty: only `token` is accepted
 };
 
 // Host, Origin, token, in this order.
 [[nodiscard]] std::optional<Refusal> admit(const Request& head, const TcpDoor& door);
+
+// Moves the credentials from the headers into the fields of the request, whose peer must be set. A
+// compatible API also takes a token from X-Consul-Token, or as the password of Basic.
+void take_credentials(Request& request, const Secret* api_token, bool is_compatible_api);
 
 // At a face, which asks nobody who he is: pages of the web are turned away where they say that they
 // are one.

@@ -170,7 +170,7 @@ void Connection::hand_over() {
     keep_alive_ = parser_.keep_alive();
     auto request = parser_.take();
     request.peer = door_.peer;
-    request.headers.erase("authorization");
+    take_credentials(request, server_->api_token.get(), server_->limits.message.lenient);
     body_ = request.body.size();
     account();
     set_deadline(server_->limits.answer_timeout);

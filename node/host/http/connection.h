@@ -32,6 +32,8 @@ struct ServerContext {
     Handler handler{};
     HttpCounters counters{};
     std::size_t held = 0;  // bytes of requests and answers in memory
+    std::shared_ptr<const Secret> api_token{};
+    TokenCheck is_access_token{};
 };
 
 // Where the caller came in.

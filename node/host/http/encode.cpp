@@ -78,6 +78,7 @@ Bytes encode_request(const Request& request) {
         const auto at = request.headers.find(name);
         if (at != request.headers.end()) add_header(out, name, at->second);
     }
+    if (!request.caller.empty()) add_header(out, "Shoal-Caller", request.caller);
     if (!request.body.empty()) {
         add_header(out, "Content-Length", std::to_string(request.body.size()));
     }

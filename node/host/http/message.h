@@ -8,6 +8,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <sys/types.h>
@@ -51,6 +52,11 @@ struct Request {
     Fields headers{};    // names in lower case; never "authorization"
     std::string body{};
     Peer peer{};
+    // The token that the caller has presented; empty if its header is unreadable. Never relayed.
+    std::optional<std::string> token{};
+    bool has_api_token = false;  // it was this node's API token, which `token` then leaves out
+    // The rights of the client for which another node relays the request; empty: those of admin.
+    std::string caller{};
 
     friend bool operator==(const Request&, const Request&) = default;
 };

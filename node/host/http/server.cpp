@@ -56,7 +56,9 @@ class HttpServer::Impl : public std::enable_shared_from_this<Impl> {
 public:
     Impl(asio::io_context& loop, const HttpLimits& limits, Handler handler)
         : context(std::make_shared<ServerContext>(
-              ServerContext{loop, limits, std::move(handler), {}, 0})) {}
+              ServerContext{loop, limits, std::move(handler), {}, 0})) {
+        context->api_token = bearer;
+    }
 
     Result<void> listen_unix(const std::string& path);
     Result<Endpoint> listen_tcp(const Endpoint& at, std::shared_ptr<const Secret> token);
@@ -145,7 +147,9 @@ void HttpServer::Impl::on_tcp(tcp::socket socket, std::shared_ptr<const Secret> 
     Door door{TcpPeer{to_endpoint(from)}, {}};
     // A web page can reach a face on loopback through its visitor's browser.
     const auto local = to_address(to_endpoint(served, 0).ip);
-    if (token || (local && local->is_loopback())) door.tcp = TcpDoor{std::move(token), served};
+    if (token || (local && local->is_loopback())) {
+        door.tcp = TcpDoor{std::move(token), served, context->is_access_token};
+    }
     open(std::make_shared<SocketPipe>(context->loop, std::move(socket)), std::move(door));
 }
 
@@ -212,6 +216,10 @@ void HttpServer::replace_token(std::string_view bearer_token) {
     auto bytes = to_bytes(bearer_token);
     *impl_->bearer = Secret{ByteView{bytes}};
     wipe(bytes);
+}
+
+void HttpServer::accept_access_tokens(TokenCheck check) {
+    impl_->context->is_access_token = std::move(check);
 }
 
 Result<Endpoint> HttpServer::listen_open(const Endpoint& at) {

@@ -40,6 +40,9 @@ public:
     // From now on listen_tcp() accepts only this token, also on connections that are open.
     void replace_token(std::string_view bearer_token);
 
+    // Makes listen_tcp() also accept these tokens. The handler must apply their rights.
+    void accept_access_tokens(TokenCheck check);
+
     // To everybody who can connect. Where it listens; Conflict: the port is in use.
     [[nodiscard]] Result<Endpoint> listen_open(const Endpoint& at);
 

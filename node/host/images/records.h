@@ -43,12 +43,13 @@ struct ImageRecord {
     std::vector<std::string> volumes{};  // folders it says hold what should last
     bool pulled = false;             // as its registry said, which may say something else by now
     std::vector<ImagePart> parts{};  // of one that a node holds, by id
+    std::vector<std::string> projects{};  // of the deploy token that loaded it under this name
     friend bool operator==(const ImageRecord&, const ImageRecord&) = default;
 };
 
 auto fields(Is<ImageRecord> auto& v) {
     return std::tie(v.digest, v.media_type, v.size, v.total, v.exposed, v.volumes, v.pulled,
-                    v.parts);
+                    v.parts, v.projects);
 }
 
 // The record of an image that the runtime holds.

@@ -1,5 +1,7 @@
 #include "node/host/router/route_table.h"
 
+#include "node/access/policy.h"
+
 #include <array>
 
 namespace shoal::host {
@@ -15,20 +17,6 @@ constexpr auto kCommonShapes = std::to_array<Shape>({
 });
 
 // clang-format on
-
-// What `path` has in the place of {name}; nothing if it is another path.
-std::optional<std::string> fit(std::string_view path, std::string_view pattern) {
-    const auto open = pattern.find('{');
-    if (open == std::string_view::npos) {
-        return path == pattern ? std::optional{std::string{}} : std::nullopt;
-    }
-    const auto before = pattern.substr(0, open);
-    const auto after = pattern.substr(pattern.find('}') + 1);
-    const bool fits = path.size() >= before.size() + after.size() && path.starts_with(before) &&
-                      path.ends_with(after);
-    if (!fits) return std::nullopt;
-    return std::string{path.substr(before.size(), path.size() - before.size() - after.size())};
-}
 
 }  // namespace
 
@@ -60,7 +48,7 @@ void RouteTable::add(std::span<const Route> routes, std::span<const Shape> shape
 FoundRoute RouteTable::find(std::string_view method, std::string_view path) const {
     FoundRoute out;
     for (const auto& route : routes_) {
-        auto name = fit(path, route.path);
+        auto name = access::match_path(path, route.path);
         if (!name) continue;
         if (route.method == method) return {&route, true, std::move(*name)};
         if (out.route == nullptr) out.route = &route;

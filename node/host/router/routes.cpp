@@ -1,5 +1,7 @@
 #include "node/host/router/routes.h"
 
+#include "node/access/policy.h"
+#include "node/host/core/access_tokens.h"
 #include "node/host/core/member_images.h"
 #include "node/host/core/node_names.h"
 #include "node/host/core/peers.h"
@@ -8,6 +10,7 @@
 #include "node/host/router/as_of.h"
 #include "node/host/router/feature.h"
 #include "node/host/router/requests.h"
+#include "node/host/router/response_filter.h"
 #include "node/host/router/schema.h"
 
 #include <algorithm>
@@ -30,16 +33,21 @@ Audience audience_of(Who who) {
     return who == Who::NoNode ? Audience::Clients : Audience::Anybody;
 }
 
-// Passes every request but an ordinary read to allow(), so that no route can omit it. The audience
-// of a route counts only on the node that answers.
-OperationResult<void> admit(const Caller& caller, const Request& request, const FoundRoute& found,
-                            bool is_relayed) {
+// Passes every request to allow(), so that no route can omit it. The audience of a route counts
+// only on the node that answers.
+OperationResult<void> admit(const Node& node, const Caller& caller, const Request& request,
+                            const FoundRoute& found, bool is_relayed) {
     const auto audience = found.has_method ? audience_of(found.route->who) : Audience::Anybody;
-    if (request.method == "GET" && audience == Audience::Anybody) return {};
-    return allow(caller, request.method,
-                 {.path = request.path,
-                  .audience = is_relayed ? Audience::Anybody : audience,
-                  .is_heartbeat = found.has_method && found.route->is_heartbeat});
+    const auto project = request.query.find("project");
+    return allow(
+        caller, request.method,
+        {.path = request.path,
+         .audience = is_relayed ? Audience::Anybody : audience,
+         .is_heartbeat = found.has_method && found.route->is_heartbeat,
+         .route = found.has_method ? std::string_view{found.route->path} : access::kUnknownRoute,
+         .project = project == request.query.end() ? std::string_view{}
+                                                   : std::string_view{project->second},
+         .cluster = node.member() == nullptr ? nullptr : &node.member()->cluster()});
 }
 
 bool is_for_members(const Route* route) {
@@ -82,11 +90,13 @@ Respond reporting_ignored(const Route& route, const Request& request, const Resp
 }  // namespace
 
 void Routes::handle(const Request& request, const Respond& respond) {
-    const Caller caller{request.peer};
+    const auto authenticated = authenticate(node_, request);
+    if (!authenticated) return respond(unauthorized_response());
+    const Caller& caller = *authenticated;
     const auto node = request.query.find("node");
     if (node == request.query.end()) return answer_here(caller, request, stamping(respond));
     const auto admitted =
-        admit(caller, request, features_.table().find(request.method, request.path), true);
+        admit(node_, caller, request, features_.table().find(request.method, request.path), true);
     if (!admitted) return stamping(respond)(error(admitted.error()));
     Request without = request;
     without.query.erase("node");
@@ -97,6 +107,18 @@ Respond Routes::stamping(const Respond& respond) const {
     return [weak = std::weak_ptr{alive_}, respond](Response response) {
         const auto node = weak.lock();
         respond(node ? stamped(**node, std::move(response)) : std::move(response));
+    };
+}
+
+Respond Routes::filtering(const Caller& caller, const Route& route, Respond respond) const {
+    if (caller.grant.is_admin() || std::string_view{route.method} != "GET") return respond;
+    return [weak = std::weak_ptr{alive_}, grant = caller.grant, path = route.path,
+            next = std::move(respond)](Response response) {
+        const auto node = weak.lock();
+        const Member* member = node ? (*node)->member() : nullptr;
+        next(member == nullptr
+                 ? error(Errc::Unavailable, "this node is no longer in a cluster")
+                 : filter_response(grant, member->cluster(), path, std::move(response)));
     };
 }
 
@@ -123,6 +145,9 @@ void Routes::relay(const Caller& caller, Request request, const std::string& nam
         respond(http::json_error(403, "forbidden", "a relayed request is not relayed again"));
         return;
     }
+    auto carried = relayed_caller(member->cluster(), caller, *to);
+    if (!carried) return respond(error(carried.error()));
+    request.caller = std::move(*carried);
     member->peers().open_relay(*to, [this, request = std::move(request), name, pass_on, respond,
                                      shown = display_name(member->cluster(), *to)](
                                         Result<std::shared_ptr<Pipe>> pipe) {
@@ -141,7 +166,7 @@ void Routes::relay(const Caller& caller, Request request, const std::string& nam
 
 void Routes::answer_here(const Caller& caller, const Request& request, const Respond& respond) {
     auto found = features_.table().find(request.method, request.path);
-    const auto admitted = admit(caller, request, found, false);
+    const auto admitted = admit(node_, caller, request, found, false);
     if (!admitted) return respond(error(admitted.error()));
     if (node_.member() == nullptr && is_for_members(found.route)) {
         return respond(http::json_error(409, "not-member", "this node is in no cluster",
@@ -157,14 +182,15 @@ void Routes::answer_here(const Caller& caller, const Request& request, const Res
         if (!read) return respond(error(read.error()));
         body = std::move(*read);
     }
-    route.answer_it({.request = request,
-                     .name = std::move(found.name),
-                     .body = std::move(body),
-                     .caller = caller,
-                     .node = node_,
-                     .loop = loop_,
-                     .features = features_,
-                     .respond = reporting_ignored(route, request, respond)});
+    route.answer_it(
+        {.request = request,
+         .name = std::move(found.name),
+         .body = std::move(body),
+         .caller = caller,
+         .node = node_,
+         .loop = loop_,
+         .features = features_,
+         .respond = filtering(caller, route, reporting_ignored(route, request, respond))});
 }
 
 }  // namespace shoal::host

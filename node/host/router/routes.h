@@ -3,6 +3,7 @@
 #pragma once
 
 #include "node/host/router/call.h"
+#include "node/host/router/route_table.h"
 
 #include <asio/io_context.hpp>
 
@@ -20,6 +21,8 @@ public:
 
 private:
     [[nodiscard]] Respond stamping(const Respond& respond) const;
+    [[nodiscard]] Respond filtering(const Caller& caller, const Route& route,
+                                    Respond respond) const;
     void relay(const Caller& caller, http::Request request, const std::string& name,
                const Respond& pass_on);
     void answer_here(const Caller& caller, const http::Request& request, const Respond& respond);

@@ -159,7 +159,7 @@ TEST_F(Reaching, ErrorsOfTheApiBecomeExitStatuses) {
     }
 }
 
-TEST_F(Reaching, TheTokenGoesNowhereButOverHttp) {
+TEST_F(Reaching, TheApiTokenGoesNowhereButOverHttp) {
     environment_["SHOAL_API_TOKEN"] = "secret";
     EXPECT_EQ(run({"job", "ls"}).exit, Exit::Ok);
     EXPECT_THAT(node_.asked()[0].headers, Not(HasSubstr("secret")));
@@ -167,6 +167,12 @@ TEST_F(Reaching, TheTokenGoesNowhereButOverHttp) {
     environment_.erase("SHOAL_API_TOKEN");
     environment_["SHOAL_API_TOKEN_FILE"] = node_.folder() + "/none";
     EXPECT_EQ(run({"job", "ls"}).exit, Exit::Usage);
+}
+
+TEST_F(Reaching, AnAccessTokenAlsoGoesToTheSocket) {
+    environment_["SHOAL_API_TOKEN"] = "shoal-access-ci-0123";
+    EXPECT_EQ(run({"job", "ls"}).exit, Exit::Ok);
+    EXPECT_THAT(node_.asked()[0].headers, HasSubstr("Authorization: Bearer shoal-access-ci-0123"));
 }
 
 TEST_F(Reaching, AnAddressThatIsNoneIsAMistakeOfUsage) {

@@ -39,7 +39,7 @@ TEST_F(Allow, AcceptsOnlyTheAudienceOfAnObject) {
         std::string out;
         for (const Caller& caller :
              {Caller{}, remote(), user(::geteuid() + 1), user(::geteuid())}) {
-            out += allow(caller, "POST", {"/v1/x", audience}) ? '+' : '-';
+            out += allow(caller, "POST", {"/v1/leave", audience}) ? '+' : '-';
         }
         return out;
     };
@@ -47,6 +47,20 @@ TEST_F(Allow, AcceptsOnlyTheAudienceOfAnObject) {
     EXPECT_EQ(accepted(Audience::Clients), "-+++");
     EXPECT_EQ(accepted(Audience::Socket), "--++");
     EXPECT_EQ(accepted(Audience::Owner), "---+");
+}
+
+TEST_F(Allow, DeniesRootARouteThatTheTableLacks) {
+    EXPECT_FALSE(allow(user(0), "POST", {"/v1/x"}));
+    EXPECT_FALSE(allow(user(0), "GET", {.path = "/v1/jobs/a/x", .route = "/v1/jobs/{name}/x"}));
+}
+
+TEST_F(Allow, GivesATokenOnTheSocketOnlyItsOwnRights) {
+    auto caller = user(0);
+    caller.has_token = true;
+    caller.grant.name = "ops";
+    EXPECT_FALSE(caller.is_trusted());
+    EXPECT_FALSE(allow(caller, "GET", {"/v1/token", Audience::Owner}));
+    EXPECT_EQ(log_.str(), "info GET /v1/token by uid 0 pid 7 with token ops: denied\n");
 }
 
 TEST_F(Allow, DeniesWritesAtAReadOnlyListener) {

@@ -71,6 +71,15 @@ TEST_F(HttpRelayTest, ARequestArrivesAsItWasAsked) {
     EXPECT_FALSE(arrived.headers.contains("x-other"));
 }
 
+TEST_F(HttpRelayTest, CarriesTheCallerAndNoToken) {
+    request.token = "secret";
+    request.caller = "rights";
+    request.headers["shoal-caller"] = "the client's own header";
+    ASSERT_TRUE(through_a_server());
+    EXPECT_EQ(requests.at(0).caller, "rights");
+    EXPECT_FALSE(requests.at(0).token.has_value());
+}
+
 TEST_F(HttpRelayTest, ARefusalIsAnAnswer) {
     request.headers.clear();
     const auto answer = through_a_server();

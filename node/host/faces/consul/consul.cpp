@@ -22,7 +22,7 @@ constexpr std::string_view kNoQuorum =
     "Sessions, locks and transactions need a quorum, which shoal does not have: two clients might "
     "both be told that they lead";
 constexpr std::string_view kNoMesh = "shoal has no service mesh";
-constexpr std::string_view kNoTokens = "shoal has no ACL system for this API";
+constexpr std::string_view kNoTokens = "shoal has no ACL API; manage tokens with `shoal access`";
 constexpr std::string_view kOnlyLocal =
     "The catalog is not written directly; use /v1/agent/service/register and deregister";
 constexpr std::string_view kOneCluster = "shoal has no peers, namespaces or partitions";
@@ -91,7 +91,8 @@ const Face kConsulFace{.name = "consul",
                        .port = 8500,
                        .can_write = true,
                        .variables = consul_variables,
-                       .answer = answer_consul};
+                       .answer = answer_consul,
+                       .serves_values = true};
 
 void answer_consul(const FaceCall& call) {
     if (auto refusal = consul::refuse_parameters(call)) return call.respond(std::move(*refusal));

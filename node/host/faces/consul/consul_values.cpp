@@ -79,6 +79,14 @@ std::string key_meant(const FaceCall& call, const std::string& key, bool all) {
     return key.substr(std::min(key.find_first_not_of('/'), key.size()));
 }
 
+// Answers the call, and returns true, if the caller may not use that key, or all keys below it.
+bool refuses_key(const FaceCall& call, const char* verb, const std::string& key) {
+    if (call.caller.grant.covers_key(key)) return false;
+    const auto allowed = allow(call.caller, verb, {"/v1/kv/" + key});
+    if (!allowed) call.respond(plain(403, "Permission denied: " + allowed.error().detail));
+    return !allowed;
+}
+
 void read(const FaceCall& call, const std::string& sent) {
     const bool names = is_on(call, "keys");
     const bool all = names || is_on(call, "recurse");
@@ -89,9 +97,13 @@ void read(const FaceCall& call, const std::string& sent) {
         key = single_slashes(key);
     }
     if (key.empty() && !all) return call.respond(plain(400, "Missing key name"));
-    const auto make = [&node = call.node, key, all, names, raw = !all && is_on(call, "raw"),
+    if (!all && refuses_key(call, "GET", key)) return;
+    const auto make = [&node = call.node, grant = call.caller.grant, key, all, names,
+                       raw = !all && is_on(call, "raw"),
                        separator = call.word("separator")]() -> http::Response {
-        const auto values = values_of(node.member()->cluster(), key, all);
+        auto values = values_of(node.member()->cluster(), key, all);
+        std::erase_if(values,
+                      [&grant](const Value& value) { return !grant.covers_key(value.key); });
         if (values.empty()) return plain(404, "");
         if (names) return to_response(keys_of(values, key, separator));
         if (raw) {
@@ -145,6 +157,7 @@ void erase_values(const FaceCall& call, const std::string& sent) {
     const auto key = key_meant(call, sent, all);
     // "//" comes of a variable that is empty, and must not delete everything.
     if (key.empty() && (!all || !sent.empty())) return call.respond(plain(400, "Missing key name"));
+    if (refuses_key(call, "DELETE", key)) return;
     const auto found = values_of(call.cluster(), key, all);
     if (found.empty()) return call.respond(to_response(true));
     const auto done = answering_after(call, found.size());

@@ -139,6 +139,8 @@ void change_instance(const FaceCall& call, const std::string& app, const std::st
         if (!is_replica) return call.respond({.status = 404});
         return call.respond(error(Errc::Conflict, app + " is a job; change it with shoal itself"));
     }
+    const auto owned = services::check_owner(call.caller, lease->what);
+    if (!owned) return call.respond(error(owned.error()));
     if (lease->node != call.cluster().self()) return change_elsewhere(call, *lease, change);
     const auto done = change.kind.empty()
                           ? services::remove(call.leases(), call.caller, lease->what.id)

@@ -4,6 +4,7 @@
 #include "node/host/core/member_images.h"
 #include "node/host/core/node_names.h"
 #include "node/host/features/images/feature.h"
+#include "node/host/features/images/naming.h"
 #include "node/host/images/fetcher.h"
 #include "node/host/images/records.h"
 #include "node/host/router/answers.h"
@@ -75,6 +76,18 @@ std::optional<Response> refuse_to_pull(const Member& member, const std::string& 
     return std::nullopt;
 }
 
+// A pull replaces an image that was loaded under the same name.
+Result<void> check_pull(const Call& call) {
+    const auto text = call.body.value("image", json{});
+    const auto image = api::parse_image_name(text.is_string() ? text.get<std::string>() : "");
+    if (!image || !image->digest.empty()) return {};
+    const auto& cluster = call.member().cluster();
+    const auto record = images::named(cluster, image->name);
+    const bool keeps_known = call.body.value("if_unknown", json{}) == json(true);
+    if (!record || record->pulled || keeps_known) return {};
+    return check_image_name(cluster, call.caller, image->name);
+}
+
 }  // namespace
 
 void list_images(const Call& call) {
@@ -108,6 +121,9 @@ void forget_image(const Call& call) {
     if (!reference) return call.respond(error(reference.error()));
     const auto& name = reference->name;
     Member& member = call.member();
+    if (const auto allowed = check_image_name(member.cluster(), call.caller, name); !allowed) {
+        return call.respond(error(allowed.error()));
+    }
     const auto key = images::key_of_name(member.cluster(), name);
     const auto meant = images::named(member.cluster(), name);
     if (!meant && !was_written(member.cluster(), key, options->submission)) {
@@ -131,6 +147,8 @@ void forget_image(const Call& call) {
 
 // By another node if this one runs no containers.
 void begin_pull(const Call& call) {
+    if (const auto allowed = check_pull(call); !allowed)
+        return call.respond(error(allowed.error()));
     auto& feature = call.features.get<ImagesFeature>();
     const auto here = [&feature, &member = call.member(), body = call.body,
                        respond = call.respond] { feature.pulls().begin(member, body, respond); };

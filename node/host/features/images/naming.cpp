@@ -45,6 +45,18 @@ private:
 
 }  // namespace
 
+Result<void> check_image_name(const ClusterView& cluster, const Caller& caller,
+                              const std::string& name) {
+    if (caller.grant.is_admin()) return {};
+    const auto record = images::named(cluster, name);
+    if (!record) return {};
+    return access::check_image_change(caller.grant,
+                                      {.name = name,
+                                       .from_registry = record->pulled,
+                                       .projects = record->projects,
+                                       .jobs = images::jobs_using(cluster, record->digest)});
+}
+
 void write_names(Member& member, WallTime wall, std::vector<ImageMeaning> names,
                  std::function<void(Result<void>)> done) {
     std::make_shared<Naming>(member, wall, std::move(names), std::move(done))->next();

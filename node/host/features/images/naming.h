@@ -1,6 +1,7 @@
 // Writing what names of images mean, one after the other.
 #pragma once
 
+#include "node/host/core/access.h"
 #include "node/host/core/member.h"
 #include "node/host/images/records.h"
 
@@ -14,6 +15,10 @@ struct ImageMeaning {
     std::string name{};
     images::ImageRecord record{};
 };
+
+// Denied: the name exists, and is not one of the caller's projects.
+[[nodiscard]] Result<void> check_image_name(const ClusterView& cluster, const Caller& caller,
+                                            const std::string& name);
 
 // `done`: all are written here, or the first that could not be, and why. `member` must outlive it.
 void write_names(Member& member, WallTime wall, std::vector<ImageMeaning> names,

@@ -39,11 +39,12 @@ images::Uploads& uploads_of(const Call& call) {
 }
 
 void name_loaded(Member& member, images::Uploads& uploads, const std::string& id,
-                 const std::vector<HeldImage>& images) {
+                 const std::vector<HeldImage>& images, const std::vector<std::string>& projects) {
     std::vector<ImageMeaning> names;
     json loaded = json::array();
     for (const auto& image : images) {
-        const auto record = images::record_of(image);
+        auto record = images::record_of(image);
+        record.projects = projects;
         for (const auto& name : image.names) {
             loaded.push_back({{"name", name}, {"digest", record.digest}, {"size", record.total}});
             names.push_back({name, record});
@@ -59,6 +60,14 @@ void name_loaded(Member& member, images::Uploads& uploads, const std::string& id
                                        steady_clock::now());
                     });
     });
+}
+
+// The names in an archive are known only once it is imported, which is too late to refuse them.
+Result<void> check_load(const Call& call, const std::string& name) {
+    if (name.empty() && !call.caller.grant.is_admin()) {
+        return access::deny(call.caller.grant, "load an archive without a name; add --name NAME");
+    }
+    return check_image_name(call.member().cluster(), call.caller, name);
 }
 
 }  // namespace
@@ -84,6 +93,9 @@ void load_upload(const Call& call) {
     const auto& id = call.name;
     const auto name = name_in(call.body);
     if (!name) return call.respond(error(name.error()));
+    if (const auto allowed = check_load(call, *name); !allowed) {
+        return call.respond(error(allowed.error()));
+    }
     Member& member = call.member();
     auto& uploads = uploads_of(call);
     auto* found = uploads.find(id);
@@ -97,8 +109,10 @@ void load_upload(const Call& call) {
     found->state = State::Loading;
     // Told from the loop, and only while the member lives.
     member.images().store()->load(
-        found->path, *name, [&member, &uploads, id](const Result<std::vector<HeldImage>>& loaded) {
-            if (loaded) return name_loaded(member, uploads, id, *loaded);
+        found->path, *name,
+        [&member, &uploads, id,
+         projects = call.caller.grant.projects](const Result<std::vector<HeldImage>>& loaded) {
+            if (loaded) return name_loaded(member, uploads, id, *loaded, projects);
             spdlog::warn("an image cannot be loaded: {}", loaded.error().detail);
             uploads.loaded(id, fail(loaded.error()), steady_clock::now());
         });

@@ -19,6 +19,7 @@ namespace {
 using nlohmann::json;
 
 std::string name_of_caller(const Call& call) {
+    if (!call.caller.grant.name.empty()) return "token " + call.caller.grant.name;
     const http::Peer& peer = call.caller.peer;
     if (const auto* user = std::get_if<http::UnixPeer>(&peer)) {
         return user->uid == 0 ? "root" : "uid " + std::to_string(user->uid);

@@ -6,6 +6,7 @@
 #include "node/api/stopped.h"
 #include "node/base/ascii.h"
 #include "node/host/features/images/pulls.h"
+#include "node/host/features/jobs/job_ownership.h"
 #include "node/host/features/jobs/meant_job.h"
 #include "node/host/features/jobs/newer_job.h"
 #include "node/host/features/jobs/time_zones.h"
@@ -54,8 +55,11 @@ void permit(Member& member, const job::Spec& spec) {
     const bool is_allowed = std::any_of(nodes.begin(), nodes.end(),
                                         [](const auto& node) { return node.second.privileged; });
     const auto key = std::string{agent::kPermitPrefix} + spec.name;
-    if (!reach.empty() && !is_allowed) {
-        member.publish({{{key, Blob{placement::encode_permit({reach})}}}});
+    placement::Permit wanted;
+    if (!is_allowed) wanted.reach = reach;
+    placement::pin_templates(member.cluster().view(), spec, wanted);
+    if (wanted != placement::Permit{}) {
+        member.publish({{{key, Blob{placement::encode_permit(wanted)}}}});
         return;
     }
     const auto& permits = member.cluster().view().permits;
@@ -279,7 +283,7 @@ OperationResult<job::Spec> spec_to_change(const Sight& sight, const job::Spec& i
 
 void submit(Member& member, const Caller& caller, job::Spec spec, const WriteOptions& options,
             const SubmitCallback& done, const job::ReleaseInfo& release) {
-    const auto allowed = allow(caller, "PUT", {"/v1/jobs/" + spec.name});
+    const auto allowed = allow_job(member.cluster(), caller, spec);
     if (!allowed) return done(reject(allowed.error()), {});
     const auto& view = member.cluster().view();
     const auto ordered = placement::check_order(view, spec);
@@ -297,6 +301,7 @@ void submit(Member& member, const Caller& caller, job::Spec spec, const WriteOpt
     if (const auto zoned = store_time_zones(spec, member.clock().wall()); !zoned) {
         return done(reject(zoned.error()), {});
     }
+    record_volume_owners(member, caller, spec);
     const images::PullWish wish{.image = spec.container.image};
     auto request = client_job(member, std::move(spec), options);
     // A hook job, or a job that is removed after it has run, is no release of its project.
@@ -312,8 +317,9 @@ void submit(Member& member, const Caller& caller, job::Spec spec, const WriteOpt
 
 void restore(Member& member, const Caller& caller, job::Spec spec, const WriteOptions& options,
              const job::ReleaseInfo& release, const WriteCallback& done) {
-    const auto allowed = allow(caller, "PUT", {"/v1/jobs/" + spec.name});
+    const auto allowed = allow_job(member.cluster(), caller, spec);
     if (!allowed) return done(reject(allowed.error()));
+    record_volume_owners(member, caller, spec);
     auto request = client_job(member, std::move(spec), options);
     request.release = release;
     write_job(member, std::move(request), caller.is_trusted(), done);
@@ -321,8 +327,9 @@ void restore(Member& member, const Caller& caller, job::Spec spec, const WriteOp
 
 void change(Member& member, const Caller& caller, const ChangeRequest& request,
             const WriteOptions& options, const WriteCallback& done) {
-    const auto allowed =
-        allow(caller, "POST", {"/v1/jobs/" + request.name + path_suffix_of(request.action)});
+    const auto allowed = allow(caller, "POST",
+                               {.path = "/v1/jobs/" + request.name + path_suffix_of(request.action),
+                                .cluster = &member.cluster()});
     if (!allowed) return done(reject(allowed.error()));
     const auto& cluster = member.cluster();
     const auto* known = cluster.view().spec(request.name);
@@ -340,13 +347,15 @@ void change(Member& member, const Caller& caller, const ChangeRequest& request,
 
 void remove(Member& member, const Caller& caller, const std::string& name,
             const WriteOptions& options, const WriteCallback& done) {
-    const auto allowed = allow(caller, "DELETE", {"/v1/jobs/" + name});
+    const auto allowed =
+        allow(caller, "DELETE", {.path = "/v1/jobs/" + name, .cluster = &member.cluster()});
     if (!allowed) return done(reject(allowed.error()));
     const auto& cluster = member.cluster();
     const auto key = job::key_of(name);
     if (cluster.view().spec(name) == nullptr && !was_written(cluster, key, options.submission)) {
         return done(reject(no_such_job(cluster, name, Guess::Sure)));
     }
+    if (const auto* spec = cluster.view().spec(name)) record_volume_owners(member, caller, *spec);
     member.write({.key = key,
                   .submission = options.submission,
                   .wall = member.clock().wall(),

@@ -123,6 +123,13 @@ void carry_out_rollback(Member& member, const Caller& caller, placement::Rollbac
                         const WriteOptions& options, const job::ReleaseInfo& release,
                         const RollbackCallback& done) {
     std::erase_if(plan.steps, [](const auto& step) { return step.action == RollbackAction::Keep; });
+    // A rollback that the caller may not finish does not begin.
+    for (const placement::RollbackStep& step : plan.steps) {
+        if (step.action != RollbackAction::Restore) continue;
+        const auto allowed =
+            access::check_job(caller.grant, inventory_of(member.cluster()), step.spec);
+        if (!allowed) return done(reject(allowed.error()));
+    }
     const auto run = std::make_shared<RollbackRun>(
         RollbackRun{caller, std::move(plan.steps), options, release, done});
     find_next_image(member, run, 0);

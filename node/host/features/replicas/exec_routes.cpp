@@ -151,6 +151,18 @@ http::Response not_offered(const Call& call) {
                             "update shoal there, or ask another node");
 }
 
+// The container may run an earlier version of its job, with rights that the job has no longer.
+Result<void> check_exec_target(const Call& call, const job::Spec& spec) {
+    const auto& view = call.member().cluster().view();
+    if (!call.caller.is_trusted() && placement::needs_strict_permit(view, spec, view.self)) {
+        return fail(Errc::Denied,
+                    "'" + spec.name +
+                        "' has access to the host, and this node has --strict-permits: "
+                        "run the command on the node itself, without a token");
+    }
+    return access::check_host_access(call.caller.grant, view, spec);
+}
+
 }  // namespace
 
 void run_command(const Call& call) {
@@ -164,6 +176,9 @@ void run_command(const Call& call) {
     if (!id) {
         return call.respond(refusal({Errc::Conflict, "it does not run on this node"}, call.name));
     }
+    const auto allowed =
+        check_exec_target(call, call.member().cluster().ledger().all().at(*id).spec);
+    if (!allowed) return call.respond(error(allowed.error()));
     wish->id = *id;
     call.member().runtime()->exec(
         *wish, [protocol, slot = call.name, respond = call.respond](Result<ExecBegun> begun) {

@@ -11,6 +11,10 @@
 
 namespace shoal::host::services {
 
+// Denied: the caller has a service token, and another caller has registered the service.
+[[nodiscard]] OperationResult<void> check_owner(const Caller& caller,
+                                                const catalog::Registration& registration);
+
 // Registers a service or changes it, and returns its ID. See Leases::take for the errors.
 [[nodiscard]] OperationResult<std::string> add(Leases& leases, const Caller& caller,
                                                catalog::Registration registration);

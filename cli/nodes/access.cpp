@@ -1,0 +1,143 @@
+// `shoal access add`, `ls` and `rm`: the tokens that give clients a role.
+#include "cli/frame/commands.h"
+#include "cli/frame/write.h"
+#include "cli/nodes/drain.h"
+#include "cli/text/text.h"
+#include "node/api/values.h"
+#include "node/base/ascii.h"
+
+#include <fmt/format.h>
+
+#include <chrono>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace shoal::cli {
+namespace {
+
+struct AccessArguments {
+    std::string name{};
+    std::string role{};
+    std::vector<std::string> projects{};
+    std::vector<std::string> prefixes{};
+    std::string lifetime{};
+    bool has_lifetime = false;
+};
+
+std::string access_token_path(const std::string& name) {
+    return "/v1/access/" + url_escaped(name);
+}
+
+// The request is not repeated at another node, because each attempt creates another secret.
+Outcome<Exit> run_access_add(Context& context, const AccessArguments& arguments) {
+    Request request{.wanted = "add access token '" + arguments.name + "'",
+                    .method = "POST",
+                    .path = access_token_path(arguments.name)};
+    if (arguments.role == "deploy" && arguments.projects.empty()) {
+        return failed({Exit::Usage, request.wanted, "the role deploy requires a project",
+                       "add --project NAME"});
+    }
+    Json body = Json::object();
+    body["role"] = arguments.role;
+    body["projects"] = arguments.projects;
+    body["kv"] = arguments.prefixes;
+    if (arguments.has_lifetime) {
+        const auto lifetime = api::parse_duration(arguments.lifetime, std::chrono::days{3650});
+        if (!lifetime || lifetime->count() == 0) {
+            return failed({Exit::Usage,
+                           request.wanted,
+                           "--for: expected a duration of at most 3650d, such as 12h or 90d",
+                           {}});
+        }
+        body["lifetime_ms"] = lifetime->count();
+    }
+    request.body.emplace(std::move(body));
+    if (context.flags.acks) request.query.emplace_back("acks", std::to_string(*context.flags.acks));
+    const auto answer = context.client.call(request);
+    if (!answer) return failed(naming_older_agent(answer.error()));
+    warn_of(context, std::vector<Json>(1, answer->body));
+    if (context.talkative()) {
+        context.world.err << fmt::format(
+            "access token '{}' created; store it now, because it cannot be shown again\n",
+            printable(arguments.name));
+    }
+    const auto line = printable(text_at(answer->body, "token")) + "\n";
+    print(View{answer->body, {arguments.name}, line, line}, context.flags.shape, context.world.out);
+    return Exit::Ok;
+}
+
+Cell access_expiry_cell(const Json& token) {
+    if (is_set(token, "expired")) return {"expired", Tone::Bad};
+    const auto time = text_at(token, "expires");
+    return {time.empty() ? std::string{"never"} : time.substr(0, time.find('.')) + "Z"};
+}
+
+Outcome<View> access_token_list(Context& context) {
+    const auto answer =
+        context.client.call({.wanted = "list the access tokens", .path = "/v1/access"});
+    if (!answer) return failed(naming_older_agent(answer.error()));
+    Table table{{"NAME", "ROLE", "PROJECTS", "KV", "EXPIRES"}};
+    for (const auto& token : answer->body) {
+        table.row({{text_at(token, "name")},
+                   {text_at(token, "role")},
+                   {join(texts_at(token, "projects"), ",")},
+                   {join(texts_at(token, "kv"), ",")},
+                   access_expiry_cell(token)});
+    }
+    return View{answer->body, texts_of(answer->body, "name"), context.printed(table), {}};
+}
+
+Outcome<Exit> run_access_rm(Context& context, const std::string& name) {
+    auto done = send_write(context,
+                           {.wanted = "remove access token '" + name + "'",
+                            .method = "DELETE",
+                            .path = access_token_path(name)},
+                           name, fmt::format("access token '{}' removed", printable(name)));
+    if (!done) return failed(naming_older_agent(done.error()));
+    return done;
+}
+
+}  // namespace
+
+void add_access_commands(Program& program) {
+    auto& group = program.group("access", "manage the tokens that give clients a role");
+    auto arguments = std::make_shared<AccessArguments>();
+    auto add = program.command(
+        group, "add", "create an access token and print it once",
+        [arguments](Context& context) { return run_access_add(context, *arguments); },
+        {.acks = true});
+    add.add_option("NAME", arguments->name, "name for the token, such as ci").required();
+    add.add_option("--role", arguments->role,
+                   "admin (everything), deploy (the jobs of its projects), read (status only) or "
+                   "service (compatible APIs only)")
+        .type_name("ROLE")
+        .one_of({"admin", "deploy", "read", "service"})
+        .required();
+    add.add_option("--project", arguments->projects,
+                   "limit a deploy or read token to this project; repeatable")
+        .type_name("NAME")
+        .one_value()
+        .keep_all();
+    add.add_option("--kv", arguments->prefixes,
+                   "let a deploy or service token use the keys with this prefix; repeatable")
+        .type_name("PREFIX")
+        .one_value()
+        .keep_all();
+    add.add_option("--for", arguments->lifetime,
+                   "lifetime of the token, such as 90d (default: unlimited)")
+        .type_name("DURATION")
+        .when_given([arguments] { arguments->has_lifetime = true; });
+
+    program.command(group, "ls", "list the access tokens",
+                    [](Context& context) { return show(context, access_token_list); });
+    program
+        .command(group, "rm", "remove an access token",
+                 [arguments](Context& context) { return run_access_rm(context, arguments->name); },
+                 {.acks = true})
+        .add_option("NAME", arguments->name, "token name")
+        .required();
+}
+
+}  // namespace shoal::cli

@@ -1,0 +1,112 @@
+#include "node/host/core/access_tokens.h"
+
+#include "node/api/access_token.h"
+#include "node/api/content.h"
+#include "node/base/ascii.h"
+#include "node/base/level.h"
+#include "node/host/core/node_names.h"
+
+#include <sodium.h>
+
+#include <cstdint>
+#include <utility>
+#include <variant>
+
+namespace shoal::host {
+namespace {
+
+Digest hash_of_token(const Member& member, std::string_view text) {
+    return member.sight().signer.digest(
+        ByteView{reinterpret_cast<const std::uint8_t*>(text.data()), text.size()});
+}
+
+std::optional<access::Grant> grant_from_relay(const std::string& text) {
+    const auto bytes = api::from_base64(text);
+    if (!bytes) return std::nullopt;
+    auto grant = access::decode_grant(to_bytes(*bytes));
+    if (!grant) return std::nullopt;
+    return std::move(*grant);
+}
+
+}  // namespace
+
+std::string access_token_key(std::string_view name) {
+    return std::string{"access/"}.append(name);
+}
+
+std::optional<access::TokenRecord> find_access_token(const Member& member, std::string_view name) {
+    const auto* version = member.cluster().store().find(access_token_key(name));
+    if (version == nullptr || version->tombstone) return std::nullopt;
+    auto record = access::decode_token_record(version->body.view());
+    if (!record || record->grant.name != name) return std::nullopt;
+    return std::move(*record);
+}
+
+std::vector<access::TokenRecord> all_access_tokens(const Member& member) {
+    std::vector<access::TokenRecord> out;
+    const auto prefix = access_token_key("");
+    const auto& entries = member.cluster().store().map().all();
+    for (auto at = entries.lower_bound(prefix);
+         at != entries.end() && at->first.starts_with(prefix); ++at) {
+        auto record = find_access_token(member, at->first.substr(prefix.size()));
+        if (record) out.push_back(std::move(*record));
+    }
+    return out;
+}
+
+IssuedToken issue_access_token(const Member& member, access::TokenRecord record) {
+    const auto secret = Secret::random(api::kAccessSecretBytes);
+    std::string text{api::kAccessTokenPrefix};
+    text.append(record.grant.name).append("-").append(hex_encode(secret.view()));
+    record.hash = hash_of_token(member, text);
+    return {std::move(text), Blob{access::encode_token_record(record)}};
+}
+
+std::optional<access::Grant> verify_access_token(const Node& node, std::string_view text) {
+    const Member* member = node.member();
+    const auto name = api::access_token_name(text);
+    if (member == nullptr || name.empty()) return std::nullopt;
+    auto record = find_access_token(*member, name);
+    if (!record || record->has_expired(node.clock().wall())) return std::nullopt;
+    const Digest hash = hash_of_token(*member, text);
+    if (sodium_memcmp(hash.bytes.data(), record->hash.bytes.data(), hash.bytes.size()) != 0) {
+        return std::nullopt;
+    }
+    return std::move(record->grant);
+}
+
+std::optional<Caller> authenticate(const Node& node, const http::Request& request) {
+    Caller caller{.peer = request.peer, .has_token = request.token.has_value()};
+    std::optional<access::Grant> grant = access::Grant{};
+    if (caller.is_node()) {
+        if (!request.caller.empty()) grant = grant_from_relay(request.caller);
+    } else if (request.token && !request.has_api_token) {
+        grant = verify_access_token(node, *request.token);
+    }
+    if (!grant) return std::nullopt;
+    caller.grant = std::move(*grant);
+    return caller;
+}
+
+http::Response unauthorized_response() {
+    return http::to_response(http::Refusal{401, "unauthorized",
+                                           "the access token is missing, wrong or expired",
+                                           "an administrator creates one with 'shoal access add'"});
+}
+
+OperationResult<std::string> relayed_caller(const ClusterView& cluster, const Caller& caller,
+                                            const NodeId& to) {
+    if (caller.grant.name.empty()) return std::string{};
+    const auto facts = cluster.view().facts.find(to);
+    const bool has_roles =
+        facts != cluster.view().facts.end() && facts->second.level >= kAccessLevel;
+    if (!has_roles && !caller.grant.is_admin()) {
+        const auto name = display_name(cluster, to);
+        return reject(Errc::Conflict,
+                      "node " + name + " runs an older shoal, which does not support roles",
+                      "upgrade " + name + ", or use a token with the role admin");
+    }
+    return api::to_base64(to_text(access::encode_grant(caller.grant)));
+}
+
+}  // namespace shoal::host

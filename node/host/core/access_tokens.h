@@ -1,0 +1,48 @@
+// The access tokens in the cluster state, and the authentication of requests. Only this file reads
+// and builds the entries "access/NAME".
+#pragma once
+
+#include "node/access/grant.h"
+#include "node/host/core/access.h"
+#include "node/host/core/node.h"
+#include "node/host/http/message.h"
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace shoal::host {
+
+[[nodiscard]] std::string access_token_key(std::string_view name);
+
+// These two include expired tokens, and leave out entries that are not valid.
+[[nodiscard]] std::optional<access::TokenRecord> find_access_token(const Member& member,
+                                                                   std::string_view name);
+[[nodiscard]] std::vector<access::TokenRecord> all_access_tokens(const Member& member);
+
+struct IssuedToken {
+    std::string text{};  // the secret, which only the client gets
+    Blob entry{};        // the value of its key in the cluster state
+};
+
+// Draws a secret for a token with this grant and these times.
+[[nodiscard]] IssuedToken issue_access_token(const Member& member, access::TokenRecord record);
+
+// Returns nothing if the text is not a token of this cluster, or if the token has expired.
+[[nodiscard]] std::optional<access::Grant> verify_access_token(const Node& node,
+                                                               std::string_view text);
+
+// Returns the caller of a request to shoal's own API, or nothing if its token is not valid. A
+// request with a token has the rights of that token, also on the UNIX socket.
+[[nodiscard]] std::optional<Caller> authenticate(const Node& node, const http::Request& request);
+
+// The response to a request without a valid token.
+[[nodiscard]] http::Response unauthorized_response();
+
+// Returns the value of Request::caller for a request that is relayed to that node. Conflict: the
+// node would ignore the caller's role.
+[[nodiscard]] OperationResult<std::string> relayed_caller(const ClusterView& cluster,
+                                                          const Caller& caller, const NodeId& to);
+
+}  // namespace shoal::host

@@ -1,0 +1,167 @@
+#include "node/host/features/access/feature.h"
+
+#include "node/api/values.h"
+#include "node/base/level.h"
+#include "node/host/core/access_tokens.h"
+#include "node/host/core/node_names.h"
+#include "node/host/router/answers.h"
+#include "node/host/router/field_reader.h"
+#include "node/host/router/requests.h"
+#include "placement/level.h"
+
+#include <array>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <utility>
+
+namespace shoal::host {
+namespace {
+
+using nlohmann::json;
+
+constexpr std::size_t kAccessTokensMax = 1000;
+
+json access_token_json(const access::TokenRecord& record, WallTime now) {
+    json out{{"name", record.grant.name},
+             {"role", std::string{access::role_name(record.grant.role)}},
+             {"projects", record.grant.projects},
+             {"kv", record.grant.kv_prefixes},
+             {"created", show_time(record.created)},
+             {"expired", record.has_expired(now)}};
+    if (record.expires.ms != 0) out["expires"] = show_time(record.expires);
+    return out;
+}
+
+// Returns 0 if the value is not a valid lifetime.
+std::int64_t token_lifetime_ms(const json& value) {
+    constexpr std::chrono::days kLifetimeMax{3650};
+    const auto text = value.is_string() ? value.get<std::string>() : value.dump() + "ms";
+    const auto lifetime = api::parse_duration(text, kLifetimeMax);
+    return lifetime ? lifetime->count() : 0;
+}
+
+Result<access::TokenRecord> requested_access_token(const Call& call) {
+    std::string wrong;
+    FieldReader body{call.body, wrong};
+    const auto role = access::parse_role(body.text("role"));
+    if (!role) body.refuse("role", "expected admin, deploy, read or service");
+    access::TokenRecord record{.grant = {.name = call.name,
+                                         .role = role.value_or(access::Role::Read),
+                                         .projects = body.texts("projects"),
+                                         .kv_prefixes = body.texts("kv")},
+                               .created = call.clock().wall()};
+    if (!body.value("lifetime_ms").is_null()) {
+        const auto lifetime = token_lifetime_ms(body.value("lifetime_ms"));
+        if (lifetime == 0) body.refuse("lifetime_ms", "expected a duration from 1ms to 3650d");
+        record.expires = WallTime{record.created.ms + lifetime};
+    }
+    body.refuse_unread();
+    if (!wrong.empty()) return fail(Errc::Malformed, wrong);
+    if (const auto checked = access::validate(record.grant); !checked) return fail(checked.error());
+    return record;
+}
+
+OperationResult<void> check_new_access_token(const Member& member, const std::string& name) {
+    const auto common = placement::common_level(member.cluster().view(), member.clock().now());
+    if (common.held_by && common.level < kAccessLevel) {
+        const auto node = display_name(member.cluster(), *common.held_by);
+        return reject(Errc::Conflict,
+                      "node " + node + " runs an older shoal, which does not support access tokens",
+                      "upgrade " + node + " first");
+    }
+    if (find_access_token(member, name)) {
+        return reject(Errc::Conflict, "the access token '" + name + "' exists already",
+                      "to replace it, remove it first: shoal access rm " + name);
+    }
+    if (all_access_tokens(member).size() < kAccessTokensMax) return {};
+    return reject(Errc::Conflict, "a cluster has at most 1000 access tokens",
+                  "remove one with shoal access rm NAME");
+}
+
+void write_access_token(const Call& call, std::optional<Blob> entry, const WriteOptions& options,
+                        WriteCallback done) {
+    call.member().write({.key = access_token_key(call.name),
+                         .body = std::move(entry),
+                         .submission = options.submission,
+                         .wall = call.clock().wall(),
+                         .acks = options.acks},
+                        completing(call.member().cluster(), options.submission,
+                                   "access token '" + call.name + "'", std::move(done)));
+}
+
+void list_access_tokens(const Call& call) {
+    auto out = json::array();
+    for (const auto& record : all_access_tokens(call.member())) {
+        out.push_back(access_token_json(record, call.clock().wall()));
+    }
+    call.respond(answer(out));
+}
+
+void add_access_token(const Call& call) {
+    const auto requested = write_options_of(call.request);
+    if (!requested) return call.respond(error(requested.error()));
+    const auto record = requested_access_token(call);
+    if (!record) return call.respond(error(record.error()));
+    const auto checked = check_new_access_token(call.member(), call.name);
+    if (!checked) return call.respond(error(checked.error()));
+    auto issued = issue_access_token(call.member(), *record);
+    auto details = access_token_json(*record, call.clock().wall());
+    details["token"] = issued.text;
+    wipe(issued.text);
+    const auto done = [respond = call.respond, name = call.name,
+                       details](const OperationResult<WriteReceipt>& written) {
+        if (!written && written.error().code == Errc::TimedOut) {
+            return respond(error(Errc::TimedOut, written.error().detail,
+                                 "the token is not shown; shoal access rm " + name));
+        }
+        respond(answer_write(written, "name", name, details));
+    };
+    // A repeated request would have another secret, so the client cannot choose the submission ID.
+    write_access_token(call, std::move(issued.entry), WriteOptions{.acks = requested->acks}, done);
+}
+
+void remove_access_token(const Call& call) {
+    const auto options = write_options_of(call.request);
+    if (!options) return call.respond(error(options.error()));
+    if (!find_access_token(call.member(), call.name) &&
+        !was_written(call.member().cluster(), access_token_key(call.name), options->submission)) {
+        return call.respond(
+            not_found("there is no access token '" + call.name + "'", "shoal access ls"));
+    }
+    write_access_token(call, std::nullopt, *options, answering(call, "name", call.name));
+}
+
+// clang-format off
+
+constexpr auto kAccessShapes = std::to_array<Shape>({
+    {"AccessToken", "name:text role:text projects:[text] kv:[text] created:text expires?:text expired:flag"},
+});
+
+constexpr auto kAccessRoutes = std::to_array<Route>({
+    {"GET", "/v1/access", Who::Member, "", "", "[AccessToken]", "lists the access tokens, without their secrets", list_access_tokens},
+    {"POST", "/v1/access/{name}", Who::Member, "acks:number", "role:text projects?:[text] kv?:[text] lifetime_ms?:number|text", "Written AccessToken token:text", "creates an access token and returns it once", add_access_token},
+    {"DELETE", "/v1/access/{name}", Who::Member, kOfWrite, "", "Written name:text", "removes an access token", remove_access_token},
+});
+
+// clang-format on
+
+}  // namespace
+
+AccessFeature::AccessFeature(const AgentOptions& options)
+    : Feature(kAccessRoutes, kAccessShapes), options_(options) {}
+
+std::vector<std::string> AccessFeature::warnings(const Member& /*member*/) const {
+    std::vector<std::string> out;
+    for (const auto& face : options_.faces) {
+        if (face.name != "consul" || face.requires_token || !face.kv_prefixes.empty()) continue;
+        std::string text = "anybody who can connect to the Consul API at ";
+        text.append(to_string(face.at)).append(face.writes ? " can read and write" : " can read");
+        text.append(" all keys of the key-value store; append ',token' or ',kv=PREFIX' to --face");
+        out.push_back(std::move(text));
+    }
+    return out;
+}
+
+}  // namespace shoal::host

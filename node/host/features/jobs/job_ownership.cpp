@@ -1,0 +1,105 @@
+#include "node/host/features/jobs/job_ownership.h"
+
+#include "node/access/ownership.h"
+#include "node/api/image_name.h"
+#include "node/base/ascii.h"
+#include "node/host/images/records.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace shoal::host::jobs {
+namespace {
+
+// The new owner of each volume. An empty one deletes the entry.
+using OwnerChanges = std::map<std::string, std::string>;
+
+// A deploy token could otherwise load its own "postgres:17" for the jobs of everybody else.
+OperationResult<void> check_image_owner(const ClusterView& cluster, const job::Spec& spec) {
+    const auto image = api::parse_image_name(spec.container.image);
+    if (!image || !image->digest.empty()) return {};
+    const auto record = images::named(cluster, image->name);
+    if (!record || record->projects.empty()) return {};
+    const auto& owners = record->projects;
+    if (std::find(owners.begin(), owners.end(), job::project_of(spec.name)) != owners.end()) {
+        return {};
+    }
+    return reject(
+        Errc::Conflict,
+        "the image '" + image->name + "' was loaded with an access token for " +
+            join(owners, ", ") + ", and the job is in none of these projects",
+        "pull or load the image again, or use " + api::pinned(image->name, record->digest));
+}
+
+bool is_used_only_by(const placement::View& view, const std::string& volume,
+                     const std::string& project) {
+    const auto users = view.users.find(volume);
+    return users != view.users.end() &&
+           std::all_of(users->second.begin(), users->second.end(),
+                       [&](const std::string& user) { return job::project_of(user) == project; });
+}
+
+// An entry stays for an hour, because the job that it was written for may wait for its image.
+void add_obsolete_owners(const Member& member, OwnerChanges& changes) {
+    constexpr std::int64_t kKeptMs = 3'600'000;
+    const auto& cluster = member.cluster();
+    const auto prefix = volume_owner_key("");
+    const auto& entries = cluster.store().map().all();
+    for (auto at = entries.lower_bound(prefix);
+         at != entries.end() && at->first.starts_with(prefix); ++at) {
+        const auto* version = cluster.store().find(at->first);
+        if (version == nullptr || version->tombstone) continue;
+        const auto volume = at->first.substr(prefix.size());
+        const bool is_old = version->wall.ms < member.clock().wall().ms - kKeptMs;
+        if (is_old && access::is_unused_volume(cluster.view(), volume)) changes.try_emplace(volume);
+    }
+}
+
+OwnerChanges owner_changes(const ClusterView& cluster, const Caller& caller,
+                           const job::Spec& spec) {
+    OwnerChanges out;
+    const auto inventory = inventory_of(cluster);
+    // The volumes of an administrator's job get no entry, and lose that of a deleted volume.
+    const std::string project{caller.grant.is_admin() ? "" : job::project_of(spec.name)};
+    for (const auto& mount : spec.container.mounts) {
+        if (mount.kind != job::MountKind::Volume || mount.implied) continue;
+        const auto owner = inventory.volume_owner(mount.source);
+        if (owner == project || !job::is_volume_name(mount.source)) continue;
+        if (access::is_unused_volume(inventory.view, mount.source) ||
+            (owner.empty() && is_used_only_by(inventory.view, mount.source, project))) {
+            out[mount.source] = project;
+        }
+    }
+    return out;
+}
+
+}  // namespace
+
+OperationResult<void> allow_job(const ClusterView& cluster, const Caller& caller,
+                                const job::Spec& spec) {
+    auto allowed =
+        allow(caller, "PUT", {.path = "/v1/jobs/" + spec.name, .cluster = &cluster, .spec = &spec});
+    return allowed ? check_image_owner(cluster, spec) : allowed;
+}
+
+void record_volume_owners(Member& member, const Caller& caller, const job::Spec& spec) {
+    auto changes = owner_changes(member.cluster(), caller, spec);
+    if (changes.empty()) return;
+    add_obsolete_owners(member, changes);
+    for (const auto& [volume, project] : changes) {
+        std::optional<Blob> body;
+        if (!project.empty()) body = to_blob(project);
+        member.write({.key = volume_owner_key(volume),
+                      .body = std::move(body),
+                      .submission = {random_u64(), random_u64()},
+                      .wall = member.clock().wall()},
+                     [](const store::WriteDone& /*written*/) {});
+    }
+}
+
+}  // namespace shoal::host::jobs

@@ -1,0 +1,19 @@
+// Checks and records which project the volumes and the image of a job belong to.
+#pragma once
+
+#include "node/host/core/access.h"
+#include "node/host/core/member.h"
+#include "node/job/spec.h"
+
+namespace shoal::host::jobs {
+
+// Denied: the caller may not write this version of the job. Conflict: the job's image name belongs
+// to other projects, which holds for an administrator too.
+[[nodiscard]] OperationResult<void> allow_job(const ClusterView& cluster, const Caller& caller,
+                                              const job::Spec& spec);
+
+// Records the job's project as the owner of the volumes that a deploy token is the first to use, so
+// that they stay the project's after its jobs are removed. Call it before the job is written.
+void record_volume_owners(Member& member, const Caller& caller, const job::Spec& spec);
+
+}  // namespace shoal::host::jobs

@@ -1,0 +1,169 @@
+#include "node/host/router/response_filter.h"
+
+#include "node/access/ownership.h"
+#include "node/agent/facts.h"
+#include "node/host/core/access.h"
+#include "node/host/router/answers.h"
+#include "node/host/router/requests.h"
+
+#include <algorithm>
+#include <array>
+#include <nlohmann/json.hpp>
+#include <string>
+#include <utility>
+
+namespace shoal::host {
+namespace {
+
+using nlohmann::json;
+
+struct FilterScope {
+    const access::Grant& grant;
+    const access::Inventory& inventory;
+};
+
+// An item of a list that is a string counts as the value of any field.
+std::string item_field(const json& item, const char* field) {
+    if (item.is_string()) return item.get<std::string>();
+    const auto found = item.find(field);
+    return found != item.end() && found->is_string() ? found->get<std::string>() : std::string{};
+}
+
+bool shows_job(const FilterScope& scope, const json& item) {
+    return scope.grant.covers_job(item_field(item, "job"));
+}
+
+bool shows_named_job(const FilterScope& scope, const json& item) {
+    return scope.grant.covers_job(item_field(item, "name"));
+}
+
+bool shows_service(const FilterScope& scope, const json& item) {
+    return item.value("registered", false) || shows_named_job(scope, item);
+}
+
+bool shows_volume(const FilterScope& scope, const json& item) {
+    return access::covers_volume(scope.grant, scope.inventory, item_field(item, "volume"));
+}
+
+bool shows_key(const FilterScope& scope, const json& item) {
+    return scope.grant.covers_key(item_field(item, "key"));
+}
+
+bool shows_project(const FilterScope& scope, const json& item) {
+    return scope.grant.covers_project(item_field(item, "project"));
+}
+
+// The subject is a key of the cluster state.
+bool shows_entry(const FilterScope& scope, const json& item) {
+    const auto key = item_field(item, "subject");
+    const auto name = key.substr(key.find('/') + 1);
+    if (key.starts_with(agent::kKvPrefix)) return scope.grant.covers_key(name);
+    if (key.starts_with(agent::kJobPrefix) || key.starts_with(agent::kClaimPrefix)) {
+        return scope.grant.covers_job(name);
+    }
+    return key.starts_with("node/") || key.starts_with(agent::kServicePrefix) ||
+           key.starts_with(agent::kImagePrefix);
+}
+
+bool shows_event(const FilterScope& scope, const json& item) {
+    const auto kind = item_field(item, "kind");
+    if (kind == "conflict") return shows_entry(scope, item);
+    if (kind == "job" || kind == "slot" || kind == "run" || kind == "release") {
+        return scope.grant.covers_job(item_field(item, "subject"));
+    }
+    return kind == "member" || kind == "node" || kind == "notice";
+}
+
+struct ListFilter {
+    std::string_view route;
+    std::string_view list;  // the fields that lead to the list, each followed by a slash
+    bool (*shows)(const FilterScope& scope, const json& item);
+};
+
+constexpr auto kListFilters = std::to_array<ListFilter>({
+    {"/v1/jobs", "", shows_named_job},
+    {"/v1/slots", "", shows_job},
+    {"/v1/stats", "containers/", shows_job},
+    {"/v1/status", "releases/", shows_job},
+    {"/v1/status", "network/ports/", shows_job},
+    {"/v1/nodes/{name}", "slots/", shows_job},
+    {"/v1/nodes/{name}/drain", "replicas/", shows_job},
+    {"/v1/images", "jobs/", shows_job},
+    {"/v1/services", "services/", shows_service},
+    {"/v1/volumes", "", shows_volume},
+    {"/v1/kv", "", shows_key},
+    {"/v1/secrets", "", shows_project},
+    {"/v1/watch", "changed/", shows_entry},
+    {"/v1/events", "events/", shows_event},
+});
+
+void filter_list(const FilterScope& scope, const ListFilter& filter, std::string_view path,
+                 json& value) {
+    if (value.is_object() && !path.empty()) {
+        const auto slash = path.find('/');
+        const auto inner = value.find(std::string{path.substr(0, slash)});
+        if (inner != value.end()) filter_list(scope, filter, path.substr(slash + 1), *inner);
+    }
+    if (!value.is_array()) return;
+    auto kept = json::array();
+    for (auto& item : value) {
+        if (!path.empty()) filter_list(scope, filter, path, item);
+        if (!path.empty() || filter.shows(scope, item)) kept.push_back(std::move(item));
+    }
+    value = std::move(kept);
+}
+
+// These fields of a job or a replica can contain a password, or let the reader guess one.
+bool is_confidential_field(std::string_view field) {
+    return field == "environment" || field == "command" || field == "entrypoint" ||
+           field == "test" || field == "check" || field == "check_output" || field == "digest";
+}
+
+void hide_confidential(json& value, bool is_confidential) {
+    if (is_confidential && value.is_string() && !value.get_ref<const std::string&>().empty()) {
+        value = "(hidden)";
+    }
+    if (!value.is_structured()) return;
+    for (auto at = value.begin(); at != value.end(); ++at) {
+        hide_confidential(
+            *at, is_confidential || (value.is_object() && is_confidential_field(at.key())));
+    }
+}
+
+void redact_job(const FilterScope& scope, const std::string& name, json& value) {
+    if (!access::check_job_name(scope.grant, scope.inventory.view, name)) {
+        hide_confidential(value, false);
+    }
+}
+
+}  // namespace
+
+http::Response filter_response(const access::Grant& grant, const ClusterView& cluster,
+                               std::string_view route, http::Response response) {
+    const bool is_job = route.starts_with("/v1/jobs/");
+    const auto applies = [route](const ListFilter& filter) { return filter.route == route; };
+    const bool has_lists = std::any_of(kListFilters.begin(), kListFilters.end(), applies);
+    if (response.status >= 300 || (!is_job && !has_lists)) return response;
+    const auto inventory = inventory_of(cluster);
+    const FilterScope scope{grant, inventory};
+    auto body = json::parse(response.body, nullptr, false);
+    for (const auto& filter : kListFilters) {
+        if (applies(filter)) filter_list(scope, filter, filter.list, body);
+    }
+    if (is_job) {
+        const auto name = item_field(body, "name");
+        if (!grant.covers_job(name)) {
+            return not_found("there is no job '" + name + "' in the projects of this access token",
+                             "shoal ls");
+        }
+        redact_job(scope, name, body);
+    } else if (route == "/v1/slots") {
+        for (auto& replica : body) {
+            redact_job(scope, item_field(replica, "job"), replica);
+        }
+    }
+    response.body = answer(body).body;
+    return response;
+}
+
+}  // namespace shoal::host
