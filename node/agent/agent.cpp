@@ -58,7 +58,9 @@ Agent::Agent(Identity identity, const Config& config, Random random, const Signe
       store_(identity.self, config.store, random.fork(), signer, rows),
       placement_(identity.self, config.placement, random.fork(), rows),
       files_(config.files, store_, placement_),
-      trust_(identity.self, random.fork(), signer, rows) {}
+      trust_(identity.self, random.fork(), signer, rows) {
+    placement_.use_signer(signer);
+}
 
 Agent::~Agent() = default;
 

@@ -17,6 +17,7 @@ ARCHIVES = {
     "trust": "trust/libshoal_trust.a",
     "agent": "node/agent/libshoal_agent.a",
     "catalog": "node/catalog/libshoal_catalog.a",
+    "access": "node/access/libshoal_access.a",
 }
 # What each may use of the others: siblings are strangers.
 MAY_USE = {
@@ -28,6 +29,7 @@ MAY_USE = {
     "trust": ("base",),
     "agent": ("base", "job", "membership", "store", "placement", "trust"),
     "catalog": ("base", "job", "placement"),
+    "access": ("base", "job", "placement"),
 }
 
 
