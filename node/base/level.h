@@ -17,6 +17,8 @@ inline constexpr std::uint32_t kOneNetworkLevel = 3;
 inline constexpr std::uint32_t kReservationLevel = 4;
 // It also knows notes, update settings and rollbacks.
 inline constexpr std::uint32_t kReleaseLevel = 4;
+// Its nodes keep an audit log of the requests that they relay.
+inline constexpr std::uint32_t kAuditLevel = 4;
 inline constexpr std::uint32_t kLevel = kReservationLevel;
 
 }  // namespace shoal

@@ -34,7 +34,7 @@ ON_A_THREAD = """
     images/puller.cpp images/spool.cpp images/spool.h images/uploads.cpp logs/keeper.cpp logs/layout.cpp
     logs/log_stream.cpp logs/rotation.cpp logs/sweep.cpp logs/time_index.cpp network/files.cpp
     network/namespaces.cpp oci/vendor.cpp registry/endpoints.cpp registry/hosts_file.cpp
-    volumes/directories.cpp volumes/host_paths.cpp""".split()
+    core/audit_files.cpp volumes/directories.cpp volumes/host_paths.cpp""".split()
 # Before the loop turns, after it has, or when somebody changes which cluster a node is in.
 AT_A_START = """
     containerd/helper_files.cpp containerd/make_containerd_runtime.cpp containerd/parting.cpp daemon/agent_main.cpp

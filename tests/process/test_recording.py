@@ -77,7 +77,7 @@ class Verbs(ProcessTest):
         self.assertEqual(a.cli("job", "rm", "web", "-y").code, 0)
         until(lambda: b.cli("reset", "-y").code == 0, "nothing runs any more", b)
         self.assertEqual(b.api("GET", "/v1/status")[1]["state"], "idle")
-        self.assertEqual(sorted(os.listdir(b.data)), ["lock"])
+        self.assertEqual(sorted(os.listdir(b.data)), ["audit", "lock"])
         self.all_see([a], b, "agent-down")
         ran = b.cli("join", a.address, "--token-file", "-", stdin=self.token_of(a).encode())
         self.assertEqual(ran.code, 0, ran)

@@ -16,8 +16,8 @@ except ImportError:
     validate = None  # Debian has none; RouteList.unsound() looks for the faults that are likely.
 
 MANUAL = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../docs/reference/api.md")
-# Shapes that take a partition, a truncated log, or real containers and images.
-ELSEWHERE = {"Losing", "LogGap", "Usage", "DiskUse", "LoneImage", "Network", "SharedPort"}
+# Shapes that take a partition, a truncated log, a compatible API, or real containers and images.
+ELSEWHERE = {"AuditEntry", "Losing", "LogGap", "Usage", "DiskUse", "LoneImage", "Network", "SharedPort"}
 # The manual's terms for values of `x-who`.
 CALLERS = {"everybody": "any caller", "not from another node": "local callers only",
            "on the UNIX socket alone": "UNIX socket only"}
@@ -119,7 +119,8 @@ class Routes(RouteTest):
     def test_each_answers_what_the_list_says(self):
         a, b, c = self.cluster("a", "b", "c")
         self.routes = self.routes_of(a)
-        for operation in ("GET /v1/openapi.json", "GET /v1/version", "GET /v1/token", "GET /v1/events"):
+        for operation in ("GET /v1/openapi.json", "GET /v1/version", "GET /v1/token", "GET /v1/events",
+                          "GET /v1/audit"):
             self.ask(a, operation)
         self.ask(a, "POST /v1/init", body={})
         self.ask(b, "POST /v1/join", body={"seeds": [a.address], "token": self.token_of(a)})

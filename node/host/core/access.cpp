@@ -1,5 +1,7 @@
 #include "node/host/core/access.h"
 
+#include "node/host/core/request_audit.h"
+
 #include <spdlog/spdlog.h>
 
 #include <cstddef>
@@ -47,6 +49,7 @@ OperationResult<void> apply_access_rules(const Caller& caller, std::string_view 
 OperationResult<void> allow(const Caller& caller, std::string_view verb,
                             const AccessObject& object) {
     auto allowed = apply_access_rules(caller, verb, object);
+    if (caller.audit && !object.is_heartbeat) caller.audit->note(verb, object.path);
     const auto level = allowed && object.is_heartbeat ? spdlog::level::debug : spdlog::level::info;
     if (!spdlog::should_log(level)) return allowed;
     auto line = escaped_for_log(std::string{verb} + " " + object.path) + " by " +

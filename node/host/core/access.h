@@ -6,11 +6,14 @@
 #include "node/host/http/message.h"
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <variant>
 
 namespace shoal::host {
+
+class RequestAudit;
 
 // The sender of one request, and the listener at which it arrived.
 struct Caller {
@@ -19,6 +22,7 @@ struct Caller {
     bool read_only = false;   // the listener accepts no writes
     // The last line that allow() has logged, so that a request that passes it twice is logged once.
     mutable std::string logged{};
+    std::shared_ptr<RequestAudit> audit{};  // collects the changes for the audit log; may be null
 
     // Whoever may use the UNIX socket counts as root on this node.
     [[nodiscard]] bool is_trusted() const { return std::holds_alternative<http::UnixPeer>(peer); }

@@ -2,10 +2,12 @@
 #include "node/api/limits.h"
 #include "node/base/version.h"
 #include "node/host/core/node.h"
+#include "node/host/core/request_audit.h"
 #include "node/host/daemon/daemon.h"
 #include "node/host/daemon/faces.h"
 #include "node/host/daemon/features.h"
 #include "node/host/daemon/ready.h"
+#include "node/host/features/audit/feature.h"
 #include "node/host/http/server.h"
 #include "node/host/identity/token.h"
 #include "node/host/router/routes.h"
@@ -58,7 +60,8 @@ public:
         if (!node) return fail(node.error());
         node_ = std::move(*node);
         features_ = make_features(loop_, *node_);
-        routes_ = std::make_unique<Routes>(loop_, *node_, *features_);
+        const auto audit = features_->get<AuditFeature>().log();
+        routes_ = std::make_unique<Routes>(loop_, *node_, *features_, audit);
         const http::HttpLimits limits{
             .message = {.large_prefix = "/v1/jobs/", .large_body_max = api::kJobBodyMax}};
         server_ = std::make_unique<http::HttpServer>(
@@ -68,6 +71,7 @@ public:
                 routes_->handle(request, respond);
                 if (which == "POST /v1/reset") renew_api_token();
             });
+        server_->on_refusal(auditing_refusals(audit, {}));
         if (const auto entered = enter(); !entered) return entered;
         if (const auto open = server_->listen_unix(options_.socket); !open) return open;
         if (const auto open = listen_tcp(); !open) return open;

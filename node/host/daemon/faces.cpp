@@ -1,6 +1,8 @@
 #include "node/host/daemon/faces.h"
 
+#include "node/host/core/request_audit.h"
 #include "node/host/daemon/features.h"
+#include "node/host/features/audit/feature.h"
 #include "node/host/sys/address.h"
 #include "node/host/sys/contain.h"
 #include "node/host/sys/limited_log.h"
@@ -111,9 +113,10 @@ Result<void> Faces::serve(asio::io_context& loop, Node& node, Features& features
                           const FaceOptions& options) {
     const auto log =
         std::make_shared<LimitedLog>([](const std::string& line) { spdlog::warn("{}", line); });
+    const auto audit = features.get<AuditFeature>().log();
     auto server = std::make_unique<http::HttpServer>(
         loop, limits(),
-        [&node, &features, face = find_face(options.name), log, writes = options.writes](
+        [&node, &features, face = find_face(options.name), log, audit, writes = options.writes](
             const http::Request& request, const http::Respond& respond) {
             const auto which = request.method + " " + request.path;
             const Turn turn{"a request", which};
@@ -121,9 +124,12 @@ Result<void> Faces::serve(asio::io_context& loop, Node& node, Features& features
                 return respond(http::json_error(503, "not-member", "this node is in no cluster",
                                                 "shoal init, or shoal join ADDR"));
             }
-            face->answer({request, node, features, Caller{request.peer, face->name, !writes},
-                          logging_refusals(node, log, face->name, request, respond)});
+            Caller caller{request.peer, face->name, !writes};
+            const auto audited_respond = audited(audit, caller, request, respond);
+            face->answer({request, node, features, std::move(caller),
+                          logging_refusals(node, log, face->name, request, audited_respond)});
         });
+    server->on_refusal(auditing_refusals(audit, options.name));
     const auto at = server->listen_open(options.at);
     if (!at) return fail(at.error());
     spdlog::info("the {} API listens at {} without authentication{}", options.name, to_string(*at),

@@ -6,6 +6,7 @@
 #include "node/host/faces/eureka/eureka.h"
 #include "node/host/faces/prometheus/prometheus.h"
 #include "node/host/features/alerts/feature.h"
+#include "node/host/features/audit/feature.h"
 #include "node/host/features/images/feature.h"
 #include "node/host/features/jobs/feature.h"
 #include "node/host/features/nodes/feature.h"
@@ -21,6 +22,7 @@ namespace shoal::host {
 std::unique_ptr<Features> make_features(asio::io_context& loop, Node& node) {
     std::vector<std::unique_ptr<Feature>> all;
     all.push_back(std::make_unique<NodesFeature>());
+    all.push_back(std::make_unique<AuditFeature>(loop, node));
     all.push_back(std::make_unique<JobsFeature>());
     all.push_back(std::make_unique<ReplicasFeature>());
     all.push_back(std::make_unique<ServicesFeature>(loop, node));

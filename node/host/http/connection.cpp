@@ -149,7 +149,12 @@ void Connection::on_head() {
     stage_ = Stage::Body;
     set_deadline(began_ + server_->limits.request_timeout);
     head_only_ = parser_.request().method == "HEAD";
-    if (const auto refusal = check_head()) return refuse(*refusal);
+    if (const auto refusal = check_head()) {
+        auto head = parser_.request();
+        head.peer = door_.peer;
+        if (server_->on_refusal) server_->on_refusal(head, refusal->status);
+        return refuse(*refusal);
+    }
     if (server_->held > server_->limits.held_max) return refuse(overloaded());
     if (parser_.wants_continue()) go_on();
 }

@@ -24,6 +24,7 @@ namespace shoal::host::http {
 
 using Respond = std::function<void(Response)>;
 using Handler = std::function<void(Request, Respond)>;
+using RefusalObserver = std::function<void(const Request& head, int status)>;
 
 // What all connections of a server share.
 struct ServerContext {
@@ -32,6 +33,7 @@ struct ServerContext {
     Handler handler{};
     HttpCounters counters{};
     std::size_t held = 0;  // bytes of requests and answers in memory
+    RefusalObserver on_refusal{};
 };
 
 // Where the caller came in.

@@ -222,6 +222,10 @@ void HttpServer::serve(std::shared_ptr<Pipe> pipe, const NodeId& from) {
     impl_->open(std::move(pipe), Door{RelayPeer{from}, {}});
 }
 
+void HttpServer::on_refusal(RefusalObserver observer) {
+    impl_->context->on_refusal = std::move(observer);
+}
+
 std::size_t HttpServer::connections() const {
     return impl_->connections.size();
 }

@@ -46,6 +46,9 @@ public:
     // The same over a pipe another node has opened; `from` as the transport has proved it.
     void serve(std::shared_ptr<Pipe> pipe, const NodeId& from);
 
+    // The observer is told of each request that is refused because of its headers.
+    void on_refusal(RefusalObserver observer);
+
     // Open ones, with those being turned away.
     [[nodiscard]] std::size_t connections() const;
 

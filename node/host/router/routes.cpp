@@ -1,8 +1,10 @@
 #include "node/host/router/routes.h"
 
+#include "node/base/level.h"
 #include "node/host/core/member_images.h"
 #include "node/host/core/node_names.h"
 #include "node/host/core/peers.h"
+#include "node/host/core/request_audit.h"
 #include "node/host/http/client.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/as_of.h"
@@ -16,6 +18,7 @@
 #include <optional>
 #include <string_view>
 #include <utility>
+#include <variant>
 #include <vector>
 
 namespace shoal::host {
@@ -79,10 +82,22 @@ Respond reporting_ignored(const Route& route, const Request& request, const Resp
     };
 }
 
+// A request is audited on the node that the client has asked, unless that node is too old for it.
+bool is_audited_elsewhere(const Node& node, const Request& request) {
+    const auto* sender = std::get_if<http::RelayPeer>(&request.peer);
+    if (sender == nullptr || node.member() == nullptr) return false;
+    const auto& facts = node.member()->cluster().view().facts;
+    const auto found = facts.find(sender->node);
+    return found != facts.end() && found->second.level >= kAuditLevel;
+}
+
 }  // namespace
 
-void Routes::handle(const Request& request, const Respond& respond) {
-    const Caller caller{request.peer};
+void Routes::handle(const Request& request, const Respond& to_client) {
+    Caller caller{request.peer};
+    const Respond respond = is_audited_elsewhere(node_, request)
+                                ? to_client
+                                : audited(audit_, caller, request, to_client);
     const auto node = request.query.find("node");
     if (node == request.query.end()) return answer_here(caller, request, stamping(respond));
     const auto admitted =

@@ -8,15 +8,18 @@
 
 #include <memory>
 #include <string>
+#include <utility>
 
 namespace shoal::host {
 
+class AuditLog;
+
 class Routes {
 public:
-    Routes(asio::io_context& loop, Node& node, Features& features)
-        : loop_(loop), node_(node), features_(features) {}
+    Routes(asio::io_context& loop, Node& node, Features& features, std::shared_ptr<AuditLog> audit)
+        : loop_(loop), node_(node), features_(features), audit_(std::move(audit)) {}
 
-    void handle(const http::Request& request, const Respond& respond);
+    void handle(const http::Request& request, const Respond& to_client);
 
 private:
     [[nodiscard]] Respond stamping(const Respond& respond) const;
@@ -27,6 +30,7 @@ private:
     asio::io_context& loop_;
     Node& node_;
     Features& features_;
+    std::shared_ptr<AuditLog> audit_;
     // Answers hold this weakly: some are given while the node is taken apart.
     std::shared_ptr<Node*> alive_ = std::make_shared<Node*>(&node_);
 };

@@ -1,0 +1,94 @@
+#include "node/host/features/audit/feature.h"
+
+#include "node/api/values.h"
+#include "node/base/ascii.h"
+#include "node/host/core/node_names.h"
+#include "node/host/router/answers.h"
+
+#include <array>
+#include <cstdint>
+#include <nlohmann/json.hpp>
+#include <optional>
+#include <utility>
+
+namespace shoal::host {
+namespace {
+
+std::optional<WallTime> audit_start_of(const std::string& text, WallTime now) {
+    constexpr std::int64_t kYear10000 = 253'402'300'800'000;
+    auto time = api::parse_time(text);
+    if (const auto ago = api::parse_duration(text)) time = WallTime{now.ms - ago->count()};
+    if (const auto ms = parse_number<std::int64_t>(text)) time = WallTime{*ms};
+    if (!time || time->ms < 0 || time->ms >= kYear10000) return std::nullopt;
+    return time;
+}
+
+Result<AuditQuery> audit_query_of(const http::Fields& parameters, WallTime now) {
+    AuditQuery query;
+    if (const auto since = parameters.find("since"); since != parameters.end()) {
+        const auto start = audit_start_of(since->second, now);
+        if (!start) {
+            return fail(Errc::Malformed,
+                        "since: expected a duration such as 1h30m, a time such as "
+                        "2026-01-31T10:00:00Z, or milliseconds since 1970");
+        }
+        query.since = show_time(*start);
+    }
+    const auto cursor = parameters.find("cursor");
+    if (cursor == parameters.end() || cursor->second.empty()) return query;
+    const auto parts = split(cursor->second, ':');
+    const auto offset = parse_number<std::uint32_t>(parts.back());
+    if (parts.size() != 2 || !offset) {
+        return fail(Errc::Malformed, "cursor: expected the cursor of an earlier response");
+    }
+    query.file = parts.front();
+    query.offset = *offset;
+    return query;
+}
+
+nlohmann::json view_audit_page(const std::string& node, const AuditPage& page, std::uint64_t lost) {
+    auto entries = nlohmann::json::array();
+    for (const auto& line : page.lines) {
+        entries.push_back(nlohmann::json::parse(line));
+    }
+    const auto cursor = page.file.empty() ? "" : page.file + ":" + std::to_string(page.offset);
+    return {{"node", node}, {"entries", std::move(entries)}, {"cursor", cursor}, {"lost", lost}};
+}
+
+void show_audit(const Call& call) {
+    auto query = audit_query_of(call.request.query, call.clock().wall());
+    if (!query) return call.respond(error(query.error()));
+    const Member* member = call.node.member();
+    const auto node = member == nullptr ? call.node.options().name
+                                        : display_name(member->cluster(), member->cluster().self());
+    auto& log = *call.features.get<AuditFeature>().log();
+    log.read(
+        std::move(*query), [&log, node, respond = call.respond](const Result<AuditPage>& page) {
+            respond(page ? answer(view_audit_page(node, *page, log.lost())) : error(page.error()));
+        });
+}
+
+// clang-format off
+
+constexpr auto kAuditShapes = std::to_array<Shape>({
+    {"AuditEntry", "time:text who:text from:text api?:text action:text object:text program?:text target?:text status:number result:text"},
+});
+
+constexpr auto kAuditRoutes = std::to_array<Route>({
+    {"GET", "/v1/audit", Who::Everybody, "since:text cursor:text", "", "node:text entries:[AuditEntry] cursor:text lost:number", "returns a page of this node's audit log", show_audit},
+});
+
+// clang-format on
+
+}  // namespace
+
+AuditFeature::AuditFeature(asio::io_context& loop, const Node& node)
+    : Feature(kAuditRoutes, kAuditShapes),
+      log_(std::make_shared<AuditLog>(loop, node.clock(), node.options().data_dir + "/audit")) {}
+
+std::vector<std::string> AuditFeature::warnings(const Member& /*member*/) const {
+    if (log_->problem().empty()) return {};
+    return {"the audit log is losing entries: " + log_->problem()};
+}
+
+}  // namespace shoal::host
