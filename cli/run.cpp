@@ -37,6 +37,8 @@ void add_commands(Program& program) {
     add_copy_command(program);
     add_kv_commands(program);
     add_events_command(program);
+    add_audit_command(program);
+    add_context_commands(program);
     add_notify_commands(program);
     add_doctor_command(program);
     add_version_command(program);

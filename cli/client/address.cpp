@@ -62,6 +62,17 @@ Result<Address> parse_http(std::string_view rest) {
     return HttpAddress{std::string{rest}};
 }
 
+Result<Address> parse_https(std::string_view rest) {
+    if (rest.ends_with('/')) rest.remove_suffix(1);
+    const auto [host, port] = split_port(rest);
+    if (host.empty() || url_escaped(host, "-._:[]") != host || (port && !parse_port(*port))) {
+        return fail(
+            Errc::Malformed,
+            fmt::format("'https://{}' is not valid: https://HOST or https://HOST:PORT", rest));
+    }
+    return HttpAddress{std::string{rest}, true};
+}
+
 Result<Address> parse_ssh(std::string_view rest) {
     if (rest.ends_with('/')) rest.remove_suffix(1);
     const auto [destination, port] = split_port(rest);
@@ -81,10 +92,11 @@ Result<Address> parse_address(std::string_view text) {
     const auto rest = [&](std::string_view scheme) { return text.substr(scheme.size()); };
     if (text.starts_with("unix://")) return parse_unix(rest("unix://"));
     if (text.starts_with("http://")) return parse_http(rest("http://"));
+    if (text.starts_with("https://")) return parse_https(rest("https://"));
     if (text.starts_with("ssh://")) return parse_ssh(rest("ssh://"));
     return fail(Errc::Malformed,
-                fmt::format("'{}' is not an address; expected unix:///PATH, http://HOST:PORT or "
-                            "ssh://USER@HOST",
+                fmt::format("'{}' is not an address; expected unix:///PATH, http://HOST:PORT, "
+                            "https://HOST or ssh://USER@HOST",
                             text));
 }
 
@@ -101,15 +113,21 @@ Result<std::vector<Address>> parse_addresses(std::string_view list) {
     return out;
 }
 
+bool uses_tls(const Address& address) {
+    const auto* http = std::get_if<HttpAddress>(&address);
+    return http != nullptr && http->tls;
+}
+
 std::string to_string(const Address& address) {
-    return std::visit(Overloaded{[](const UnixAddress& a) { return "unix://" + a.path; },
-                                 [](const HttpAddress& a) { return "http://" + a.authority; },
-                                 [](const SshAddress& a) {
-                                     const auto port =
-                                         a.port == 0 ? "" : fmt::format(":{}", a.port);
-                                     return "ssh://" + a.destination + port;
-                                 }},
-                      address);
+    return std::visit(
+        Overloaded{
+            [](const UnixAddress& a) { return "unix://" + a.path; },
+            [](const HttpAddress& a) { return (a.tls ? "https://" : "http://") + a.authority; },
+            [](const SshAddress& a) {
+                const auto port = a.port == 0 ? "" : fmt::format(":{}", a.port);
+                return "ssh://" + a.destination + port;
+            }},
+        address);
 }
 
 }  // namespace shoal::cli

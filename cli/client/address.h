@@ -22,6 +22,7 @@ struct UnixAddress {
 
 struct HttpAddress {
     std::string authority{};  // "10.0.0.2:8373", "[::1]:8373"
+    bool tls = false;         // https://, to a proxy in front of the agent; the port is optional
     friend bool operator==(const HttpAddress&, const HttpAddress&) = default;
 };
 
@@ -36,6 +37,8 @@ using Address = std::variant<UnixAddress, HttpAddress, SshAddress>;
 
 // Nothing but white space means the default. Says which part is wrong and what would be valid.
 [[nodiscard]] Result<std::vector<Address>> parse_addresses(std::string_view list);
+
+[[nodiscard]] bool uses_tls(const Address& address);
 
 [[nodiscard]] std::string to_string(const Address& address);
 

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include <string_view>
+#include <variant>
 
 namespace shoal::cli {
 namespace {
@@ -36,12 +37,70 @@ struct Refusals {
     }
 };
 
+// Returns why this response to GET /v1/status does not show the pinned cluster.
+std::optional<Silence> pin_mismatch(const Client::Settings& settings, const HttpResponse& status) {
+    constexpr auto kKind = Silence::Kind::NotConnected;
+    const auto body = parse_json(status.body).value_or(Json{});
+    if (const auto& error = member(body, "error"); error.is_object()) {
+        return Silence{kKind, text_at(error, "message"), text_at(error, "hint")};
+    }
+    if (status.status != 200 || !body.is_object()) {
+        return Silence{
+            kKind,
+            fmt::format("it answered with status {}, but not as a shoal agent", status.status),
+            {}};
+    }
+    const auto cluster = text_at(body, "cluster");
+    if (cluster == settings.cluster) return std::nullopt;
+    return Silence{kKind,
+                   fmt::format("it is in {}, but context '{}' is for cluster {}",
+                               cluster.empty() ? "no cluster" : "cluster " + cluster,
+                               settings.context, settings.cluster),
+                   "if the cluster was created anew, remove the context and add it again"};
+}
+
 }  // namespace
 
-Client::Client(Settings settings) : settings_(std::move(settings)) {
+std::string Client::Settings::bearer_for(const Address& address) const {
+    return !context.empty() || std::holds_alternative<HttpAddress>(address) ? bearer
+                                                                            : std::string{};
+}
+
+Client::Client(Settings settings)
+    : settings_(std::move(settings)),
+      is_verified_(settings_.addresses.size(), settings_.cluster.empty()) {
     for (const auto& address : settings_.addresses) {
-        connections_.emplace_back(address, settings_.bearer);
+        connections_.emplace_back(address, settings_.bearer_for(address), settings_.ca_file);
     }
+}
+
+Client::Settings Client::verified_settings() const {
+    auto out = settings_;
+    out.addresses.clear();
+    for (std::size_t i = 0; i < connections_.size(); ++i) {
+        if (is_verified_[i]) out.addresses.push_back(connections_[i].address());
+    }
+    return out;
+}
+
+tl::expected<HttpResponse, Client::Rejection> Client::exchange(std::size_t index,
+                                                               const HttpRequest& request) {
+    auto& connection = connections_[index];
+    if (!is_verified_[index]) {
+        auto status = connection.exchange({.target = "/v1/status", .timeout = request.timeout});
+        if (!status) {
+            status.error().kind = Silence::Kind::NotConnected;  // The request itself was not sent.
+            return tl::unexpected{Rejection{status.error(), false}};
+        }
+        if (const auto mismatch = pin_mismatch(settings_, *status)) {
+            return tl::unexpected{Rejection{*mismatch, true}};
+        }
+        is_verified_[index] = true;
+    }
+    auto response = connection.exchange(request);
+    if (response) return std::move(*response);
+    is_verified_[index] = settings_.cluster.empty();  // Another agent may answer there next time.
+    return tl::unexpected{Rejection{response.error(), false}};
 }
 
 Outcome<Answer> Client::call(const Request& request) {
@@ -64,10 +123,11 @@ Outcome<Answer> Client::call_at(const std::string& node, const Request& request)
     const bool repeatable = request.repeatable || request.method == "GET";
 
     Refusals refusals;
+    auto verdict = Exit::Unreachable;
     for (std::size_t i = 0; i < connections_.size(); ++i) {
         const auto index = (first_ + i) % connections_.size();
-        auto& connection = connections_[index];
-        const auto response = connection.exchange(http);
+        const auto& connection = connections_[index];
+        const auto response = exchange(index, http);
         if (response) {
             if (i > 0 && settings_.notice) {
                 settings_.notice(fmt::format("{}; asked {} instead", join(refusals.lines, "; "),
@@ -76,7 +136,8 @@ Outcome<Answer> Client::call_at(const std::string& node, const Request& request)
             first_ = index;
             return understand(request, *response);
         }
-        const auto& silence = response.error();
+        const auto& silence = response.error().silence;
+        if (response.error().has_answered) verdict = Exit::Failed;
         refusals.add(connection.address(), silence);
         if (silence.kind == Silence::Kind::TimedOut) {
             return failed({Exit::TimedOut, request.wanted, refusals.lines.back(),
@@ -88,7 +149,7 @@ Outcome<Answer> Client::call_at(const std::string& node, const Request& request)
                            "shoal status (the request may have taken effect anyway)"});
         }
     }
-    return failed({Exit::Unreachable, request.wanted, join(refusals.lines, "\n"), refusals.hint});
+    return failed({verdict, request.wanted, join(refusals.lines, "\n"), refusals.hint});
 }
 
 Outcome<Answer> Client::understand(const Request& request, const HttpResponse& response) const {

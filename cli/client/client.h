@@ -43,6 +43,13 @@ public:
         std::chrono::milliseconds timeout{30'000};
         // Told in one line when an address failed and another was asked instead.
         std::function<void(const std::string&)> notice{};
+        std::string ca_file{};  // for https://; empty: the system's authorities
+        std::string context{};  // the name of the context that these settings come from, if any
+        std::string cluster{};  // If this ID is set, an address of another cluster gets no request.
+
+        // The token for that address. Only the token of a context also goes over unix:// and
+        // ssh://.
+        [[nodiscard]] std::string bearer_for(const Address& address) const;
     };
 
     explicit Client(Settings settings);
@@ -55,11 +62,23 @@ public:
 
     [[nodiscard]] const Settings& settings() const { return settings_; }
 
+    // The settings without the addresses that are not known to be in the pinned cluster, for
+    // connections that this class does not make. Call it after a successful request.
+    [[nodiscard]] Settings verified_settings() const;
+
 private:
+    // Why an address has no response: it is silent, or it may not be used.
+    struct Rejection {
+        Silence silence{};
+        bool has_answered = false;
+    };
+
+    tl::expected<HttpResponse, Rejection> exchange(std::size_t index, const HttpRequest& request);
     Outcome<Answer> understand(const Request& request, const HttpResponse& response) const;
 
     Settings settings_;
     std::vector<Connection> connections_;
+    std::vector<bool> is_verified_;  // by connection: it has reported the pinned cluster
     std::size_t first_ = 0;
 };
 

@@ -1,6 +1,7 @@
 #include "cli/client/connection.h"
 
 #include "cli/client/child.h"
+#include "cli/client/tls_bridge.h"
 #include "cli/text/random.h"
 #include "cli/text/text.h"
 #include "node/base/overloaded.h"
@@ -115,6 +116,48 @@ std::string_view plainly(CURLcode code) {
     }
 }
 
+// Whatever is connected already, curl wants a name and an address that needs no resolver.
+std::string base_url(const Address& address) {
+    return std::holds_alternative<HttpAddress>(address) ? to_string(address) : "http://127.0.0.1";
+}
+
+// libcurl verifies the certificate and the host name by default.
+void configure_tls(CURL* handle, const std::string& ca_file) {
+    curl_easy_setopt(handle, CURLOPT_PROTOCOLS_STR, "https");
+    curl_easy_setopt(handle, CURLOPT_SSLVERSION, static_cast<long>(CURL_SSLVERSION_TLSv1_2));
+    // HTTP/2 has no Upgrade header, which exec needs.
+    curl_easy_setopt(handle, CURLOPT_HTTP_VERSION, static_cast<long>(CURL_HTTP_VERSION_1_1));
+    if (ca_file.empty()) return;
+    curl_easy_setopt(handle, CURLOPT_CAINFO, ca_file.c_str());
+    curl_easy_setopt(handle, CURLOPT_CAPATH, static_cast<const char*>(nullptr));
+}
+
+std::optional<Silence> tls_failure(CURLcode code) {
+    constexpr auto kKind = Silence::Kind::NotConnected;
+    switch (code) {
+        case CURLE_PEER_FAILED_VERIFICATION:
+            return Silence{kKind,
+                           "the certificate is not trusted, has expired, or is for another host",
+                           "for a private certificate authority, add the context with --ca FILE, "
+                           "or set SHOAL_CA_FILE"};
+        case CURLE_SSL_CACERT_BADFILE:
+            return Silence{kKind, "the file of certificate authorities cannot be read",
+                           "check the file of --ca or SHOAL_CA_FILE"};
+        case CURLE_SSL_CONNECT_ERROR:
+            return Silence{
+                kKind, "the TLS handshake failed",
+                "the agent does not serve TLS; use the address of a TLS proxy, or ssh://"};
+        default:
+            return std::nullopt;
+    }
+}
+
+// The agent uses these statuses too, but with an error of its own in the body.
+bool is_proxy_failure(const HttpResponse& response) {
+    return response.status >= 502 && response.status <= 504 &&
+           !response.body.starts_with(R"({"error":{)");
+}
+
 }  // namespace
 
 struct Connection::Curl {
@@ -124,9 +167,10 @@ struct Connection::Curl {
 
     std::optional<Tunnel> tunnel{};
     std::unique_ptr<CURL, Cleanup> handle{};  // after the tunnel: its socket closes first
+    std::unique_ptr<TlsBridge> bridge{};      // after the handle, which its thread uses
 };
 
-Connection::Connection(Address address, std::string bearer)
+Connection::Connection(Address address, std::string bearer, const std::string& ca_file)
     : address_(std::move(address)), bearer_(std::move(bearer)), curl_(std::make_unique<Curl>()) {
     static const CURLcode ready = curl_global_init(CURL_GLOBAL_DEFAULT);
     if (ready == CURLE_OK) curl_->handle.reset(curl_easy_init());
@@ -138,6 +182,7 @@ Connection::Connection(Address address, std::string bearer)
     curl_easy_setopt(handle, CURLOPT_PATH_AS_IS, 1L);  // a key may hold "/../"
     curl_easy_setopt(handle, CURLOPT_WRITEFUNCTION, receive);
     curl_easy_setopt(handle, CURLOPT_CONNECTTIMEOUT_MS, kConnectMs);
+    if (uses_tls(address_)) configure_tls(handle, ca_file);
     if (const auto* socket = std::get_if<UnixAddress>(&address_)) {
         curl_easy_setopt(handle, CURLOPT_UNIX_SOCKET_PATH, socket->path.c_str());
     } else if (const auto* ssh = std::get_if<SshAddress>(&address_)) {
@@ -159,15 +204,13 @@ tl::expected<HttpResponse, Silence> Connection::exchange(const HttpRequest& requ
             Silence{Silence::Kind::NotConnected, "libcurl could not be initialized", {}}};
     }
     const auto* http = std::get_if<HttpAddress>(&address_);
-    // Whatever is connected already, curl wants a name and an address that needs no resolver.
-    const std::string url =
-        "http://" + (http != nullptr ? http->authority : "127.0.0.1") + request.target;
+    const std::string url = base_url(address_) + request.target;
     Headers headers;
     add(headers, "Accept: application/json");
     add(headers, "Expect:");
     if (!request.body.empty()) add(headers, "Content-Type: " + request.content_type);
     if (http == nullptr) add(headers, "Host: localhost");
-    if (http != nullptr && !bearer_.empty()) add(headers, "Authorization: Bearer " + bearer_);
+    if (!bearer_.empty()) add(headers, "Authorization: Bearer " + bearer_);
 
     HttpResponse response;
     curl_easy_setopt(handle, CURLOPT_URL, url.c_str());
@@ -184,7 +227,11 @@ tl::expected<HttpResponse, Silence> Connection::exchange(const HttpRequest& requ
     curl_easy_setopt(handle, CURLOPT_HTTPHEADER, nullptr);
     if (code == CURLE_OK) {
         curl_easy_getinfo(handle, CURLINFO_RESPONSE_CODE, &response.status);
-        return response;
+        if (!uses_tls(address_) || !is_proxy_failure(response)) return response;
+        return tl::unexpected{
+            Silence{Silence::Kind::Broken,
+                    fmt::format("the proxy answered with status {}", response.status),
+                    "check that the proxy can reach the agent"}};
     }
     long error = 0;
     curl_easy_getinfo(handle, CURLINFO_OS_ERRNO, &error);
@@ -199,13 +246,19 @@ tl::expected<int, Silence> Connection::dial() {
         return tl::unexpected{
             Silence{Silence::Kind::NotConnected, "libcurl could not be initialized", {}}};
     }
-    const auto* http = std::get_if<HttpAddress>(&address_);
-    const std::string url = "http://" + (http != nullptr ? http->authority : "127.0.0.1");
+    const std::string url = base_url(address_);
     curl_easy_setopt(handle, CURLOPT_URL, url.c_str());
     curl_easy_setopt(handle, CURLOPT_CONNECT_ONLY, 1L);
     const CURLcode code = curl_easy_perform(handle);
     curl_socket_t socket = CURL_SOCKET_BAD;
     if (code == CURLE_OK) curl_easy_getinfo(handle, CURLINFO_ACTIVESOCKET, &socket);
+    if (socket != CURL_SOCKET_BAD && uses_tls(address_)) {
+        auto bridge = TlsBridge::start(handle, socket);
+        if (!bridge)
+            return tl::unexpected{Silence{Silence::Kind::NotConnected, bridge.error().detail, {}}};
+        curl_->bridge = std::move(*bridge);
+        return curl_->bridge->socket();
+    }
     if (socket != CURL_SOCKET_BAD) return socket;
     long error = 0;
     curl_easy_getinfo(handle, CURLINFO_OS_ERRNO, &error);
@@ -214,6 +267,7 @@ tl::expected<int, Silence> Connection::dial() {
 
 Silence Connection::silence(int code_number, int system_error, bool sent) {
     const auto code = static_cast<CURLcode>(code_number);
+    if (auto failure = tls_failure(code); failure && !sent) return std::move(*failure);
     Silence out{
         sent ? Silence::Kind::Broken : Silence::Kind::NotConnected, std::string{plainly(code)}, {}};
     if (code == CURLE_OPERATION_TIMEDOUT) {

@@ -1,4 +1,4 @@
-// The conversation with one address: HTTP by libcurl, over a UNIX socket, TCP or ssh.
+// The conversation with one address: HTTP by libcurl, over a UNIX socket, TCP, TLS or ssh.
 #pragma once
 
 #include "cli/client/address.h"
@@ -38,8 +38,8 @@ struct Silence {
 
 class Connection {
 public:
-    // `bearer` goes with every request over http://, nowhere else.
-    Connection(Address address, std::string bearer);
+    // `bearer`, if any, goes with every request. `ca_file` replaces the system's authorities.
+    Connection(Address address, std::string bearer, const std::string& ca_file = {});
     Connection(Connection&&) noexcept;
     Connection& operator=(Connection&&) noexcept;
     Connection(const Connection&) = delete;
@@ -50,6 +50,7 @@ public:
     tl::expected<HttpResponse, Silence> exchange(const HttpRequest& request);
 
     // The socket alone, connected, for a conversation that is not libcurl's. It closes with this.
+    // It carries plain bytes, also for https://.
     tl::expected<int, Silence> dial();
 
     [[nodiscard]] const Address& address() const { return address_; }

@@ -35,6 +35,8 @@ void add_exec_command(Program& program);
 void add_copy_command(Program& program);
 void add_kv_commands(Program& program);
 void add_events_command(Program& program);
+void add_audit_command(Program& program);
+void add_context_commands(Program& program);
 void add_notify_commands(Program& program);
 void add_doctor_command(Program& program);
 void add_version_command(Program& program);

@@ -4,6 +4,7 @@
 // gets 300 ms and is otherwise passed over.
 #include "cli/frame/commands.h"
 #include "cli/frame/known_words.h"
+#include "cli/frame/saved_contexts.h"
 #include "cli/text/text.h"
 
 #include <CLI/CLI.hpp>
@@ -72,6 +73,16 @@ CLI::App& command_at(CLI::App& root, const std::vector<std::string>& words) {
     return *at;
 }
 
+std::vector<std::string> context_names(const World& world) {
+    std::vector<std::string> names{std::string{kDefaultContext}};
+    const auto saved = load_contexts(world);
+    if (!saved) return names;
+    for (const auto& named : saved->contexts) {
+        names.push_back(named.first);
+    }
+    return names;
+}
+
 std::vector<std::string> names_of(Context& context, Objects objects) {
     const auto ask = [&](const char* path, const char* name) -> std::vector<std::string> {
         const auto answer = context.client.call({.path = path, .timeout = kCompletionPatience});
@@ -92,6 +103,8 @@ std::vector<std::string> names_of(Context& context, Objects objects) {
             return ask("/v1/kv", "key");
         case Objects::Images:
             return ask("/v1/images", "name");
+        case Objects::Contexts:
+            return context_names(context.world);
         case Objects::None:
             break;
     }

@@ -30,6 +30,11 @@ bool may_pass(const Failure& failure) {
 
 }  // namespace
 
+std::string Context::in_context() const {
+    const auto& name = client.settings().context;
+    return name.empty() ? name : " in context '" + printable(name) + "'";
+}
+
 Table::Colour Context::colour() const {
     const bool on = world.out_is_terminal && world.variable("NO_COLOR").empty() &&
                     world.variable("TERM") != "dumb";
@@ -66,12 +71,12 @@ Outcome<void> confirm(Context& context, const std::string& wanted, const std::st
     if (context.flags.yes) return {};
     if (!context.world.in_is_terminal) {
         return failed(
-            {Exit::Usage, wanted,
+            {Exit::Usage, wanted + context.in_context(),
              consequence + "; this needs confirmation, and standard input is not a terminal",
              "add -y to confirm"});
     }
-    context.world.err << "To " << wanted << ": " << consequence << ".\nContinue? [y/N] "
-                      << std::flush;
+    context.world.err << "To " << wanted << context.in_context() << ": " << consequence
+                      << ".\nContinue? [y/N] " << std::flush;
     std::string line;
     std::getline(context.world.in, line);
     const auto answer = trimmed(line);

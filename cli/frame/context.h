@@ -42,6 +42,9 @@ struct Context {
     // The width of the terminal that the answer goes to. 0 in a pipe, where lines stay whole.
     [[nodiscard]] std::size_t width() const { return world.out_is_terminal ? world.width : 0; }
 
+    // " in context 'prod'" for a question to the user; empty without a saved context.
+    [[nodiscard]] std::string in_context() const;
+
     [[nodiscard]] Table::Colour colour() const;
     [[nodiscard]] std::string printed(const Table& table) const;
 };

@@ -103,7 +103,7 @@ bool pump(int in, int out, int socket) {
 void add_dial_stdio_command(Program& program) {
     program
         .command(program.root(), "dial-stdio", "forward standard input and output to the agent",
-                 dial)
+                 dial, {.this_machine = true})
         .hide();
 }
 

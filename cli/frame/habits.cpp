@@ -26,8 +26,6 @@ constexpr std::array kHabits = {
     Habit{"commit", kImagesAreMade, kLoad},
     Habit{"compose", {}, "shoal up, shoal down, shoal config"},
     Habit{"container", {}, kJobs},
-    Habit{"context", "SHOAL_ADDR selects the node to connect to",
-          "export SHOAL_ADDR=ssh://USER@HOST"},
     Habit{"cordon", {}, "shoal node cordon NAME"},
     Habit{"create", {}, "shoal run -d IMAGE, shoal up -d FILE"},
     Habit{"delete", {}, "shoal rm web"},
@@ -67,6 +65,8 @@ constexpr std::array kHabits = {
           "shoal run --rm IMAGE CMD (waits until it exits)"},
 
     Habit{"container prune", {}, "shoal rm web"},
+    Habit{"context create", {}, "shoal context add NAME ssh://USER@HOST"},
+    Habit{"context list", {}, "shoal context ls"},
     Habit{"image build", kImagesAreMade, kLoad},
     Habit{"image list", {}, "shoal image ls"},
     Habit{"image pull", {}, "shoal pull IMAGE"},

@@ -17,7 +17,8 @@ Every node of a cluster runs the same daemon,
 there is no master.
 Any node accepts jobs, answers queries, and survives the loss of all other nodes.
 All other commands connect to the local agent, or to the nodes listed in
-.BR SHOAL_ADDR .
+.BR SHOAL_ADDR ,
+or to the cluster of a saved context.
 )";
 
 constexpr const char* kRest = R"(.SH FILES
@@ -33,6 +34,10 @@ Identity, keys and data of this node.
 .I /run/shoal/shoal.sock
 API socket of the agent, accessible to root and to members of the group
 .BR shoal .
+.TP
+.I ~/.config/shoal/contexts.yaml
+Addresses and tokens saved by
+.BR "shoal context add" .
 .SH SEE ALSO
 .BR containerd (1),
 .BR nft (8),

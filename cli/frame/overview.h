@@ -23,20 +23,20 @@ Monitor
   ls, ps, logs, stats              show jobs, replicas, logs and resource usage
   service                          list and register service endpoints
   inspect, explain                 show details; explain placement decisions
-  status, events, notify           show the status and events; send alerts
+  status, events, audit, notify    show the status and activity; send alerts
 Images and data
   pull, image, login, logout       manage images and registry credentials
   volume, kv                       manage volumes and the key-value store
 Cluster
   init, token, join, leave, reset  create, join or leave a cluster
   node, rebalance, doctor, agent   manage nodes; check this host; run the agent
-Other commands: version, completion
+Other commands: context (switch between clusters), version, completion
 
 Run 'shoal help COMMAND' for one command, or 'man shoal' for the full reference.
 Global flags: -o table|wide|json|yaml|name, -q (names only), -y (do not prompt),
 --timeout 3s, --node NAME (query that node). Some commands take -w (watch) or
---acks N (required copies of a write). SHOAL_ADDR lists the agent addresses:
-unix:///PATH, http://HOST:PORT or ssh://USER@HOST.
+--acks N (required copies of a write). --context NAME selects a cluster, as does
+SHOAL_ADDR: unix:///PATH, ssh://USER@HOST, http://HOST:PORT or https://HOST.
 )";
 
 }  // namespace shoal::cli

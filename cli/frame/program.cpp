@@ -3,9 +3,9 @@
 #include "cli/frame/known_words.h"
 #include "cli/frame/overview.h"
 #include "cli/frame/tail.h"
+#include "cli/frame/target.h"
 #include "cli/frame/word_order.h"
 #include "cli/text/duration.h"
-#include "cli/text/files.h"
 #include "cli/text/text.h"
 #include "node/base/version.h"
 
@@ -20,8 +20,10 @@ namespace shoal::cli {
 namespace {
 
 constexpr const char* kFooter =
-    "SHOAL_ADDR lists the agent addresses to try, in order: unix:///PATH, http://HOST:PORT (with\n"
-    "SHOAL_API_TOKEN or SHOAL_API_TOKEN_FILE) or ssh://USER@HOST. The default is the local agent.\n"
+    "Commands connect to the first of: --context, SHOAL_ADDR, SHOAL_CONTEXT, the context selected\n"
+    "with 'shoal context use', and the local agent. SHOAL_ADDR lists addresses to try in order:\n"
+    "unix:///PATH, ssh://USER@HOST, http://HOST:PORT or https://HOST. SHOAL_API_TOKEN or\n"
+    "SHOAL_API_TOKEN_FILE gives its token, and SHOAL_CA_FILE its certificate authorities.\n"
     "Exit status: 0 ok, 1 error, 2 usage, 3 not placed, 4 unhealthy, 5 timed out, 6 conflict,\n"
     "7 no node reachable, 130 interrupted while waiting.";
 
@@ -37,16 +39,6 @@ const CLI::App& deepest(const CLI::App& app) {
 bool has_command(const CLI::App& root, const std::string& name) {
     const auto named = [&name](const CLI::App* command) { return command->check_name(name); };
     return !root.get_subcommands(named).empty();
-}
-
-// The token for http://, from the environment or from the file it names.
-Outcome<std::string> bearer(const World& world) {
-    if (auto token = world.variable("SHOAL_API_TOKEN"); !token.empty()) return trimmed(token);
-    const auto file = world.variable("SHOAL_API_TOKEN_FILE");
-    if (file.empty()) return std::string{};
-    auto text = read_file(file);
-    if (!text) return failed(usage("SHOAL_API_TOKEN_FILE: " + text.error().detail, {}));
-    return trimmed(*text);
 }
 
 // CLI11 lists excluded flags in the order of their addresses, which differs between runs.
@@ -91,6 +83,8 @@ Program::Program(World& world)
         ->type_name("DURATION");
     app_->add_option("--node", words_.flags.node,
                      "forward the request to this node through the connected agent")
+        ->type_name("NAME");
+    app_->add_option("--context", words_.context, "connect to the cluster of this saved context")
         ->type_name("NAME");
     app_->add_option("--acks", words_.acks,
                      "number of nodes that must store a write before it succeeds")
@@ -154,6 +148,12 @@ Outcome<Flags> Program::flags_for(const Entry& command) const {
             return failed(usage("--acks " + words_.acks + ": not a number of copies", "--acks 3"));
         }
     }
+    if (app_->count("--context") > 0 && words_.context.empty()) {
+        return failed(usage("--context needs the name of a context", "shoal context ls"));
+    }
+    if (!words_.context.empty() && command.traits.local && !command.traits.needs_node) {
+        return failed(usage("--context does not apply to this command", {}));
+    }
     if (flags.watch && !command.traits.watch) {
         return failed(usage("-w is for status, ls, ps, stats, inspect, explain and events", {}));
     }
@@ -172,12 +172,9 @@ Outcome<Exit> Program::carry_out(const Entry& command) {
     settings.notice = [this](const std::string& line) { world_.err << printable(line) << '\n'; };
     const auto& traits = command.traits;
     if (!traits.local || (traits.needs_node && traits.needs_node())) {
-        auto addresses = parse_addresses(world_.variable("SHOAL_ADDR"));
-        if (!addresses) return failed(usage("SHOAL_ADDR: " + addresses.error().detail, {}));
-        auto token = bearer(world_);
-        if (!token) return failed(token.error());
-        settings.addresses = std::move(*addresses);
-        settings.bearer = std::move(*token);
+        const auto selected =
+            select_target(world_, {words_.context, traits.this_machine}, settings);
+        if (!selected) return failed(selected.error());
     }
     Context context{world_, *flags, Client{std::move(settings)}, tail_};
     return command.action(context);

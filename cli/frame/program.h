@@ -18,7 +18,7 @@
 namespace shoal::cli {
 
 // What a shell may complete an argument with, from the live cluster.
-enum class Objects : std::uint8_t { None, Jobs, Nodes, JobsAndNodes, Keys, Images };
+enum class Objects : std::uint8_t { None, Jobs, Nodes, JobsAndNodes, Keys, Images, Contexts };
 
 struct Traits {
     bool watch = false;  // takes -w
@@ -27,6 +27,7 @@ struct Traits {
     bool tail = false;   // what follows its first argument is not ours to read (cli/frame/tail.h)
     Objects objects = Objects::None;
     std::function<bool()> needs_node{};  // whether the flags make a local command ask a node
+    bool this_machine = false;           // ignores SHOAL_CONTEXT and the current context
 };
 
 class Program {
@@ -59,6 +60,7 @@ private:
         std::string format{};
         std::string timeout{};
         std::string acks{};
+        std::string context{};
         Flags flags{};
     };
 

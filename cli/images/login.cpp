@@ -27,7 +27,7 @@ Outcome<std::string> user_of(Context& context, const LoginWords& words, const st
     if (!context.world.in_is_terminal || words.password_stdin) {
         return failed({Exit::Usage, wanted, "no user name was given", "-u USER"});
     }
-    context.world.err << "user: " << std::flush;
+    context.world.err << "user" << context.in_context() << ": " << std::flush;
     std::string line;
     std::getline(context.world.in, line);
     return line;
@@ -48,7 +48,7 @@ Outcome<std::string> password_of(Context& context, const LoginWords& words,
         return failed(
             {Exit::Usage, wanted, "no terminal to ask for a password", "--password-stdin < FILE"});
     }
-    context.world.err << "password: " << std::flush;
+    context.world.err << "password" << context.in_context() << ": " << std::flush;
     auto line = context.world.read_secret();
     context.world.err << '\n';
     return line;

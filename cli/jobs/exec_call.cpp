@@ -92,7 +92,7 @@ Outcome<ExecLine> call_in(Context& context, const Json& replica, const std::stri
                           .path = "/v1/slots/" + url_escaped(slot) + "/exec",
                           .query = {{"node", node}},
                           .body = std::move(body)};
-    auto line = open_exec_line(context.client.settings(), request);
+    auto line = open_exec_line(context.client.verified_settings(), request);
     if (!line && is_broken_relay(line.error(), node)) return failed(exec_connection_broke());
     if (line || !is_unknown_path(line.error())) return line;
     auto failure = line.error();

@@ -123,11 +123,16 @@ std::string text_of(const Request& request, const Address& address, const std::s
         "POST {} HTTP/1.1\r\nHost: {}\r\nConnection: Upgrade\r\nUpgrade: {}\r\n"
         "Content-Type: application/json\r\nContent-Length: {}\r\n",
         target, http != nullptr ? http->authority : "localhost", api::kExecProtocol, body.size());
-    if (http != nullptr && !bearer.empty()) out += "Authorization: Bearer " + bearer + "\r\n";
+    if (!bearer.empty()) out += "Authorization: Bearer " + bearer + "\r\n";
     return out + "\r\n" + body;
 }
 
 Failure refusal(const Request& request, const Address& address, const RawAnswer& answer) {
+    if (answer.status == 426 && uses_tls(address)) {
+        return {Exit::Failed, request.wanted,
+                to_string(address) + " did not pass the Upgrade header on to the node",
+                "let the proxy forward 'Upgrade: shoal-exec', or use an ssh:// address"};
+    }
     const auto body = parse_json(answer.body);
     const Json error = body ? member(*body, "error") : Json{};
     if (!error.is_object()) {
@@ -146,7 +151,7 @@ Outcome<ExecLine> open_exec_line(const Client::Settings& settings, const Request
     std::vector<std::string> refusals;
     std::string hint;
     for (const auto& address : settings.addresses) {
-        Connection connection{address, settings.bearer};
+        Connection connection{address, {}, settings.ca_file};
         const auto socket = connection.dial();
         if (!socket) {
             refusals.push_back(to_string(address) + ": " + socket.error().reason);
@@ -154,7 +159,7 @@ Outcome<ExecLine> open_exec_line(const Client::Settings& settings, const Request
             continue;
         }
         Asking asking{*socket, settings.timeout};
-        auto answer = asking.send(text_of(request, address, settings.bearer))
+        auto answer = asking.send(text_of(request, address, settings.bearer_for(address)))
                           ? asking.answer()
                           : std::optional<RawAnswer>{};
         if (!answer && asking.has_timed_out()) {

@@ -10,6 +10,7 @@
 #include "cli/jobs/log_nodes.h"
 #include "cli/jobs/log_targets.h"
 #include "cli/jobs/run_history.h"
+#include "cli/text/duration.h"
 #include "cli/text/text.h"
 #include "node/api/quantities.h"
 #include "node/api/values.h"
@@ -19,7 +20,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <ctime>
 #include <deque>
 #include <list>
 #include <map>
@@ -53,32 +53,11 @@ Failure usage(const std::string& happened, const std::string& hint) {
     return {Exit::Usage, "read logs", happened, hint};
 }
 
-// "2026-01-31" and "2026-01-31T10:00:00" are in this machine's time zone, as with Docker.
-std::optional<WallTime> parse_local_time(const std::string& text) {
-    const bool has_clock = text.find('T') != std::string::npos;
-    const auto as_utc = api::parse_time(text + (has_clock ? "Z" : "T00:00:00Z"));
-    if (!as_utc) return std::nullopt;
-    const std::time_t seconds = as_utc->ms / 1000;
-    std::tm fields{};
-    ::gmtime_r(&seconds, &fields);
-    fields.tm_isdst = -1;
-    return WallTime{as_utc->ms + (std::mktime(&fields) - seconds) * 1000};
-}
-
 // Returns milliseconds since 1970 for a duration before now or a time, and nothing for no text.
 Outcome<std::optional<std::int64_t>> moment_of(const std::string& flag, const std::string& text,
                                                WallTime now) {
     if (text.empty()) return std::nullopt;
-    if (const auto ago = api::parse_duration(text)) {
-        return std::max<std::int64_t>(0, now.ms - ago->count());
-    }
-    // A smaller number is more likely a duration without its unit than a Unix time.
-    constexpr std::uint32_t kUnixTimeMin = 1'000'000'000;
-    const auto seconds = parse_number<std::uint32_t>(text).value_or(0);
-    if (seconds >= kUnixTimeMin) return std::int64_t{seconds} * 1000;
-    auto time = api::parse_time(text);
-    if (!time) time = parse_local_time(text);
-    if (time && time->ms >= 0) return time->ms;
+    if (const auto moment = parse_moment(text, now)) return moment;
     return failed(usage(flag + " " + text + ": neither a duration nor a time",
                         flag + " 1h30m, or " + flag + " 2026-01-31T10:00:00Z"));
 }

@@ -136,7 +136,8 @@ void add_doctor_command(Program& program) {
     auto arguments = std::make_shared<DoctorArguments>();
     auto command = program.command(
         program.root(), "doctor", "check that this machine can run shoal, and suggest fixes",
-        [arguments](Context& context) { return doctor(context, *arguments); });
+        [arguments](Context& context) { return doctor(context, *arguments); },
+        {.this_machine = true});
     command
         .add_option("--data-dir", arguments->data_dir,
                     "data directory of the agent (default: the directory that the agent reports)")

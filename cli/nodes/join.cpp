@@ -39,7 +39,7 @@ std::string seed_of(const std::string& word) {
 // Only the first line: a terminal has no end of file.
 Outcome<std::string> token_from_input(Context& context) {
     if (context.world.in_is_terminal) {
-        context.world.err << "token: " << std::flush;
+        context.world.err << "token" << context.in_context() << ": " << std::flush;
         auto line = context.world.read_secret();
         context.world.err << '\n';
         return line;

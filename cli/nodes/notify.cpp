@@ -40,7 +40,7 @@ Outcome<std::string> read_webhook_url(Context& context, const std::string& wante
                        "--url-file - reads the URL from standard input"});
     }
     if (file == "-" && context.world.in_is_terminal) {
-        context.world.err << "URL: " << std::flush;
+        context.world.err << "URL" << context.in_context() << ": " << std::flush;
         const auto line = context.world.read_secret();
         context.world.err << '\n';
         return trimmed(line);

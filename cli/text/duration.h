@@ -2,8 +2,11 @@
 #pragma once
 
 #include "node/base/result.h"
+#include "node/base/time.h"
 
 #include <chrono>
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -11,6 +14,9 @@ namespace shoal::cli {
 
 // A duration (node/api/values.h) of at least one millisecond.
 [[nodiscard]] Result<std::chrono::milliseconds> parse_duration(std::string_view text);
+
+// Returns milliseconds since 1970 for a time, or for a duration before `now`.
+[[nodiscard]] std::optional<std::int64_t> parse_moment(const std::string& text, WallTime now);
 
 // One unit, rounded down, as a column of ages wants it: "350ms", "12s", "3m", "5h", "2d".
 [[nodiscard]] std::string short_age(std::chrono::milliseconds age);

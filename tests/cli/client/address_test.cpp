@@ -28,8 +28,9 @@ TEST(Addresses, DefaultToTheAgentOfThisMachine) {
 }
 
 TEST(Addresses, PrintAsTheyWereWritten) {
-    for (const std::string text : {"unix:///a/s", "http://h:1", "http://[::1]:8373", "ssh://u@h",
-                                   "ssh://h:2222", "ssh://u@h:22"}) {
+    for (const std::string text :
+         {"unix:///a/s", "http://h:1", "http://[::1]:8373", "ssh://u@h", "ssh://h:2222",
+          "ssh://u@h:22", "https://h", "https://[::1]:8443"}) {
         const auto list = parse_addresses(text);
         ASSERT_TRUE(list) << text;
         ASSERT_EQ(list->size(), 1U) << text;
@@ -62,7 +63,8 @@ TEST(Addresses, AreRefusedWithWhatWouldBeValid) {
         {"port zero", "http://h:0", "http://HOST:PORT"},
         {"a path behind it", "http://h:1/v1", "http://HOST:PORT"},
         {"a user, who may be part of a lie", "http://good@evil:1", "http://HOST:PORT"},
-        {"TLS, which no node serves", "https://h:1", "is not an address"},
+        {"a path behind a proxy", "https://h/shoal", "https://HOST:PORT"},
+        {"a user at a proxy", "https://good@evil", "https://HOST:PORT"},
         {"no host for ssh", "ssh://", "ssh://USER@HOST"},
         {"an option for ssh", "ssh://-oProxyCommand=id", "ssh://USER@HOST"},
         {"a port that is none", "ssh://h:x", "ssh://USER@HOST"},

@@ -1,0 +1,80 @@
+#include "cli/frame/target.h"
+
+#include "cli/text/files.h"
+#include "cli/text/text.h"
+
+#include <utility>
+
+namespace shoal::cli {
+namespace {
+
+// Returns the token from the environment, or from the file that it names.
+Outcome<std::string> token_of_environment(const World& world) {
+    if (auto token = world.variable("SHOAL_API_TOKEN"); !token.empty()) return trimmed(token);
+    const auto file = world.variable("SHOAL_API_TOKEN_FILE");
+    if (file.empty()) return std::string{};
+    auto text = read_file(file);
+    if (!text) return failed({Exit::Usage, {}, "SHOAL_API_TOKEN_FILE: " + text.error().detail, {}});
+    return trimmed(*text);
+}
+
+Outcome<void> target_addresses(const World& world, const std::string& list,
+                               Client::Settings& settings) {
+    auto addresses = parse_addresses(list);
+    if (!addresses) return failed({Exit::Usage, {}, "SHOAL_ADDR: " + addresses.error().detail, {}});
+    auto token = token_of_environment(world);
+    if (!token) return failed(token.error());
+    settings.addresses = std::move(*addresses);
+    settings.bearer = std::move(*token);
+    settings.ca_file = world.variable("SHOAL_CA_FILE");
+    return {};
+}
+
+Outcome<void> target_context(const World& world, const std::string& name,
+                             Client::Settings& settings) {
+    const auto saved = load_contexts(world);
+    if (!saved) return failed(saved.error());
+    const auto found = saved->contexts.find(name);
+    if (found == saved->contexts.end()) return failed(no_such_context(name));
+    auto addresses = parse_addresses(found->second.address);
+    if (!addresses) {
+        return failed({Exit::Failed, "use context '" + name + "'", addresses.error().detail,
+                       "remove the context, and add it again"});
+    }
+    settings.addresses = std::move(*addresses);
+    settings.bearer = found->second.token;
+    settings.ca_file = found->second.ca;
+    settings.context = name;
+    settings.cluster = found->second.cluster;
+    // Beside SHOAL_ADDR, the variables are evidently meant for that address.
+    if (!world.variable("SHOAL_ADDR").empty()) return {};
+    for (const char* variable : {"SHOAL_API_TOKEN", "SHOAL_API_TOKEN_FILE", "SHOAL_CA_FILE"}) {
+        if (world.variable(variable).empty()) continue;
+        world.err << "warning: " << variable << " is ignored, because context '" << printable(name)
+                  << "' has its own settings\n";
+    }
+    return {};
+}
+
+}  // namespace
+
+Outcome<std::string> selected_context(const World& world, const TargetRequest& request) {
+    if (!request.context.empty()) return request.context;
+    if (!trimmed(world.variable("SHOAL_ADDR")).empty()) return std::string{};
+    if (request.is_for_this_machine) return std::string{kDefaultContext};
+    if (auto name = world.variable("SHOAL_CONTEXT"); !name.empty()) return name;
+    const auto saved = load_contexts(world);
+    if (!saved) return failed(saved.error());
+    return saved->current.empty() ? std::string{kDefaultContext} : saved->current;
+}
+
+Outcome<void> select_target(const World& world, const TargetRequest& request,
+                            Client::Settings& settings) {
+    const auto name = selected_context(world, request);
+    if (!name) return failed(name.error());
+    if (name->empty()) return target_addresses(world, world.variable("SHOAL_ADDR"), settings);
+    if (*name == kDefaultContext) return target_addresses(world, {}, settings);
+    return target_context(world, *name, settings);
+}
+
+}  // namespace shoal::cli
