@@ -19,6 +19,8 @@ inline constexpr std::uint32_t kReservationLevel = 4;
 inline constexpr std::uint32_t kReleaseLevel = 4;
 // It also knows access tokens, and applies the role of a relayed request.
 inline constexpr std::uint32_t kAccessLevel = 4;
+// Its nodes keep an audit log of the requests that they relay.
+inline constexpr std::uint32_t kAuditLevel = 4;
 inline constexpr std::uint32_t kLevel = kReservationLevel;
 
 }  // namespace shoal

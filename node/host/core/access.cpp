@@ -1,6 +1,7 @@
 #include "node/host/core/access.h"
 
 #include "node/access/policy.h"
+#include "node/host/core/request_audit.h"
 
 #include <spdlog/spdlog.h>
 
@@ -68,6 +69,10 @@ OperationResult<void> apply_access_rules(const Caller& caller, std::string_view 
 OperationResult<void> allow(const Caller& caller, std::string_view verb,
                             const AccessObject& object) {
     auto allowed = apply_access_rules(caller, verb, object);
+    // Refusals and reads of tokens are recorded with the response, even if nothing is noted here.
+    if (caller.audit && !object.is_heartbeat && !object.is_face_path) {
+        caller.audit->note(verb, object.path);
+    }
     // A compatible API logs its own refusals at a limited rate, and its operations log the writes.
     const bool is_plain_read = verb == "GET" && object.audience == Audience::Anybody;
     if (object.is_face_path || (allowed && is_plain_read)) return allowed;

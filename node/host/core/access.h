@@ -9,11 +9,14 @@
 #include "node/host/http/message.h"
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <variant>
 
 namespace shoal::host {
+
+class RequestAudit;
 
 // The sender of one request, and the listener at which it arrived.
 struct Caller {
@@ -24,6 +27,7 @@ struct Caller {
     mutable std::string logged{};
     bool has_token = false;  // an access token, or the API token
     access::Grant grant{};
+    std::shared_ptr<RequestAudit> audit{};  // collects the changes for the audit log; may be null
 
     // Whoever uses the UNIX socket without a token counts as root on this node.
     [[nodiscard]] bool is_trusted() const {

@@ -3,10 +3,12 @@
 #include "node/base/version.h"
 #include "node/host/core/access_tokens.h"
 #include "node/host/core/node.h"
+#include "node/host/core/request_audit.h"
 #include "node/host/daemon/daemon.h"
 #include "node/host/daemon/faces.h"
 #include "node/host/daemon/features.h"
 #include "node/host/daemon/ready.h"
+#include "node/host/features/audit/feature.h"
 #include "node/host/http/server.h"
 #include "node/host/identity/token.h"
 #include "node/host/router/routes.h"
@@ -59,7 +61,8 @@ public:
         if (!node) return fail(node.error());
         node_ = std::move(*node);
         features_ = make_features(loop_, *node_);
-        routes_ = std::make_unique<Routes>(loop_, *node_, *features_);
+        const auto audit = features_->get<AuditFeature>().log();
+        routes_ = std::make_unique<Routes>(loop_, *node_, *features_, audit);
         const http::HttpLimits limits{
             .message = {.large_prefix = "/v1/jobs/", .large_body_max = api::kJobBodyMax}};
         server_ = std::make_unique<http::HttpServer>(
@@ -72,6 +75,7 @@ public:
         server_->accept_access_tokens([this](std::string_view token) {
             return verify_access_token(*node_, token).has_value();
         });
+        server_->on_refusal(auditing_refusals(audit, {}));
         if (const auto entered = enter(); !entered) return entered;
         if (const auto open = server_->listen_unix(options_.socket); !open) return open;
         if (const auto open = listen_tcp(); !open) return open;

@@ -2,8 +2,10 @@
 
 #include "node/base/ascii.h"
 #include "node/host/core/access_tokens.h"
+#include "node/host/core/request_audit.h"
 #include "node/host/daemon/features.h"
 #include "node/host/faces/consul/consul_words.h"
+#include "node/host/features/audit/feature.h"
 #include "node/host/router/answers.h"
 #include "node/host/sys/address.h"
 #include "node/host/sys/contain.h"
@@ -161,9 +163,10 @@ Result<void> Faces::serve(asio::io_context& loop, Node& node, Features& features
                           const FaceOptions& options) {
     const auto log =
         std::make_shared<LimitedLog>([](const std::string& line) { spdlog::warn("{}", line); });
+    const auto audit = features.get<AuditFeature>().log();
     auto server = std::make_unique<http::HttpServer>(
         loop, limits(),
-        [&node, &features, face = find_face(options.name), log, options](
+        [&node, &features, face = find_face(options.name), log, audit, options](
             http::Request request, const http::Respond& respond) {
             const auto which = request.method + " " + request.path;
             const Turn turn{"a request", which};
@@ -171,15 +174,20 @@ Result<void> Faces::serve(asio::io_context& loop, Node& node, Features& features
                 return respond(http::json_error(503, "not-member", "this node is in no cluster",
                                                 "shoal init, or shoal join ADDR"));
             }
-            const auto logging = logging_refusals(node, log, face->name, request, respond);
-            const auto caller = authenticate_at_face(node, *face, options, request);
-            if (!caller) return logging(unauthorized_at_face());
+            auto logging = logging_refusals(node, log, face->name, request, respond);
+            auto caller = authenticate_at_face(node, *face, options, request);
+            if (!caller) {
+                auditing_refusals(audit, options.name)(request, 401);
+                return logging(unauthorized_at_face());
+            }
+            logging = audited(audit, *caller, request, std::move(logging));
             const auto allowed =
                 allow(*caller, request.method,
                       {.path = consul::single_slashes(request.path), .is_face_path = true});
             if (!allowed) return logging(error(allowed.error()));
             face->answer({request, node, features, *caller, logging});
         });
+    server->on_refusal(auditing_refusals(audit, options.name));
     const auto at = server->listen_open(options.at);
     if (!at) return fail(at.error());
     spdlog::info("the {} API listens at {} {}{}", options.name, to_string(*at),

@@ -24,6 +24,7 @@ namespace shoal::host::http {
 
 using Respond = std::function<void(Response)>;
 using Handler = std::function<void(Request, Respond)>;
+using RefusalObserver = std::function<void(const Request& head, int status)>;
 
 // What all connections of a server share.
 struct ServerContext {
@@ -34,6 +35,7 @@ struct ServerContext {
     std::size_t held = 0;  // bytes of requests and answers in memory
     std::shared_ptr<const Secret> api_token{};
     TokenCheck is_access_token{};
+    RefusalObserver on_refusal{};
 };
 
 // Where the caller came in.
