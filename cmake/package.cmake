@@ -91,6 +91,9 @@ set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 # which satisfies no dependency that names one.
 set(CPACK_DEBIAN_PACKAGE_DEPENDS "adduser, nftables, netbase, iproute2, wireguard-tools, ca-certificates, tzdata, \
 containerd (>= 1.6) | containerd.io (>= 1.6), runc | containerd.io")
+# The agent loads its AppArmor profile with apparmor_parser. It is no dependency, because installing it also
+# enables the profiles of other packages.
+set(CPACK_DEBIAN_PACKAGE_RECOMMENDS apparmor)
 # For kernels without WireGuard. Debian's have it.
 set(CPACK_DEBIAN_PACKAGE_SUGGESTS wireguard-go)
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)

@@ -1,6 +1,7 @@
 #include "cli/client/address.h"
 
 #include "cli/text/text.h"
+#include "node/base/ascii.h"
 #include "node/base/overloaded.h"
 
 #include <fmt/format.h>
@@ -110,6 +111,17 @@ std::string to_string(const Address& address) {
                                      return "ssh://" + a.destination + port;
                                  }},
                       address);
+}
+
+bool is_unencrypted(const Address& address) {
+    constexpr std::string_view kScheme = "http://";
+    const auto text = lower(to_string(address));
+    if (!text.starts_with(kScheme)) return false;
+    const auto host = split_port(std::string_view{text}.substr(kScheme.size())).host;
+    const bool is_loopback = host == "localhost" || host == "[::1]" ||
+                             (host.starts_with("127.") &&
+                              host.find_first_not_of("0123456789.") == std::string_view::npos);
+    return !is_loopback;
 }
 
 }  // namespace shoal::cli

@@ -39,4 +39,7 @@ using Address = std::variant<UnixAddress, HttpAddress, SshAddress>;
 
 [[nodiscard]] std::string to_string(const Address& address);
 
+// Whether requests to the address leave this host without encryption.
+[[nodiscard]] bool is_unencrypted(const Address& address);
+
 }  // namespace shoal::cli

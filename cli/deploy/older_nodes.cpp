@@ -78,6 +78,10 @@ std::vector<std::string> downgrade(job::Spec& spec) {
     if (std::exchange(spec.rollback, {}) != job::RollbackPolicy{}) {
         losses.emplace_back("'rollback_config' is ignored");
     }
+    if (container.process.apparmor == job::kUnconfined) {
+        container.process.apparmor.clear();
+        losses.emplace_back("'apparmor=unconfined' is ignored on upgraded nodes");
+    }
     (void)job::expand_port_ranges(spec);  // If they are too many, they stay and are refused.
     return losses;
 }

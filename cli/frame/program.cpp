@@ -49,6 +49,15 @@ Outcome<std::string> bearer(const World& world) {
     return trimmed(*text);
 }
 
+void warn_of_unencrypted_token(Context& context) {
+    const auto& settings = context.client.settings();
+    for (const auto& address : settings.addresses) {
+        if (settings.bearer.empty() || !is_unencrypted(address)) continue;
+        warn(context, "the token is sent unencrypted to " + to_string(address) +
+                          "; use ssh://USER@HOST unless you trust the network");
+    }
+}
+
 // CLI11 lists excluded flags in the order of their addresses, which differs between runs.
 class HelpFormatter final : public CLI::Formatter {
 public:
@@ -180,6 +189,7 @@ Outcome<Exit> Program::carry_out(const Entry& command) {
         settings.bearer = std::move(*token);
     }
     Context context{world_, *flags, Client{std::move(settings)}, tail_};
+    warn_of_unencrypted_token(context);
     return command.action(context);
 }
 

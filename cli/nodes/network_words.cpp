@@ -47,6 +47,12 @@ std::string lines_of_ways(const Links& links) {
             const auto& link = link_between(from, to);
             const auto way = text_at(link, "way");
             tunnel = tunnel || way == "tunnel";
+            if (way == "none") {
+                out += printable(fmt::format(
+                    "containers of {} cannot reach those of {}, because of --tunnel-only: {}",
+                    from.name, to.name, text_at(link, "way_detail")));
+                out += '\n';
+            }
             if (way != "host-ports") continue;
             out += printable(fmt::format("containers of {} reach those of {} by host ports: {}",
                                          from.name, to.name, text_at(link, "way_detail"))) +

@@ -10,6 +10,18 @@ constexpr bool is_continuation(unsigned char c) {
     return (c & 0xC0U) == 0x80U;
 }
 
+// The length of the Unicode bidirectional control character that `text` begins with, or 0.
+std::size_t direction_mark_at(std::string_view text) {
+    if (text.starts_with("\xD8\x9C")) return 2;  // U+061C
+    if (text.size() < 3 || text[0] != '\xE2') return 0;
+    const auto last = static_cast<unsigned char>(text[2]);
+    // U+200E, U+200F and U+202A to U+202E; U+2066 to U+2069.
+    const bool is_mark =
+        text[1] == '\x80' && (last == 0x8E || last == 0x8F || (last >= 0xAA && last <= 0xAE));
+    const bool is_isolate = text[1] == '\x81' && last >= 0xA6 && last <= 0xA9;
+    return is_mark || is_isolate ? 3 : 0;
+}
+
 bool needs_no_quotes(char c) {
     return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
            std::string_view{"@%+=:,./_-"}.find(c) != std::string_view::npos;
@@ -31,7 +43,13 @@ std::string trimmed(std::string_view text) {
 }
 
 std::string printable(std::string_view text) {
-    std::string out{text};
+    std::string out;
+    out.reserve(text.size());
+    while (!text.empty()) {
+        const auto mark = direction_mark_at(text);
+        out += mark == 0 ? text.front() : '?';
+        text.remove_prefix(mark == 0 ? 1 : mark);
+    }
     for (std::size_t i = 0; i < out.size(); ++i) {
         const auto c = static_cast<unsigned char>(out[i]);
         const bool c1 = i + 1 < out.size() && c == 0xC2 &&

@@ -15,7 +15,8 @@ namespace shoal::cli {
 [[nodiscard]] std::string trimmed(std::string_view text);
 
 // Tabs become blanks and other control characters '?': names and messages come from other machines,
-// and an escape sequence in one must not drive the reader's terminal.
+// and an escape sequence in one must not drive the reader's terminal. Direction marks, which make
+// one name look like another, count as control characters.
 [[nodiscard]] std::string printable(std::string_view text);
 
 // Broken at blanks into lines of at most `width` columns; a longer word has a line of its own,

@@ -17,6 +17,8 @@ runtime: containerd
 # network: bridge                   # or host: all containers use the host's network
 # bridge-subnet: 10.210.4.0/24      # default: a subnet that no route uses
 # allow-forwarding: true            # let the host also forward traffic that is not from or to containers
+# tunnel-only: true                 # never send or accept container traffic outside the encrypted tunnel
+# block-metadata: true              # keep containers from reaching cloud metadata services
 # allow-privileged: true            # accept jobs that request host privileges, such as capabilities or devices
 # drain-on-shutdown: 30s            # maximum time to move replicas away at shutdown; 0 moves none
 # log-level: info

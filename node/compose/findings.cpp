@@ -21,7 +21,10 @@ bool asks_for_nothing(const Value& value) {
 bool is_among(std::string_view word, std::string_view words) {
     while (!words.empty()) {
         const auto bar = words.find('|');
-        if (word == words.substr(0, bar)) return true;
+        const auto one = words.substr(0, bar);
+        if (one.ends_with('*') ? word.starts_with(one.substr(0, one.size() - 1)) : word == one) {
+            return true;
+        }
         words = bar == std::string_view::npos ? std::string_view{} : words.substr(bar + 1);
     }
     return false;

@@ -1,5 +1,7 @@
 #include "node/compose/first_release.h"
 
+#include "node/compose/process.h"
+
 #include <algorithm>
 #include <string>
 #include <utility>
@@ -115,6 +117,24 @@ void revert_first_release_keys(Project& project, const std::vector<Path>& areas)
     for (Service& service : project.services) {
         const auto& written = at(at(project.root, "services"), service.name);
         revert_service(service, written, areas, project.findings);
+    }
+}
+
+void leave_out_apparmor_profiles(Project& project, const std::vector<Path>& ignored) {
+    for (Service& service : project.services) {
+        const auto& written = at(at(project.root, "services"), service.name);
+        const auto& options = at(written, "security_opt").items;
+        auto& apparmor = service.job.container.process.apparmor;
+        for (std::size_t i = 0; i < options.size(); ++i) {
+            const auto profile = apparmor_profile_in(options[i].text);
+            if (!profile || *profile == job::kUnconfined) continue;
+            const Path path{"services", service.name, "security_opt",
+                            std::string{"["}.append(std::to_string(i)).append("]")};
+            auto finding = left_out_on_request(path, options[i].mark, ignored);
+            if (!finding) continue;
+            project.findings.push_back(std::move(*finding));
+            if (apparmor == *profile) apparmor.clear();
+        }
     }
 }
 

@@ -247,7 +247,7 @@ inline constexpr auto kKeyRules = std::to_array<KeyRule>({
     {"services.*.cap_add.**", Treatment::Honoured},
     {"services.*.cap_drop.**", Treatment::Honoured},
     {"services.*.security_opt", Treatment::Honoured},
-    {"services.*.security_opt.[]", Treatment::Refused, "custom security profiles and labels cannot be set", "no-new-privileges|no-new-privileges:true|no-new-privileges=true|no-new-privileges:false|no-new-privileges=false|apparmor:unconfined|apparmor=unconfined|label:disable|label=disable|seccomp:unconfined|seccomp=unconfined"},
+    {"services.*.security_opt.[]", Treatment::Refused, "custom seccomp profiles and SELinux labels cannot be set", "no-new-privileges|no-new-privileges:true|no-new-privileges=true|no-new-privileges:false|no-new-privileges=false|apparmor:*|apparmor=*|label:disable|label=disable|seccomp:unconfined|seccomp=unconfined"},
     {"services.*.sysctls.**", Treatment::Honoured},
     {"services.*.devices.**", Treatment::Honoured},
     {"services.*.device_cgroup_rules.**", Treatment::NotYet, "device cgroup rules are not implemented; list each device under 'devices'"},

@@ -29,7 +29,8 @@ struct KeyRule {
     std::string_view pattern{};
     Treatment treatment = Treatment::Honoured;
     std::string_view why{};  // after "ignored: " or "refused: "
-    // Values, divided by '|', that ask for what happens anyway: nothing is reported then.
+    // Values, divided by '|', that ask for what happens anyway: nothing is reported then. A final
+    // '*' matches any text.
     std::string_view as_is{};
     // Values, divided by '|', with which a key that gets a warning is harmless.
     std::string_view harmless_as{};

@@ -42,6 +42,21 @@ std::vector<std::string> read_devices(const Value& list, Problems& problems) {
     return out;
 }
 
+// The last profile in `security_opt` counts.
+std::string read_apparmor(const Value& options, Problems& problems) {
+    std::string out;
+    for (const auto& item : options.items) {
+        auto profile = apparmor_profile_in(item.text);
+        if (!profile) continue;
+        if (job::is_apparmor_profile(*profile)) {
+            out = std::move(*profile);
+        } else {
+            problems.unfit(item, "security_opt", job::kAppArmorProfileRule);
+        }
+    }
+    return out;
+}
+
 class ProcessReader {
 public:
     ProcessReader(const Member& service, std::uint64_t memory, std::vector<Problem>& privileges,
@@ -66,6 +81,7 @@ public:
         }
         read_capabilities();
         read_security_options();
+        out_.apparmor = read_apparmor(said("security_opt"), problems_);
         read_sysctls();
         read_ulimits();
         read_bounds();
@@ -372,6 +388,13 @@ private:
 };
 
 }  // namespace
+
+std::optional<std::string> apparmor_profile_in(std::string_view option) {
+    for (const std::string_view prefix : {"apparmor:", "apparmor="}) {
+        if (option.starts_with(prefix)) return std::string{option.substr(prefix.size())};
+    }
+    return std::nullopt;
+}
 
 job::ProcessWish read_process(const Member& service, std::uint64_t memory,
                               std::vector<Problem>& privileges, Problems& problems) {

@@ -5,6 +5,9 @@
 #include "node/job/process.h"
 
 #include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
 #include <vector>
 
 namespace shoal::compose {
@@ -13,5 +16,8 @@ namespace shoal::compose {
 // container may have on a node that allows no privileges.
 job::ProcessWish read_process(const Member& service, std::uint64_t memory,
                               std::vector<Problem>& privileges, Problems& problems);
+
+// The profile that an item of `security_opt` names; nothing if the item is not about AppArmor.
+[[nodiscard]] std::optional<std::string> apparmor_profile_in(std::string_view option);
 
 }  // namespace shoal::compose

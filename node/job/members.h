@@ -91,6 +91,7 @@ void each_member(Is<ProcessWish> auto& wish, auto&& see) {
     see(Member{"cap_drop", "drop a Linux capability, or ALL", "--cap-drop", "NAME"}, form::Capabilities{}, wish.cap_drop);
     see(Member{"no_new_privileges", "prevent setuid programs from gaining privileges", "--no-new-privileges"}, form::NewPrivileges{}, wish);
     see(Member{"seccomp", "seccomp profile: default, or unconfined to disable system call filtering", "--seccomp", "PROFILE", 2}, form::words<bool>({{"default", false}, {"unconfined", true}}), wish.unfiltered);
+    see(Member{"apparmor", "AppArmor profile that is loaded on the node, or unconfined; default: shoal-default where the node has AppArmor", "--apparmor", "PROFILE", 4}, kPlain, wish.apparmor);
     see(Member{"network", "network mode: default, or host to use the node's network, where service names do not resolve", "--network", "NETWORK", 2}, form::words<bool>({{"default", false}, {"host", true}}), wish.host_network);
     see(Member{"devices", "add a host device, a directory of devices, or a GPU such as nvidia.com/gpu=all", "--device", "PATH[:INSIDE[:rwm]]", 2}, kPlain, wish.devices);
     see(Member{"privileged", "give the container all capabilities and devices, and disable seccomp", "--privileged"}, kPlain, wish.privileged);

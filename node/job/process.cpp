@@ -69,6 +69,9 @@ Result<void> validate_identity(const ProcessWish& wish) {
 }
 
 Result<void> validate_kernel(const ProcessWish& wish) {
+    if (!wish.apparmor.empty() && !is_apparmor_profile(wish.apparmor)) {
+        return bad("apparmor", wish.apparmor, kAppArmorProfileRule);
+    }
     for (const auto& [name, value] : wish.sysctls) {
         if (!is_own_sysctl(name)) {
             return bad(
@@ -142,6 +145,11 @@ Result<void> validate_sizes(const ProcessWish& wish, std::uint64_t memory) {
 
 }  // namespace
 
+bool is_apparmor_profile(std::string_view name) {
+    constexpr std::size_t kNameMax = 255;
+    return is_word(name) && name.size() <= kNameMax;
+}
+
 Result<void> validate(const ProcessWish& wish, std::uint64_t memory) {
     for (const auto* list :
          {&wish.groups, &wish.cap_add, &wish.cap_drop, &wish.tmpfs, &wish.extra_hosts, &wish.dns,
@@ -161,7 +169,7 @@ Result<void> validate(const ProcessWish& wish, std::uint64_t memory) {
 }
 
 std::size_t text_of(const ProcessWish& wish) {
-    std::size_t out = wish.user.size() + wish.working_dir.size();
+    std::size_t out = wish.user.size() + wish.working_dir.size() + wish.apparmor.size();
     for (const auto* list :
          {&wish.groups, &wish.cap_add, &wish.cap_drop, &wish.tmpfs, &wish.extra_hosts, &wish.dns,
           &wish.dns_search, &wish.dns_opt, &wish.devices}) {

@@ -8,9 +8,11 @@
 #include "node/base/rest.h"
 #include "node/base/result.h"
 
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <string>
+#include <string_view>
 #include <tuple>
 #include <vector>
 
@@ -71,8 +73,11 @@ struct ProcessWish {
     bool unfiltered = false;             // any system call that its capabilities allow
     bool host_network = false;           // that of its node, with all ports and addresses
     std::vector<std::string> devices{};  // of the host; see device.h
+    std::string apparmor{};              // a profile, or kUnconfined; empty: the node's default
     Rest rest{};
     friend bool operator==(const ProcessWish&, const ProcessWish&) = default;
+
+    static constexpr std::size_t kReleasedFields = 29;  // see fields_in_use()
 };
 
 auto fields(Is<ProcessWish> auto& v) {
@@ -80,13 +85,20 @@ auto fields(Is<ProcessWish> auto& v) {
                     v.stdin_open, v.read_only, v.privileged, v.no_new_privileges, v.cap_add,
                     v.cap_drop, v.sysctls, v.ulimits, v.pids_limit, v.cpu_shares, v.memswap_limit,
                     v.shm_size, v.oom_score_adj, v.tmpfs, v.extra_hosts, v.dns, v.dns_search,
-                    v.dns_opt, v.new_privileges, v.unfiltered, v.host_network, v.devices, v.rest);
+                    v.dns_opt, v.new_privileges, v.unfiltered, v.host_network, v.devices,
+                    v.apparmor, v.rest);
 }
 
 inline constexpr std::uint64_t kPidsLimitMax = 4'194'304;  // as many as the kernel counts
 inline constexpr std::uint64_t kCpuSharesLeast = 2;
 inline constexpr std::uint64_t kCpuSharesMost = 262'144;
 inline constexpr std::size_t kProcessListMax = 128;  // of each list
+
+inline constexpr std::string_view kUnconfined = "unconfined";  // no AppArmor profile
+
+inline constexpr std::string_view kAppArmorProfileRule =
+    "unconfined, or the name of an AppArmor profile: at most 255 characters, without spaces";
+[[nodiscard]] bool is_apparmor_profile(std::string_view name);
 
 // Says what is wrong and what would be right. `memory`: the job's limit, 0 if it has none.
 [[nodiscard]] Result<void> validate(const ProcessWish& wish, std::uint64_t memory);

@@ -11,6 +11,7 @@ import urllib.request
 from collections.abc import Callable
 from typing import Any
 
+import apparmor
 import cgroups
 import database
 import drain
@@ -75,7 +76,7 @@ class Play:
 
     def install(self) -> None:
         self.guest.put(self.package, "/root/shoal.deb")
-        self.guest.run(INSTALL.format(""), timeout=300)
+        self.guest.run(INSTALL.format("apparmor"), timeout=300)  # The package recommends it.
         state = self.ask("status")["state"]
         if state != "idle":
             raise Failed(f"a node that nobody told anything is {state}")
@@ -94,6 +95,8 @@ class Play:
 
     def up(self) -> None:
         self.found(make_image.save_oci, database.save_image)
+        apparmor.check(self.guest)
+        say("AppArmor: containers have the default profile, their own or none, as their jobs specify")
         self.guest.put(os.path.join(HERE, "compose.yaml"), "/root/compose.yaml")
         say(f"doctor: {self.guest.run('shoal doctor | tail -n 1; exit ${PIPESTATUS[0]}')}")
         # Given up by itself, so that it says what it waited for.

@@ -74,5 +74,15 @@ TEST(FirstRelease, WhatEitherReleaseMountedIsStillMounted) {
               job_allowing("volumes: ['./data:/d']", {}));
 }
 
+TEST(FirstRelease, ANamedAppArmorProfileIsLeftOutAndUnconfinedIsNot) {
+    for (const auto* path : {"services.web.security_opt[0]", "services.web"}) {
+        const auto project = load_allowing("security_opt: ['apparmor=web'], uts: host", {path});
+        EXPECT_EQ(project.services.at(0).job.container.process.apparmor, "") << path;
+        EXPECT_EQ(project.findings.size(), 2U) << path;
+    }
+    const auto kept = job_allowing("security_opt: ['apparmor=unconfined']", {"services.web"});
+    EXPECT_EQ(kept.container.process.apparmor, "unconfined");
+}
+
 }  // namespace
 }  // namespace shoal::compose

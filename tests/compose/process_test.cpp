@@ -95,6 +95,15 @@ TEST(Process, MayGoWithoutTheFilterOfSystemCalls) {
     }
 }
 
+TEST(Process, ChoosesItsAppArmorProfile) {
+    EXPECT_EQ(process("    security_opt: ['apparmor=web']\n"), R"({"apparmor":"web"})");
+    const std::string unconfined = "    security_opt: ['apparmor:unconfined']\n";
+    EXPECT_EQ(process(unconfined), R"({"apparmor":"unconfined"})");
+    EXPECT_THAT(privileges(unconfined), IsEmpty());
+    EXPECT_THAT(process_complaint("    security_opt: ['apparmor=a b']\n"),
+                HasSubstr("the name of an AppArmor profile"));
+}
+
 TEST(Process, HasSwitchesOfItsOwnAlone) {
     EXPECT_EQ(process("    sysctls: {net.core.somaxconn: 1024, kernel.shmmax: 0x10}\n"),
               R"({"sysctls":{"kernel.shmmax":"0x10","net.core.somaxconn":"1024"}})");

@@ -129,6 +129,17 @@ class Bridge(ProcessTest):
         until(lambda: "lacks test.example/gpu=1" in self.agent.cli("explain", "other").out, "explain names it",
               self.agent)
 
+    def test_the_restrictions_of_the_agent_reach_its_containers(self):
+        self.agent.flags += ["--drop-net-raw", "--block-metadata"]
+        self.begin()
+        ran = self.agent.cli("run", "-d", "--name", "web", "test/busybox:1", "sh", "-c",
+                             "grep CapBnd /proc/self/status; sleep 1000")
+        self.assertEqual(ran.code, 0, ran)
+        until(lambda: "CapBnd" in self.agent.cli("logs", "web").out, "it prints its capabilities", self.agent)
+        self.assertIn("a80405fb", self.agent.cli("logs", "web").out, "the default set, without bit 13")
+        rules = subprocess.run(["nft", "list", "ruleset"], check=True, stdout=subprocess.PIPE, text=True).stdout
+        self.assertIn("no cloud metadata for containers", rules)
+
     def test_containers_find_the_faces_of_their_node(self):
         self.agent.flags += ["--face", "consul=0.0.0.0:8500", "--face", "dns=0.0.0.0:53"]
         self.begin()

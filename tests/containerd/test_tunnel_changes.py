@@ -15,7 +15,7 @@ SUBNET = "10.200.7.0/24"
 
 
 class Changes(Wired):
-    HOSTS = 14
+    HOSTS = 16
 
     def setUp(self):
         self.members = self.first, self.second = Changes.members.pop(), Changes.members.pop()
@@ -64,6 +64,15 @@ class Changes(Wired):
         self.second.agent.terminate()
         self.second.agent.start("--tunnel-port", "7400")
         self.by_tunnel(web, far)
+
+    def test_with_tunnel_only_a_node_without_a_tunnel_is_not_reached(self):
+        self.first.agent.flags += ["--tunnel-only"]
+        self.second.agent.flags += ["--tunnel-port", "0"]
+        web, _ = self.begin()
+        self.until(lambda: [link["way"] for link in self.first.ways()] == ["none"], "the way is reported")
+        self.hears(web.place, web.finds("far"), EXPOSED, REFUSED)
+        self.until(lambda: "with --tunnel-only" in str(self.first.agent.api("GET", "/v1/status")[1]["warnings"]),
+                   "the status has a warning")
 
     def test_the_loser_of_a_subnet_stops_nobody_and_takes_another_once_it_is_empty(self):
         for member in self.members:

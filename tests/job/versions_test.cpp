@@ -123,5 +123,14 @@ TEST(Versions, OlderNodesAreNamedWhatTheyDoNotKnow) {
     EXPECT_THAT(members_above(kLevel, spec), IsEmpty());
 }
 
+TEST(Versions, AnAppArmorProfileIsWrittenOnlyWhereItIsSet) {
+    auto spec = web();
+    auto& process = spec.container.process;
+    EXPECT_EQ(wire::encode(process).at(2), 29) << "the fields that release 0.2.0 has";
+    process.apparmor = "web";
+    EXPECT_EQ(wire::decode<ProcessWish>(wire::encode(process)).value(), process);
+    EXPECT_THAT(members_above(kOneNetworkLevel, spec), ElementsAre("process.apparmor"));
+}
+
 }  // namespace
 }  // namespace shoal::job

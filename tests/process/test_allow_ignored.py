@@ -44,6 +44,7 @@ SERVICES = [{key: value} for key, value in SCALARS.items()] + [
     {"depends_on": {"base": {"condition": "service_started", "restart": True}}}, {"post_start": HOOK},
     {"pre_stop": HOOK}, {"blkio_config": {"weight": 10}}, {"devices": ["/dev/null"]}, {"network_mode": "none"},
     {"security_opt": ["no-new-privileges", "seccomp:unconfined"]}, {"security_opt": ["label:user:x"]},
+    {"security_opt": ["apparmor=web"]},
     {"device_cgroup_rules": ["c 1:3 mr"]}, {"credential_spec": {"file": "x"}}, {"storage_opt": {"size": "1G"}},
     {"volumes_from": ["base"]}, {"external_links": ["x"]}, {"ports": [{"target": 80, "name": "web"}]},
     {"ports": [{"target": 80, "mode": "ingress"}]}, {"networks": {"back": NETWORK_KEYS}},

@@ -83,7 +83,8 @@ NetworkNews news_of(const network::Network& network, const network::TunnelEnd& e
                               .key = end.public_key,
                               .port = end.port,
                               .mtu = tunnel.uplink_mtu},
-                    .tunnel = tunnel.kind};
+                    .tunnel = tunnel.kind,
+                    .tunnel_only = end.exclusive};
     for (const auto& peer : services.peers) {
         const auto detour = tunnel.detours.find(subnet_of(peer.claim));
         if (detour != tunnel.detours.end()) out.detours[peer.node] = detour->second;

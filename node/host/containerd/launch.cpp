@@ -1,6 +1,7 @@
 #include "node/host/containerd/launch.h"
 
 #include "node/api/image_name.h"
+#include "node/host/containerd/apparmor.h"
 #include "node/host/containerd/blob_files.h"
 #include "node/host/containerd/image_store.h"
 #include "node/host/containerd/log_files.h"
@@ -170,6 +171,18 @@ Awaitable<Result<oci::SpecWish>> with_vendors(Site& site, oci::SpecWish wish) {
     co_return wish;
 }
 
+Awaitable<Result<oci::SpecWish>> with_apparmor(Site& site, oci::SpecWish wish) {
+    if (!site.settings.apparmor.list && wish.container.process.apparmor.empty()) co_return wish;
+    Disks::Errand errand{"AppArmor", "preparing an AppArmor profile"};
+    const auto prepare = [apparmor = site.settings.apparmor, container = wish.container] {
+        return prepare_apparmor_profile(apparmor, container);
+    };
+    auto profile = co_await on_disk(site.disks, std::move(errand), prepare);
+    if (!profile) co_return fail(profile.error());
+    wish.apparmor_profile = std::move(*profile);
+    co_return wish;
+}
+
 // A user by name stands in the image's own files, which are there once the snapshot is.
 Awaitable<Result<oci::User>> set_user(Site& site, oci::SpecWish wish, Mounts mounts) {
     const auto look = [wish, mounts] {
@@ -305,6 +318,8 @@ Awaitable<Result<void>> launch(Site& site, placement::StartContainer request) {
     auto wish = with_mounts(site, request, wish_of(site, request, *image, *network, id));
     if (!wish) co_return fail(wish.error());
     wish = co_await with_vendors(site, std::move(*wish));
+    if (!wish) co_return fail(wish.error());
+    wish = co_await with_apparmor(site, std::move(*wish));
     if (!wish) co_return fail(wish.error());
     const auto created = co_await create_with_task(site, request, *image, std::move(*wish), logs);
     co_await release_mounts(site, id);

@@ -1,5 +1,6 @@
 #include "node/host/containerd/make_containerd_runtime.h"
 
+#include "node/host/containerd/apparmor.h"
 #include "node/host/containerd/bridge_network.h"
 #include "node/host/containerd/containerd_runtime.h"
 #include "node/host/containerd/helper_files.h"
@@ -60,6 +61,8 @@ Result<std::unique_ptr<Runtime>> make_containerd_runtime(asio::io_context& loop,
                                                          const RuntimeBirth& birth,
                                                          Runtime::Report report) {
     auto settings = settings_of(birth);
+    settings.host.default_net_raw = !birth.drop_net_raw;
+    settings.apparmor = set_up_apparmor();
     auto init = place_init(birth.volatile_path);
     if (!init) return fail(init.error());
     settings.init_path = std::move(*init);
@@ -83,7 +86,9 @@ Result<std::unique_ptr<Runtime>> make_containerd_runtime(asio::io_context& loop,
          .service_subnet = birth.service_subnet,
          .agent_port = birth.agent_port,
          .forward_for_all = birth.forward_for_all,
-         .tunnel = {birth.tunnel_port, birth.tunnel_keys.secret, birth.tunnel_keys.told}},
+         .tunnel = {birth.tunnel_port, birth.tunnel_keys.secret, birth.tunnel_keys.told,
+                    birth.tunnel_only},
+         .block_metadata = birth.block_metadata},
         birth.names, [](const std::string& line) { spdlog::warn("network: {}", line); });
     if (!network) {
         return fail(network.error().code,

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "node/base/id.h"
+#include "node/host/containerd/apparmor.h"
 #include "node/host/containerd/client.h"
 #include "node/host/containerd/gate.h"
 #include "node/host/oci/spec.h"
@@ -53,6 +54,7 @@ struct Settings {
     std::vector<std::string> allow_bind{};  // folders of the host that all jobs may mount
     std::string pins{};              // paths below those are mounted here while a container starts
     std::shared_ptr<Disks> disks{};  // empty: some of its own
+    AppArmorHost apparmor{};
 };
 
 struct Site {

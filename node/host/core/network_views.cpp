@@ -61,7 +61,8 @@ nlohmann::json view_way(const Sight& sight, const NodeId& node) {
     const auto why = known == sight.network->detours.end()
                          ? why_no_peer(sight.cluster, node, facts->second)
                          : known->second;
-    return {{"way", why.empty() ? "tunnel" : "host-ports"}, {"way_detail", why}};
+    const char* fallback = sight.network->tunnel_only ? "none" : "host-ports";
+    return {{"way", why.empty() ? "tunnel" : fallback}, {"way_detail", why}};
 }
 
 std::string view_address(const ClusterView& cluster, const placement::Held& held) {
@@ -82,9 +83,11 @@ std::vector<std::string> network_warnings(const Sight& sight) {
         if (!why.empty() && view.is_present(node)) ++detours;
     }
     if (detours > 0 && sight.network->claim.port != 0) {
+        const char* effect = sight.network->tunnel_only
+                                 ? "with --tunnel-only, their replicas are unreachable"
+                                 : "only declared ports answer there, unencrypted";
         out.push_back("the tunnel does not reach " + std::to_string(detours) +
-                      " of the other nodes: only declared ports answer there, unencrypted; "
-                      "'shoal node reachability' says why");
+                      " of the other nodes: " + effect + "; 'shoal node reachability' says why");
     }
     for (const PortNews& one : sight.network->ports) {
         if (one.trouble.empty()) continue;

@@ -86,7 +86,10 @@ Member::MakeRuntimeFor Node::runtime_maker(const ClusterId& cluster,
                            .forward_for_all = options_.allow_forwarding,
                            .disks = disks,
                            .tunnel_port = options_.tunnel_port,
-                           .tunnel_keys = signer_->tunnel_keys()};
+                           .tunnel_keys = signer_->tunnel_keys(),
+                           .tunnel_only = options_.tunnel_only,
+                           .block_metadata = options_.block_metadata,
+                           .drop_net_raw = options_.drop_net_raw};
         return make_containerd_(loop_, std::move(birth), std::move(report));
     };
 }

@@ -69,10 +69,15 @@ struct AgentOptions {
     std::vector<FaceOptions> faces{};
     // The variables that tell containers where the faces are.
     std::map<std::string, std::string> container_environment{};
-    bool init = false;                // found a cluster if this node is in none
-    std::vector<std::string> join{};  // seeds HOST[:PORT]; join if this node is in no cluster
-    std::string token_file{};         // "-": standard input; empty: SHOAL_TOKEN
-    std::string record{};             // write a recording of this run here
+    bool tunnel_only = false;              // containers never fall back to host ports
+    bool block_metadata = false;           // containers cannot reach cloud metadata services
+    bool drop_net_raw = false;             // NET_RAW is not among the default capabilities
+    bool restrict_dns_forwarding = false;  // the DNS API forwards only for private addresses
+    bool deny_relayed_leave = false;       // other nodes cannot make this one leave
+    bool init = false;                     // found a cluster if this node is in none
+    std::vector<std::string> join{};       // seeds HOST[:PORT]; join if this node is in no cluster
+    std::string token_file{};              // "-": standard input; empty: SHOAL_TOKEN
+    std::string record{};                  // write a recording of this run here
     std::string log_level = "info";
     std::uint32_t drain_on_shutdown_ms = 30'000;  // also before a leave; 0: no drain
 };

@@ -5,6 +5,7 @@
 #include "node/host/daemon/daemon.h"
 #include "node/host/daemon/faces.h"
 #include "node/host/daemon/features.h"
+#include "node/host/daemon/option_table.h"
 #include "node/host/daemon/ready.h"
 #include "node/host/http/server.h"
 #include "node/host/identity/token.h"
@@ -44,6 +45,7 @@ public:
     explicit Process(const AgentOptions& options) : options_(options), signals_(loop_) {}
 
     Result<void> start(const MakeRuntime& make_containerd) {
+        if (auto good = check_network_options(options_); !good) return good;
         const auto make_runtime = [make_containerd, names = names_](asio::io_context& loop,
                                                                     RuntimeBirth birth,
                                                                     Runtime::Report report) {
@@ -169,6 +171,12 @@ private:
         if (!open) return fail(open.error().code, "--http: " + open.error().detail);
         spdlog::info("the API answers at http://{} too, with the token in {}", to_string(*open),
                      api_token_path());
+        if (const auto address = to_address(at->ip); address && !address->is_loopback()) {
+            spdlog::warn(
+                "--http {}: tokens and job secrets cross the network unencrypted; listen on "
+                "127.0.0.1 and connect with SHOAL_ADDR=ssh://USER@HOST",
+                options_.http);
+        }
         return {};
     }
 

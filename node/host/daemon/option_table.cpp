@@ -201,6 +201,9 @@ const std::vector<Entry>& entries() {
         {{"tunnel-port", "PORT",
           "UDP port of the tunnel between containers; 0 disables the tunnel"},
          apply_tunnel_port},
+        {{"tunnel-only", "",
+          "never send or accept container traffic between nodes outside the encrypted tunnel"},
+         boolean("tunnel-only", &AgentOptions::tunnel_only)},
         {{"name", "NAME", "name of this node (default: the host name)"}, apply_name},
         {{"zone", "ZONE", "failure domain of this node"}, apply_zone},
         {{"label", "KEY=VALUE", "label for constraints; repeatable", true}, apply_label},
@@ -226,6 +229,12 @@ const std::vector<Entry>& entries() {
           "if the agent enables IP forwarding on this host, also forward packets that are not for "
           "or from containers"},
          boolean("allow-forwarding", &AgentOptions::allow_forwarding)},
+        {{"block-metadata", "", "keep containers from reaching cloud metadata services"},
+         boolean("block-metadata", &AgentOptions::block_metadata)},
+        {{"drop-net-raw", "", "give containers the capability NET_RAW only if their job adds it"},
+         boolean("drop-net-raw", &AgentOptions::drop_net_raw)},
+        {{"deny-relayed-leave", "", "refuse 'shoal leave' if it arrives through another node"},
+         boolean("deny-relayed-leave", &AgentOptions::deny_relayed_leave)},
         {{"allow-privileged", "", "accept jobs that request extra capabilities or host devices"},
          boolean("allow-privileged", &AgentOptions::allow_privileged)},
         {{"allow-bind", "PATH",
@@ -241,6 +250,9 @@ const std::vector<Entry>& entries() {
           true},
          apply_face},
         {{"domain", "NAME", "DNS domain of service names, for --face dns"}, apply_domain},
+        {{"restrict-dns-forwarding", "",
+          "with --face dns, forward queries only for clients with private addresses"},
+         boolean("restrict-dns-forwarding", &AgentOptions::restrict_dns_forwarding)},
         {{"drain-on-shutdown", "DURATION",
           "maximum time to move replicas away before a shutdown or a leave; 0 moves none (default "
           "30s)"},
@@ -302,6 +314,20 @@ Result<void> apply_environment(AgentOptions& options,
     return {};
 }
 
+Result<void> check_network_options(const AgentOptions& options) {
+    if (options.tunnel_only && options.tunnel_port == 0) {
+        return fail(Errc::Malformed,
+                    "--tunnel-only needs the tunnel, which --tunnel-port 0 disables");
+    }
+    if (options.network == NetworkKind::Host && (options.tunnel_only || options.block_metadata)) {
+        return fail(Errc::Malformed,
+                    std::string{options.tunnel_only ? "--tunnel-only" : "--block-metadata"} +
+                        " needs --network bridge; it cannot restrict containers that use the "
+                        "host's network");
+    }
+    return {};
+}
+
 // The text that --capacity takes. What it leaves out is the host's.
 std::string to_text(const job::Resources& capacity) {
     std::string out;
@@ -342,6 +368,11 @@ std::string print_config(const AgentOptions& options) {
     line("bridge-subnet", options.bridge_subnet);
     line("service-subnet", options.service_subnet);
     if (options.allow_forwarding) line("allow-forwarding", "true");
+    if (options.tunnel_only) line("tunnel-only", "true");
+    if (options.block_metadata) line("block-metadata", "true");
+    if (options.drop_net_raw) line("drop-net-raw", "true");
+    if (options.deny_relayed_leave) line("deny-relayed-leave", "true");
+    if (options.restrict_dns_forwarding) line("restrict-dns-forwarding", "true");
     if (options.token_to_group) line("token-to-group", "true");
     if (options.allow_privileged) line("allow-privileged", "true");
     list("allow-bind", options.allow_bind);

@@ -38,4 +38,7 @@ struct OptionWord {
 // The effective settings as a configuration file.
 [[nodiscard]] std::string print_config(const AgentOptions& options);
 
+// Malformed: a restriction of the container network cannot take effect with the other settings.
+[[nodiscard]] Result<void> check_network_options(const AgentOptions& options);
+
 }  // namespace shoal::host

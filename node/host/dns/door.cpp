@@ -1,5 +1,7 @@
 #include "node/host/dns/door.h"
 
+#include "node/host/sys/address.h"
+
 #include <asio/read.hpp>
 #include <asio/write.hpp>
 
@@ -50,11 +52,17 @@ private:
     void read_question() {
         asio::async_read(socket_, asio::buffer(question_),
                          [self = shared_from_this()](const asio::error_code& error, std::size_t) {
-                             if (error) return;
-                             self->door_->answer(self->question_, true, [self](Bytes answer) {
-                                 if (!answer.empty()) self->write(std::move(answer));
-                             });
+                             if (!error) self->ask();
                          });
+    }
+
+    void ask() {
+        asio::error_code error;
+        const auto client = socket_.remote_endpoint(error);
+        if (error) return;
+        door_->answer(question_, true, client.address(), [self = shared_from_this()](Bytes answer) {
+            if (!answer.empty()) self->write(std::move(answer));
+        });
     }
 
     void write(Bytes answer) {
@@ -101,7 +109,8 @@ void Door::close() {
     pause_.cancel();
 }
 
-void Door::answer(ByteView question, bool by_tcp, const Done& done) {
+void Door::answer(ByteView question, bool by_tcp, const asio::ip::address& client,
+                  const Done& done) {
     const Asked asked{question, by_tcp, ++desk_.draw, near_.get()};
     auto out = dns::answer(desk_.known, asked);
     if (!out) return done({});
@@ -109,9 +118,11 @@ void Door::answer(ByteView question, bool by_tcp, const Done& done) {
     const auto forward = forward_of(desk_.known, asked);
     if (near_ && near_->walled_in) return done(answer_with(desk_.known, asked, forward, {}));
     // A resolver that has several servers takes a refusal as a reason to ask the next one.
-    if (!relay_.has_servers() && forward.host.empty()) {
+    const bool may_forward = !restricts_forwarding_ || is_private(client);
+    if ((!relay_.has_servers() || !may_forward) && forward.host.empty()) {
         return done(failure(question, Failure::Refused));
     }
+    if (!may_forward) return done(answer_with(desk_.known, asked, forward, {}));
     relay_.ask(
         {forward.question, by_tcp, forward.is_unlikely ? kShortPatience : kUsualPatience},
         [&known = desk_.known, near = near_, bytes = Bytes{question.begin(), question.end()},
@@ -135,7 +146,7 @@ void Door::receive() {
 }
 
 void Door::answer_datagram(std::size_t size) {
-    answer(ByteView{question_}.first(size), false,
+    answer(ByteView{question_}.first(size), false, from_.address(),
            [self = shared_from_this(), to = from_](const Bytes& bytes) {
                asio::error_code ignored;
                if (bytes.empty() || !self->sockets_.udp.is_open()) return;

@@ -40,8 +40,11 @@ public:
 
     void know(std::shared_ptr<const Near> near) { near_ = std::move(near); }
 
+    // From now on, only clients with private addresses get answers from the upstream servers.
+    void restrict_forwarding() { restricts_forwarding_ = true; }
+
     using Done = std::function<void(Bytes)>;  // empty: no answer
-    void answer(ByteView question, bool by_tcp, const Done& done);
+    void answer(ByteView question, bool by_tcp, const asio::ip::address& client, const Done& done);
 
 private:
     void receive();
@@ -57,6 +60,7 @@ private:
     std::shared_ptr<const Near> near_{};
     asio::ip::udp::endpoint from_{};
     Bytes question_{};
+    bool restricts_forwarding_ = false;
 };
 
 }  // namespace shoal::host::dns

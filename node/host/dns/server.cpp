@@ -52,7 +52,8 @@ public:
     Impl(const Impl&) = delete;
     Impl& operator=(const Impl&) = delete;
 
-    Result<Endpoint> listen(const Endpoint& at, const std::vector<Endpoint>& upstream) {
+    Result<Endpoint> listen(const Endpoint& at, const std::vector<Endpoint>& upstream,
+                            bool restricted) {
         const auto address = to_address(at.ip);
         if (!address) return fail(address.error());
         Door::Sockets sockets{udp::socket{loop_}, tcp::acceptor{loop_}};
@@ -71,7 +72,7 @@ public:
                         to_string(at) + ": " + error.message());
         }
         const Endpoint out{at.ip, port};
-        begin(to_string(out), std::move(sockets), upstream, nullptr);
+        begin(to_string(out), std::move(sockets), upstream, nullptr, restricted);
         return out;
     }
 
@@ -79,7 +80,7 @@ public:
         Door::Sockets sockets{udp::socket{loop_, udp::v4(), inside.udp},
                               tcp::acceptor{loop_, tcp::v4(), inside.tcp}};
         begin(name, std::move(sockets), inside.upstream,
-              std::make_shared<Near>(Near{.walled_in = true}));
+              std::make_shared<Near>(Near{.walled_in = true}), false);
     }
 
     void close(const std::string& name) {
@@ -113,9 +114,10 @@ public:
 
 private:
     void begin(std::string name, Door::Sockets sockets, const std::vector<Endpoint>& upstream,
-               std::shared_ptr<const Near> near) {
+               std::shared_ptr<const Near> near, bool restricted) {
         auto door = std::make_shared<Door>(loop_, desk_, std::move(sockets), endpoints(upstream));
         door->know(std::move(near));
+        if (restricted) door->restrict_forwarding();
         asio::post(loop_, [this, name = std::move(name), door = std::move(door)] {
             auto& place = doors_[name];
             if (place) place->close();
@@ -135,8 +137,9 @@ Server::Server() : impl_(std::make_unique<Impl>()) {}
 
 Server::~Server() = default;
 
-Result<Endpoint> Server::listen(const Endpoint& at, const std::vector<Endpoint>& upstream) {
-    return impl_->listen(at, upstream);
+Result<Endpoint> Server::listen(const Endpoint& at, const std::vector<Endpoint>& upstream,
+                                bool restricted) {
+    return impl_->listen(at, upstream, restricted);
 }
 
 void Server::open(const std::string& name, const Inside& inside) {

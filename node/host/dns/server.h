@@ -22,9 +22,9 @@ public:
     Server& operator=(const Server&) = delete;
 
     // By UDP and TCP; `upstream` is asked for all other names. Returns where; Conflict: the port is
-    // in use.
-    [[nodiscard]] Result<Endpoint> listen(const Endpoint& at,
-                                          const std::vector<Endpoint>& upstream);
+    // in use. With `restricted`, `upstream` is asked only for clients with private addresses.
+    [[nodiscard]] Result<Endpoint> listen(const Endpoint& at, const std::vector<Endpoint>& upstream,
+                                          bool restricted);
 
     // Sockets that are bound, the one for TCP listening. The server closes them.
     struct Inside {

@@ -47,8 +47,11 @@ public:
         }
     }
 
-    void sweep(std::int64_t now_ms) {
-        logs::sweep(birth_.root, live, birth_.keeping, now_ms, [this] { return !ending; });
+    void sweep(std::int64_t now_ms, std::chrono::steady_clock::time_point now) {
+        const auto uptime = std::chrono::duration_cast<std::chrono::milliseconds>(now - started_);
+        Keeping keeping = birth_.keeping;
+        keeping.age_max_ms = age_limit_.at(now_ms, uptime.count(), birth_.keeping);
+        logs::sweep(birth_.root, live, keeping, now_ms, [this] { return !ending; });
     }
 
     Page read(const Question& question, std::int64_t now_ms) {
@@ -106,6 +109,8 @@ private:
     }
 
     Birth birth_;
+    std::chrono::steady_clock::time_point started_ = std::chrono::steady_clock::now();
+    AgeLimit age_limit_{};
     Containers noted_{};
     std::map<std::pair<placement::ContainerId, std::size_t>, Look> seen_{};
     std::map<placement::ContainerId, Reader> readers_{};
@@ -144,10 +149,10 @@ void Keeper::look_after() {
     const bool sweeps = now >= next_sweep_;
     if (sweeps) next_sweep_ = now + birth_.sweep_every;
     pass_news();
-    asio::post(thread_, [work = work_, wall = birth_.wall_ms(), sweeps] {
+    asio::post(thread_, [work = work_, wall = birth_.wall_ms(), now, sweeps] {
         contain("checking the logs", [&] {
             work->note();
-            if (sweeps) work->sweep(wall);
+            if (sweeps) work->sweep(wall, now);
         });
         work->busy = false;
     });

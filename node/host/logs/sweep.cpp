@@ -4,12 +4,28 @@
 #include "placement/runs/run_record.h"
 
 #include <algorithm>
+#include <cstdlib>
+#include <limits>
 #include <map>
 #include <sys/statvfs.h>
 #include <utility>
 #include <vector>
 
 namespace shoal::host::logs {
+
+std::int64_t AgeLimit::at(std::int64_t wall_ms, std::int64_t uptime_ms, const Keeping& keeping) {
+    constexpr std::int64_t kStepMinMs = 60'000;
+    const auto offset = wall_ms - uptime_ms;
+    const auto step = offset - offset_ms_.value_or(offset);
+    offset_ms_ = offset;
+    if (uptime_ms >= until_ms_) stepped_ms_ = 0;
+    if (std::abs(step) >= kStepMinMs) {
+        stepped_ms_ = std::max<std::int64_t>(0, stepped_ms_ + step);
+        until_ms_ = uptime_ms + keeping.age_max_ms;
+    }
+    if (uptime_ms < keeping.startup_ms) return std::numeric_limits<std::int64_t>::max();
+    return keeping.age_max_ms + stepped_ms_;
+}
 
 bool disk_is_low(const std::string& root) {
     constexpr std::uint64_t kAlwaysEnough = 10ULL << 30U;

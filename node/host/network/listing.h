@@ -49,6 +49,7 @@ struct TaggedRules {
 // What is missing or too much, in words; empty: nothing. Both lists are sorted.
 [[nodiscard]] std::vector<std::string> differences(const TableListing& found,
                                                    const std::vector<Mapping>& mappings,
-                                                   const std::vector<Ipv4>& members);
+                                                   const std::vector<Ipv4>& members,
+                                                   const Premises& premises = {});
 
 }  // namespace shoal::network

@@ -50,7 +50,9 @@ Network::Network(const Settings& settings, Netlink kernel, BridgePlan bridge)
       bridge_(std::move(bridge)),
       kernel_(std::move(kernel)),
       translator_(names_, bridge_, run_),
-      firewall_(names_, {bridge_.subnet, settings.agent_port, bridge_.services},
+      firewall_(names_,
+                {bridge_.subnet, settings.agent_port, bridge_.services, settings.tunnel.exclusive,
+                 settings.block_metadata},
                 translator_.memory().members),
       forwarding_(firewall_, run_.forwarding_path(), settings.forward_for_all),
       ports_(settings.dynamic_ports, settings.node.low),
@@ -302,7 +304,7 @@ Result<void> Network::serve(std::vector<Project> projects, std::vector<Ipv4> mem
 
 // `leaving`: a container that is as good as gone.
 Result<void> Network::translate(const std::string& leaving) {
-    Ways ways{.tunnelled = tunnel_.reached()};
+    Ways ways{.tunnelled = tunnel_.reached(), .tunnel_only = tunnel_.is_exclusive()};
     for (const auto& [container, record] : records_) {
         if (container != leaving) ways.here[container] = record.address;
     }

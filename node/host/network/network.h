@@ -47,6 +47,7 @@ struct Settings {
     bool forward_for_all = false;  // --allow-forwarding, see forwarding.h
     TunnelEnd tunnel{};
     std::vector<Subnet> claimed{};  // by other nodes: a node without containers moves out of them
+    bool block_metadata = false;    // --block-metadata
 };
 
 struct Attachment {

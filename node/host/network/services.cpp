@@ -47,7 +47,7 @@ Translation translation_of(const Service& service, const Ways& ways) {
         let_stay(replica, ways, out.staying);
         if (const auto own = own_address(replica, ways)) {
             out.any.push_back({*own, 0, replica.canary_weight});
-        } else if (replica.container.empty()) {
+        } else if (replica.container.empty() && !ways.tunnel_only) {
             for (const FarPort& port : replica.ports) {
                 out.ports[{port.protocol, port.container_port}].push_back(
                     {replica.node, port.host_port, replica.canary_weight});

@@ -50,6 +50,8 @@ public:
 
     [[nodiscard]] bool is_enabled() const { return plan_.end.port != 0; }
 
+    [[nodiscard]] bool is_exclusive() const { return plan_.end.exclusive; }
+
     // `assumed_uplink` counts until ensure() has found the link to the other nodes.
     [[nodiscard]] unsigned mtu(unsigned assumed_uplink = 0) const;
 

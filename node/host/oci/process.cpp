@@ -56,8 +56,11 @@ std::vector<std::string> capabilities(const SpecWish& wish) {
     const auto named = [&](const std::string& one) {
         return std::find(wished.cap_add.begin(), wished.cap_add.end(), one) != wished.cap_add.end();
     };
+    const bool keeps_net_raw =
+        wish.host.default_net_raw || wished.privileged || named("NET_RAW") || named("ALL");
     std::vector<std::string> out;
     for (const auto& one : job::capabilities_of(wished)) {
+        if (one == "NET_RAW" && !keeps_net_raw) continue;
         if (given(one) || named(one)) out.push_back("CAP_" + one);
     }
     return out;
@@ -109,6 +112,7 @@ Json process_section(const SpecWish& wish, std::vector<std::string> words) {
         {"noNewPrivileges", !job::gains_privileges(wished)},
         // Left out, it would be containerd's own, which is made to survive everything else.
         {"oomScoreAdj", wished.oom_score_adj}};
+    if (!wish.apparmor_profile.empty()) out["apparmorProfile"] = wish.apparmor_profile;
     return out;
 }
 

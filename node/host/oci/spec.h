@@ -29,6 +29,7 @@ struct HostFacts {
     std::uint64_t open_files_max = 524'288;
     std::uint64_t capabilities = ~std::uint64_t{0};  // those it can give, a bit each
     std::vector<std::string> sensors{};              // folders that tell what others compute
+    bool default_net_raw = true;  // false: a container has NET_RAW only if its job adds it
 };
 
 [[nodiscard]] HostFacts detect_host(const std::string& cgroups = "/sys/fs/cgroup",
@@ -60,6 +61,7 @@ struct SpecWish {
     std::vector<VendorMount> vendor_mounts{};  // and what these need
     std::vector<VendorHook> vendor_hooks{};
     HostFacts host{};
+    std::string apparmor_profile{};  // loaded in the kernel; empty: none
 };
 
 inline constexpr std::int64_t kPidsMax = 4096;

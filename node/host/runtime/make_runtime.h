@@ -38,6 +38,9 @@ struct RuntimeBirth {
     std::shared_ptr<dns::Server> names{};  // containers on the bridge are answered by it, too
     std::uint16_t tunnel_port = 0;         // 0: no tunnel
     TunnelKeys tunnel_keys{};
+    bool tunnel_only = false;  // these three are the options of the same names
+    bool block_metadata = false;
+    bool drop_net_raw = false;
 };
 
 using MakeRuntime = std::function<Result<std::unique_ptr<Runtime>>(asio::io_context&, RuntimeBirth,

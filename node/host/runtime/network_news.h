@@ -26,6 +26,7 @@ struct NetworkNews {
     // tunnel.
     std::map<NodeId, std::string> detours{};
     std::vector<PortNews> ports{};
+    bool tunnel_only = false;  // a node with a detour is not reached at all
     friend bool operator==(const NetworkNews&, const NetworkNews&) = default;
 };
 

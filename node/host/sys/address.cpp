@@ -89,6 +89,22 @@ AddressScope scope_of(const std::string& ip) {
     return is_link_local ? AddressScope::LinkLocal : AddressScope::Other;
 }
 
+bool is_private(asio::ip::address address) {
+    if (address.is_v6() && address.to_v6().is_v4_mapped()) {
+        address = asio::ip::make_address_v4(asio::ip::v4_mapped, address.to_v6());
+    }
+    if (address.is_loopback()) return true;
+    if (address.is_v6()) {
+        return address.to_v6().is_link_local() || (address.to_v6().to_bytes()[0] & 0xFEU) == 0xFCU;
+    }
+    const std::uint32_t value = address.to_v4().to_uint();
+    const auto is_in = [value](std::uint32_t base, unsigned prefix) {
+        return (value ^ base) >> (32U - prefix) == 0;
+    };
+    return is_in(0x0A000000, 8) || is_in(0xAC100000, 12) || is_in(0xC0A80000, 16) ||
+           is_in(0x64400000, 10) || is_in(0xA9FE0000, 16);
+}
+
 std::string host_of_url(const std::string& url) {
     if (url.find("://") == std::string::npos) return {};
     auto host = lower(url.substr(url.find("://") + 3));

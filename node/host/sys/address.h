@@ -33,6 +33,10 @@ enum class AddressScope : std::uint8_t { Other, Loopback, LinkLocal };
 // Tells the addresses that only this host can reach. Text that is no IP address gives Other.
 [[nodiscard]] AddressScope scope_of(const std::string& ip);
 
+// Whether the address is not routed on the internet: loopback, link-local, RFC 1918, carrier-grade
+// NAT or unique local.
+[[nodiscard]] bool is_private(asio::ip::address address);
+
 // The host of a URL as it is written, with "localhost" as an address; empty if it has none.
 [[nodiscard]] std::string host_of_url(const std::string& url);
 

@@ -78,5 +78,16 @@ TEST(Addresses, OfASocketMayHaveAll107Bytes) {
     EXPECT_TRUE(parse_addresses("unix:///" + std::string(106, 'x')));
 }
 
+TEST(Addresses, AreUnencryptedOverHttpToAnotherHost) {
+    for (const auto* authority : {"192.0.2.1:1", "n1:1", "127.example:1", "[2001:db8::1]:1"}) {
+        EXPECT_TRUE(is_unencrypted(HttpAddress{authority})) << authority;
+    }
+    for (const auto* authority : {"127.0.0.1:1", "127.8.0.1:1", "LocalHost:1", "[::1]:1"}) {
+        EXPECT_FALSE(is_unencrypted(HttpAddress{authority})) << authority;
+    }
+    EXPECT_FALSE(is_unencrypted(UnixAddress{"/a/s"}));
+    EXPECT_FALSE(is_unencrypted(SshAddress{"root@far", 0}));
+}
+
 }  // namespace
 }  // namespace shoal::cli

@@ -169,6 +169,17 @@ TEST_F(Reaching, TheTokenGoesNowhereButOverHttp) {
     EXPECT_EQ(run({"job", "ls"}).exit, Exit::Usage);
 }
 
+TEST_F(Reaching, ATokenForPlainHttpGetsAWarning) {
+    // The first address answers, so the second is never contacted.
+    reach(environment_["SHOAL_ADDR"] + ",http://node.invalid:7380");
+    EXPECT_THAT(run({"job", "ls"}).err, Not(HasSubstr("unencrypted")));
+    environment_["SHOAL_API_TOKEN"] = "secret";
+    const auto ran = run({"job", "ls"});
+    EXPECT_EQ(ran.exit, Exit::Ok);
+    EXPECT_THAT(ran.err,
+                HasSubstr("warning: the token is sent unencrypted to http://node.invalid"));
+}
+
 TEST_F(Reaching, AnAddressThatIsNoneIsAMistakeOfUsage) {
     reach("tcp://x");
     const auto ran = run({"job", "ls"});

@@ -59,6 +59,14 @@ TEST_F(OlderNodes, GetNoUpdateSettings) {
     EXPECT_FALSE(last_job().contains("update"));
 }
 
+TEST_F(OlderNodes, GetAServiceThatDisablesAppArmor) {
+    other_node_has(R"("level": 3, "counts_for_level": true)");
+    const auto ran = up("security_opt: ['apparmor=unconfined']");
+    EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
+    EXPECT_THAT(ran.err, HasSubstr("node b runs an older shoal, so 'apparmor=unconfined'"));
+    EXPECT_THAT(last_job().dump(), Not(HasSubstr("apparmor")));
+}
+
 TEST_F(OlderNodes, DoNotCountOnceTheyHaveBeenAwayForLong) {
     other_node_has(R"("level": 3, "counts_for_level": false)");
     EXPECT_THAT(up("mem_reservation: 64m").err, Not(HasSubstr("older")));

@@ -88,5 +88,18 @@ TEST(Text, IsTrimmed) {
     EXPECT_EQ(trimmed("\n"), "");
 }
 
+TEST(Text, HasNoDirectionMarks) {
+    // The bytes are listed one by one, because compilers warn about these characters in literals.
+    const auto mark = [](char second, char third) { return std::string{'\xE2', second, third}; };
+    for (const auto& one :
+         {mark('\x80', '\x8E'), mark('\x80', '\x8F'), mark('\x80', '\xAA'), mark('\x80', '\xAE'),
+          mark('\x81', '\xA6'), mark('\x81', '\xA9'), std::string{'\xD8', '\x9C'}}) {
+        EXPECT_EQ(printable("web" + one + "bd"), "web?bd");
+    }
+    for (const std::string kept : {"\xE2\x80\xA6", "\xE2\x80\xAF", "\xD7\x90", "\xE2\x80"}) {
+        EXPECT_EQ(printable(kept), kept);
+    }
+}
+
 }  // namespace
 }  // namespace shoal::cli

@@ -8,6 +8,7 @@
 #include <gtest/gtest.h>
 
 #include <chrono>
+#include <cstdint>
 
 namespace shoal::host::logs {
 namespace {
@@ -24,7 +25,7 @@ protected:
                                  .note_every = 5ms,
                                  .sweep_every = 5ms,
                                  .generation_max = 10,
-                                 .keeping = {.age_max_ms = 60'000},
+                                 .keeping = {.age_max_ms = 60'000, .startup_ms = 0},
                                  .reader_timeout = reader_timeout});
     }
 
@@ -92,6 +93,33 @@ TEST_F(KeeperTest, SweepsWhatIsGoneAndOldButNotTheLiving) {
     start();
     EXPECT_TRUE(comes_true([&] { return containers_of(folder_.root(), "web").size() == 1; }));
     EXPECT_THAT(containers_of(folder_.root(), "web"), ::testing::ElementsAre(container(1)));
+}
+
+TEST_F(KeeperTest, AStepOfTheClockDeletesNoLog) {
+    folder_.write(container(0), "recent", now_ms_);
+    folder_.write(container(1), "old", now_ms_ - 1'000'000);
+    folder_.write(container(2), "old", now_ms_ - 1'000'000);
+    live_ = {container(2)};
+    start();
+    const auto left = [this] { return containers_of(folder_.root(), "web"); };
+    ASSERT_TRUE(comes_true([&] { return left().size() == 2; }));
+    now_ms_ += 365 * 86'400'000LL;
+    live_.clear();
+    ASSERT_TRUE(comes_true([&] { return left().size() < 2; }));
+    (void)read({.job = "web"});  // It waits for the end of that sweep.
+    EXPECT_THAT(left(), ::testing::ElementsAre(container(0)));
+}
+
+TEST(LogAgeLimit, IncludesAStepUntilTheLogsBeforeItAreOld) {
+    constexpr std::int64_t kHour = 3'600'000;
+    const Keeping keeping{.age_max_ms = 10 * kHour};
+    AgeLimit limit;
+    EXPECT_EQ(limit.at(0, 0, keeping), INT64_MAX) << "the clock may not be set yet";
+    EXPECT_EQ(limit.at(kHour, kHour, keeping), 10 * kHour);
+    EXPECT_EQ(limit.at(102 * kHour, 2 * kHour, keeping), 110 * kHour);
+    EXPECT_EQ(limit.at(111 * kHour, 11 * kHour, keeping), 110 * kHour);
+    EXPECT_EQ(limit.at(112 * kHour, 12 * kHour, keeping), 10 * kHour);
+    EXPECT_EQ(limit.at(13 * kHour, 13 * kHour, keeping), 10 * kHour) << "a step back adds nothing";
 }
 
 TEST_F(KeeperTest, EndsWithoutAnsweringAndWithoutAFolder) {

@@ -159,6 +159,26 @@ TEST(Process, MayGoWithoutTheFilterOfSystemCalls) {
     EXPECT_FALSE(spec({.unfiltered = true}).at("linux").contains("seccomp"));
 }
 
+TEST(Process, HasTheAppArmorProfileThatTheNodeChose) {
+    EXPECT_FALSE(spec({}).at("process").contains("apparmorProfile"));
+    auto from = process_wish({});
+    from.apparmor_profile = "web";
+    EXPECT_EQ(Json::parse(make_spec(from).value()).at("process").at("apparmorProfile"), "web");
+}
+
+TEST(Process, HasNetRawOnlyOnRequestWhereTheNodeDropsIt) {
+    const auto has_net_raw = [](const ProcessWish& process, bool by_default) {
+        auto from = process_wish(process);
+        from.host.default_net_raw = by_default;
+        return make_spec(from).value().find("CAP_NET_RAW") != std::string::npos;
+    };
+    EXPECT_TRUE(has_net_raw({}, true));
+    EXPECT_FALSE(has_net_raw({}, false));
+    EXPECT_TRUE(has_net_raw({.cap_add = {"NET_RAW"}}, false));
+    EXPECT_TRUE(has_net_raw({.cap_add = {"ALL"}}, false));
+    EXPECT_TRUE(has_net_raw({.privileged = true}, false));
+}
+
 TEST(Process, OfATerminalKnowsItsKind) {
     EXPECT_THAT(spec({.tty = true})["process"]["env"].get<std::vector<std::string>>(),
                 Contains("TERM=xterm"));

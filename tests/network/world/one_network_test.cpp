@@ -125,6 +125,34 @@ TEST_F(OneNetwork, GoesByPortsOfTheHostUntilTheTunnelAnswers) {
     EXPECT_EQ(by_name(81), "more for 10.192.1.2") << "a restart changes no way";
 }
 
+TEST_F(OneNetwork, WithTunnelOnlySendsNothingToHostPorts) {
+    const Server server{api_.namespace_path, "0.0.0.0", 80, "api"};
+    own_.tunnel.exclusive = true;
+    near_.reset();
+    near_ = opened(own_);
+    around_.entrances = {{kShared, 80, false, api()}};
+    serve();
+    serve_there({});
+    EXPECT_EQ(by_name(80), "refused");
+    EXPECT_EQ(fetch(kNeighbour, kHostAddress, 8080), "refused");
+    open_tunnel();
+    EXPECT_EQ(by_name(80), "api for 10.192.1.2");
+    EXPECT_THAT(near_->watch().restored, IsEmpty());
+}
+
+TEST_F(OneNetwork, WithTunnelOnlyClosesItsHostPortsToOtherNodes) {
+    const Server server{api_.namespace_path, "0.0.0.0", 80, "api"};
+    serve_there({});
+    EXPECT_THAT(fetch(kHost, kNeighbourAddress, 20001), StartsWith("api"));
+    other_.tunnel.exclusive = true;
+    at_the_neighbour([&] {
+        far_.reset();
+        far_ = opened(other_);
+    });
+    serve_there({});
+    EXPECT_EQ(fetch(kHost, kNeighbourAddress, 20001), "refused");
+}
+
 TEST_F(OneNetwork, EndsConnectionsByAddressWhenTheirNodeIsDead) {
     const Mute mute{api_.namespace_path, 81};
     open_tunnel();

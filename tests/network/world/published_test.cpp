@@ -160,6 +160,31 @@ TEST_F(Published, TwoNodesShareAHost) {
     EXPECT_THAT(fetch(kNeighbour, kHostAddress, 8082), StartsWith("b for"));
 }
 
+// The addresses exist only in the namespaces of this test.
+using Metadata = World;
+
+TEST_F(Metadata, IsBlockedForContainersOnRequest) {
+    run(kNeighbour, "ip address add 169.254.169.254/32 dev eth0");
+    run(kHost, "ip address add 169.254.170.2/32 dev lo");
+    const Server service{kNeighbour, "0.0.0.0", 80, "outside"};
+    const Server resolver{kNeighbour, "0.0.0.0", 53, "names"};
+    const Server proxy{kHost, "169.254.170.2", 80, "proxy"};
+    auto wanted = settings();
+    auto network = opened(wanted);
+    const auto web = attached(*network, "web", {});
+    EXPECT_THAT(fetch(web.namespace_path, "169.254.169.254", 80), StartsWith("outside"));
+    EXPECT_THAT(fetch(web.namespace_path, "169.254.170.2", 80), StartsWith("proxy"));
+    network.reset();
+    wanted.block_metadata = true;
+    network = opened(wanted);
+    EXPECT_EQ(fetch(web.namespace_path, "169.254.169.254", 80), "refused");
+    EXPECT_EQ(fetch(web.namespace_path, "169.254.170.2", 80), "refused");
+    EXPECT_THAT(fetch(web.namespace_path, "169.254.169.254", 53), StartsWith("names"));
+    EXPECT_THAT(fetch(web.namespace_path, kNeighbourAddress, 80), StartsWith("outside"));
+    EXPECT_THAT(fetch(kHost, "169.254.169.254", 80), StartsWith("outside"));
+    EXPECT_THAT(network->watch().restored, testing::IsEmpty());
+}
+
 class HostLoopback : public World {
 protected:
     // Gives the loopback addresses of a namespace up and sends them to the host instead.

@@ -4,6 +4,7 @@
 #include "node/base/ascii.h"
 #include "node/host/core/node_names.h"
 #include "node/host/features/services/known_services.h"
+#include "node/host/sys/address.h"
 
 #include <spdlog/spdlog.h>
 
@@ -35,9 +36,16 @@ catalog::Zone zone_of_job(const catalog::ZoneOptions& options, const catalog::So
 Result<void> listen_for_names(const Endpoint& at, const Node& node, const NameServer& names) {
     auto upstream = dns::servers_in(names.resolv, at);
     std::erase(upstream, Endpoint{node.advertised().ip, at.port});  // itself
-    const auto bound = names.server.listen(at, upstream);
+    const bool restricted = node.options().restrict_dns_forwarding;
+    const auto bound = names.server.listen(at, upstream, restricted);
     if (!bound) return fail(bound.error());
     spdlog::info("dns answers at {} for {}", to_string(*bound), node.options().domain);
+    if (const auto address = to_address(at.ip); !restricted && address && !is_private(*address)) {
+        spdlog::warn(
+            "the DNS API at {} forwards queries for any client; if the internet can reach it, set "
+            "--restrict-dns-forwarding",
+            to_string(*bound));
+    }
     return {};
 }
 

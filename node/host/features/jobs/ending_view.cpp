@@ -3,6 +3,10 @@
 #include "node/host/core/node_names.h"
 #include "node/host/sys/clock.h"
 
+#include <fmt/format.h>
+
+#include <cstddef>
+#include <cstdint>
 #include <string>
 #include <utility>
 
@@ -43,6 +47,33 @@ nlohmann::json view_ending(const ClusterView& cluster) {
                                {"detail", claim.detail}};
             if (slot.index >= job::kReplicasMax) one["of"] = one["node"];
             out.push_back(std::move(one));
+        }
+    }
+    return out;
+}
+
+std::vector<std::string> unknown_job_warnings(const placement::View& view, WallTime now) {
+    constexpr std::int64_t kGraceMs = 60'000;
+    constexpr std::size_t kWarningsMax = 10;
+    std::vector<std::string> out;
+    std::string last;  // the job of the last warning
+    for (const auto& [slot, claims] : view.claims) {
+        if (view.spec(slot.job) != nullptr) continue;
+        const auto removed = view.jobs.find(slot.job);
+        for (const auto& [owner, claim] : claims) {
+            // The removal of a job stops the replicas of its generation and of earlier ones.
+            const bool will_stop =
+                removed != view.jobs.end() && removed->second.gen >= claim.template_gen;
+            if (slot.job == last || will_stop || !is_live(claim.state) ||
+                !view.is_present(owner.first) || claim.since.ms > now.ms - kGraceMs) {
+                continue;
+            }
+            last = slot.job;
+            out.push_back(fmt::format(
+                "{} runs a replica of '{}', but the cluster has no such job; to stop it, create "
+                "the job without replicas: shoal run -d --name JOB --replicas 0 IMAGE",
+                view.name_of(owner.first), slot.job));
+            if (out.size() == kWarningsMax) return out;
         }
     }
     return out;

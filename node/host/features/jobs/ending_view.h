@@ -4,10 +4,17 @@
 #include "node/host/view/cluster_view.h"
 
 #include <nlohmann/json.hpp>
+#include <string>
+#include <vector>
 
 namespace shoal::host {
 
 // As docs/reference/api.md has it of `GET /v1/slots?ending=1`.
 [[nodiscard]] nlohmann::json view_ending(const ClusterView& cluster);
+
+// A warning for each job that runs on a present node and is not in the cluster state. An award
+// carries its job, so such replicas appear in no list. Recent ones may only be ahead of their job.
+[[nodiscard]] std::vector<std::string> unknown_job_warnings(const placement::View& view,
+                                                            WallTime now);
 
 }  // namespace shoal::host

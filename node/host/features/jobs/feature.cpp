@@ -1,6 +1,7 @@
 #include "node/host/features/jobs/feature.h"
 
 #include "node/host/core/node_names.h"
+#include "node/host/features/jobs/ending_view.h"
 #include "node/host/features/jobs/history_routes.h"
 #include "node/host/features/jobs/job_routes.h"
 #include "node/host/features/jobs/newer_job.h"
@@ -75,6 +76,9 @@ std::vector<std::string> JobsFeature::warnings(const Member& member) const {
     const auto sight = member.sight();
     auto out = upgrade_warnings(sight);
     for (auto& warning : time_zone_warnings(sight.cluster.view(), member.clock().wall())) {
+        out.push_back(std::move(warning));
+    }
+    for (auto& warning : unknown_job_warnings(sight.cluster.view(), member.clock().wall())) {
         out.push_back(std::move(warning));
     }
     const auto level = placement::common_level(sight.cluster.view(), sight.now);

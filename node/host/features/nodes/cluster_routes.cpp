@@ -107,6 +107,13 @@ void join_cluster(const Call& call) {
 }
 
 void leave_cluster(const Call& call) {
+    if (call.node.options().deny_relayed_leave &&
+        !allow(call.caller, "POST", {call.request.path, Audience::Clients})) {
+        return call.respond(http::json_error(
+            403, "forbidden",
+            "this node has --deny-relayed-leave, so no other node can make it leave",
+            "run 'shoal leave' on that node"));
+    }
     const auto now = call.body.value("now", json(false));
     const auto deadline = milliseconds_in(call.body.value("deadline_ms", json(30'000U)));
     if (!now.is_boolean() || !deadline || *deadline > 86'400'000) {
