@@ -175,6 +175,21 @@ TEST_F(Reaching, AnAccessTokenAlsoGoesToTheSocket) {
     EXPECT_THAT(node_.asked()[0].headers, HasSubstr("Authorization: Bearer shoal-access-ci-0123"));
 }
 
+TEST_F(Reaching, ATokenForPlainHttpGetsAWarning) {
+    // The first address answers, so the second is never contacted.
+    const auto first = environment_["SHOAL_ADDR"];
+    reach(first + ",http://node.invalid:7380");
+    EXPECT_THAT(run({"job", "ls"}).err, Not(HasSubstr("unencrypted")));
+    environment_["SHOAL_API_TOKEN"] = "secret";
+    const auto ran = run({"job", "ls"});
+    EXPECT_EQ(ran.exit, Exit::Ok);
+    EXPECT_THAT(ran.err,
+                HasSubstr("warning: the token is sent unencrypted to http://node.invalid"));
+    reach(first + ",https://node.invalid");
+    environment_["SHOAL_API_TOKEN"] = "secret";
+    EXPECT_THAT(run({"job", "ls"}).err, Not(HasSubstr("unencrypted")));
+}
+
 TEST_F(Reaching, AnAddressThatIsNoneIsAMistakeOfUsage) {
     reach("tcp://x");
     const auto ran = run({"job", "ls"});
