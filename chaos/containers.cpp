@@ -114,7 +114,7 @@ void Oracles::effect(const Machine& m, const agent::StopContainer& e) {
             break;
         case StopReason::ConstraintBroken:
             good = known && !deleted && job->second.spec->global &&
-                   !placement::is_meant(*job->second.spec, m.facts);
+                   !placement::is_meant(view, *job->second.spec, m.id, m.facts);
             break;
         case StopReason::Superseded:
         case StopReason::LostToWinner:

@@ -51,6 +51,7 @@ bool absurd(const BidRequest& request) {
            request.constraints.size() > job::kConstraintsMax ||
            request.image.size() > job::kImageNameMax ||
            request.devices.size() > job::kProcessListMax ||
+           request.secrets.size() > job::kSecretMountsMax ||
            std::any_of(request.constraints.begin(), request.constraints.end(), too_long);
 }
 
@@ -159,6 +160,11 @@ const Promise* Executor::instead_of(const BidRequest& request) const {
 void Executor::asked(Instant now, const BidRequest& request, NodeId from, Effects& out) {
     if (absurd(request)) return;
     auto reasons = reasons_against(now, request);
+    // The coordinator asks only nodes that can read the secrets. If this node disagrees, one of the
+    // two has yet to receive a change, and no message will say that it has.
+    for (auto& why : view_.secrets.obstacles(request.job, request.secrets, view_.self)) {
+        reasons.push_back({Filter::NotSettled, 0, 0, std::move(why)});
+    }
     if (!reasons.empty()) {
         out.push_back(Send{from, NoBid{request.request, std::move(reasons)}});
         return;

@@ -57,6 +57,14 @@ Result<Webhook> decode_webhook(ByteView bytes) {
     return wire::decode<Webhook>(bytes);
 }
 
+Bytes encode_secret(const SecretRecord& record) {
+    return wire::encode(record);
+}
+
+Result<SecretRecord> decode_secret(ByteView bytes) {
+    return wire::decode<SecretRecord>(bytes);
+}
+
 Bytes encode_volume(const VolumeRecord& record) {
     return wire::encode(record);
 }

@@ -47,6 +47,8 @@ public:
     void peer_changed(Instant now, const PeerChanged& changed);
     void claim_changed(Instant now, const ClaimSeen& seen);
     void facts_changed(Instant now, const NodeId& node);
+    // Other nodes than before can read a secret of the job.
+    void secret_changed(const std::string& name);
 
     void hear(Instant now, NodeId from, const Bid& bid);
     void hear(Instant now, NodeId from, const NoBid& no);

@@ -16,6 +16,7 @@
 #include "placement/node_facts.h"
 #include "placement/notes/note.h"
 #include "placement/permit.h"
+#include "placement/secrets/secret_record.h"
 #include "placement/volume.h"
 
 #include <cstdint>
@@ -265,11 +266,11 @@ auto fields(Is<Forget> auto& v) {
     return std::tie(v.jobs, v.peers);
 }
 
-using Input =
-    Choice<std::variant<Start, RuntimeListed, RuntimeReported, JobChanged, ClaimsSeen, FactsSeen,
-                        PeerChanged, SyncedWith, Receive, Drain, Persisted, PersistFailed, Tick,
-                        DiskSpace, RuntimeTroubled, VolumeSeen, SetVolume, CheckReport, ImageSeen,
-                        LocalHealth, ClaimRefused, ImageWeighed, Forget, PermitSeen, HostDevices,
-                        OwnFacts, NoteSeen, WebhookChanged, DrainChanged, AlertSent>>;
+using Input = Choice<
+    std::variant<Start, RuntimeListed, RuntimeReported, JobChanged, ClaimsSeen, FactsSeen,
+                 PeerChanged, SyncedWith, Receive, Drain, Persisted, PersistFailed, Tick, DiskSpace,
+                 RuntimeTroubled, VolumeSeen, SetVolume, CheckReport, ImageSeen, LocalHealth,
+                 ClaimRefused, ImageWeighed, Forget, PermitSeen, HostDevices, OwnFacts, NoteSeen,
+                 WebhookChanged, DrainChanged, AlertSent, SecretChanged>>;
 
 }  // namespace shoal::placement

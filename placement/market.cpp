@@ -50,6 +50,10 @@ std::vector<Reason> unfit_by_facts(const View& view, const NodeId& node, const j
             out.push_back({Filter::Constraint, 0, 0, "does not match " + to_string(constraint)});
         }
     }
+    for (auto& why :
+         view.secrets.obstacles(spec.name, job::secret_names(spec.container.secrets), node)) {
+        out.push_back({Filter::Constraint, 0, 0, std::move(why)});
+    }
     if (needs_privilege(spec.container.process) && !facts.privileged &&
         !view.permits.cover(spec, node)) {
         out.push_back({Filter::Privilege, 0, 0, std::string{kNoPrivilege}});
@@ -173,7 +177,8 @@ void Coordinator::solicit(Instant now, const job::Spec& spec, Job& job,
                              .privileged = needs_privilege(spec.container.process),
                              .instead = round.instead,
                              .image = spec.container.image,
-                             .devices = spec.container.process.devices};
+                             .devices = spec.container.process.devices,
+                             .secrets = job::secret_names(spec.container.secrets)};
     for (const NodeId& node : fit) {
         round.asked.insert(node);
         job.verdicts[node] = {node, false, 0, {{Filter::NoAnswer, 0, 0, "has not answered"}}, now};

@@ -88,12 +88,13 @@ struct BidRequest {
     std::optional<Instead> instead{};
     std::string image{};
     std::vector<std::string> devices{};
+    std::vector<std::string> secrets{};  // their names
     friend bool operator==(const BidRequest&, const BidRequest&) = default;
 };
 
 auto fields(Is<BidRequest> auto& v) {
     return std::tie(v.request, v.job, v.template_gen, v.slots, v.need, v.ports, v.constraints,
-                    v.per_node_max, v.privileged, v.instead, v.image, v.devices);
+                    v.per_node_max, v.privileged, v.instead, v.image, v.devices, v.secrets);
 }
 
 // prices[i] is the price of the (i+1)-th slot. Prices never fall, and there are as many as the node

@@ -221,8 +221,9 @@ void Coordinator::look_at(const Holding& holding, Survey& survey) const {
         ++survey.starting;
     } else if (!holding.is_current || moves) {
         const auto facts = view_.facts.find(*holding.node);
-        const bool may_stay = !holding.is_current &&
-                              (facts == view_.facts.end() || is_meant(survey.spec, facts->second));
+        const bool may_stay =
+            !holding.is_current && (facts == view_.facts.end() ||
+                                    is_meant(view_, survey.spec, *holding.node, facts->second));
         const bool is_retry = survey.rules.tolerates && has_failed(survey.spec, claim.slot.index);
         survey.due.push_back({claim.slot.index, {*holding.node, claim}, may_stay, is_retry});
     } else if (claim.state != ClaimState::Healthy) {

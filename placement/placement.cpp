@@ -57,6 +57,7 @@ Effects Placement::step(Instant now, const Input& input) {
                        if (changed.drained) view_.drained.insert(changed.node);
                        changes_.jobs.insert(node_note(changed.node));
                    },
+                   [&](const HostDevices& devices) { view_.devices = devices; },
                    [&](const ImageSeen& seen) { executor_.images().seen(seen); },
                    [&](const ImageWeighed& weighed) { executor_.images().weighed(weighed); },
                    [&](const OwnFacts& own) { executor_.set_facts(now, own.facts, out); },
@@ -208,8 +209,13 @@ void Placement::on(Instant now, const PermitSeen& seen, Effects& /*out*/) {
     coordinator_.facts_changed(now, seen.node);
 }
 
-void Placement::on(Instant /*now*/, const HostDevices& devices, Effects& /*out*/) {
-    view_.devices = devices;
+void Placement::on(Instant now, const SecretChanged& changed, Effects& out) {
+    if (!view_.secrets.see(changed)) return;
+    for (const auto& name : view_.secrets.users(changed.name)) {
+        executor_.job_changed(now, name, out);
+        coordinator_.secret_changed(name);
+        changes_.jobs.insert(name);
+    }
 }
 
 void Placement::on(Instant now, const ClaimRefused& refused, Effects& /*out*/) {

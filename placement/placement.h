@@ -93,7 +93,7 @@ private:
     void on(Instant now, const VolumeSeen& seen, Effects& out);
     void on(Instant now, const SetVolume& wish, Effects& out);
     void on(Instant now, const PermitSeen& seen, Effects& out);
-    void on(Instant now, const HostDevices& devices, Effects& out);
+    void on(Instant now, const SecretChanged& changed, Effects& out);
     void on(Instant now, const PeerChanged& changed, Effects& out);
     void on(Instant now, const SyncedWith& synced, Effects& out);
     void on(Instant now, const Receive& receive, Effects& out);

@@ -41,6 +41,10 @@ bool is_meant(const job::Spec& spec, const NodeFacts& facts) {
                        [&](const Constraint& constraint) { return holds(constraint, facts); });
 }
 
+bool is_meant(const View& view, const job::Spec& spec, const NodeId& node, const NodeFacts& facts) {
+    return is_meant(spec, facts) && !view.secrets.excludes(spec, node);
+}
+
 bool may_have(const job::Spec& spec, std::uint32_t index, const NodeId& node) {
     if (job::is_suspended(spec)) return false;
     if (spec.global && SHOAL_MUTANT(ForgetSlotOwner)) return true;
@@ -66,7 +70,8 @@ std::vector<WantedSlot> slots_when_running(const View& view, const job::Spec& sp
     for (const auto& [node, facts] : view.facts) {
         const bool could = view.is_present(node) && facts.runtime && !facts.draining &&
                            !is_evicted(facts.availability, spec);
-        if (!could || !is_meant(spec, facts) || is_too_old(view, node, spec.name)) continue;
+        if (!could || !is_meant(view, spec, node, facts) || is_too_old(view, node, spec.name))
+            continue;
         nodes.emplace_back(facts.name, node);
     }
     std::sort(nodes.begin(), nodes.end());
@@ -100,6 +105,7 @@ std::string out_of_place_at(const View& view, const job::Spec& spec, const NodeI
     for (const Constraint& constraint : spec.constraints) {
         if (!holds(constraint, facts->second)) return "does not match " + to_string(constraint);
     }
+    if (view.secrets.excludes(spec, node)) return "cannot read one of its secrets";
     if (facts->second.availability.is_drained()) return closed_reason(facts->second);
     if (spec.per_node_max == 0 || beside < spec.per_node_max) return {};
     return "already has " + std::to_string(beside) + " of at most " +

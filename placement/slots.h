@@ -36,6 +36,9 @@ struct WantedSlot {
 
 // True if the node is one of those a job is for: they hold all its constraints.
 [[nodiscard]] bool is_meant(const job::Spec& spec, const NodeFacts& facts);
+// The same, and none of the job's secrets is limited to other nodes.
+[[nodiscard]] bool is_meant(const View& view, const job::Spec& spec, const NodeId& node,
+                            const NodeFacts& facts);
 
 // Why a node cannot run the job according to its facts, which must be known.
 [[nodiscard]] std::vector<Reason> unfit_by_facts(const View& view, const NodeId& node,

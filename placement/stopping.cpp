@@ -56,7 +56,8 @@ std::optional<StopReason> Executor::evidence(Instant now, const ContainerId& id,
     if (view_.is_expired(spec)) return StopReason::Expired;
     if (!may_have(spec, id.slot.index, view_.self)) return StopReason::ScaledDown;
     if (has_run_ended(spec, promise.spec)) return StopReason::RunEnded;
-    if (spec.global && !is_meant(spec, facts_)) return StopReason::ConstraintBroken;
+    if (spec.global && !is_meant(view_, spec, view_.self, facts_))
+        return StopReason::ConstraintBroken;
     if (stop_all_) return StopReason::Draining;
     if (is_evicted(facts_.availability, spec)) return StopReason::DrainDeadline;
     return outdone(now, promise, spec, run);

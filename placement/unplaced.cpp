@@ -115,6 +115,14 @@ void Coordinator::facts_changed(Instant now, const NodeId& node) {
     wake_all();
 }
 
+void Coordinator::secret_changed(const std::string& name) {
+    if (SHOAL_MUTANT(MissSecret)) return;
+    Job& job = jobs_.change(name);
+    wake_from_rest(name, job);
+    job.failures = 0;  // A node that has not received the secret yet is asked again soon.
+    wake(name);
+}
+
 // As far as this node knows. The other node decides when it is asked.
 bool Coordinator::may_have_place(const NodeId& node, const job::Spec& spec) const {
     const auto facts = view_.facts.find(node);

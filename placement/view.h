@@ -8,6 +8,7 @@
 #include "node/job/plain_name.h"
 #include "placement/changed_jobs.h"
 #include "placement/releases/in_force.h"
+#include "placement/secrets/secret_index.h"
 #include "placement/types.h"
 
 #include <algorithm>
@@ -76,9 +77,11 @@ struct View {
     Notes notes{};
     std::map<std::string, Webhook> webhooks{};
     std::set<NodeId> drained{};  // by an operator
+    SecretIndex secrets{};
 
     void see(const JobChanged& job) {
         changed_jobs.note(job.job);
+        secrets.see_job(job.job, job.spec);
         JobView& known = jobs[job.job];
         if (known.spec) {
             take_out(plain_names, job::plain_name_of(job.job, known.spec->container.labels),

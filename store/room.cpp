@@ -13,6 +13,10 @@ namespace {
 constexpr std::size_t kSmall = std::size_t{4} * 1024;
 constexpr std::size_t kShareOfSmall = 16;
 
+bool is_latest_only(const Config& config, const std::string& key) {
+    return config.latest_only_of && key.starts_with(*config.latest_only_of);
+}
+
 }  // namespace
 
 // How many deleted keys have to be forgotten before there is room for this one. Writes that are
@@ -71,7 +75,9 @@ void Store::forget_surplus(Batch& rows) {
 // what they replace.
 bool Store::has_bytes_for(const Write& write) const {
     const std::size_t bytes = write.body ? write.body->size() : 0;
-    const std::size_t freed = map_.replaced_bytes(write.key);
+    const Version* erased = is_latest_only(config_, write.key) ? map_.find(write.key) : nullptr;
+    const std::size_t freed =
+        erased != nullptr ? erased->body.size() : map_.replaced_bytes(write.key);
     if (bytes <= freed || write.makes_room || SHOAL_MUTANT(FillTheRegistry)) return true;
     std::size_t taken = map_.bytes() + bytes - freed;
     for (const Write& waiting : write_queue_) {
@@ -94,7 +100,8 @@ void Store::shed(const std::string& key, Batch& rows) {
     const bool is_deleted = map_.find(key)->tombstone;
     const bool is_remembered =
         !is_deleted && config_.history_of && key.starts_with(*config_.history_of);
-    for (const auto& gone : map_.shed(key)) {
+    const bool keeps_replaced = !is_latest_only(config_, key) || SHOAL_MUTANT(KeepReplacedSecret);
+    for (const auto& gone : map_.shed(key, keeps_replaced)) {
         if (!is_remembered) {
             erase_body(key, gone.id, rows);
             continue;

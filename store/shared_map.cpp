@@ -103,12 +103,13 @@ SharedMap::Merged SharedMap::merge(const std::string& key, const Version& versio
     return out;
 }
 
-std::vector<SharedMap::Shed> SharedMap::shed(const std::string& key) {
+std::vector<SharedMap::Shed> SharedMap::shed(const std::string& key, bool keeps_replaced) {
     std::vector<Shed> out;
     Held& held = keys_.at(key);
     const Version& winner = held.versions.at(held.winner);
     for (auto& [id, version] : held.versions) {
-        const bool stays = !winner.tombstone && (id == held.winner || id == winner.parent);
+        const bool stays =
+            !winner.tombstone && (id == held.winner || (keeps_replaced && id == winner.parent));
         if (stays || version.body.empty()) continue;
         out.push_back({id, version.body.size()});
         bytes_ -= version.body.size();

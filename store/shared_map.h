@@ -47,8 +47,8 @@ public:
     };
 
     // Drops the values that nobody can ask for: all but those of the winner and of the version it
-    // replaced. A deleted key keeps none.
-    std::vector<Shed> shed(const std::string& key);
+    // replaced, if `keeps_replaced`. A deleted key keeps none.
+    std::vector<Shed> shed(const std::string& key, bool keeps_replaced);
 
     struct Forgotten {
         std::string key{};

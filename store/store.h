@@ -51,6 +51,8 @@ struct Config {
     // For keys with this prefix, some older versions keep their values on disk. For others they are
     // erased, since they may be secrets.
     std::optional<std::string> history_of{};
+    // For keys with this prefix, even the value that the winner replaced is erased.
+    std::optional<std::string> latest_only_of{};
     History::Limits history{};
     // The most one log may hold. A larger one would not fit into one message, so nobody could pass
     // it on.

@@ -25,6 +25,7 @@ const std::vector<NamedScenario>& all_scenarios() {
         {"maintenance", run_maintenance, 6},
         {"older-node", run_beside_older_node, 8},
         {"reloads", run_reloads, 8},
+        {"secrets", run_secrets, 4},
         {"release-rollback", run_release_story<ReleaseStory::RollsBack>, 6},
         {"release-two-bad", run_release_story<ReleaseStory::TwoBadInARow>, 6},
         {"release-lost-node", run_release_story<ReleaseStory::LosesANode>, 6},

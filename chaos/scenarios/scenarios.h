@@ -55,6 +55,7 @@ enum class ScheduleStory : std::uint8_t {
 [[nodiscard]] std::optional<Violation> run_maintenance(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_beside_older_node(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_reloads(const ScenarioOptions& options);
+[[nodiscard]] std::optional<Violation> run_secrets(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_release(ReleaseStory story,
                                                    const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_schedules(ScheduleStory story,

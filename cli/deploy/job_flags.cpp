@@ -164,6 +164,42 @@ Taken taken(form::Plain /*as it is*/, const std::vector<job::File>& /*field*/) {
     return {config_files, true};
 }
 
+// "db-password", or Docker's "source=db-password,target=password,uid=70,mode=0400".
+Result<Json> secret_mount(const std::string& word) {
+    Json out = Json::object();
+    for (const auto part : split(word, ',')) {
+        const auto equals = part.find('=');
+        const bool is_bare = equals == std::string_view::npos;
+        std::string key{is_bare ? std::string_view{"source"} : part.substr(0, equals)};
+        const std::string value{is_bare ? part : part.substr(equals + 1)};
+        if (key == "src") key = "source";
+        const bool is_id = key == "uid" || key == "gid";
+        if (out.contains(key) || !(is_id || key == "source" || key == "target" || key == "mode")) {
+            return fail(
+                Errc::Malformed,
+                "'" + word + "' is not NAME or source=NAME,target=PATH,uid=N,gid=N,mode=0400");
+        }
+        auto item = is_id ? whole_number(value) : Result<Json>{Json(value)};
+        if (!item) return item;
+        out[key] = std::move(*item);
+    }
+    out["target"] = job::secret_target(text_at(out, out.contains("target") ? "target" : "source"));
+    return out;
+}
+
+Taken taken(form::Plain /*as it is*/, const std::vector<job::SecretMount>& /*field*/) {
+    return {[](const Texts& words) -> Result<Json> {
+                Json out = Json::array();
+                for (const auto& word : words) {
+                    auto mount = secret_mount(word);
+                    if (!mount) return mount;
+                    out.push_back(std::move(*mount));
+                }
+                return out;
+            },
+            true};
+}
+
 Taken taken(form::ProgramWords /*one program, or none*/, const Texts& /*field*/) {
     return one([](const std::string& word) -> Result<Json> {
         return word.empty() ? Json("") : Json::array({word});

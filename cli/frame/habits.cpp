@@ -52,7 +52,6 @@ constexpr std::array kHabits = {
     Habit{"rollout", {}, "shoal history web, shoal rollback web, shoal restart web"},
     Habit{"save", "save an image with the tool that built it", "docker save -o web.tar web:1"},
     Habit{"search", kImagesCome, "shoal image ls"},
-    Habit{"secret", "secrets are defined under 'secrets:' in a Compose file", "shoal up FILE"},
     Habit{"services", {}, kJobs},
     Habit{"stack", {}, "shoal up FILE, shoal down FILE"},
     Habit{"swarm", {}, "shoal init, shoal join, shoal status"},

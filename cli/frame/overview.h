@@ -26,7 +26,7 @@ Monitor
   status, events, notify           show the status and events; send alerts
 Images and data
   pull, image, login, logout       manage images and registry credentials
-  volume, kv                       manage volumes and the key-value store
+  volume, secret, kv               manage volumes, secrets and key-value pairs
 Cluster
   init, token, join, leave, reset  create, join or leave a cluster
   node, rebalance, doctor, agent   manage nodes; check this host; run the agent

@@ -29,7 +29,8 @@ namespace shoal::agent {
 
 struct Config {
     membership::Config membership{};
-    store::Config store{.history_of = std::string{kKvPrefix}};
+    store::Config store{.history_of = std::string{kKvPrefix},
+                        .latest_only_of = std::string{placement::kSecretPrefix}};
     placement::Config placement{};
     FileKeeperConfig files{};
 };

@@ -6,6 +6,7 @@
 #include "node/agent/image_weight.h"
 #include "node/agent/node_settings.h"
 #include "node/agent/release_records.h"
+#include "node/agent/secret_content.h"
 #include "node/agent/tokens.h"
 #include "node/base/hash.h"
 #include "node/base/mutant.h"
@@ -85,6 +86,15 @@ std::optional<placement::Input> alert_input_of(const store::EntryChanged& change
     if (!node) return std::nullopt;
     const bool drained = read_settings(store, *node).mode.value == placement::NodeMode::Drained;
     return placement::Input{placement::DrainChanged{*node, drained}};
+}
+
+// Tells placement who may read a secret. Its value stays in the store.
+void queue_secret(auto& errands, const std::string& key, const store::Store& store) {
+    if (!key.starts_with(placement::kSecretPrefix)) return;
+    placement::SecretChanged input{.name = key.substr(placement::kSecretPrefix.size())};
+    if (const auto record = find_secret(store, input.name))
+        input.scope = placement::scope_of(*record);
+    errands.push_back(placement::Input{std::move(input)});
 }
 
 store::Publish publication_of(const placement::PublishNote& effect) {
@@ -351,6 +361,7 @@ void Agent::weigh_image(ByteView record) {
 
 void Agent::tell_placement(const store::EntryChanged& changed) {
     if (auto input = alert_input_of(changed, store_)) errands_.push_back(std::move(*input));
+    queue_secret(errands_, changed.key, store_);
     if (std::string_view{changed.key}.starts_with(kImagePrefix) && !changed.winner.tombstone) {
         weigh_image(changed.winner.body.view());
     }

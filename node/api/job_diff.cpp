@@ -51,7 +51,7 @@ Visibility visibility_of(std::string_view field, const json& before, const json&
     constexpr auto kPrivate = std::to_array<std::string_view>({"environment", "labels", "files"});
     constexpr auto kPublic = std::to_array<std::string_view>(
         {"ports", "expose", "aliases", "networks", "constraints", "spread", "mounts", "after",
-         "process", "schedule", "update", "rollback"});
+         "process", "schedule", "update", "rollback", "secrets"});
     if (std::ranges::find(kPrivate, field) != kPrivate.end()) return Visibility::OnRequest;
     if (std::ranges::find(kPublic, field) != kPublic.end()) return Visibility::Always;
     return before.is_structured() || after.is_structured() ? Visibility::OnRequest

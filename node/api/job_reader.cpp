@@ -369,6 +369,9 @@ Result<job::Spec> parse_job(const json& job) {
     for (const char* member : {"name", "image"}) {
         if (!job.contains(member)) return fail(Errc::Malformed, std::string{member} + ": missing");
     }
+    for (job::SecretMount& secret : spec.container.secrets) {
+        if (secret.target.empty()) secret.target = job::secret_target(secret.source);
+    }
     if (job::is_batch(spec) && !job.contains("restart")) spec.restart = job::RestartPolicy::Never;
     if (const auto good = job::validate_submitted(spec); !good) return fail(good.error());
     return spec;

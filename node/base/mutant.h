@@ -124,6 +124,11 @@ enum class Mutant : std::uint8_t {
     KeepRejectedFiles,  // files that fail the check of a reload stay in the container
     ForgetReload,       // an agent that restarts leaves the files of an interrupted reload
     RestartReloads,     // a restart reloads replicas instead of replacing them
+    // secrets
+    BidWithoutSecret,    // a node bids for a job whose secret it cannot read
+    SecretOfAnyProject,  // a job mounts the secret of another project
+    KeepReplacedSecret,  // the previous value of a secret stays in the shared map
+    MissSecret,          // a job without a place is not asked for again when its secret is stored
     // alerts
     EveryRankTells,       // every node sends every alert
     DrainedNodeAlerts,    // the absence of a drained node raises an alert

@@ -2,6 +2,7 @@
 
 #include "node/api/quantities.h"
 #include "node/base/ascii.h"
+#include "node/compose/first_release.h"
 
 #include <limits>
 #include <optional>
@@ -18,15 +19,22 @@ constexpr const char* kFileSizeAdvice =
     "; the limit is 1 MiB (1048576 bytes), so mount a larger file under 'volumes', as "
     "./FILE:/TARGET:ro";
 
+bool is_external_file(const Value& source) {
+    const Value& external = at(source, "external");
+    if (!external.is_scalar()) return !external.members.empty() || !external.items.empty();
+    return is_said(external) && !is_empty_text(external) && !external.is_truth(false);
+}
+
 // The files of one group, "configs" or "secrets".
 class Group {
 public:
     Group(const Value& declared, bool secret, const Variables& variables, const FileReader& read,
-          Problems& problems)
+          const std::vector<Path>& ignored, Problems& problems)
         : declared_(declared),
           secret_(secret),
           variables_(variables),
           read_(read),
+          ignored_(ignored),
           problems_(problems) {}
 
     std::vector<File> files(const Value& wanted, std::string_view key) {
@@ -43,6 +51,9 @@ public:
         }
         return out;
     }
+
+    // The external ones among the items that files() has read.
+    [[nodiscard]] const std::vector<job::SecretMount>& external() const { return external_; }
 
 private:
     std::optional<File> short_form(const Value& item) {
@@ -84,6 +95,11 @@ private:
     std::optional<File> filled(File file, const std::string& name, const Value& named) {
         const auto* source = declared_.find(name);
         if (source == nullptr) return std::nullopt;  // Told by whoever looks at references.
+        if (is_external_file(*source) &&
+            !left_out_on_request({word(), name, "external"}, {}, ignored_)) {
+            add_external(file, *source, name);
+            return std::nullopt;
+        }
         auto content = content_of(*source, name);
         if (!content) return std::nullopt;
         if (content->size() > job::kFileBytesMax) {
@@ -94,6 +110,27 @@ private:
         }
         file.content = to_blob(*content);
         return file;
+    }
+
+    void add_external(const File& file, const Value& source, const std::string& name) {
+        const auto where = std::string{word()} + "." + name + ": ";
+        const Value& external = at(source, "external");
+        if (external.is_scalar() && !read_truth(external, "external", problems_)) return;
+        for (const char* key : {"file", "environment", "content"}) {
+            if (!is_said(at(source, key))) continue;
+            problems_.add(at(source, key).mark, where + "'external' and '" + key +
+                                                    "' are mutually exclusive; remove one of them");
+            return;
+        }
+        std::string stored_as = name;
+        for (const Value* holder : {&external, &source}) {  // `external: {name}` is the old syntax.
+            if (!at(*holder, "name").text.empty()) stored_as = at(*holder, "name").text;
+        }
+        if (const auto why = job::secret_name_error(stored_as); !why.empty()) {
+            problems_.add(external.mark, where + why);
+            return;
+        }
+        external_.push_back({stored_as, file.target, file.uid, file.gid, file.mode});
     }
 
     std::optional<std::string> content_of(const Value& source, const std::string& name) {
@@ -146,7 +183,9 @@ private:
     bool secret_;
     const Variables& variables_;
     const FileReader& read_;
+    const std::vector<Path>& ignored_;
     Problems& problems_;
+    std::vector<job::SecretMount> external_{};
 };
 
 }  // namespace
@@ -172,17 +211,36 @@ std::optional<std::uint32_t> read_mode(const Value& value, Problems& problems) {
     return std::nullopt;
 }
 
-std::vector<File> read_files(const Value& service, const Value& root, const Variables& variables,
-                             const FileReader& read, Problems& problems) {
-    std::vector<File> out;
+ServiceFiles read_files(const Value& service, const Value& root, const Variables& variables,
+                        const FileReader& read, const std::vector<Path>& ignored,
+                        Problems& problems) {
+    ServiceFiles out;
     for (const bool secret : {false, true}) {
         const char* key = secret ? "secrets" : "configs";
-        Group group{at(root, key), secret, variables, read, problems};
+        Group group{at(root, key), secret, variables, read, ignored, problems};
         auto files = group.files(at(service, key), key);
-        out.insert(out.end(), std::make_move_iterator(files.begin()),
-                   std::make_move_iterator(files.end()));
+        out.files.insert(out.files.end(), std::make_move_iterator(files.begin()),
+                         std::make_move_iterator(files.end()));
+        out.external.insert(out.external.end(), group.external().begin(), group.external().end());
     }
     return out;
+}
+
+void judge_external_files(const Value& root, const std::vector<Path>& ignored,
+                          std::vector<Finding>& findings) {
+    for (const char* key : {"configs", "secrets"}) {
+        for (const auto& declared : at(root, key).members) {
+            if (!is_external_file(declared.value)) continue;
+            const Mark mark = at(declared.value, "external").mark;
+            if (auto left_out =
+                    left_out_as_before({key, declared.key, "external"}, mark, ignored)) {
+                findings.push_back(std::move(*left_out));
+                continue;
+            }
+            const Path name{key, declared.key, "name"};
+            std::erase_if(findings, [&](const Finding& finding) { return finding.path == name; });
+        }
+    }
 }
 
 }  // namespace shoal::compose

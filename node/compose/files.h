@@ -2,9 +2,11 @@
 #pragma once
 
 #include "node/base/result.h"
+#include "node/compose/findings.h"
 #include "node/compose/interpolate.h"
 #include "node/compose/reading.h"
 #include "node/job/files.h"
+#include "node/job/secrets.h"
 
 #include <cstdint>
 #include <optional>
@@ -19,9 +21,20 @@ namespace shoal::compose {
 // 0444, 0o444, "444" or 292.
 [[nodiscard]] std::optional<std::uint32_t> read_mode(const Value& value, Problems& problems);
 
+struct ServiceFiles {
+    std::vector<job::File> files{};
+    std::vector<job::SecretMount> external{};
+};
+
 // The files of a service: its `configs`, then its `secrets`. `root`: the whole Compose file.
-[[nodiscard]] std::vector<job::File> read_files(const Value& service, const Value& root,
-                                                const Variables& variables, const FileReader& read,
-                                                Problems& problems);
+// `ignored`: see left_out_on_request().
+[[nodiscard]] ServiceFiles read_files(const Value& service, const Value& root,
+                                      const Variables& variables, const FileReader& read,
+                                      const std::vector<Path>& ignored, Problems& problems);
+
+// Reports each `external` that is left out on request. The `name` of any other external secret or
+// config takes effect, so its finding is removed.
+void judge_external_files(const Value& root, const std::vector<Path>& ignored,
+                          std::vector<Finding>& findings);
 
 }  // namespace shoal::compose

@@ -24,8 +24,7 @@ inline constexpr std::string_view kBackoff =
 inline constexpr std::string_view kIpv4Only = "containers have IPv4 addresses only";
 inline constexpr std::string_view kLogFiles = "logs are kept in files on the node";
 inline constexpr std::string_view kMissingFolder = "a missing source is created as a directory";
-inline constexpr std::string_view kNoStore =
-    "the cluster does not store secrets or configs by name; write 'file: ./NAME' instead";
+inline constexpr std::string_view kExternalOnly = "supported only with 'external: true'";
 
 // clang-format off
 inline constexpr auto kKeyRules = std::to_array<KeyRule>({
@@ -67,21 +66,21 @@ inline constexpr auto kKeyRules = std::to_array<KeyRule>({
     {"volumes.*.labels.**", Treatment::Harmless, "informational only"},
     {"secrets", Treatment::Honoured},
     {"secrets.*", Treatment::Honoured},
-    {"secrets.*.name", Treatment::Harmless, kHandedOver},
+    {"secrets.*.name", Treatment::Harmless, kExternalOnly},
     {"secrets.*.file", Treatment::Honoured},
     {"secrets.*.environment", Treatment::Honoured},
-    {"secrets.*.external.**", Treatment::NotYet, kNoStore, "false"},
+    {"secrets.*.external.**", Treatment::Honoured},
     {"secrets.*.labels.**", Treatment::Harmless, "informational only"},
     {"secrets.*.driver", Treatment::Refused, kHandedOver},
     {"secrets.*.driver_opts.**", Treatment::Refused, kHandedOver},
     {"secrets.*.template_driver", Treatment::NotYet, kHandedOver},
     {"configs", Treatment::Honoured},
     {"configs.*", Treatment::Honoured},
-    {"configs.*.name", Treatment::Harmless, kHandedOver},
+    {"configs.*.name", Treatment::Harmless, kExternalOnly},
     {"configs.*.file", Treatment::Honoured},
     {"configs.*.environment", Treatment::Honoured},
     {"configs.*.content", Treatment::Honoured},
-    {"configs.*.external.**", Treatment::NotYet, kNoStore, "false"},
+    {"configs.*.external.**", Treatment::Honoured},
     {"configs.*.labels.**", Treatment::Harmless, "informational only"},
     {"configs.*.template_driver", Treatment::NotYet, kHandedOver},
 

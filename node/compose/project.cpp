@@ -2,6 +2,7 @@
 
 #include "node/base/ascii.h"
 #include "node/compose/batch.h"
+#include "node/compose/files.h"
 #include "node/compose/first_release.h"
 #include "node/compose/hook_jobs.h"
 #include "node/compose/model.h"
@@ -57,6 +58,7 @@ public:
         if (!read_root() || !resolve_name()) return failed();
         const auto unhonoured = find_unhonoured(out_.root, problems_);
         out_.findings.insert(out_.findings.end(), unhonoured.begin(), unhonoured.end());
+        judge_external_files(out_.root, source_.ignored, out_.findings);
         job_entries_ = move_jobs_to_services(out_.root, problems_);
         read_services();
         check_batches(out_, problems_);

@@ -207,6 +207,14 @@ void each_member(Is<File> auto& file, auto&& see) {
     see(Member{"secret", "treat the file as a secret, whose content is never shown"}, form::Plain{}, file.secret);
 }
 
+void each_member(Is<SecretMount> auto& secret, auto&& see) {
+    see(Member{"source", "name of a secret that 'shoal secret put' has stored"}, form::Plain{}, secret.source);
+    see(Member{"target", "the path in the container; default: /run/secrets/SOURCE"}, form::Plain{}, secret.target);
+    see(Member{"uid", "user ID of the file's owner"}, form::Plain{}, secret.uid);
+    see(Member{"gid", "group ID of the file"}, form::Plain{}, secret.gid);
+    see(Member{"mode", "permissions, such as \"0444\""}, form::Octal{}, secret.mode);
+}
+
 void each_member(Is<Spec> auto& spec, auto&& see) {
     constexpr form::Plain kPlain;
     auto& container = spec.container;
@@ -248,6 +256,7 @@ void each_member(Is<Spec> auto& spec, auto&& see) {
     see(Member{"spread", "spread replicas over the values of node.zone, node.name or node.labels.KEY", "--spread", "ATTRIBUTE"}, kPlain, spec.spread);
     see(Member{"mounts", "mount a volume, which outlives the container, or a directory of the node", "-v,--volume", "[SOURCE:]TARGET[:ro]"}, kPlain, container.mounts);
     see(Member{"files", "configs and secrets to mount as files", "--config", "FILE:TARGET"}, kPlain, container.files);
+    see(Member{"secrets", "mount a stored secret: NAME for /run/secrets/NAME, or source=NAME,target=PATH,uid=N,gid=N,mode=0400", "--secret", "SECRET", 4}, kPlain, container.secrets);
     see(Member{"on_change", "how containers reload changed files, see below; default: they are replaced"}, form::Sparse{}, spec.on_change);
     see(Member{"on_volume_node_loss", "what to do while the node that holds a volume is unavailable: wait, or recreate the volume empty", "--on-volume-node-loss", "POLICY"}, form::words<OnVolumeLoss>({{"wait", OnVolumeLoss::Wait}, {"recreate", OnVolumeLoss::Recreate}}), spec.on_volume_loss);
     see(Member{"health", "health check of the replicas; default: the image's"}, form::Sparse{}, container.health);

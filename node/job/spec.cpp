@@ -52,7 +52,7 @@ std::size_t text_of(const Spec& spec) {
         out += word.size();
     }
     return out + text_of(container.process) + text_size(container.mounts) +
-           text_size(container.files) + unknown_bytes(spec);
+           text_size(container.files) + text_size(container.secrets) + unknown_bytes(spec);
 }
 
 bool is_attribute(const std::string& name) {
@@ -142,6 +142,22 @@ bool is_name(const std::string& name) {
     return name.front() != '/' && name.back() != '/' && name.find("//") == std::string::npos;
 }
 
+Result<void> validate_constraints(const std::vector<Constraint>& constraints) {
+    if (constraints.size() > kConstraintsMax)
+        return fail(Errc::TooLarge, "constraints: more than 64 entries");
+    for (const auto& constraint : constraints) {
+        const auto& name = constraint.attribute;
+        if (name.size() + constraint.value.size() > kConstraintBytesMax) {
+            return fail(Errc::TooLarge, "constraints: a constraint is longer than 512 characters");
+        }
+        if (name != "node.name" && name != "node.zone" && !name.starts_with("node.labels.")) {
+            return fail(Errc::Malformed, "constraints: '" + name +
+                                             "' is not node.name, node.zone or node.labels.KEY");
+        }
+    }
+    return {};
+}
+
 Result<void> validate(const Spec& spec) {
     if (!is_name(spec.name)) {
         return fail(Errc::Malformed, "name '" + spec.name.substr(0, 64) +
@@ -195,20 +211,14 @@ Result<void> validate(const Spec& spec) {
     if (auto fault = fault_of(container.files); !fault.empty()) {
         return fail(Errc::Malformed, std::move(fault));
     }
+    if (auto fault = fault_of(container.secrets, container.files); !fault.empty()) {
+        return fail(Errc::Malformed, std::move(fault));
+    }
     if (text_of(spec) > kSpecTextMax) {
         return fail(Errc::TooLarge, "more than 64 KiB of text in one job");
     }
     if (auto good = validate_resources(container); !good) return good;
-    for (const auto& constraint : spec.constraints) {
-        const auto& name = constraint.attribute;
-        if (name.size() + constraint.value.size() > kConstraintBytesMax) {
-            return fail(Errc::TooLarge, "constraints: a constraint is longer than 512 characters");
-        }
-        if (name != "node.name" && name != "node.zone" && !name.starts_with("node.labels.")) {
-            return fail(Errc::Malformed, "constraints: '" + name +
-                                             "' is not node.name, node.zone or node.labels.KEY");
-        }
-    }
+    if (auto good = validate_constraints(spec.constraints); !good) return good;
     if (auto good = validate(container.health); !good) return good;
     if (auto good = validate_batch(spec); !good) return good;
     if (auto good = validate_release(spec); !good) return good;

@@ -18,6 +18,7 @@
 #include "node/job/process.h"
 #include "node/job/release.h"
 #include "node/job/run.h"
+#include "node/job/secrets.h"
 
 #include <compare>
 #include <cstdint>
@@ -123,6 +124,7 @@ struct Template {
     bool templates = false;   // the node fills in those of Swarm (node/job/templates.h)
     std::vector<ExecHook> post_start{};
     std::vector<ExecHook> pre_stop{};
+    std::vector<SecretMount> secrets{};
     Rest rest{};
     friend bool operator==(const Template&, const Template&) = default;
 
@@ -132,7 +134,7 @@ struct Template {
 auto fields(Is<Template> auto& v) {
     return std::tie(v.image, v.entrypoint, v.command, v.environment, v.labels, v.need, v.ports,
                     v.stop_grace_ms, v.init, v.process, v.mounts, v.files, v.health, v.publish,
-                    v.reservation, v.templates, v.post_start, v.pre_stop, v.rest);
+                    v.reservation, v.templates, v.post_start, v.pre_stop, v.secrets, v.rest);
 }
 
 enum class RestartPolicy : std::uint8_t { Always = 0, OnFailure = 1, Never = 2 };
@@ -246,6 +248,7 @@ inline constexpr Resources kNeedMax{10'000'000,
 
 // Says what is wrong with a spec and what would be right; nothing if it is fine.
 [[nodiscard]] Result<void> validate(const Spec& spec);
+[[nodiscard]] Result<void> validate_constraints(const std::vector<Constraint>& constraints);
 
 [[nodiscard]] std::uint64_t template_hash(const Template& container);
 

@@ -79,6 +79,7 @@ TEST(JobJson, ComesBackAsItWent) {
                    {"type": "tmpfs", "target": "/t", "read_only": false, "size": 1024, "mode": "0700"}],
         "files": [{"target": "/k", "uid": 1, "gid": 2, "mode": "0400", "secret": true,
                    "content_base64": "AP8="}],
+        "secrets": [{"source": "db", "target": "/db", "uid": 3, "gid": 4, "mode": "0440"}],
         "on_change": {"signal": "SIGHUP", "check": ["CMD", "nginx", "-t"]},
         "on_volume_node_loss": "recreate",
         "post_start": [{"command": ["warm", "up"], "user": "root", "working_dir": "/srv",
@@ -195,6 +196,10 @@ TEST(JobJson, SaysWhatIsWrongAndWhere) {
         {"files", R"([{"target": "/a"}])", "files[0].content: expected the content of the file"},
         {"files", R"([{"target": "/a", "content_base64": "?"}])",
          "files[0].content_base64: expected base64"},
+        {"secrets", R"([{"source": "shoal/acme"}])", "secrets: 'shoal/acme' is reserved"},
+        {"secrets", R"([{"target": "/a"}])", "secrets: '' is not a valid name of a secret"},
+        {"secrets", R"([{"source": "a", "target": "../a"}])", "must be an absolute file path"},
+        {"secrets", R"([{"source": "a"}, {"source": "a"}])", "'/run/secrets/a': is listed twice"},
         {"health", R"({"test": ["curl"]})", "health.test: expected [\"NONE\"]"},
         {"health", R"({"test": []})", "health.test: expected [\"NONE\"]"},
         {"after", R"([{"job": "db", "condition": "tired"}])",
@@ -236,7 +241,7 @@ TEST(Manual, HasTheMembersOfAJob) {
           table_of<job::File>(), table_of<job::OnChange>(), table_of<job::HealthCheck>(),
           table_of<job::After>(), table_of<job::ExecHook>(), table_of<job::ReleaseHooks>(),
           table_of<job::Schedule>(), table_of<job::BatchOptions>(), table_of<job::UpdatePolicy>(),
-          table_of<job::RollbackPolicy>(), table_of<job::Hold>()}) {
+          table_of<job::RollbackPolicy>(), table_of<job::Hold>(), table_of<job::SecretMount>()}) {
         EXPECT_THAT(manual, HasSubstr(table)) << "docs/reference/api.md lacks this table:\n"
                                               << table;
     }

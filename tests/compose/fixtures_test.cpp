@@ -38,7 +38,7 @@ Json without_newer_defaults(Json spec) {
     const auto defaults =
         Json::parse(R"({"ttl_ms": 0, "schedule": [], "manual": "allowed", "batch": {},
                         "post_start": [], "pre_stop": [], "hooks": {}, "on_change": {},
-                        "update": {}, "rollback": {}, "hold": {}})");
+                        "update": {}, "rollback": {}, "hold": {}, "secrets": []})");
     for (const auto& field : defaults.items()) {
         if (spec.at(field.key()) == field.value()) spec.erase(field.key());
     }

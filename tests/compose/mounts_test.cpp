@@ -377,5 +377,37 @@ TEST(VolumeLoss, IsSaidUnderShoalsOwnKey) {
                 HasSubstr("one of wait, recreate"));
 }
 
+constexpr const char* kExternalFiles =
+    "services:\n"
+    "  web: {image: web, configs: [site], secrets: [{source: key, uid: '7', mode: 0400}, old]}\n"
+    "configs: {site: {external: true}}\n"
+    "secrets: {key: {external: true, name: prod.key}, old: {external: {name: older}}}\n";
+
+TEST(ExternalFiles, NameStoredSecrets) {
+    const auto project = loaded(kExternalFiles);
+    const std::vector<job::SecretMount> expected{{"site", "/site"},
+                                                 {"prod.key", "/run/secrets/key", 7, 0, 0400},
+                                                 {"older", "/run/secrets/old"}};
+    EXPECT_TRUE(project.services.at(0).job.container.secrets == expected);
+    EXPECT_THAT(project.services.at(0).job.container.files, IsEmpty());
+    EXPECT_THAT(project.findings, IsEmpty());
+}
+
+TEST(ExternalFiles, AreStillLeftOutOnRequest) {
+    auto source = source_of(kExternalFiles);
+    source.ignored.push_back(parse_path("secrets.*.external").value());
+    const auto project = loaded(source);
+    EXPECT_THAT(project.services.at(0).job.container.secrets, SizeIs(1));
+    EXPECT_THAT(project.findings, SizeIs(3)) << "both keys 'external', and 'name'";
+}
+
+TEST(ExternalFiles, HaveNoContentAndNoReservedName) {
+    const auto errors = [](const std::string& keys) {
+        return complaints(with("    secrets: [key]\n", "secrets: {key: {" + keys + "}}\n"));
+    };
+    EXPECT_THAT(errors("external: true, file: ./key"), HasSubstr("mutually exclusive"));
+    EXPECT_THAT(errors("external: true, name: shoal/acme"), HasSubstr("is reserved"));
+}
+
 }  // namespace
 }  // namespace shoal::compose

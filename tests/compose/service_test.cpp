@@ -375,7 +375,8 @@ TEST(Job, HasEveryMemberInTheFormOfTheApi) {
             R"("ttl_ms":0,"schedule":[],"manual":"allowed","batch":{},)"
             R"("on_partition":"replace",)"
             R"("reconcile":"oldest","stop_grace_ms":10000,"init":false,"templates":false,"process":{},"spread":[],)"
-            R"("mounts":[],"files":[],"on_change":{},"on_volume_node_loss":"wait","health":{},)"
+            R"("mounts":[],"files":[],"secrets":[],)"
+            R"("on_change":{},"on_volume_node_loss":"wait","health":{},)"
             R"("post_start":[],"pre_stop":[],"hooks":{},"after":[],)"
             R"("update":{},"rollback":{},"hold":{}})"));
 }

@@ -50,6 +50,27 @@ class Configs(OneNode):
         self.assertEqual(self.up(config), first)
         self.assertNotEqual(self.up(config[::-1]), first)
 
+    def test_a_stored_secret_is_read_into_memory_at_each_start(self):
+        def put(value, *flags):
+            ran = self.agent.cli("secret", "put", "db-password", *flags, stdin=value)
+            self.assertEqual(ran.code, 0, ran)
+
+        def inside(line):
+            return self.agent.cli("exec", "db", "sh", "-c", line).out
+
+        put(b"first")
+        ran = self.agent.cli("run", "-d", "--name", "db", "--stop-timeout", "300ms", "--secret",
+                             "db-password,uid=70,mode=0400", "test/busybox:1", "sleep", "1000")
+        self.assertEqual(ran.code, 0, ran)
+        until(lambda: inside("cat /run/secrets/db-password") == "first", "the container has it", self.agent)
+        self.assertEqual(inside("busybox stat -c %u:%a /run/secrets/db-password").strip(), "70:400")
+        self.assertEqual(inside("busybox grep /run/secrets/db-password /proc/mounts").split()[2], "tmpfs")
+        put(b"second", "--constraint", "node.name")
+        self.assertEqual(inside("cat /run/secrets/db-password"), "first")
+        ran = self.agent.cli("restart", "db")
+        self.assertEqual(ran.code, 0, ran)
+        until(lambda: inside("cat /run/secrets/db-password") == "second", "the new one has the new value", self.agent)
+
     def test_a_changed_file_is_checked_and_signalled_in_the_same_container(self):
         os.mkdir(os.path.join(self.root, "site"))
 

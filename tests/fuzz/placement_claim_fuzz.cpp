@@ -3,6 +3,7 @@
 #include "placement/history/record.h"
 #include "placement/ledger.h"
 #include "placement/maintenance/settings.h"
+#include "placement/secrets/secret_record.h"
 #include "tests/fuzz/feed.h"
 
 #include <string>
@@ -37,6 +38,19 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     fuzz::fuzz_decoder<placement::Webhook>(
         data, size, [](const auto& v) { return placement::encode_webhook(v); },
         [](ByteView bytes) { return placement::decode_webhook(bytes); });
+    fuzz::fuzz_decoder<placement::SecretRecord>(
+        data, size, [](const auto& v) { return placement::encode_secret(v); },
+        [](ByteView bytes) {
+            auto record = placement::decode_secret(bytes);
+            if (record && placement::is_well_formed(*record)) {
+                const auto scope = placement::scope_of(*record);
+                SHOAL_CHECK(scope.nodes.empty() == record->constraints.empty());
+                for (const auto& box : record->boxes) {
+                    SHOAL_CHECK(scope.allows_node(box.node));
+                }
+            }
+            return record;
+        });
     fuzz::fuzz_decoder<job::Spec>(
         data, size, [](const auto& v) { return job::encode(v); },
         [](ByteView bytes) {

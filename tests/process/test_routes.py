@@ -129,6 +129,7 @@ class Routes(RouteTest):
         self.history(a)
         self.values(a)
         self.webhooks(a)
+        self.secrets(a)
         self.services(a)
         self.images()
         self.maintenance(a, b, c)
@@ -269,6 +270,11 @@ class Routes(RouteTest):
         self.assertFalse(self.ask(a, "POST /v1/notify/{name}/test", "ops", body={})["delivered"])
         self.settles(a, "GET /v1/notify", lambda webhooks: "failure" in webhooks[0])
         self.ask(a, "DELETE /v1/notify/{name}", "ops")
+
+    def secrets(self, a):
+        self.ask(a, "PUT /v1/secrets/{name}", "key", "?project=shop", {"value": "x", "constraints": ["node.name == a"]})
+        self.assertEqual(self.ask(a, "GET /v1/secrets", query="?project=shop")[0]["nodes"], ["a"])
+        self.ask(a, "DELETE /v1/secrets/{name}", "key", "?project=shop")
 
     def services(self, a):
         check = {"kind": "ttl", "every_ms": 60_000}

@@ -132,7 +132,11 @@ void Containers::start(const agent::StartContainer& what) {
     }
     whole.container.environment.insert(world_.environment.begin(), world_.environment.end());
     whole.container.environment.merge(catalog::variables_for(cluster_->view(), what.id.slot.job));
-    const auto loaded = agent::load_files(whole.container.files, cluster_->store(), *world_.signer);
+    auto loaded = agent::load_files(whole.container.files, cluster_->store(), *world_.signer);
+    if (loaded) {
+        loaded =
+            agent::load_secrets(whole, cluster_->store(), cluster_->self(), world_.decrypt_secret);
+    }
     if (!loaded) {
         awaiting_files_.insert_or_assign(what.id, what);
         return world_.feed(agent::RuntimeReported{{.id = what.id,

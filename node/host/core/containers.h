@@ -2,6 +2,7 @@
 // of it. If there is no runtime yet, it says why and tries again.
 #pragma once
 
+#include "node/agent/secret_content.h"
 #include "node/host/core/device_watch.h"
 #include "node/host/core/service_watch.h"
 #include "node/host/runtime/runtime.h"
@@ -33,6 +34,7 @@ public:
         std::shared_ptr<Disks> disks{};
         std::map<std::string, std::string> environment{};  // of containers that do not set it
         std::string node_name{};
+        agent::DecryptSecret decrypt_secret{};
     };
 
     Containers(asio::io_context& loop, World world);
@@ -54,7 +56,7 @@ public:
     // `key` is that of the fact that has changed, if one has.
     void services_changed(const std::string& key = {});
 
-    // A piece of a stored file has changed: containers that waited for it may start.
+    // A secret or a piece of a stored file has changed: containers that waited for it may start.
     void files_changed();
 
     // Null: there is none, or not yet.

@@ -7,6 +7,7 @@
 #include "node/host/core/member_images.h"
 #include "node/host/core/peers.h"
 #include "node/host/core/space_watch.h"
+#include "node/host/identity/limited_secret.h"
 #include "node/host/sys/secret.h"
 
 #include <asio/post.hpp>
@@ -124,6 +125,9 @@ void Member::make_parts(const Secret& key, std::uint64_t boot) {
                             .disks = birth_.disks,
                             .environment = birth_.environment,
                             .node_name = birth_.facts.name};
+    world.decrypt_secret = [this](const std::string& name, const placement::SecretRecord& record) {
+        return decrypt_secret(signer_, name, record);
+    };
     if (birth_.make_runtime) {
         world.make_runtime = [this](Runtime::Report report) {
             return birth_.make_runtime(
@@ -238,6 +242,7 @@ void Member::carry(const agent::FactChanged& effect) {
 void Member::carry(const agent::EntryChanged& effect) {
     // The key of a piece holds the digest of a file, which may be a secret, so no watcher sees it.
     if (effect.key.starts_with(job::kPiecePrefix)) return containers_->files_changed();
+    if (effect.key.starts_with(placement::kSecretPrefix)) containers_->files_changed();
     if (job::is_key(effect.key)) containers_->services_changed();
     events_.changed(effect.key);
     reporter_.report(cluster(), effect);

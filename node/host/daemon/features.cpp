@@ -10,6 +10,7 @@
 #include "node/host/features/jobs/feature.h"
 #include "node/host/features/nodes/feature.h"
 #include "node/host/features/replicas/feature.h"
+#include "node/host/features/secrets/feature.h"
 #include "node/host/features/services/feature.h"
 #include "node/host/features/values/feature.h"
 #include "node/host/features/volumes/feature.h"
@@ -26,6 +27,7 @@ std::unique_ptr<Features> make_features(asio::io_context& loop, Node& node) {
     all.push_back(std::make_unique<ServicesFeature>(loop, node));
     all.push_back(std::make_unique<ImagesFeature>(loop));
     all.push_back(std::make_unique<AlertsFeature>(loop, node));
+    all.push_back(std::make_unique<SecretsFeature>());
     all.push_back(std::make_unique<ValuesFeature>());
     all.push_back(std::make_unique<VolumesFeature>());
     for (const Face* face : all_faces()) {

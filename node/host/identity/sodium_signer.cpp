@@ -42,6 +42,21 @@ Digest SodiumSigner::digest(ByteView message) const {
     return out;
 }
 
+Secret SodiumSigner::open_sealed_box(ByteView box) const {
+    if (box.size() <= crypto_box_SEALBYTES) return {};
+    std::array<std::uint8_t, crypto_box_PUBLICKEYBYTES> box_public{};
+    Secret box_secret{std::size_t{crypto_box_SECRETKEYBYTES}};
+    Secret out{box.size() - crypto_box_SEALBYTES};
+    const bool opened =
+        crypto_sign_ed25519_pk_to_curve25519(box_public.data(), public_key_.bytes.data()) == 0 &&
+        crypto_sign_ed25519_sk_to_curve25519(box_secret.writable().data(), secret_key_.data()) ==
+            0 &&
+        crypto_box_seal_open(out.writable().data(), box.data(), box.size(), box_public.data(),
+                             box_secret.data()) == 0;
+    if (!opened) return {};
+    return out;
+}
+
 TunnelKeys SodiumSigner::tunnel_keys() const {
     using Key = std::array<std::uint8_t, crypto_scalarmult_BYTES>;
     const auto in_base64 = [](const Key& key) {

@@ -32,6 +32,9 @@ public:
 
     [[nodiscard]] NodeId id() const { return id_of(public_key_); }
 
+    // Opens what crypto_box_seal() has encrypted for this node's key. Empty if that fails.
+    [[nodiscard]] Secret open_sealed_box(ByteView box) const;
+
     // Derived from the node's key, which cannot be found from them.
     [[nodiscard]] TunnelKeys tunnel_keys() const;
 

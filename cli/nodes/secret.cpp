@@ -1,0 +1,159 @@
+// `shoal secret put`, `ls` and `rm`: the secrets that jobs mount by name.
+#include "cli/frame/commands.h"
+#include "cli/frame/write.h"
+#include "cli/nodes/drain.h"
+#include "cli/text/files.h"
+#include "cli/text/human.h"
+#include "cli/text/text.h"
+#include "node/api/content.h"
+#include "node/base/ascii.h"
+#include "node/job/secrets.h"
+
+#include <fmt/format.h>
+
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace shoal::cli {
+namespace {
+
+struct SecretArguments {
+    std::string name{};
+    std::string file = "-";
+    std::string project{};
+    std::vector<std::string> constraints{};
+    bool all_nodes = false;
+};
+
+Request secret_request(const SecretArguments& arguments, std::string wanted, const char* method) {
+    Request out{.wanted = std::move(wanted), .method = method, .path = "/v1/secrets"};
+    if (out.method != "GET") out.path += "/" + url_escaped(arguments.name);
+    if (!arguments.project.empty()) out.query.emplace_back("project", arguments.project);
+    return out;
+}
+
+// The value is never an argument, which other users of this machine could read.
+Outcome<std::string> read_secret_input(Context& context, const std::string& wanted,
+                                       const std::string& file) {
+    Result<std::string> value{std::string{}};
+    if (file != "-") {
+        value = read_file(file, job::kSecretBytesMax);
+    } else if (context.world.in_is_terminal) {
+        context.world.err << "Value: " << std::flush;
+        value = context.world.read_secret();
+        context.world.err << '\n';
+    } else {
+        value = read_all(context.world.in, job::kSecretBytesMax);
+    }
+    if (!value && value.error().code == Errc::TooLarge) {
+        return failed({Exit::Usage, wanted, "a secret can have at most 64 KiB (65536 bytes)", {}});
+    }
+    // The error would repeat FILE, which may be the value by mistake.
+    const char* hint = "shoal secret put NAME < FILE";
+    if (!value) return failed({Exit::Usage, wanted, "the file of the value cannot be read", hint});
+    if (value->empty()) return failed({Exit::Usage, wanted, "the value is empty", hint});
+    return std::move(*value);
+}
+
+Outcome<Exit> run_secret_put(Context& context, const SecretArguments& arguments) {
+    auto request = secret_request(arguments, "store secret '" + arguments.name + "'", "PUT");
+    if (auto why = job::secret_name_error(arguments.name); !why.empty()) {
+        return failed({Exit::Usage, request.wanted, std::move(why), {}});
+    }
+    const auto value = read_secret_input(context, request.wanted, arguments.file);
+    if (!value) return failed(value.error());
+    Json body = Json::object();
+    body["value_base64"] = api::to_base64(*value);
+    if (arguments.all_nodes || !arguments.constraints.empty()) {
+        body["constraints"] = arguments.constraints;
+    }
+    request.body.emplace(std::move(body));
+    const auto answer = write(context, std::move(request));
+    if (!answer) return failed(naming_older_agent(answer.error()));
+    const auto nodes = texts_at(*answer, "nodes");
+    show_written(
+        context, *answer, arguments.name,
+        printable(fmt::format("secret '{}' saved{}{}", arguments.name,
+                              nodes.empty() ? "" : ", readable only by ", join(nodes, ", "))));
+    const auto users = texts_at(*answer, "used_by");
+    if (is_set(*answer, "replaced") && !users.empty()) {
+        // One command for all of them would also run a migration among them again.
+        warn(context,
+             printable(fmt::format("running containers of {} keep the previous value; to replace "
+                                   "them: shoal restart {}",
+                                   join(users, ", "),
+                                   users.size() == 1 ? users.front() : std::string{"JOB"})));
+    }
+    return Exit::Ok;
+}
+
+Outcome<View> secret_list(Context& context, const SecretArguments& arguments) {
+    const auto answer = context.client.call(secret_request(arguments, "list the secrets", "GET"));
+    if (!answer) return failed(naming_older_agent(answer.error()));
+    Table table{{"NAME", "PROJECT", "NODES", "USED-BY", "AGE"}};
+    for (const auto& secret : answer->body) {
+        const auto nodes = texts_at(secret, "nodes");
+        table.row({{text_at(secret, "name")},
+                   {text_at(secret, "project")},
+                   {nodes.empty() ? "all" : join(nodes, ",")},
+                   {join(texts_at(secret, "used_by"), ",")},
+                   {age_of(text_at(secret, "updated"), context.world.wall())}});
+    }
+    return View{answer->body, texts_of(answer->body, "name"), context.printed(table), {}};
+}
+
+Outcome<Exit> run_secret_rm(Context& context, const SecretArguments& arguments) {
+    const auto done = send_write(
+        context, secret_request(arguments, "remove secret '" + arguments.name + "'", "DELETE"),
+        arguments.name, fmt::format("secret '{}' removed", printable(arguments.name)));
+    if (!done) return failed(naming_older_agent(done.error()));
+    return *done;
+}
+
+}  // namespace
+
+void add_secret_commands(Program& program) {
+    auto& group = program.group("secret", "manage the secrets that jobs mount by name");
+    auto arguments = std::make_shared<SecretArguments>();
+    auto put = program.command(
+        group, "put", "store or replace a secret of up to 64 KiB",
+        [arguments](Context& context) { return run_secret_put(context, *arguments); },
+        {.acks = true});
+    put.add_option("NAME", arguments->name, "secret name, such as db-password").required();
+    put.add_option("FILE", arguments->file,
+                   "file that contains the value (default: standard input)");
+    put.add_option("--project", arguments->project,
+                   "allow only the jobs of this project to mount the secret")
+        .type_name("NAME");
+    auto constraint =
+        put.add_option("--constraint", arguments->constraints,
+                       "encrypt the secret for the nodes that match now, such as "
+                       "'node.labels.vault'; repeatable (default: its previous constraints)");
+    constraint.type_name("TEXT").one_value().keep_all();
+    put.add_flag("--all-nodes", arguments->all_nodes, "remove the constraints of the secret")
+        .not_with(constraint);
+
+    program
+        .command(group, "ls", "list the secrets, without their values",
+                 [arguments](Context& context) {
+                     return show(context, [arguments](Context& now) {
+                         return secret_list(now, *arguments);
+                     });
+                 })
+        .add_option("--project", arguments->project, "list only the secrets of this project")
+        .type_name("NAME");
+
+    auto removal = program.command(
+        group, "rm", "remove a secret that no job uses",
+        [arguments](Context& context) { return run_secret_rm(context, *arguments); },
+        {.acks = true});
+    removal.add_option("NAME", arguments->name, "secret name").required();
+    removal
+        .add_option("--project", arguments->project,
+                    "remove the secret only if it belongs to this project")
+        .type_name("NAME");
+}
+
+}  // namespace shoal::cli

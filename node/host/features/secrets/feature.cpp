@@ -1,0 +1,283 @@
+// The routes below /v1/secrets. No response contains a value, its size or a digest of it.
+#include "node/host/features/secrets/feature.h"
+
+#include "node/agent/secret_content.h"
+#include "node/api/content.h"
+#include "node/base/ascii.h"
+#include "node/host/core/node_names.h"
+#include "node/host/identity/limited_secret.h"
+#include "node/host/router/answers.h"
+#include "node/host/router/field_reader.h"
+#include "node/host/router/requests.h"
+#include "node/job/text.h"
+#include "placement/level.h"
+#include "placement/slots.h"
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace shoal::host {
+namespace {
+
+using nlohmann::json;
+using placement::SecretRecord;
+
+std::vector<std::string> secret_constraints(const SecretRecord& record) {
+    std::vector<std::string> out;
+    out.reserve(record.constraints.size());
+    for (const auto& constraint : record.constraints) {
+        out.push_back(job::to_string(constraint));
+    }
+    return out;
+}
+
+// A job of another project that names the secret cannot mount it, and does not count.
+std::vector<std::string> secret_users(const ClusterView& cluster, const std::string& name,
+                                      const SecretRecord& record) {
+    const auto scope = placement::scope_of(record);
+    std::vector<std::string> out;
+    for (const auto& user : cluster.view().secrets.users(name)) {
+        if (scope.allows_job(user)) out.push_back(user);
+    }
+    return out;
+}
+
+json secret_json(const ClusterView& cluster, const std::string& name, const SecretRecord& record) {
+    std::vector<std::string> nodes;
+    nodes.reserve(record.boxes.size());
+    for (const auto& box : record.boxes) {
+        nodes.push_back(display_name(cluster, box.node));
+    }
+    std::sort(nodes.begin(), nodes.end());
+    return {{"name", name},
+            {"project", record.project},
+            {"constraints", secret_constraints(record)},
+            {"nodes", nodes},
+            {"used_by", secret_users(cluster, name, record)}};
+}
+
+// Returns an empty string if the query names no project.
+Result<std::string> secret_project_of(const http::Request& request) {
+    const auto found = request.query.find("project");
+    if (found == request.query.end()) return std::string{};
+    const std::string& project = found->second;
+    if (job::is_name(project) && project.find('/') == std::string::npos) return project;
+    return fail(Errc::Malformed, "project: expected the name of a project, such as shop");
+}
+
+struct SecretWrite {
+    WriteOptions options{};
+    std::string project{};
+};
+
+Result<SecretWrite> secret_write_of(const Call& call) {
+    if (const auto why = job::secret_name_error(call.name); !why.empty()) {
+        return fail(Errc::Malformed, "name: " + why);
+    }
+    const auto options = write_options_of(call.request);
+    if (!options) return fail(options.error());
+    auto project = secret_project_of(call.request);
+    if (!project) return fail(project.error());
+    return SecretWrite{*options, std::move(*project)};
+}
+
+std::string read_secret_value(FieldReader& body) {
+    auto text = body.text("value");
+    const auto coded = body.text("value_base64");
+    if (text.empty() == coded.empty()) {
+        body.refuse("value", "expected exactly one of value and value_base64, and not empty");
+    }
+    if (coded.empty()) return text;
+    auto bytes = api::from_base64(coded);
+    if (!bytes) body.refuse("value_base64", "expected base64");
+    return std::move(bytes).value_or("");
+}
+
+std::vector<job::Constraint> read_secret_constraints(FieldReader& body) {
+    std::vector<job::Constraint> out;
+    for (const auto& text : body.texts("constraints")) {
+        auto constraint = job::parse_constraint(text);
+        if (!constraint || text.size() > job::kConstraintBytesMax) {
+            body.refuse("constraints",
+                        "expected ATTRIBUTE == VALUE, ATTRIBUTE != VALUE or ATTRIBUTE alone, of at "
+                        "most 512 characters, such as node.labels.vault");
+            break;
+        }
+        out.push_back(std::move(*constraint));
+    }
+    return out;
+}
+
+// A secret that is replaced keeps its project, and its constraints unless the body has some: a
+// rotation must not widen who can read it.
+OperationResult<SecretRecord> secret_of_call(const Call& call, const std::string& project,
+                                             const std::optional<SecretRecord>& known) {
+    std::string wrong;
+    FieldReader body{call.body, wrong};
+    SecretRecord out{.project = known ? known->project : project,
+                     .constraints = read_secret_constraints(body),
+                     .value = to_blob(read_secret_value(body))};
+    if (known && body.value("constraints").is_null()) out.constraints = known->constraints;
+    body.refuse_unread();
+    if (!wrong.empty()) return reject(Errc::Malformed, wrong);
+    if (out.value.size() > job::kSecretBytesMax) {
+        return reject(Errc::TooLarge, "value: a secret can have at most 64 KiB (65536 bytes)");
+    }
+    if (const auto good = job::validate_constraints(out.constraints); !good) {
+        return reject(good.error());
+    }
+    if (!project.empty() && project != out.project) {
+        return reject(
+            Errc::Conflict,
+            "secret '" + call.name + "' exists, and does not belong to project " + project,
+            "use another name, or remove the secret first");
+    }
+    return out;
+}
+
+// An older node would store the entry without encryption, and could not run the jobs that use it.
+OperationResult<void> check_new_secret(const Call& call) {
+    const auto& cluster = call.member().cluster();
+    const auto common = placement::common_level(cluster.view(), call.clock().now());
+    if (!common.held_by || common.level >= placement::kSecretLevel) return {};
+    const auto name = display_name(cluster, *common.held_by);
+    return reject(Errc::Conflict,
+                  "node " + name + " runs an older shoal, which does not support secrets",
+                  "upgrade " + name + " first");
+}
+
+// The members that match, present or not, so that a node keeps a secret that is rotated while it
+// reboots.
+std::map<NodeId, PublicKey> secret_readers(const Sight& sight, const SecretRecord& record) {
+    const auto& view = sight.cluster.view();
+    const job::Spec limits{.constraints = record.constraints};
+    std::map<NodeId, PublicKey> out;
+    for (const auto& [node, facts] : view.facts) {
+        const bool can_read = !view.has_left(node) && facts.level >= placement::kSecretLevel;
+        if (!can_read || !placement::is_meant(limits, facts)) continue;
+        const auto* log = sight.cluster.store().log(node);
+        if (node == view.self) {
+            out.emplace(node, sight.signer.public_key());
+        } else if (log != nullptr && sight.signer.id_of(log->head().key) == node) {
+            out.emplace(node, log->head().key);
+        }
+    }
+    return out;
+}
+
+OperationResult<void> limit_secret(const Call& call, SecretRecord& record) {
+    if (record.constraints.empty()) return {};
+    const auto readers = secret_readers(call.member().sight(), record);
+    if (readers.empty()) {
+        return reject(Errc::Conflict,
+                      "no node matches " + shoal::join(secret_constraints(record), " and "),
+                      "shoal node label NODE KEY=VALUE");
+    }
+    if (readers.size() > placement::kSecretNodesMax) {
+        return reject(Errc::TooLarge, "constraints: a secret can be limited to at most 1000 nodes");
+    }
+    if (const auto done = encrypt_secret(call.name, readers, record); !done) {
+        return reject(done.error());
+    }
+    return {};
+}
+
+void write_secret(const Call& call, std::optional<Blob> body, const WriteOptions& options,
+                  WriteCallback done) {
+    call.member().write({.key = agent::secret_key(call.name),
+                         .body = std::move(body),
+                         .submission = options.submission,
+                         .wall = call.clock().wall(),
+                         .acks = options.acks,
+                         .only_if_absent = options.if_absent},
+                        completing(call.member().cluster(), options.submission,
+                                   "secret '" + call.name + "'", std::move(done)));
+}
+
+void list_secrets(const Call& call) {
+    const auto project = secret_project_of(call.request);
+    if (!project) return call.respond(error(project.error()));
+    const auto& cluster = call.member().cluster();
+    json out = json::array();
+    for (const auto& [name, scope] : cluster.view().secrets.all()) {
+        const bool is_asked_for = project->empty() || scope.project == *project;
+        if (!is_asked_for || !job::secret_name_error(name).empty()) continue;
+        const auto record = agent::find_secret(cluster.store(), name);
+        if (!record) continue;
+        json one = secret_json(cluster, name, *record);
+        one["updated"] = show_time(cluster.store().find(agent::secret_key(name))->wall);
+        out.push_back(std::move(one));
+    }
+    call.respond(answer(out));
+}
+
+void put_secret(const Call& call) {
+    const auto request = secret_write_of(call);
+    if (!request) return call.respond(error(request.error()));
+    const auto& cluster = call.member().cluster();
+    const auto known = agent::find_secret(cluster.store(), call.name);
+    auto record = secret_of_call(call, request->project, known);
+    if (!record) return call.respond(error(record.error()));
+    auto good = known ? OperationResult<void>{} : check_new_secret(call);
+    if (good) good = limit_secret(call, *record);
+    if (!good) return call.respond(error(good.error()));
+    json details = secret_json(cluster, call.name, *record);
+    details["replaced"] = known.has_value();
+    write_secret(call, Blob{placement::encode_secret(*record)}, request->options,
+                 [respond = call.respond, name = call.name,
+                  details](const OperationResult<WriteReceipt>& written) {
+                     respond(answer_write(written, "name", name, details));
+                 });
+}
+
+OperationResult<void> check_secret_removal(const Call& call, const SecretWrite& request) {
+    const auto& cluster = call.member().cluster();
+    if (was_written(cluster, agent::secret_key(call.name), request.options.submission)) return {};
+    const auto known = agent::find_secret(cluster.store(), call.name);
+    if (!known || (!request.project.empty() && known->project != request.project)) {
+        const auto where = request.project.empty() ? "" : " in project " + request.project;
+        return reject(Errc::NotFound, "there is no secret '" + call.name + "'" + where,
+                      "shoal secret ls");
+    }
+    const auto users = secret_users(cluster, call.name, *known);
+    if (users.empty()) return {};
+    return reject(Errc::Conflict,
+                  "secret '" + call.name + "' is used by " + shoal::join(users, ", "),
+                  "remove the job, or deploy it without the secret; its last good version counts "
+                  "too");
+}
+
+void delete_secret(const Call& call) {
+    auto request = secret_write_of(call);
+    if (!request) return call.respond(error(request.error()));
+    request->options.if_absent = false;
+    if (const auto good = check_secret_removal(call, *request); !good) {
+        return call.respond(error(good.error()));
+    }
+    write_secret(call, std::nullopt, request->options, answering(call, "name", call.name));
+}
+
+// clang-format off
+
+constexpr auto kSecretShapes = std::to_array<Shape>({
+    {"Secret", "name:text project:text constraints:[text] nodes:[text] used_by:[text] updated:text"},
+});
+
+constexpr auto kSecretRoutes = std::to_array<Route>({
+    {"GET", "/v1/secrets", Who::Member, "project:text", "", "[Secret]", "lists the secrets, without their values", list_secrets},
+    {"PUT", "/v1/secrets/{name}", Who::Member, "acks:number submission:text if_absent:number project:text", "value?:text value_base64?:text constraints?:[text]", "Written name:text project:text constraints:[text] nodes:[text] used_by:[text] replaced:flag", "stores or replaces a secret", put_secret},
+    {"DELETE", "/v1/secrets/{name}", Who::Member, "acks:number submission:text project:text", "", "Written name:text", "removes a secret", delete_secret},
+});
+
+// clang-format on
+
+}  // namespace
+
+SecretsFeature::SecretsFeature() : Feature(kSecretRoutes, kSecretShapes) {}
+
+}  // namespace shoal::host
