@@ -131,6 +131,7 @@ class Routes(RouteTest):
         self.values(a)
         self.webhooks(a)
         self.access_tokens(a)
+        self.secrets(a)
         self.services(a)
         self.images()
         self.maintenance(a, b, c)
@@ -276,6 +277,11 @@ class Routes(RouteTest):
         self.ask(a, "POST /v1/access/{name}", "ci", body={"role": "deploy", "projects": ["shop"], "lifetime_ms": "90d"})
         self.ask(a, "GET /v1/access")
         self.ask(a, "DELETE /v1/access/{name}", "ci")
+
+    def secrets(self, a):
+        self.ask(a, "PUT /v1/secrets/{name}", "key", "?project=shop", {"value": "x", "constraints": ["node.name == a"]})
+        self.assertEqual(self.ask(a, "GET /v1/secrets", query="?project=shop")[0]["nodes"], ["a"])
+        self.ask(a, "DELETE /v1/secrets/{name}", "key", "?project=shop")
 
     def services(self, a):
         check = {"kind": "ttl", "every_ms": 60_000}

@@ -186,7 +186,6 @@ TEST_F(Reaching, ATokenForPlainHttpGetsAWarning) {
     EXPECT_THAT(ran.err,
                 HasSubstr("warning: the token is sent unencrypted to http://node.invalid"));
     reach(first + ",https://node.invalid");
-    environment_["SHOAL_API_TOKEN"] = "secret";
     EXPECT_THAT(run({"job", "ls"}).err, Not(HasSubstr("unencrypted")));
 }
 
