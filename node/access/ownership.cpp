@@ -106,6 +106,19 @@ Result<void> check_naming(const Grant& grant, const placement::View& view, const
     return {};
 }
 
+// A secret without a project is available to all jobs. Nodes check again before each start.
+Result<void> check_mounted_secrets(const Grant& grant, const placement::View& view,
+                                   const job::Spec& spec) {
+    const auto& scopes = view.secrets.all();
+    for (const auto& mount : spec.container.secrets) {
+        const auto found = scopes.find(mount.source);
+        if (found == scopes.end() || found->second.allows_job(spec.name)) continue;
+        return deny(grant,
+                    "use the secret '" + mount.source + "', which belongs to another project");
+    }
+    return {};
+}
+
 }  // namespace
 
 Result<void> check_host_access(const Grant& grant, const placement::View& view,
@@ -137,6 +150,7 @@ Result<void> check_job(const Grant& grant, const Inventory& inventory, const job
         checked = check_job_name(grant, view, job::service_of_hook(spec));
     }
     if (checked) checked = check_host_access(grant, view, spec);
+    if (checked) checked = check_mounted_secrets(grant, view, spec);
     if (!checked) return checked;
     for (const auto& mount : spec.container.mounts) {
         if (mount.kind == job::MountKind::Volume && !may_mount(grant, inventory, mount.source)) {

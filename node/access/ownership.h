@@ -1,5 +1,6 @@
 // Keeps a deploy token within its projects. A job could otherwise leave them through the host, or
-// through a name that all projects share: a volume, a network, a service name or an image name.
+// through a name that all projects share: a volume, a network, a secret, a service name or an image
+// name.
 #pragma once
 
 #include "node/access/grant.h"

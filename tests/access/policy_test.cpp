@@ -106,6 +106,16 @@ TEST_F(Policy, KeepsADeployTokenAwayFromTheHost) {
     EXPECT_EQ(roles_for({"POST", "/v1/rollbacks/shop"}), "a");
 }
 
+TEST_F(Policy, RefusesAJobThatNamesASecretOfAnotherProject) {
+    auto spec = named("shop/web");
+    spec.container.secrets.push_back({.source = "key", .target = "/run/secrets/key"});
+    EXPECT_TRUE(may_write(spec));
+    for (const std::string project : {"", "shop", "blog"}) {
+        view_.secrets.see({.name = "key", .scope = placement::SecretScope{.project = project}});
+        EXPECT_EQ(may_write(spec), project != "blog") << project;
+    }
+}
+
 TEST_F(Policy, GivesAVolumeToTheProjectThatFirstUsedIt) {
     EXPECT_TRUE(may_write(mounting("shop/db", "data")));
     store_job(mounting("blog/db", "data"));

@@ -1,11 +1,11 @@
 """Access tokens: every route and every compatible API with every role, projects, relays and strict permits."""
 import base64
 import json
-import os
 import re
 import urllib.parse
 
 import releases
+from data_files import readable_files_with
 from faces import FacesTest
 from harness import free_port, main, until
 from route_list import RouteList
@@ -110,10 +110,29 @@ class Access(FacesTest):
             method, pattern = operation.split(" ")
             self.assertEqual(self.call(a.http, None, method, re.sub(r"\{\w+\}", "x", pattern))[0], 401, operation)
         self.assert_hides(hidden["admin"], a.read_log())
-        for directory, _, names in os.walk(a.data):
-            for name in names:
-                with open(os.path.join(directory, name), encoding="latin-1") as file:
-                    self.assert_hides([token[-64:] for token in tokens.values()], file.read())
+        for token in tokens.values():
+            for spelling in spellings(token[-64:]):
+                self.assertEqual(readable_files_with(a.data, spelling.encode()), [])
+
+    def test_the_audit_log_names_the_token_and_has_its_refusals(self):
+        a, = self.with_token_faces("a")
+        token = self.add(a, "ci", "deploy", "--project", "shop")
+        self.assertEqual(a.api("PUT", "/v1/secrets/key?project=blog", {"value": "x"})[0], 200)
+        job = {"name": "shop/web", "image": "example/web", "secrets": [{"source": "key"}]}
+        for port, sent, method, path, body, status in (
+                (a.http, token, "PUT", "/v1/secrets/own?project=shop", {"value": "y"}, 200),
+                (a.http, token, "PUT", "/v1/secrets/key?project=shop", {"value": "y"}, 409),
+                (a.http, token, "DELETE", "/v1/secrets/key?project=shop", None, 404),
+                (a.http, token, "PUT", "/v1/jobs/shop/web", job, 403),
+                (a.consul, token, "GET", "/v1/kv/color", None, 403),
+                (a.consul, "wrong", "GET", "/v1/kv/color", None, 401)):
+            self.assertEqual(self.call(port, sent, method, path, body)[0], status, path)
+        entries = a.cli("audit", "-o", "json").json()["entries"]
+        self.assertCountEqual(
+            [" ".join(entry[field] for field in ("who", "action", "object", "result"))
+             for entry in entries if not entry["who"].startswith("uid:")],
+            ["ci PUT /v1/secrets/own ok", "ci PUT /v1/secrets/key failed", "ci DELETE /v1/secrets/key failed",
+             "ci PUT /v1/jobs/shop/web denied", "ci GET /v1/kv/color denied", "anonymous GET /v1/kv/color denied"])
 
     def test_every_compatible_api_with_every_role(self):
         a, = self.with_token_faces("a")
