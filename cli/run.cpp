@@ -8,6 +8,8 @@ namespace shoal::cli {
 
 void add_commands(Program& program) {
     add_cluster_commands(program);
+    add_token_commands(program);
+    add_member_list_commands(program);
     add_join_command(program);
     add_status_command(program);
     add_node_commands(program);

@@ -10,6 +10,7 @@ namespace {
 constexpr wire::Limits kRecordLimits{kRecordBytesMax, kEpochNodesMax, 8};
 constexpr wire::Limits kStoredLimits{kRecordBytesMax + 1024, 16, 4};
 constexpr wire::Limits kEntryLimits{kEntryBytesMax, kHeadsMax, 4};
+constexpr wire::Limits kJoinReplyLimits{kJoinReplyBytesMax, 65'536, 6};
 constexpr wire::Limits kTicketLimits{1024, 32, 4};
 
 Bytes with_purpose(Purpose purpose, ByteView body) {
@@ -26,6 +27,14 @@ Bytes encode_message(const Message& message) {
 
 Result<Message> decode_message(ByteView bytes) {
     return wire::decode<Message>(bytes);
+}
+
+Bytes encode_join_reply(const JoinReply& reply) {
+    return wire::encode(reply);
+}
+
+Result<JoinReply> decode_join_reply(ByteView bytes) {
+    return wire::decode<JoinReply>(bytes, kJoinReplyLimits);
 }
 
 Bytes encode_record(const Record& record) {

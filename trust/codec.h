@@ -16,6 +16,9 @@ namespace shoal::trust {
 [[nodiscard]] Bytes encode_message(const Message& message);
 [[nodiscard]] Result<Message> decode_message(ByteView bytes);
 
+[[nodiscard]] Bytes encode_join_reply(const JoinReply& reply);
+[[nodiscard]] Result<JoinReply> decode_join_reply(ByteView bytes);
+
 [[nodiscard]] Bytes encode_record(const Record& record);
 [[nodiscard]] Result<Record> decode_record(ByteView bytes);
 

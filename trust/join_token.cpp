@@ -75,6 +75,10 @@ std::string format_join_token(const JoinToken& token) {
     return out;
 }
 
+bool is_join_token(std::string_view text) {
+    return trim(text, " \t\r\n").starts_with(kJoinTokenPrefix);
+}
+
 Result<JoinToken> parse_join_token(std::string_view text) {
     text = trim(text, " \t\r\n");
     if (!text.starts_with(kJoinTokenPrefix)) {

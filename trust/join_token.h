@@ -27,6 +27,9 @@ struct JoinToken {
 
 [[nodiscard]] std::string format_join_token(const JoinToken& token);
 
+// Whether the text starts like such a token, after any white space.
+[[nodiscard]] bool is_join_token(std::string_view text);
+
 // Ignores surrounding white space. No error repeats a part of the text.
 [[nodiscard]] Result<JoinToken> parse_join_token(std::string_view text);
 

@@ -128,20 +128,34 @@ const std::set<NodeId>& MemberList::admitted_with(TokenId token) const {
     return found == admitted_.end() ? kNobody : found->second;
 }
 
-bool MemberList::covers_revocations(const std::vector<Digest>& epochs) const {
-    if (epochs == heads_) return true;
+std::set<Digest> MemberList::ancestry_of(std::vector<Digest> open) const {
     std::set<Digest> reached;
-    std::vector<Digest> open = epochs;
     while (!open.empty()) {
         const auto epoch = epochs_.find(open.back());
         open.pop_back();
-        if (epoch == epochs_.end()) return false;
-        if (!reached.insert(epoch->first).second) continue;
+        if (epoch == epochs_.end() || !reached.insert(epoch->first).second) continue;
         open.insert(open.end(), epoch->second.after.begin(), epoch->second.after.end());
     }
-    return std::all_of(epochs_.begin(), epochs_.end(), [&](const auto& epoch) {
-        return !epoch.second.ends_tokens || reached.contains(epoch.first);
-    });
+    return reached;
+}
+
+bool MemberList::covers_revocations(const std::vector<Digest>& epochs) const {
+    if (epochs == heads_) return true;
+    const auto is_accepted = [&](const Digest& one) { return epochs_.contains(one); };
+    return std::all_of(epochs.begin(), epochs.end(), is_accepted) &&
+           !first_revocation_after(epochs);
+}
+
+std::optional<WallTime> MemberList::first_revocation_after(
+    const std::vector<Digest>& epochs) const {
+    const auto reached = ancestry_of(epochs);
+    std::optional<WallTime> first;
+    for (const auto& [hash, links] : epochs_) {
+        if (!links.ends_tokens || reached.contains(hash)) continue;
+        const WallTime received = records_[hashes_.at(hash)].received;
+        first = std::min(first.value_or(received), received);
+    }
+    return first;
 }
 
 Digest MemberList::fingerprint(const Signer& signer) const {

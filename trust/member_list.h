@@ -63,6 +63,11 @@ public:
     // True if all these epochs are accepted, and every revocation is among them or their ancestors.
     [[nodiscard]] bool covers_revocations(const std::vector<Digest>& epochs) const;
 
+    // When this node accepted the first revocation that is not among these epochs or their
+    // ancestors.
+    [[nodiscard]] std::optional<WallTime> first_revocation_after(
+        const std::vector<Digest>& epochs) const;
+
     // In the order of acceptance. An empty list that accepts them in this order equals this one.
     [[nodiscard]] const std::vector<StoredRecord>& records() const { return records_; }
 
@@ -80,6 +85,8 @@ private:
 
     [[nodiscard]] bool may_accept(const Record& record, const NodeId& author) const;
     [[nodiscard]] bool has_room(const Record& record, std::size_t bytes) const;
+    // These epochs and their ancestors, as far as they are accepted.
+    [[nodiscard]] std::set<Digest> ancestry_of(std::vector<Digest> open) const;
     [[nodiscard]] bool qualifies(const NodeId& node) const;
     void add_epoch(const Digest& hash, const Record& record, WallTime now);
     void add_admission(const Record& record, WallTime now);

@@ -6,8 +6,10 @@
 #include "node/base/signer.h"
 #include "trust/records.h"
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <tuple>
 #include <variant>
 #include <vector>
@@ -92,5 +94,22 @@ auto fields(Is<AdmissionReply> auto& v) {
 }
 
 using Message = std::variant<Summary, Inventory, Records, AdmissionRequest, AdmissionReply>;
+
+// What a seed sends to the holder of a join token, on a connection of its own.
+struct JoinReply {
+    std::string refusal{};    // empty: the node is admitted
+    bool may_retry = false;   // The refusal is temporary.
+    bool is_revoked = false;  // The node needs a new key.
+    Blob cluster_key{};
+    std::vector<Signed> records{};  // the whole list
+
+    friend bool operator==(const JoinReply&, const JoinReply&) = default;
+};
+
+auto fields(Is<JoinReply> auto& v) {
+    return std::tie(v.refusal, v.may_retry, v.is_revoked, v.cluster_key, v.records);
+}
+
+inline constexpr std::size_t kJoinReplyBytesMax = kListBytesMax + 4096;
 
 }  // namespace shoal::trust

@@ -6,6 +6,19 @@
 #include <utility>
 
 namespace shoal::trust {
+namespace {
+
+Result<EntryBody> verified_entry(const std::string& key, ByteView value, const Signer& signer) {
+    const auto outer = decode_signed(value);
+    if (!outer) return fail(Errc::Malformed, "the entry is not signed");
+    auto entry = decode_entry(outer->body.view());
+    if (!entry || entry->key != key || !verify(Purpose::Entry, *outer, entry->by, signer)) {
+        return fail(Errc::Malformed, "the signature of the entry is invalid");
+    }
+    return entry;
+}
+
+}  // namespace
 
 Result<Bytes> sign_entry(const MemberList& list, const std::string& key, Blob payload,
                          const Signer& signer) {
@@ -21,12 +34,8 @@ Result<Bytes> sign_entry(const MemberList& list, const std::string& key, Blob pa
 
 Result<ValidEntry> open_entry(const MemberList& list, const std::string& key, ByteView value,
                               const Signer& signer) {
-    const auto outer = decode_signed(value);
-    if (!outer) return fail(Errc::Malformed, "the entry is not signed");
-    auto entry = decode_entry(outer->body.view());
-    if (!entry || entry->key != key || !verify(Purpose::Entry, *outer, entry->by, signer)) {
-        return fail(Errc::Malformed, "the signature of the entry is invalid");
-    }
+    auto entry = verified_entry(key, value, signer);
+    if (!entry) return fail(entry.error());
     const NodeId author = signer.id_of(entry->by);
     if (list.exclusion_of(author) != Exclusion::None) {
         return fail(Errc::Denied, "the node that signed the entry is not a member");
@@ -35,6 +44,15 @@ Result<ValidEntry> open_entry(const MemberList& list, const std::string& key, By
         return fail(Errc::Denied, "the entry was signed without knowledge of every revocation");
     }
     return ValidEntry{author, std::move(entry->payload)};
+}
+
+std::optional<EndedEntry> open_ended_entry(const MemberList& list, const std::string& key,
+                                           ByteView value, const Signer& signer) {
+    auto entry = verified_entry(key, value, signer);
+    if (!entry) return std::nullopt;
+    const auto ended = list.first_revocation_after(entry->after);
+    if (!ended) return std::nullopt;
+    return EndedEntry{std::move(entry->payload), *ended};
 }
 
 }  // namespace shoal::trust

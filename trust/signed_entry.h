@@ -11,6 +11,7 @@
 #include "trust/member_list.h"
 
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <tuple>
 #include <vector>
@@ -47,5 +48,16 @@ struct ValidEntry {
 // The result depends only on the value and the list, so it can be cached until either changes.
 [[nodiscard]] Result<ValidEntry> open_entry(const MemberList& list, const std::string& key,
                                             ByteView value, const Signer& signer);
+
+struct EndedEntry {
+    Blob payload{};
+    WallTime ended{};  // when this node learned of the revocation
+};
+
+// Returns nothing unless the entry is correctly signed, and a revocation has ended it. A thief may
+// have written it.
+[[nodiscard]] std::optional<EndedEntry> open_ended_entry(const MemberList& list,
+                                                         const std::string& key, ByteView value,
+                                                         const Signer& signer);
 
 }  // namespace shoal::trust

@@ -43,6 +43,9 @@ public:
                         const std::string& help);
     Argument add_flag(const std::string& names, bool& given, const std::string& help);
 
+    // The parent for commands below this one.
+    [[nodiscard]] CLI::App& app() const { return *app_; }
+
     void hide();  // from help and completion
 
 private:

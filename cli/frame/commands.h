@@ -5,7 +5,9 @@
 
 namespace shoal::cli {
 
-void add_cluster_commands(Program& program);  // init, token, leave, reset
+void add_cluster_commands(Program& program);  // init, leave, reset
+void add_token_commands(Program& program);
+void add_member_list_commands(Program& program);  // cluster secure, cluster recover
 void add_join_command(Program& program);
 void add_status_command(Program& program);
 void add_node_commands(Program& program);

@@ -23,8 +23,8 @@ std::string one_line(std::string text) {
 
 // Commands that delete or end something are never suggested: a tired person types what stands
 // there.
-constexpr std::array<std::string_view, 6> kNeverGuessed = {"down",  "forget", "leave",
-                                                           "prune", "reset",  "rm"};
+constexpr std::array<std::string_view, 8> kNeverGuessed = {"down",    "forget", "leave",  "prune",
+                                                           "recover", "reset",  "revoke", "rm"};
 
 // "--replicas=3" -> "--replicas", "-eK=V" -> "-e"
 std::string name_in(const std::string& word) {

@@ -29,8 +29,8 @@ Images and data
   volume, secret, kv               manage volumes, secrets and key-value pairs
 Cluster
   init, token, join, leave, reset  create, join or leave a cluster
-  node, rebalance, doctor, agent   manage nodes; check this host; run the agent
-Other commands: context (switch between clusters), access, version, completion
+  node, cluster, rebalance, agent  manage nodes and members; run the agent
+Other commands: doctor (check this host), context, access, version, completion
 
 Run 'shoal help COMMAND' for one command, or 'man shoal' for the full reference.
 Global flags: -o table|wide|json|yaml|name, -q (names only), -y (do not prompt),

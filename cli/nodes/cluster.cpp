@@ -1,7 +1,8 @@
-// `shoal init`, `token`, `leave`, `reset`: this node's place in a cluster. `join` has its own file.
+// `shoal init`, `leave`, `reset`: this node's place in a cluster. `join` has its own file.
 #include "cli/frame/commands.h"
 #include "cli/jobs/job.h"
 #include "cli/jobs/settling.h"
+#include "cli/nodes/token.h"
 #include "cli/text/duration.h"
 #include "cli/text/human.h"
 #include "cli/text/text.h"
@@ -19,22 +20,16 @@ namespace {
 
 constexpr std::chrono::milliseconds kLookMax{3'000};
 
-// Two lines to paste into the next machine's terminal as they are: the second answers the prompt of
-// the first, so the token is in no argument list and in no shell history.
-std::string join_lines(const Json& token) {
-    return fmt::format("    sudo shoal join {} --token-file -\n    {}\n",
-                       printable(text_at(token, "address")), printable(text_at(token, "token")));
-}
-
-Outcome<Answer> ask_token(Context& context) {
-    return context.client.call({.wanted = "read the join token", .path = "/v1/token"});
-}
-
-Outcome<Exit> init(Context& context) {
-    const auto answer = context.client.call({.wanted = "create a cluster",
-                                             .method = "POST",
-                                             .path = "/v1/init",
-                                             .body = Json::object()});
+Outcome<Exit> init(Context& context, bool secure) {
+    const std::string wanted = "create a cluster";
+    Json body = Json::object();
+    if (secure) {
+        // An older agent would ignore the field, and create a cluster with a shared key.
+        if (const auto mode = ask_trust(context, wanted); !mode) return failed(mode.error());
+        body["secure"] = true;
+    }
+    const auto answer = context.client.call(
+        {.wanted = wanted, .method = "POST", .path = "/v1/init", .body = std::move(body)});
     if (!answer) return failed(answer.error());
     const auto cluster = text_at(answer->body, "cluster");
     View view{answer->body, {cluster}, {}, {}};
@@ -43,6 +38,11 @@ Outcome<Exit> init(Context& context) {
                                   printable(text_at(answer->body, "address")))
                     : fmt::format("this node is already in cluster {}\n", printable(cluster));
     if (context.talkative()) {
+        if (text_at(answer->body, "trust") == "shared-key") {
+            view.text +=
+                "Its join token is a shared key that never expires; 'shoal cluster secure' makes "
+                "nodes and tokens revocable.\n";
+        }
         // The token is only told on the node's own socket; elsewhere init is still done.
         if (const auto token = ask_token(context)) {
             view.text += "On the next machine, with its agent running, paste both lines:\n\n" +
@@ -52,15 +52,6 @@ Outcome<Exit> init(Context& context) {
         }
     }
     print(view, context.flags.shape, context.world.out);
-    return Exit::Ok;
-}
-
-Outcome<Exit> token(Context& context) {
-    const auto answer = ask_token(context);
-    if (!answer) return failed(answer.error());
-    const auto secret = text_at(answer->body, "token");
-    print(View{answer->body, {secret}, join_lines(answer->body), {}}, context.flags.shape,
-          context.world.out);
     return Exit::Ok;
 }
 
@@ -163,10 +154,13 @@ Outcome<Exit> reset(Context& context) {
 
 void add_cluster_commands(Program& program) {
     auto& root = program.root();
-    program.command(root, "init", "create a new cluster on this node", init);
-    program.command(root, "token",
-                    "print the command and token for joining another machine to the cluster",
-                    token);
+    auto secure = std::make_shared<bool>(false);
+    program
+        .command(root, "init", "create a new cluster on this node",
+                 [secure](Context& context) { return init(context, *secure); })
+        .add_flag("--secure", *secure,
+                  "keep a member list, so that nodes and join tokens can be revoked; releases "
+                  "0.1.0 and 0.2.0 cannot join");
     auto arguments = std::make_shared<LeaveArguments>();
     auto leaving =
         program.command(root, "leave", "remove this node from its cluster permanently",

@@ -1,7 +1,8 @@
 // `shoal join ADDR...`: hands the agent seeds and a token, then waits until a member has answered.
 //
-// The agent goes on trying whatever this command does; waiting only turns "never" into something a
-// person sees at once, with the reason for every seed.
+// With a "shoal1-" token, the agent goes on trying whatever this command does; waiting only turns
+// "never" into something a person sees at once, with the reason for every seed. A "shoal2-" token
+// is redeemed before the agent answers.
 #include "cli/frame/commands.h"
 #include "cli/text/files.h"
 #include "cli/text/human.h"
@@ -12,6 +13,8 @@
 #include <algorithm>
 #include <chrono>
 #include <memory>
+#include <optional>
+#include <utility>
 
 namespace shoal::cli {
 namespace {
@@ -26,6 +29,7 @@ constexpr std::size_t kSeedsAskedMax = 3;
 struct JoinArguments {
     std::vector<std::string> seeds{};
     std::string token_file{};
+    bool again = false;
 };
 
 const std::string kWanted = "join the cluster";
@@ -85,6 +89,18 @@ bool all_reject(const Json& status) {
     const auto& seeds = items_at(status, "seeds");
     return !seeds.empty() && std::all_of(seeds.begin(), seeds.end(),
                                          [](const Json& seed) { return is_set(seed, "rejected"); });
+}
+
+std::optional<Failure> join_refusal(const std::vector<std::string>& seeds, const Json& status) {
+    const auto state = text_at(status, "state");
+    if (state == "excluded" || state == "revoked") {
+        return Failure{Exit::Failed, kWanted,
+                       "the cluster has a member list, which does not include this node",
+                       "shoal join --again ADDR, with what 'shoal token' now prints on a member"};
+    }
+    if (!all_reject(status)) return std::nullopt;
+    return Failure{Exit::Failed, kWanted, tried(seeds, status),
+                   "shoal reset, then join with what 'shoal token' prints on a member"};
 }
 
 // A few living members that this node may have called: its seeds first.
@@ -160,10 +176,7 @@ Outcome<Exit> wait_for_membership(Context& context, const std::vector<std::strin
             warn_of_nat(context, seeds, body);
             return Exit::Ok;
         }
-        if (all_reject(body)) {
-            return failed({Exit::Failed, kWanted, tried(seeds, body),
-                           "shoal reset, then join with what 'shoal token' prints on a member"});
-        }
+        if (auto refusal = join_refusal(seeds, body)) return failed(std::move(*refusal));
         if (too_late || context.world.now() >= deadline || !context.world.pause(kJoinPoll)) {
             return failed(
                 {Exit::TimedOut,
@@ -188,11 +201,24 @@ Outcome<Exit> join_cluster(Context& context, const JoinArguments& arguments) {
     for (const auto& word : arguments.seeds) {
         seeds.push_back(seed_of(word));
     }
-    const auto answer = context.client.call({.wanted = kWanted,
-                                             .method = "POST",
-                                             .path = "/v1/join",
-                                             .body = Json{{"seeds", seeds}, {"token", token}}});
+    Json body{{"seeds", seeds}, {"token", token}};
+    if (arguments.again) {
+        if (!token.starts_with("shoal2-")) {
+            return failed({Exit::Usage, kWanted,
+                           "--again requires a token that starts with \"shoal2-\"",
+                           "shoal token -q, on a member, prints it"});
+        }
+        body["again"] = true;
+    }
+    const auto answer = context.client.call(
+        {.wanted = kWanted, .method = "POST", .path = "/v1/join", .body = std::move(body)});
     if (!answer) return failed(answer.error());
+    if (const auto previous = text_at(answer->body, "previous_id"); !previous.empty()) {
+        warn(context,
+             fmt::format("the key of this node was revoked, so it has a new ID; run 'shoal "
+                         "node forget {}' so that its volumes are used again",
+                         previous.substr(0, 8)));
+    }
     return wait_for_membership(context, seeds);
 }
 
@@ -213,6 +239,9 @@ void add_join_command(Program& program) {
                     "file with the join token, or '-' for standard input (default: SHOAL_TOKEN, or "
                     "a prompt)")
         .type_name("FILE");
+    command.add_flag("--again", arguments->again,
+                     "readmit a node that is excluded or in a dispute: it takes the seed's member "
+                     "list, and keeps its data");
 }
 
 }  // namespace shoal::cli

@@ -67,7 +67,10 @@ std::string maintenance_note(const Json& node) {
 
 std::string notes(const Json& node, std::string_view separator = ", ") {
     std::vector<std::string> out;
-    for (const auto& note : {maintenance_note(node), health(node), blocked(node)}) {
+    // A node that has left is also left out of every later member list.
+    auto exclusion = text_at(node, "exclusion");
+    if (exclusion == "left-out" && text_at(node, "standing") == "left") exclusion.clear();
+    for (const auto& note : {exclusion, maintenance_note(node), health(node), blocked(node)}) {
         if (!note.empty()) out.push_back(note);
     }
     return join(out, separator);
@@ -192,6 +195,7 @@ void add_node_commands(Program& program) {
     add_reachability_command(program, group);
     add_maintenance_commands(program, group);
     add_forget_command(program, group);
+    add_revoke_command(program, group);
 }
 
 }  // namespace shoal::cli

@@ -20,5 +20,6 @@ Outcome<View> node_view(Context& context, const std::string& name);
 void add_reachability_command(Program& program, CLI::App& group);
 void add_maintenance_commands(Program& program, CLI::App& group);
 void add_forget_command(Program& program, CLI::App& group);
+void add_revoke_command(Program& program, CLI::App& group);
 
 }  // namespace shoal::cli

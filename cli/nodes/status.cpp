@@ -53,6 +53,13 @@ std::string capacity(const Json& status) {
                        human_size(count_at(all, "memory")));
 }
 
+Cell trust_cell(const Json& status) {
+    const auto mode = text_at(status, "trust");
+    if (mode == "shared-key") return {mode + " (to revoke nodes or tokens: shoal cluster secure)"};
+    if (items_at(status, "disputes").empty()) return {mode};
+    return {mode + ", DISPUTE with " + join(texts_at(status, "disputes"), ", "), Tone::Bad};
+}
+
 Table table_of(const Json& status) {
     Table table;
     const auto state = text_at(status, "state");
@@ -61,6 +68,7 @@ Table table_of(const Json& status) {
     table.row({{"id"}, {text_at(status, "id")}});
     table.row({{"state"}, {state, state == "member" ? Tone::Good : Tone::Warning}});
     table.row({{"cluster"}, {cluster}});
+    if (!text_at(status, "trust").empty()) table.row({{"trust"}, trust_cell(status)});
     table.row({{"address"}, {text_at(status, "address")}});
     const auto uptime =
         std::chrono::milliseconds{static_cast<std::int64_t>(number_at(status, "uptime_s") * 1000)};

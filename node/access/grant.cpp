@@ -91,6 +91,10 @@ Result<void> validate(const Grant& grant) {
         return fail(Errc::Malformed,
                     "name: expected 1 to 64 lower-case letters, digits, '-' and '_', such as ci");
     }
+    if (grant.name == "anonymous" || grant.name == "node" || grant.name == "api-token") {
+        return fail(Errc::Malformed, "name: the audit log uses '" + grant.name +
+                                         "' for callers without an access token; use another name");
+    }
     if (grant.projects.size() > kScopesMax || grant.kv_prefixes.size() > kScopesMax ||
         total_size(grant.projects) + total_size(grant.kv_prefixes) > kScopeBytesMax) {
         return fail(Errc::TooLarge,

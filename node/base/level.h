@@ -21,6 +21,8 @@ inline constexpr std::uint32_t kReleaseLevel = 4;
 inline constexpr std::uint32_t kAccessLevel = 4;
 // Its nodes keep an audit log of the requests that they relay.
 inline constexpr std::uint32_t kAuditLevel = 4;
+// Its nodes support a signed member list.
+inline constexpr std::uint32_t kMemberListLevel = 4;
 inline constexpr std::uint32_t kLevel = kReservationLevel;
 
 }  // namespace shoal

@@ -45,6 +45,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     fuzz::fuzz_decoder<EntryBody>(data, size, encode_entry, decode_entry, kEntryBytesMax);
     fuzz::fuzz_decoder<Ticket>(data, size, encode_ticket, decode_ticket, 1024);
     const ByteView bytes{data, size};
+    (void)decode_join_reply(bytes);
     (void)open_entry(list_of_three(), "ticket/00000001", bytes, any_signer());
     (void)parse_ticket_key("ticket/" + to_text(bytes));
     (void)parse_join_token("shoal2-" + to_text(bytes.first(std::min<std::size_t>(size, 76))));

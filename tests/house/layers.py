@@ -77,7 +77,8 @@ AGENT_USERS = ("node/host/core/machine.cpp", "node/host/view/cluster_view.cpp")
 _WRITE = re.compile(r"(?:\.|->)(write|submit|publish|set_volume|hear|drop|revoke|set_maintenance|take)\(")
 _NO_WRITERS = tuple(f"node/host/{name}/" for name in ("core", "router", "faces", "daemon"))
 # These call functions of other classes that have the same names.
-_OWN_WRITES = {("node/host/core/member.cpp", "write"), ("node/host/core/machine.cpp", "take")}
+_OWN_WRITES = {("node/host/core/member.cpp", "write"), ("node/host/core/machine.cpp", "take"),
+               ("node/host/core/member_trust.cpp", "write")}
 
 FOLDER_SOURCES_MAX = 40
 LARGE_FOLDERS = ("placement/", "node/compose/") + tuple(

@@ -1,6 +1,7 @@
 #include "node/host/core/access.h"
 
 #include "node/access/policy.h"
+#include "node/base/ascii.h"
 #include "node/host/core/request_audit.h"
 
 #include <spdlog/spdlog.h>
@@ -42,10 +43,26 @@ Result<void> apply_policy(const Caller& caller, std::string_view verb, const Acc
     return access::check_job(caller.grant, inventory, *object.spec);
 }
 
+// Whether the request can be a heartbeat. Its operation passes allow() again, as shoal's own route.
+bool is_renewal(const Caller& caller, std::string_view verb, const AccessObject& object) {
+    const std::string& path = object.path;
+    if (!object.is_face_path) {
+        return verb == "POST" && path.starts_with("/v1/services/") && path.ends_with("/health");
+    }
+    if (caller.face != "eureka") return path.starts_with("/v1/agent/check/");
+    const auto instance = trim(path, "/");
+    return verb == "PUT" && !instance.ends_with("/status") && !instance.ends_with("/metadata");
+}
+
 OperationResult<void> apply_access_rules(const Caller& caller, std::string_view verb,
                                          const AccessObject& object) {
     if (const auto allowed = apply_policy(caller, verb, object); !allowed) {
         return reject(allowed.error());
+    }
+    if (caller.renews_only && !is_renewal(caller, verb, object)) {
+        return reject(Errc::Denied,
+                      "the revocation of a node has ended this token; it can only send heartbeats",
+                      "an administrator creates a new one with 'shoal access add'");
     }
     if (caller.read_only && verb != "GET" && !object.is_face_path) {
         return reject(Errc::Denied, "this listener is read-only",

@@ -28,6 +28,7 @@ struct Caller {
     bool has_token = false;  // an access token, or the API token
     access::Grant grant{};
     std::shared_ptr<RequestAudit> audit{};  // collects the changes for the audit log; may be null
+    bool renews_only = false;  // its service token has ended, and may only send heartbeats
 
     // Whoever uses the UNIX socket without a token counts as root on this node.
     [[nodiscard]] bool is_trusted() const {

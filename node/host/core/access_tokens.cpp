@@ -5,6 +5,7 @@
 #include "node/base/ascii.h"
 #include "node/base/level.h"
 #include "node/host/core/node_names.h"
+#include "trust/signed_entry.h"
 
 #include <sodium.h>
 
@@ -18,6 +19,18 @@ namespace {
 Digest hash_of_token(const Member& member, std::string_view text) {
     return member.sight().signer.digest(
         ByteView{reinterpret_cast<const std::uint8_t*>(text.data()), text.size()});
+}
+
+std::optional<access::TokenRecord> token_record_in(const Blob& payload, std::string_view name) {
+    auto record = access::decode_token_record(payload.view());
+    if (!record || record->grant.name != name) return std::nullopt;
+    return std::move(*record);
+}
+
+bool is_token_of(const Member& member, const access::TokenRecord& record, std::string_view text) {
+    const Digest hash = hash_of_token(member, text);
+    return !record.has_expired(member.clock().wall()) &&
+           sodium_memcmp(hash.bytes.data(), record.hash.bytes.data(), hash.bytes.size()) == 0;
 }
 
 std::optional<access::Grant> grant_from_relay(const std::string& text) {
@@ -35,11 +48,13 @@ std::string access_token_key(std::string_view name) {
 }
 
 std::optional<access::TokenRecord> find_access_token(const Member& member, std::string_view name) {
-    const auto* version = member.cluster().store().find(access_token_key(name));
+    const auto key = access_token_key(name);
+    const auto* version = member.cluster().store().find(key);
     if (version == nullptr || version->tombstone) return std::nullopt;
-    auto record = access::decode_token_record(version->body.view());
-    if (!record || record->grant.name != name) return std::nullopt;
-    return std::move(*record);
+    const auto entry = trust::open_entry(member.cluster().trust().list(), key, version->body.view(),
+                                         member.sight().signer);
+    if (!entry) return std::nullopt;
+    return token_record_in(entry->payload, name);
 }
 
 std::vector<access::TokenRecord> all_access_tokens(const Member& member) {
@@ -54,12 +69,16 @@ std::vector<access::TokenRecord> all_access_tokens(const Member& member) {
     return out;
 }
 
-IssuedToken issue_access_token(const Member& member, access::TokenRecord record) {
+Result<IssuedToken> issue_access_token(const Member& member, access::TokenRecord record) {
     const auto secret = Secret::random(api::kAccessSecretBytes);
     std::string text{api::kAccessTokenPrefix};
     text.append(record.grant.name).append("-").append(hex_encode(secret.view()));
     record.hash = hash_of_token(member, text);
-    return {std::move(text), Blob{access::encode_token_record(record)}};
+    auto entry =
+        trust::sign_entry(member.cluster().trust().list(), access_token_key(record.grant.name),
+                          Blob{access::encode_token_record(record)}, member.sight().signer);
+    if (!entry) return fail(entry.error());
+    return IssuedToken{std::move(text), Blob{std::move(*entry)}};
 }
 
 std::optional<access::Grant> verify_access_token(const Node& node, std::string_view text) {
@@ -67,11 +86,24 @@ std::optional<access::Grant> verify_access_token(const Node& node, std::string_v
     const auto name = api::access_token_name(text);
     if (member == nullptr || name.empty()) return std::nullopt;
     auto record = find_access_token(*member, name);
-    if (!record || record->has_expired(node.clock().wall())) return std::nullopt;
-    const Digest hash = hash_of_token(*member, text);
-    if (sodium_memcmp(hash.bytes.data(), record->hash.bytes.data(), hash.bytes.size()) != 0) {
-        return std::nullopt;
-    }
+    if (!record || !is_token_of(*member, *record, text)) return std::nullopt;
+    return std::move(record->grant);
+}
+
+std::optional<access::Grant> verify_ended_service_token(const Node& node, std::string_view text) {
+    constexpr std::int64_t kGraceMs = 86'400'000;
+    const Member* member = node.member();
+    const auto name = api::access_token_name(text);
+    if (member == nullptr || name.empty()) return std::nullopt;
+    const auto key = access_token_key(name);
+    const auto* version = member->cluster().store().find(key);
+    if (version == nullptr || version->tombstone) return std::nullopt;
+    const auto entry = trust::open_ended_entry(member->cluster().trust().list(), key,
+                                               version->body.view(), member->sight().signer);
+    if (!entry || node.clock().wall().ms - entry->ended.ms >= kGraceMs) return std::nullopt;
+    auto record = token_record_in(entry->payload, name);
+    if (!record || record->grant.role != access::Role::Service) return std::nullopt;
+    if (!is_token_of(*member, *record, text)) return std::nullopt;
     return std::move(record->grant);
 }
 

@@ -16,7 +16,8 @@ namespace shoal::host {
 
 [[nodiscard]] std::string access_token_key(std::string_view name);
 
-// These two include expired tokens, and leave out entries that are not valid.
+// These two include expired tokens, and leave out entries that are not valid, or that a
+// revocation has ended.
 [[nodiscard]] std::optional<access::TokenRecord> find_access_token(const Member& member,
                                                                    std::string_view name);
 [[nodiscard]] std::vector<access::TokenRecord> all_access_tokens(const Member& member);
@@ -26,12 +27,19 @@ struct IssuedToken {
     Blob entry{};        // the value of its key in the cluster state
 };
 
-// Draws a secret for a token with this grant and these times.
-[[nodiscard]] IssuedToken issue_access_token(const Member& member, access::TokenRecord record);
+// Draws a secret for a token with this grant and these times. Denied: this node is not a
+// member.
+[[nodiscard]] Result<IssuedToken> issue_access_token(const Member& member,
+                                                     access::TokenRecord record);
 
 // Returns nothing if the text is not a token of this cluster, or if the token has expired.
 [[nodiscard]] std::optional<access::Grant> verify_access_token(const Node& node,
                                                                std::string_view text);
+
+// Returns the grant of a service token that a revocation has ended less than a day ago. It may
+// still renew its registrations, which would otherwise all expire at once.
+[[nodiscard]] std::optional<access::Grant> verify_ended_service_token(const Node& node,
+                                                                      std::string_view text);
 
 // Returns the caller of a request to shoal's own API, or nothing if its token is not valid. A
 // request with a token has the rights of that token, also on the UNIX socket.

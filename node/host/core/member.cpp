@@ -99,9 +99,11 @@ void Member::make_parts(const Secret& key, std::uint64_t boot) {
 
     TransportConfig transport{.self = signer_.id(), .cluster = birth_.cluster, .boot = boot};
     transport.bind.push_back({birth_.bind, birth_.advertised.port});
-    peers_ = std::make_unique<Peers>(
-        loop_, Peers::Options{key, signer_, std::move(transport), birth_.advertised, birth_.seeds},
-        reporter_, Peers::Dependencies{view, feed, events_.relay});
+    peers_ =
+        std::make_unique<Peers>(loop_,
+                                Peers::Options{key, signer_, std::move(transport),
+                                               birth_.advertised, birth_.seeds, birth_.is_secured},
+                                reporter_, Peers::Dependencies{view, feed, events_.relay});
 
     const auto folders = [this] {
         std::vector<WatchedFolder> out{{birth_.data_dir, birth_.state_path + "/CURRENT"}};
@@ -167,8 +169,12 @@ void Member::runtime_troubled(const std::string& why) {
 // ---- what the agent wants done
 
 void Member::carry_out(const agent::Effect& effect) {
-    std::visit(Overloaded{[](const trust::Done&) {}, [](const trust::ListChanged&) {},
-                          [this](const auto& one) { carry(one); }},
+    const auto list_changed = [this](const trust::ListChanged& /*changed*/) {
+        peers_->apply_member_list();
+        if (const auto secured = std::exchange(events_.secured, {})) secured();
+    };
+    std::visit(Overloaded{[this](const trust::Done& done) { peers_->trust().complete(done); },
+                          list_changed, [this](const auto& one) { carry(one); }},
                effect);
 }
 

@@ -54,6 +54,7 @@ public:
         std::map<std::string, std::string> environment{};  // of containers that do not set it
         std::shared_ptr<Disks> disks{};  // of this member and its containers; ends with it
         SharedDiskKey disk_key{};
+        bool is_secured = false;  // the cluster is known to have a member list
     };
 
     struct Events {
@@ -63,6 +64,8 @@ public:
         // Something of the registry, or a member ("node/ID"), is not as it was.
         std::function<void(const std::string& key)> changed{};
         std::function<void(const agent::SendAlert&)> send_alert{};  // see on_alert()
+        // The cluster has a member list; called at most once.
+        std::function<void()> secured{};
     };
 
     // All of these must outlive the member.

@@ -133,14 +133,16 @@ Result<void> Node::become_member(Membership membership, std::vector<std::string>
                         .facts = facts(),
                         .environment = options_.container_environment,
                         .disks = std::make_shared<Disks>(loop_.get_executor()),
-                        .disk_key = *disk_key};
+                        .disk_key = *disk_key,
+                        .is_secured = data_.is_secured(membership.cluster)};
     birth.make_runtime = runtime_maker(membership.cluster, birth.disks);
     auto member = Member::start(
         {loop_, clock_, *signer_, log_}, std::move(birth), membership.key,
         {.must_stop = [this](const membership::MustStop& why) { ended(why); },
          .relay = [this](const NodeId& from,
                          std::shared_ptr<Pipe> pipe) { events_.relay(from, std::move(pipe)); },
-         .changed = [this](const std::string& key) { changes_.note(key); }});
+         .changed = [this](const std::string& key) { changes_.note(key); },
+         .secured = [this, id = membership.cluster] { secured(id); }});
     if (!member) return fail(member.error());
     member_ = std::move(*member);
     membership_ = std::move(membership);
@@ -184,17 +186,66 @@ Result<Node::Entered> Node::join(const std::vector<std::string>& seeds, std::str
         if (const auto at = parse_host_port(seed, kDefaultPort); !at) return fail(at.error());
     }
     if (membership_) {
-        if (membership_->cluster == parsed->cluster) {
-            if (membership_->key.same_as(parsed->key)) return look_for(seeds);
+        if (membership_->cluster == parsed->cluster && !membership_->key.same_as(parsed->key)) {
             return fail(Errc::Conflict, "this node is in cluster " + to_hex(parsed->cluster) +
                                             " already, but with a different key than the token's; "
                                             "run 'shoal reset' first");
         }
-        return fail(Errc::Conflict, "this node is in cluster " + to_hex(membership_->cluster) +
-                                        ", the token is for cluster " + to_hex(parsed->cluster));
+        return reconnect(parsed->cluster, seeds);
     }
     if (seeds.empty()) return fail(Errc::Malformed, "seeds: at least one HOST or HOST:PORT");
     return enter({parsed->cluster, "", std::move(parsed->key)}, seeds);
+}
+
+Result<Node::Entered> Node::reconnect(const ClusterId& cluster,
+                                      const std::vector<std::string>& seeds) {
+    if (membership_.value().cluster == cluster) return look_for(seeds);
+    return fail(Errc::Conflict, "this node is in cluster " + to_hex(membership_->cluster) +
+                                    ", the token is for cluster " + to_hex(cluster));
+}
+
+Result<Node::Entered> Node::enter_admitted(Membership wanted, const std::vector<std::string>& seeds,
+                                           const Secret& new_identity) {
+    const bool is_in_other = membership_ && (membership_->cluster != wanted.cluster ||
+                                             !membership_->key.same_as(wanted.key));
+    if (is_in_other) {
+        return fail(Errc::Conflict,
+                    "this node is in another cluster than the seed; run 'shoal reset' first");
+    }
+    auto prepared = data_.mark_secured(wanted.cluster);
+    if (prepared && !new_identity.empty()) prepared = data_.replace_identity(new_identity);
+    if (!prepared) return fail(prepared.error());
+    if (!membership_) return enter(std::move(wanted), seeds);
+    if (new_identity.empty()) return look_for(seeds);
+    drop_member();
+    logs_.reset();
+    keep_logs();
+    const auto begun = become_member(std::move(wanted), read_lines(seeds_path()), Known::Before);
+    if (begun) return look_for(seeds);
+    events_.end(1, "cannot continue with the new identity: " + begun.error().detail);
+    return fail(begun.error());
+}
+
+// The releases that could read a backup cannot connect to the cluster any more.
+void Node::secured(const ClusterId& cluster) {
+    if (const auto marked = data_.mark_secured(cluster); !marked) {
+        spdlog::warn("cannot record that the cluster has a member list: {}", marked.error().detail);
+    }
+    if (data_.format_backups().empty()) return;
+    const auto deleted = data_.delete_format_backups();
+    if (!deleted) return spdlog::warn("{}", deleted.error().detail);
+    for (const auto& path : *deleted) {
+        spdlog::info("deleted the unencrypted backup {}", path);
+    }
+}
+
+std::string Node::state() const {
+    if (!member_) return "idle";
+    if (leaving_) return "leaving";
+    const ClusterView& view = member_->cluster();
+    if (view.trust().list().exclusion_of(view.self()) == Exclusion::Revoked) return "revoked";
+    if (member_->peers().trust().is_excluded()) return "excluded";
+    return member_->peers().joining() ? "joining" : "member";
 }
 
 // In the cluster already, and perhaps alone there: the first address was wrong, or all have

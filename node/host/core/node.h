@@ -53,7 +53,19 @@ public:
     // If the node is in this cluster already, it looks for further members at these seeds.
     // Conflict: it is in another cluster; both are named. Malformed: token or addresses.
     Result<Entered> join(const std::vector<std::string>& seeds, std::string_view token);
-    // The line of text that lets others in; a secret.
+    // Enters the cluster of a seed that has admitted this node, or contacts the seeds again if the
+    // node is in it. The node trusts nobody until it has a list. If `new_identity` is not empty, it
+    // replaces the node's key, and all data stays.
+    Result<Entered> enter_admitted(Membership wanted, const std::vector<std::string>& seeds,
+                                   const Secret& new_identity);
+    // If the node is in that cluster, it looks for further members at these seeds. Conflict: it is
+    // in another one.
+    Result<Entered> reconnect(const ClusterId& cluster, const std::vector<std::string>& seeds);
+
+    // The node's key, which is created on first use.
+    [[nodiscard]] Result<SodiumSigner> identity() { return data_.identity(); }
+
+    // The join token of a cluster without a member list; a secret.
     Result<std::string> token() const;
     // Deletes everything of the cluster from this node. Conflict: containers run.
     Result<std::vector<std::string>> reset();
@@ -76,10 +88,8 @@ public:
         return data_.format_backups();
     }
 
-    // Deletes them, after which the node cannot be downgraded. Returns their paths.
-    [[nodiscard]] Result<std::vector<std::string>> delete_format_backups() {
-        return data_.delete_format_backups();
-    }
+    // "idle", "joining", "member", "leaving", "revoked" or "excluded".
+    [[nodiscard]] std::string state() const;
 
     [[nodiscard]] bool leaving() const { return leaving_; }
 
@@ -112,6 +122,7 @@ private:
     [[nodiscard]] placement::NodeFacts facts() const;
     [[nodiscard]] Member::MakeRuntimeFor runtime_maker(const ClusterId& cluster,
                                                        const std::shared_ptr<Disks>& disks);
+    void secured(const ClusterId& cluster);
     void leave_network();
     void drop_member();
     void ended(const membership::MustStop& why);

@@ -13,10 +13,14 @@ bool is_known(const ClusterView& cluster, const NodeId& node) {
     return cluster.membership().endpoint_of(node) != nullptr;
 }
 
-// True if `other` has left and `node` has not: then the name that both have means `node`.
+bool is_former_member(const ClusterView& cluster, const NodeId& node) {
+    return standing_of(cluster, node) == Standing::Left ||
+           cluster.trust().list().revoked().contains(node);
+}
+
+// True if only `other` has left or was revoked: then the name that both have means `node`.
 bool gives_way(const ClusterView& cluster, const NodeId& other, const NodeId& node) {
-    return standing_of(cluster, other) == Standing::Left &&
-           standing_of(cluster, node) != Standing::Left;
+    return is_former_member(cluster, other) && !is_former_member(cluster, node);
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include <chrono>
 #include <optional>
 #include <span>
 #include <utility>
@@ -18,9 +19,10 @@ Peers::Peers(asio::io_context& loop, const Options& options, Reporter& reporter,
       is_founder_(options.seeds.empty()),
       reporter_(reporter),
       dependencies_(std::move(dependencies)),
-      keys_(options.key),
+      trust_(options.key, options.expects_list,
+             {options.signer, dependencies_.cluster, dependencies_.feed}),
       seeds_(std::make_unique<Seeds>(loop, options.seeds)),
-      transport_(loop, transport_config(options), keys_, options.signer, transport_events()) {}
+      transport_(loop, transport_config(options), trust_, options.signer, transport_events()) {}
 
 TransportConfig Peers::transport_config(const Options& options) const {
     TransportConfig config = options.transport;
@@ -30,9 +32,12 @@ TransportConfig Peers::transport_config(const Options& options) const {
     };
     config.identity_of = [this](const NodeId& node) -> std::optional<PublicKey> {
         const auto member = dependencies_.cluster().membership().find(node);
-        if (!member || !member->claim.word) return std::nullopt;
-        return member->claim.word->key;
+        if (member && member->claim.word) return member->claim.word->key;
+        const auto* log = dependencies_.cluster().store().log(node);
+        if (log == nullptr) return std::nullopt;
+        return log->head().key;
     };
+    config.trust = trust_.hooks();
     return config;
 }
 
@@ -59,6 +64,10 @@ void Peers::seed_answered(const Endpoint& at, const NodeId& who, bool heard) {
         return seeds_->note_rejected(at,
                                      "it has this node's identity: a cloned disk? Delete "
                                      "identity.key on one of the two and join again");
+    }
+    if (dependencies_.cluster().trust().list().exists()) {
+        // The request to join needs the seed's key, which this probe has just delivered.
+        dependencies_.feed(agent::SeedsResolved{std::vector<Endpoint>(1, at)});
     }
     const auto& there = heard ? advertised_ : at;
     seeds_->note_silent(at, std::string{"it answers on TCP, but UDP from "} +
@@ -116,7 +125,20 @@ TransportEvents Peers::transport_events() {
     on.on_relay = [this](const NodeId& from, std::shared_ptr<Pipe> pipe) {
         if (dependencies_.relay) dependencies_.relay(from, std::move(pipe));
     };
+    on.on_token_stream = [this](std::uint32_t token, const PublicKey& identity,
+                                std::shared_ptr<Pipe> pipe) {
+        trust_.redeem(token, identity, std::move(pipe));
+    };
     return on;
+}
+
+// When the first epoch is new, other nodes may still send datagrams with the cluster key. They get
+// no grace period once a revoked node could forge those.
+void Peers::apply_member_list() {
+    const bool has_grace =
+        !trust_.expects_list() && dependencies_.cluster().trust().list().revoked().empty();
+    transport_.require_protocol_2(std::chrono::seconds{has_grace ? 10 : 0});
+    transport_.close_untrusted_streams();
 }
 
 void Peers::send(const agent::Transmit& effect) {
@@ -129,10 +151,12 @@ void Peers::send(const agent::Transmit& effect) {
 }
 
 // A datagram asks each seed to let this node in. A connection to the seed finds out why it does not
-// answer: nobody is there, the key differs, or only UDP is blocked.
+// answer: nobody is there, the key differs, or only UDP is blocked. With a member list, the
+// connection also delivers the records and the seed's key.
 void Peers::resolve_seeds() {
     seeds_->resolve([this](const std::vector<Endpoint>& found) {
-        if (dependencies_.cluster().is_alone()) {
+        const ClusterView& cluster = dependencies_.cluster();
+        if (cluster.is_alone() || cluster.trust().list().exists()) {
             for (const Endpoint& at : found) {
                 transport_.probe({}, at, 0);
             }

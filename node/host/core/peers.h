@@ -1,6 +1,7 @@
 // The connections of a member to other nodes: its seeds, the agent's messages, and API requests.
 #pragma once
 
+#include "node/host/core/member_trust.h"
 #include "node/host/core/reporter.h"
 #include "node/host/core/seeds.h"
 #include "node/host/http/client.h"
@@ -28,6 +29,7 @@ public:
         TransportConfig transport{};
         Endpoint advertised{};
         std::vector<std::string> seeds{};  // empty: this node founded the cluster
+        bool expects_list = false;         // see MemberTrust
     };
 
     // None of these is called before the loop runs.
@@ -49,6 +51,11 @@ public:
     void send(const agent::Transmit& effect);
     void probe(const agent::ProbeStream& effect);
     void resolve_seeds();
+
+    [[nodiscard]] MemberTrust& trust() { return trust_; }
+
+    // Ends all traffic that the member list no longer allows.
+    void apply_member_list();
 
     // Replaces the seeds, and asks the new ones at once, even if other members are present.
     void look_for(const std::vector<std::string>& seeds);
@@ -80,7 +87,7 @@ private:
     bool is_founder_;
     Reporter& reporter_;
     Dependencies dependencies_;
-    ClusterKeyRing keys_;
+    MemberTrust trust_;
     std::unique_ptr<Seeds> seeds_;
     Transport transport_;
     std::map<NodeId, std::string> callers_;

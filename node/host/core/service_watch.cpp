@@ -19,6 +19,8 @@ ServiceSources sources_of(const ClusterView& cluster) {
         const auto& node = member.claim.about;
         if (node == cluster.self()) out.self = member.claim.endpoint.ip;
         if (node == cluster.self() || member.standing == Standing::Left) continue;
+        // Without an address, a node has no tunnel, no host ports here, and no served replicas.
+        if (member.exclusion != Exclusion::None) continue;
         out.addresses[node] = member.claim.endpoint.ip;
     }
     out.subnets = agent::subnet_claims(cluster.store(), cluster.self());

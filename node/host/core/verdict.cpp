@@ -118,7 +118,15 @@ std::optional<Verdict> verdict_of(const Sight& sight, const membership::Member& 
     return out;
 }
 
+std::string exclusion_detail(const Sight& sight, const membership::Member& member) {
+    if (member.exclusion == Exclusion::None || member.standing == Standing::Left) return {};
+    if (member.exclusion == Exclusion::Revoked) return "it was revoked";
+    return sight.cluster.trust().is_excluded() ? "this node is not on the member list"
+                                               : "it is not on the member list";
+}
+
 std::string detail_of(const Sight& sight, const membership::Member& member) {
+    if (auto excluded = exclusion_detail(sight, member); !excluded.empty()) return excluded;
     std::optional<Jury> jury;
     if (member.standing == Standing::Unreachable) jury = jury_of(sight, member);
     return detail_of(member.standing, verdict_of(sight, member), jury);

@@ -52,6 +52,9 @@ struct Jury {
 [[nodiscard]] std::string detail_of(Standing standing, const std::optional<Verdict>& verdict,
                                     const std::optional<Jury>& jury = {});
 
+// Why this node does not talk to the member; empty if it does, or if the member has left.
+[[nodiscard]] std::string exclusion_detail(const Sight& sight, const membership::Member& member);
+
 // Who accuses the member, and the votes of its witnesses; nothing if nobody does.
 [[nodiscard]] std::optional<Verdict> verdict_of(const Sight& sight,
                                                 const membership::Member& member);

@@ -10,6 +10,7 @@
 #include "node/host/daemon/option_table.h"
 #include "node/host/daemon/ready.h"
 #include "node/host/features/audit/feature.h"
+#include "node/host/features/members/feature.h"
 #include "node/host/http/server.h"
 #include "node/host/identity/token.h"
 #include "node/host/router/routes.h"
@@ -42,6 +43,7 @@ namespace {
 // Between the last word of a node that stops and the end of its sockets.
 constexpr std::chrono::milliseconds kLastWords{150};
 constexpr std::chrono::seconds kEndsWithin{10};
+constexpr std::chrono::seconds kJoinRetry{1};
 
 class Process {
 public:
@@ -145,14 +147,31 @@ private:
             if (!entered) return fail(entered.error());
         }
         if (options_.join.empty() || node_->member() != nullptr) return {};
-        const auto read = read_token(options_.token_file);
+        auto read = read_token(options_.token_file);
         if (!read) return fail(read.error());
         if (!read->warning.empty()) spdlog::warn("{}", read->warning);
-        auto text = make_token(read->token);
-        const auto entered = node_->join(options_.join, text);
-        wipe(text);
+        if (trust::is_join_token(read->text)) {
+            redeem_token(JoinRequest{options_.join, std::move(read->text), false}, "");
+            return {};
+        }
+        const auto entered = node_->join(options_.join, read->text);
+        wipe(read->text);
         if (!entered) return fail(entered.error());
         return {};
+    }
+
+    // The node stays idle until a seed admits it. A refusal ends the process.
+    void redeem_token(const JoinRequest& request, const std::string& last_failure) {
+        if (node_->member() != nullptr) return;
+        features_->get<MembersFeature>().joiner().join(
+            request, [this, request, last_failure](const OperationResult<JoinResult>& joined) {
+                if (joined) return;
+                const auto why = "cannot join the cluster: " + joined.error().detail;
+                if (joined.error().code != Errc::Unavailable) return end(1, why);
+                if (why != last_failure) spdlog::warn("{}; retrying", why);
+                join_retry_.set_in(kJoinRetry,
+                                   [this, request, why] { redeem_token(request, why); });
+            });
     }
 
     Result<void> open_faces() {
@@ -240,6 +259,7 @@ private:
     asio::io_context loop_{1};
     asio::signal_set signals_;
     asio::steady_timer last_words_{loop_};
+    Alarm join_retry_{loop_};
     Starter starter_{loop_};
     Clock clock_;
     std::unique_ptr<http::HttpServer> server_;

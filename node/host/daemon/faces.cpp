@@ -75,19 +75,23 @@ bool apply_face_option(const Face& face, std::string_view option, FaceOptions& o
 std::optional<Caller> authenticate_at_face(const Node& node, const Face& face,
                                            const FaceOptions& options, http::Request& request) {
     std::optional<access::Grant> grant = access::Grant{};
+    bool has_ended = false;
     if (options.requires_token) {
         // Older clients of Consul send the token in the query.
         const auto parameter =
             face.serves_values ? request.query.extract("token") : http::Fields::node_type{};
-        grant =
-            verify_access_token(node, parameter ? parameter.mapped() : request.token.value_or(""));
+        const std::string text = parameter ? parameter.mapped() : request.token.value_or("");
+        grant = verify_access_token(node, text);
+        has_ended = !grant;
+        if (has_ended) grant = verify_ended_service_token(node, text);
     }
     if (!grant) return std::nullopt;
     return Caller{.peer = request.peer,
                   .face = face.name,
                   .read_only = !options.writes,
                   .has_token = options.requires_token,
-                  .grant = access::with_key_limit(std::move(*grant), options.kv_prefixes)};
+                  .grant = access::with_key_limit(std::move(*grant), options.kv_prefixes),
+                  .renews_only = has_ended};
 }
 
 http::Response unauthorized_at_face() {

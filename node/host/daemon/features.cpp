@@ -10,6 +10,7 @@
 #include "node/host/features/audit/feature.h"
 #include "node/host/features/images/feature.h"
 #include "node/host/features/jobs/feature.h"
+#include "node/host/features/members/feature.h"
 #include "node/host/features/nodes/feature.h"
 #include "node/host/features/replicas/feature.h"
 #include "node/host/features/secrets/feature.h"
@@ -24,6 +25,7 @@ namespace shoal::host {
 std::unique_ptr<Features> make_features(asio::io_context& loop, Node& node) {
     std::vector<std::unique_ptr<Feature>> all;
     all.push_back(std::make_unique<NodesFeature>());
+    all.push_back(std::make_unique<MembersFeature>(loop, node));
     all.push_back(std::make_unique<AuditFeature>(loop, node));
     all.push_back(std::make_unique<JobsFeature>());
     all.push_back(std::make_unique<ReplicasFeature>());

@@ -20,6 +20,7 @@ namespace {
 
 constexpr const char* kIdentity = "identity.key";
 constexpr const char* kClusterKey = "cluster.key";
+constexpr const char* kSecuredMark = "secured";
 constexpr const char* kLock = "lock";
 // Raise together with DataDirectory::kFormat, and add a step to format_plan: the first shoal that
 // reads that format.
@@ -163,6 +164,22 @@ Result<SodiumSigner> DataDirectory::identity() {
     return SodiumSigner::from_seed(*seed);
 }
 
+Result<void> DataDirectory::replace_identity(const Secret& seed) {
+    return write_key(encryption_, file(kIdentity), seed);
+}
+
+// A mark that is unreadable or damaged counts. One of another cluster does not.
+bool DataDirectory::is_secured(const ClusterId& cluster) const {
+    if (!exists(file(kSecuredMark))) return false;
+    const auto text = read_private_file(file(kSecuredMark), kClusterFileMax);
+    return !text || parse_id<ClusterTag>(text->substr(0, 32)).value_or(cluster) == cluster;
+}
+
+Result<void> DataDirectory::mark_secured(const ClusterId& cluster) const {
+    if (is_secured(cluster)) return {};
+    return write_private_file(file(kSecuredMark), to_bytes(to_hex(cluster) + "\n"));
+}
+
 Result<std::optional<Membership>> DataDirectory::membership() const {
     const auto path = file(kClusterFile);
     if (!exists(path)) return std::optional<Membership>{};
@@ -263,7 +280,7 @@ std::vector<std::string> DataDirectory::belongings() const {
     std::vector<std::string> out;
     for (const auto& path :
          {file(kClusterFile), file(kClusterKey), state_path(), log_path(), spool_path(),
-          file(kIdentity), file("registry-logins"), file("api-token")}) {
+          file(kIdentity), file("registry-logins"), file("api-token"), file(kSecuredMark)}) {
         if (exists(path)) out.push_back(path);
     }
     for (auto& path : backups(path_)) {

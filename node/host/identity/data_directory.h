@@ -6,6 +6,7 @@
 //       identity.key  0600, the seed of the node's Ed25519 key; who this node is
 //       cluster.yaml  0600, which cluster it belongs to and in which format DIR is written
 //       cluster.key   0600, the cluster's secret
+//       secured       0600, the ID of the cluster, once that has a member list
 //       volumes/      0700, what containers keep, by cluster; no reset takes it away
 //       entering, leaving, resetting  while that is being done: unfinished.h
 //       state/        0700, the journal (RocksDB), and the id of the cluster it is of
@@ -86,6 +87,13 @@ public:
 
     // The node's key, which is its identity. Made on first use.
     [[nodiscard]] Result<SodiumSigner> identity();
+
+    [[nodiscard]] Result<void> replace_identity(const Secret& seed);
+
+    // Whether this node has had a member list of that cluster. The mark is outside the database, so
+    // that a node that loses its list does not return to the shared key.
+    [[nodiscard]] bool is_secured(const ClusterId& cluster) const;
+    [[nodiscard]] Result<void> mark_secured(const ClusterId& cluster) const;
 
     // The cluster it is in, or nothing. Refused: written by a newer shoal (named).
     [[nodiscard]] Result<std::optional<Membership>> membership() const;

@@ -4,6 +4,7 @@
 #include "node/base/check.h"
 #include "node/base/version.h"
 #include "node/host/sys/files.h"
+#include "trust/join_token.h"
 
 #include <sodium.h>
 
@@ -40,18 +41,18 @@ Result<std::string_view> after_prefix(std::string_view text) {
     const auto dash = text.find('-');
     if (!text.starts_with(kPrefix) || dash == std::string_view::npos) {
         return fail(Errc::Malformed,
-                    "this is not a join token: join tokens start with \"shoal1-\"");
+                    "this is not a join token: join tokens start with \"shoal1-\" or \"shoal2-\"");
     }
     const auto version = text.substr(kPrefix.size(), dash - kPrefix.size());
     const bool number = !version.empty() && version.size() <= 4 &&
                         version.find_first_not_of("0123456789") == std::string_view::npos;
     if (!number) {
         return fail(Errc::Malformed,
-                    "this is not a join token: join tokens start with \"shoal1-\"");
+                    "this is not a join token: join tokens start with \"shoal1-\" or \"shoal2-\"");
     }
     if (version != "1") {
         return fail(Errc::Refused, "the join token is of version " + std::string{version} +
-                                       "; shoal " + build_version() + " reads version 1");
+                                       "; shoal " + build_version() + " reads versions 1 and 2");
     }
     return text.substr(dash + 1);
 }
@@ -119,6 +120,19 @@ Result<JoinToken> parse_token(std::string_view text) {
                      Secret{bytes.view().subspan(17, kClusterKeyBytes)}};
 }
 
+namespace {
+
+Result<void> check_either_token(std::string_view text) {
+    if (trust::is_join_token(text)) {
+        if (const auto parsed = trust::parse_join_token(text); !parsed) return fail(parsed.error());
+    } else if (const auto shared = parse_token(text); !shared) {
+        return fail(shared.error());
+    }
+    return {};
+}
+
+}  // namespace
+
 Result<TokenRead> read_token(const std::string& path) {
     TokenRead out{};
     std::string text;
@@ -139,14 +153,14 @@ Result<TokenRead> read_token(const std::string& path) {
                           mode_text(file->mode) + "): chmod 600 " + path;
         }
     }
-    auto token = parse_token(text);
+    const auto token = check_either_token(text);
+    if (token) out.text = text;
     wipe(text);
     if (!token)
         return fail(token.error().code, (path.empty()  ? "SHOAL_TOKEN"
                                          : path == "-" ? "standard input"
                                                        : path) +
                                             std::string{": "} + token.error().detail);
-    out.token = std::move(*token);
     return out;
 }
 

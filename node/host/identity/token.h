@@ -1,4 +1,4 @@
-// The join token: everything a new node needs to enter a cluster, on one line of text.
+// The join token of a cluster without a member list. trust/join_token.h has the other kind.
 //
 //     shoal1-<base64url of {version, cluster id, cluster key, checksum}>
 //
@@ -30,8 +30,8 @@ struct JoinToken {
 [[nodiscard]] Result<JoinToken> parse_token(std::string_view text);
 
 struct TokenRead {
-    JoinToken token{};
     std::string warning{};  // the file can be read by others; empty: all is well
+    std::string text{};     // a valid token of either kind; wipe it when done
 };
 
 // `path`: a file, "-" for standard input, or empty for the variable SHOAL_TOKEN.

@@ -152,6 +152,9 @@ Handshake::Failure Handshake::on_frame(ByteView sealed, Bytes& out) {
     if (frame->type != FrameType::Record) return garbled("the peer did not finish the handshake");
     record_bytes_received_ += sealed.size();
     if (stage_ == Stage::Records) return on_record(frame->payload);
+    if (trust().accept_summary && !trust().accept_summary(session_.peer.from, frame->payload)) {
+        return StreamEnd{EndKind::Denied, "the peer has a different member list"};
+    }
     send_records(frame->payload, out);
     stage_ = Stage::Records;
     return std::nullopt;

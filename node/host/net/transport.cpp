@@ -116,13 +116,16 @@ void Transport::Impl::send_datagram(const NodeId& to, const Endpoint& at, ByteVi
     if (!stopped_) datagrams_->send(to, at, payload);
 }
 
-void Transport::Impl::close_streams(const NodeId& peer) {
+// A connection that is not open yet is checked at the end of its handshake.
+void Transport::Impl::close_untrusted_streams() {
     for (const auto& [serial, stream] : streams_) {
-        if (stream->peer() == peer) stream->deny("this node closed the connection");
+        if (!stream->is_open() || stream->session().key_id != kClusterKeyId) continue;
+        if (!config_.trust.allows(stream->peer())) stream->deny("this node closed the connection");
     }
 }
 
 void Transport::Impl::require_protocol_2(std::chrono::milliseconds grace) {
+    if (grace.count() == 0) datagrams_->accept_shared_key_until(Clock::now());
     if (config_.proto.min >= kProtocol2) return;
     config_.proto.min = kProtocol2;
     datagrams_->accept_shared_key_until(Clock::now() + grace);
@@ -189,8 +192,8 @@ void Transport::open_relay(const NodeId& peer, const Endpoint& at, Relayed done)
     impl_->open_relay(peer, at, std::move(done));
 }
 
-void Transport::close_streams(const NodeId& peer) {
-    impl_->close_streams(peer);
+void Transport::close_untrusted_streams() {
+    impl_->close_untrusted_streams();
 }
 
 void Transport::require_protocol_2(std::chrono::milliseconds grace) {

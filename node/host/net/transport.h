@@ -58,16 +58,17 @@ public:
     // Opens a fresh connection, answered by exactly one on_probe unless stopped.
     void probe(const NodeId& peer, const Endpoint& at, std::uint64_t question);
 
-    // A pipe to the peer's on_relay handler.
+    // A pipe to the peer's on_relay handler. Denied: the peer rejects this node's join token.
     void open_relay(const NodeId& peer, const Endpoint& at, Relayed done);
 
-    // Closes all connections with the peer, including relays, as if they had broken. Only
-    // TrustHooks::is_member keeps the peer from connecting again.
-    void close_streams(const NodeId& peer);
+    // Closes all connections, including relays, with the peers that TrustHooks::is_member now
+    // refuses, as if they had broken.
+    void close_untrusted_streams();
 
     // Closes and from now on refuses connections of protocol 1, and sends datagrams only with pair
     // keys. Datagrams with the cluster key are accepted for `grace` longer. A datagram without a
-    // recipient's ID is sent only after a probe of its address. Later calls have no effect.
+    // recipient's ID is sent only after a probe of its address. A later call only ends the
+    // grace period, if its `grace` is zero.
     void require_protocol_2(std::chrono::milliseconds grace);
 
     [[nodiscard]] const TransportCounters& counters() const;

@@ -27,7 +27,7 @@ public:
     void send_stream(const NodeId& to, const Endpoint& at, Bytes payload);
     void probe(const NodeId& peer, const Endpoint& at, std::uint64_t question);
     void open_relay(const NodeId& peer, const Endpoint& at, Relayed done);
-    void close_streams(const NodeId& peer);
+    void close_untrusted_streams();
     void require_protocol_2(std::chrono::milliseconds grace);
 
     [[nodiscard]] const std::vector<Endpoint>& local() const { return local_; }

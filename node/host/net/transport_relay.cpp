@@ -6,6 +6,23 @@
 #include <utility>
 
 namespace shoal::host {
+namespace {
+
+Error relay_failure(const Stream& stream, const StreamEnd& end) {
+    const auto where = to_string(stream.at());
+    if (end.kind != EndKind::Rejected) {
+        return {Errc::Unavailable, "its agent at " + where + " does not answer: " + end.why};
+    }
+    const bool has_token = stream.session().key_id != kClusterKeyId;
+    if (has_token && end.reject == Reject::WrongKey) {
+        return {Errc::Denied,
+                "the join token is unknown there: it was removed, or a revocation has ended it"};
+    }
+    return {has_token && end.reject != Reject::Busy ? Errc::Denied : Errc::Unavailable,
+            describe(end.reject, stream.at(), end.theirs)};
+}
+
+}  // namespace
 
 std::shared_ptr<StreamPipe> Transport::Impl::make_pipe(Serial serial,
                                                        const std::shared_ptr<Stream>& stream) {
@@ -51,11 +68,7 @@ void Transport::Impl::open_relay(const NodeId& peer, const Endpoint& at, Relayed
     };
     handlers.on_end = [this, serial, done](Stream& stream, const StreamEnd& end) {
         streams_.erase(serial);
-        const auto why =
-            end.kind == EndKind::Rejected
-                ? describe(end.reject, stream.at(), end.theirs)
-                : "its agent at " + to_string(stream.at()) + " does not answer: " + end.why;
-        done(fail(Errc::Unavailable, why));
+        done(fail(relay_failure(stream, end)));
     };
     streams_.emplace(serial, Stream::dial(context_, at, peer, Purpose::Relay,
                                           config_.limits.connect_timeout, std::move(handlers)));

@@ -105,6 +105,8 @@ struct TrustHooks {
     std::function<bool(ByteView record)> accept_record{};
     // Called for every connection after its records, and for every datagram in either direction.
     std::function<bool(const NodeId& node)> is_member{};
+    // Receives the untrusted summary of a peer, before the records. False ends the connection.
+    std::function<bool(const NodeId& peer, ByteView summary)> accept_summary{};
 
     [[nodiscard]] bool allows(const NodeId& node) const { return !is_member || is_member(node); }
 };

@@ -103,7 +103,7 @@ struct ServiceTable {
 struct ServiceSources {
     const placement::View& view;
     const placement::Ledger& ledger;            // what is promised may be older than its job
-    std::map<NodeId, std::string> addresses{};  // of the other nodes that have not left
+    std::map<NodeId, std::string> addresses{};  // of the other members that have not left
     std::string self{};                         // the address of this node
     agent::SubnetClaims subnets{};
     // What a node says of the address of its container; 0: nothing.

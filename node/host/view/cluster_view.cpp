@@ -22,6 +22,10 @@ const membership::Membership& ClusterView::membership() const {
     return agent_->membership();
 }
 
+const trust::Trust& ClusterView::trust() const {
+    return agent_->trust();
+}
+
 const placement::Ledger& ClusterView::ledger() const {
     return agent_->placement().ledger();
 }

@@ -10,6 +10,7 @@
 #include "placement/view.h"
 #include "placement/volume_book.h"
 #include "store/store.h"
+#include "trust/trust.h"
 
 #include <string>
 #include <vector>
@@ -32,6 +33,8 @@ public:
     [[nodiscard]] const store::Store& store() const;
     // The roster: all known members with their addresses and their status.
     [[nodiscard]] const membership::Membership& membership() const;
+    // The member list and the join tokens.
+    [[nodiscard]] const trust::Trust& trust() const;
 
     // The replicas that this node has promised to run, and the volumes that it holds.
     [[nodiscard]] const placement::Ledger& ledger() const;

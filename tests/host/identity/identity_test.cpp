@@ -98,7 +98,7 @@ TEST(JoinTokenText, SaysWhatIsWrongWithIt) {
         {"something else", "SWMTKN-1-abc", "this is not a join token"},
         {"no number", "shoal-abc", "this is not a join token"},
         {"letters for a number", "shoalx-abc", "this is not a join token"},
-        {"a later version", "shoal2-abc", "of version 2; shoal"},
+        {"a later version", "shoal3-abc", "of version 3; shoal"},
         {"cut short", good.substr(0, good.size() - 5), "truncated"},
         {"only the prefix", "shoal1-", "truncated"},
         {"pasted twice", good + good, "too long"},
@@ -135,7 +135,7 @@ TEST(JoinTokenSource, IsAFile) {
     scratch.write("token", make_token(token_of(9)) + "\n", 0600);
     const auto read = read_token(scratch.path("token"));
     ASSERT_TRUE(read) << read.error().detail;
-    EXPECT_EQ(read->token.cluster, token_of(9).cluster);
+    EXPECT_EQ(parse_token(read->text).value().cluster, token_of(9).cluster);
     EXPECT_EQ(read->warning, "");
 }
 

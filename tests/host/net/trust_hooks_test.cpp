@@ -140,7 +140,7 @@ TEST_F(Protocol2Test, DisconnectsAndRefusesARevokedNode) {
     ASSERT_TRUE(deliver_message(c, a));
     b.transport->send_stream(a.id(), a.at, to_bytes("in flight"));
     *revoked = b.id();
-    a.transport->close_streams(b.id());
+    a.transport->close_untrusted_streams();
     EXPECT_TRUE(a.broken.empty()) << "events are not delivered from inside a call";
     ASSERT_TRUE(until([&] { return !a.broken.empty() && !b.broken.empty(); }));
     b.transport->send_stream(a.id(), a.at, to_bytes("again"));
@@ -156,7 +156,10 @@ TEST_F(Protocol2Test, DisconnectsAndRefusesARevokedNode) {
 }
 
 TEST_F(Protocol2Test, ClosesTheRelaysOfANode) {
-    const auto& a = node();
+    const auto is_member = std::make_shared<bool>(true);
+    NodeOptions options{};
+    options.trust.is_member = [is_member](const NodeId&) { return *is_member; };
+    const auto& a = node(options);
     const auto& b = node(second());
     std::shared_ptr<Pipe> pipe;
     b.transport->open_relay(a.id(), a.at, [&](const Result<std::shared_ptr<Pipe>>& opened) {
@@ -165,8 +168,24 @@ TEST_F(Protocol2Test, ClosesTheRelaysOfANode) {
     ASSERT_TRUE(until([&] { return pipe && !a.pipes.empty(); }));
     bool failed = false;
     pipe->read([&](const Result<Bytes>& bytes) { failed = !bytes; });
-    a.transport->close_streams(b.id());
+    *is_member = false;
+    a.transport->close_untrusted_streams();
     EXPECT_TRUE(until([&] { return failed; }));
+}
+
+TEST_F(Protocol2Test, EndsAConnectionWhoseSummaryIsRefused) {
+    const auto seen = std::make_shared<NodeId>();
+    NodeOptions options{};
+    options.trust.accept_summary = [seen](const NodeId& peer, ByteView) {
+        *seen = peer;
+        return false;
+    };
+    const auto& a = node(options);
+    const auto& b = node(second());
+    b.transport->send_stream(a.id(), a.at, to_bytes("hello"));
+    ASSERT_TRUE(until([&] { return !b.broken.empty(); }));
+    EXPECT_EQ(*seen, b.id());
+    EXPECT_TRUE(a.messages.empty());
 }
 
 TEST_F(Protocol2Test, DeliversRecordsWithAProbe) {

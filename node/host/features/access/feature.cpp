@@ -107,9 +107,10 @@ void add_access_token(const Call& call) {
     const auto checked = check_new_access_token(call.member(), call.name);
     if (!checked) return call.respond(error(checked.error()));
     auto issued = issue_access_token(call.member(), *record);
+    if (!issued) return call.respond(error(Errc::Conflict, issued.error().detail));
     auto details = access_token_json(*record, call.clock().wall());
-    details["token"] = issued.text;
-    wipe(issued.text);
+    details["token"] = issued->text;
+    wipe(issued->text);
     const auto done = [respond = call.respond, name = call.name,
                        details](const OperationResult<WriteReceipt>& written) {
         if (!written && written.error().code == Errc::TimedOut) {
@@ -119,7 +120,7 @@ void add_access_token(const Call& call) {
         respond(answer_write(written, "name", name, details));
     };
     // A repeated request would have another secret, so the client cannot choose the submission ID.
-    write_access_token(call, std::move(issued.entry), WriteOptions{.acks = requested->acks}, done);
+    write_access_token(call, std::move(issued->entry), WriteOptions{.acks = requested->acks}, done);
 }
 
 void remove_access_token(const Call& call) {

@@ -57,61 +57,15 @@ void show_events(const Call& call) {
 
 // ---- which cluster the node is in
 
-// Only for callers that may see it: the token contains the cluster's key, which allows everything,
-// for ever.
-void show_token(const Call& call) {
-    const auto audience = call.node.options().token_to_group ? Audience::Socket : Audience::Owner;
-    if (!allow(call.caller, "GET", {call.request.path, audience})) {
-        return call.respond(http::json_error(
-            403, "forbidden", "the token is shown to root only: it is the cluster's key",
-            "sudo shoal token; or start the agent with --token-to-group"));
-    }
-    const auto token = call.node.token();
-    if (!token) {
-        return call.respond(
-            http::json_error(409, "not-member", token.error().detail, "shoal init"));
-    }
-    call.respond(answer({{"token", *token}, {"address", to_string(call.node.advertised())}}));
-}
-
-void found_cluster(const Call& call) {
-    const auto entered = call.node.init();
-    if (!entered) return call.respond(error(entered.error()));
-    call.respond(answer({{"cluster", to_hex(entered->cluster)},
-                         {"created", entered->changed},
-                         {"address", to_string(call.node.advertised())}}));
-}
-
-void join_cluster(const Call& call) {
-    const auto seeds = call.body.find("seeds");
-    const auto token = call.body.find("token");
-    const bool good = seeds != call.body.end() && seeds->is_array() && token != call.body.end() &&
-                      token->is_string();
-    std::vector<std::string> addresses;
-    if (good) {
-        for (const auto& seed : *seeds) {
-            if (seed.is_string()) addresses.push_back(seed.get<std::string>());
-        }
-    }
-    if (!good || addresses.size() != seeds->size() || addresses.size() > 64) {
-        return call.respond(
-            error(Errc::Malformed,
-                  "expected {\"seeds\": [\"HOST:PORT\"], \"token\": TEXT}, up to 64 seeds"));
-    }
-    const auto entered = call.node.join(addresses, token->get<std::string>());
-    if (!entered) return call.respond(error(entered.error()));
-    call.respond(answer({{"cluster", to_hex(entered->cluster)},
-                         {"joined", entered->changed},
-                         {"state", view_status(call.node, call.features)["state"]}},
-                        entered->changed ? 202 : 200));
-}
-
 void leave_cluster(const Call& call) {
-    if (call.node.options().deny_relayed_leave &&
+    const bool has_list =
+        call.node.member() != nullptr && call.member().cluster().trust().list().exists();
+    if ((has_list || call.node.options().deny_relayed_leave) &&
         !allow(call.caller, "POST", {.path = call.request.path, .audience = Audience::Clients})) {
         return call.respond(http::json_error(
             403, "forbidden",
-            "this node has --deny-relayed-leave, so no other node can make it leave",
+            has_list ? "the cluster has a member list, so no node can make another one leave"
+                     : "this node has --deny-relayed-leave, so no other node can make it leave",
             "run 'shoal leave' on that node"));
     }
     const auto now = call.body.value("now", json(false));

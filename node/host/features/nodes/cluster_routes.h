@@ -10,9 +10,6 @@ void show_version(const Call& call);
 void show_status(const Call& call);
 void show_events(const Call& call);
 
-void show_token(const Call& call);
-void found_cluster(const Call& call);
-void join_cluster(const Call& call);
 void leave_cluster(const Call& call);
 void reset_node(const Call& call);
 

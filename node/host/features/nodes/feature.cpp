@@ -29,19 +29,16 @@ constexpr auto kNodeShapes = std::to_array<Shape>({
     {"Maintenance", "mode:text drain_deadline:text|null applied:flag shutdown:text"},
     {"RemainingReplica", "job:text index:number epoch:number state:text detail:text canary:flag"},
     {"Move", "job:text index:number epoch:number from:text to:text"},
-    {"Node", "Link Maintenance name:text id:text self:flag address:text zone:text labels:{text} version:text level:number counts_for_level:flag incarnation:number draining:flag capacity:Resources committed:Resources replicas:number runtime:flag routes:flag privileged:flag binds:[text] detail:text verdict:Verdict|null"},
+    {"Node", "Link Maintenance name:text id:text self:flag address:text zone:text labels:{text} version:text level:number counts_for_level:flag incarnation:number draining:flag capacity:Resources committed:Resources replicas:number runtime:flag routes:flag privileged:flag binds:[text] detail:text verdict:Verdict|null exclusion?:text"},
     {"NodeSlot", "job:text index:number state:text epoch:number restarts:number detail:text canary:flag"},
 });
 
 constexpr auto kNodeRoutes = std::to_array<Route>({
     {"GET", "/v1/openapi.json", Who::Everybody, "", "", "{}", "returns this API as an OpenAPI document", show_openapi},
     {"GET", "/v1/version", Who::Everybody, "", "", "version:text proto_min:number proto_max:number", "returns the version of the agent", show_version},
-    {"GET", "/v1/status", Who::Everybody, "", "", "node:text id:text|null state:text cluster:text|null address:text|null version:text uptime_s:number data_dir:text runtime:text containerd_socket?:text seeds:[Seed] warnings:[text] network?:Network|null settled?:flag nodes?:{number} absent?:[Absent] lone_images?:[LoneImage] jobs?:number replicas_wanted?:number replicas_healthy?:number releases?:[JobRelease] capacity?:Resources committed?:Resources", "returns the status of the node and its view of the cluster", show_status},
+    {"GET", "/v1/status", Who::Everybody, "", "", "node:text id:text|null state:text cluster:text|null address:text|null version:text uptime_s:number data_dir:text runtime:text containerd_socket?:text seeds:[Seed] warnings:[text] network?:Network|null trust?:text|null disputes?:[text] settled?:flag nodes?:{number} absent?:[Absent] lone_images?:[LoneImage] jobs?:number replicas_wanted?:number replicas_healthy?:number releases?:[JobRelease] capacity?:Resources committed?:Resources", "returns the status of the node and its view of the cluster", show_status},
     {"GET", "/v1/ready", Who::Everybody, "", "", "ready:flag", "tells a load balancer whether to send requests to this node", show_ready},
     {"GET", "/v1/events", Who::Everybody, "since:number wait_ms:number|text", "", "next:number events:[Event]", "lists the events that this node has seen", show_events},
-    {"GET", "/v1/token", Who::Socket, "", "", "token:text address:text", "returns the join token", show_token},
-    {"POST", "/v1/init", Who::NoNode, "", "{}", "cluster:text created:flag address:text", "creates a cluster", found_cluster},
-    {"POST", "/v1/join", Who::NoNode, "", "seeds:[text] token:text", "cluster:text joined:flag state:text", "joins an existing cluster", join_cluster},
     {"POST", "/v1/leave", Who::Everybody, "", "now?:flag deadline_ms?:number|text", "state:text", "moves or stops the node's replicas, leaves the cluster and exits the agent", leave_cluster},
     {"POST", "/v1/reset", Who::NoNode, "", "{}", "deleted:[text]", "deletes all data of the cluster from this node", reset_node},
     {"POST", "/v1/shutdown/drain", Who::NoNode, "", "drain_ms?:number|text", "id:text|null drain_ms:number", "drains this node until its agent restarts", drain_for_shutdown},

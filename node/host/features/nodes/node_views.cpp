@@ -18,6 +18,11 @@ namespace {
 
 using nlohmann::json;
 
+const char* exclusion_name(Exclusion exclusion) {
+    if (exclusion == Exclusion::None) return "";
+    return exclusion == Exclusion::Revoked ? "revoked" : "left-out";
+}
+
 // The JSON of a member, without what needs a look at the whole roster.
 json outline(const Sight& sight, const membership::Member& member) {
     const auto& cluster = sight.cluster;
@@ -29,7 +34,9 @@ json outline(const Sight& sight, const membership::Member& member) {
     out["address"] = to_string(member.claim.endpoint);
     out["incarnation"] = member.claim.incarnation;
     const auto verdict = verdict_of(sight, member);
-    out["detail"] = detail_of(member.standing, verdict);
+    const auto excluded = exclusion_detail(sight, member);
+    out["detail"] = excluded.empty() ? detail_of(member.standing, verdict) : excluded;
+    out["exclusion"] = exclusion_name(cluster.trust().list().exclusion_of(node));
     out["verdict"] = verdict ? to_json(*verdict) : json(nullptr);
     placement::NodeFacts facts;
     const auto& all = cluster.view().facts;

@@ -23,7 +23,8 @@ json view_status(const Node& node, const Features& features) {
     const auto& options = node.options();
     json out{{"node", options.name},
              {"id", nullptr},
-             {"state", "idle"},
+             {"state", node.state()},
+             {"trust", nullptr},
              {"cluster", nullptr},
              {"address", nullptr},
              {"version", build_version()},
@@ -41,7 +42,12 @@ json view_status(const Node& node, const Features& features) {
     out["id"] = to_hex(cluster.self());
     out["cluster"] = to_hex(*node.cluster());
     out["address"] = to_string(node.advertised());
-    out["state"] = node.leaving() ? "leaving" : member->peers().joining() ? "joining" : "member";
+    const bool is_excluded = member->peers().trust().is_excluded();
+    out["trust"] = is_excluded || cluster.trust().list().exists() ? "members" : "shared-key";
+    out["disputes"] = json::array();
+    for (const NodeId& other : cluster.trust().exchange().disputes()) {
+        out["disputes"].push_back(display_name(cluster, other));
+    }
     out["settled"] = cluster.settled();
     out["nodes"] = view_standings(cluster);
     out["absent"] = view_absent(member->sight());
@@ -50,12 +56,13 @@ json view_status(const Node& node, const Features& features) {
     for (const auto& backup : node.format_backups()) {
         out["warnings"].push_back(backup +
                                   " holds unencrypted keys and secrets from before the upgrade; "
-                                  "once no downgrade is planned, delete it and restart the agent");
+                                  "once no downgrade is planned, run 'shoal cluster secure', "
+                                  "which deletes it");
     }
     out["lone_images"] = view_lone_images(cluster);
     add_totals(cluster, out);
-    // Among others, whatever the last try found is history.
-    const bool alone = member->cluster().is_alone();
+    // Among others, whatever the last try found is history. An excluded node has its own warning.
+    const bool alone = cluster.is_alone() && !is_excluded;
     for (const auto& seed : member->peers().seeds().tries()) {
         out["seeds"].push_back({{"address", seed.address},
                                 {"error", alone ? seed.error : ""},

@@ -159,6 +159,7 @@ std::map<NodeId, PublicKey> secret_readers(const Sight& sight, const SecretRecor
     std::map<NodeId, PublicKey> out;
     for (const auto& [node, facts] : view.facts) {
         const bool can_read = !view.has_left(node) && facts.level >= placement::kSecretLevel;
+        if (sight.cluster.trust().list().exclusion_of(node) != Exclusion::None) continue;
         if (!can_read || !placement::is_meant(limits, facts)) continue;
         const auto* log = sight.cluster.store().log(node);
         if (node == view.self) {

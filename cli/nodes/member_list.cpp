@@ -1,0 +1,194 @@
+// `shoal cluster secure`, `cluster recover` and `node revoke`: the commands that change the member
+// list.
+#include "cli/frame/commands.h"
+#include "cli/nodes/drain.h"
+#include "cli/nodes/node.h"
+#include "cli/nodes/token.h"
+#include "cli/text/duration.h"
+#include "cli/text/human.h"
+#include "cli/text/text.h"
+
+#include <fmt/format.h>
+
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace shoal::cli {
+namespace {
+
+struct RevokeArguments {
+    std::vector<std::string> names{};
+    std::string joined_since{};
+    bool has_joined_since = false;
+};
+
+// "n1, n2 (first seen 41d ago), n4 (first seen 3d ago, dead)"
+std::string staying_nodes(const Context& context, const Json& plan) {
+    std::vector<std::string> out;
+    for (const auto& node : items_at(plan, "members")) {
+        std::vector<std::string> remarks;
+        if (const auto seen = text_at(node, "first_seen"); !seen.empty()) {
+            remarks.push_back(fmt::format("first seen {} ago", age_of(seen, context.world.wall())));
+        }
+        if (text_at(node, "standing") != "alive") remarks.push_back(text_at(node, "standing"));
+        out.push_back(text_at(node, "name"));
+        if (!remarks.empty()) out.back() += fmt::format(" ({})", join(remarks, ", "));
+    }
+    return join(out, ", ");
+}
+
+// Appends "LABEL a, b" if the plan has such names.
+void add_named_list(std::vector<std::string>& out, const Json& plan, const char* field,
+                    const char* label) {
+    const auto names = texts_at(plan, field);
+    if (!names.empty()) out.push_back(fmt::format("{} {}", label, join(names, ", ")));
+}
+
+// Shows the plan, and signs exactly the members that the operator has seen.
+Outcome<Json> sign_confirmed_plan(Context& context, Request request, const Json& plan,
+                                  const std::string& effect) {
+    std::vector<std::string> parts;
+    parts.push_back("these nodes stay: " + staying_nodes(context, plan));
+    add_named_list(parts, plan, "left_out", "these are gone, and would have to join again:");
+    add_named_list(parts, plan, "volumes", "these volumes become unavailable:");
+    parts.push_back(effect);
+    const auto sure = confirm(context, printable(request.wanted), printable(join(parts, "; ")));
+    if (!sure) return failed(sure.error());
+    Json body = Json::object();
+    body["members"] = texts_of(items_at(plan, "members"), "id");
+    const auto revoked = texts_of(items_at(plan, "revoked"), "id");
+    if (!revoked.empty()) body["nodes"] = revoked;
+    request.body.emplace(std::move(body));
+    const auto answer = context.client.call(request);
+    if (!answer) return failed(answer.error());
+    return answer->body;
+}
+
+Outcome<Exit> run_cluster_secure(Context& context) {
+    const std::string wanted = "secure the cluster";
+    const auto mode = ask_trust(context, wanted);
+    if (!mode) return failed(mode.error());
+    const auto plan = context.client.call({.wanted = wanted, .path = "/v1/cluster/plan"});
+    if (!plan) return failed(plan.error());
+    const auto names = texts_of(items_at(plan->body, "members"), "name");
+    if (*mode == "members") {
+        print(View{plan->body, names, "the cluster already has a member list\n", ""},
+              context.flags.shape, context.world.out);
+        return Exit::Ok;
+    }
+    const auto done = sign_confirmed_plan(
+        context, {.wanted = wanted, .method = "POST", .path = "/v1/cluster/secure"}, plan->body,
+        "the present join token ends, and no node can be downgraded to 0.2.0 or earlier");
+    if (!done) return failed(done.error());
+    const auto text = fmt::format(
+        "the cluster has a member list: {}\n'shoal token' prints a new "
+        "join token\n",
+        printable(join(names, ", ")));
+    print(View{*done, names, text, ""}, context.flags.shape, context.world.out);
+    for (const auto& name : texts_at(*done, "unconfirmed")) {
+        warn(context,
+             name + " has not confirmed the list, and accepts the old token until it does");
+    }
+    return Exit::Ok;
+}
+
+Outcome<Json> ask_revocation_plan(Context& context, const RevokeArguments& arguments) {
+    Request request{.wanted = "revoke nodes", .path = "/v1/cluster/plan"};
+    if (arguments.names.empty() && !arguments.has_joined_since) {
+        return failed({Exit::Usage, request.wanted, "no node is named",
+                       "shoal node revoke NAME, or shoal node revoke --joined-since 2d"});
+    }
+    if (!arguments.names.empty()) request.query.emplace_back("revoke", join(arguments.names, ","));
+    if (arguments.has_joined_since) {
+        const auto since = parse_duration(arguments.joined_since);
+        if (!since) {
+            return failed(
+                {Exit::Usage, request.wanted, "--joined-since: " + since.error().detail, {}});
+        }
+        request.query.emplace_back("joined_since_ms", std::to_string(since->count()));
+    }
+    const auto plan = context.client.call(request);
+    if (!plan) return failed(naming_older_agent(plan.error()));
+    return plan->body;
+}
+
+Outcome<Exit> run_node_revoke(Context& context, const RevokeArguments& arguments) {
+    const auto plan = ask_revocation_plan(context, arguments);
+    if (!plan) return failed(plan.error());
+    const auto names = texts_of(items_at(*plan, "revoked"), "name");
+    const auto revoked = join(names, ", ");
+    const auto done = sign_confirmed_plan(
+        context, {.wanted = "revoke " + revoked, .method = "POST", .path = "/v1/cluster/revoke"},
+        *plan, "all join tokens and access tokens end");
+    if (!done) return failed(done.error());
+    std::vector<std::string> known;
+    add_named_list(known, *done, "secrets", "the secrets");
+    add_named_list(known, *done, "logins", "the registry logins at");
+    add_named_list(known, *done, "webhooks", "the URLs of the webhooks");
+    known.emplace_back("passwords in jobs and in the key-value store");
+    const auto text = fmt::format("revoked {0}\nchange what {0} could read: {1}\n",
+                                  printable(revoked), printable(join(known, "; ")));
+    print(View{*done, names, text, {}}, context.flags.shape, context.world.out);
+    for (const auto& name : texts_at(*done, "unconfirmed")) {
+        warn(context,
+             fmt::format("{} has not confirmed it, and may trust {} until it does", name, revoked));
+    }
+    return Exit::Ok;
+}
+
+Outcome<Exit> run_cluster_recover(Context& context) {
+    const std::string wanted = "recover the cluster";
+    if (const auto mode = ask_trust(context, wanted); !mode) return failed(mode.error());
+    const auto sure = confirm(context, wanted,
+                              "this node becomes the only member, all tokens end, and every other "
+                              "node must join again");
+    if (!sure) return failed(sure.error());
+    const auto done = context.client.call({.wanted = wanted,
+                                           .method = "POST",
+                                           .path = "/v1/cluster/recover",
+                                           .body = Json::object()});
+    if (!done) return failed(done.error());
+    const auto token = ask_token(context);
+    if (!token) {
+        auto failure = token.error();
+        failure.hint = "shoal token; the new member list is in effect";
+        return failed(std::move(failure));
+    }
+    const auto text =
+        "this node is the only member now\nOn each node that you trust, paste both lines:\n\n" +
+        join_lines(token->body, "join --again");
+    print(View{token->body, {text_at(token->body, "token")}, text, {}}, context.flags.shape,
+          context.world.out);
+    return Exit::Ok;
+}
+
+}  // namespace
+
+void add_member_list_commands(Program& program) {
+    auto& group = program.group("cluster", "manage the member list of the cluster");
+    program.command(group, "secure",
+                    "replace the shared key with a member list, so that nodes and join tokens can "
+                    "be revoked",
+                    run_cluster_secure, {.this_machine = true});
+    program.command(group, "recover",
+                    "start a new member list with this node alone, if no node has a correct one",
+                    run_cluster_recover, {.this_machine = true});
+}
+
+void add_revoke_command(Program& program, CLI::App& group) {
+    auto arguments = std::make_shared<RevokeArguments>();
+    auto command = program.command(
+        group, "revoke", "exclude stolen or compromised nodes permanently, and end all tokens",
+        [arguments](Context& context) { return run_node_revoke(context, *arguments); },
+        {.objects = Objects::Nodes, .this_machine = true});
+    command.add_option("NAME", arguments->names, "node name, ID or ID prefix");
+    command
+        .add_option("--joined-since", arguments->joined_since,
+                    "also revoke the nodes that this node has seen join within this time")
+        .type_name("DURATION")
+        .when_given([arguments] { arguments->has_joined_since = true; });
+}
+
+}  // namespace shoal::cli

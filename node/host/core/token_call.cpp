@@ -1,0 +1,141 @@
+#include "node/host/core/token_call.h"
+
+#include "node/base/ascii.h"
+#include "node/host/identity/token.h"
+#include "node/host/net/transport.h"
+#include "trust/codec.h"
+
+#include <chrono>
+#include <utility>
+
+namespace shoal::host {
+namespace {
+
+// It includes the time that the seed waits for the node that made the token.
+constexpr std::chrono::seconds kSeedReplyTimeout{12};
+
+class JoinTokenKeyRing final : public KeyRing {
+public:
+    explicit JoinTokenKeyRing(const trust::JoinToken& token)
+        : id_(token.id), key_(Secret{ByteView{token.secret}}) {}
+
+    [[nodiscard]] Named key_for(const NodeId& /*peer*/) const override { return {id_, &key_}; }
+
+    [[nodiscard]] const TransportKey* find(std::uint32_t id) const override {
+        return id == id_ ? &key_ : nullptr;
+    }
+
+private:
+    std::uint32_t id_;
+    TransportKey key_;
+};
+
+TransportConfig token_call_config(const TokenCall::Options& options, const NodeId& self) {
+    TransportConfig out{.self = self, .cluster = options.token.cluster, .boot = random_u64()};
+    out.bind.push_back({options.bind, 0});
+    return out;
+}
+
+Result<trust::JoinReply> read_join_reply(ByteView bytes) {
+    auto reply = trust::decode_join_reply(bytes);
+    if (!reply) return fail(Errc::Unavailable, "its reply cannot be read: " + reply.error().detail);
+    if (reply->is_revoked) return reply;
+    if (!reply->refusal.empty()) {
+        return fail(reply->may_retry ? Errc::Unavailable : Errc::Denied,
+                    in_one_line(reply->refusal));
+    }
+    if (reply->cluster_key.size() == kClusterKeyBytes) return reply;
+    return fail(Errc::Unavailable, "its reply has no cluster key");
+}
+
+}  // namespace
+
+struct TokenCall::Attempt {
+    Attempt(asio::io_context& loop, const Options& options, const SodiumSigner& signer,
+            Endpoint address)
+        : seed(std::move(address)),
+          keys(options.token),
+          transport(loop, token_call_config(options, signer.id()), keys, signer,
+                    TransportEvents{}) {}
+
+    Endpoint seed;
+    JoinTokenKeyRing keys;
+    Transport transport;
+    std::shared_ptr<Pipe> pipe{};
+    Bytes received{};
+};
+
+TokenCall::TokenCall(asio::io_context& loop, Options options, SodiumSigner signer, Finished done)
+    : loop_(loop),
+      options_(std::move(options)),
+      signer_(std::move(signer)),
+      done_(std::move(done)),
+      seeds_(loop, options_.seeds),
+      unresolved_(options_.seeds.size()),
+      alarm_(loop) {
+    seeds_.resolve([this](const std::vector<Endpoint>& found) {
+        --unresolved_;
+        untried_.insert(untried_.end(), found.begin(), found.end());
+        if (!attempt_) alarm_.set_in(std::chrono::seconds{0}, [this] { try_next(); });
+    });
+}
+
+void TokenCall::try_next() {
+    if (untried_.empty()) {
+        if (unresolved_ > 0) return;
+        for (const SeedTry& seed : seeds_.tries()) {
+            if (!seed.error.empty()) failures_.push_back(seed.address + ": " + seed.error);
+        }
+        return finish(
+            fail(is_refused_ ? Errc::Denied : Errc::Unavailable, shoal::join(failures_, "; ")));
+    }
+    attempt_ = std::make_shared<Attempt>(loop_, options_, signer_, untried_.front());
+    untried_.pop_front();
+    alarm_.set_in(kSeedReplyTimeout,
+                  [this] { judge(fail(Errc::Unavailable, "it has not replied in time")); });
+    attempt_->transport.open_relay(
+        NodeId{}, attempt_->seed,
+        [this, weak = std::weak_ptr{attempt_}](Result<std::shared_ptr<Pipe>> pipe) {
+            const auto attempt = weak.lock();
+            if (!attempt) return;
+            if (!pipe) return end_attempt(fail(pipe.error()));
+            attempt->pipe = std::move(*pipe);
+            read_reply(attempt);
+        });
+}
+
+void TokenCall::read_reply(const std::shared_ptr<Attempt>& attempt) {
+    attempt->pipe->read([this, weak = std::weak_ptr{attempt}](const Result<Bytes>& piece) {
+        const auto open = weak.lock();
+        if (!open) return;
+        if (!piece) return end_attempt(fail(Errc::Unavailable, piece.error().detail));
+        open->received.insert(open->received.end(), piece->begin(), piece->end());
+        if (!piece->empty() && open->received.size() <= trust::kJoinReplyBytesMax) {
+            return read_reply(open);
+        }
+        end_attempt(read_join_reply(open->received));
+        wipe(open->received);
+    });
+}
+
+// The transport must not be destroyed in one of its callbacks.
+void TokenCall::end_attempt(Result<trust::JoinReply> reply) {
+    alarm_.set_in(std::chrono::seconds{0}, [this, result = std::move(reply)] { judge(result); });
+}
+
+// After a refusal the next seed is asked too, because a new token may not have reached this one.
+void TokenCall::judge(const Result<trust::JoinReply>& reply) {
+    const std::string seed = to_string(attempt_->seed);
+    attempt_.reset();
+    if (reply) return finish(reply);
+    is_refused_ = is_refused_ || reply.error().code == Errc::Denied;
+    failures_.push_back(seed + ": " + reply.error().detail);
+    try_next();
+}
+
+void TokenCall::finish(const Result<trust::JoinReply>& result) {
+    untried_.clear();
+    if (const auto done = std::exchange(done_, {})) done(result);
+}
+
+}  // namespace shoal::host

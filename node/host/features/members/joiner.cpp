@@ -1,0 +1,100 @@
+#include "node/host/features/members/joiner.h"
+
+#include "node/host/core/peers.h"
+
+#include <utility>
+
+namespace shoal::host {
+namespace {
+
+OperationResult<JoinResult> join_result_of(const Result<Node::Entered>& entered) {
+    if (!entered) return reject(entered.error());
+    return JoinResult{entered->cluster, entered->changed, std::nullopt};
+}
+
+}  // namespace
+
+void Joiner::join(const JoinRequest& request, const Callback& done) {
+    if (call_) return done(reject(Errc::Unavailable, "this node is already joining a cluster"));
+    if (!trust::is_join_token(request.token)) {
+        if (!request.again) return done(join_result_of(node_.join(request.seeds, request.token)));
+        return done(reject(Errc::Malformed,
+                           "joining again requires a token that starts with \"shoal2-\"",
+                           "run 'shoal token' on a member"));
+    }
+    const auto token = trust::parse_join_token(request.token);
+    if (!token) return done(reject(token.error()));
+    const auto is_needed = needs_admission(request, token->cluster);
+    if (!is_needed) return done(reject(is_needed.error()));
+    if (!*is_needed) return done(join_result_of(node_.reconnect(token->cluster, request.seeds)));
+    auto signer = node_.identity();
+    if (!signer) return done(reject(signer.error()));
+    options_ = {*token, request.seeds, node_.options().bind};
+    done_ = done;
+    identity_ = signer->id();
+    call_seeds(std::move(*signer));
+}
+
+// False: the node is a member already, or is in another cluster.
+OperationResult<bool> Joiner::needs_admission(const JoinRequest& request,
+                                              const ClusterId& cluster) const {
+    for (const auto& seed : request.seeds) {
+        if (const auto at = parse_host_port(seed, kDefaultPort); !at) return reject(at.error());
+    }
+    const Member* member = node_.member();
+    if (member != nullptr && node_.cluster() != cluster) return false;
+    if (member != nullptr && !request.again) {
+        if (!member->peers().trust().is_excluded()) return false;
+        return reject(Errc::Conflict, "this node is in that cluster, but is not a member",
+                      "sudo shoal join --again ADDR");
+    }
+    if (node_.leaving()) return reject(Errc::Conflict, "this node is leaving its cluster");
+    if (!request.seeds.empty()) return true;
+    return reject(Errc::Malformed, "seeds: at least one HOST or HOST:PORT");
+}
+
+void Joiner::call_seeds(SodiumSigner signer) {
+    call_ = std::make_unique<TokenCall>(
+        loop_, options_, std::move(signer),
+        [this](const Result<trust::JoinReply>& reply) { on_reply(reply); });
+}
+
+// The new key stays in memory until a seed has admitted it.
+void Joiner::on_reply(const Result<trust::JoinReply>& reply) {
+    call_.reset();
+    if (reply && reply->is_revoked && new_identity_.empty()) {
+        new_identity_ = Secret::random(SodiumSigner::kSeedBytes);
+        auto signer = SodiumSigner::from_seed(new_identity_);
+        if (signer) return call_seeds(std::move(*signer));
+    }
+    const Callback done = std::exchange(done_, {});
+    if (!reply) {
+        const bool is_refused = reply.error().code == Errc::Denied;
+        done(reject(reply.error().code, reply.error().detail,
+                    is_refused ? "run 'shoal token' on a member for a valid token"
+                               : "check the addresses, and that the port is open; then try again"));
+    } else if (reply->is_revoked) {
+        done(reject(Errc::Denied, "the seed refuses this node as revoked"));
+    } else {
+        enter(*reply, done);
+    }
+    options_ = {};
+    new_identity_ = Secret{};
+}
+
+// No message arrives between the start of the member and its adoption of the list.
+void Joiner::enter(const trust::JoinReply& reply, const Callback& done) {
+    JoinResult result{options_.token.cluster, true, std::nullopt};
+    if (!new_identity_.empty()) result.previous_id = identity_;
+    const auto entered =
+        node_.enter_admitted(Membership{result.cluster, "", Secret{reply.cluster_key.view()}},
+                             options_.seeds, new_identity_);
+    if (!entered) return done(reject(entered.error()));
+    node_.member()->peers().trust().request(trust::Adopt{.records = reply.records},
+                                            [done, result](const Result<void>& adopted) {
+                                                if (!adopted) return done(reject(adopted.error()));
+                                                done(result);
+                                            });
+}
+
+}  // namespace shoal::host
