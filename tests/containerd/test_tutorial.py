@@ -99,7 +99,7 @@ class Tutorial(unittest.TestCase):
         if shown:
             self.assertEqual(comparable(ran.out), comparable(shown), f"{member.name}$ {command}\n{ran}")
         if command == "sudo shoal token":
-            self.token = re.search(r"shoal1-\S+", ran.out)[0]
+            self.token = re.search(r"shoal2-\S+", ran.out)[0]
 
     def load_busybox(self, member):
         archive = os.path.join(self.folder, "busybox.tar")

@@ -134,6 +134,7 @@ class Routes(RouteTest):
         self.secrets(a)
         self.services(a)
         self.images()
+        self.member_list()
         self.maintenance(a, b, c)
         self.nodes_that_go(a, b, c)
         # These are asked of a node with containers by the tests with containerd.
@@ -316,6 +317,19 @@ class Routes(RouteTest):
         self.ask(node, "DELETE /v1/images/{name}", image)
         self.ask(node, "DELETE /v1/logins/{registry}", registry.host)
         self.ask(node, "POST /v1/reset", body={})
+
+    def member_list(self):
+        """In a cluster of its own, because a revocation ends all tokens."""
+        first, second = self.cluster("first", "second")
+        self.ask(first, "GET /v1/cluster/plan")
+        self.ask(first, "POST /v1/cluster/secure", body={})
+        token = self.ask(first, "POST /v1/tokens", body={"lifetime_ms": "1h", "uses": 1})
+        self.ask(first, "GET /v1/tokens")
+        self.ask(first, "DELETE /v1/tokens/{id}", token["id"])
+        self.ask(first, "POST /v1/cluster/revoke", body={"nodes": ["second"]})
+        self.ask(first, "POST /v1/cluster/recover", body={})
+        for node in (first, second):
+            node.kill()
 
     def maintenance(self, a, b, c):
         self.ask(a, "GET /v1/ready")

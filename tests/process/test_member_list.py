@@ -1,0 +1,222 @@
+"""Clusters with a member list: join tokens, revocation, recovery and the way there from a shared key."""
+import os
+import shutil
+
+import releases
+from faces import FacesTest
+from harness import free_port, main, until
+
+
+class MemberList(FacesTest):
+    def ok(self, node, *words, **options):
+        ran = node.cli(*words, **options)
+        self.assertEqual(ran.code, 0, ran)
+        return ran
+
+    def fails(self, ran, code, text):
+        self.assertEqual(ran.code, code, ran)
+        self.assertIn(text, " ".join(ran.err.split()))
+
+    def status(self, node):
+        return node.api("GET", "/v1/status")[1]
+
+    def join(self, node, seed, token, *flags):
+        return node.cli("join", seed.address, "--token-file", "-", *flags, stdin=token.encode())
+
+    def admit(self, node, seed, *flags):
+        ran = self.join(node, seed, self.token_of(seed), *flags)
+        self.assertEqual(ran.code, 0, ran)
+        return ran
+
+    def all_alive(self, *nodes):
+        for node in nodes:
+            self.all_see(nodes, node, "alive")
+            until(lambda: self.status(node)["settled"], f"{node.name} bids", node)
+
+    def secured(self, *names):
+        first, *others = nodes = [self.node(name).start() for name in names]
+        self.assertIn("    shoal2-", self.ok(first, "init", "--secure").out)
+        for node in others:
+            self.admit(node, first)
+        self.all_alive(*nodes)
+        return nodes
+
+    def becomes(self, node, state):
+        until(lambda: self.status(node)["state"] == state, f"{node.name} is {state}", node)
+
+    def has_value(self, node, key):
+        until(lambda: node.api("GET", f"/v1/kv/{key}")[0] == 200, f"{node.name} has {key}", node)
+
+    def test_a_token_ends_with_its_uses_its_lifetime_or_its_removal(self):
+        a, b = self.secured("a", "b")
+        c, d = self.node("c").start(), self.node("d").start()
+        once = self.ok(a, "token", "--for", "1h", "--uses", "1", "-o", "json").json()
+        until(lambda: once["id"] in b.cli("token", "ls").out, "b knows the token", b)
+        ran = self.join(c, b, once["token"])
+        self.assertEqual(ran.code, 0, ran)
+        self.assertRegex(self.ok(a, "token", "ls").out, rf"default +never +1 +a\n{once['id']} +\S+Z +1/1 +a\n")
+        self.fails(self.join(d, a, once["token"]), 1, "no uses left")
+
+        brief = self.ok(a, "token", "--for", "1ms", "-q").out
+        until(lambda: "expired" in a.cli("token", "ls").out, "the token expires", a)
+        self.fails(self.join(d, a, brief), 1, "has expired")
+
+        default = self.token_of(a)
+        self.assertEqual(self.token_of(b), default)
+        self.ok(a, "token", "rm", "default")
+        self.fails(self.join(d, a, default), 1, "it was removed")
+        self.assertNotEqual(self.token_of(a), default)
+        self.assertEqual(self.status(d)["state"], "idle")
+        self.assertFalse(os.path.exists(os.path.join(d.data, "cluster.key")))
+        self.all_alive(a, b, c)
+        for node in (a, b, c, d):
+            self.assertNotIn("shoal2-", node.read_log())
+
+    def test_bad_input_changes_nothing(self):
+        a, = self.secured("a")
+        for words, code, text in ((["token", "--uses", "0"], 2, "from 1 to 10000"),
+                                  (["token", "--for", "soon"], 2, "expected a duration"),
+                                  (["token", "--uses", "1", "ls"], 2, "only to a new token"),
+                                  (["token", "rm", self.token_of(a)], 2, "not the token itself"),
+                                  (["token", "rm", "0123abcd"], 1, "no such join token"),
+                                  (["node", "revoke", "-y"], 2, "no node is named"),
+                                  (["node", "revoke", "a", "-y"], 6, "cannot revoke itself"),
+                                  (["node", "revoke", "nobody", "-y"], 1, "there is no node"),
+                                  (["node", "revoke", "--joined-since", "1d", "-y"], 1, "no node join"),
+                                  (["cluster", "recover"], 2, "needs confirmation"),
+                                  (["access", "add", "node", "--role", "read"], 1, "the audit log uses")):
+            with self.subTest(words[:2]):
+                self.fails(a.cli(*words), code, text)
+        self.assertEqual(self.ok(a, "token", "ls", "-q").out, "default\n")
+        b = self.node("b").start()
+        self.fails(self.join(b, self.node("off"), self.token_of(a)), 7, "does not answer")
+        self.assertEqual(self.status(b)["state"], "idle")
+
+    def test_an_agent_joins_by_its_flags_once_the_seed_answers(self):
+        a, = self.secured("a")
+        token = self.token_of(a)
+        a.kill()
+        b = self.node("b").start("--join", a.address, env={"SHOAL_TOKEN": token})
+        until(lambda: "retrying" in b.read_log(), "b has tried", b)
+        a.start()
+        self.becomes(b, "member")
+        self.all_alive(a, b)
+        self.ok(a, "token", "rm", "default")
+        self.assertIn("it was removed", self.refuses(self.node("c"), "--join", a.address, env={"SHOAL_TOKEN": token}))
+
+    def test_a_revoked_node_is_refused_and_returns_with_a_new_key(self):
+        a, b, c = self.secured("a", "b", "c")
+        self.ok(a, "secret", "put", "db-password", stdin=b"x")
+        self.apply(a, name="web", image="example/web", replicas=3)
+        until(lambda: self.healthy_on(a, "web") == ["a", "b", "c"], "each node runs a replica", a)
+        old_token, old_id = self.token_of(a), self.status(c)["id"]
+        bearer = {"Authorization": "Bearer " + self.ok(a, "access", "add", "ci", "--role", "read").out.strip()}
+        self.assertEqual(a.api("GET", "/v1/jobs", headers=bearer)[0], 200)
+        self.fails(a.cli("node", "revoke", "c"), 2, "these nodes stay: a (first seen")
+        self.assertEqual(a.api("POST", "/v1/cluster/revoke", {"nodes": ["c"], "members": [old_id]})[0], 409)
+
+        self.assertIn("the secrets db-password", self.ok(a, "node", "revoke", "c", "-y").out)
+        self.all_see([a, b], c, "dead")
+        self.becomes(c, "revoked")
+        self.shows(c, ["status"], "this node was revoked")
+        self.shows(b, ["node", "ls"], "revoked")
+        until(lambda: len(set(self.healthy_on(a, "web"))) == 2 and len(self.healthy_on(a, "web")) == 3,
+              "its replica runs elsewhere", a)
+        self.assertIn("c", self.healthy_on(c, "web"), "it keeps its container")
+        self.assertEqual(c.api("GET", "/v1/status?node=a")[0], 503)
+        self.assertEqual(a.api("GET", "/v1/status?node=c")[0], 503)
+        self.assertNotEqual(c.cli("kv", "put", "late", "x").code, 0)
+        self.assertEqual(c.cli("token").code, 6)
+        self.assertEqual(a.api("GET", "/v1/jobs", headers=bearer)[0], 401)
+        self.assertEqual(a.api("GET", "/v1/access")[1], [])
+        self.assertEqual(a.api("PUT", "/v1/secrets/only-c", {"value": "x", "constraints": ["node.name == c"]})[0], 409)
+        self.assertIn("/v1/cluster/revoke/c", a.cli("audit", "-o", "json").out)
+
+        self.fails(self.join(c, a, old_token, "--again"), 1, "a revocation has ended it")
+        self.fails(self.join(c, a, self.token_of(a)), 6, "--again")
+        self.assertIn(f"shoal node forget {old_id[:8]}", self.admit(c, a, "--again").err)
+        self.assertNotEqual(self.status(c)["id"], old_id)
+        self.all_alive(a, b, c)
+        self.ok(c, "kv", "put", "back", "x")
+        self.has_value(b, "back")
+
+    def test_a_node_that_was_off_through_three_revocations_returns(self):
+        a, b, c, d, e = self.secured(*"abcde")
+        b.kill()
+        self.all_see([a], b, "agent-down")
+        for node in (c, d, e):
+            self.assertIn("b has not confirmed", self.ok(a, "node", "revoke", node.name, "-y").err)
+        self.all_alive(a, b.start())
+        for node in (c, d, e):
+            self.all_see([b], node, "dead")
+
+    def test_recent_members_are_revoked_by_their_age(self):
+        a, b, c = self.secured("a", "b", "c")
+        self.assertEqual(self.ok(b, "node", "revoke", "--joined-since", "1h", "-y", "-q").out, "c\n")
+        self.all_see([a], c, "dead")
+
+    def test_an_ended_service_token_only_sends_heartbeats(self):
+        a, b = self.secured("a", "b")
+        port = free_port()
+        a.kill()
+        a.start("--face", f"consul=127.0.0.1:{port},token,write")
+        headers = {"X-Consul-Token": self.ok(a, "access", "add", "app", "--role", "service").out.strip()}
+        body = '{"Name": "users", "Port": 9000, "Check": {"TTL": "1h"}}'
+        self.assertEqual(self.ask(port, "PUT", "/v1/agent/service/register", body, headers)[0], 200)
+        self.ok(a, "node", "revoke", b.name, "-y")
+        for method, path, status in (("PUT", "agent/check/pass/service:users", 200), ("GET", "catalog/services", 403),
+                                     ("PUT", "agent/service/deregister/users", 403)):
+            self.assertEqual(self.ask(port, method, "/v1/" + path, None, headers)[0], status, path)
+
+    def test_a_recovery_is_a_dispute_until_the_others_join_again(self):
+        a, b = self.secured("a", "b")
+        old_id = self.status(b)["id"]
+        token = self.ok(a, "cluster", "recover", "-y", "-q").out
+        self.all_see([a], b, "unreachable")
+        self.shows(b, ["status"], "DISPUTE with a")
+        ran = self.join(b, a, token, "--again")
+        self.assertEqual(ran.code, 0, ran)
+        self.all_alive(a, b)
+        self.assertEqual((self.status(b)["id"], self.status(b)["disputes"]), (old_id, []))
+
+    def test_a_node_without_its_database_accepts_nobody(self):
+        a, b = self.secured("a", "b")
+        self.ok(a, "kv", "put", "kept", "x")
+        b.kill()
+        shutil.rmtree(os.path.join(b.data, "state/db"))
+        self.assertEqual(self.status(b.start())["state"], "excluded")
+        self.shows(b, ["status"], "has lost the member list")
+        self.assertEqual(a.api("GET", "/v1/status?node=b")[0], 503)
+        self.assertEqual(b.cli("token").code, 6)
+        self.admit(b, a, "--again")
+        self.has_value(b, "kept")
+
+    def test_a_shared_key_is_replaced_once_all_nodes_are_new(self):
+        a, b, old = self.joined(self.node("a"), self.node("b"),
+                                self.node("old", program=releases.unpack("0.2.0", self.root)))
+        shared = self.token_of(a)
+        self.shows(a, ["status"], "shared-key", "shoal cluster secure")
+        self.fails(a.cli("token", "--uses", "1"), 6, "shoal cluster secure")
+        self.fails(a.cli("init", "--secure"), 6, "shoal cluster secure")
+        self.fails(a.cli("cluster", "secure", "-y"), 6, "node old runs an older shoal")
+        old.kill()
+        old.program = a.program
+        backup = os.path.join(old.start().data, "backup-format-1")
+        self.assertTrue(os.path.exists(backup))
+        until(lambda: a.api("GET", "/v1/nodes/old")[1]["level"] >= 4, "a knows of the upgrade", a)
+
+        self.ok(a, "cluster", "secure", "-y")
+        for node in (a, b, old):
+            until(lambda: self.status(node)["trust"] == "members", f"{node.name} has the list", node)
+        self.assertFalse(os.path.exists(backup))
+        self.assertIn("already", self.ok(b, "cluster", "secure").out)
+        self.assertEqual(a.api("POST", "/v1/leave?node=b", {})[0], 403)
+        late = self.node("late").start()
+        self.fails(self.join(late, a, shared), 1, "does not include this node")
+        self.assertNotIn("late", a.standings())
+        self.admit(late, a, "--again")
+        self.all_alive(a, b, old, late)
+
+
+if __name__ == "__main__":
+    main()
