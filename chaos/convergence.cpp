@@ -20,7 +20,9 @@ std::string difference(const Cluster& cluster, const store::Store& a, const stor
     for (const auto& m : cluster.machines()) {
         const std::string one = position(a.log(m->id));
         const std::string other = position(b.log(m->id));
-        if (one != other) return ": of " + m->facts.name + " " + one + " and " + other;
+        if (one != other) {
+            return (": of " + m->facts.name).append(" ").append(one).append(" and ").append(other);
+        }
     }
     return "";
 }

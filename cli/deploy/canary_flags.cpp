@@ -93,6 +93,24 @@ void add_canary_obstacle(const Step& step, std::vector<std::string>& out) {
     if (!obstacle.empty()) out.push_back(fmt::format("{}: {}", step.name, obstacle));
 }
 
+bool asks_for_canaries(const CanaryFlags& flags) {
+    return flags.has_replicas && canary_flag_value(flags.replicas) != 0;
+}
+
+// For a plan in which no service gets canaries.
+Outcome<void> report_unused_canary_flags(Context& context, const CanaryFlags& flags,
+                                         bool has_release) {
+    const bool is_asked = asks_for_canaries(flags);
+    if (flags.has_weight && !is_asked && has_release) {
+        return failed(
+            {Exit::Usage, {}, "--weight: no service has canaries", "--canary 1 --weight 10"});
+    }
+    if (is_asked || flags.has_weight) {
+        warn(context, "no canaries are started, because no running service gets a new version");
+    }
+    return {};
+}
+
 }  // namespace
 
 void add_canary_flags(Command& command, CanaryFlags& flags) {
@@ -126,7 +144,6 @@ Outcome<void> check_canary_flags(const CanaryFlags& flags) {
 
 Outcome<void> plan_canaries(Context& context, const compose::Project& project,
                             const CanaryFlags& flags, std::vector<Step>& steps) {
-    const bool is_asked = flags.has_replicas && canary_flag_value(flags.replicas) != 0;
     bool has_any = false;
     bool has_other_release = false;
     std::vector<std::string> obstacles;
@@ -148,16 +165,9 @@ Outcome<void> plan_canaries(Context& context, const compose::Project& project,
         return failed({Exit::Failed, wanted, join(obstacles, "\n"),
                        "release that service without canaries first: shoal up --canary 0 SERVICE"});
     }
-    if (has_any && is_asked) return require_current_nodes(context, wanted, "--canary");
-    if (has_any) return {};
-    if (flags.has_weight && !is_asked && has_other_release) {
-        return failed(
-            {Exit::Usage, {}, "--weight: no service has canaries", "--canary 1 --weight 10"});
-    }
-    if (is_asked || flags.has_weight) {
-        warn(context, "no canaries are started, because no running service gets a new version");
-    }
-    return {};
+    if (!has_any) return report_unused_canary_flags(context, flags, has_other_release);
+    if (!asks_for_canaries(flags)) return {};
+    return require_current_nodes(context, wanted, "--canary");
 }
 
 }  // namespace shoal::cli

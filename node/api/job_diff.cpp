@@ -241,7 +241,8 @@ std::string text_of_value(const FieldChange& change, const json& value) {
         return ttl_text(value.get<std::uint64_t>());
     }
     if (value.is_object() && change.field.starts_with("files.")) return text_of_file(value);
-    if (!value.is_string() || value == "" || change.visibility != Visibility::Always) {
+    const bool has_text = value.is_string() && !value.get_ref<const std::string&>().empty();
+    if (!has_text || change.visibility != Visibility::Always) {
         return value.dump(-1, ' ', false, json::error_handler_t::replace);
     }
     constexpr std::string_view kDigestMark = "@sha256:";

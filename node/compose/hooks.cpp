@@ -155,10 +155,9 @@ private:
     Problems& problems_;
 };
 
-template <class Hook>
+template <class Hook, Hook (HookReader::*ReadItem)()>
 std::vector<Hook> read_hook_list(const Value& keys, const std::string& key,
-                                 Hook (HookReader::*read_item)(), const Surroundings& around,
-                                 Service& service, Problems& problems) {
+                                 const Surroundings& around, Service& service, Problems& problems) {
     const Value& list = at(keys, key);
     if (!is_said(list)) return {};
     const Path path{"services", service.name, key};
@@ -178,7 +177,7 @@ std::vector<Hook> read_hook_list(const Value& keys, const std::string& key,
         Path item_path = path;
         item_path.push_back(std::string{"["}.append(std::to_string(i)).append("]"));
         HookReader reader{list.items[i], std::move(item_path), around, service, problems};
-        out.push_back((reader.*read_item)());
+        out.push_back((reader.*ReadItem)());
     }
     return out;
 }
@@ -187,12 +186,11 @@ std::vector<Hook> read_hook_list(const Value& keys, const std::string& key,
 
 void read_hooks(const Value& keys, const Surroundings& around, Service& out, Problems& problems) {
     auto& container = out.job.container;
-    container.post_start =
-        read_hook_list(keys, "post_start", &HookReader::exec_hook, around, out, problems);
-    container.pre_stop =
-        read_hook_list(keys, "pre_stop", &HookReader::exec_hook, around, out, problems);
-    out.pre_start =
-        read_hook_list(keys, "pre_start", &HookReader::pre_start_hook, around, out, problems);
+    const auto read_exec_hooks = read_hook_list<job::ExecHook, &HookReader::exec_hook>;
+    container.post_start = read_exec_hooks(keys, "post_start", around, out, problems);
+    container.pre_stop = read_exec_hooks(keys, "pre_stop", around, out, problems);
+    out.pre_start = read_hook_list<PreStartHook, &HookReader::pre_start_hook>(
+        keys, "pre_start", around, out, problems);
     const Value& verify = at(at(keys, "x-shoal"), "verify");
     if (is_said(verify)) out.verify = read_text(verify, "verify", problems).value_or("");
     if (out.pre_start.empty() && out.verify.empty()) return;

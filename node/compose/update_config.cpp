@@ -104,17 +104,18 @@ job::UpdatePolicy read_policy_section(const Value& deploy, const std::string& na
     return {};
 }
 
-// Returns `otherwise` if the key is missing or empty.
-std::uint32_t read_canary_number(const Value& canary, const std::string& key, std::uint32_t least,
-                                 std::uint32_t most, std::uint32_t otherwise, Problems& problems) {
+// Returns nothing if the key is missing or empty.
+std::optional<std::uint32_t> read_canary_number(const Value& canary, const std::string& key,
+                                                std::uint32_t least, std::uint32_t most,
+                                                Problems& problems) {
     const Value& value = at(canary, key);
-    if (!is_said(value) || is_empty_text(value)) return otherwise;
+    if (!is_said(value) || is_empty_text(value)) return std::nullopt;
     const auto number = parse_number<std::uint32_t>(value.text);
     if (number && *number >= least && *number <= most) return *number;
     problems.unfit(value, "canary." + key,
                    "a whole number from " + std::to_string(least) + " to " + std::to_string(most) +
                        ", as in {replicas: 1, weight: 10}");
-    return otherwise;
+    return std::nullopt;
 }
 
 }  // namespace
@@ -148,8 +149,10 @@ void read_canary(const Value& canary, Service& out, Problems& problems) {
         return;
     }
     job::Hold& hold = out.job.hold;
-    hold.canary = read_canary_number(canary, "replicas", 0, job::kReplicasMax, 1, problems);
-    hold.weight = read_canary_number(canary, "weight", 1, job::kCanaryWeightMax, 0, problems);
+    hold.canary =
+        read_canary_number(canary, "replicas", 0, job::kReplicasMax, problems).value_or(1);
+    hold.weight =
+        read_canary_number(canary, "weight", 1, job::kCanaryWeightMax, problems).value_or(0);
     if (hold.canary == 0) return hold.clear_canary();
     if (const auto obstacle = job::canary_obstacle(out.job); !obstacle.empty()) {
         problems.add(canary.mark, "canary: " + obstacle + "; remove this key");

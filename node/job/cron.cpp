@@ -97,9 +97,9 @@ UnixSeconds real_tick_until(const Cron& cron, const ZoneTable& zone, UnixSeconds
         return match_at_or_before(cron, start + offset) - offset;
     };
     UnixSeconds out = search(time);
-    for (auto change = zone.rbegin(); change != zone.rend(); ++change) {
-        if (change->from <= time && change->from > out) out = search(change->from - 1);
-    }
+    std::for_each(zone.rbegin(), zone.rend(), [&](const auto& change) {
+        if (change.from <= time && change.from > out) out = search(change.from - 1);
+    });
     return out;
 }
 

@@ -146,8 +146,9 @@ void AlertController::raise_incidents(const job::Spec& spec, Effects& out) {
                           : new_alert(view_, incident.kind, std::move(incident.message), wall_);
         alert.number = incident.number;
         for (const auto& [name, webhook] : view_.webhooks) {
-            if (webhook.created > incident.relevant_until) continue;
-            if (is_subscriber(webhook, spec.name, alert.kind)) alert.webhooks.push_back(webhook.id);
+            const bool is_told = webhook.created <= incident.relevant_until &&
+                                 is_subscriber(webhook, spec.name, alert.kind);
+            if (is_told) alert.webhooks.push_back(webhook.id);
         }
         if (!alert.webhooks.empty()) record(spec.name, std::move(alert), out);
     }

@@ -140,7 +140,7 @@ void roll_back(const Call& call) {
         }
         respond(answer(out));
     };
-    jobs::carry_out_rollback(call.member(), call.caller, std::move(*plan), *options, *release,
+    jobs::carry_out_rollback(call.member(), {call.caller, *options, *release}, std::move(*plan),
                              done);
 }
 

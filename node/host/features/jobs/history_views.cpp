@@ -206,15 +206,17 @@ Result<json> view_release_diff(const ReleaseHistory& history, const job::Release
         const auto after = spec_in_release(versions, to);
         if (!after) return fail(after.error());
         if (*before == *after) continue;
-        const bool is_in_both = *before != nullptr && *after != nullptr;
-        auto changes =
-            is_in_both ? release_changes_json(**before, **after, show_values) : json::array();
-        if (is_in_both) add_secret_changes(versions, **before, **after, changes);
-        if (is_in_both && changes.empty()) continue;
-        const char* action = *before == nullptr ? "create" : "remove";
-        jobs.push_back({{"name", versions.front().spec.name},
-                        {"action", is_in_both ? "change" : action},
-                        {"changes", std::move(changes)}});
+        const auto add = [&](const char* action, const json& changes) {
+            jobs.push_back(
+                {{"name", versions.front().spec.name}, {"action", action}, {"changes", changes}});
+        };
+        if (*before == nullptr || *after == nullptr) {
+            add(*before == nullptr ? "create" : "remove", json::array());
+            continue;
+        }
+        auto changes = release_changes_json(**before, **after, show_values);
+        add_secret_changes(versions, **before, **after, changes);
+        if (!changes.empty()) add("change", changes);
     }
     return json{{"from", placement::release_label(from, history.releases)},
                 {"to", placement::release_label(to, history.releases)},

@@ -119,12 +119,11 @@ OperationResult<placement::RollbackPlan> prepare_rollback(const Member& member,
     return plan;
 }
 
-void carry_out_rollback(Member& member, const Caller& caller, placement::RollbackPlan plan,
-                        const WriteOptions& options, const job::ReleaseInfo& release,
-                        const RollbackCallback& done) {
+void carry_out_rollback(Member& member, const RollbackRequest& request,
+                        placement::RollbackPlan plan, const RollbackCallback& done) {
     std::erase_if(plan.steps, [](const auto& step) { return step.action == RollbackAction::Keep; });
     const auto run = std::make_shared<RollbackRun>(
-        RollbackRun{caller, std::move(plan.steps), options, release, done});
+        RollbackRun{request.caller, std::move(plan.steps), request.options, request.release, done});
     find_next_image(member, run, 0);
 }
 

@@ -25,9 +25,14 @@ struct RolledBackJob {
 using RolledBackJobs = std::vector<RolledBackJob>;
 using RollbackCallback = std::function<void(const OperationResult<RolledBackJobs>&)>;
 
+struct RollbackRequest {
+    Caller caller{};
+    WriteOptions options{};
+    job::ReleaseInfo release{};  // the release that the rollback makes
+};
+
 // Looks up all images of a prepared plan, and then writes one job after another.
-void carry_out_rollback(Member& member, const Caller& caller, placement::RollbackPlan plan,
-                        const WriteOptions& options, const job::ReleaseInfo& release,
-                        const RollbackCallback& done);
+void carry_out_rollback(Member& member, const RollbackRequest& request,
+                        placement::RollbackPlan plan, const RollbackCallback& done);
 
 }  // namespace shoal::host::jobs
