@@ -13,12 +13,16 @@ const Note& empty_note() {
     return kEmpty;
 }
 
+bool has_same_template(const ReleaseVerdict& a, const ReleaseVerdict& b) {
+    return a.generation == b.generation && a.hash == b.hash;
+}
+
 // Orders verdicts by their template, the newest first. Of two verdicts on one template, that of the
 // side that saw more members comes first, because a node without traffic can prove anything. At a
 // tie the proven one does, because a network partition makes good versions fail.
 bool verdict_precedes(const ReleaseVerdict& a, const ReleaseVerdict& b) {
-    const bool same_template = a.generation == b.generation && a.hash == b.hash;
-    if (SHOAL_MUTANT(LoneNodeProves) && same_template && a.proven != b.proven) return a.proven;
+    if (SHOAL_MUTANT(LoneNodeProves) && has_same_template(a, b) && a.proven != b.proven)
+        return a.proven;
     return fields(a) > fields(b);
 }
 
@@ -30,10 +34,7 @@ std::vector<ReleaseVerdict> join_verdicts(std::vector<ReleaseVerdict> all,
         if (!job::is_name(verdict.hook)) verdict.hook.clear();
     }
     std::sort(all.begin(), all.end(), verdict_precedes);
-    const auto same_template = [](const ReleaseVerdict& a, const ReleaseVerdict& b) {
-        return a.generation == b.generation && a.hash == b.hash;
-    };
-    all.erase(std::unique(all.begin(), all.end(), same_template), all.end());
+    all.erase(std::unique(all.begin(), all.end(), has_same_template), all.end());
     if (all.size() > kVerdictsKept) all.resize(kVerdictsKept);
     return all;
 }

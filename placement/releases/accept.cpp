@@ -79,15 +79,54 @@ void set_canaries(job::Spec& spec, const job::Hold& requested, const job::Spec& 
     spec.hold.weight = source.weight;
 }
 
+// A renewal is the stored job with another expiry. Only it carries the stored release.
+bool is_renewal(const job::Spec& spec, const job::Spec& stored) {
+    return spec.before && spec.before == stored.before &&
+           spec.template_gen == stored.template_gen && spec.container == stored.container;
+}
+
+struct RequestedRelease {
+    std::uint64_t generation = 0;  // of the template, as the client sent it; 0 in a submission
+    bool has_canaries = false;
+};
+
+// Sets `before`, and gives a template that is already known its earlier generation.
+void compare_with_stored(const View& view, Instant now, job::Spec& spec, const job::Spec& stored,
+                         const RequestedRelease& request) {
+    const InForce current = in_force(stored, view.notes.joined(spec.name));
+    const ReleasePhase phase = current.release.phase;
+    const bool is_forced = request.generation > current.spec.template_gen;
+    // A stored hash may have been computed by another version of shoal.
+    const auto equals = [&](const Template& container) {
+        return !is_forced && job::template_hash(container) == spec.template_hash;
+    };
+    const bool is_stopped = stored.replicas == 0 && !stored.global;
+    const bool is_retry = request.generation == 0 && phase == ReleasePhase::Failed;
+    if (equals(current.spec.container) && !is_retry) {
+        spec.template_gen = current.spec.template_gen;
+        spec.template_hash = current.spec.template_hash;
+        spec.before = stored.before;
+        // A new schedule, or new rules of its time zone, do not resume a release.
+        if (spec.schedule != stored.schedule) spec.hold = stored.hold;
+        return;
+    }
+    auto good = last_good(view, stored, phase, spec);
+    if (!good) return;
+    const bool goes_back = equals(good->container);
+    // A stopped job starts with a new generation, so it waits for its dependencies again.
+    if (goes_back && is_stopped) return;
+    if (goes_back) {
+        spec.template_gen = good->template_gen;
+        spec.template_hash = good->template_hash;
+    }
+    if (request.has_canaries || gets_verdicts(view, now, spec)) spec.before = std::move(good);
+}
+
 }  // namespace
 
 job::Spec accept_job(const View& view, Instant now, job::Spec spec, const job::Spec* stored,
                      std::uint64_t generation) {
-    // A renewal is the stored job with another expiry. Only it carries the stored release.
-    if (stored != nullptr && spec.before && spec.before == stored->before &&
-        spec.template_gen == stored->template_gen && spec.container == stored->container) {
-        return spec;
-    }
+    if (stored != nullptr && is_renewal(spec, *stored)) return spec;
     const std::uint64_t asked = std::exchange(spec.template_gen, generation);
     spec.template_hash = job::template_hash(spec.container);
     spec.before.reset();
@@ -96,30 +135,7 @@ job::Spec accept_job(const View& view, Instant now, job::Spec spec, const job::S
     spec.hold.clear_canary();
     if (stored == nullptr || job::changes_batch(*stored, spec)) return spec;
     if (job::is_hook(spec) && spec.hooks != stored->hooks) return spec;  // It runs again.
-    const InForce current = in_force(*stored, view.notes.joined(spec.name));
-    const ReleasePhase phase = current.release.phase;
-    const bool is_forced = asked > current.spec.template_gen;
-    // A stored hash may have been computed by another version of shoal.
-    const auto equals = [&](const Template& container) {
-        return !is_forced && job::template_hash(container) == spec.template_hash;
-    };
-    const bool is_retry = asked == 0 && phase == ReleasePhase::Failed;
-    if (equals(current.spec.container) && !is_retry) {
-        spec.template_gen = current.spec.template_gen;
-        spec.template_hash = current.spec.template_hash;
-        spec.before = stored->before;
-        // A new schedule, or new rules of its time zone, do not resume a release.
-        if (spec.schedule != stored->schedule) spec.hold = stored->hold;
-    } else if (auto good = last_good(view, *stored, phase, spec)) {
-        const bool goes_back = equals(good->container);
-        // A stopped job starts with a new generation, so it waits for its dependencies again.
-        if (goes_back && stored->replicas == 0 && !stored->global) return spec;
-        if (goes_back) {
-            spec.template_gen = good->template_gen;
-            spec.template_hash = good->template_hash;
-        }
-        if (requested.canary != 0 || gets_verdicts(view, now, spec)) spec.before = std::move(good);
-    }
+    compare_with_stored(view, now, spec, *stored, {asked, requested.canary != 0});
     // The last good template may not suit the rest of the job any more.
     if (spec.before && !job::validate(spec)) spec.before.reset();
     set_canaries(spec, requested, *stored, asked == 0);
