@@ -25,6 +25,63 @@ constexpr std::uint32_t kSlotsPerAward = 64;
 constexpr std::size_t kReasonsKept = 16;
 constexpr std::size_t kDetailKept = 700;
 
+// The bids of one round, and the slots that each bidder has won so far.
+struct Auction {
+    const View& view;
+    const job::Spec& spec;
+    const std::map<NodeId, Bid>& bids;
+    std::optional<Instead> instead;  // the replica whose place the bids may count on
+    Spread spread;
+    std::set<NodeId> doubtful{};
+    std::map<NodeId, std::vector<AwardedSlot>> picks{};
+
+    [[nodiscard]] std::optional<NodeId> best_bidder(const Need& need,
+                                                    const std::optional<NodeId>& only) const {
+        if (need.stop_first && instead != Instead{need.index, need.replaces->epoch}) {
+            return std::nullopt;
+        }
+        std::optional<
+            std::tuple<bool, std::vector<std::uint64_t>, std::uint64_t, std::uint64_t, NodeId>>
+            best;
+        for (const auto& [node, bid] : bids) {
+            const auto taken = won_by(node);
+            if (taken >= bid.prices.size() || !may_take(node, need, only)) continue;
+            const std::uint64_t price = bid.prices[taken] + spread.keeps(node) * kSpread;
+            const auto tie = ~rendezvous_score(spec.name + std::to_string(need.index), node);
+            auto offer =
+                std::make_tuple(doubtful.contains(node), spread.crowd(node), price, tie, node);
+            if (!best || offer < *best) best = std::move(offer);
+        }
+        if (!best) return std::nullopt;
+        return std::get<NodeId>(*best);
+    }
+
+    void give(const NodeId& node, const Need& need, Epoch epoch) {
+        spread.took(node);
+        picks[node].push_back(
+            {need.index, epoch, need.replaces, need.stop_first || need.stop_elsewhere});
+    }
+
+    [[nodiscard]] std::size_t won_by(const NodeId& node) const {
+        const auto found = picks.find(node);
+        return found == picks.end() ? 0 : found->second.size();
+    }
+
+    [[nodiscard]] bool may_take(const NodeId& node, const Need& need,
+                                const std::optional<NodeId>& only) const {
+        if (!view.is_present(node)) return false;  // Lost since it bid.
+        if (only ? *only != node : !is_open_for(view, node, spec, need)) return false;
+        if (won_by(node) >= kSlotsPerAward) return false;
+        // A replica that takes the place of another does not raise their number.
+        return need.stop_first || spec.per_node_max == 0 || spread.has(node) < spec.per_node_max;
+    }
+};
+
+bool replaces_running_replicas(const std::vector<Need>& missing) {
+    return !missing.empty() && missing.front().replaces &&
+           missing.front().replaces->kind == ReplaceKind::Moved;
+}
+
 }  // namespace
 
 Duration Coordinator::retry_after(std::uint32_t failures) {
@@ -251,67 +308,39 @@ void Coordinator::clear(Instant now, const job::Spec& asked, Job& job, Effects& 
         job.look_at = again;  // Meanwhile a job that it comes after has changed.
         return;
     }
-    std::set<NodeId> doubtful;
+    Auction auction{view_, spec, round.bids, round.instead, spread_of(now, spec, job, missing)};
     for (const auto& [node, bid] : round.bids) {
-        if (!doubts_about(now, node).empty()) doubtful.insert(node);
+        if (!doubts_about(now, node).empty()) auction.doubtful.insert(node);
     }
-    Spread spread = spread_of(now, spec, job, missing);
-    std::map<NodeId, std::vector<AwardedSlot>> picks;
     std::vector<Need> unplaced;
     for (const Need& need : missing) {
-        std::optional<
-            std::tuple<bool, std::vector<std::uint64_t>, std::uint64_t, std::uint64_t, NodeId>>
-            best;
         // An earlier pick may have decided on which node this slot's volume is.
         const auto only = need.only ? need.only : pins_.of(now, spec, need.index).only;
-        const auto instead = need.stop_first
-                                 ? std::optional{Instead{need.index, need.replaces->epoch}}
-                                 : std::nullopt;
-        for (const auto& [node, bid] : round.bids) {
-            if (!view_.is_present(node)) continue;  // Lost since it bid.
-            if ((only && *only != node) || (instead && instead != round.instead)) continue;
-            if (!only && !is_open_for(view_, node, spec, need)) continue;
-            const auto taken = picks[node].size();
-            if (taken >= bid.prices.size() || taken >= kSlotsPerAward) continue;
-            // A replica that takes the place of another does not raise their number.
-            const bool is_full = spec.per_node_max != 0 && spread.has(node) >= spec.per_node_max;
-            if (is_full && !need.stop_first) continue;
-            const std::uint64_t price = bid.prices[taken] + spread.keeps(node) * kSpread;
-            const auto tie = ~rendezvous_score(spec.name + std::to_string(need.index), node);
-            auto offer =
-                std::make_tuple(doubtful.contains(node), spread.crowd(node), price, tie, node);
-            if (!best || offer < *best) best = std::move(offer);
-        }
-        if (!best) {
+        const auto taker = auction.best_bidder(need, only);
+        if (!taker) {
             unplaced.push_back(need);
             continue;
         }
         Epoch& issued = job.issued[need.index];
         issued = std::max(issued, view_.highest_epoch({spec.name, need.index})) + 1;
         issued = std::max(issued, spec.run.first_epoch);
-        const NodeId& taker = std::get<NodeId>(*best);
-        spread.took(taker);
-        picks[taker].push_back(
-            {need.index, issued, need.replaces, need.stop_first || need.stop_elsewhere});
-        pins_.expect(now, taker, spec, need.index);
+        auction.give(*taker, need, issued);
+        pins_.expect(now, *taker, spec, need.index);
     }
-    for (auto& [node, slots] : picks) {
-        if (slots.empty()) continue;
+    for (auto& [node, slots] : auction.picks) {
         award(now, spec, job, {node, round.bids.at(node).ticket, std::move(slots)}, out);
     }
-    const bool changes = !missing.empty() && missing.front().replaces &&
-                         missing.front().replaces->kind == ReplaceKind::Moved;
-    if (unplaced.empty()) {
-        (changes ? job.not_changed : job.not_placed).clear();
-        job.failures = 0;
-        // What was missing has come about meanwhile: the job is looked at as a whole.
-        job.look_at = missing.empty() ? now : again;
-        return;
+    const bool changes = replaces_running_replicas(missing);
+    if (!unplaced.empty()) {
+        job.change_next = !changes;
+        explain_missing(spec, job, unplaced.size(), changes, out);
+        job.look_at = std::min(again, now + retry_after(job.failures++));
+        return rest(now, spec.name, job, std::move(unplaced));
     }
-    job.change_next = !changes;
-    explain_missing(spec, job, unplaced.size(), changes, out);
-    job.look_at = std::min(again, now + retry_after(job.failures++));
-    rest(now, spec.name, job, std::move(unplaced));
+    (changes ? job.not_changed : job.not_placed).clear();
+    job.failures = 0;
+    // What was missing has come about meanwhile: the job is looked at as a whole.
+    job.look_at = missing.empty() ? now : again;
 }
 
 void Coordinator::award(Instant now, const job::Spec& spec, Job& job, const Winner& won,

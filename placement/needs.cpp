@@ -41,6 +41,19 @@ std::optional<Need> reload_of(const Due& due, ReloadDecision decision) {
                 .reload = true};
 }
 
+// How a slot has ended, given one more of its claims. A completion stays.
+std::optional<ClaimState> end_with(std::optional<ClaimState> known, const Claim& claim,
+                                   const job::Spec& spec, const job::Spec& next) {
+    const bool ends =
+        is_over(claim, next) || (claim.state == ClaimState::Complete && is_over(claim, spec));
+    return ends && known != ClaimState::Complete ? claim.state : known;
+}
+
+Instant replica_lost_at(const View& view, const Delays& delays, const NodeId& node,
+                        const job::Spec& spec) {
+    return is_never_repeated(spec) ? kNever : lost_at(view, delays, node, spec);
+}
+
 }  // namespace
 
 // Until when slots without any claim have to wait after a coordinator was lost: awards of the lost
@@ -102,14 +115,11 @@ Coordinator::Holding Coordinator::holding_of(std::uint32_t index, Survey& survey
             note_failure(now, node, claim, spec);
             continue;
         }
-        const bool ends =
-            is_over(claim, next) || (claim.state == ClaimState::Complete && is_over(claim, spec));
-        if (ends && out.end != ClaimState::Complete) out.end = claim.state;
+        out.end = end_with(out.end, claim, spec, next);
         note_failure(now, node, claim, next);
         if (!is_live(claim.state) || is_of_other_run(claim, spec)) continue;
-        const Instant lost =
-            is_never_repeated(spec) ? kNever : lost_at(view_, config_.delays, node, spec);
-        const bool held = lost == kNever || lost > now;
+        const Instant lost = replica_lost_at(view_, config_.delays, node, spec);
+        const bool held = lost > now;
         if (held) survey.again = std::min(survey.again, lost);
         // A replica on a lost node does not count if an older one still runs.
         const bool is_current = survey.rules.held || !View::is_outdated(known, claim);

@@ -93,7 +93,8 @@ void Placement::step_controllers(Instant now, Effects& out) {
         controller->step(now, wall_, changes_, out);
     }
     changes_ = {};
-    if (!SHOAL_MUTANT(AwardBeforeNote)) return;
+    const bool awards_early = SHOAL_MUTANT(AwardBeforeNote);
+    if (!awards_early) return;
     for (const Effect& effect : out) {
         const auto* published = std::get_if<PublishNote>(&effect);
         if (published != nullptr &&

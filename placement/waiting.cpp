@@ -49,6 +49,11 @@ struct DependencyProgress {
     std::uint32_t given_up = 0;  // not met, and no replica is trying
 };
 
+// Until the canaries are promoted, the other slots are as far as they can get.
+bool awaits_promotion(const job::Spec& spec, std::uint32_t index) {
+    return spec.hold.canary != 0 && index >= spec.hold.canary;
+}
+
 DependencyProgress progress_of(const View& view, const job::Spec& spec,
                                After::Condition condition) {
     DependencyProgress out;
@@ -57,9 +62,8 @@ DependencyProgress progress_of(const View& view, const job::Spec& spec,
         bool met = false;
         bool failed = false;
         bool live = false;
+        const bool stays_old = awaits_promotion(spec, slot.index);
         for (const Held& held : view.claims_of({spec.name, slot.index})) {
-            // Until the canaries are promoted, the other slots are as far as they can get.
-            const bool stays_old = spec.hold.canary != 0 && slot.index >= spec.hold.canary;
             if (view.is_outdated(held.claim) && !stays_old) continue;
             met = met || is_met(view, held, condition);
             failed = failed || held.claim.state == ClaimState::Failed;

@@ -78,16 +78,21 @@ void keep_unselected_jobs(std::vector<Step>& steps) {
     });
 }
 
+bool is_inactive_job(const compose::Project& project, const Json& job) {
+    return std::any_of(project.inactive.begin(), project.inactive.end(), [&](const auto& name) {
+        const auto inactive = compose::job_name(project.name, name);
+        return text_at(job, "name") == inactive || service_of_hook(job) == inactive;
+    });
+}
+
 Outcome<Plan> plan(Context& context, const ComposeFile& file, const UpArguments& arguments) {
     const auto& project = file.project;
     const bool by_folder = project.named_by == compose::NamedBy::Folder;
     const auto folder = by_folder ? file.folder : std::string{};
     auto existing = jobs_of_project(context, project.name);
     if (!existing) return failed(existing.error());
-    if (by_folder) {
-        const auto same = check_folder(*existing, project.name, folder);
-        if (!same) return failed(same.error());
-    }
+    const auto same = by_folder ? check_folder(*existing, project.name, folder) : Outcome<void>{};
+    if (!same) return failed(same.error());
     auto ttl = ttl_of_project(project, *existing);
     const FolderOwner owner{project.name, file.folder};
     std::vector<Json> wanted;
@@ -104,12 +109,7 @@ Outcome<Plan> plan(Context& context, const ComposeFile& file, const UpArguments&
     if (!folders) return failed(folders.error());
     const auto all_existing = *existing;
     // Not asked for this time, and still in the file: as they are.
-    std::erase_if(*existing, [&](const Json& job) {
-        return std::any_of(project.inactive.begin(), project.inactive.end(), [&](const auto& name) {
-            const auto inactive = compose::job_name(project.name, name);
-            return text_at(job, "name") == inactive || service_of_hook(job) == inactive;
-        });
-    });
+    std::erase_if(*existing, [&](const Json& job) { return is_inactive_job(project, job); });
     const auto digests = digests_for(context, *existing);
     if (!digests) return failed(digests.error());
     for (auto& job : wanted) {
@@ -262,6 +262,10 @@ std::string_view past_of(Step::Kind kind) {
                                         : "unchanged";
 }
 
+bool is_listed(const Step& step, std::size_t kept) {
+    return step.kind != Step::Kind::Keep || kept <= kKeptShownMax;
+}
+
 }  // namespace
 
 Outcome<Done> carry_out(Context& context, const std::vector<Step>& steps,
@@ -284,7 +288,7 @@ Outcome<Done> carry_out(Context& context, const std::vector<Step>& steps,
             sentence += ": " + written(*answer);
             done.answers.push_back(std::move(*answer));
         }
-        if (step.kind != Step::Kind::Keep || kept <= kKeptShownMax) done.text += sentence + "\n";
+        if (is_listed(step, kept)) done.text += sentence + "\n";
         if (step.kind == Step::Kind::Remove) continue;
         done.names.push_back(step.name);
         done.awaited.push_back({step.name, generation});

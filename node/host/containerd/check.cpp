@@ -107,7 +107,9 @@ Awaitable<CheckReport> answer_hook(Site& site, placement::CheckContainer request
     if (request.hook && !site.closed && site.connected) {
         const auto name = containerd_id({site.settings.node, request.id});
         const auto record = co_await site.client.container(name);
-        if (record) out = co_await run_hook(site, *record, *request.hook);
+        if (record) {
+            out = co_await run_hook(site, *record, *request.hook);
+        }
     }
     out.id = request.id;
     out.number = request.number;

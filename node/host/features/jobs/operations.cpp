@@ -169,10 +169,13 @@ std::uint32_t replicas_before_stop(const job::Spec& spec) {
     return parse_number<std::uint32_t>(stopped->second).value_or(1);
 }
 
+bool changes_replica_count(const job::Spec& spec, Action action) {
+    return action == Action::Scale || (action == Action::Stop && !job::has_trigger(spec));
+}
+
 OperationResult<job::Spec> changed_spec(job::Spec spec, const ChangeRequest& request,
                                         WallTime now) {
-    const bool stops_replicas = request.action == Action::Stop && !job::has_trigger(spec);
-    if (spec.global && (request.action == Action::Scale || stops_replicas)) {
+    if (spec.global && changes_replica_count(spec, request.action)) {
         return reject(Errc::Malformed,
                       "'" + request.name + "' is global: it has one replica on each node");
     }
@@ -311,12 +314,12 @@ void submit(Member& member, const Caller& caller, job::Spec spec, const WriteOpt
                });
 }
 
-void restore(Member& member, const Caller& caller, job::Spec spec, const WriteOptions& options,
-             const job::ReleaseInfo& release, const WriteCallback& done) {
-    const auto allowed = allow(caller, "PUT", {"/v1/jobs/" + spec.name});
+void restore(Member& member, const Caller& caller, RestoredJob restored,
+             const WriteOptions& options, const WriteCallback& done) {
+    const auto allowed = allow(caller, "PUT", {"/v1/jobs/" + restored.spec.name});
     if (!allowed) return done(reject(allowed.error()));
-    auto request = client_job(member, std::move(spec), options);
-    request.release = release;
+    auto request = client_job(member, std::move(restored.spec), options);
+    request.release = restored.release;
     write_job(member, std::move(request), caller.is_trusted(), done);
 }
 

@@ -22,9 +22,14 @@ using SubmitCallback = std::function<void(const OperationResult<WriteReceipt>& w
 void submit(Member& member, const Caller& caller, job::Spec spec, const WriteOptions& options,
             const SubmitCallback& done, const job::ReleaseInfo& release = {});
 
+struct RestoredJob {
+    job::Spec spec{};
+    job::ReleaseInfo release{};  // the release that restores it
+};
+
 // Writes a job that was accepted before, with the image, ports and volumes that it got then.
-void restore(Member& member, const Caller& caller, job::Spec spec, const WriteOptions& options,
-             const job::ReleaseInfo& release, const WriteCallback& done);
+void restore(Member& member, const Caller& caller, RestoredJob restored,
+             const WriteOptions& options, const WriteCallback& done);
 
 enum class Action : std::uint8_t {
     Scale,

@@ -90,7 +90,7 @@ void write_next_step(Member& member, const std::shared_ptr<RollbackRun>& run) {
     }
     job::ReleaseInfo release = run->release;
     release.restores = step.spec.release.restores;
-    restore(member, run->caller, step.spec, run->options, release, next);
+    restore(member, run->caller, {step.spec, release}, run->options, next);
 }
 
 // The steps that restore a job come first.
