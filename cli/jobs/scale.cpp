@@ -2,6 +2,7 @@
 // several at once, and waiting.
 #include "cli/frame/commands.h"
 #include "cli/frame/write.h"
+#include "cli/jobs/batches.h"
 #include "cli/jobs/ending.h"
 #include "cli/jobs/exited.h"
 #include "cli/jobs/hooks.h"
@@ -18,6 +19,7 @@
 #include <functional>
 #include <iterator>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -144,24 +146,60 @@ bool is_named_directly(const std::string& name, const std::vector<std::string>& 
     });
 }
 
+bool is_stopped_job(const Json& job) {
+    return job.contains("trigger") ? is_set(job, "suspended") : count_at(job, "replicas") == 0;
+}
+
+// Returns the error for a job that neither `start` nor `restart` runs; nothing for any other job.
+std::optional<Failure> refusal_to_run(const Verb& verb, const std::string& name, const Json& job) {
+    if (&verb == &kStart && is_stopped_job(job)) return std::nullopt;
+    const auto wanted = fmt::format("{} job '{}'", verb.word, name);
+    if (!service_of_hook(job).empty()) {
+        return Failure{Exit::Conflict, wanted,
+                       "it is a hook job, which runs when its service is deployed", "shoal up"};
+    }
+    if (!job.contains("trigger")) return std::nullopt;
+    return Failure{Exit::Conflict, wanted, "the job runs only on its schedule or on request",
+                   (is_stopped_job(job) ? "shoal start " : "shoal job run ") + name};
+}
+
 // A job whose replicas have exited is not stopped, so only a restart runs them again.
-Outcome<Verb> verb_for_job(Context& context, const Verb& verb, const std::string& name,
-                           const std::vector<std::string>& words) {
-    if (&verb != &kStart) return verb;
-    const auto answer =
-        context.client.call({.wanted = "start job '" + name + "'", .path = job_path(name)});
-    if (!answer) return failed(answer.error());
-    const auto& job = answer->body;
-    if (has_only_exited_replicas(job)) {
+Outcome<Verb> verb_to_start(Context& context, const std::string& name, const Json& job,
+                            bool is_named) {
+    if (is_stopped_job(job)) return kStart;
+    const auto& slots = items_at(job, "slots");
+    const bool is_finished_batch =
+        is_named && has_batch_replicas(job) && std::all_of(slots.begin(), slots.end(), has_exited);
+    if (is_finished_batch || has_only_exited_replicas(job)) {
         const auto others = possible_dependents(context, name);
         if (!others) return failed(others.error());
-        const bool restarts = is_named_directly(name, words)
-                                  ? !is_completed_dependency(job, *others)
-                                  : is_server_job(job, *others);
-        if (restarts) return kRestart;
+        const bool restarts =
+            is_named ? !is_completed_dependency(job, *others) : is_server_job(job, *others);
+        if (restarts) return Verb{kRestart.word, kStart.done, ""};
     }
     if (has_exited_replicas(job)) warn(context, rerun_hint(job));
-    return kStart;
+    if (has_batch_replicas(job) && std::any_of(slots.begin(), slots.end(), has_exited)) {
+        warn(context, "to run all replicas of the batch again: shoal restart " + name);
+    }
+    return Verb{kStart.word, "was not stopped", ""};
+}
+
+// Returns the request to send for the job, and the words that report it.
+Outcome<Verb> verb_for_job(Context& context, const Verb& verb, const std::string& name,
+                           const std::vector<std::string>& words) {
+    if (&verb == &kStop) return verb;
+    const bool is_start = &verb == &kStart;
+    const auto answer = context.client.call(
+        {.wanted = fmt::format("{} job '{}'", verb.word, name), .path = job_path(name)});
+    if (!answer && is_start) return failed(answer.error());
+    if (!answer) return verb;  // The restart reports its own error.
+    const bool is_named = is_named_directly(name, words);
+    if (const auto refusal = refusal_to_run(verb, name, answer->body)) {
+        if (is_named) return failed(*refusal);
+        return Verb{verb.word, "was not run", ""};
+    }
+    if (!is_start) return verb;
+    return verb_to_start(context, name, answer->body, is_named);
 }
 
 // A restart is a new version of the job, and before a promotion only the canaries get that.
@@ -192,7 +230,7 @@ Outcome<Exit> turn(Context& context, const Verb& verb, const ScaleArguments& arg
                            .path = job_path(name) + "/" + action->word,
                            .body = Json::object()};
         };
-        write_one(context, job, verb.done, request, done);
+        write_one(context, job, action->done, request, done);
     }
     if (&verb == &kRestart) warn_of_canary_restarts(context, done.names);
     if (&verb != &kStop) return await_written(context, done, arguments.detach, &verb == &kStart);

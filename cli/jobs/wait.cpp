@@ -50,6 +50,15 @@ std::string rollback_advice(const Json& any_job, const std::string& name, Ending
                        ending == Ending::Project ? "up" : "job apply");
 }
 
+// A hook job has no history, so its service is rolled back.
+std::string job_to_roll_back(const std::vector<Json>& jobs, const std::string& name) {
+    for (const auto& job : jobs) {
+        auto service = service_of_hook(job);
+        if (!service.empty() && text_at(job, "name") == name) return service;
+    }
+    return name;
+}
+
 // The job serves, so the advice is never to remove it. Scaling down stops the highest replicas.
 std::string hint_beside_healthy_replicas(const std::string& name, const Json& job) {
     auto hint = fmt::format(
@@ -301,8 +310,9 @@ private:
                                     counted(serving, "replica"),
                                     serving == 1 ? "serves" : "serve"));
         return {exit, "update " + join(unfinished, ", "), join(lines, "\n"),
-                fmt::format("{}; to roll back, run {}", command,
-                            rollback_advice(jobs_.front(), lacking(), ending_))};
+                fmt::format(
+                    "{}; to roll back, run {}", command,
+                    rollback_advice(jobs_.front(), job_to_roll_back(jobs_, lacking()), ending_))};
     }
 
     // "web: 1 of 2 replicas healthy" and a line for each that is not.
@@ -352,7 +362,7 @@ private:
     [[nodiscard]] Failure not_settled(Exit exit) const {
         if (still_serving() == 0) return {exit, wanted(), state_of_things(), hint()};
         return stuck_update(exit,
-                            exit == Exit::TimedOut
+                            exit != Exit::Unhealthy
                                 ? "the update has not finished, and continues in the background"
                                 : "the update failed",
                             "shoal explain " + lacking());

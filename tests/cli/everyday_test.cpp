@@ -223,7 +223,35 @@ TEST_F(Turning, StartRestartsOnlyJobsWhoseReplicasHaveExited) {
     const auto ran = run({"start", "-d", "done", "broken", "web"});
     EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
     EXPECT_THAT(ran.out, AllOf(HasSubstr("'done' started"), HasSubstr("'broken' started"),
-                               HasSubstr("'web' started")));
+                               HasSubstr("'web' was not stopped")));
+}
+
+TEST_F(Turning, StartRunsAFinishedBatchAgain) {
+    node_.answers("GET /v1/jobs", R"([{"name": "bat"}])");
+    auto job = job_now("bat", {{.state = "complete"}, {.state = "failed"}});
+    for (auto& slot : job["slots"]) {
+        slot["attempt"] = 1;
+    }
+    node_.answers("GET /v1/jobs/bat", job.dump());
+    node_.answers("POST /v1/jobs/bat/restart", written("bat"));
+    const auto ran = run({"start", "-d", "bat"});
+    EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
+    EXPECT_THAT(ran.out, HasSubstr("'bat' started"));
+}
+
+TEST_F(Turning, StartAndRestartRefuseHookJobsAndManualJobs) {
+    node_.answers("GET /v1/jobs", R"([{"name": "p/web/pre-1"}, {"name": "settle"}])");
+    node_.answers("GET /v1/jobs/" + url_escaped("p/web/pre-1"),
+                  R"({"name": "p/web/pre-1", "replicas": 1, "hooks": {"kind": "pre_start"}})");
+    node_.answers("GET /v1/jobs/settle", R"({"name": "settle", "trigger": "manual"})");
+    for (const auto* verb : {"start", "restart"}) {
+        const auto hook = run({verb, "-d", "p/web/pre-1"});
+        EXPECT_EQ(hook.exit, Exit::Conflict);
+        EXPECT_THAT(hook.err, HasSubstr("shoal up"));
+        const auto manual = run({verb, "-d", "settle"});
+        EXPECT_EQ(manual.exit, Exit::Conflict);
+        EXPECT_THAT(manual.err, HasSubstr("shoal job run settle"));
+    }
 }
 
 // The node refuses each write for which a test has set no answer.

@@ -7,7 +7,6 @@
 #include "node/host/router/requests.h"
 
 #include <algorithm>
-#include <iterator>
 #include <optional>
 #include <string>
 #include <utility>
@@ -83,12 +82,15 @@ void diff_releases(const Call& call) {
     if (!to) return call.respond(error(to.error()));
     const auto& all = history->releases;
     const auto later = *to ? std::find(all.begin(), all.end(), **to) : all.begin();
-    if (!*from && std::next(later) == all.end()) {
+    // A release with the same number is a concurrent one, not the previous one.
+    const auto previous = std::find_if(later, all.end(), [&](const job::ReleaseInfo& release) {
+        return release.number < later->number;
+    });
+    if (!*from && previous == all.end()) {
         return call.respond(error(Errc::Conflict, "the history has no release before release " +
                                                       placement::release_label(*later, all)));
     }
-    const auto diff =
-        view_release_diff(*history, *from ? **from : *std::next(later), *later, *show_values);
+    const auto diff = view_release_diff(*history, *from ? **from : *previous, *later, *show_values);
     call.respond(diff ? answer(*diff) : error(diff.error()));
 }
 

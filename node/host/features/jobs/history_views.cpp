@@ -87,9 +87,15 @@ json released_job_json(const placement::View& view, const placement::JobHistory&
     if (version == history.end()) return {};
     // A release that an automatic rollback restored is in the history twice.
     const auto earlier = std::find_if(history.rbegin(), history.rend(), is_it).base();
-    const auto previous = std::find_if(earlier, history.end(), [&](const auto& other) {
-        return !placement::is_overwritten(other) && other.spec.release.number != release.number;
+    auto previous = std::find_if(earlier, history.end(), [&](const auto& other) {
+        return !placement::is_overwritten(other) && other.spec.release.number < release.number;
     });
+    if (previous == history.end()) {  // Only the restored copy of the predecessor may be left.
+        previous = std::find_if(history.begin(), history.end(), [&](const auto& other) {
+            return !placement::is_overwritten(other) &&
+                   other.spec.release.number + 1 == release.number;
+        });
+    }
     auto changed = json::array();
     if (previous != history.end()) {
         for (const auto& change : release_changes(previous->spec, std::prev(earlier)->spec)) {
@@ -154,6 +160,28 @@ json jobs_removed_since(const ClusterView& cluster, const std::string& project,
     return out;
 }
 
+// Whether the release lost against a concurrent one in every job that it changed.
+bool is_lost_release(const std::vector<placement::JobHistory>& jobs,
+                     const job::ReleaseInfo& release) {
+    const auto is_kept = [&](const placement::ReleaseRecord& version) {
+        return placement::is_same_release(version.spec.release, release) &&
+               !placement::is_overwritten(version);
+    };
+    return std::none_of(jobs.begin(), jobs.end(), [&](const placement::JobHistory& history) {
+        return std::any_of(history.begin(), history.end(), is_kept);
+    });
+}
+
+// Of two releases with one number, the one that took effect comes first.
+void put_winners_first(ReleaseHistory& history) {
+    auto& all = history.releases;
+    for (std::size_t i = all.size(); i > 1; --i) {
+        const bool are_twins = all[i - 2].number == all[i - 1].number;
+        if (are_twins && is_lost_release(history.jobs, all[i - 2]))
+            std::swap(all[i - 2], all[i - 1]);
+    }
+}
+
 }  // namespace
 
 OperationResult<ReleaseHistory> history_of(const ClusterView& cluster, const std::string& name) {
@@ -174,6 +202,7 @@ OperationResult<ReleaseHistory> history_of(const ClusterView& cluster, const std
         out.jobs.push_back(agent::read_history(cluster.store(), view, one));
     }
     out.releases = placement::releases_of(out.jobs);
+    put_winners_first(out);
     return out;
 }
 
