@@ -34,7 +34,10 @@ bool is_disproved_run_alert(const Note& note, const Alert& alert) {
     if (SHOAL_MUTANT(MinorityMissesRuns)) return false;
     return std::any_of(note.runs.begin(), note.runs.end(), [&](const RunRecord& run) {
         if (static_cast<std::uint64_t>(run.time_ms) != alert.number) return false;
-        if (alert.kind == AlertKind::RunMissed) return run.state != RunState::Missed;
+        if (alert.kind == AlertKind::RunMissed) {
+            // The alert about a blocked schedule names the run that is in progress.
+            return run.state != RunState::Missed && run.state != RunState::Running;
+        }
         return alert.kind == AlertKind::RunFailed && has_succeeded(run);
     });
 }

@@ -89,6 +89,13 @@ class Alerts(FacesTest):
         self.assertIn('shoal_service_last_run_timestamp_seconds{project="",service="report",state="failed"}',
                       self.ask(a.prometheus, "GET", "/metrics")[1])
 
+    def test_a_run_that_blocks_its_schedule_is_reported(self):
+        a, = self.cluster("a")
+        receiver = Receiver(self)
+        self.add(a, "ops", receiver.url)
+        self.apply(a, name="report", image="example/hangs", schedule=[{"cron": "@every 1s"}])
+        self.assertIn("later runs are skipped", self.receives(receiver, "run.missed")["message"])
+
     def test_the_commands_work_and_nothing_shows_the_url(self):
         a, = self.joined(self.node("a", flags=["--record", os.path.join(self.root, "a", "recording")]))
         receiver = Receiver(self)
