@@ -12,6 +12,9 @@ namespace {
 
 // The host answers much sooner. If its answer is lost, the request is repeated after this time.
 constexpr Duration kAlertAnswerMax = std::chrono::seconds{30};
+// A node that is cut off from the webhook too reaches it again a moment before it has rejoined.
+// Frequent retries would then report the other nodes as down.
+constexpr Duration kMinorityRetryAfter = std::chrono::minutes{5};
 
 bool lists_webhook(const std::vector<WebhookId>& ids, WebhookId id) {
     return std::find(ids.begin(), ids.end(), id) != ids.end();
@@ -97,6 +100,10 @@ void AlertOutbox::webhooks_changed() {
 }
 
 void AlertOutbox::send(Instant now, WallTime wall, Effects& out) {
+    for (auto& [name, queue] : queues_) {
+        const bool has_minority_pause = !queue.in_flight && queue.ready_at > now + kAlertRetryMax;
+        if (has_minority_pause && !is_in_minority(view_)) queue.ready_at = now;
+    }
     if (wakeup() > now) return;
     for (auto& [name, queue] : queues_) {
         if (queue.ready_at <= now) send_next(name, queue, now, wall, out);
@@ -149,6 +156,7 @@ void AlertOutbox::finish(const AlertSent& result, Instant now, WallTime wall, Ef
         delivered ? Duration{} : std::clamp(queue.pause * 2, kAlertRetryMin, kAlertRetryMax);
     queue.ready_at = now + queue.pause;
     if (delivered) return;
+    if (is_in_minority(view_)) queue.ready_at = now + kMinorityRetryAfter;
     // The webhook may reject only this alert, so the other subjects go first.
     queue.order.pop_front();
     queue.order.push_back(note);

@@ -187,6 +187,32 @@ TEST_F(Alerting, CountsAnAbsenceAgainAfterItRejoinsAMajority) {
     EXPECT_EQ(state_after(seconds{56}), OutageReading::State::Down);
 }
 
+TEST_F(Alerting, RetriesOnlyEveryFiveMinutesInAMinority) {
+    const auto others_are = [&](Standing standing) {
+        meets(kAnn, standing);
+        meets(kBob, standing);
+        return waits(minutes{2});
+    };
+    response = "timed out";
+    EXPECT_EQ(others_are(Standing::Unreachable), AlertKinds{AlertKind::NodeDown});
+    response.clear();  // The webhook is reachable before the other nodes are.
+    EXPECT_EQ(waits(minutes{2}), AlertKinds{});
+    EXPECT_EQ(others_are(Standing::Alive), AlertKinds{});
+    // The last surviving node still reports the others.
+    response = "timed out";
+    EXPECT_EQ(others_are(Standing::Unreachable), AlertKinds{AlertKind::NodeDown});
+    response.clear();
+    EXPECT_EQ(waits(minutes{4}), AlertKinds(2, AlertKind::NodeDown));
+}
+
+TEST_F(Alerting, RetriesANodeOutageInAClusterOfTwo) {
+    response = "timed out";
+    meets(kAnn, Standing::Unreachable);
+    EXPECT_FALSE(waits(minutes{1}).empty());
+    response.clear();
+    EXPECT_EQ(waits(minutes{2}), AlertKinds{AlertKind::NodeDown});
+}
+
 TEST_F(Alerting, ReportsNoMissedRunFromAMinority) {
     Note note;
     note.runs.push_back({.time_ms = 60'000, .state = RunState::Missed});
