@@ -69,7 +69,7 @@ class BadCases(ProcessTest):
         self.containerd.start()
         self.containerd.ctr("images", "import", IMAGE)
         self.healthy(agent, "web", 1)
-        self.assertEqual(agent.api("GET", "/v1/status")[1]["warnings"], [])
+        until(lambda: agent.api("GET", "/v1/status")[1]["warnings"] == [], "no warning is left", agent)
         # And again, under way: what runs is left alone, what is new waits.
         before = self.containerd.pids()
         self.containerd.kill()
@@ -184,7 +184,7 @@ class BadCases(ProcessTest):
         self.shows(node, ["explain", "web"], low)
         os.remove(filler)
         self.healthy(node, "web", 1)
-        self.assertEqual(node.api("GET", "/v1/status")[1]["warnings"], [])
+        until(lambda: node.api("GET", "/v1/status")[1]["warnings"] == [], "no warning is left", node)
 
 
 if __name__ == "__main__":

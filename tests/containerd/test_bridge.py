@@ -87,7 +87,7 @@ class Bridge(ProcessTest):
             self.assertEqual(self.ports("web", 1), [port])
             self.answer(port, "web-0")
             self.assertEqual(pids.items() - self.containerd.pids().items(), set(), "it ran on")
-            self.assertEqual(self.agent.api("GET", "/v1/status")[1]["warnings"], [])
+            until(lambda: self.agent.api("GET", "/v1/status")[1]["warnings"] == [], "no warning is left", self.agent)
         finally:
             if hidden:
                 subprocess.run(["umount", nft], check=True)

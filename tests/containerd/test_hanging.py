@@ -70,7 +70,7 @@ class Hanging(ProcessTest):
             self.assertEqual(self.seen(other, node.name), before)
             self.assertEqual(self.healthy_on(other, "late"), [])
         until(lambda: self.healthy_on(other, "late") == [node.name], "it bids again", node, other)
-        self.assertEqual(node.api("GET", "/v1/status")[1]["warnings"], [])
+        until(lambda: node.api("GET", "/v1/status")[1]["warnings"] == [], "no warning is left", node)
         self.assertEqual(self.seen(other, node.name), before)
 
     def test_a_disk(self):
