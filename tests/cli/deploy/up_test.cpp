@@ -197,7 +197,9 @@ TEST_F(Compose, UpLeavesAServerAloneThatStillRunsInPart) {
 
 TEST_F(Compose, ADryRunShowsThatAnExitedServerWouldStart) {
     auto jobs = running(jobs_of(kShop));
-    jobs[0]["slots"][0]["state"] = "failed";
+    for (auto& slot : jobs[0]["slots"]) {
+        slot["state"] = "failed";
+    }
     node_has(jobs);
     node_.answers("GET /v1/images", "[]");
     const auto ran = run({"up", "--dry-run", "-"}, kShop);
