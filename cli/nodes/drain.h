@@ -1,4 +1,4 @@
-// Waiting for a node to apply its settings and to give up replicas.
+// Waits until a node has applied its settings and its replicas have moved.
 #pragma once
 
 #include "cli/frame/context.h"
