@@ -87,9 +87,15 @@ json released_job_json(const placement::View& view, const placement::JobHistory&
     if (version == history.end()) return {};
     // A release that an automatic rollback restored is in the history twice.
     const auto earlier = std::find_if(history.rbegin(), history.rend(), is_it).base();
-    const auto previous = std::find_if(earlier, history.end(), [&](const auto& other) {
-        return !placement::is_overwritten(other) && other.spec.release.number != release.number;
+    auto previous = std::find_if(earlier, history.end(), [&](const auto& other) {
+        return !placement::is_overwritten(other) && other.spec.release.number < release.number;
     });
+    if (previous == history.end()) {  // Only the restored copy of the predecessor may be left.
+        previous = std::find_if(history.begin(), history.end(), [&](const auto& other) {
+            return !placement::is_overwritten(other) &&
+                   other.spec.release.number + 1 == release.number;
+        });
+    }
     auto changed = json::array();
     if (previous != history.end()) {
         for (const auto& change : release_changes(previous->spec, std::prev(earlier)->spec)) {
@@ -154,6 +160,28 @@ json jobs_removed_since(const ClusterView& cluster, const std::string& project,
     return out;
 }
 
+// Whether the release lost against a concurrent one in every job that it changed.
+bool is_lost_release(const std::vector<placement::JobHistory>& jobs,
+                     const job::ReleaseInfo& release) {
+    const auto is_kept = [&](const placement::ReleaseRecord& version) {
+        return placement::is_same_release(version.spec.release, release) &&
+               !placement::is_overwritten(version);
+    };
+    return std::none_of(jobs.begin(), jobs.end(), [&](const placement::JobHistory& history) {
+        return std::any_of(history.begin(), history.end(), is_kept);
+    });
+}
+
+// Of two releases with one number, the one that took effect comes first.
+void put_winners_first(ReleaseHistory& history) {
+    auto& all = history.releases;
+    for (std::size_t i = all.size(); i > 1; --i) {
+        const bool are_twins = all[i - 2].number == all[i - 1].number;
+        if (are_twins && is_lost_release(history.jobs, all[i - 2]))
+            std::swap(all[i - 2], all[i - 1]);
+    }
+}
+
 }  // namespace
 
 OperationResult<ReleaseHistory> history_of(const ClusterView& cluster, const std::string& name) {
@@ -174,6 +202,7 @@ OperationResult<ReleaseHistory> history_of(const ClusterView& cluster, const std
         out.jobs.push_back(agent::read_history(cluster.store(), view, one));
     }
     out.releases = placement::releases_of(out.jobs);
+    put_winners_first(out);
     return out;
 }
 
@@ -206,15 +235,17 @@ Result<json> view_release_diff(const ReleaseHistory& history, const job::Release
         const auto after = spec_in_release(versions, to);
         if (!after) return fail(after.error());
         if (*before == *after) continue;
-        const bool is_in_both = *before != nullptr && *after != nullptr;
-        auto changes =
-            is_in_both ? release_changes_json(**before, **after, show_values) : json::array();
-        if (is_in_both) add_secret_changes(versions, **before, **after, changes);
-        if (is_in_both && changes.empty()) continue;
-        const char* action = *before == nullptr ? "create" : "remove";
-        jobs.push_back({{"name", versions.front().spec.name},
-                        {"action", is_in_both ? "change" : action},
-                        {"changes", std::move(changes)}});
+        const auto add = [&](const char* action, const json& changes) {
+            jobs.push_back(
+                {{"name", versions.front().spec.name}, {"action", action}, {"changes", changes}});
+        };
+        if (*before == nullptr || *after == nullptr) {
+            add(*before == nullptr ? "create" : "remove", json::array());
+            continue;
+        }
+        auto changes = release_changes_json(**before, **after, show_values);
+        add_secret_changes(versions, **before, **after, changes);
+        if (!changes.empty()) add("change", changes);
     }
     return json{{"from", placement::release_label(from, history.releases)},
                 {"to", placement::release_label(to, history.releases)},

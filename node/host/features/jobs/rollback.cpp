@@ -90,7 +90,7 @@ void write_next_step(Member& member, const std::shared_ptr<RollbackRun>& run) {
     }
     job::ReleaseInfo release = run->release;
     release.restores = step.spec.release.restores;
-    restore(member, run->caller, step.spec, run->options, release, next);
+    restore(member, run->caller, {step.spec, release}, run->options, next);
 }
 
 // The steps that restore a job come first.
@@ -119,9 +119,8 @@ OperationResult<placement::RollbackPlan> prepare_rollback(const Member& member,
     return plan;
 }
 
-void carry_out_rollback(Member& member, const Caller& caller, placement::RollbackPlan plan,
-                        const WriteOptions& options, const job::ReleaseInfo& release,
-                        const RollbackCallback& done) {
+void carry_out_rollback(Member& member, const RollbackRequest& request,
+                        placement::RollbackPlan plan, const RollbackCallback& done) {
     std::erase_if(plan.steps, [](const auto& step) { return step.action == RollbackAction::Keep; });
     // A rollback that the caller may not finish does not begin.
     for (const placement::RollbackStep& step : plan.steps) {
@@ -131,7 +130,7 @@ void carry_out_rollback(Member& member, const Caller& caller, placement::Rollbac
         if (!allowed) return done(reject(allowed.error()));
     }
     const auto run = std::make_shared<RollbackRun>(
-        RollbackRun{caller, std::move(plan.steps), options, release, done});
+        RollbackRun{request.caller, std::move(plan.steps), request.options, request.release, done});
     find_next_image(member, run, 0);
 }
 
