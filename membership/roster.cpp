@@ -6,6 +6,16 @@
 #include <algorithm>
 
 namespace shoal::membership {
+namespace {
+
+// Only the presence of an excluded node counts. Its health may differ between rosters for ever,
+// because a node that rejects a certificate about it cannot probe it and make a new one.
+std::uint64_t share_of_entry(const Entry& entry) {
+    if (!entry.excluded || entry.claim->health == Health::Left) return share_of(*entry.claim);
+    return share_of(Claim{.about = entry.claim->about});
+}
+
+}  // namespace
 
 Standing standing_of(const Entry& entry) {
     if (entry.excluded && entry.claim->health != Health::Left) {
@@ -88,7 +98,7 @@ Roster::Merged Roster::merge(const Shared<Claim>& claim, Instant now) {
         } else {
             index_[place_of(claim->about)] = static_cast<std::uint32_t>(entries_.size());
         }
-        fingerprint_ += share_of(*claim);
+        fingerprint_ += share_of_entry(entries_.back());
         count(*claim, true);
         return Merged::Added;
     }
@@ -97,7 +107,7 @@ Roster::Merged Roster::merge(const Shared<Claim>& claim, Instant now) {
                              claim->incarnation < old.incarnation;
     if (!outranks(*claim, old) && !stale_alive) return Merged::Nothing;
     const Standing before = standing_of(*known);
-    fingerprint_ += share_of(*claim) - share_of(old);
+    fingerprint_ -= share_of_entry(*known);
     count(old, false);
     count(*claim, true);
     if (claim->incarnation != old.incarnation || claim->boot != old.boot) {
@@ -105,6 +115,7 @@ Roster::Merged Roster::merge(const Shared<Claim>& claim, Instant now) {
         known->announced = false;
     }
     known->claim = claim;
+    fingerprint_ += share_of_entry(*known);
     if (standing_of(*known) != before) known->since = Moment{now};
     return Merged::Changed;
 }
@@ -127,7 +138,9 @@ std::vector<Roster::ExclusionChange> Roster::restrict_to(const std::vector<NodeI
     for (Entry& entry : entries_) {
         const Standing before = standing_of(entry);
         const Exclusion was = entry.exclusion();
+        fingerprint_ -= share_of_entry(entry);
         mark_exclusion(entry);
+        fingerprint_ += share_of_entry(entry);
         if (entry.exclusion() == was || before == Standing::Left) continue;
         if (standing_of(entry) != before) entry.since = Moment{now};
         out.push_back({&entry, before});

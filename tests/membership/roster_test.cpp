@@ -168,6 +168,21 @@ TEST(Roster, ForgetsWhoLeftLongestAgo) {
     EXPECT_EQ(roster.fingerprint(), fingerprint);
 }
 
+TEST(Roster, ComparesOnlyThePresenceOfExcludedNodes) {
+    const Claim alive{.about = {0, 1}, .incarnation = 1};
+    const Claim dead{.about = {0, 1}, .incarnation = 1, .health = Health::Dead};
+    Roster one = roster_of({alive});
+    Roster other{100};
+    (void)one.restrict_to({}, {}, kNow);
+    (void)other.restrict_to({}, {}, kNow);
+    EXPECT_NE(one.fingerprint(), other.fingerprint());
+    (void)other.merge(alive, kNow);
+    (void)other.merge(dead, kNow);
+    EXPECT_EQ(one.fingerprint(), other.fingerprint());
+    (void)other.restrict_to(std::vector<NodeId>(1, dead.about), {}, kNow);
+    EXPECT_EQ(other.fingerprint(), roster_of({dead}).fingerprint());
+}
+
 TEST(Roster, FindsEverybodyAndMovesNobody) {
     Roster roster{5000};
     Random random{1};
