@@ -237,8 +237,12 @@ void Placement::on(Instant now, const FactsSeen& seen, Effects& /*out*/) {
 void Placement::on(Instant now, const PeerChanged& changed, Effects& out) {
     if (changed.peer == view_.self) return;
     const bool was_here = view_.is_present(changed.peer);
+    const auto known = view_.peers.find(changed.peer);
+    const bool was_left_out = known != view_.peers.end() && known->second.left_out;
     coordinator_.peer_changed(now, changed);
     view_.see(now, changed);
+    // A node that is admitted again gets the usual time to answer before its volumes are replaced.
+    if (was_left_out && !changed.left_out) view_.peers.at(changed.peer).since = now;
     if (was_here && present(changed.standing)) return;  // Alive or suspect: no slot moves.
     view_.unsynced.erase(changed.peer);
     if (present(changed.standing)) view_.unsynced[changed.peer] = now;

@@ -28,6 +28,16 @@ WriteDone refusal_of_excluded_node(std::uint64_t request, std::string key) {
             .why = "this node is not a member of the cluster; use another node"};
 }
 
+// A coordinator sends the job before each copy of an award, but the first release does not. So such
+// an award is dropped only in a cluster with a member list, which has no node of that release.
+bool awards_unknown_job(const Message& message, const placement::View& view) {
+    const auto* market = std::get_if<placement::Message>(&message);
+    const auto* award = market == nullptr ? nullptr : std::get_if<placement::Award>(market);
+    if (award == nullptr) return false;
+    const auto known = view.jobs.find(award->spec.name);
+    return known == view.jobs.end() || known->second.gen < award->spec.template_gen;
+}
+
 }  // namespace
 
 void drop_untrusted(const trust::Trust& machine, Effects& effects) {
@@ -57,13 +67,14 @@ std::optional<trust::TicketChanged> ticket_change_of(const EntryChanged& changed
     return out;
 }
 
-// Returns true if no machine may see the input: it comes from a node that is not trusted, or it is
-// a write on an excluded node, which no other node would receive.
+// Returns true if no machine may see the input: it comes from a node that is not trusted, it awards
+// an unknown job, or it is a write on an excluded node, which no other node would receive.
 bool Agent::refuse_untrusted(const Input& input, Effects& out) {
     if (const auto* receive = std::get_if<Receive>(&input)) {
         if (receive->from == self_ || trust_.trusts(receive->from) ||
             std::holds_alternative<trust::Message>(receive->message)) {
-            return false;
+            return trust_.list().exists() &&
+                   awards_unknown_job(receive->message, placement_.view());
         }
         errands_.push_back(trust::Input{trust::Dropped{receive->from, receive->source}});
         return true;

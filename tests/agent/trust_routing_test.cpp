@@ -47,6 +47,39 @@ TEST_F(TrustRouting, AnExcludedNodeGetsRecordsAndNothingElse) {
     EXPECT_FALSE(has<ProbeStream>(later));
 }
 
+TEST_F(TrustRouting, AMemberListDropsAwardsOfUnknownJobs) {
+    placement::Award award{.request = 1, .spec = job()};
+    const auto is_answered = [&] {
+        return !sent<placement::Awarded>(lone.hears(kAnn, placement::Message{award})).empty();
+    };
+    EXPECT_TRUE(is_answered()) << "the first release sends an award without its job";
+    trust::Secure request{.request = 1};
+    request.members.push_back(kAnn);
+    (void)lone.synced(lone.step(trust::Request{request}));
+    EXPECT_FALSE(is_answered());
+    (void)lone.submits(job());
+    award.spec = lone.view().jobs.at("web").spec.value();
+    EXPECT_TRUE(is_answered());
+    ++award.spec.template_gen;
+    EXPECT_FALSE(is_answered());
+}
+
+TEST_F(TrustRouting, ANodeThatIsAdmittedAgainGetsTimeToAnswer) {
+    (void)lone.waits(minutes{5});
+    ASSERT_EQ(lone.view().peers.at(kBob).standing, Standing::Unreachable);
+    revoke_ann();
+    (void)lone.waits(minutes{1});
+    trust::Records message;
+    message.records.push_back(trust::sign_record(
+        {.after = lone.agent().trust().list().heads(), .change = trust::Admission{kBob, 1}},
+        tests::TestSigner{1}));
+    (void)lone.synced(lone.hears(kBob, trust::Message{message}));
+    const placement::PeerView& bob = lone.view().peers.at(kBob);
+    EXPECT_FALSE(bob.left_out);
+    EXPECT_EQ(bob.standing, Standing::Unreachable);
+    EXPECT_EQ(bob.since, lone.now());
+}
+
 TEST_F(TrustRouting, ARevokedNodeIsolatesItselfAndRefusesWrites) {
     trust::Epoch epoch;
     epoch.members.push_back(kAnn);

@@ -38,6 +38,16 @@ TEST(SignedEntries, OutlastTheFirstEpochButNoRevocation) {
     EXPECT_TRUE(opened(list, entry_by(kBob, list)).has_value());
 }
 
+TEST(SignedEntries, HaveEndedSinceTheFirstRevocationAfterThem) {
+    MemberList list = list_of_three();
+    const Bytes value = entry_by(kBob, list);
+    EXPECT_FALSE(open_ended_entry(list, "access/ci", value, any_signer()).has_value());
+    (void)offer(list, revocation_after(list.heads()), {50});
+    (void)offer(list, revocation_after(list.heads()), {60});
+    EXPECT_EQ(open_ended_entry(list, "access/ci", value, any_signer()).value().ended.ms, 50);
+    EXPECT_FALSE(open_ended_entry(list, "access/admin", value, any_signer()).has_value());
+}
+
 TEST(SignedEntries, EndWithARecovery) {
     MemberList list;
     (void)offer(list, signed_by(kAnn, {}, Epoch{.members = Nodes(1, kAnn), .recovers = true}));
