@@ -56,7 +56,8 @@ public:
                              done = true;
                              fine = !error;
                          });
-        return run_until(loop_, [&] { return done; }) && fine;
+        is_closed_ = run_until(loop_, [&] { return done; }) && !fine;
+        return fine;
     }
 
     // The other side has closed or reset, perhaps after some last words.
@@ -64,7 +65,7 @@ public:
         std::array<std::uint8_t, 512> rest{};
         while (read(std::span{rest}.first(1))) {
         }
-        return true;
+        return is_closed_;
     }
 
     [[nodiscard]] bool greet() {
@@ -133,6 +134,7 @@ private:
     HelloBytes call_{};
     SessionId session_{};
     std::optional<FrameSeal> out_;
+    bool is_closed_ = false;
 };
 
 class HostileTest : public ::testing::Test {
@@ -153,15 +155,16 @@ protected:
         }));
     }
 
-    static NodeOptions impatient() {
+    static NodeOptions with_deadline(std::chrono::milliseconds hello_timeout) {
         NodeOptions out{};
-        out.limits.hello_timeout = std::chrono::milliseconds{50};
+        out.limits.hello_timeout = hello_timeout;
         out.limits.pending_per_source_max = 8;
         return out;
     }
 
     asio::io_context loop;
-    Node victim{loop, impatient()};
+    // Its deadline never passes, so only a check of the input can end a connection.
+    Node victim{loop, with_deadline(std::chrono::hours{1})};
     ClusterKeyRing keys{cluster_key()};
     udp::socket gun{loop, udp::endpoint{asio::ip::make_address("127.0.0.1"), 0}};
 
@@ -238,17 +241,25 @@ TEST_F(HostileTest, RandomBytesOnTheStreamPortAreNotAnswered) {
 }
 
 TEST_F(HostileTest, AGreetingThatNeverComesTimesOut) {
-    RawCaller caller{loop, victim.at};
+    Node host{loop, with_deadline(std::chrono::milliseconds{50})};
+    RawCaller caller{loop, host.at};
     caller.write(ByteView{make_call({1, 2}, kProto, keys.key_for({}))}.first(20));
     EXPECT_TRUE(caller.sees_the_end());
-    EXPECT_EQ(victim.strangers, std::vector{Stranger::Stalled});
+    EXPECT_EQ(host.strangers, std::vector{Stranger::Stalled});
 }
 
+// On a busy machine the deadline can pass during the greeting. The caller then tries again.
 TEST_P(HostileStreamTest, AnIntroductionThatNeverComesTimesOut) {
-    RawCaller caller{loop, victim.at, GetParam()};
-    ASSERT_TRUE(caller.greet());
-    EXPECT_TRUE(caller.sees_the_end());
-    EXPECT_EQ(victim.strangers, std::vector{Stranger::Stalled});
+    Node host{loop, with_deadline(std::chrono::milliseconds{50})};
+    std::size_t calls = 0;
+    bool has_greeted = false;
+    for (; !has_greeted && calls < 100; ++calls) {
+        RawCaller caller{loop, host.at, GetParam()};
+        has_greeted = caller.greet();
+        ASSERT_TRUE(caller.sees_the_end());
+    }
+    EXPECT_TRUE(has_greeted);
+    EXPECT_EQ(host.strangers, std::vector<Stranger>(calls, Stranger::Stalled));
 }
 
 TEST_F(HostileTest, ManyMuteConnectionsDoNotKeepOthersOut) {
@@ -256,12 +267,13 @@ TEST_F(HostileTest, ManyMuteConnectionsDoNotKeepOthersOut) {
     for (int i = 0; i < 200; ++i) {
         mute.push_back(std::make_unique<RawCaller>(loop, victim.at));
     }
-    ASSERT_TRUE(run_until(loop, [&] { return victim.counters().streams_turned_away >= 150; }));
-    ASSERT_TRUE(run_until(loop, [&] {
-        return victim.counters().streams_accepted + victim.counters().streams_turned_away == 200 &&
-               victim.strangers.size() == victim.counters().streams_accepted;
-    }));
-    expect_alive();
+    ASSERT_TRUE(run_until(loop, [&] { return victim.counters().streams_turned_away == 192; }));
+    NodeOptions options = second();
+    options.limits.probe_timeout = kPatience;  // A probe is repeated while the node is busy.
+    Node peer{loop, options};
+    peer.transport->probe(victim.id(), victim.at, 1);
+    ASSERT_TRUE(run_until(loop, [&] { return !peer.probes.empty(); }));
+    EXPECT_EQ(peer.probes.front().reach, membership::Reach::Answered);
 }
 
 TEST_P(HostileStreamTest, AnOversizeFrameEndsTheConnection) {
