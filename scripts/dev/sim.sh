@@ -61,7 +61,7 @@ bench_network() {
 # How fast agents know of one another, beside serf's.
 bench_membership() {
     have_root || die 'this creates its own network, and needs root: sudo ./dev bench membership'
-    if [[ " $* " == *' --shoal-only '* ]]; then need build; else need bench; fi
+    if [[ " $* " == *' --shoal-only '* || " $* " == *' --revocation '* ]]; then need build; else need bench; fi
     compile release shoal >&2
     as_root 'measuring in a network of its own' env SERF="$serf" tests/bench/alone.py membership_rounds.py "$@"
 }

@@ -18,5 +18,7 @@ set_tests_properties(bench.images bench.network PROPERTIES LABELS containerd TIM
 # Outside of a world: what it says of traffic is everybody's, the rest holds.
 add_test(NAME bench.membership COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/membership_rounds.py
     --quick --shoal-only --nodes 5 --idle 1)
-set_tests_properties(bench.membership PROPERTIES LABELS process TIMEOUT 600 ENVIRONMENT
+add_test(NAME bench.revocation COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/membership_rounds.py
+    --quick --revocation --nodes 4 --idle 1)
+set_tests_properties(bench.membership bench.revocation PROPERTIES LABELS process TIMEOUT 600 ENVIRONMENT
     "SHOAL=$<TARGET_FILE:shoal>;PYTHONDONTWRITEBYTECODE=1")

@@ -89,12 +89,24 @@ class Agents:
     def lose(self, address, number):
         """Sends the signal to one. Seconds until the first of the others knows that it is gone, and until all do;
         infinite if that does not happen."""
+        return self._time_loss(address, lambda: self.agents[address].process.send_signal(number))
+
+    def revoke(self, address):
+        """Revokes one at the first agent. Seconds from the start of the command, in the form that `lose` returns."""
+        commands = []
+        times = self._time_loss(address, lambda: commands.append(self.kind.revoke(self.addresses.index(address))))
+        output = commands[0].communicate()[0]
+        if commands[0].returncode != 0:
+            raise Failed(f"the revocation of {address} has failed: {output.decode(errors='replace')}")
+        return times
+
+    def _time_loss(self, address, cause):
         self.lost.add(address)
-        others = [agent for at, agent in self.agents.items() if at != address]
+        others = [agent for at, agent in self.agents.items() if at not in self.lost]
         for agent in others:
             agent.alive.discard(address)  # Until said anew.
         since = time.monotonic()
-        self.agents[address].process.send_signal(number)
+        cause()
         self._listen_until(lambda: all(address in agent.condemned for agent in others), LOSS_SECONDS_MAX)
         known = [agent.condemned.get(address, math.inf) - since for agent in others]
         return min(known), max(known)

@@ -42,6 +42,19 @@ class Shoal:
         return os.path.join(self.folder, f"s{number}")
 
 
+class SecureShoal(Shoal):
+    """A cluster with a member list. An agent logs a revoked node as dead when it closes its connections to it."""
+
+    def command(self, number, address, seed):
+        return super().command(number, address, seed) + (["--secure"] if address == seed else [])
+
+    def revoke(self, number):
+        """Returns the running command."""
+        return subprocess.Popen([self.program, "node", "revoke", f"n{number}", "-y"], stdin=subprocess.DEVNULL,
+                                stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                                env={**os.environ, "SHOAL_ADDR": "unix://" + self._socket(0)})
+
+
 class Serf:
     """Debian's package, with the timings it comes with for one network."""
     name = "serf"

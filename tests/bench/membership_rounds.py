@@ -1,4 +1,4 @@
-"""Inside the world: `membership_rounds.py [--quick] [--shoal-only] [--nodes N,...]`, as membership.py is told.
+"""Inside the world: `membership_rounds.py [--quick] [--shoal-only] [--revocation] [--nodes N,...]`.
 
 In each round a cluster of every kind is started, left alone for a while, and loses members, one kind
 after the other and in changing order: the machine's moods hit all of them.
@@ -15,7 +15,7 @@ import tempfile
 
 import usage
 from agents import Agents, Failed
-from kinds import Serf, Shoal
+from kinds import SecureShoal, Serf, Shoal
 
 # What is measured, its unit, and its decimals.
 ROWS = {
@@ -35,6 +35,7 @@ def options():
     parser = argparse.ArgumentParser(prog="bench membership", allow_abbrev=False)
     parser.add_argument("--quick", action="store_true", help="one round, one loss of each sort")
     parser.add_argument("--shoal-only", action="store_true", help="without serf beside it")
+    parser.add_argument("--revocation", action="store_true", help="instead, time `node revoke` in secured clusters")
     parser.add_argument("--nodes", default="10,50,100", help="sizes of the clusters; default: %(default)s")
     parser.add_argument("--idle", type=float, help="seconds of rest in each round; default: 30, quick: 10")
     out = parser.parse_args()
@@ -87,6 +88,22 @@ def one_round(kind, size, told, network):
         yield "wrong verdicts", sum(map(len, agents.wrong.values()))
 
 
+def measure_revocations(size, told, folder, network):
+    """The target is 2 s for every revocation, so the maximum is shown too."""
+    starts, refusals = [], []
+    for _ in range(told.rounds):
+        with Agents(SecureShoal(tempfile.mkdtemp(dir=folder), os.environ["SHOAL"]), size, network) as agents:
+            starts.append(agents.start())
+            agents.rest(told.idle / 3)
+            for victim in random.sample(agents.addresses[1:], min(told.losses, size - 2)):
+                refusals.append(agents.revoke(victim)[1])
+    say(f"{size} agents with a member list: all know all {statistics.median(starts):.2f} s; revoke -> all refuse "
+        f"{figure(statistics.median(refusals), 3)} s, maximum {figure(max(refusals), 3)} s (target: 2 s), "
+        f"n={len(refusals)}")
+    if math.inf in refusals:
+        raise Failed(f"of {size} agents some never knew of a revocation")
+
+
 def kinds(told, folder):
     out = [Shoal(tempfile.mkdtemp(dir=folder), os.environ["SHOAL"])]
     return out if told.shoal_only else [*out, Serf(os.environ["SERF"])]
@@ -123,6 +140,9 @@ def main():
     say(f"medians; {os.cpu_count()} cores for all agents together")
     with tempfile.TemporaryDirectory(prefix="shoal-bench-") as folder:
         for size in told.nodes:
+            if told.revocation:
+                measure_revocations(size, told, folder, network)
+                continue
             samples = collections.defaultdict(lambda: collections.defaultdict(list))
             for number in range(told.rounds):
                 for kind in kinds(told, folder)[::-1 if number % 2 else 1]:
