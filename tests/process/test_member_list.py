@@ -104,6 +104,42 @@ class MemberList(FacesTest):
         self.ok(a, "token", "rm", "default")
         self.assertIn("it was removed", self.refuses(self.node("c"), "--join", a.address, env={"SHOAL_TOKEN": token}))
 
+    def test_an_agent_creates_a_member_list_only_for_a_new_cluster(self):
+        a, b = self.node("a").start("--init", "--secure"), self.node("b")
+        token = self.token_of(a)
+        self.assertTrue(token.startswith("shoal2-"))
+        a.kill()
+        self.assertEqual(self.token_of(a.start("--init", "--secure")), token)
+        self.assertIn("--secure requires --init", self.refuses(b, "--secure"))
+        b.start("--init").kill()
+        self.assertIn("shoal cluster secure", self.refuses(b, "--init", "--secure"))
+        self.assertEqual(self.status(b.start())["trust"], "shared-key")
+
+    def test_a_first_revocation_secures_the_cluster_and_prefers_an_id_to_a_name(self):
+        a, b = self.cluster("a", "b")
+        stolen = self.status(b)["id"]
+        decoy = self.node("decoy").start("--name", stolen)
+        self.admit(decoy, a)
+        until(lambda: stolen in a.standings(), "a knows the name", a)
+        self.assertEqual(self.ok(a, "node", "revoke", stolen, "-y", "-q").out, "b\n")
+        self.becomes(b, "revoked")
+        self.assertEqual((self.status(a)["trust"], self.status(decoy)["state"]), ("members", "member"))
+
+    def test_a_revoked_node_can_be_cleared(self):
+        a, b = self.secured("a", "b")
+        self.apply(a, name="web", image="example/web", replicas=2)
+        until(lambda: self.healthy_on(a, "web") == ["a", "b"], "each node runs a replica", a)
+        self.ok(a, "node", "revoke", "b", "-y")
+        self.becomes(b, "revoked")
+        for path in ("/v1/leave", "/v1/reset"):
+            status, body = b.api("POST", path, {})
+            self.assertEqual(status, 409, body)
+            self.assertIn("shoal cluster recover", str(body))
+        self.ok(b, "cluster", "recover", "-y")
+        self.assertEqual(b.api("DELETE", "/v1/jobs/web")[0], 200)
+        until(lambda: b.api("POST", "/v1/reset", {})[0] == 200, "b is reset", b)
+        until(lambda: self.healthy_on(a, "web") == ["a", "a"], "the job stays in the cluster", a)
+
     def test_a_revoked_node_is_refused_and_returns_with_a_new_key(self):
         a, b, c = self.secured("a", "b", "c")
         self.ok(a, "secret", "put", "db-password", stdin=b"x")

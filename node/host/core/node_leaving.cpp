@@ -1,6 +1,7 @@
 // Takes a node out of its cluster: leave, reset, and a stop that membership demands.
 #include "node/base/ascii.h"
 #include "node/host/core/node.h"
+#include "node/host/core/peers.h"
 #include "node/host/identity/unfinished.h"
 
 #include <spdlog/spdlog.h>
@@ -12,6 +13,10 @@ namespace shoal::host {
 namespace {
 
 constexpr std::chrono::seconds kLeaveAgain{1};
+// An excluded node can neither hand its work over nor remove jobs.
+constexpr const char* kExcludedNodeRemedy =
+    "it is not a member of its cluster. Run 'shoal join --again ADDR' and then 'shoal leave'; or "
+    "detach it with 'shoal cluster recover', remove its jobs, and run 'shoal reset'";
 
 }  // namespace
 
@@ -22,10 +27,12 @@ void Node::leave_network() {
 
 Result<std::vector<std::string>> Node::reset() {
     if (const auto count = member_ ? member_->cluster().ledger().all().size() : 0; count > 0) {
-        return fail(Errc::Conflict,
-                    "this node runs " + std::to_string(count) +
-                        (count == 1 ? " replica" : " replicas") +
-                        "; run 'shoal leave' to move its work to other nodes, or remove the jobs");
+        const std::string remedy =
+            member_->peers().trust().is_excluded()
+                ? kExcludedNodeRemedy
+                : "run 'shoal leave' to move its work to other nodes, or remove the jobs";
+        return fail(Errc::Conflict, "this node runs " + std::to_string(count) +
+                                        (count == 1 ? " replica; " : " replicas; ") + remedy);
     }
     leave_network();
     drop_member();
@@ -37,6 +44,9 @@ Result<std::vector<std::string>> Node::reset() {
 // it, too.
 Result<void> Node::leave(bool now, Duration deadline) {
     if (!member_) return fail(Errc::Conflict, "this node is in no cluster");
+    if (member_->peers().trust().is_excluded()) {
+        return fail(Errc::Conflict, std::string{"this node cannot leave: "} + kExcludedNodeRemedy);
+    }
     if (member_->cluster().is_last()) {
         return fail(Errc::Conflict,
                     "no other node would remain in the cluster, so its jobs and values would be "

@@ -84,6 +84,7 @@ struct AgentOptions {
     std::string log_level = "info";
     std::uint32_t drain_on_shutdown_ms = 30'000;  // also before a leave; 0: no drain
     std::string disk_key{};  // the key file; empty: disk.key in the data directory
+    bool secure = false;     // the cluster that `init` creates has a member list
 };
 
 }  // namespace shoal::host

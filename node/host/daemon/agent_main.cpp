@@ -3,6 +3,7 @@
 #include "node/base/version.h"
 #include "node/host/core/access_tokens.h"
 #include "node/host/core/node.h"
+#include "node/host/core/peers.h"
 #include "node/host/core/request_audit.h"
 #include "node/host/daemon/daemon.h"
 #include "node/host/daemon/faces.h"
@@ -142,10 +143,8 @@ private:
         if (options_.init && !options_.join.empty()) {
             return fail(Errc::Malformed, "--init and --join exclude each other");
         }
-        if (options_.init) {
-            const auto entered = node_->init();
-            if (!entered) return fail(entered.error());
-        }
+        if (options_.init) return init_cluster();
+        if (options_.secure) return fail(Errc::Malformed, "--secure requires --init");
         if (options_.join.empty() || node_->member() != nullptr) return {};
         auto read = read_token(options_.token_file);
         if (!read) return fail(read.error());
@@ -157,6 +156,25 @@ private:
         const auto entered = node_->join(options_.join, read->text);
         wipe(read->text);
         if (!entered) return fail(entered.error());
+        return {};
+    }
+
+    // An existing cluster is not secured here, because an operator has to confirm its members.
+    Result<void> init_cluster() {
+        const auto entered = node_->init();
+        if (!entered) return fail(entered.error());
+        const Member& member = *node_->member();
+        MemberTrust& link = member.peers().trust();
+        const bool has_list = link.has_lost_list() || member.cluster().trust().list().exists();
+        if (!options_.secure || has_list) return {};
+        if (!entered->changed) {
+            return fail(Errc::Conflict,
+                        "--secure: this node is already in a cluster, which has no member list; "
+                        "start the agent without --secure, and run 'shoal cluster secure'");
+        }
+        link.request(trust::Secure{.cluster = entered->cluster}, [this](const Result<void>& done) {
+            if (!done) end(1, "--secure: " + done.error().detail);
+        });
         return {};
     }
 

@@ -269,6 +269,8 @@ const std::vector<Entry>& entries() {
         {{"log-level", "LEVEL", "debug, info, warn or error"}, apply_log_level},
         {{"init", "", "create a new cluster unless this node is already in one", false, false},
          boolean("init", &AgentOptions::init)},
+        {{"secure", "", "with --init: give the new cluster a member list", false, false},
+         boolean("secure", &AgentOptions::secure)},
         {{"join", "HOST[:PORT]",
           "join the cluster of this host unless this node is already in one; repeatable", true,
           false},

@@ -35,11 +35,13 @@ struct MemberPlan {
     std::set<NodeId> revoked{};
 };
 
-// A member that has never been seen has no name, only its full ID.
+// A full ID takes precedence over names, because a compromised node can choose any name. A member
+// that has never been seen has only its ID.
 OperationResult<NodeId> node_to_revoke(const ClusterView& cluster, const std::string& name) {
     const trust::MemberList& list = cluster.trust().list();
     const auto id = parse_id<NodeTag>(name);
-    const auto node = id && list.is_member(*id) ? Result<NodeId>{*id} : find_node(cluster, name);
+    const bool is_id = id && (list.is_member(*id) || cluster.membership().find(*id));
+    const auto node = is_id ? Result<NodeId>{*id} : find_node(cluster, name);
     if (!node) return reject(node.error());
     if (*node == cluster.self()) {
         return reject(Errc::Conflict, "a node cannot revoke itself",
