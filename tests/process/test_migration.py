@@ -1,8 +1,11 @@
 """The data directories of the releases are migrated to format 2, whenever the agent is killed, and can go back."""
 import itertools
 import os
+import re
+import resource
 import shutil
 import signal
+import subprocess
 
 import releases
 import version_fixtures
@@ -11,6 +14,14 @@ from harness import AGENT, DEADLINE, SHOAL, ProcessTest, main, until
 
 LOGINS = b'{"registry.example": {"user": "ann", "password": "pw-4c1f9e07", "identity_token": ""}}\n'
 BACKUP = "backup-format-1"
+GUIDE = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../docs/guides/backup.md")
+
+
+def restore_backup(node):
+    """Runs the guide's script for a downgrade in the node's data directory, and returns its exit code."""
+    with open(GUIDE, encoding="utf-8") as file:
+        script, = re.findall(r"sudo sh -ec 'cd /var/lib/shoal\n([^']*)'", file.read())
+    return subprocess.run(["sh", "-ec", script], cwd=node.data, capture_output=True, check=False).returncode
 
 
 class Migration:
@@ -75,11 +86,8 @@ class Migration:
         self.assertEqual(a.terminate(), 0)
         a.program = releases.unpack(self.VERSION, self.root)
         self.assertIn("format 2", self.refuses(a))
-        # The steps of docs/guides/backup.md.
-        shutil.rmtree(os.path.join(a.data, "state"))
-        os.unlink(os.path.join(a.data, "registry-logins"))
-        shutil.copytree(backup, a.data, dirs_exist_ok=True)
-        shutil.rmtree(backup)
+        self.assertEqual(restore_backup(a), 0)
+        self.assertNotEqual(restore_backup(a), 0, "without a backup it fails, and deletes nothing")
         self.holds_everything(a.start())
         self.assertEqual(a.cli("kv", "put", "later", "kept").code, 0)
         a.kill()
@@ -115,6 +123,21 @@ class OfTheSecondRelease(Migration, ProcessTest):
         self.holds_everything(a.start("--disk-key", os.path.join(self.root, "key")))
         self.assertNotIn("disk.key", os.listdir(a.data))
         self.is_encrypted(a)
+
+    def test_a_full_disk_stops_the_agent_and_loses_nothing(self):
+        """A limit on the size of files stands for a full disk."""
+        a = self.unpacked(self.node("a"))
+        full = {resource.RLIMIT_FSIZE: (4096, resource.RLIM_INFINITY)}
+        self.assertIn("copying", self.refuses(a, limits=full))
+        self.assertLessEqual(self.original.items(), contents(a.data).items())
+        for step in itertools.count(1):
+            self.killed_at(self.unpacked(a), step)
+            if "cluster.yaml" not in os.listdir(a.data):
+                break
+        self.assertIn("copying", self.refuses(a, limits=full))
+        # The backup is now restored only in part, which the release must not take for its data.
+        a.program = releases.unpack(self.VERSION, self.root)
+        self.holds_everything(a.start())
 
     def test_a_damaged_database_stays_in_the_backup_and_the_agent_starts(self):
         a = self.unpacked(self.node("a"))

@@ -26,6 +26,9 @@ class Versions(ProcessTest):
         a, b = self.node(name + "-a"), self.node(name + "-b")
         held, _ = version_fixtures.unpack(name, a.dir)
         held["running"] = [tuple(one) for one in held["running"]]
+        with open(os.path.join(a.data, "cluster.yaml"), encoding="utf-8") as file:
+            needs, = (line.split()[1] for line in file if line.startswith("needs:"))
+        self.assertIn(needs, releases.COMMITS, "the version that a format needs has been released")
         a.start()
         until(lambda: version_fixtures.held_by(a) == held, f"it holds {held}", a)
         self.assertEqual(a.api("GET", "/v1/kv/gone")[0], 404)

@@ -5,8 +5,10 @@
 #include "node/host/sys/files.h"
 
 #include <algorithm>
+#include <cerrno>
 #include <fcntl.h>
 #include <filesystem>
+#include <sys/stat.h>
 #include <system_error>
 #include <unistd.h>
 #include <utility>
@@ -45,10 +47,14 @@ Result<std::vector<std::string>> belongings(const std::string& folder) {
     return out;
 }
 
+// The format file is written last: a release that finds it takes the directory to be complete.
 Result<void> copy_belongings(const std::string& from, const std::string& to) {
+    const auto format_text = read_private_file(from + "/" + kClusterFile, kClusterFileMax);
+    if (!format_text) return fail(format_text.error());
     const auto names = belongings(from);
     if (!names) return fail(names.error());
     for (const auto& name : *names) {
+        if (name == kClusterFile) continue;
         std::error_code error;
         fs::copy(from + "/" + name, to + "/" + name,
                  fs::copy_options::recursive | fs::copy_options::copy_symlinks, error);
@@ -60,6 +66,26 @@ Result<void> copy_belongings(const std::string& from, const std::string& to) {
     const bool synced = ::syncfs(folder) == 0;
     (void)::close(folder);
     if (!synced) return fail(io_error("syncing", to));
+    return write_private_file(to + "/" + kClusterFile, to_bytes(*format_text));
+}
+
+// The backup of a link would not contain the database, and a mount point cannot be replaced.
+Result<void> check_database_is_inside(const std::string& directory) {
+    struct stat outer {};
+
+    if (::stat(directory.c_str(), &outer) != 0) return fail(io_error("reading", directory));
+    for (const char* name : {"/state", "/state/db"}) {
+        const std::string path = directory + name;
+
+        struct stat inner {};
+
+        if (::lstat(path.c_str(), &inner) != 0) continue;
+        if (!S_ISLNK(inner.st_mode) && inner.st_dev == outer.st_dev) continue;
+        return fail(Errc::Refused, path +
+                                       " is a symbolic link or a mount point, so it cannot be "
+                                       "migrated. Replace it with a directory that has the same "
+                                       "files, start the agent once, and then move them back");
+    }
     return {};
 }
 
@@ -74,6 +100,9 @@ std::string free_name(const std::string& directory, unsigned format) {
 
 // Under its name only once it is whole.
 Result<std::string> back_up(const std::string& directory, unsigned format) {
+    if (const auto inside = check_database_is_inside(directory); !inside) {
+        return fail(inside.error());
+    }
     const auto name = free_name(directory, format);
     const auto fresh = directory + "/" + kBackup + "unfinished";
     std::error_code error;
@@ -91,6 +120,18 @@ Result<std::string> back_up(const std::string& directory, unsigned format) {
 }
 
 Result<void> put_back(const std::string& directory, const std::string& backup) {
+    const std::string source = directory + "/" + backup;
+    const std::string format_file = directory + "/" + kClusterFile;
+    if (!exists(source + "/" + kClusterFile)) {
+        return fail(Errc::Refused, "the backup " + source +
+                                       " of an interrupted migration is missing; restore it. If " +
+                                       format_file + " exists, you can delete " + directory + "/" +
+                                       kMark + " instead. Nothing was changed");
+    }
+    if (::unlink(format_file.c_str()) != 0 && errno != ENOENT) {
+        return fail(io_error("deleting", format_file));
+    }
+    if (const auto synced = sync_directory(directory); !synced) return fail(synced.error());
     const auto names = belongings(directory);
     if (!names) return fail(names.error());
     for (const auto& name : *names) {
@@ -98,7 +139,7 @@ Result<void> put_back(const std::string& directory, const std::string& backup) {
         fs::remove_all(directory + "/" + name, error);
         if (error) return fail(failed_at("deleting " + directory + "/" + name, error));
     }
-    return copy_belongings(directory + "/" + backup, directory);
+    return copy_belongings(source, directory);
 }
 
 // The backup of an attempt that was cut short, put back; or a new one.
@@ -203,7 +244,8 @@ Result<std::optional<Migrated>> migrate(const std::string& directory, const Form
     if (!did) {
         return fail(did.error().code, "data directory " + directory + " could not be migrated " +
                                           did.error().detail + "; its backup is in " + directory +
-                                          "/" + *backup + " and is restored at the next start");
+                                          "/" + *backup +
+                                          ". Do not delete it: the next start restores it");
     }
     if (const auto done = unmark(directory); !done) return fail(done.error());
     return std::optional<Migrated>{

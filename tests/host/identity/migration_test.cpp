@@ -163,6 +163,36 @@ TEST_F(MigrationTest, PutsTheBackupBackAlsoWhenThatWasCutShort) {
     EXPECT_EQ(read("state/db/MANIFEST"), "one+1");
 }
 
+TEST_F(MigrationTest, HasNoFormatFileUntilTheBackupIsRestoredCompletely) {
+    ASSERT_FALSE(migrate(path, {2, "0.2.0", {breaks(1)}}));
+    const std::string uncopyable = path + "/backup-format-1/state/pipe";
+    ASSERT_EQ(::mkfifo(uncopyable.c_str(), 0600), 0);
+    ASSERT_FALSE(migrate(path, {2, "0.2.0", {appends(1)}}));
+    EXPECT_FALSE(exists(path + "/cluster.yaml"));
+    std::filesystem::remove(uncopyable);
+    ASSERT_TRUE(migrate(path, {2, "0.2.0", {appends(1)}}));
+    EXPECT_EQ(read("state/db/MANIFEST"), "one+1");
+}
+
+TEST_F(MigrationTest, DeletesNothingIfTheBackupToRestoreIsMissing) {
+    write("migrating", "backup-format-1");
+    const auto done = migrate(path, {2, "0.2.0", {appends(1)}});
+    ASSERT_FALSE(done);
+    EXPECT_THAT(done.error().detail, HasSubstr("of an interrupted migration is missing"));
+    EXPECT_EQ(read("state/db/MANIFEST"), "one");
+    EXPECT_EQ(read("identity.key"), "who");
+    EXPECT_EQ(format(), 1U);
+}
+
+TEST_F(MigrationTest, RefusesADatabaseThatItsBackupWouldNotContain) {
+    std::filesystem::rename(path + "/state", path + "/elsewhere");
+    std::filesystem::create_directory_symlink(path + "/elsewhere", path + "/state");
+    const auto done = migrate(path, {2, "0.2.0", {appends(1)}});
+    ASSERT_FALSE(done);
+    EXPECT_THAT(done.error().detail, HasSubstr("state is a symbolic link or a mount point"));
+    EXPECT_EQ(read("state/db/MANIFEST"), "one");
+}
+
 TEST_F(MigrationTest, CutShortAfterTheNumberItIsDone) {
     write("migrating", "backup-format-0");
     const auto done = migrate(path, {1, "0.1.0", {}});
