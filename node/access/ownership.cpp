@@ -1,6 +1,7 @@
 #include "node/access/ownership.h"
 
 #include "node/job/plain_name.h"
+#include "node/job/port_range.h"
 
 #include <algorithm>
 #include <map>
@@ -55,6 +56,8 @@ bool has_foreign_prefix(const Grant& grant, const placement::View& view, const s
 std::string host_access_of(const placement::View& view, const job::Template& container) {
     const auto reach = job::reach_of(container.process);
     if (!reach.empty()) return reach.front();
+    const auto& profile = container.process.apparmor;
+    if (!profile.empty()) return "the AppArmor profile " + profile;
     const auto bind = job::forbidden_bind(container.mounts, {});
     if (!bind.empty()) return "the host directory " + bind;
     for (const auto& mount : container.mounts) {
@@ -106,15 +109,67 @@ Result<void> check_naming(const Grant& grant, const placement::View& view, const
     return {};
 }
 
-// A secret without a project is available to all jobs. Nodes check again before each start.
+bool waits_for_job(const job::Spec* spec, const job::After& wanted) {
+    return spec != nullptr &&
+           std::any_of(spec->after.begin(), spec->after.end(), [&](const job::After& after) {
+               return after.job == wanted.job && after.condition == wanted.condition;
+           });
+}
+
+// A run of a job starts a run of each job that it waits for.
+Result<void> check_awaited_jobs(const Grant& grant, const placement::View& view,
+                                const job::Spec& spec) {
+    for (const auto& after : spec.after) {
+        if (grant.covers_job(after.job) || waits_for_job(view.spec(spec.name), after)) continue;
+        return deny(grant, "wait for the job '" + after.job + "', which is outside its projects");
+    }
+    return {};
+}
+
+bool competes_for_port(const job::Spec* spec, const job::PortWish& port) {
+    return spec != nullptr &&
+           std::any_of(spec->container.ports.begin(), spec->container.ports.end(),
+                       [&](const auto& own) { return job::want_same_host_port(own, port); });
+}
+
+// On its own node, a replica takes a port from the job that has published it for all nodes.
+Result<void> check_published_ports(const Grant& grant, const placement::View& view,
+                                   const job::Spec& spec) {
+    const auto& ports = spec.container.ports;
+    if (std::none_of(ports.begin(), ports.end(), job::names_host_port)) return {};
+    const job::Spec* stored = view.spec(spec.name);
+    for (const auto& [name, other] : view.jobs) {
+        if (!other.spec || grant.covers_job(name)) continue;
+        for (const auto& port : other.spec->container.ports) {
+            if (!competes_for_port(&spec, port) || competes_for_port(stored, port)) continue;
+            return deny_shared_name(grant, "host port", std::to_string(port.host_port));
+        }
+    }
+    return {};
+}
+
+// A missing secret counts as one without a project, because it may be stored as such later. Only
+// an administrator can be the first to give one to a project.
+bool may_mount_secret(const placement::View& view, const std::string& secret,
+                      std::string_view project) {
+    const auto found = view.secrets.all().find(secret);
+    if (found != view.secrets.all().end() && !found->second.project.empty()) {
+        return found->second.project == project;
+    }
+    const auto users = view.secrets.users(secret);
+    return std::any_of(users.begin(), users.end(),
+                       [&](const std::string& user) { return job::project_of(user) == project; });
+}
+
 Result<void> check_mounted_secrets(const Grant& grant, const placement::View& view,
                                    const job::Spec& spec) {
-    const auto& scopes = view.secrets.all();
+    const std::string project{job::project_of(spec.name)};
     for (const auto& mount : spec.container.secrets) {
-        const auto found = scopes.find(mount.source);
-        if (found == scopes.end() || found->second.allows_job(spec.name)) continue;
+        if (may_mount_secret(view, mount.source, project)) continue;
+        std::string action = "use the secret '";
+        action.append(mount.source).append("', which the project does not have; store one with ");
         return deny(grant,
-                    "use the secret '" + mount.source + "', which belongs to another project");
+                    action.append("'shoal secret put NAME --project ").append(project) + "'");
     }
     return {};
 }
@@ -151,6 +206,8 @@ Result<void> check_job(const Grant& grant, const Inventory& inventory, const job
     }
     if (checked) checked = check_host_access(grant, view, spec);
     if (checked) checked = check_mounted_secrets(grant, view, spec);
+    if (checked) checked = check_awaited_jobs(grant, view, spec);
+    if (checked) checked = check_published_ports(grant, view, spec);
     if (!checked) return checked;
     for (const auto& mount : spec.container.mounts) {
         if (mount.kind == job::MountKind::Volume && !may_mount(grant, inventory, mount.source)) {

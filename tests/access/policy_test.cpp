@@ -5,6 +5,7 @@
 
 #include <gtest/gtest.h>
 
+#include <cstdint>
 #include <map>
 #include <string>
 #include <vector>
@@ -95,6 +96,9 @@ TEST_F(Policy, KeepsADeployTokenAwayFromTheHost) {
     auto bound = named("shop/web");
     bound.container.mounts.push_back({job::MountKind::Bind, "/srv", "/srv"});
     EXPECT_FALSE(may_write(bound));
+    auto unconfined = named("shop/web");
+    unconfined.container.process.apparmor = "unconfined";
+    EXPECT_FALSE(may_write(unconfined));
     owners_["shop.data"] = "shop";
     store_volume("shop.data").path = "/srv/data";
     EXPECT_FALSE(may_write(mounting("shop/web", "shop.data")));
@@ -106,14 +110,45 @@ TEST_F(Policy, KeepsADeployTokenAwayFromTheHost) {
     EXPECT_EQ(roles_for({"POST", "/v1/rollbacks/shop"}), "a");
 }
 
-TEST_F(Policy, RefusesAJobThatNamesASecretOfAnotherProject) {
+TEST_F(Policy, GivesAJobOnlyTheSecretsOfItsProject) {
     auto spec = named("shop/web");
     spec.container.secrets.push_back({.source = "key", .target = "/run/secrets/key"});
-    EXPECT_TRUE(may_write(spec));
-    for (const std::string project : {"", "shop", "blog"}) {
+    const auto may_mount_secret_of = [&](const char* project) {
         view_.secrets.see({.name = "key", .scope = placement::SecretScope{.project = project}});
-        EXPECT_EQ(may_write(spec), project != "blog") << project;
-    }
+        return may_write(spec);
+    };
+    EXPECT_FALSE(may_write(spec));
+    EXPECT_TRUE(may_mount_secret_of("shop"));
+    EXPECT_FALSE(may_mount_secret_of(""));
+    store_job(spec);  // as an administrator would
+    EXPECT_TRUE(may_write(spec));
+    EXPECT_FALSE(may_mount_secret_of("blog"));
+}
+
+TEST_F(Policy, KeepsAJobFromWaitingForAJobOfAnotherProject) {
+    auto spec = named("shop/report");
+    spec.after.push_back({.job = "shop/db"});
+    EXPECT_TRUE(may_write(spec));
+    spec.after.push_back({.job = "blog/wipe"});
+    EXPECT_FALSE(may_write(spec));
+    store_job(spec);  // as an administrator would
+    EXPECT_TRUE(may_write(spec));
+    spec.after.back().condition = job::After::Condition::Complete;
+    EXPECT_FALSE(may_write(spec));
+}
+
+TEST_F(Policy, KeepsAJobOffThePublishedPortsOfOthers) {
+    const auto publishing = [](const char* name, std::uint16_t port) {
+        auto spec = named(name);
+        spec.container.ports.push_back({.host_port = port, .container_port = 80});
+        return spec;
+    };
+    store_job(publishing("blog/web", 443));
+    store_job(publishing("shop/old", 8080));
+    EXPECT_TRUE(may_write(publishing("shop/web", 8080)));
+    EXPECT_FALSE(may_write(publishing("shop/web", 443)));
+    store_job(publishing("shop/web", 443));  // as an administrator would
+    EXPECT_TRUE(may_write(publishing("shop/web", 443)));
 }
 
 TEST_F(Policy, GivesAVolumeToTheProjectThatFirstUsedIt) {

@@ -1,6 +1,8 @@
 """Access tokens: every route and every compatible API with every role, projects, relays and strict permits."""
 import base64
 import json
+import os
+import pathlib
 import re
 import urllib.parse
 
@@ -16,9 +18,13 @@ ROLES = {"admin": [], "deploy": ["--project", "shop", "--kv", "shop/"], "read": 
 STATUS = re.compile(r"GET /v1/(openapi.json|version|status|ready|events|watch|links|nodes.*|jobs.*|releases/.*|slots"
                     r"|stats|services|volumes|images.*|timezones/.*)")
 DEPLOY = re.compile(r"\w+ /v1/(jobs.*|diffs/.*|rollbacks/.*|logs/.*|slots/.*|kv.*|history/.*|pulls.*|uploads.*"
-                    r"|secrets.*)|DELETE /v1/(images|volumes)/.*")
-# An administrator's request would end the test's cluster, or needs the socket.
-NOT_FOR_ADMIN = re.compile(r"\w+ /v1/(leave|reset|shutdown/.*|token.*|cluster/.*)")
+                    r"|secrets.*)|DELETE /v1/volumes/.*")
+# These routes admit and revoke nodes, which no token may do.
+SOCKET_ONLY = re.compile(r"\w+ /v1/(token.*|cluster/.*)")
+# An administrator's request would end the test's cluster.
+NOT_FOR_ADMIN = re.compile(r"\w+ /v1/(leave|reset|shutdown/.*)")
+EUREKA_INSTANCE = {"instance": {"instanceId": "u1", "app": "USERS", "hostName": "u1", "ipAddr": "127.0.0.1",
+                                "status": "UP", "port": {"$": 9000, "@enabled": "true"}}}
 
 
 def secret_job(project):
@@ -44,8 +50,8 @@ class Access(FacesTest):
         self.assertRegex(ran.out, rf"\Ashoal-access-{name}-[0-9a-f]{{64}}\n\Z")
         return ran.out.strip()
 
-    def with_token_faces(self, *names):
-        nodes = [self.node(name) for name in names]
+    def with_token_faces(self, *names, **options):
+        nodes = [self.node(name, **options) for name in names]
         for node in nodes:
             node.consul, node.eureka, node.prometheus, node.http = (free_port() for _ in range(4))
             node.flags += ["--face", f"consul=127.0.0.1:{node.consul},token,write",
@@ -91,8 +97,8 @@ class Access(FacesTest):
                 continue
             method, pattern = operation.split(" ")
             views = bool(STATUS.fullmatch(operation))
-            allowed = {"admin": True, "deploy": views or bool(DEPLOY.fullmatch(operation)), "read": views,
-                       "service": False}[role]
+            allowed = {"admin": not SOCKET_ONLY.fullmatch(operation), "read": views, "service": False,
+                       "deploy": views or bool(DEPLOY.fullmatch(operation))}[role]
             for project in ("shop", "blog"):
                 name = f"{project}_data.0" if "volumes" in pattern else f"{project}/web"
                 path = re.sub(r"\{\w+\}", urllib.parse.quote(name), pattern) + f"?project={project}&show_values=1"
@@ -180,19 +186,60 @@ class Access(FacesTest):
     def test_a_service_token_changes_only_its_own_registrations(self):
         a, b = self.with_token_faces("a", "b")
         own, other = (self.add(a, name, "service") for name in ("own", "other"))
-        instance = {"instance": {"instanceId": "u1", "app": "USERS", "hostName": "u1", "ipAddr": "127.0.0.1",
-                                 "status": "UP", "port": {"$": 9000, "@enabled": "true"}}}
         service = {"Name": "billing", "Address": "127.0.0.1", "Port": 9001}
-        self.assertEqual(self.call(a.eureka, own, "POST", "/eureka/apps/USERS", instance)[0], 204)
+        self.assertEqual(self.call(a.eureka, own, "POST", "/eureka/apps/USERS", EUREKA_INSTANCE)[0], 204)
         self.assertEqual(self.call(a.consul, own, "PUT", "/v1/agent/service/register", service)[0], 200)
         until(lambda: len(self.services(b)) == 2 and len(b.api("GET", "/v1/access")[1]) == 2, "b knows all", b)
         for node in (a, b):
-            self.assertEqual(self.call(node.eureka, other, "POST", "/eureka/apps/USERS", instance)[0], 403)
+            self.assertEqual(self.call(node.eureka, other, "POST", "/eureka/apps/USERS", EUREKA_INSTANCE)[0], 403)
             self.assertEqual(self.call(node.eureka, other, "DELETE", "/eureka/apps/USERS/u1")[0], 403)
             self.assertEqual(self.call(node.eureka, own, "PUT", "/eureka/apps/USERS/u1/metadata?a=b")[0], 200)
         for token, status in ((other, 403), (own, 200)):
             self.assertEqual(self.call(a.consul, token, "PUT", "/v1/agent/service/register", service)[0], status)
             self.assertEqual(self.call(a.consul, token, "PUT", "/v1/agent/service/deregister/billing")[0], status)
+
+    def test_an_ended_service_token_sends_heartbeats_for_a_day_or_until_it_is_removed(self):
+        day = pathlib.Path(self.root, "day")
+        shifted = ["env", "LD_PRELOAD=" + os.environ["SHOAL_DAY_LATER"], f"DAY_LATER_FILE={day}", "DAY_LATER_WALL=1"]
+        a, b, _ = self.with_token_faces("a", "b", "c", inside=shifted)
+        token, lost = (self.add(a, name, "service") for name in ("app", "lost"))
+        self.assertEqual(self.call(a.eureka, token, "POST", "/eureka/apps/USERS", EUREKA_INSTANCE)[0], 204)
+        until(lambda: len(self.services(b)) == 1 and len(b.api("GET", "/v1/access")[1]) == 2, "b knows all", b)
+        for words in (["cluster", "secure", "-y"], ["node", "revoke", "c", "-y"]):
+            ran = a.cli(*words)
+            self.assertEqual(ran.code, 0, ran)
+        until(lambda: b.api("GET", "/v1/access")[1] == [], "b knows that the tokens have ended", b)
+
+        def heartbeat(node, sent, rest=""):
+            return self.call(node.eureka, sent, "PUT", "/eureka/apps/USERS/u1" + rest)[0]
+        for node in (a, b):
+            self.assertEqual((heartbeat(node, token), heartbeat(node, token, "/metadata?a=b")), (200, 403))
+        self.assertEqual(heartbeat(a, lost), 403)
+        self.assertEqual(a.cli("access", "rm", "lost").code, 0)
+        self.assertEqual(heartbeat(a, lost), 401)
+        day.touch()
+        self.assertEqual((heartbeat(a, token), heartbeat(b, token)), (401, 401))
+
+    def test_a_read_token_gets_no_output_of_a_health_check(self):
+        a, = self.cluster("a")
+        headers = bearer(self.add(a, "view", "read"))
+        health = {"test": ["CMD", "test", "-e", "/missing/password-in-output"], "retries": 1,
+                  "interval_ms": 100, "start_interval_ms": 100}
+        self.apply(a, name="shop/web", image="example/web", restart="never", health=health)
+        for path in ("jobs/shop/web", "slots", "nodes/a", "services"):
+            until(lambda: "password-in-output" in str(a.api("GET", f"/v1/{path}")[1]), f"root sees it in {path}", a)
+            status, answer = a.api("GET", f"/v1/{path}", headers=headers)
+            self.assertEqual(status, 200, answer)
+            self.assertNotIn("password-in-output", str(answer))
+
+    def test_the_socket_ignores_credentials_that_are_no_token_of_shoal(self):
+        a, = self.with_token_faces("a")
+        with open(os.path.join(a.data, "api-token"), encoding="utf-8") as file:
+            api_token = file.read().strip()
+        for header, status in (("Basic x", 200), ("Bearer of-another-cluster", 200), (f"Bearer {api_token}", 403),
+                               ("Bearer " + self.add(a, "ops", "admin"), 403), ("Bearer shoal-access-ops-01", 401)):
+            self.assertEqual(a.api("GET", "/v1/token", headers={"Authorization": header})[0], status, header)
+        self.assertEqual(self.call(a.http, "of-another-cluster", "GET", "/v1/jobs")[0], 401)
 
     def test_a_consul_api_without_a_token_is_limited_or_reported(self):
         a, limited, unlimited = self.node("a"), free_port(), free_port()
@@ -220,8 +267,6 @@ class Access(FacesTest):
         until(lambda: b.api("GET", "/v1/jobs", headers=bearer(token))[0] == 401, "b refuses the token", b)
         brief = self.add(a, "brief", "admin", "--for", "1ms")
         until(lambda: a.api("GET", "/v1/jobs", headers=bearer(brief))[0] == 401, "the token expires", a)
-        self.assertEqual(a.api("GET", "/v1/jobs", headers={"Authorization": "Basic x"})[0], 401)
-        self.assertEqual(a.api("GET", "/v1/token", headers=bearer(self.add(a, "ops", "admin")))[0], 403)
 
     def test_a_deploy_token_stays_in_its_project_also_through_a_relay(self):
         a, b = self.cluster("a", "b")

@@ -47,7 +47,9 @@ Result<void> apply_policy(const Caller& caller, std::string_view verb, const Acc
 bool is_renewal(const Caller& caller, std::string_view verb, const AccessObject& object) {
     const std::string& path = object.path;
     if (!object.is_face_path) {
-        return verb == "POST" && path.starts_with("/v1/services/") && path.ends_with("/health");
+        // A Eureka heartbeat is passed on to the node that holds the registration.
+        return verb == "POST" && path.starts_with("/v1/services/") &&
+               (path.ends_with("/health") || object.is_heartbeat);
     }
     if (caller.face != "eureka") return path.starts_with("/v1/agent/check/");
     const auto instance = trim(path, "/");

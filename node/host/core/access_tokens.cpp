@@ -33,6 +33,14 @@ bool is_token_of(const Member& member, const access::TokenRecord& record, std::s
            sodium_memcmp(hash.bytes.data(), record.hash.bytes.data(), hash.bytes.size()) == 0;
 }
 
+// The released versions ignore credentials on the UNIX socket, so their clients may send any. A
+// damaged access token still counts, or it would give its holder the rights of root.
+bool presents_token(const http::Request& request) {
+    if (!request.token) return false;
+    return !std::holds_alternative<http::UnixPeer>(request.peer) || request.has_api_token ||
+           request.token->starts_with(api::kAccessTokenPrefix);
+}
+
 std::optional<access::Grant> grant_from_relay(const std::string& text) {
     const auto bytes = api::from_base64(text);
     if (!bytes) return std::nullopt;
@@ -108,12 +116,12 @@ std::optional<access::Grant> verify_ended_service_token(const Node& node, std::s
 }
 
 std::optional<Caller> authenticate(const Node& node, const http::Request& request) {
-    Caller caller{.peer = request.peer, .has_token = request.token.has_value()};
+    Caller caller{.peer = request.peer, .has_token = presents_token(request)};
     std::optional<access::Grant> grant = access::Grant{};
     if (caller.is_node()) {
         if (!request.caller.empty()) grant = grant_from_relay(request.caller);
-    } else if (request.token && !request.has_api_token) {
-        grant = verify_access_token(node, *request.token);
+    } else if (caller.has_token && !request.has_api_token) {
+        grant = verify_access_token(node, request.token.value_or(""));
     }
     if (!grant) return std::nullopt;
     caller.grant = std::move(*grant);

@@ -44,6 +44,7 @@ public:
         if (known && known->digest == target.digest) {
             auto same = *known;
             same.pulled = true;
+            same.projects.clear();  // The registry has confirmed the name, so no token owns it.
             return same;
         }
         oci::ManifestSearch search{std::move(target)};

@@ -130,9 +130,40 @@ void hide_confidential(json& value, bool is_confidential) {
     }
 }
 
+// Status texts and events end with the output of a command in the container, as in "its health
+// check failed 3 times: OUTPUT" and "post_start hook 1 failed: OUTPUT".
+void hide_command_output(json& value) {
+    if (value.is_structured()) {
+        for (auto& item : value) {
+            hide_command_output(item);
+        }
+    }
+    if (!value.is_string()) return;
+    auto& text = value.get_ref<std::string&>();
+    const auto cause = std::min(
+        {text.find("check failed"), text.find("post_start hook"), text.find("pre_stop hook")});
+    const auto colon = text.find(": ", cause);
+    if (colon != std::string::npos) text.erase(colon).append(": (hidden)");
+}
+
+// The detail of an instance that a job runs can be the bare output of its health check.
+void redact_services(const FilterScope& scope, json& services) {
+    for (auto& service : services) {
+        if (service.value("registered", false) ||
+            access::check_job_name(scope.grant, scope.inventory.view,
+                                   item_field(service, "name"))) {
+            continue;
+        }
+        for (auto& instance : service["instances"]) {
+            hide_confidential(instance["detail"], true);
+        }
+    }
+}
+
 void redact_job(const FilterScope& scope, const std::string& name, json& value) {
     if (!access::check_job_name(scope.grant, scope.inventory.view, name)) {
         hide_confidential(value, false);
+        hide_command_output(value);
     }
 }
 
@@ -161,6 +192,10 @@ http::Response filter_response(const access::Grant& grant, const ClusterView& cl
         for (auto& replica : body) {
             redact_job(scope, item_field(replica, "job"), replica);
         }
+    } else if (route == "/v1/services") {
+        redact_services(scope, body["services"]);
+    } else if (route != "/v1/kv" && route != "/v1/watch") {
+        hide_command_output(body);
     }
     response.body = answer(body).body;
     return response;

@@ -126,8 +126,12 @@ void add_access_token(const Call& call) {
 void remove_access_token(const Call& call) {
     const auto options = write_options_of(call.request);
     if (!options) return call.respond(error(options.error()));
-    if (!find_access_token(call.member(), call.name) &&
-        !was_written(call.member().cluster(), access_token_key(call.name), options->submission)) {
+    // A service token that a revocation has ended is not listed, but can still send heartbeats.
+    const auto& cluster = call.member().cluster();
+    const auto key = access_token_key(call.name);
+    const auto* stored = cluster.store().find(key);
+    if ((stored == nullptr || stored->tombstone) &&
+        !was_written(cluster, key, options->submission)) {
         return call.respond(
             not_found("there is no access token '" + call.name + "'", "shoal access ls"));
     }

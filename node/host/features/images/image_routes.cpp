@@ -121,9 +121,6 @@ void forget_image(const Call& call) {
     if (!reference) return call.respond(error(reference.error()));
     const auto& name = reference->name;
     Member& member = call.member();
-    if (const auto allowed = check_image_name(member.cluster(), call.caller, name); !allowed) {
-        return call.respond(error(allowed.error()));
-    }
     const auto key = images::key_of_name(member.cluster(), name);
     const auto meant = images::named(member.cluster(), name);
     if (!meant && !was_written(member.cluster(), key, options->submission)) {
