@@ -23,6 +23,13 @@ bool is_restricted_directory(const View& view, const job::Mount& mount, const No
     return false;
 }
 
+// The command of `on_change.check` runs in the container, but is not part of the template. A permit
+// lists it as a template without an image.
+std::optional<job::Template> reload_check_of(const job::Spec* spec) {
+    if (spec == nullptr || spec->on_change.check.test.empty()) return std::nullopt;
+    return job::Template{.health = spec->on_change.check};
+}
+
 }  // namespace
 
 Bytes encode_permit(const Permit& permit) {
@@ -86,8 +93,11 @@ bool needs_strict_permit(const View& view, const job::Spec& spec, const NodeId& 
 }
 
 bool lacks_strict_permit(const View& view, const job::Spec& spec, const NodeId& node) {
-    return needs_strict_permit(view, spec, node) &&
-           !view.permits.lists(spec.name, spec.container, node);
+    if (!needs_strict_permit(view, spec, node)) return false;
+    // A reload runs the check of the job in force, not the one with which the replica has started.
+    const auto check = reload_check_of(view.spec(spec.name));
+    return !view.permits.lists(spec.name, spec.container, node) ||
+           (check && !view.permits.lists(spec.name, *check, node));
 }
 
 void pin_templates(const View& view, const job::Spec& spec, Permit& permit) {
@@ -98,14 +108,16 @@ void pin_templates(const View& view, const job::Spec& spec, Permit& permit) {
     };
     if (needs_strict_permit(view, spec, view.self)) pin(spec.container);
     const job::Spec* written = view.wish(spec.name);
-    if (written == nullptr || !written->before) return;
-    const job::Template& before = written->before->container;
-    if (!view.permits.lists(spec.name, before, view.self)) return;
-    pin(before);
-    for (const auto& one : job::reach_of(before.process)) {
-        auto& reach = permit.reach;
-        if (std::find(reach.begin(), reach.end(), one) == reach.end()) reach.push_back(one);
+    if (written != nullptr && written->before &&
+        view.permits.lists(spec.name, written->before->container, view.self)) {
+        pin(written->before->container);
+        for (const auto& one : job::reach_of(written->before->container.process)) {
+            auto& reach = permit.reach;
+            if (std::find(reach.begin(), reach.end(), one) == reach.end()) reach.push_back(one);
+        }
     }
+    const auto check = reload_check_of(&spec);
+    if (check && !permit.templates.empty()) pin(*check);
 }
 
 }  // namespace shoal::placement

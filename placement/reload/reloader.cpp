@@ -37,6 +37,12 @@ void Reloader::requested(const ReloadRequest& request, Effects& out) {
     if (!claim || decide_reload(view_, spec, {view_.self, *claim}) != ReloadDecision::Reload) {
         return;
     }
+    // A reload shape can be forged, so a job without a permit could match a container with one.
+    const job::Spec& running = executor_.ledger().find(id)->spec;
+    if (needs_strict_permit(view_, running, view_.self) &&
+        !needs_strict_permit(view_, spec, view_.self)) {
+        return;
+    }
     target.container = spec.container;
     const auto signal = static_cast<std::uint32_t>(job::signal_number(spec.on_change.signal));
     const Token token = executor_.mark_files(id, signal, out);

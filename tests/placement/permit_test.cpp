@@ -57,6 +57,20 @@ TEST_F(StrictPermits, HoldForOneTemplateAndThePermittedOneBeforeIt) {
     EXPECT_TRUE(is_refused(first));
 }
 
+TEST_F(StrictPermits, CoverTheCommandThatAReloadRuns) {
+    spec_.container.process.privileged = true;
+    submit_on_socket();
+    const job::Spec started = spec_;
+    spec_.on_change.signal = "SIGHUP";
+    spec_.on_change.check.kind = job::HealthCheck::Kind::Program;
+    spec_.on_change.check.test.emplace_back("validate");
+    view_.see(JobChanged{spec_.name, 1, spec_});
+    EXPECT_TRUE(is_refused(spec_));
+    submit_on_socket();
+    EXPECT_FALSE(is_refused(spec_));
+    EXPECT_FALSE(is_refused(started));
+}
+
 TEST_F(StrictPermits, CoverHostDirectoriesThatAreNotAllowedToAllJobs) {
     spec_.container.mounts.push_back({.source = "shop.data", .target = "/data"});
     auto& volume = view_.volumes[job::VolumeId{"shop.data", 0}][view_.self];
