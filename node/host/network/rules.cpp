@@ -55,7 +55,8 @@ constexpr std::array<Rule, 24> kRules{{
      "ip saddr @members fib daddr type local dnat ip to meta l4proto . th dport map @exposed",
      "ports for the other nodes", Condition::WithFallback},
     {"prerouting",
-     "ip saddr SUBNET fib daddr type local dnat ip to meta l4proto . th dport map @exposed",
+     "iifname LINKS ip saddr SUBNET fib daddr type local "
+     "dnat ip to meta l4proto . th dport map @exposed",
      "and, as from these, for containers"},
     {"output", "dnat ip to ip daddr . meta l4proto . th dport map @published_at",
      "ports published at one address"},
@@ -97,7 +98,8 @@ constexpr std::array<Rule, 5> kRangeRules{{
     {"prerouting", "jump published_ranges", "published port ranges"},
     {"prerouting", "ip saddr @members jump exposed_ranges", "port ranges for the other nodes",
      Condition::WithFallback},
-    {"prerouting", "ip saddr SUBNET jump exposed_ranges", "and, as from these, for containers"},
+    {"prerouting", "iifname LINKS ip saddr SUBNET jump exposed_ranges",
+     "and, as from these, for containers"},
     {"output", "jump published_ranges", "published port ranges"},
     {"output", "jump exposed_ranges", "port ranges for the other nodes: for this one, too"},
 }};
