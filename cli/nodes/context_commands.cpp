@@ -115,6 +115,11 @@ Outcome<SavedContext> new_context(Context& context, const ContextArguments& argu
     if (!token) return failed(token.error());
     const auto ca = ca_for_context(arguments.ca, *addresses, wanted);
     if (!ca) return failed(ca.error());
+    if (!token->empty() && std::any_of(addresses->begin(), addresses->end(), is_unencrypted)) {
+        warn(context,
+             "the token is sent unencrypted to http:// addresses; use ssh:// or https:// unless "
+             "you trust the network");
+    }
     const Client::Settings settings{.addresses = std::move(*addresses),
                                     .bearer = *token,
                                     .timeout = context.client.settings().timeout,

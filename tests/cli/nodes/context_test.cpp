@@ -85,6 +85,15 @@ TEST_F(SavedContextTest, TheTokenStaysPrivate) {
     EXPECT_THAT(run({"context", "ls"}).err, HasSubstr("chmod 600"));
 }
 
+TEST_F(SavedContextTest, ATokenForPlainHttpGetsAWarning) {
+    // The first address is in no cluster, so the second is never contacted.
+    node_.answers("GET /v1/status", R"({"cluster": null})");
+    const auto addresses = node_.address() + ",http://node.invalid:7380";
+    EXPECT_THAT(run({"context", "add", "x", addresses}).err, Not(HasSubstr("unencrypted")));
+    EXPECT_THAT(run({"context", "add", "x", addresses, "--token-file", "-"}, "hush\n").err,
+                HasSubstr("warning: the token is sent unencrypted"));
+}
+
 TEST_F(SavedContextTest, BadInputSavesNothing) {
     add("prod", prod_);
     stage_.answers("GET /v1/status", R"({"cluster": "c2"})");
