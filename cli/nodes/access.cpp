@@ -3,6 +3,7 @@
 #include "cli/frame/write.h"
 #include "cli/nodes/drain.h"
 #include "cli/text/text.h"
+#include "node/api/access_token.h"
 #include "node/api/values.h"
 #include "node/base/ascii.h"
 
@@ -90,6 +91,11 @@ Outcome<View> access_token_list(Context& context) {
 }
 
 Outcome<Exit> run_access_rm(Context& context, const std::string& name) {
+    // The path of a request is logged, so it must not be a token.
+    if (!api::access_token_name(name).empty()) {
+        return failed({Exit::Usage, "remove the access token",
+                       "expected the name of a token, not the token itself", "shoal access ls"});
+    }
     auto done = send_write(context,
                            {.wanted = "remove access token '" + name + "'",
                             .method = "DELETE",

@@ -22,6 +22,7 @@ class Audit(FacesTest):
         self.assertEqual(b.api("DELETE", "/v1/jobs/none")[0], 404)
         a.api("POST", "/v1/slots/web.0/exec", {"command": ["psql -W hush", "hush"], "environment": ["A=hush"]})
         self.assertEqual(self.ask(tcp, "GET", "/v1/jobs", headers={"Authorization": "Bearer hush"})[0], 401)
+        self.assertEqual(a.cli("access", "rm", "shoal-access-hush-" + "0" * 64).code, 2)
         self.send(consul, "PUT", "/v1/kv/color?token=hush", "hush")
         self.send(consul, "PUT", "/v1/agent/service/register", {"Name": "db", "Port": 1, "Check": {"TTL": "1m"}})
         for _ in range(20):
@@ -32,7 +33,8 @@ class Audit(FacesTest):
         entries = ran.json()["entries"]
         user = f"uid:{os.getuid()}"
         self.assertCountEqual(map(summary, entries), [
-            f"a {user} POST /v1/init ok", f"a {user} GET /v1/token ok", f"b {user} POST /v1/join ok",
+            f"a {user} POST /v1/init ok", f"b {user} POST /v1/join ok",
+            f"a {user} GET /v1/token ok", f"a {user} GET /v1/token ok",  # by `init` and by `token`
             f"a {user} PUT /v1/kv/relayed ok", f"b {user} DELETE /v1/jobs/none failed",
             f"a {user} EXEC /v1/slots/web.0/exec failed", "a anonymous GET /v1/jobs denied",
             "a anonymous PUT /v1/kv/color ok", "a anonymous PUT /v1/services/db ok",
