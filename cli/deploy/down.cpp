@@ -1,7 +1,7 @@
 // `shoal down [FILE]`: removes all jobs of a project, and waits until they have stopped.
 #include "cli/data/volume.h"
 #include "cli/deploy/project_volumes.h"
-#include "cli/deploy/up.h"
+#include "cli/deploy/project_writes.h"
 #include "cli/frame/commands.h"
 #include "cli/jobs/compose_file.h"
 #include "cli/jobs/compose_place.h"

@@ -1,0 +1,96 @@
+#include "cli/deploy/project_writes.h"
+
+#include "cli/deploy/history.h"
+#include "cli/frame/write.h"
+#include "cli/jobs/job.h"
+#include "cli/text/text.h"
+
+#include <fmt/format.h>
+
+#include <cstddef>
+#include <string_view>
+#include <utility>
+
+namespace shoal::cli {
+namespace {
+
+Request request_for(const Context& context, const Step& step, const ReleaseOptions& release) {
+    if (step.kind == Step::Kind::Remove) return removal_request(step.name);
+    if (step.kind == Step::Kind::Start) {
+        return {.wanted = "start job '" + step.name + "'",
+                .method = "POST",
+                .path = job_path(step.name) + "/restart",
+                .body = Json::object()};
+    }
+    // An older node rejects fields that it does not know, so default values are left out.
+    Json job = Json::object();
+    for (const auto& member : step.job.items()) {
+        if (member.value() != usual(member.key().c_str())) job[member.key()] = member.value();
+    }
+    Request out{.wanted = fmt::format("{} job '{}'", to_string(step.kind), step.name),
+                .method = "PUT",
+                .path = job_path(step.name),
+                .body = std::move(job)};
+    if (!release.id.empty()) out.query.emplace_back("release", release.id);
+    describe_release(context, release.message, out);
+    return out;
+}
+
+std::string_view past_of(Step::Kind kind) {
+    return kind == Step::Kind::Create   ? "created"
+           : kind == Step::Kind::Change ? "changed"
+           : kind == Step::Kind::Remove ? "removed"
+           : kind == Step::Kind::Start  ? "started"
+                                        : "unchanged";
+}
+
+bool is_listed(const Step& step, std::size_t kept) {
+    return step.kind != Step::Kind::Keep || kept <= kKeptShownMax;
+}
+
+}  // namespace
+
+std::string consequence(const std::vector<Step>& steps) {
+    std::vector<std::string> parts;
+    for (const auto kind :
+         {Step::Kind::Create, Step::Kind::Change, Step::Kind::Start, Step::Kind::Remove}) {
+        std::vector<std::string> names;
+        for (const auto& step : steps) {
+            if (step.kind == kind) names.push_back(step.name);
+        }
+        if (!names.empty()) parts.push_back(std::string{to_string(kind)} + " " + join(names, ", "));
+    }
+    return join(parts, "; ");
+}
+
+Outcome<Done> carry_out(Context& context, const std::vector<Step>& steps,
+                        const ReleaseOptions& release) {
+    Done done;
+    const auto kept = count_kept(steps);
+    for (const auto& step : steps) {
+        auto generation = step.generation;
+        auto sentence = fmt::format("job '{}' {}", printable(step.name), past_of(step.kind));
+        if (step.kind != Step::Kind::Keep) {
+            auto answer = send(context, request_for(context, step, release));
+            if (!answer) {
+                warn_of(context, done.answers);
+                auto failure = answer.error();
+                if (failure.hint.empty()) failure.hint = "run the same command again to continue";
+                return failed(std::move(failure));
+            }
+            warn_of_unkept(context, *answer, "add a volume under volumes:");
+            generation = count_at(*answer, "generation");
+            sentence += ": " + written(*answer);
+            done.answers.push_back(std::move(*answer));
+        }
+        if (is_listed(step, kept)) done.text += sentence + "\n";
+        if (step.kind == Step::Kind::Remove) continue;
+        done.names.push_back(step.name);
+        done.awaited.push_back({step.name, generation});
+    }
+    if (kept > kKeptShownMax) done.text += fmt::format("{} others unchanged\n", kept);
+    warn_of(context, done.answers);
+    return done;
+}
+
+}  // namespace shoal::cli

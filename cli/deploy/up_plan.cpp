@@ -1,0 +1,104 @@
+#include "cli/deploy/up_plan.h"
+
+#include "cli/deploy/neighbours.h"
+#include "cli/deploy/project_upgrade.h"
+#include "cli/jobs/hooks.h"
+#include "cli/text/text.h"
+#include "node/compose/hook_jobs.h"
+#include "node/compose/render.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+namespace shoal::cli {
+namespace {
+
+// Of the jobs that have left the file, only the hook jobs of the selected services are removed.
+void keep_unselected_jobs(std::vector<Step>& steps) {
+    std::set<std::string> selected;
+    for (const auto& step : steps) {
+        if (step.kind != Step::Kind::Remove) selected.insert(step.name);
+    }
+    std::erase_if(steps, [&](const Step& step) {
+        return step.kind == Step::Kind::Remove && !selected.contains(service_of_hook(step.job));
+    });
+}
+
+bool is_inactive_job(const compose::Project& project, const Json& job) {
+    return std::any_of(project.inactive.begin(), project.inactive.end(), [&](const auto& name) {
+        const auto inactive = compose::job_name(project.name, name);
+        return text_at(job, "name") == inactive || service_of_hook(job) == inactive;
+    });
+}
+
+}  // namespace
+
+Outcome<UpPlan> plan_up(Context& context, const ComposeFile& file, const ComposeWords& words,
+                        const CanaryFlags& canary) {
+    const auto& project = file.project;
+    const bool by_folder = project.named_by == compose::NamedBy::Folder;
+    const auto folder = by_folder ? file.folder : std::string{};
+    auto existing = jobs_of_project(context, project.name);
+    if (!existing) return failed(existing.error());
+    const auto same = by_folder ? check_folder(*existing, project.name, folder) : Outcome<void>{};
+    if (!same) return failed(same.error());
+    auto ttl = ttl_of_project(project, *existing);
+    const FolderOwner owner{project.name, file.folder};
+    std::vector<Json> wanted;
+    // In this order, no job is written before the jobs that it depends on.
+    for (const auto& service : compose::services_to_deploy(project)) {
+        auto job = with_stored_revision(compose::job_of(project, service, folder), *existing);
+        job["ttl_ms"] = ttl.ms;
+        if (!service.says_replicas) job = as_scaled(std::move(job), *existing, project.name);
+        const auto kept = keep_written_files(context, service.travelling, owner, job);
+        if (!kept) return failed(kept.error());
+        wanted.push_back(std::move(job));
+    }
+    auto folders = settle_folders(context, wanted, owner);
+    if (!folders) return failed(folders.error());
+    const auto all_existing = *existing;
+    // Services that are in the file but not selected stay as they are.
+    std::erase_if(*existing, [&](const Json& job) { return is_inactive_job(project, job); });
+    const auto digests = digests_for(context, *existing);
+    if (!digests) return failed(digests.error());
+    for (auto& job : wanted) {
+        job = with_released_cpus(std::move(job), *existing);
+        job = with_released_modes(std::move(job), project, *existing, *digests);
+    }
+    auto steps = plan_project(wanted, *existing, *digests, project.name);
+    if (!steps) return failed(steps.error());
+    start_exited_servers(*steps, all_existing);
+    plan_hook_runs(*steps, context.world.wall());
+    if (!words.services.empty()) keep_unselected_jobs(*steps);
+    const auto canaries = plan_canaries(context, project, canary, *steps);
+    if (!canaries) return failed(canaries.error());
+    return UpPlan{std::move(*steps), std::move(*folders), std::move(ttl)};
+}
+
+Outcome<std::vector<std::string>> check_privileges(Context& context, const ComposeFile& file,
+                                                   const std::string& wanted) {
+    std::vector<std::string> lines;
+    for (const auto& service : file.project.services) {
+        for (const auto& problem : service.privileges) {
+            lines.push_back(compose::to_string(file.file, problem));
+        }
+    }
+    if (lines.empty()) return lines;
+    const auto nodes = context.client.call({.wanted = wanted, .path = "/v1/nodes"});
+    if (!nodes) return failed(nodes.error());
+    if (allows_privileges(nodes->body)) return std::vector<std::string>{};
+    if (asks_this_machine(context)) {
+        for (auto& line : lines) {
+            line += "; so it runs only on this node";
+        }
+        return lines;
+    }
+    return failed(
+        {Exit::Failed, wanted,
+         "no node allows the host privileges that the project requests\n" + join(lines, "\n"),
+         "remove these settings, run the command on the node that should run the job, or allow "
+         "such jobs on a node: shoal agent --allow-privileged"});
+}
+
+}  // namespace shoal::cli

@@ -1,0 +1,20 @@
+// What `shoal up` prints at its end.
+#pragma once
+
+#include "cli/jobs/compose_file.h"
+#include "cli/jobs/project_plan.h"
+
+#include <string>
+#include <vector>
+
+namespace shoal::cli {
+
+// Prints the addresses of the project's pages, and commands to go on with.
+void tell_where_it_is(Context& context, const ComposeFile& file, const ComposeWords& words,
+                      const std::vector<std::string>& names);
+
+// Reports that the project is up to date. `with_jobs` includes the jobs in the JSON output.
+Exit tell_nothing_to_do(Context& context, const ComposeFile& file, const std::vector<Step>& steps,
+                        const ComposeWords& words, bool with_jobs);
+
+}  // namespace shoal::cli
