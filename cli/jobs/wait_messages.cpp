@@ -1,0 +1,207 @@
+#include "cli/jobs/wait_messages.h"
+
+#include "cli/jobs/batches.h"
+#include "cli/jobs/exited.h"
+#include "cli/jobs/hooks.h"
+#include "cli/jobs/job.h"
+#include "cli/jobs/last_words.h"
+#include "cli/jobs/progress.h"
+#include "cli/jobs/release.h"
+#include "cli/jobs/replicas.h"
+#include "cli/text/human.h"
+#include "cli/text/text.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string_view>
+#include <utility>
+
+namespace shoal::cli {
+namespace {
+
+constexpr std::string_view kOrderlyEnd = "exited with status 0";  // as agents report it
+
+std::string repeated_failure(const Json& slot) {
+    if (text_at(slot, "detail").find("is in use on this host") == std::string::npos) {
+        return " keeps crashing";
+    }
+    return " cannot start on " + text_at(slot, "node") +
+           ", where its port is in use; it moves if another node can run it";
+}
+
+// An older agent reports no state of a release for any job, and keeps no history.
+std::string rollback_advice(const Json& any_job, const std::string& name, Ending ending) {
+    if (!release_state(any_job).empty()) return "'shoal rollback " + name + "'";
+    return fmt::format("'shoal {}' with the previous file",
+                       ending == Ending::Project ? "up" : "job apply");
+}
+
+// A hook job has no history, so its service is rolled back.
+std::string job_to_roll_back(const std::vector<Json>& jobs, const std::string& name) {
+    for (const auto& job : jobs) {
+        auto service = service_of_hook(job);
+        if (!service.empty() && text_at(job, "name") == name) return service;
+    }
+    return name;
+}
+
+// The job serves, so the advice is never to remove it. Scaling down stops the highest replicas.
+std::string hint_beside_healthy_replicas(const std::string& name, const Json& job) {
+    auto hint = fmt::format(
+        "shoal explain {}; shoal keeps trying, and the healthy replicas keep running", name);
+    const auto slots = slots_of(job);
+    const auto rest = std::find_if_not(slots.begin(), slots.end(), is_well);
+    if (is_global(job) || rest == slots.begin() || rest == slots.end() ||
+        std::any_of(rest, slots.end(), is_well) || is_batch_replica(*rest)) {
+        return hint;
+    }
+    return fmt::format("{}; to run only those: shoal scale {}={}", hint, name,
+                       rest - slots.begin());
+}
+
+}  // namespace
+
+std::vector<std::string> WaitMessages::names() const {
+    std::vector<std::string> out;
+    for (const auto& one : awaited_) {
+        out.push_back(one.name);
+    }
+    return out;
+}
+
+std::string WaitMessages::wanted() const {
+    if (std::ranges::all_of(jobs_, has_batch_replicas)) return "complete " + join(names(), ", ");
+    return "get " + join(names(), ", ") + " healthy";
+}
+
+// The name of the first job with a replica that is not healthy.
+const std::string& WaitMessages::lacking() const {
+    for (std::size_t i = 0; i < ahead_.size(); ++i) {
+        const auto slots = slots_of(ahead_[i]);
+        if (!std::all_of(slots.begin(), slots.end(), is_well)) return awaited_[i].name;
+    }
+    return awaited_.front().name;
+}
+
+// The command that removes the jobs.
+std::string WaitMessages::removal() const {
+    if (ending_ != Ending::Project) return "shoal rm " + join(names(), " ");
+    const auto& name = awaited_.front().name;
+    return "shoal down -p " + name.substr(0, name.find('/'));
+}
+
+// The number of healthy replicas that an update has yet to replace.
+std::uint64_t WaitMessages::still_serving() const {
+    std::uint64_t count = 0;
+    for (const auto& job : jobs_) {
+        for (const auto& slot : items_at(job, "slots")) {
+            if (is_set(slot, "outdated") && text_at(slot, "state") == "healthy") ++count;
+        }
+    }
+    return count;
+}
+
+std::string WaitMessages::hint() const {
+    const auto& name = lacking();
+    for (std::size_t i = 0; i < ahead_.size(); ++i) {
+        if (awaited_[i].name != name || count_well(ahead_[i]) == 0) continue;
+        return hint_beside_healthy_replicas(name, ahead_[i]);
+    }
+    // `scale` and `start` did not create the job, so they do not suggest deleting it.
+    return fmt::format("shoal explain {}; shoal keeps trying until you run '{}'", name,
+                       awaited_.front().any_version ? "shoal stop " + name : removal());
+}
+
+// Adds a line for each replica of the job at `index` that is not healthy.
+void WaitMessages::add_problems(std::size_t index, std::vector<std::string>& lines) const {
+    const auto& name = awaited_[index].name;
+    for (const auto& slot : items_at(ahead_[index], "slots")) {
+        if (is_well(slot)) continue;
+        const auto line = progress_line(name, slot, reasons_.sentence(name, slot));
+        lines.push_back(line.name + " " + line.text);
+    }
+}
+
+// The previous version still serves, so the advice is to roll back and never to remove.
+Failure WaitMessages::stuck_update(Exit exit, const std::string& headline,
+                                   const std::string& command) const {
+    std::vector<std::string> unfinished;
+    std::vector<std::string> lines{headline};
+    for (std::size_t i = 0; i < ahead_.size(); ++i) {
+        const auto updated = count_well(ahead_[i]);
+        const auto all = count_at(ahead_[i], "replicas");
+        if (updated >= all || ahead_[i].contains("trigger")) continue;
+        unfinished.push_back(awaited_[i].name);
+        lines.push_back(fmt::format("{}: {} of {} updated", awaited_[i].name, updated,
+                                    counted(all, "replica")));
+        add_problems(i, lines);
+    }
+    const auto serving = still_serving();
+    lines.push_back(fmt::format("{} of the previous version still {}", counted(serving, "replica"),
+                                serving == 1 ? "serves" : "serve"));
+    return {
+        exit, "update " + join(unfinished, ", "), join(lines, "\n"),
+        fmt::format("{}; to roll back, run {}", command,
+                    rollback_advice(jobs_.front(), job_to_roll_back(jobs_, lacking()), ending_))};
+}
+
+// "web: 1 of 2 replicas healthy" and a line for each that is not.
+std::string WaitMessages::state_of_things() const {
+    std::vector<std::string> lines;
+    for (std::size_t i = 0; i < ahead_.size(); ++i) {
+        if (ahead_[i].contains("trigger")) continue;
+        lines.push_back(fmt::format("{}: {}", awaited_[i].name,
+                                    replica_summary(std::vector<Json>(1, ahead_[i]))));
+        add_problems(i, lines);
+    }
+    return join(lines, "\n");
+}
+
+// Returns null if no replica has that name any more.
+Json WaitMessages::slot_named(const std::string& name) const {
+    for (std::size_t i = 0; i < ahead_.size(); ++i) {
+        for (const auto& slot : items_at(ahead_[i], "slots")) {
+            if (slot_name(awaited_[i].name, slot) == name) return slot;
+        }
+    }
+    return {};
+}
+
+Failure WaitMessages::crashing(Context& context, const std::string& name) const {
+    const auto slot = slot_named(name);
+    const bool once = (count_at(slot, "restarts") == 0 || is_batch_replica(slot)) &&
+                      text_at(slot, "state") == "failed";
+    const bool orderly = text_at(slot, "detail").starts_with(kOrderlyEnd);
+    const auto headline = name + (once      ? " has failed"
+                                  : orderly ? " exits with status 0 and is restarted repeatedly"
+                                            : repeated_failure(slot));
+    const auto output =
+        slot.is_object() ? last_words(context, replica_word(name).job, slot) : std::string{};
+    if (still_serving() > 0) {
+        return stuck_update(Exit::Unhealthy, "the update failed: " + headline + output,
+                            "shoal logs " + name);
+    }
+    auto more = fmt::format("shoal logs {}; {}", name,
+                            once ? "to clean up, run '" + removal() + "'" : hint());
+    if (orderly) more += "\nto run a command once: shoal run --rm, or --restart on-failure";
+    return {Exit::Unhealthy, wanted(), headline + output + "\n" + state_of_things(),
+            std::move(more)};
+}
+
+Failure WaitMessages::not_settled(Exit exit) const {
+    if (still_serving() == 0) return {exit, wanted(), state_of_things(), hint()};
+    return stuck_update(exit,
+                        exit != Exit::Unhealthy
+                            ? "the update has not finished, and continues in the background"
+                            : "the update failed",
+                        "shoal explain " + lacking());
+}
+
+std::string WaitMessages::interrupted() const {
+    return fmt::format(
+        "stopped waiting; {} continues in the background. To check: shoal ps {}. To remove: {}",
+        join(names(), " "), lacking(), removal());
+}
+
+}  // namespace shoal::cli
