@@ -3,26 +3,22 @@
 #include "node/agent/facts.h"
 #include "node/api/release_status.h"
 #include "node/base/rendezvous.h"
-#include "node/host/core/network_views.h"
 #include "node/host/core/node_names.h"
 #include "node/host/features/jobs/batch_views.h"
 #include "node/host/features/jobs/job_json.h"
 #include "node/host/features/jobs/release_view.h"
 #include "node/host/features/jobs/run_routes.h"
+#include "node/host/features/jobs/slot_views.h"
 #include "node/host/features/jobs/time_zones.h"
 #include "node/host/features/jobs/volume_remarks.h"
 #include "node/host/images/copier.h"
 #include "node/host/sys/clock.h"
 #include "node/job/text.h"
 #include "placement/executor.h"
-#include "placement/implied.h"
 #include "placement/older_nodes.h"
-#include "placement/reload/reload_rules.h"
 #include "placement/slots.h"
-#include "placement/waiting.h"
 
 #include <algorithm>
-#include <map>
 #include <tuple>
 #include <utility>
 #include <vector>
@@ -31,189 +27,6 @@ namespace shoal::host {
 namespace {
 
 using nlohmann::json;
-using placement::ClaimState;
-using placement::Held;
-
-// The claim that says most about a slot: a healthy one, else a live one, else what went wrong; on
-// present nodes first.
-const Held* speaking_claim(const ClusterView& agent, const std::vector<Held>& claims) {
-    const auto weight = [&](const Held& held) {
-        const bool here = agent.view().is_present(held.node);
-        const bool healthy = held.claim.state == ClaimState::Healthy;
-        return std::make_tuple(here && healthy, here && is_live(held.claim.state), here,
-                               !held.claim.canary, held.claim.epoch);
-    };
-    const Held* best = nullptr;
-    for (const Held& held : claims) {
-        if (best == nullptr || weight(held) > weight(*best)) best = &held;
-    }
-    return best;
-}
-
-// Lists every published host port. If they are too many, a range is represented by its first port.
-json view_ports(const placement::Claim& claim) {
-    auto out = json::array();
-    for (const auto& span : published_spans(claim)) {
-        if (out.size() + span.size() > job::kPortsMax) return claim.host_ports;
-        for (std::uint32_t port = span.first; port <= span.last; ++port) {
-            out.push_back(port);
-        }
-    }
-    return out;
-}
-
-json view_claim(const ClusterView& agent, const Held& held) {
-    const auto& claim = held.claim;
-    json out{{"state", std::string{to_string(claim.state)}},
-             {"node", display_name(agent, held.node)},
-             {"epoch", claim.epoch},
-             {"restarts", claim.restarts},
-             {"since", show_time(claim.since)},
-             {"detail", claim.detail},
-             {"ports", view_ports(claim)},
-             {"address", view_address(agent, held)},
-             {"health", to_word(claim.health)},
-             {"check_failures", claim.check_failures},
-             {"check_output", claim.check_output}};
-    if (!claim.host_port_counts.empty()) {
-        for (const auto& span : published_spans(claim)) {
-            out["port_ranges"].push_back(numbers_of(span));
-        }
-    }
-    const bool ended = claim.state == ClaimState::Complete || claim.state == ClaimState::Failed;
-    if (ended) out["exit_code"] = claim.exit_code;
-    if (claim.canary) out["canary"] = true;
-    return out;
-}
-
-std::string progress_of_successor(ClaimState state) {
-    if (state == ClaimState::Backoff) return "keeps crashing";
-    if (state == ClaimState::Failed) return "has failed";
-    return "is " + std::string{to_string(state)};
-}
-
-// If the running replica is outdated, says so, and how far its successor is.
-void tell_successor(const ClusterView& agent, std::vector<Held> claims, json& slot) {
-    slot["outdated"] = true;
-    std::string detail = "runs the previous version of the job";
-    const auto& view = agent.view();
-    std::erase_if(claims, [&](const Held& held) { return view.is_outdated(held.claim); });
-    const Held* next = speaking_claim(agent, claims);
-    if (next != nullptr && view.is_present(next->node)) {
-        slot["successor"] = view_claim(agent, *next);
-        detail += next->claim.canary ? "; its canary on " : "; its replacement on ";
-        detail += display_name(agent, next->node) + " " + progress_of_successor(next->claim.state);
-        if (next->claim.on_trial && !next->claim.canary)
-            detail += " and must stay so for a short time";
-        if (!next->claim.detail.empty()) detail += ": " + next->claim.detail;
-    }
-    // A problem of the running replica takes precedence, but an agent restart is not a problem.
-    const auto own = slot["detail"].get<std::string>();
-    if (own.empty() || own.starts_with("adopted")) slot["detail"] = detail;
-}
-
-void describe_reload(const placement::Claim& claim, const job::Spec& spec, json& slot) {
-    const std::string& detail = claim.reload.detail;
-    if (placement::is_reloading(claim)) {
-        slot["detail"] = "is reloading its files" + (detail.empty() ? "" : ": " + detail);
-    } else if (placement::has_failed_reload(claim, spec)) {
-        slot["detail"] = detail;
-    }
-}
-
-// Whether a volume that does not go along keeps a replica where it is.
-bool has_to_stay(const placement::View& view, const job::Spec& spec, const Held& held) {
-    const auto& mounts = spec.container.mounts;
-    return std::any_of(mounts.begin(), mounts.end(), [&](const job::Mount& mount) {
-        if (mount.kind != job::MountKind::Volume) return false;
-        const auto index = mount.shared ? 0 : held.claim.slot.index;
-        return view.holder({mount.source, index}) == held.node &&
-               !placement::may_leave_behind(view, spec, held.node, mount.implied);
-    });
-}
-
-// How many replicas of a job each node has, of those looked at so far.
-using Beside = std::map<NodeId, std::uint32_t>;
-
-// Why its job does not want a replica where it runs; empty if it does, or if it has to stay there.
-std::string out_of_place(const ClusterView& agent, const job::Spec& spec, const Held& held,
-                         Beside& beside) {
-    if (!is_live(held.claim.state)) return {};
-    const auto& view = agent.view();
-    auto wrong = placement::out_of_place_at(view, spec, held.node, beside[held.node]++);
-    if (!wrong.empty() && has_to_stay(view, spec, held)) wrong.clear();
-    return wrong;
-}
-
-// Describes a replica whose node is not present. `waits`: which volume it waits for, if any.
-void describe_absent(const ClusterView& cluster, const Held& held, const std::string& waits,
-                     json& out) {
-    const auto name = display_name(cluster, held.node);
-    const auto standing = standing_of(cluster, held.node);
-    out["epoch"] = held.claim.epoch;
-    out["restarts"] = held.claim.restarts;
-    out["since"] = show_time(held.claim.since);
-    if (standing != Standing::Left) out["last_node"] = name;
-    auto was = "was on " + name + ", which is " + std::string{to_string(standing)};
-    if (standing == Standing::AgentDown && is_live(held.claim.state)) {
-        was += "; the container may still be running";
-    }
-    out["detail"] = waits.empty() ? was : waits;
-}
-
-json view_slot(const ClusterView& agent, const std::string& job, std::uint32_t index,
-               Beside& beside) {
-    json out{{"index", index},      {"state", "pending"},     {"node", ""},
-             {"epoch", 0},          {"restarts", 0},          {"since", ""},
-             {"detail", ""},        {"ports", json::array()}, {"health", "none"},
-             {"check_failures", 0}, {"check_output", ""},     {"address", ""}};
-    const auto& view = agent.view();
-    const auto* spec = view.spec(job);
-    auto claims = view.claims_of({job, index});
-    std::erase_if(claims, [&](const Held& one) {
-        return spec != nullptr && placement::is_of_other_run(one.claim, *spec);
-    });
-    const Held* held = speaking_claim(agent, claims);
-    if (held == nullptr) {
-        const auto reason = spec == nullptr ? std::nullopt : placement::waits_for(view, *spec);
-        if (reason) {
-            out["state"] = "waiting";
-            out["detail"] = *reason;
-        } else {
-            out["detail"] = volume_away(agent, job, index);
-        }
-        return out;
-    }
-    const auto& claim = held->claim;
-    const bool over = spec != nullptr && placement::is_over(claim, *spec);
-    if (!over && !view.is_present(held->node)) {
-        describe_absent(agent, *held, volume_away(agent, job, index), out);
-        return out;
-    }
-    out.update(view_claim(agent, *held));
-    if (view.is_outdated(claim)) tell_successor(agent, claims, out);
-    if (spec != nullptr) describe_reload(claim, *spec, out);
-    const auto wrong = spec == nullptr ? std::string{} : out_of_place(agent, *spec, *held, beside);
-    if (!wrong.empty()) {
-        out["outdated"] = true;
-        out["detail"] =
-            "will move to another node: " + out["node"].get<std::string>() + " " + wrong;
-    }
-    return out;
-}
-
-json slots_of(const ClusterView& agent, const std::string& name, const job::Spec& spec) {
-    json out = json::array();
-    Beside beside;
-    for (const auto& [index, node] : placement::wanted_slots(agent.view(), spec)) {
-        auto slot = view_slot(agent, name, index, beside);
-        if (node) slot["of"] = display_name(agent, *node);
-        out.push_back(std::move(slot));
-    }
-    add_batch_progress(agent.view(), spec, out);
-    add_release_to_slots(agent.view(), spec, out);
-    return out;
-}
 
 bool is_unplaced(const json& slot) {
     return slot["state"] == "pending" || slot["state"] == "waiting";
