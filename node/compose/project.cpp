@@ -4,20 +4,14 @@
 #include "node/compose/batch.h"
 #include "node/compose/files.h"
 #include "node/compose/first_release.h"
-#include "node/compose/hook_jobs.h"
 #include "node/compose/model.h"
-#include "node/compose/mount_sources.h"
-#include "node/compose/mounts.h"
-#include "node/compose/networks.h"
+#include "node/compose/project_services.h"
 #include "node/compose/remarks.h"
 #include "node/compose/restart.h"
 #include "node/compose/schema.h"
-#include "node/compose/size.h"
 
 #include <algorithm>
-#include <iterator>
 #include <map>
-#include <string_view>
 #include <utility>
 
 namespace shoal::compose {
@@ -60,7 +54,7 @@ public:
         out_.findings.insert(out_.findings.end(), unhonoured.begin(), unhonoured.end());
         judge_external_files(out_.root, source_.ignored, out_.findings);
         job_entries_ = move_jobs_to_services(out_.root, problems_);
-        read_services();
+        read_services({source_, variables_, own_variables_, as_before_}, out_, problems_);
         check_batches(out_, problems_);
         revert_first_release_keys(out_, as_before_);
         leave_out_apparmor_profiles(out_, source_.ignored);
@@ -185,209 +179,6 @@ private:
         return false;
     }
 
-    void read_services() {
-        const auto* services = out_.root.find("services");
-        if (services == nullptr || services->kind != Value::Kind::Map ||
-            services->members.empty()) {
-            problems_.add(services == nullptr ? Mark{} : services->mark,
-                          "'services' is missing or is not a map; expected NAME: {image: ...}");
-            return;
-        }
-        const auto profiles = wanted_profiles();
-        const auto verifying = verifying_services(*services, profiles);
-        std::set<std::string> disabled;
-        const auto places = written_places(out_.root, source_.read);
-        std::vector<Problem> remarks;
-        for (const auto& written : services->members) {
-            const auto member = with_image(written, *services);
-            const auto own = own_variables_.find(member.key);
-            const Surroundings around{own == own_variables_.end() ? variables_ : *own->second,
-                                      source_.read,
-                                      source_.status,
-                                      source_.list,
-                                      source_.directory,
-                                      out_.name,
-                                      out_.root,
-                                      places,
-                                      source_.ignored,
-                                      as_before_};
-            auto service = read_service(member, around, problems_, remarks);
-            for (const auto& mount : service.job.container.mounts) {
-                if (mount.kind == job::MountKind::Volume) {
-                    users_[mount.source][service.name] = service.job.global;
-                }
-            }
-            check_references(member);
-            if (!is_wanted(service, profiles)) disabled.insert(service.name);
-            if (!disabled.contains(service.name) || verifying.contains(service.name)) {
-                check_job_name(service);
-                check_size(service, problems_);
-                std::move(service.findings.begin(), service.findings.end(),
-                          std::back_inserter(out_.findings));
-                out_.services.push_back(std::move(service));
-                std::move(remarks.begin(), remarks.end(), std::back_inserter(out_.remarks));
-            } else {
-                out_.inactive.push_back(member.key);
-            }
-            remarks.clear();
-        }
-        const auto volumes = judge_volumes(out_.root);
-        out_.findings.insert(out_.findings.end(), volumes.begin(), volumes.end());
-        join_networks(out_, problems_);
-        share_volumes();
-        settle_order(out_.services, {out_.inactive.begin(), out_.inactive.end()}, problems_);
-        settle_hooks(out_, source_.services, disabled, problems_);
-        std::erase_if(out_.findings, [&](const Finding& finding) {
-            return is_of_a_service(finding) && std::find(out_.inactive.begin(), out_.inactive.end(),
-                                                         finding.path[1]) != out_.inactive.end();
-        });
-    }
-
-    // The service, with some image if it has none for a reason that is told: that it has none is
-    // then no news.
-    Member with_image(const Member& service, const Value& services) {
-        const auto& value = service.value;
-        const bool misses_it = value.kind == Value::Kind::Map && !is_said(at(value, "image")) &&
-                               !is_said(at(value, "build"));
-        if (!misses_it || problems_.is_full()) return service;
-        // An unknown key is complained of by whoever looks at keys.
-        bool told = std::any_of(value.members.begin(), value.members.end(), [&](const auto& one) {
-            return find_rule({"services", service.key, one.key}) == nullptr &&
-                   !suggestion(one.key, {"image"}).empty();
-        });
-        std::vector<std::string_view> earlier;
-        for (const auto& other : services.members) {
-            if (other.mark.file < service.mark.file) earlier.push_back(other.key);
-        }
-        const auto meant = told ? std::string{} : suggestion(service.key, earlier);
-        if (!meant.empty()) {
-            problems_.add(service.mark,
-                          "service " + shown(service.key) +
-                              " has no 'image', and no earlier file defines the service" + meant);
-            told = true;
-        }
-        auto out = service;
-        if (told) {
-            std::erase_if(out.value.members, [](const Member& one) { return one.key == "image"; });
-            out.value.members.push_back(
-                {"image", service.mark, {Value::Kind::Text, service.mark, "missing"}});
-        }
-        return out;
-    }
-
-    // A volume that several services name is one for all of them. Otherwise each replica has its
-    // own, and global services share that of their node, since their slots have the same number.
-    void share_volumes() {
-        for (auto& service : out_.services) {
-            const auto& job = service.job;
-            for (auto& mount : service.job.container.mounts) {
-                if (mount.kind != job::MountKind::Volume) continue;
-                const auto& users = users_[mount.source];
-                const bool per_node = std::all_of(users.begin(), users.end(),
-                                                  [](const auto& user) { return user.second; });
-                if (service.replica_volumes.contains(mount.source)) continue;
-                mount.shared = mount.external || (users.size() > 1 && !per_node);
-                const auto who = "services." + service.name + ": ";
-                const auto what = " has a volume " + shown(mount.source) + " of its own";
-                if (job.global && mount.shared) {
-                    problems_.add(service.mark,
-                                  (who + "the service is global, so each node")
-                                      .append(what)
-                                      .append(", but a volume that is external or used by a "
-                                              "replicated service exists on one node only"));
-                } else if (job.global) {
-                    out_.remarks.push_back({service.mark, who + "each node" + what});
-                } else if (!mount.shared && job.replicas > 1) {
-                    out_.remarks.push_back(
-                        {service.mark,
-                         who + "each of its " + std::to_string(job.replicas) + " replicas" + what});
-                }
-            }
-        }
-    }
-
-    std::set<std::string> wanted_profiles() const {
-        auto out = source_.profiles;
-        for (const auto& name : source_.services) {
-            for (const auto& profile : at(at(at(out_.root, "services"), name), "profiles").items) {
-                out.insert(profile.text);
-            }
-        }
-        const auto found = variables_.find("COMPOSE_PROFILES");
-        std::string_view rest =
-            found == variables_.end() ? std::string_view{} : std::string_view{found->second};
-        while (!rest.empty()) {
-            const auto comma = rest.find(',');
-            out.emplace(rest.substr(0, comma));
-            rest = comma == std::string_view::npos ? std::string_view{} : rest.substr(comma + 1);
-        }
-        return out;
-    }
-
-    static bool is_wanted(const Service& service, const std::set<std::string>& profiles) {
-        const auto& own = service.profiles;
-        return own.empty() || profiles.contains("*") ||
-               std::any_of(own.begin(), own.end(),
-                           [&](const std::string& one) { return profiles.contains(one); });
-    }
-
-    // The services that verify an enabled service. They are needed whatever their own profiles are.
-    static std::set<std::string> verifying_services(const Value& services,
-                                                    const std::set<std::string>& profiles) {
-        std::set<std::string> out;
-        for (const auto& member : services.members) {
-            const Value& verify = at(at(member.value, "x-shoal"), "verify");
-            if (!is_said(verify)) continue;
-            Problems reported_later;
-            Service service;
-            service.profiles = read_texts(at(member.value, "profiles"), "profiles", reported_later);
-            if (is_wanted(service, profiles)) out.insert(verify.text);
-        }
-        return out;
-    }
-
-    // Two services may differ in capitals alone; their jobs cannot.
-    void check_job_name(const Service& service) {
-        const auto job = job_name(out_.name, service.name);
-        const auto [first, fresh] = jobs_.emplace(job, service.name);
-        if (!fresh) {
-            problems_.add(service.mark, "services " + shown(first->second) + " and " +
-                                            shown(service.name) + " map to the same job, " +
-                                            shown(job) +
-                                            "; job names have no uppercase letters or dots");
-        }
-    }
-
-    // What a service names must stand in the file.
-    void check_references(const Member& service) {
-        for (const auto* key : {"networks", "secrets", "configs", "depends_on"}) {
-            const auto* named = service.value.find(key);
-            if (named == nullptr) continue;
-            const std::string_view group = std::string_view{key} == "depends_on" ? "services" : key;
-            for (const auto& item : named->items) {
-                const auto* source = item.kind == Value::Kind::Map ? item.find("source") : &item;
-                if (source != nullptr && source->is_scalar()) {
-                    check_reference(group, source->text, source->mark);
-                }
-            }
-            for (const auto& member : named->members) {
-                check_reference(group, member.key, member.mark);
-            }
-        }
-        if (const auto* links = service.value.find("links")) {
-            for (const auto& item : links->items)
-                check_reference("services", item.text.substr(0, item.text.find(':')), item.mark);
-        }
-    }
-
-    void check_reference(std::string_view group, const std::string& name, Mark mark) {
-        if (group == "networks" && name == "default") return;
-        const auto* declared = out_.root.find(group);
-        if (declared != nullptr && declared->find(name) != nullptr) return;
-        problems_.add(mark, shown(name) + " is not defined; declare it under the top-level '" +
-                                std::string{group} + "'");
-    }
-
     const Source& source_;
     std::vector<Path> as_before_;  // see first_release_paths()
     Project out_{};
@@ -396,10 +187,6 @@ private:
     Variables variables_{};
     std::set<std::string> job_entries_{};  // the names under the top-level `jobs`
     std::map<std::string, std::shared_ptr<const Variables>> own_variables_{};  // of services
-    std::map<std::string, std::string> jobs_{};  // name of a job to its service's
-    // Volumes to the services that mount them, whether a profile wants these or not: what a volume
-    // is does not change with the profiles. True for a global service.
-    std::map<std::string, std::map<std::string, bool>> users_{};
 };
 
 }  // namespace
