@@ -1,0 +1,78 @@
+// The directories of the host that `shoal up` turns into volumes.
+#include "cli/data/host_folders.h"
+
+#include "node/job/mounts.h"
+#include "tests/cli/shop.h"
+
+#include <algorithm>
+
+namespace shoal::cli {
+namespace {
+
+using nlohmann::json;
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+
+const std::string kNotes =
+    "name: notes\nservices:\n  db:\n    image: redis\n    volumes: ['./data:/data', "
+    "'/srv/all:/all:ro']\n";
+
+json mounts_sent(const FakeNode& node) {
+    const auto asked = node.asked();
+    const auto put = std::find_if(asked.begin(), asked.end(), [](const auto& one) {
+        return one.line.starts_with("PUT /v1/jobs/");
+    });
+    return put == asked.end() ? json{} : json::parse(put->body)["mounts"];
+}
+
+TEST_F(Compose, UpGivesFoldersOfThisMachineToTheNodeItAsks) {
+    const auto file = write("notes/compose.yaml", kNotes);
+    const auto data = std::filesystem::path{file}.parent_path().string() + "/data";
+    node_.answers("GET /v1/jobs", "[]");
+    node_.answers("GET /v1/nodes",
+                  R"([{"name": "a", "binds": []}, {"name": "b", "binds": ["/srv"]}])");
+    node_.answers("GET /v1/volumes", "[]");
+    node_.answers("PUT /v1/volumes/notes.data.0", R"({"name": "notes.data.0"})");
+    node_.answers("PUT /v1/jobs/notes%2Fdb", answer_for("notes/db"));
+    const auto ran = run({"up", "-y", "-d", file});
+    EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
+    EXPECT_THAT(ran.err, HasSubstr("volumes  " + data + " on this node -> /data"));
+    EXPECT_EQ(ran.err.find("external volume"), std::string::npos) << ran.err;
+    EXPECT_THAT(writes(), ElementsAre("PUT /v1/volumes/notes.data.0", "PUT /v1/jobs/notes%2Fdb"));
+    const auto mounts = mounts_sent(node_);
+    ASSERT_EQ(mounts.size(), 2U) << mounts;
+    EXPECT_EQ(mounts[0]["source"], "notes.data");
+    EXPECT_EQ(mounts[0]["external"], true) << "no other node may make it anew";
+    EXPECT_EQ(mounts[0]["copy"], true) << "as a node shows it";
+    EXPECT_EQ(mounts[1]["type"], "bind") << "node b gives that folder to everybody";
+}
+
+TEST_F(Compose, UpFindsAFolderWhereItWasFirst) {
+    const auto file = write("notes/compose.yaml", kNotes);
+    node_.answers("GET /v1/jobs", "[]");
+    node_.answers("GET /v1/nodes",
+                  R"([{"name": "a", "binds": ["/"]}, {"name": "b", "binds": []}])");
+    node_.answers("GET /v1/volumes", R"([{"name": "notes.data.0", "volume": "notes.data",
+        "holder": true, "node": "b", "path": "/srv/bob/notes/data"}])");
+    node_.answers("PUT /v1/jobs/notes%2Fdb", answer_for("notes/db"));
+    const auto ran = run({"up", "-y", "-d", file});
+    EXPECT_EQ(ran.exit, Exit::Ok) << ran.err;
+    EXPECT_THAT(ran.err, HasSubstr("/srv/bob/notes/data on b -> /data"));
+    EXPECT_THAT(writes(), ElementsAre("PUT /v1/jobs/notes%2Fdb"));
+    EXPECT_EQ(mounts_sent(node_)[0]["source"], "notes.data");
+}
+
+TEST(HostFolders, HaveNamesThatTellThemApart) {
+    const FolderOwner owner{"shop", "/srv/ann/shop"};
+    EXPECT_EQ(folder_volume(owner, "/srv/ann/shop/data/db"), "shop.data-db");
+    EXPECT_EQ(folder_volume(owner, "/srv/data"), "shop.-srv-data");
+    const std::string dashed = folder_volume(owner, "/srv/ann/shop/data-db");
+    EXPECT_THAT(dashed, testing::StartsWith("shop.data-db-"));
+    EXPECT_EQ(folder_volume({"shop", "/srv/bob/shop"}, "/srv/bob/shop/data-db"), dashed)
+        << "the same on every machine";
+    EXPECT_NE(folder_volume(owner, "/srv/ann/shop/a b"), folder_volume(owner, "/srv/ann/shop/a_b"));
+    EXPECT_TRUE(job::is_volume_name(folder_volume(owner, "/" + std::string(400, 'x'))));
+}
+
+}  // namespace
+}  // namespace shoal::cli
