@@ -138,5 +138,27 @@ TEST_F(Compose, AFailedUpdateSaysWhatStillServesAndHowToRollBack) {
                                testing::Not(HasSubstr("shoal down"))));
 }
 
+// A hook job has no history, so a rollback of it would be refused.
+TEST_F(Compose, AHookThatIsNotPlacedSuggestsRollingBackItsService) {
+    auto jobs = running(jobs_of("name: shop\nservices: {web: {image: a, restart: always}}\n"));
+    node_has(jobs);
+    node_takes_everything();
+    node_.answers("GET /v1/nodes", "[]");
+    jobs[0]["slots"][0]["outdated"] = true;
+    node_.answers("GET /v1/jobs/shop%2Fweb", jobs[0].dump());
+    auto hook = job_now("shop/web/pre-1", {{.state = "pending"}});
+    hook["hooks"]["kind"] = "pre_start";
+    hook["release"]["state"] = "current";
+    hook["release"]["wanted"] = 1;
+    node_.answers("PUT /v1/jobs/shop%2Fweb%2Fpre-1", answer_for("shop/web/pre-1"));
+    node_.answers("GET /v1/jobs/shop%2Fweb%2Fpre-1", hook.dump());
+    const auto ran = run({"up", "-y", "-", "--timeout", "1s"},
+                         "name: shop\nservices:\n"
+                         "  web: {image: b, restart: always, pre_start: [{command: migrate}]}\n");
+    EXPECT_EQ(ran.exit, Exit::NotPlaced) << ran.err;
+    EXPECT_THAT(ran.err, AllOf(HasSubstr("the update has not finished"),
+                               HasSubstr("to roll back, run 'shoal rollback shop/web'")));
+}
+
 }  // namespace
 }  // namespace shoal::cli
