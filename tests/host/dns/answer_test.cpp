@@ -199,9 +199,10 @@ TEST_F(Answers, BringTheAddressesOfARegisteredHostAlong) {
     theirs.show(std::move(outside));
     ours.show(std::move(known_));
     const Endpoint any{"127.0.0.1", 0};
-    const auto refuses = without_upstream.listen(any, {}).value();
+    const auto refuses = without_upstream.listen(any, {}, false).value();
     EXPECT_EQ(counts(ask_by_udp(refuses, question("app.example", kA))).status, 5U);
-    const auto at = ours.listen(any, {refuses, theirs.listen(any, {}).value()}).value();
+    const auto at =
+        ours.listen(any, {refuses, theirs.listen(any, {}, false).value()}, false).value();
     const auto got = ask_by_udp(at, question("users.shoal.internal", kA));
     ASSERT_EQ(counts(got), (Counts{0, 2, 0, false}));
     EXPECT_THAT(Bytes(got.end() - 4, got.end()), ElementsAre(192, 0, 2, 9));

@@ -126,7 +126,7 @@ void carry_out_rollback(Member& member, const RollbackRequest& request,
     for (const placement::RollbackStep& step : plan.steps) {
         if (step.action != RollbackAction::Restore) continue;
         const auto allowed =
-            access::check_job(caller.grant, inventory_of(member.cluster()), step.spec);
+            access::check_job(request.caller.grant, inventory_of(member.cluster()), step.spec);
         if (!allowed) return done(reject(allowed.error()));
     }
     const auto run = std::make_shared<RollbackRun>(
