@@ -155,7 +155,7 @@ deep_demo() {
 # and reboots under requests.
 deep_stacks() {
     compile release test_programs shoal
-    run_tests release deep -R '^containerd\.(stacks|failover|operations)$'
+    run_tests release deep -R '^containerd\.(stacks|failover|operations|real_operations)$'
 }
 
 # Three agents, busy for an hour, or for as long as soak_minutes says.

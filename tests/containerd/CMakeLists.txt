@@ -23,7 +23,7 @@ target_compile_definitions(containerd_tests PRIVATE SHOAL_TEST_IMAGE="${image}" 
 
 # The playground, the demo, interrupted, and the isolation of runs are looked at from outside of any world. The
 # last two take minutes, and so do the stacks, failover and operations: `./dev test deep demo stacks`.
-foreach(name agent bridge bad_cases builds canaries causes configs copy entrances exec failover fixtures flows hanging hooks host_paths image_routes images logs maintenance name_server names networks numbers operations output passed_pulls ports pulls registries releases runs servers shutdown specification stacks swarm tunnel tunnel_changes tutorial volumes play demo isolation)
+foreach(name agent bridge bad_cases builds canaries causes configs copy entrances exec failover fixtures flows hanging hooks host_paths image_routes images logs maintenance name_server names networks numbers operations output passed_pulls ports pulls real_operations registries releases runs servers shutdown specification stacks swarm tunnel tunnel_changes tutorial volumes play demo isolation)
     set(command ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py)
     if(NOT name MATCHES "demo|isolation|play")
         list(PREPEND command ${world})
@@ -38,7 +38,8 @@ foreach(name agent bridge bad_cases builds canaries causes configs copy entrance
 endforeach()
 
 # Alone: no request may fail that a host with time for it would answer.
-set_tests_properties(containerd.flows containerd.maintenance containerd.operations PROPERTIES RUN_SERIAL TRUE)
+set_tests_properties(containerd.flows containerd.maintenance containerd.operations containerd.real_operations
+    PROPERTIES RUN_SERIAL TRUE)
 
 # Made once for all clones, with root and the network, which a world has not.
 add_test(NAME containerd.server_images
@@ -46,5 +47,5 @@ add_test(NAME containerd.server_images
 set_tests_properties(containerd.server_images PROPERTIES LABELS containerd TIMEOUT 1800 FIXTURES_SETUP server_images
     ENVIRONMENT PYTHONDONTWRITEBYTECODE=1)
 set_tests_properties(containerd.servers containerd.stacks containerd.failover containerd.play containerd.pulls
-    PROPERTIES FIXTURES_REQUIRED server_images)
-set_tests_properties(containerd.stacks PROPERTIES TIMEOUT 900)
+    containerd.real_operations PROPERTIES FIXTURES_REQUIRED server_images)
+set_tests_properties(containerd.stacks containerd.real_operations PROPERTIES TIMEOUT 900)

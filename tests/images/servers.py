@@ -26,7 +26,7 @@ def _config(command: list[str], port: int = 0, keeps: str = "", path: str = PATH
 
 IMAGES = {
     "debian:12": Server((), _config(["bash"])),
-    "python:3": Server(("python3",), _config(["python3"])),
+    "python:3": Server(("python3", "curl"), _config(["python3"])),
     "memcached:1": Server(("memcached",), _config(["memcached"], 11211, User="memcache")),
     "nginx:1": Server(("nginx", "curl"), _config(
         ["nginx", "-g", "daemon off;"], 80, Entrypoint=[ENTRYPOINT], StopSignal="SIGQUIT")),
