@@ -42,6 +42,14 @@ Outcome<std::vector<AuditedNode>> nodes_to_audit(Context& context) {
     return nodes;
 }
 
+void append_audit_entries(const Json& page, std::vector<Json>& entries) {
+    for (auto entry : items_at(page, "entries")) {
+        if (!entry.is_object()) continue;
+        entry["node"] = text_at(page, "node");
+        entries.push_back(std::move(entry));
+    }
+}
+
 Outcome<void> read_audit_of(Context& context, const AuditedNode& node, std::int64_t since_ms,
                             std::vector<Json>& entries) {
     Request request{.wanted = "read the audit log",
@@ -59,18 +67,13 @@ Outcome<void> read_audit_of(Context& context, const AuditedNode& node, std::int6
                            "upgrade shoal on that node"});
         }
         if (!page) return failed(page.error());
-        const auto name = text_at(page->body, "node");
-        for (auto entry : items_at(page->body, "entries")) {
-            if (!entry.is_object()) continue;
-            entry["node"] = name;
-            entries.push_back(std::move(entry));
-        }
+        append_audit_entries(page->body, entries);
         request.query.back().second = text_at(page->body, "cursor");
         if (!request.query.back().second.empty()) continue;
         if (const auto lost = count_at(page->body, "lost"); lost > 0) {
             warn(context, fmt::format("node {} could not write {} of its entries since its agent "
                                       "started; see its log",
-                                      name, lost));
+                                      text_at(page->body, "node"), lost));
         }
         return {};
     }

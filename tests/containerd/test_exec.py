@@ -224,6 +224,17 @@ class Exec(OneNode):
         process.stdout.close()
         self.nothing_is_left()
 
+    def test_strict_permits_allow_a_command_in_a_privileged_container_only_on_its_own_node(self):
+        self.agent.kill()
+        self.agent.flags.append("--strict-permits")
+        self.agent.start()
+        self.begin("tool", "a", process={"privileged": True})
+        self.assertEqual(self.ran(self.agent, "tool", "true")[0], 0)
+        self.assertEqual(self.ran(self.other, "web", "true")[0], 0)
+        status, _, errors = self.ran(self.other, "tool", "true")
+        self.assertNotEqual(status, 0)
+        self.assertIn(b"--strict-permits", errors)
+
     def test_the_next_agent_ends_what_its_callers_have_lost(self):
         process = self.sleeping(self.agent, stderr=subprocess.PIPE)
         self.agent.kill()

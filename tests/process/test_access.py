@@ -307,10 +307,6 @@ class Access(FacesTest):
         job = {"name": "agent", "image": "example/first", "process": {"privileged": True}}
         self.apply(a, **job)
         until(lambda: self.healthy_on(a, "agent"), "the job runs", a)
-        for sent, is_refused in ((headers, True), ({}, False)):
-            status, answer = a.api("POST", "/v1/slots/agent.0/exec", {"command": ["id"]},
-                                   {"Connection": "Upgrade", "Upgrade": "shoal-exec", **sent})
-            self.assertEqual((status == 403, "--strict-permits" in str(answer)), (is_refused, is_refused), answer)
         self.assertEqual(a.api("PUT", "/v1/jobs/agent", {**job, "image": "example/second"}, headers)[0], 200)
         self.shows(a, ("explain", "agent"), "--strict-permits")
         self.assertTrue(self.job(a, "agent")["slots"][0]["outdated"])

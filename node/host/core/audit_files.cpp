@@ -81,6 +81,10 @@ bool is_audit_line_since(const std::string& line, const std::string& since) {
            nlohmann::json::accept(line);
 }
 
+std::uint64_t first_audit_offset(const AuditQuery& query, const std::string& name) {
+    return name == query.file ? query.offset : 0;
+}
+
 }  // namespace
 
 Result<void> append_audit_lines(const std::string& directory, const AuditSeries& series,
@@ -118,7 +122,7 @@ Result<AuditPage> read_audit_page(const std::string& directory, const AuditQuery
         const auto path = base + *name;
         std::ifstream in{path, std::ios::binary};
         if (!in) return fail(io_error("reading", path));
-        std::uint64_t offset = *name == query.file ? query.offset : 0;
+        std::uint64_t offset = first_audit_offset(query, *name);
         in.seekg(static_cast<std::streamoff>(offset));
         for (std::string line; std::getline(in, line); offset += line.size() + 1) {
             if (!is_audit_line_since(line, query.since)) continue;

@@ -48,8 +48,8 @@ public:
     // Sets the field `request`, and feeds the request to the agent.
     template <class Change>
     void request(Change change, Completion done) {
-        change.request = ++last_request_;
-        waiting_[change.request] = std::move(done);
+        waiting_[++last_request_] = std::move(done);
+        change.request = last_request_;
         dependencies_.feed(trust::Request{std::move(change)});
     }
 

@@ -47,8 +47,9 @@ Result<SharedDiskKey> DiskKey::read(const std::string& path) {
     if (!text) return fail(text.error().code, "disk key: " + text.error().detail);
     Secret master{kBytes};
     std::size_t size = 0;
-    const int failed = sodium_hex2bin(master.writable().data(), master.size(), text->data(),
-                                      text->find_last_not_of("\r\n") + 1, nullptr, &size, nullptr);
+    const std::size_t digits = text->find_last_not_of("\r\n") + 1;
+    const int failed = sodium_hex2bin(master.writable().data(), master.size(), text->data(), digits,
+                                      nullptr, &size, nullptr);
     wipe(*text);
     if (failed != 0 || size != kBytes) {
         return fail(Errc::Malformed, "the disk key " + path +
