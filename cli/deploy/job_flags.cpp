@@ -164,15 +164,18 @@ Taken taken(form::Plain /*as it is*/, const std::vector<job::File>& /*field*/) {
     return {config_files, true};
 }
 
+std::pair<std::string, std::string> secret_mount_field(std::string_view text) {
+    const auto equals = text.find('=');
+    if (equals == std::string_view::npos) return {"source", std::string{text}};
+    const std::string key{text.substr(0, equals)};
+    return {key == "src" ? "source" : key, std::string{text.substr(equals + 1)}};
+}
+
 // "db-password", or Docker's "source=db-password,target=password,uid=70,mode=0400".
 Result<Json> secret_mount(const std::string& word) {
     Json out = Json::object();
     for (const auto part : split(word, ',')) {
-        const auto equals = part.find('=');
-        const bool is_bare = equals == std::string_view::npos;
-        std::string key{is_bare ? std::string_view{"source"} : part.substr(0, equals)};
-        const std::string value{is_bare ? part : part.substr(equals + 1)};
-        if (key == "src") key = "source";
+        const auto [key, value] = secret_mount_field(part);
         const bool is_id = key == "uid" || key == "gid";
         if (out.contains(key) || !(is_id || key == "source" || key == "target" || key == "mode")) {
             return fail(

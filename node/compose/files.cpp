@@ -3,6 +3,7 @@
 #include "node/api/quantities.h"
 #include "node/base/ascii.h"
 #include "node/compose/first_release.h"
+#include "node/compose/service.h"
 
 #include <limits>
 #include <optional>
@@ -28,13 +29,12 @@ bool is_external_file(const Value& source) {
 // The files of one group, "configs" or "secrets".
 class Group {
 public:
-    Group(const Value& declared, bool secret, const Variables& variables, const FileReader& read,
-          const std::vector<Path>& ignored, Problems& problems)
+    Group(const Value& declared, bool secret, const Surroundings& around, Problems& problems)
         : declared_(declared),
           secret_(secret),
-          variables_(variables),
-          read_(read),
-          ignored_(ignored),
+          variables_(around.variables),
+          read_(around.read),
+          ignored_(around.ignored),
           problems_(problems) {}
 
     std::vector<File> files(const Value& wanted, std::string_view key) {
@@ -211,13 +211,11 @@ std::optional<std::uint32_t> read_mode(const Value& value, Problems& problems) {
     return std::nullopt;
 }
 
-ServiceFiles read_files(const Value& service, const Value& root, const Variables& variables,
-                        const FileReader& read, const std::vector<Path>& ignored,
-                        Problems& problems) {
+ServiceFiles read_files(const Value& service, const Surroundings& around, Problems& problems) {
     ServiceFiles out;
     for (const bool secret : {false, true}) {
         const char* key = secret ? "secrets" : "configs";
-        Group group{at(root, key), secret, variables, read, ignored, problems};
+        Group group{at(around.root, key), secret, around, problems};
         auto files = group.files(at(service, key), key);
         out.files.insert(out.files.end(), std::make_move_iterator(files.begin()),
                          std::make_move_iterator(files.end()));

@@ -26,11 +26,11 @@ struct ServiceFiles {
     std::vector<job::SecretMount> external{};
 };
 
-// The files of a service: its `configs`, then its `secrets`. `root`: the whole Compose file.
-// `ignored`: see left_out_on_request().
-[[nodiscard]] ServiceFiles read_files(const Value& service, const Value& root,
-                                      const Variables& variables, const FileReader& read,
-                                      const std::vector<Path>& ignored, Problems& problems);
+struct Surroundings;
+
+// The files of a service: its `configs`, then its `secrets`.
+[[nodiscard]] ServiceFiles read_files(const Value& service, const Surroundings& around,
+                                      Problems& problems);
 
 // Reports each `external` that is left out on request. The `name` of any other external secret or
 // config takes effect, so its finding is removed.

@@ -320,8 +320,7 @@ private:
         container_.mounts = std::move(mounts.mounts);
         out_.travelling = std::move(mounts.travelling);
         std::move(mounts.refused.begin(), mounts.refused.end(), std::back_inserter(out_.findings));
-        auto own = read_files(from_, around_.root, around_.variables, around_.read, around_.ignored,
-                              problems_);
+        auto own = read_files(from_, around_, problems_);
         container_.files = std::move(own.files);
         container_.secrets = std::move(own.external);
         std::move(mounts.files.begin(), mounts.files.end(), std::back_inserter(container_.files));

@@ -20,7 +20,7 @@ struct TestNode {
 
     void boot() { machine = std::make_unique<Trust>(signer.id(), Random{1}, signer, disk.rows()); }
 
-    Effects step(const Input& input) { return machine->step(now, wall, input); }
+    [[nodiscard]] Effects step(const Input& input) const { return machine->step(now, wall, input); }
 
     // Also completes the writes.
     Effects synced(const Input& input) {
