@@ -63,6 +63,20 @@ class Secrets(ProcessTest):
         self.ends(0, a, "secret", "rm", "db-password")
         until(lambda: b.api("GET", "/v1/secrets") == (200, []), "the secret is gone from b", b)
 
+    def test_a_replaced_secret_can_be_removed_and_a_rollback_to_it_is_refused(self):
+        a, = self.cluster("a")
+        for name in ("old", "new"):
+            self.put(a, name, FIRST)
+            self.apply(a, name="db", image="fake/files", secrets=[{"source": name}], update={"monitor_ms": 1})
+            self.is_given(a, "db", "/run/secrets/" + name, FIRST)
+            until(lambda: self.job(a, "db")["release"]["steady"], "the release has ended", a)
+        until(lambda: a.cli("secret", "rm", "old").code == 0, "the old secret is not in use", a)
+        self.ends(6, a, "secret", "rm", "new")
+        generation = self.job(a, "db")["generation"]
+        for flag in ("--dry-run", "-y"):
+            self.assertIn("the secret 'old' no longer exists", self.ends(6, a, "rollback", flag, "db").err)
+        self.assertEqual(self.job(a, "db")["generation"], generation)
+
     def test_a_limited_secret_decides_where_a_job_runs(self):
         a, b = self.joined(self.node("a"), self.node("b", flags=["--label", "vault=yes"]))
         until(lambda: "vault" in str(a.api("GET", "/v1/nodes/b")[1]), "a knows the labels of b", a)

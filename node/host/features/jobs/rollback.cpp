@@ -50,6 +50,12 @@ OperationResult<void> prepare_restored_job(const Member& member, job::Spec& spec
                           " any more, and it did not come from a registry",
                       "load the image again: shoal image load FILE");
     }
+    for (const job::SecretMount& mount : spec.container.secrets) {
+        if (sight.cluster.view().secrets.all().contains(mount.source)) continue;
+        return reject(Errc::Conflict,
+                      spec.name + ": the secret '" + mount.source + "' no longer exists",
+                      "store it again: shoal secret put " + mount.source);
+    }
     if (auto refused = refuse_newer(sight, spec)) return reject(std::move(*refused));
     if (const auto ordered = placement::check_order(sight.cluster.view(), spec); !ordered) {
         return reject(ordered.error());

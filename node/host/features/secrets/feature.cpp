@@ -36,13 +36,23 @@ std::vector<std::string> secret_constraints(const SecretRecord& record) {
     return out;
 }
 
+// A job still contains its previous version after the release has proven good, but never runs it.
+bool may_need_secret(const placement::View& view, const std::string& user,
+                     const std::string& name) {
+    if (view.release(user).phase != placement::ReleasePhase::Proven) return true;
+    const auto& mounts = view.wish(user)->container.secrets;
+    return std::any_of(mounts.begin(), mounts.end(),
+                       [&](const job::SecretMount& mount) { return mount.source == name; });
+}
+
 // A job of another project that names the secret cannot mount it, and does not count.
 std::vector<std::string> secret_users(const ClusterView& cluster, const std::string& name,
                                       const SecretRecord& record) {
     const auto scope = placement::scope_of(record);
     std::vector<std::string> out;
     for (const auto& user : cluster.view().secrets.users(name)) {
-        if (scope.allows_job(user)) out.push_back(user);
+        if (scope.allows_job(user) && may_need_secret(cluster.view(), user, name))
+            out.push_back(user);
     }
     return out;
 }
@@ -249,8 +259,8 @@ OperationResult<void> check_secret_removal(const Call& call, const SecretWrite& 
     if (users.empty()) return {};
     return reject(Errc::Conflict,
                   "secret '" + call.name + "' is used by " + shoal::join(users, ", "),
-                  "remove the job, or deploy it without the secret; its last good version counts "
-                  "too");
+                  "remove the job, or deploy it without the secret and wait until that release has "
+                  "succeeded");
 }
 
 void delete_secret(const Call& call) {
