@@ -62,7 +62,7 @@ struct TrustMachine : testing::Test {
         return out;
     }
 
-    void issue(Ticket ticket) {
+    void issue(Ticket ticket) const {
         ticket.secret = Blob{Bytes(kTokenSecretBytes)};
         const Blob value{sign_ticket(ann.machine->list(), kTestToken, ticket, ann.signer).value()};
         (void)ann.step(TicketChanged{kTestToken, value});
