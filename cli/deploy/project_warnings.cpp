@@ -6,6 +6,7 @@
 #include "node/compose/render.h"
 
 #include <algorithm>
+#include <set>
 
 namespace shoal::cli {
 namespace {
@@ -13,6 +14,29 @@ namespace {
 void warn_of_each(Context& context, const std::vector<std::string>& lines) {
     for (const auto& line : lines) {
         warn(context, line);
+    }
+}
+
+// A secret that a job mounts already may be one that the access token cannot list.
+void warn_of_missing_secrets(Context& context, const std::vector<Step>& steps) {
+    std::set<std::string> missing;
+    for (const auto& step : steps) {
+        const auto names = texts_of(items_at(step.job, "secrets"), "source");
+        missing.insert(names.begin(), names.end());
+    }
+    for (const auto& step : steps) {
+        for (const auto& name : texts_of(items_at(step.there, "secrets"), "source")) {
+            missing.erase(name);
+        }
+    }
+    if (missing.empty()) return;
+    const auto stored = context.client.call({.path = "/v1/secrets"});
+    if (!stored) return;
+    for (const auto& name : texts_of(stored->body, "name")) {
+        missing.erase(name);
+    }
+    for (const auto& name : missing) {
+        warn(context, "secret '" + name + "' is not in 'shoal secret ls'; store it first");
     }
 }
 
@@ -31,6 +55,7 @@ void warn_of_plan(Context& context, const std::vector<Step>& all_steps) {
     // A hook job would repeat the warnings about the volumes of its service.
     auto steps = all_steps;
     std::erase_if(steps, [](const Step& step) { return !service_of_hook(step.job).empty(); });
+    warn_of_missing_secrets(context, steps);
     const bool has_volumes = std::ranges::any_of(
         steps, [](const Step& step) { return !volume_mounts(step.job).empty(); });
     const bool has_ports = std::ranges::any_of(

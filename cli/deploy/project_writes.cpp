@@ -1,5 +1,6 @@
 #include "cli/deploy/project_writes.h"
 
+#include "cli/client/access_denial.h"
 #include "cli/deploy/history.h"
 #include "cli/frame/write.h"
 #include "cli/jobs/job.h"
@@ -48,6 +49,13 @@ bool is_listed(const Step& step, std::size_t kept) {
     return step.kind != Step::Kind::Keep || kept <= kKeptShownMax;
 }
 
+Failure with_retry_hint(Failure failure) {
+    if (failure.hint.empty() && !is_access_denial(failure)) {
+        failure.hint = "run the same command again to continue";
+    }
+    return failure;
+}
+
 }  // namespace
 
 std::string consequence(const std::vector<Step>& steps) {
@@ -74,9 +82,7 @@ Outcome<Done> carry_out(Context& context, const std::vector<Step>& steps,
             auto answer = send(context, request_for(context, step, release));
             if (!answer) {
                 warn_of(context, done.answers);
-                auto failure = answer.error();
-                if (failure.hint.empty()) failure.hint = "run the same command again to continue";
-                return failed(std::move(failure));
+                return failed(with_retry_hint(answer.error()));
             }
             warn_of_unkept(context, *answer, "add a volume under volumes:");
             generation = count_at(*answer, "generation");

@@ -1,5 +1,6 @@
 #include "cli/deploy/up_plan.h"
 
+#include "cli/client/access_denial.h"
 #include "cli/deploy/neighbours.h"
 #include "cli/deploy/project_upgrade.h"
 #include "cli/jobs/hooks.h"
@@ -30,6 +31,19 @@ bool is_inactive_job(const compose::Project& project, const Json& job) {
         const auto inactive = compose::job_name(project.name, name);
         return text_at(job, "name") == inactive || service_of_hook(job) == inactive;
     });
+}
+
+// A job whose values are hidden from the access token would seem to differ from the file.
+Outcome<void> check_comparable(Context& context, const std::vector<Step>& steps) {
+    for (const auto& step : steps) {
+        if (step.kind != Step::Kind::Change) continue;
+        if (dump(step.there).find("\"(hidden)\"") == std::string::npos) continue;
+        auto readable =
+            check_token_may_read(context.client, "compare job '" + step.name + "' with the file",
+                                 "/v1/diffs/" + url_escaped(step.name));
+        if (!readable) return readable;
+    }
+    return {};
 }
 
 }  // namespace
@@ -68,6 +82,9 @@ Outcome<UpPlan> plan_up(Context& context, const ComposeFile& file, const Compose
     }
     auto steps = plan_project(wanted, *existing, *digests, project.name);
     if (!steps) return failed(steps.error());
+    if (const auto readable = check_comparable(context, *steps); !readable) {
+        return failed(readable.error());
+    }
     start_exited_servers(*steps, all_existing);
     plan_hook_runs(*steps, context.world.wall());
     if (!words.services.empty()) keep_unselected_jobs(*steps);

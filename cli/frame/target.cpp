@@ -3,6 +3,8 @@
 #include "cli/text/files.h"
 #include "cli/text/text.h"
 
+#include <filesystem>
+#include <system_error>
 #include <utility>
 
 namespace shoal::cli {
@@ -10,12 +12,31 @@ namespace {
 
 // Returns the token from the environment, or from the file that it names.
 Outcome<std::string> token_of_environment(const World& world) {
-    if (auto token = world.variable("SHOAL_API_TOKEN"); !token.empty()) return trimmed(token);
+    // Without a token, a request on the UNIX socket would have the rights of root.
+    if (const auto token = world.variable("SHOAL_API_TOKEN"); !token.empty()) {
+        std::error_code ignored;
+        if (!std::filesystem::is_regular_file(token, ignored)) return trimmed(token);
+        return failed({Exit::Usage,
+                       {},
+                       "SHOAL_API_TOKEN: expected a token, not the name of a file",
+                       "set SHOAL_API_TOKEN_FILE instead"});
+    }
     const auto file = world.variable("SHOAL_API_TOKEN_FILE");
     if (file.empty()) return std::string{};
-    auto text = read_file(file);
-    if (!text) return failed({Exit::Usage, {}, "SHOAL_API_TOKEN_FILE: " + text.error().detail, {}});
-    return trimmed(*text);
+    const auto text = read_file(file);
+    // The message omits the path, in case the token itself was given.
+    if (!text) {
+        return failed(
+            {Exit::Usage,
+             {},
+             "SHOAL_API_TOKEN_FILE: the file cannot be read",
+             "check its path and permissions; for the token itself, set SHOAL_API_TOKEN"});
+    }
+    if (auto token = trimmed(*text); !token.empty()) return token;
+    return failed({Exit::Usage,
+                   {},
+                   "SHOAL_API_TOKEN_FILE: " + file + " is empty",
+                   "store a token in it, or unset the variable"});
 }
 
 Outcome<void> target_addresses(const World& world, const std::string& list,

@@ -1,4 +1,5 @@
 // `shoal image load|ls|rm|prune`: what jobs are made of.
+#include "cli/client/access_denial.h"
 #include "cli/frame/commands.h"
 #include "cli/frame/write.h"
 #include "cli/images/image_load.h"
@@ -75,6 +76,7 @@ Outcome<Exit> prune(Context& context) {
         if (!context.flags.node.empty() && !is_set(node, "self")) continue;
         const auto answer = context.client.call_at(
             name, {.wanted = wanted, .method = "POST", .path = "/v1/images/prune"});
+        if (!answer && is_access_denial(answer.error())) return failed(answer.error());
         if (!answer) {
             warn(context, name + ": " + answer.error().happened);
             continue;

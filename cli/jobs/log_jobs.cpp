@@ -47,6 +47,13 @@ bool LogJobs::misses_a_node() const {
                        [](const Source& source) { return source.nodes.misses_a_node(); });
 }
 
+std::optional<Failure> LogJobs::denial() const {
+    for (const auto& source : sources_) {
+        if (source.nodes.denial()) return source.nodes.denial();
+    }
+    return std::nullopt;
+}
+
 bool LogJobs::anything_of(const std::string& job, std::optional<std::uint64_t> slot) const {
     return std::any_of(sources_.begin(), sources_.end(), [&](const Source& source) {
         const auto& wish = source.wish;

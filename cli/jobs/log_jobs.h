@@ -21,6 +21,7 @@ public:
     [[nodiscard]] bool has_waited() const;
     std::optional<LogLine> take();
     [[nodiscard]] bool misses_a_node() const;
+    [[nodiscard]] std::optional<Failure> denial() const;
 
     // True if any node has ever had a container of this job, or of this replica of it.
     [[nodiscard]] bool anything_of(const std::string& job, std::optional<std::uint64_t> slot) const;

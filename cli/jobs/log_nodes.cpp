@@ -1,5 +1,6 @@
 #include "cli/jobs/log_nodes.h"
 
+#include "cli/client/access_denial.h"
 #include "cli/jobs/job.h"
 #include "cli/text/human.h"
 #include "cli/text/text.h"
@@ -143,6 +144,10 @@ bool LogNodes::ask(Node& node, milliseconds wait) {
         return true;
     }
     node.ask_after = context_.world.now() + kAskAway;
+    if (is_access_denial(answer.error())) {
+        denial_ = answer.error();
+        node.away = true;  // The denial is reported instead of a warning for each node.
+    }
     tell_away(node, answer.error().happened);
     return false;
 }

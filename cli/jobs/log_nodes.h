@@ -55,6 +55,9 @@ public:
     // True if that is so for any member.
     [[nodiscard]] bool misses_a_node() const;
 
+    // Set once a node has refused the access token.
+    [[nodiscard]] const std::optional<Failure>& denial() const { return denial_; }
+
     // Makes the next ask_all() ask also those nodes that failed a moment ago.
     void retry_at_once();
 
@@ -91,6 +94,7 @@ private:
     bool begun_ = false;  // everybody was asked once
     bool has_waited_ = false;
     std::vector<Node> nodes_{};
+    std::optional<Failure> denial_{};
 };
 
 // The last lines of one replica on one node; none if they cannot be had.

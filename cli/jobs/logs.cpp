@@ -3,6 +3,7 @@
 //
 // Nodes that cannot be asked are named on standard error and do not end it: their lines come when
 // they are back. A job that is no more has logs as long as some node keeps them.
+#include "cli/client/access_denial.h"
 #include "cli/frame/commands.h"
 #include "cli/jobs/job.h"
 #include "cli/jobs/log_jobs.h"
@@ -108,31 +109,36 @@ public:
             if (auto known = exists(target); !known) return failed(known.error());
         }
         print_last();
-        return Exit::Ok;
+        return result();
     }
 
     // Until somebody stops it, or the time of --until has passed. Whatever goes away meanwhile may
     // come back.
-    Exit follow() {
+    Outcome<Exit> follow() {
         auto look_around_at = context_.world.now() + kLookAroundEvery;
         bool quiet = false;
         while (context_.world.pause(nodes_.has_waited() ? milliseconds{0} : kLogsPoll)) {
             const auto now = context_.world.now();
             // Waiting in vain at one node is as good as time that has passed.
             if (now >= look_around_at || (quiet && nodes_.has_waited())) {
-                look_around();
+                if (const auto found = look_around(); !found) return failed(found.error());
                 look_around_at = now + kLookAroundEvery;
             }
             if (!reachable_) continue;
             const bool is_last = until_ms_ && context_.world.wall().ms >= *until_ms_;
             nodes_.ask_all(is_last ? milliseconds{0} : kLookAroundEvery);
             quiet = !print_all();
-            if (is_last || !context_.world.out) break;
+            if (is_last || !context_.world.out || nodes_.denial()) break;
         }
-        return Exit::Ok;
+        return result();
     }
 
 private:
+    [[nodiscard]] Outcome<Exit> result() const {
+        if (const auto denial = nodes_.denial()) return failed(*denial);
+        return Exit::Ok;
+    }
+
     [[nodiscard]] const char* why_no_output() const {
         if (nodes_.misses_a_node()) return " has no output on the nodes that answer\n";
         return is_of_one_run_ ? " has no output from this run; 'shoal history -o wide' shows "
@@ -150,7 +156,7 @@ private:
                     find_replica(context_, {target.jobs.front(), target.slot, {}}, "read logs");
                 if (!replica) return failed(replica.error());
             }
-            if (context_.talkative()) {
+            if (context_.talkative() && !nodes_.denial()) {
                 context_.world.err << printable(target.name) << why_no_output();
             }
             return {};
@@ -166,10 +172,13 @@ private:
         return failed(std::move(failure));
     }
 
-    void look_around() {
-        const auto found = nodes_.discover();
+    // Fails only if the access token is no longer accepted.
+    Outcome<void> look_around() {
+        auto found = nodes_.discover();
+        if (!found && is_access_denial(found.error())) return found;
         if (!found && reachable_) cli::print(found.error(), context_.world.err);
         reachable_ = found.has_value();
+        return {};
     }
 
     // Lines come in the order of time, so none follows one that is too late.

@@ -1,5 +1,6 @@
 #include "cli/jobs/named_jobs.h"
 
+#include "cli/client/access_denial.h"
 #include "cli/jobs/folder_project.h"
 #include "cli/jobs/hooks.h"
 #include "cli/jobs/job.h"
@@ -72,7 +73,9 @@ Outcome<std::vector<std::string>> jobs_to_change(Context& context,
 }
 
 Outcome<std::string> whole_name(Context& context, const std::string& name, const Failure& why) {
-    if (!why.happened.starts_with("there is no job '")) return failed(why);
+    // A name without a project is outside the projects of every deploy token.
+    const bool is_outside = is_access_denial(why) && name.find('/') == std::string::npos;
+    if (!is_outside && !why.happened.starts_with("there is no job '")) return failed(why);
     const auto answer = context.client.call({.wanted = why.wanted, .path = "/v1/jobs"});
     if (!answer) return failed(why);
     auto meant = jobs_meant(context, texts_of(answer->body, "name"), name);

@@ -1,5 +1,6 @@
 #include "cli/jobs/project_plan.h"
 
+#include "cli/client/access_denial.h"
 #include "cli/jobs/exited.h"
 #include "cli/jobs/job.h"
 #include "cli/jobs/release.h"
@@ -135,6 +136,11 @@ Outcome<std::vector<Json>> jobs_of_project(Context& context, const std::string& 
         if (!job) return failed(job.error());
         out.push_back(std::move(job->body));
     }
+    if (!out.empty()) return out;
+    // The list omits the projects that an access token does not cover.
+    const auto visible =
+        check_token_may_read(context.client, wanted, "/v1/releases/" + url_escaped(project + "/"));
+    if (!visible) return failed(visible.error());
     return out;
 }
 

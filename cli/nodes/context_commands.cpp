@@ -4,6 +4,7 @@
 #include "cli/frame/target.h"
 #include "cli/text/files.h"
 #include "cli/text/text.h"
+#include "node/api/access_token.h"
 
 #include <fmt/format.h>
 
@@ -13,6 +14,7 @@
 #include <string>
 #include <system_error>
 #include <utility>
+#include <variant>
 #include <vector>
 
 namespace shoal::cli {
@@ -119,6 +121,15 @@ Outcome<SavedContext> new_context(Context& context, const ContextArguments& argu
         warn(context,
              "the token is sent unencrypted to http:// addresses; use ssh:// or https:// unless "
              "you trust the network");
+    }
+    const auto is_http = [](const Address& one) {
+        return std::holds_alternative<HttpAddress>(one);
+    };
+    if (!token->empty() && !token->starts_with(api::kAccessTokenPrefix) &&
+        !std::all_of(addresses->begin(), addresses->end(), is_http)) {
+        warn(context,
+             "the token is not an access token; unless it is the node's api-token, unix:// and "
+             "ssh:// addresses ignore it and give the rights of root");
     }
     const Client::Settings settings{.addresses = std::move(*addresses),
                                     .bearer = *token,

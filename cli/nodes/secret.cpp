@@ -8,6 +8,7 @@
 #include "node/api/content.h"
 #include "node/base/ascii.h"
 #include "node/job/secrets.h"
+#include "node/job/spec.h"
 
 #include <fmt/format.h>
 
@@ -25,7 +26,30 @@ struct SecretArguments {
     std::string project{};
     std::vector<std::string> constraints{};
     bool all_nodes = false;
+    bool has_project = false;
 };
+
+// An empty --project, as from an unset variable, must not store a secret for all projects.
+Outcome<void> check_secret_project(const SecretArguments& arguments, const std::string& wanted) {
+    const auto& project = arguments.project;
+    if (!arguments.has_project) return {};
+    if (job::is_name(project) && project.find('/') == std::string::npos) return {};
+    return failed({Exit::Usage,
+                   wanted,
+                   "--project: expected lower-case letters, digits, '-' and '_', such as shop",
+                   {}});
+}
+
+// A scheduled or manual job reads the secret at its next run, and cannot be restarted.
+std::vector<std::string> without_triggered_jobs(Context& context, std::vector<std::string> names) {
+    if (names.empty()) return names;
+    const auto jobs = context.client.call({.path = "/v1/jobs"});
+    if (!jobs) return names;
+    for (const auto& one : jobs->body) {
+        if (one.contains("trigger")) std::erase(names, text_at(one, "name"));
+    }
+    return names;
+}
 
 Request secret_request(const SecretArguments& arguments, std::string wanted, const char* method) {
     Request out{.wanted = std::move(wanted), .method = method, .path = "/v1/secrets"};
@@ -62,6 +86,8 @@ Outcome<Exit> run_secret_put(Context& context, const SecretArguments& arguments)
     if (auto why = job::secret_name_error(arguments.name); !why.empty()) {
         return failed({Exit::Usage, request.wanted, std::move(why), {}});
     }
+    const auto checked = check_secret_project(arguments, request.wanted);
+    if (!checked) return failed(checked.error());
     const auto value = read_secret_input(context, request.wanted, arguments.file);
     if (!value) return failed(value.error());
     Json body = Json::object();
@@ -77,8 +103,9 @@ Outcome<Exit> run_secret_put(Context& context, const SecretArguments& arguments)
         context, *answer, arguments.name,
         printable(fmt::format("secret '{}' saved{}{}", arguments.name,
                               nodes.empty() ? "" : ", readable only by ", join(nodes, ", "))));
-    const auto users = texts_at(*answer, "used_by");
-    if (is_set(*answer, "replaced") && !users.empty()) {
+    if (!is_set(*answer, "replaced")) return Exit::Ok;
+    const auto users = without_triggered_jobs(context, texts_at(*answer, "used_by"));
+    if (!users.empty()) {
         // One command for all of them would also run a migration among them again.
         warn(context,
              printable(fmt::format("running containers of {} keep the previous value; to replace "
@@ -90,7 +117,10 @@ Outcome<Exit> run_secret_put(Context& context, const SecretArguments& arguments)
 }
 
 Outcome<View> secret_list(Context& context, const SecretArguments& arguments) {
-    const auto answer = context.client.call(secret_request(arguments, "list the secrets", "GET"));
+    const auto request = secret_request(arguments, "list the secrets", "GET");
+    const auto checked = check_secret_project(arguments, request.wanted);
+    if (!checked) return failed(checked.error());
+    const auto answer = context.client.call(request);
     if (!answer) return failed(naming_older_agent(answer.error()));
     Table table{{"NAME", "PROJECT", "NODES", "USED-BY", "AGE"}};
     for (const auto& secret : answer->body) {
@@ -105,9 +135,11 @@ Outcome<View> secret_list(Context& context, const SecretArguments& arguments) {
 }
 
 Outcome<Exit> run_secret_rm(Context& context, const SecretArguments& arguments) {
-    const auto done = send_write(
-        context, secret_request(arguments, "remove secret '" + arguments.name + "'", "DELETE"),
-        arguments.name, fmt::format("secret '{}' removed", printable(arguments.name)));
+    auto request = secret_request(arguments, "remove secret '" + arguments.name + "'", "DELETE");
+    const auto checked = check_secret_project(arguments, request.wanted);
+    if (!checked) return failed(checked.error());
+    const auto done = send_write(context, std::move(request), arguments.name,
+                                 fmt::format("secret '{}' removed", printable(arguments.name)));
     if (!done) return failed(naming_older_agent(done.error()));
     return *done;
 }
@@ -117,6 +149,7 @@ Outcome<Exit> run_secret_rm(Context& context, const SecretArguments& arguments) 
 void add_secret_commands(Program& program) {
     auto& group = program.group("secret", "manage the secrets that jobs mount by name");
     auto arguments = std::make_shared<SecretArguments>();
+    const auto note_project = [arguments] { arguments->has_project = true; };
     auto put = program.command(
         group, "put", "store or replace a secret of up to 64 KiB",
         [arguments](Context& context) { return run_secret_put(context, *arguments); },
@@ -126,7 +159,8 @@ void add_secret_commands(Program& program) {
                    "file that contains the value (default: standard input)");
     put.add_option("--project", arguments->project,
                    "allow only the jobs of this project to mount the secret")
-        .type_name("NAME");
+        .type_name("NAME")
+        .when_given(note_project);
     auto constraint =
         put.add_option("--constraint", arguments->constraints,
                        "encrypt the secret for the nodes that match now, such as "
@@ -143,7 +177,8 @@ void add_secret_commands(Program& program) {
                      });
                  })
         .add_option("--project", arguments->project, "list only the secrets of this project")
-        .type_name("NAME");
+        .type_name("NAME")
+        .when_given(note_project);
 
     auto removal = program.command(
         group, "rm", "remove a secret that no job uses",
@@ -153,7 +188,8 @@ void add_secret_commands(Program& program) {
     removal
         .add_option("--project", arguments->project,
                     "remove the secret only if it belongs to this project")
-        .type_name("NAME");
+        .type_name("NAME")
+        .when_given(note_project);
 }
 
 }  // namespace shoal::cli

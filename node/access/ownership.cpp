@@ -189,9 +189,13 @@ Result<void> check_host_access(const Grant& grant, const placement::View& view,
 Result<void> check_job_name(const Grant& grant, const placement::View& view,
                             const std::string& name) {
     if (grant.is_admin()) return {};
-    if (grant.role != Role::Deploy) return deny(grant, "manage the job '" + name + "'");
+    if (grant.role != Role::Deploy) {
+        return deny(grant, "change jobs, enter them, or read their logs, variables and commands");
+    }
     if (!grant.covers_job(name)) {
-        return deny(grant, "manage the job '" + name + "', which is outside its projects");
+        auto action = "manage the job '" + name + "', which is outside its projects";
+        if (name.find('/') == std::string::npos) action += "; name a job as PROJECT/NAME";
+        return deny(grant, action);
     }
     const job::Spec* written = view.wish(name);
     return written == nullptr ? Result<void>{} : check_host_access(grant, view, *written);

@@ -10,6 +10,7 @@ namespace {
 // The role admin has every permission. The comments name the other roles that have it.
 enum class Permission : std::uint8_t {
     Administer,
+    MountHostPath,  // no other role
     ViewState,      // deploy and read
     ViewProject,    // deploy and read, for a job or a project of theirs
     ViewCatalog,    // all roles
@@ -102,7 +103,7 @@ constexpr auto kOwnApiPolicy = std::to_array<PolicyRow>({
     {"GET", "/v1/logs/{name}", Permission::ManageJob},
 
     {"GET", "/v1/volumes", Permission::ViewState},
-    {"PUT", "/v1/volumes/{name}", Permission::Administer},
+    {"PUT", "/v1/volumes/{name}", Permission::MountHostPath},
     {"DELETE", "/v1/volumes/{name}", Permission::ManageVolume},
 
     {"GET", "/v1/images", Permission::ViewState},
@@ -227,6 +228,7 @@ bool has_permission(const Grant& grant, Permission permission, const Request& re
         case Permission::ListKeys:
             return deploys || grant.role == Role::Service;
         case Permission::Administer:
+        case Permission::MountHostPath:
         case Permission::ManageJob:
         case Permission::ManageProject:
         case Permission::UseKey:
@@ -235,12 +237,27 @@ bool has_permission(const Grant& grant, Permission permission, const Request& re
     return false;
 }
 
+tl::unexpected<Error> deny_permission(const Grant& grant, Permission permission,
+                                      const Request& request, const std::string& name) {
+    if (permission == Permission::MountHostPath) return deny(grant, "mount a host directory");
+    if (permission == Permission::ViewProject) {
+        return deny(grant,
+                    "see '" + name.substr(0, name.find('/')) + "', which is outside its projects");
+    }
+    if (permission == Permission::ManageSecret && grant.role == Role::Deploy) {
+        return deny(grant, "change a secret outside its projects; name one of them with --project");
+    }
+    return deny_request(grant, request);
+}
+
 // `name` is the parameter of the path. That of a replica, "shop/web.0", counts as its job.
 Result<void> check_permission(const Grant& grant, Permission permission, const Request& request,
                               const std::string& name) {
     if (permission == Permission::UseKey) {
         if (grant.covers_key(name)) return {};
-        return deny(grant, "use the key '" + name + "'");
+        const char* limits =
+            request.listener.empty() ? "" : " at this listener; check its kv= and the token's --kv";
+        return deny(grant, "use the key '" + name + "'" + limits);
     }
     if (grant.is_admin()) return {};
     if (permission == Permission::ManageJob && request.inventory != nullptr) {
@@ -252,7 +269,7 @@ Result<void> check_permission(const Grant& grant, Permission permission, const R
         return check_project(grant, request.inventory->view, name);
     }
     if (has_permission(grant, permission, request, name)) return {};
-    return deny_request(grant, request);
+    return deny_permission(grant, permission, request, name);
 }
 
 }  // namespace

@@ -151,6 +151,11 @@ class Images(ProcessTest):
         self.assertEqual(a.cli("image", "load", "/nonexistent.tar").code, 1)
         self.assertEqual(a.api("GET", "/v1/images")[1], [])
         self.assertEqual(os.listdir(os.path.join(a.data, "spool")), [])
+        self.assertEqual(a.cli("image", "load", "-", "--name", "test/bad:1", stdin=b"not a tar file" * 100).code, 1)
+        self.load(a, IMAGE)
+        loads = {entry["object"]: entry["result"] for entry in a.cli("audit", "-o", "json").json()["entries"]
+                 if entry["action"] == "LOAD"}
+        self.assertEqual((loads["/v1/images/test/bad:1"], loads["/v1/images/test/busybox:1"]), ("failed", "ok"))
 
     def test_a_holder_that_is_gone_is_said(self):
         a, b = self.two()

@@ -291,6 +291,39 @@ class Access(FacesTest):
                 self.assertEqual(a.api("PUT", "/v1/jobs/shop/x" + query, job, bearer(token))[0], 403, more)
         self.assertRegex(b.read_log(), r"PUT /v1/jobs/shop/x by node \w+ with token ci: denied")
 
+    def test_commands_resolve_short_names_and_report_refusals(self):
+        a, = self.cluster("a")
+        text = b"services: {web: {image: example/web, restart: always, command: [serve]}}\n"
+        self.assertEqual(a.cli("up", "-d", "-p", "shop", "-", stdin=text).code, 0)
+        for name in ("blog/web", "shop/report", "shop/mail"):
+            self.apply(a, name=name, image="example/web")
+        tokens = {role: self.add(a, role, role, "--project", "shop") for role in ("deploy", "read")}
+        for role, command, code, message in (
+                ("read", "logs shop/web", 1, "read their logs"),
+                ("read", "logs -f web", 1, "read their logs"),
+                ("read", "up --dry-run -p shop -", 1, "cannot compare job 'shop/web'"),
+                ("read", "down -y -p shop", 1, "may not change jobs"),
+                ("deploy", "up --dry-run -p shop -", 0, "dry run"),
+                ("deploy", "up --dry-run -p blog -", 1, "may not see 'blog'"),
+                ("deploy", "down -y -p blog", 1, "may not see 'blog'"),
+                ("deploy", "ps blog", 1, "in the projects of this access token"),
+                ("deploy", "logs blog", 1, "in the projects of this access token"),
+                ("deploy", "image prune", 1, "may not"),
+                ("deploy", "secret put key", 1, "--project"),
+                ("deploy", "scale -d web=3", 0, "job 'shop/web' scaled to 3"),
+                ("deploy", "job scale web=2", 0, "job 'shop/web' scaled to 2"),
+                ("deploy", "rm -y report", 0, "job 'shop/report' deleted"),
+                ("deploy", "job rm -y mail", 0, "job 'shop/mail' deleted"),
+                ("deploy", "rm -y blog/web", 1, "outside its projects"),
+                ("deploy", "down -d -y -p shop", 0, "job 'shop/web' removed"),
+                ("deploy", "down -d -y -p shop", 0, "nothing of project 'shop' runs")):
+            with self.subTest(role=role, command=command):
+                ran = a.cli(*command.split(), stdin=text, env={"SHOAL_API_TOKEN": tokens[role]})
+                self.assertEqual(ran.code, code, ran)
+                self.assertIn(message, ran.out + ran.err)
+                self.assertNotRegex(ran.err, "cannot be queried|run the same command again")
+        self.assertEqual(a.cli("ls", "-q").out, "blog/web\n")
+
     def test_only_admin_is_relayed_to_an_older_node(self):
         a, = self.cluster("a")
         tokens = {role: self.add(a, role, role) for role in ("admin", "read")}

@@ -63,6 +63,28 @@ class Secrets(ProcessTest):
         self.ends(0, a, "secret", "rm", "db-password")
         until(lambda: b.api("GET", "/v1/secrets") == (200, []), "the secret is gone from b", b)
 
+    def test_a_secret_of_the_previous_version_can_be_removed_once_the_release_has_passed(self):
+        a, = self.cluster("a")
+        job = {"name": "db", "image": "example/db", "restart": "always", "update": {"monitor_ms": 100}}
+        for name in ("old", "new"):
+            self.put(a, name, FIRST)
+            self.apply(a, **job, secrets=[{"source": name}])
+            until(lambda: self.healthy_on(a, "db"), "the job runs", a)
+        until(lambda: a.cli("secret", "rm", "old").code == 0, "the release has passed", a)
+        self.ends(6, a, "secret", "rm", "new")
+
+    def test_mistakes_are_reported_and_a_scheduled_job_needs_no_restart(self):
+        a, = self.cluster("a")
+        for project in ("", "Shop"):
+            self.assertIn("lower-case", self.put(a, "site", FIRST, "--project", project, code=2).err)
+        self.put(a, "site", FIRST)
+        warnings = self.up(0, a, "--dry-run").err
+        self.assertIn("secret 'shop.key' is not in", warnings)
+        self.assertNotIn("secret 'site'", warnings)
+        self.apply(a, name="report", image="example/report", secrets=[{"source": "site"}],
+                   schedule=[{"cron": "0 0 1 1 *"}])
+        self.assertNotIn("restart", self.put(a, "site", SECOND).err)
+
     def test_a_limited_secret_decides_where_a_job_runs(self):
         a, b = self.joined(self.node("a"), self.node("b", flags=["--label", "vault=yes"]))
         until(lambda: "vault" in str(a.api("GET", "/v1/nodes/b")[1]), "a knows the labels of b", a)

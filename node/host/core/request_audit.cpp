@@ -94,6 +94,17 @@ void RequestAudit::finish(int status) {
     }
 }
 
+std::function<void(const std::string&, int)> RequestAudit::later(std::string action) const {
+    AuditEntry request = request_;
+    request.action = std::move(action);
+    return [log = log_, request](const std::string& object, int status) {
+        AuditEntry entry = request;
+        entry.object = object;
+        entry.status = status;
+        if (const auto open = log.lock()) open->record(entry);
+    };
+}
+
 std::function<void(http::Response)> audited(const std::shared_ptr<AuditLog>& log, Caller& caller,
                                             const http::Request& request,
                                             std::function<void(http::Response)> respond) {

@@ -31,6 +31,11 @@ public:
     // Records the noted changes. Without any, it records a refusal or the read of a token.
     void finish(int status);
 
+    // Returns a function that records the result of work that continues after the response. Call it
+    // before finish().
+    [[nodiscard]] std::function<void(const std::string& object, int status)> later(
+        std::string action) const;
+
 private:
     std::weak_ptr<AuditLog> log_;  // empty after finish()
     AuditEntry request_;

@@ -169,6 +169,20 @@ TEST_F(Reaching, TheApiTokenGoesNowhereButOverHttp) {
     EXPECT_EQ(run({"job", "ls"}).exit, Exit::Usage);
 }
 
+TEST_F(Reaching, AMisplacedOrEmptyTokenSendsNoRequest) {
+    const auto file = node_.folder() + "/ci.token";
+    std::ofstream{file} << "\n";
+    environment_["SHOAL_API_TOKEN_FILE"] = file;
+    EXPECT_THAT(run({"job", "ls"}).err, HasSubstr("ci.token is empty"));
+    environment_["SHOAL_API_TOKEN_FILE"] = "shoal-access-ci-0123";
+    const auto ran = run({"job", "ls"});
+    EXPECT_EQ(ran.exit, Exit::Usage);
+    EXPECT_THAT(ran.err, Not(HasSubstr("0123")));
+    environment_["SHOAL_API_TOKEN"] = file;
+    EXPECT_THAT(run({"job", "ls"}).err, HasSubstr("set SHOAL_API_TOKEN_FILE instead"));
+    EXPECT_TRUE(node_.asked().empty());
+}
+
 TEST_F(Reaching, AnAccessTokenAlsoGoesToTheSocket) {
     environment_["SHOAL_API_TOKEN"] = "shoal-access-ci-0123";
     EXPECT_EQ(run({"job", "ls"}).exit, Exit::Ok);

@@ -365,6 +365,14 @@ TEST_F(Runs, ANameThatIsTakenIsAConflictWithAWayOut) {
     EXPECT_THAT(other.lines(), ElementsAre("PUT /v1/jobs/web?if_absent=1&submission=" + kSevens));
 }
 
+TEST_F(Runs, AnotherConflictDoesNotBlameTheName) {
+    node_.refuses("PUT /v1/jobs/t", 409, "conflict", "the image was loaded for another project");
+    const auto ran = run({"run", "--name", "t", "img"});
+    EXPECT_EQ(ran.exit, Exit::Conflict);
+    EXPECT_EQ(ran.err,
+              "shoal: cannot run job 't'\n       the image was loaded for another project\n");
+}
+
 TEST_F(Runs, AMadeUpNameThatIsTakenGivesWayToAnother) {
     ids_ = "27";
     node_.refuses("PUT /v1/jobs/web-2222", 409, "conflict", "already exists");

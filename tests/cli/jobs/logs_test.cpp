@@ -285,6 +285,17 @@ TEST_F(LogsTest, GoesOnWithoutANodeThatIsAwayAndSaysSoOnce) {
               "reached from here\n");
 }
 
+TEST_F(LogsTest, StopsFollowingWhenTheTokenExpires) {
+    nodes({{"a", "alive"}});
+    then(page({line(1, 0, "one")}, "c1"));
+    node_.refuses(kAsk, 401, "unauthorized", "the access token is missing, wrong or expired");
+    stops_after(3);
+    const auto ran = run({"logs", "-f", "web"});
+    EXPECT_EQ(ran.exit, Exit::Failed);
+    EXPECT_EQ(ran.out, "web.0@a | one\n");
+    EXPECT_THAT(ran.err, Not(HasSubstr("warning")));
+}
+
 TEST_F(LogsTest, SaysWhatWasDroppedBeforeItWasRead) {
     nodes({{"a", "alive"}});
     auto answer = page({}, "c1");

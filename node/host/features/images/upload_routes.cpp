@@ -2,6 +2,7 @@
 
 #include "node/api/image_name.h"
 #include "node/host/core/member_images.h"
+#include "node/host/core/request_audit.h"
 #include "node/host/features/images/feature.h"
 #include "node/host/features/images/naming.h"
 #include "node/host/images/records.h"
@@ -12,6 +13,7 @@
 #include <spdlog/spdlog.h>
 
 #include <chrono>
+#include <functional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -70,6 +72,22 @@ Result<void> check_load(const Call& call, const std::string& name) {
     return check_image_name(call.member().cluster(), call.caller, name);
 }
 
+using LoadResult = Result<std::vector<HeldImage>>;
+
+// The response precedes the import, so its result and the image names get entries of their own.
+std::function<void(const LoadResult&)> auditing_load(const Call& call, const std::string& name) {
+    if (!call.caller.audit) return [](const LoadResult& /*loaded*/) {};
+    const std::string requested = name.empty() ? "/v1/uploads/" + call.name : "/v1/images/" + name;
+    return [record = call.caller.audit->later("LOAD"), requested](const LoadResult& loaded) {
+        if (!loaded) return record(requested, error(loaded.error()).status);
+        for (const auto& image : *loaded) {
+            for (const auto& one : image.names) {
+                record("/v1/images/" + one, 200);
+            }
+        }
+    };
+}
+
 }  // namespace
 
 void begin_upload(const Call& call) {
@@ -110,8 +128,9 @@ void load_upload(const Call& call) {
     // Told from the loop, and only while the member lives.
     member.images().store()->load(
         found->path, *name,
-        [&member, &uploads, id,
-         projects = call.caller.grant.projects](const Result<std::vector<HeldImage>>& loaded) {
+        [&member, &uploads, id, audit = auditing_load(call, *name),
+         projects = call.caller.grant.projects](const LoadResult& loaded) {
+            audit(loaded);
             if (loaded) return name_loaded(member, uploads, id, *loaded, projects);
             spdlog::warn("an image cannot be loaded: {}", loaded.error().detail);
             uploads.loaded(id, fail(loaded.error()), steady_clock::now());

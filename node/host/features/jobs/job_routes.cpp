@@ -28,6 +28,11 @@ const job::Spec* known_job(const Call& call) {
 }
 
 http::Response no_job(const Call& call) {
+    const auto& grant = call.caller.grant;
+    if (!grant.covers_job(call.name) && !grant.covers_project(call.name)) {
+        return not_found("there is no job '" + call.name + "' in the projects of this access token",
+                         "shoal ls");
+    }
     return error(no_such_job(call.member().cluster(), call.name, Guess::Near));
 }
 

@@ -11,6 +11,7 @@
 #include "node/host/router/requests.h"
 #include "node/job/text.h"
 #include "placement/level.h"
+#include "placement/releases/in_force.h"
 #include "placement/slots.h"
 
 #include <algorithm>
@@ -36,13 +37,25 @@ std::vector<std::string> secret_constraints(const SecretRecord& record) {
     return out;
 }
 
+// After a release has passed, the job no longer returns to the version before it.
+bool is_past_secret(const placement::View& view, const std::string& user, const std::string& name) {
+    const job::Spec* wish = view.wish(user);
+    if (wish == nullptr) return false;
+    const auto& mounts = wish->container.secrets;
+    const auto is_it = [&](const job::SecretMount& mount) { return mount.source == name; };
+    if (std::any_of(mounts.begin(), mounts.end(), is_it)) return false;
+    return placement::in_force(*wish, view.notes.joined(user)).release.phase ==
+           placement::ReleasePhase::Proven;
+}
+
 // A job of another project that names the secret cannot mount it, and does not count.
 std::vector<std::string> secret_users(const ClusterView& cluster, const std::string& name,
                                       const SecretRecord& record) {
     const auto scope = placement::scope_of(record);
     std::vector<std::string> out;
     for (const auto& user : cluster.view().secrets.users(name)) {
-        if (scope.allows_job(user)) out.push_back(user);
+        if (scope.allows_job(user) && !is_past_secret(cluster.view(), user, name))
+            out.push_back(user);
     }
     return out;
 }
@@ -67,7 +80,8 @@ Result<std::string> secret_project_of(const http::Request& request) {
     if (found == request.query.end()) return std::string{};
     const std::string& project = found->second;
     if (job::is_name(project) && project.find('/') == std::string::npos) return project;
-    return fail(Errc::Malformed, "project: expected the name of a project, such as shop");
+    return fail(Errc::Malformed,
+                "project: expected lower-case letters, digits, '-' and '_', such as shop");
 }
 
 struct SecretWrite {
@@ -250,7 +264,7 @@ OperationResult<void> check_secret_removal(const Call& call, const SecretWrite& 
     return reject(Errc::Conflict,
                   "secret '" + call.name + "' is used by " + shoal::join(users, ", "),
                   "remove the job, or deploy it without the secret; its last good version counts "
-                  "too");
+                  "too, until the release has passed");
 }
 
 void delete_secret(const Call& call) {
