@@ -1,5 +1,6 @@
 """Access tokens: every route and every compatible API with every role, projects, relays and strict permits."""
 import base64
+import http.client
 import json
 import os
 import pathlib
@@ -182,6 +183,18 @@ class Access(FacesTest):
                                     (a.eureka, "/eureka/apps", {"Authorization": "Basic " + basic})):
             self.assertEqual(self.ask(port, "GET", path, headers=headers)[0], 200, headers)
         self.assert_hides(hidden["admin"], a.read_log())
+
+    def test_a_blocking_query_returns_no_value_after_its_token_was_removed(self):
+        a, = self.with_token_faces("a")
+        headers = bearer(self.add(a, "app", "service", "--kv", "app/"))
+        a.api("PUT", "/v1/kv/app/key", {"value": "old"})
+        index = self.ask(a.consul, "GET", "/v1/kv/app/key", headers=headers)[2]["X-Consul-Index"]
+        waiting = http.client.HTTPConnection("127.0.0.1", a.consul, timeout=90)
+        self.addCleanup(waiting.close)
+        waiting.request("GET", f"/v1/kv/app/key?raw&index={index}&wait=55s", headers=headers)
+        self.assertEqual(a.cli("access", "rm", "app").code, 0)
+        a.api("PUT", "/v1/kv/app/key", {"value": "new"})
+        self.assertEqual(waiting.getresponse().status, 401)
 
     def test_a_service_token_changes_only_its_own_registrations(self):
         a, b = self.with_token_faces("a", "b")

@@ -71,16 +71,20 @@ bool apply_face_option(const Face& face, std::string_view option, FaceOptions& o
     return true;
 }
 
+// Older clients of Consul send the token in the query, from which it is removed.
+std::string take_face_token(const Face& face, http::Request& request) {
+    const auto parameter =
+        face.serves_values ? request.query.extract("token") : http::Fields::node_type{};
+    return parameter ? parameter.mapped() : request.token.value_or("");
+}
+
 // Returns nothing if the listener requires an access token and the request has no valid one.
 std::optional<Caller> authenticate_at_face(const Node& node, const Face& face,
-                                           const FaceOptions& options, http::Request& request) {
+                                           const FaceOptions& options, const http::Request& request,
+                                           const std::string& text) {
     std::optional<access::Grant> grant = access::Grant{};
     bool has_ended = false;
     if (options.requires_token) {
-        // Older clients of Consul send the token in the query.
-        const auto parameter =
-            face.serves_values ? request.query.extract("token") : http::Fields::node_type{};
-        const std::string text = parameter ? parameter.mapped() : request.token.value_or("");
         grant = verify_access_token(node, text);
         has_ended = !grant;
         if (has_ended) grant = verify_ended_service_token(node, text);
@@ -99,6 +103,19 @@ http::Response unauthorized_at_face() {
     // Some clients of Eureka send their password only after this challenge.
     response.headers["WWW-Authenticate"] = "Basic realm=\"shoal\"";
     return response;
+}
+
+// A blocking query can wait for minutes, during which its token may be removed or expire.
+http::Respond rechecking_token(const Node& node, const Caller& caller, const http::Request& request,
+                               const std::string& token, http::Respond respond) {
+    const bool may_block = request.method == "GET" && request.query.contains("index");
+    if (!may_block || !caller.has_token || caller.renews_only) return respond;
+    return [&node, token, next = std::move(respond)](http::Response response) {
+        if (response.status < 500 && !verify_access_token(node, token)) {
+            response = unauthorized_at_face();
+        }
+        next(std::move(response));
+    };
 }
 
 }  // namespace
@@ -179,12 +196,15 @@ Result<void> Faces::serve(asio::io_context& loop, Node& node, Features& features
                                                 "shoal init, or shoal join ADDR"));
             }
             auto logging = logging_refusals(node, log, face->name, request, respond);
-            auto caller = authenticate_at_face(node, *face, options, request);
+            const auto token =
+                options.requires_token ? take_face_token(*face, request) : std::string{};
+            auto caller = authenticate_at_face(node, *face, options, request, token);
             if (!caller) {
                 auditing_refusals(audit, options.name)(request, 401);
                 return logging(unauthorized_at_face());
             }
             logging = audited(audit, *caller, request, std::move(logging));
+            logging = rechecking_token(node, *caller, request, token, std::move(logging));
             const auto allowed =
                 allow(*caller, request.method,
                       {.path = consul::single_slashes(request.path), .is_face_path = true});
