@@ -63,16 +63,6 @@ class Secrets(ProcessTest):
         self.ends(0, a, "secret", "rm", "db-password")
         until(lambda: b.api("GET", "/v1/secrets") == (200, []), "the secret is gone from b", b)
 
-    def test_a_secret_of_the_previous_version_can_be_removed_once_the_release_has_passed(self):
-        a, = self.cluster("a")
-        job = {"name": "db", "image": "example/db", "restart": "always", "update": {"monitor_ms": 100}}
-        for name in ("old", "new"):
-            self.put(a, name, FIRST)
-            self.apply(a, **job, secrets=[{"source": name}])
-            until(lambda: self.healthy_on(a, "db"), "the job runs", a)
-        until(lambda: a.cli("secret", "rm", "old").code == 0, "the release has passed", a)
-        self.ends(6, a, "secret", "rm", "new")
-
     def test_mistakes_are_reported_and_a_scheduled_job_needs_no_restart(self):
         a, = self.cluster("a")
         for project in ("", "Shop"):

@@ -11,7 +11,6 @@
 #include "node/host/router/requests.h"
 #include "node/job/text.h"
 #include "placement/level.h"
-#include "placement/releases/in_force.h"
 #include "placement/slots.h"
 
 #include <algorithm>
@@ -37,25 +36,13 @@ std::vector<std::string> secret_constraints(const SecretRecord& record) {
     return out;
 }
 
-// After a release has passed, the job no longer returns to the version before it.
-bool is_past_secret(const placement::View& view, const std::string& user, const std::string& name) {
-    const job::Spec* wish = view.wish(user);
-    if (wish == nullptr) return false;
-    const auto& mounts = wish->container.secrets;
-    const auto is_it = [&](const job::SecretMount& mount) { return mount.source == name; };
-    if (std::any_of(mounts.begin(), mounts.end(), is_it)) return false;
-    return placement::in_force(*wish, view.notes.joined(user)).release.phase ==
-           placement::ReleasePhase::Proven;
-}
-
 // A job of another project that names the secret cannot mount it, and does not count.
 std::vector<std::string> secret_users(const ClusterView& cluster, const std::string& name,
                                       const SecretRecord& record) {
     const auto scope = placement::scope_of(record);
     std::vector<std::string> out;
     for (const auto& user : cluster.view().secrets.users(name)) {
-        if (scope.allows_job(user) && !is_past_secret(cluster.view(), user, name))
-            out.push_back(user);
+        if (scope.allows_job(user)) out.push_back(user);
     }
     return out;
 }
@@ -264,7 +251,7 @@ OperationResult<void> check_secret_removal(const Call& call, const SecretWrite& 
     return reject(Errc::Conflict,
                   "secret '" + call.name + "' is used by " + shoal::join(users, ", "),
                   "remove the job, or deploy it without the secret; its last good version counts "
-                  "too, until the release has passed");
+                  "too");
 }
 
 void delete_secret(const Call& call) {
