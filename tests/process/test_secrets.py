@@ -43,6 +43,18 @@ class Secrets(ProcessTest):
         for text in ("value-of-the-test", base64.b64encode(FIRST).decode(), base64.b64encode(SECOND).decode()):
             self.assertNotIn(text, "".join(said))
 
+    def test_mistakes_are_reported_and_a_scheduled_job_needs_no_restart(self):
+        a, = self.cluster("a")
+        for project in ("", "Shop"):
+            self.assertIn("lower-case", self.put(a, "site", FIRST, "--project", project, code=2).err)
+        self.put(a, "site", FIRST)
+        warnings = self.up(0, a, "--dry-run").err
+        self.assertIn("secret 'shop.key' is not in", warnings)
+        self.assertNotIn("secret 'site'", warnings)
+        self.apply(a, name="report", image="example/report", secrets=[{"source": "site"}],
+                   schedule=[{"cron": "0 0 1 1 *"}])
+        self.assertNotIn("restart", self.put(a, "site", SECOND).err)
+
     def test_a_job_waits_for_its_secret_and_reads_it_at_each_start(self):
         a, b = self.cluster("a", "b")
         self.ends(0, a, "run", "-d", "--name", "db", "--restart", "always", "--secret", "db-password", "fake/files")
@@ -62,18 +74,6 @@ class Secrets(ProcessTest):
         self.ends(0, a, "rm", "-y", "db")
         self.ends(0, a, "secret", "rm", "db-password")
         until(lambda: b.api("GET", "/v1/secrets") == (200, []), "the secret is gone from b", b)
-
-    def test_mistakes_are_reported_and_a_scheduled_job_needs_no_restart(self):
-        a, = self.cluster("a")
-        for project in ("", "Shop"):
-            self.assertIn("lower-case", self.put(a, "site", FIRST, "--project", project, code=2).err)
-        self.put(a, "site", FIRST)
-        warnings = self.up(0, a, "--dry-run").err
-        self.assertIn("secret 'shop.key' is not in", warnings)
-        self.assertNotIn("secret 'site'", warnings)
-        self.apply(a, name="report", image="example/report", secrets=[{"source": "site"}],
-                   schedule=[{"cron": "0 0 1 1 *"}])
-        self.assertNotIn("restart", self.put(a, "site", SECOND).err)
 
     def test_a_limited_secret_decides_where_a_job_runs(self):
         a, b = self.joined(self.node("a"), self.node("b", flags=["--label", "vault=yes"]))
