@@ -43,6 +43,18 @@ class Secrets(ProcessTest):
         for text in ("value-of-the-test", base64.b64encode(FIRST).decode(), base64.b64encode(SECOND).decode()):
             self.assertNotIn(text, "".join(said))
 
+    def test_mistakes_are_reported_and_a_scheduled_job_needs_no_restart(self):
+        a, = self.cluster("a")
+        for project in ("", "Shop"):
+            self.assertIn("lower-case", self.put(a, "site", FIRST, "--project", project, code=2).err)
+        self.put(a, "site", FIRST)
+        warnings = self.up(0, a, "--dry-run").err
+        self.assertIn("secret 'shop.key' is not in", warnings)
+        self.assertNotIn("secret 'site'", warnings)
+        self.apply(a, name="report", image="example/report", secrets=[{"source": "site"}],
+                   schedule=[{"cron": "0 0 1 1 *"}])
+        self.assertNotIn("restart", self.put(a, "site", SECOND).err)
+
     def test_a_job_waits_for_its_secret_and_reads_it_at_each_start(self):
         a, b = self.cluster("a", "b")
         self.ends(0, a, "run", "-d", "--name", "db", "--restart", "always", "--secret", "db-password", "fake/files")

@@ -77,7 +77,8 @@ Result<std::string> secret_project_of(const http::Request& request) {
     if (found == request.query.end()) return std::string{};
     const std::string& project = found->second;
     if (job::is_name(project) && project.find('/') == std::string::npos) return project;
-    return fail(Errc::Malformed, "project: expected the name of a project, such as shop");
+    return fail(Errc::Malformed,
+                "project: expected lower-case letters, digits, '-' and '_', such as shop");
 }
 
 struct SecretWrite {
