@@ -158,21 +158,16 @@ std::string detail(const Context& context, const Json& job) {
 Outcome<Exit> scale(Context& context, const std::string& text) {
     const auto word = parse_scale(text);
     if (!word) return failed(word.error());
-    return ask_of_job(context, word->name, [&](const std::string& job) {
-        return send_write(context, scale_request({job, word->replicas}), job,
-                          fmt::format("job '{}' scaled to {}", printable(job), word->replicas));
-    });
+    return send_write(context, scale_request(*word), word->name,
+                      fmt::format("job '{}' scaled to {}", printable(word->name), word->replicas));
 }
 
-Outcome<Exit> remove_by_name(Context& context, const std::string& word) {
-    const auto sure = confirm(context, removal_request(word).wanted, "all its replicas stop");
+Outcome<Exit> remove_by_name(Context& context, const std::string& name) {
+    auto request = removal_request(name);
+    const auto sure = confirm(context, request.wanted, "all its replicas stop");
     if (!sure) return failed(sure.error());
-    std::string name;
-    auto deleted = ask_of_job(context, word, [&](const std::string& job) {
-        name = job;
-        return send_write(context, removal_request(job), job,
-                          fmt::format("job '{}' deleted", printable(job)));
-    });
+    auto deleted = send_write(context, std::move(request), name,
+                              fmt::format("job '{}' deleted", printable(name)));
     if (!deleted) return deleted;
     const auto hooks = delete_hook_jobs_of(context, std::vector<std::string>(1, name));
     if (!hooks) return failed(hooks.error());

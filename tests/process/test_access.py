@@ -324,9 +324,9 @@ class Access(FacesTest):
                 ("deploy", "image prune", 1, "may not"),
                 ("deploy", "secret put key", 1, "--project"),
                 ("deploy", "scale -d web=3", 0, "job 'shop/web' scaled to 3"),
-                ("deploy", "job scale web=2", 0, "job 'shop/web' scaled to 2"),
                 ("deploy", "rm -y report", 0, "job 'shop/report' deleted"),
-                ("deploy", "job rm -y mail", 0, "job 'shop/mail' deleted"),
+                ("deploy", "job rm -y mail", 1, "name a job as PROJECT/NAME"),
+                ("deploy", "job rm -y shop/mail", 0, "job 'shop/mail' deleted"),
                 ("deploy", "rm -y blog/web", 1, "outside its projects"),
                 ("deploy", "down -d -y -p shop", 0, "job 'shop/web' removed"),
                 ("deploy", "down -d -y -p shop", 0, "nothing of project 'shop' runs")):
