@@ -32,7 +32,8 @@ Error error_of(Refusal refusal) {
             break;
     }
     return {Errc::Unavailable,
-            "the node that has to confirm the join token is busy or unreachable; try again"};
+            "the node that has to confirm the join token is busy or unreachable; try again on "
+            "this node, because the token may already count it"};
 }
 
 }  // namespace

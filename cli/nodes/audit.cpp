@@ -37,7 +37,13 @@ Outcome<std::vector<AuditedNode>> nodes_to_audit(Context& context) {
     std::vector<AuditedNode> nodes;
     for (const auto& node : listed->body) {
         const auto status = text_at(node, "standing");
-        if (status != "left") nodes.push_back({text_at(node, "id"), text_at(node, "name"), status});
+        if (status == "left") continue;
+        const auto name = text_at(node, "name");
+        if (text_at(node, "exclusion") == "revoked" && !is_set(node, "self")) {
+            warn(context, fmt::format("node {} is revoked, so its audit log is not read", name));
+            continue;
+        }
+        nodes.push_back({text_at(node, "id"), name, status});
     }
     return nodes;
 }

@@ -173,6 +173,14 @@ Check port(const Patient& patient) {
                                "selects another port",
                                number));
     }
+    const auto state = text_at(patient.status, "state");
+    if (state == "revoked" || state == "excluded") {
+        return warning("port", "not checked, because the other nodes refuse this node",
+                       "shoal status");
+    }
+    if (!items_at(patient.status, "disputes").empty()) {
+        return warning("port", "not checked, because the member lists differ", "shoal status");
+    }
     const auto complaints = complaints_of_net(patient.status);
     if (complaints.empty()) {
         const bool alone = count_at(member(patient.status, "nodes"), "alive") <= 1;

@@ -135,7 +135,8 @@ Outcome<Exit> reset(Context& context) {
         {.wanted = wanted, .method = "POST", .path = "/v1/reset", .body = Json::object()});
     if (!answer) {
         auto failure = answer.error();
-        if (failure.exit == Exit::Conflict && failure.hint.empty()) {
+        const bool is_member = failure.happened.find("not a member") == std::string::npos;
+        if (failure.exit == Exit::Conflict && failure.hint.empty() && is_member) {
             failure.hint = "shoal leave (moves the replicas and removes this node permanently)";
         }
         return failed(std::move(failure));

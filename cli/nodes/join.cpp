@@ -96,7 +96,8 @@ std::optional<Failure> join_refusal(const std::vector<std::string>& seeds, const
     if (state == "excluded" || state == "revoked") {
         return Failure{Exit::Failed, kWanted,
                        "the cluster has a member list, which does not include this node",
-                       "shoal join --again ADDR, with what 'shoal token' now prints on a member"};
+                       "shoal join --again ADDR, with what 'shoal token' now prints on a member; "
+                       "or shoal reset, to leave it"};
     }
     if (!all_reject(status)) return std::nullopt;
     return Failure{Exit::Failed, kWanted, tried(seeds, status),
@@ -208,6 +209,11 @@ Outcome<Exit> join_cluster(Context& context, const JoinArguments& arguments) {
                            "--again requires a token that starts with \"shoal2-\"",
                            "shoal token -q, on a member, prints it"});
         }
+        const auto sure = confirm(context, "join the cluster again",
+                                  "every job, secret and value that anybody created, changed or "
+                                  "deleted on this node while it was cut off is also created, "
+                                  "changed or deleted in the cluster");
+        if (!sure) return failed(sure.error());
         body["again"] = true;
     }
     const auto answer = context.client.call(
@@ -216,7 +222,7 @@ Outcome<Exit> join_cluster(Context& context, const JoinArguments& arguments) {
     if (const auto previous = text_at(answer->body, "previous_id"); !previous.empty()) {
         warn(context,
              fmt::format("the key of this node was revoked, so it has a new ID; run 'shoal "
-                         "node forget {}' so that its volumes are used again",
+                         "node forget {}', because replicas with a volume can wait for the old ID",
                          previous.substr(0, 8)));
     }
     return wait_for_membership(context, seeds);
@@ -241,7 +247,7 @@ void add_join_command(Program& program) {
         .type_name("FILE");
     command.add_flag("--again", arguments->again,
                      "readmit a node that is excluded or in a dispute: it takes the seed's member "
-                     "list, and keeps its data");
+                     "list, and the changes that were made on it take effect in the cluster");
 }
 
 }  // namespace shoal::cli

@@ -38,6 +38,14 @@ bool awards_unknown_job(const Message& message, const placement::View& view) {
     return known == view.jobs.end() || known->second.gen < award->spec.template_gen;
 }
 
+// A request for an absent maker would wait in its stream, and use the token after the join has
+// failed. Without the request, the redemption times out.
+bool asks_absent_maker(const trust::Send& sent, const membership::Membership& roster) {
+    if (!std::holds_alternative<trust::AdmissionRequest>(sent.message)) return false;
+    const auto maker = roster.find(sent.to);
+    return !maker || !present(maker->standing);
+}
+
 }  // namespace
 
 void drop_untrusted(const trust::Trust& machine, Effects& effects) {
@@ -95,7 +103,7 @@ void Agent::carry(Instant now, const trust::Effect& effect, Effects& out) {
     const auto send = [&](const trust::Send& e) {
         const Endpoint* known = membership_.endpoint_of(e.to);
         const Endpoint& address = known != nullptr && !known->ip.empty() ? *known : e.source;
-        if (e.to == self_ || address.ip.empty()) return;
+        if (e.to == self_ || address.ip.empty() || asks_absent_maker(e, membership_)) return;
         out.push_back(Transmit{e.to, address, Channel::Stream, e.message});
     };
     // Placement must not coordinate while all peers look unreachable because this node is excluded.

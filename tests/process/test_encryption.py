@@ -120,7 +120,10 @@ class Encryption(ProcessTest):
         self.assertIn("inside the data directory", self.refuses_unchanged(a, "--disk-key", a.data + "/state/key"))
         shutil.copy2(inside, outside)
         self.assertIn("delete the copy", self.refuses_unchanged(a, "--disk-key", outside))
-        os.unlink(inside)
+        os.rename(inside, inside + ".bak")
+        self.assertIn("disk.key.bak is a copy", self.refuses_unchanged(a, "--disk-key", outside))
+        os.unlink(inside + ".bak")
+        self.assertIn("is a directory", self.refuses_unchanged(a, "--disk-key", self.root))
         self.has_its_value(a, "--disk-key", outside)
 
     def test_a_reset_replaces_the_key_in_the_data_directory(self):

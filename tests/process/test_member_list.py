@@ -1,6 +1,8 @@
 """Clusters with a member list: join tokens, revocation, recovery and the way there from a shared key."""
 import os
 import shutil
+import signal
+import socket
 
 import releases
 from faces import FacesTest
@@ -44,6 +46,13 @@ class MemberList(FacesTest):
     def becomes(self, node, state):
         until(lambda: self.status(node)["state"] == state, f"{node.name} is {state}", node)
 
+    def stop(self, *nodes):
+        """Stops the agents gracefully, so that they store all that they know of each other."""
+        for node in nodes:
+            node.signal(signal.SIGTERM)
+            node.process.wait()
+            node.kill()
+
     def has_value(self, node, key):
         until(lambda: node.api("GET", f"/v1/kv/{key}")[0] == 200, f"{node.name} has {key}", node)
 
@@ -71,6 +80,31 @@ class MemberList(FacesTest):
         self.all_alive(a, b, c)
         for node in (a, b, c, d):
             self.assertNotIn("shoal2-", node.read_log())
+
+    def test_a_join_while_the_maker_is_away_does_not_use_the_token_later(self):
+        a, b = self.secured("a", "b")
+        c, d = self.node("c").start(), self.node("d").start()
+        once = self.ok(a, "token", "--uses", "1", "-o", "json").json()
+        until(lambda: once["id"] in b.cli("token", "ls").out, "b knows the token", b)
+        a.signal(signal.SIGSTOP)
+        until(lambda: b.standings()["a"] in ("dead", "unreachable"), "a is away", b)
+        self.fails(self.join(c, b, once["token"]), 7, "try again on this node")
+        a.signal(signal.SIGCONT)
+        self.all_alive(a, b)
+        ran = self.join(d, b, once["token"])
+        self.assertEqual(ran.code, 0, ran)
+
+    def test_a_join_that_fails_after_its_admission_is_reported_and_can_be_repeated(self):
+        a, = self.secured("a")
+        b = self.node("b").start()
+        once = self.ok(a, "token", "--uses", "1", "-q").out
+        with socket.create_server((b.address.split(":")[0], b.port)):
+            self.assertNotEqual(self.join(b, a, once).code, 0)
+        self.shows(a, ["status"], "has not completed its join")
+        ran = self.join(b, a, once)
+        self.assertEqual(ran.code, 0, ran)
+        self.all_alive(a, b)
+        self.assertNotIn("has not completed", str(self.status(a)["warnings"]))
 
     def test_bad_input_changes_nothing(self):
         a, = self.secured("a")
@@ -135,8 +169,12 @@ class MemberList(FacesTest):
             status, body = b.api("POST", path, {})
             self.assertEqual(status, 409, body)
             self.assertIn("shoal cluster recover", str(body))
+        self.assertNotIn("try: shoal leave", b.cli("reset", "-y").err)
+        self.assertNotIn("allow UDP", b.cli("doctor").out)
         self.ok(b, "cluster", "recover", "-y")
+        self.ok(b, "node", "drain", "b", "--deadline", "1s")
         self.assertEqual(b.api("DELETE", "/v1/jobs/web")[0], 200)
+        self.fails(self.join(b, a, self.token_of(a), "--again", "-y"), 6, "must not reach the cluster")
         until(lambda: b.api("POST", "/v1/reset", {})[0] == 200, "b is reset", b)
         until(lambda: self.healthy_on(a, "web") == ["a", "a"], "the job stays in the cluster", a)
 
@@ -161,16 +199,20 @@ class MemberList(FacesTest):
         self.assertIn("c", self.healthy_on(c, "web"), "it keeps its container")
         self.assertEqual(c.api("GET", "/v1/status?node=a")[0], 503)
         self.assertEqual(a.api("GET", "/v1/status?node=c")[0], 503)
-        self.assertNotEqual(c.cli("kv", "put", "late", "x").code, 0)
+        for words in (["kv", "put", "late", "x"], ["scale", "web=2"]):
+            self.fails(c.cli(*words), 6, "this node is not a member")
         self.assertEqual(c.cli("token").code, 6)
         self.assertEqual(a.api("GET", "/v1/jobs", headers=bearer)[0], 401)
         self.assertEqual(a.api("GET", "/v1/access")[1], [])
         self.assertEqual(a.api("PUT", "/v1/secrets/only-c", {"value": "x", "constraints": ["node.name == c"]})[0], 409)
-        self.assertIn("/v1/cluster/revoke/c", a.cli("audit", "-o", "json").out)
+        audit = self.ok(a, "audit", "-o", "json")
+        self.assertIn("/v1/cluster/revoke/c", audit.out)
+        self.assertIn("node c is revoked", audit.err)
 
-        self.fails(self.join(c, a, old_token, "--again"), 1, "a revocation has ended it")
+        self.fails(self.join(c, a, old_token, "--again", "-y"), 1, "a revocation has ended it")
         self.fails(self.join(c, a, self.token_of(a)), 6, "--again")
-        self.assertIn(f"shoal node forget {old_id[:8]}", self.admit(c, a, "--again").err)
+        self.fails(self.join(c, a, self.token_of(a), "--again"), 2, "changed or deleted in the cluster")
+        self.assertIn(f"shoal node forget {old_id[:8]}", self.admit(c, a, "--again", "-y").err)
         self.assertNotEqual(self.status(c)["id"], old_id)
         self.all_alive(a, b, c)
         self.ok(c, "kv", "put", "back", "x")
@@ -210,10 +252,22 @@ class MemberList(FacesTest):
         token = self.ok(a, "cluster", "recover", "-y", "-q").out
         self.all_see([a], b, "unreachable")
         self.shows(b, ["status"], "DISPUTE with a")
-        ran = self.join(b, a, token, "--again")
+        ran = self.join(b, a, token, "--again", "-y")
         self.assertEqual(ran.code, 0, ran)
         self.all_alive(a, b)
         self.assertEqual((self.status(b)["id"], self.status(b)["disputes"]), (old_id, []))
+
+    def test_nodes_that_refuse_a_node_in_a_dispute_are_absent_for_it(self):
+        a, b, c = self.secured("a", "b", "c")
+        self.stop(a, b)
+        self.ok(c, "node", "revoke", "a", "-y")
+        self.stop(c)
+        self.all_alive(a.start(), b.start())
+        self.ok(a, "node", "revoke", "c", "-y")
+        self.all_see([b], c, "dead")
+        self.shows(c.start(), ["status"], "DISPUTE with b")
+        until(lambda: c.standings()["b"] in ("dead", "unreachable"), "b is absent for c", c)
+        self.assertNotIn("UDP", str(self.status(c)["warnings"]))
 
     def test_a_node_without_its_database_accepts_nobody(self):
         a, b = self.secured("a", "b")
@@ -221,10 +275,10 @@ class MemberList(FacesTest):
         b.kill()
         shutil.rmtree(os.path.join(b.data, "state/db"))
         self.assertEqual(self.status(b.start())["state"], "excluded")
-        self.shows(b, ["status"], "has lost the member list")
+        self.shows(b, ["status"], "has lost the member list", "from the other nodes after 'shoal join --again'")
         self.assertEqual(a.api("GET", "/v1/status?node=b")[0], 503)
         self.assertEqual(b.cli("token").code, 6)
-        self.admit(b, a, "--again")
+        self.admit(b, a, "--again", "-y")
         self.has_value(b, "kept")
 
     def test_a_shared_key_is_replaced_once_all_nodes_are_new(self):
@@ -250,7 +304,8 @@ class MemberList(FacesTest):
         late = self.node("late").start()
         self.fails(self.join(late, a, shared), 1, "does not include this node")
         self.assertNotIn("late", a.standings())
-        self.admit(late, a, "--again")
+        self.fails(late.cli("leave", "-y"), 6, "Run 'shoal reset'")
+        self.admit(late, a, "--again", "-y")
         self.all_alive(a, b, old, late)
 
 

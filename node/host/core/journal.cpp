@@ -163,9 +163,11 @@ Result<Journal> open_journal(const std::string& path, const SharedDiskKey& key, 
             ": it may hold data that no other node has; delete it if nothing is missing";
     }
     if (!damage.empty()) {
-        journal->remarks["damage"] = damage +
-                                     ". This node continues with an empty database and fetches the "
-                                     "cluster state from the other nodes";
+        journal->remarks["damage"] =
+            damage +
+            ". This node continues with an empty database and fetches the "
+            "cluster state from the other nodes; with a member list, it must "
+            "join again first";
     }
     return journal;
 }

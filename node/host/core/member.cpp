@@ -44,9 +44,11 @@ Result<std::unique_ptr<Member>> Member::start(const Dependencies& dependencies, 
                                               const Secret& key, Events events) {
     std::unique_ptr<Member> out{new Member{dependencies, std::move(birth), std::move(events)}};
     if (out->birth_.lost_journal) {
-        out->reporter_.warn("journal", "there was no database at " + out->birth_.state_path +
-                                           ": this node fetches the cluster state from the other "
-                                           "nodes; data that only this node had is lost");
+        const char* condition = out->birth_.is_secured ? " after 'shoal join --again'" : "";
+        out->reporter_.warn("journal",
+                            "there was no database at " + out->birth_.state_path +
+                                ": this node fetches the cluster state from the other nodes" +
+                                condition + "; data that only this node had is lost");
     }
     if (const auto opened = out->open(key); !opened) return fail(opened.error());
     return out;

@@ -16,7 +16,8 @@ constexpr std::chrono::seconds kLeaveAgain{1};
 // An excluded node can neither hand its work over nor remove jobs.
 constexpr const char* kExcludedNodeRemedy =
     "it is not a member of its cluster. Run 'shoal join --again ADDR' and then 'shoal leave'; or "
-    "detach it with 'shoal cluster recover', remove its jobs, and run 'shoal reset'";
+    "detach it with 'shoal cluster recover', stop its replicas with 'shoal node drain NAME "
+    "--deadline 1s', and run 'shoal reset'";
 
 }  // namespace
 
@@ -45,7 +46,10 @@ Result<std::vector<std::string>> Node::reset() {
 Result<void> Node::leave(bool now, Duration deadline) {
     if (!member_) return fail(Errc::Conflict, "this node is in no cluster");
     if (member_->peers().trust().is_excluded()) {
-        return fail(Errc::Conflict, std::string{"this node cannot leave: "} + kExcludedNodeRemedy);
+        const std::string remedy = member_->cluster().ledger().all().empty()
+                                       ? "it is not a member of its cluster. Run 'shoal reset'"
+                                       : kExcludedNodeRemedy;
+        return fail(Errc::Conflict, "this node cannot leave: " + remedy);
     }
     if (member_->cluster().is_last()) {
         return fail(Errc::Conflict,

@@ -46,6 +46,9 @@ std::function<void(const store::WriteDone&)> completing(ClusterView cluster,
                                                         std::string subject, WriteCallback done) {
     return [cluster, submission, subject = std::move(subject),
             done = std::move(done)](const store::WriteDone& written) {
+        if (written.outcome == store::WriteOutcome::Failed && cluster.trust().is_excluded()) {
+            return done(reject(Errc::Conflict, written.why, "shoal status"));
+        }
         WriteReceipt receipt{submission, written.gen, written.acked, written.wanted};
         for (const auto& node : written.missing) {
             receipt.missing.push_back(display_name(cluster, node));

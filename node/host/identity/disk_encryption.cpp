@@ -29,6 +29,21 @@ Result<Bytes> read_stored_bytes(const std::string& path) {
     return out;
 }
 
+// The path of a private file directly in the directory that contains the key; empty if none does.
+std::string find_key_copy(const std::string& directory, const DiskKey& key) {
+    const Bytes sample = key.encrypt("", {});
+    std::error_code error;
+    std::filesystem::directory_iterator entry{directory, error};
+    for (; !error && entry != std::filesystem::directory_iterator{}; entry.increment(error)) {
+        std::error_code ignored;
+        if (!entry->is_regular_file(ignored)) continue;
+        if (entry->file_size(ignored) < 2 * DiskKey::kBytes) continue;
+        const auto other = DiskKey::read(entry->path().string());
+        if (other && (*other)->matches(sample)) return entry->path().string();
+    }
+    return {};
+}
+
 }  // namespace
 
 Result<DiskEncryption> DiskEncryption::open(const std::string& directory,
@@ -56,6 +71,9 @@ Result<void> DiskEncryption::locate_key(const std::string& key_file) {
     if (!error) file = std::filesystem::weakly_canonical(file, error);
     if (error) return fail(Errc::Io, "--disk-key " + key_file + ": " + error.message());
     if (file == data / kDiskKeyFile) return {};
+    if (std::filesystem::is_directory(file, error)) {
+        return fail(Errc::Refused, "--disk-key " + key_file + " is a directory; specify a file");
+    }
     if (file.string().starts_with(data.string() + "/")) {
         return fail(Errc::Refused, "--disk-key " + key_file + " is inside the data directory " +
                                        directory_ + "; specify a file outside it");
@@ -89,10 +107,11 @@ Result<void> DiskEncryption::check_key() const {
 
 // An external key protects nothing while the data directory contains a copy of it.
 Result<void> DiskEncryption::check_no_copy_remains() const {
-    const auto other = DiskKey::read(default_key_path());
-    if (!other || !(*other)->matches(key_->encrypt("", {}))) return {};
-    return fail(Errc::Refused, default_key_path() + " is a copy of the disk key " + key_path_ +
-                                   "; delete the copy, or start the agent without --disk-key");
+    const auto copy = find_key_copy(directory_, *key_);
+    if (copy.empty()) return {};
+    std::string text = copy + " is a copy of the disk key " + key_path_ + "; delete the copy";
+    if (exists(default_key_path())) text += ", or start the agent without --disk-key";
+    return fail(Errc::Refused, text);
 }
 
 Result<SharedDiskKey> DiskEncryption::key() {

@@ -149,9 +149,12 @@ Handshake::Failure Handshake::on_frame(ByteView sealed, Bytes& out) {
         if (frame->type != FrameType::Intro) return garbled("the peer did not identify itself");
         return on_intro(frame->payload, out);
     }
+    if (frame->type == FrameType::Goodbye && session_.caller) {
+        return StreamEnd{EndKind::Denied, "the peer does not accept this node as a member"};
+    }
     if (frame->type != FrameType::Record) return garbled("the peer did not finish the handshake");
     record_bytes_received_ += sealed.size();
-    if (stage_ == Stage::Records) return on_record(frame->payload);
+    if (stage_ == Stage::Records) return on_record(frame->payload, out);
     if (trust().accept_summary && !trust().accept_summary(session_.peer.from, frame->payload)) {
         return StreamEnd{EndKind::Denied, "the peer has a different member list"};
     }
@@ -181,7 +184,7 @@ Handshake::Failure Handshake::on_intro(ByteView payload, Bytes& out) {
         send_intro(out);  // A caller that wanted another node learns who is here instead.
     }
     if (auto failure = check_peer()) return failure;
-    if (session_.protocol < kProtocol2) return finish();
+    if (session_.protocol < kProtocol2) return finish(out);
     stage_ = Stage::Summary;
     if (session_.caller) return std::nullopt;
     return send_summary(out);
@@ -211,6 +214,8 @@ Handshake::Failure Handshake::send_summary(Bytes& out) {
 }
 
 // An empty frame ends the records. Those that exceed the limit are left for a later connection.
+// That frame opens the connection for the caller. So an answerer that does not know the caller as a
+// member sends it only after the caller's records, or a refused probe would count as answered.
 void Handshake::send_records(ByteView summary, Bytes& out) {
     const auto records =
         trust().missing_records ? trust().missing_records(summary) : std::vector<Bytes>{};
@@ -221,18 +226,22 @@ void Handshake::send_records(ByteView summary, Bytes& out) {
         session_.seal->seal(FrameType::Record, record, out);
         record_bytes_sent_ += size;
     }
-    session_.seal->seal(FrameType::Record, {}, out);
+    is_end_withheld_ = !session_.caller && !trust().allows(session_.peer.from);
+    if (!is_end_withheld_) session_.seal->seal(FrameType::Record, {}, out);
 }
 
-Handshake::Failure Handshake::on_record(ByteView record) {
-    if (record.empty()) return finish();
+Handshake::Failure Handshake::on_record(ByteView record, Bytes& out) {
+    if (record.empty()) return finish(out);
     if (!trust().accept_record || trust().accept_record(record)) return std::nullopt;
     return garbled("the peer sent an invalid record");
 }
 
-Handshake::Failure Handshake::finish() {
+Handshake::Failure Handshake::finish(Bytes& out) {
     const bool allowed = session_.key_id == kClusterKeyId ? trust().allows(session_.peer.from)
                                                           : session_.purpose == Purpose::Relay;
+    if (is_end_withheld_) {
+        session_.seal->seal(allowed ? FrameType::Record : FrameType::Goodbye, {}, out);
+    }
     if (!allowed) {
         StreamEnd end{EndKind::Denied, "the peer is not a member of this cluster"};
         if (!session_.caller) end.stranger = Stranger::NotMember;

@@ -99,8 +99,8 @@ private:
     [[nodiscard]] Failure check_peer() const;
     [[nodiscard]] Failure send_summary(Bytes& out);
     void send_records(ByteView summary, Bytes& out);
-    [[nodiscard]] Failure on_record(ByteView record);
-    [[nodiscard]] Failure finish();
+    [[nodiscard]] Failure on_record(ByteView record, Bytes& out);
+    [[nodiscard]] Failure finish(Bytes& out);
 
     [[nodiscard]] ProtoRange own_range() const;
     [[nodiscard]] const TrustHooks& trust() const;
@@ -114,6 +114,7 @@ private:
     std::optional<NoiseHandshake> noise_;
     std::size_t record_bytes_sent_ = 0;
     std::size_t record_bytes_received_ = 0;
+    bool is_end_withheld_ = false;  // see send_records()
 };
 
 }  // namespace shoal::host

@@ -165,6 +165,22 @@ TEST_F(HandshakeTest, SendsRecordsToANodeThatItThenRefuses) {
     EXPECT_EQ(received, "revoked");
 }
 
+TEST_F(HandshakeTest, DoesNotOpenForACallerThatTheAnswererRefuses) {
+    std::string received;
+    answerer.config.trust.is_member = [](const NodeId&) { return false; };
+    answerer.config.trust.missing_records = [](ByteView) {
+        return std::vector<Bytes>{to_bytes("revoked")};
+    };
+    caller.config.trust.accept_record = [&](ByteView record) {
+        received = to_text(record);
+        return true;
+    };
+    run();
+    ASSERT_TRUE(caller.failure);
+    EXPECT_EQ(caller.failure->kind, EndKind::Denied);
+    EXPECT_EQ(received, "revoked");
+}
+
 TEST_F(HandshakeTest, ChecksMembershipInProtocol1) {
     caller.config.proto = ProtoRange{1, 1};
     answerer.config.trust.is_member = [](const NodeId&) { return false; };

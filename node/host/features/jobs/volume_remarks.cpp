@@ -59,6 +59,10 @@ std::string volume_away(const ClusterView& agent, const std::string& job, std::u
         }
         if (view.is_present(*holder) || spec->on_volume_loss == job::OnVolumeLoss::Recreate)
             continue;
+        if (agent.trust().is_excluded()) {
+            return fmt::format("{} holds volume {}; this node is not a member, and cannot reach it",
+                               name, to_string(id));
+        }
         const auto standing = standing_of(agent, *holder);
         return fmt::format("waiting for {}, which holds volume {} and is {}; {}", name,
                            to_string(id), to_string(standing), advice_for_absent(name, standing));

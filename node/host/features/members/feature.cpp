@@ -7,7 +7,11 @@
 #include "node/host/router/answers.h"
 #include "node/host/router/field_reader.h"
 
+#include <fmt/format.h>
+
 #include <array>
+#include <cstddef>
+#include <cstdint>
 #include <utility>
 
 namespace shoal::host {
@@ -86,6 +90,26 @@ std::string exclusion_warning(const Member& member) {
     return out + "; it keeps its containers and data, and refuses writes";
 }
 
+// A join can fail after the admission. Such a node is a member, but no table shows it.
+void warn_of_unseen_members(const Member& member, std::vector<std::string>& out) {
+    constexpr std::int64_t kJoinDurationMs = 5000;
+    constexpr std::size_t kUnseenMembersMax = 8;
+    const ClusterView& cluster = member.cluster();
+    if (member.peers().joining() || cluster.trust().is_excluded()) return;
+    const trust::MemberList& list = cluster.trust().list();
+    const std::int64_t admitted_before = member.clock().wall().ms - kJoinDurationMs;
+    const std::size_t limit = out.size() + kUnseenMembersMax;
+    for (const NodeId& node : list.members()) {
+        if (node == cluster.self() || cluster.membership().find(node)) continue;
+        if (list.history_of(node)->first_seen.ms > admitted_before) continue;
+        out.push_back(fmt::format(
+            "node {} was admitted, but has not completed its join; repeat 'shoal join' on it, or "
+            "run 'shoal node revoke {}'",
+            to_short(node), to_hex(node)));
+        if (out.size() == limit) return;
+    }
+}
+
 // clang-format off
 
 constexpr auto kMemberShapes = std::to_array<Shape>({
@@ -137,6 +161,7 @@ std::vector<std::string> MembersFeature::warnings(const Member& member) const {
     if (const auto text = exclusion_warning(member); !text.empty()) {
         out.push_back(text + "; to make it a member, " + kJoinAgainHint);
     }
+    warn_of_unseen_members(member, out);
     std::vector<std::string> names;
     for (const NodeId& node : member.cluster().trust().exchange().disputes()) {
         names.push_back(display_name(member.cluster(), node));

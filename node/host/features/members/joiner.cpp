@@ -12,6 +12,14 @@ OperationResult<JoinResult> join_result_of(const Result<Node::Entered>& entered)
     return JoinResult{entered->cluster, entered->changed, std::nullopt};
 }
 
+// Whether the node has started a list of its own with a recovery, and is still alone on it.
+bool has_detached_itself(const Member* member) {
+    if (member == nullptr) return false;
+    const trust::MemberList& list = member->cluster().trust().list();
+    return list.members().size() == 1 && list.is_member(member->cluster().self()) &&
+           list.revoked().empty();
+}
+
 }  // namespace
 
 void Joiner::join(const JoinRequest& request, const Callback& done) {
@@ -59,10 +67,12 @@ void Joiner::call_seeds(SodiumSigner signer) {
         [this](const Result<trust::JoinReply>& reply) { on_reply(reply); });
 }
 
-// The new key stays in memory until a seed has admitted it.
+// The new key stays in memory until a seed has admitted it. A revoked node gets none after a
+// recovery, because it has accepted writes since, such as the removal of all its jobs.
 void Joiner::on_reply(const Result<trust::JoinReply>& reply) {
     call_.reset();
-    if (reply && reply->is_revoked && new_identity_.empty()) {
+    const bool is_detached = has_detached_itself(node_.member());
+    if (reply && reply->is_revoked && new_identity_.empty() && !is_detached) {
         new_identity_ = Secret::random(SodiumSigner::kSeedBytes);
         auto signer = SodiumSigner::from_seed(new_identity_);
         if (signer) return call_seeds(std::move(*signer));
@@ -73,6 +83,11 @@ void Joiner::on_reply(const Result<trust::JoinReply>& reply) {
         done(reject(reply.error().code, reply.error().detail,
                     is_refused ? "run 'shoal token' on a member for a valid token"
                                : "check the addresses, and that the port is open; then try again"));
+    } else if (reply->is_revoked && is_detached) {
+        done(reject(Errc::Conflict,
+                    "this node was revoked and detached with 'shoal cluster recover', so the "
+                    "changes that were made on it must not reach the cluster",
+                    "shoal reset, and then shoal join ADDR"));
     } else if (reply->is_revoked) {
         done(reject(Errc::Denied, "the seed refuses this node as revoked"));
     } else {
