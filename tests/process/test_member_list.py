@@ -46,13 +46,6 @@ class MemberList(FacesTest):
     def becomes(self, node, state):
         until(lambda: self.status(node)["state"] == state, f"{node.name} is {state}", node)
 
-    def stop(self, *nodes):
-        """Stops the agents gracefully, so that they store all that they know of each other."""
-        for node in nodes:
-            node.signal(signal.SIGTERM)
-            node.process.wait()
-            node.kill()
-
     def has_value(self, node, key):
         until(lambda: node.api("GET", f"/v1/kv/{key}")[0] == 200, f"{node.name} has {key}", node)
 
@@ -259,9 +252,10 @@ class MemberList(FacesTest):
 
     def test_nodes_that_refuse_a_node_in_a_dispute_are_absent_for_it(self):
         a, b, c = self.secured("a", "b", "c")
-        self.stop(a, b)
+        a.terminate()
+        b.terminate()
         self.ok(c, "node", "revoke", "a", "-y")
-        self.stop(c)
+        c.terminate()
         self.all_alive(a.start(), b.start())
         self.ok(a, "node", "revoke", "c", "-y")
         self.all_see([b], c, "dead")
@@ -275,7 +269,8 @@ class MemberList(FacesTest):
         b.kill()
         shutil.rmtree(os.path.join(b.data, "state/db"))
         self.assertEqual(self.status(b.start())["state"], "excluded")
-        self.shows(b, ["status"], "has lost the member list", "from the other nodes after 'shoal join --again'")
+        self.shows(b, ["status"], "has lost the member list", "from the other nodes after 'shoal join --again'",
+                   "no other node, run 'shoal cluster recover'")
         self.assertEqual(a.api("GET", "/v1/status?node=b")[0], 503)
         self.assertEqual(b.cli("token").code, 6)
         self.admit(b, a, "--again", "-y")

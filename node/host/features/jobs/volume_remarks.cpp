@@ -26,7 +26,8 @@ bool is_past_drain_deadline(const placement::View& view, const NodeId& node) {
            facts->second.availability.evicting;
 }
 
-// Adds a sentence for each stale copy of the volume that is on a present node.
+// Adds a sentence for each stale copy of the volume that is on a present node. A machine that
+// has joined under a new ID reports its directory again, so a "stale" copy can be the only one.
 void add_stale_copies(const ClusterView& cluster, const job::VolumeId& id,
                       std::vector<std::string>& out) {
     const auto& view = cluster.view();
@@ -34,6 +35,14 @@ void add_stale_copies(const ClusterView& cluster, const job::VolumeId& id,
     if (!holder) return;
     for (const auto& copy : view.volumes.at(id)) {
         if (copy.first == *holder || !view.is_present(copy.first)) continue;
+        if (!view.is_present(*holder)) {
+            out.push_back(fmt::format(
+                "volume {0} is held by {1}, which is absent; do not remove the copy on {2}, which "
+                "is the only one if both are the same machine. If {1} will not return, 'shoal node "
+                "forget {1}' releases the volume",
+                to_string(id), display_name(cluster, *holder), display_name(cluster, copy.first)));
+            continue;
+        }
         out.push_back(fmt::format(
             "volume {0} has a current copy on {1} and a stale copy on {2}; save any data that you "
             "need from the stale copy, then run 'shoal volume rm {0} --node {2}'",

@@ -160,6 +160,9 @@ std::vector<std::string> MembersFeature::warnings(const Member& member) const {
     std::vector<std::string> out;
     if (const auto text = exclusion_warning(member); !text.empty()) {
         out.push_back(text + "; to make it a member, " + kJoinAgainHint);
+        if (member.peers().trust().has_lost_list()) {
+            out.back() += "; if the cluster has no other node, run 'shoal cluster recover'";
+        }
     }
     warn_of_unseen_members(member, out);
     std::vector<std::string> names;
