@@ -137,10 +137,10 @@ class Volumes(ProcessTest):
         for node in (old, new):
             self.shows(node, ["status"], copies)
             self.shows(node, ["explain", "shop/db"], copies)
+        until(lambda: not old.api("GET", f"/v1/nodes/{old.name}")[1]["slots"], "the old replica has stopped", old)
         new.terminate()
         self.shows(old, ["status"], f"is held by {new.name}, which is absent; do not remove the copy on {old.name}")
         self.all_see([old], new.start(), "alive")
-        until(lambda: not old.api("GET", f"/v1/nodes/{old.name}")[1]["slots"], "the old replica has stopped", old)
         self.up(new, DB.replace(b'"1"', b'"2"'))
         self.assertEqual(self.where(new), new.name)
         removed = new.cli("volume", "rm", "-y", "shop_pg-data.0", "--node", old.name)
