@@ -26,7 +26,8 @@ bool is_past_drain_deadline(const placement::View& view, const NodeId& node) {
            facts->second.availability.evicting;
 }
 
-// Adds a sentence for each stale copy of the volume that is on a present node.
+// Adds a sentence for each stale copy of the volume that is on a present node. A machine that
+// has joined under a new ID reports its directory again, so a "stale" copy can be the only one.
 void add_stale_copies(const ClusterView& cluster, const job::VolumeId& id,
                       std::vector<std::string>& out) {
     const auto& view = cluster.view();
@@ -34,6 +35,14 @@ void add_stale_copies(const ClusterView& cluster, const job::VolumeId& id,
     if (!holder) return;
     for (const auto& copy : view.volumes.at(id)) {
         if (copy.first == *holder || !view.is_present(copy.first)) continue;
+        if (!view.is_present(*holder)) {
+            out.push_back(fmt::format(
+                "volume {0} is held by {1}, which is absent; do not remove the copy on {2}, which "
+                "is the only one if both are the same machine. If {1} will not return, 'shoal node "
+                "forget {1}' releases the volume",
+                to_string(id), display_name(cluster, *holder), display_name(cluster, copy.first)));
+            continue;
+        }
         out.push_back(fmt::format(
             "volume {0} has a current copy on {1} and a stale copy on {2}; save any data that you "
             "need from the stale copy, then run 'shoal volume rm {0} --node {2}'",
@@ -59,6 +68,10 @@ std::string volume_away(const ClusterView& agent, const std::string& job, std::u
         }
         if (view.is_present(*holder) || spec->on_volume_loss == job::OnVolumeLoss::Recreate)
             continue;
+        if (agent.trust().is_excluded()) {
+            return fmt::format("{} holds volume {}; this node is not a member, and cannot reach it",
+                               name, to_string(id));
+        }
         const auto standing = standing_of(agent, *holder);
         return fmt::format("waiting for {}, which holds volume {} and is {}; {}", name,
                            to_string(id), to_string(standing), advice_for_absent(name, standing));
