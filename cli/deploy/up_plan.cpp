@@ -33,6 +33,11 @@ bool is_inactive_job(const compose::Project& project, const Json& job) {
     });
 }
 
+Outcome<void> check_project_directory(const ComposeFile& file, const std::vector<Json>& existing) {
+    if (file.project.named_by != compose::NamedBy::Folder) return {};
+    return check_folder(existing, file.project.name, file.folder);
+}
+
 // A job whose values are hidden from the access token would seem to differ from the file.
 Outcome<void> check_comparable(Context& context, const std::vector<Step>& steps) {
     for (const auto& step : steps) {
@@ -55,7 +60,7 @@ Outcome<UpPlan> plan_up(Context& context, const ComposeFile& file, const Compose
     const auto folder = by_folder ? file.folder : std::string{};
     auto existing = jobs_of_project(context, project.name);
     if (!existing) return failed(existing.error());
-    const auto same = by_folder ? check_folder(*existing, project.name, folder) : Outcome<void>{};
+    const auto same = check_project_directory(file, *existing);
     if (!same) return failed(same.error());
     auto ttl = ttl_of_project(project, *existing);
     const FolderOwner owner{project.name, file.folder};
@@ -82,9 +87,8 @@ Outcome<UpPlan> plan_up(Context& context, const ComposeFile& file, const Compose
     }
     auto steps = plan_project(wanted, *existing, *digests, project.name);
     if (!steps) return failed(steps.error());
-    if (const auto readable = check_comparable(context, *steps); !readable) {
-        return failed(readable.error());
-    }
+    const auto readable = check_comparable(context, *steps);
+    if (!readable) return failed(readable.error());
     start_exited_servers(*steps, all_existing);
     plan_hook_runs(*steps, context.world.wall());
     if (!words.services.empty()) keep_unselected_jobs(*steps);

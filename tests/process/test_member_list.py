@@ -251,7 +251,8 @@ class MemberList(FacesTest):
         self.assertEqual((self.status(b)["id"], self.status(b)["disputes"]), (old_id, []))
 
     def test_nodes_that_refuse_a_node_in_a_dispute_are_absent_for_it(self):
-        a, b, c = self.secured("a", "b", "c")
+        # A node stores its seed at once, and nodes that join later within a second.
+        c, b, a = self.secured("c", "b", "a")
         a.terminate()
         b.terminate()
         self.ok(c, "node", "revoke", "a", "-y")
