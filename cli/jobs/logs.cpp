@@ -115,15 +115,12 @@ public:
     // Until somebody stops it, or the time of --until has passed. Whatever goes away meanwhile may
     // come back.
     Outcome<Exit> follow() {
-        auto look_around_at = context_.world.now() + kLookAroundEvery;
+        looked_around_ = context_.world.now();
         bool quiet = false;
         while (context_.world.pause(nodes_.has_waited() ? milliseconds{0} : kLogsPoll)) {
-            const auto now = context_.world.now();
             // Waiting in vain at one node is as good as time that has passed.
-            if (now >= look_around_at || (quiet && nodes_.has_waited())) {
-                if (const auto found = look_around(); !found) return failed(found.error());
-                look_around_at = now + kLookAroundEvery;
-            }
+            const auto found = look_around(quiet && nodes_.has_waited());
+            if (!found) return failed(found.error());
             if (!reachable_) continue;
             const bool is_last = until_ms_ && context_.world.wall().ms >= *until_ms_;
             nodes_.ask_all(is_last ? milliseconds{0} : kLookAroundEvery);
@@ -173,7 +170,10 @@ private:
     }
 
     // Fails only if the access token is no longer accepted.
-    Outcome<void> look_around() {
+    Outcome<void> look_around(bool at_once) {
+        const auto now = context_.world.now();
+        if (!at_once && now < looked_around_ + kLookAroundEvery) return {};
+        looked_around_ = now;
         auto found = nodes_.discover();
         if (!found && is_access_denial(found.error())) return found;
         if (!found && reachable_) cli::print(found.error(), context_.world.err);
@@ -231,6 +231,7 @@ private:
     LogJobs nodes_;
     LogPrinter printer_;
     bool reachable_ = true;  // somebody answers at all
+    std::chrono::milliseconds looked_around_{};
 };
 
 // Restricts the wish to the containers of the run that `word` names.
