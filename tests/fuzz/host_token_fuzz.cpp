@@ -27,11 +27,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     if (file) SHOAL_CHECK(read_cluster_file(write_cluster_file(*file), 1, "x").has_value());
     const auto endpoint = parse_endpoint(text, 7373);
     if (endpoint) SHOAL_CHECK(parse_endpoint(to_string(*endpoint), 1) == *endpoint);
-    static const DiskKey disk_key{Secret{DiskKey::kBytes}, "disk.key"};
-    Bytes forged = disk_key.encrypt("name", ByteView{data, size});
-    SHOAL_CHECK(disk_key.decrypt("name", forged) == to_bytes(text));
+    static const DiskKey kKey{Secret{DiskKey::kBytes}, "disk.key"};
+    Bytes forged = kKey.encrypt("name", ByteView{data, size});
+    SHOAL_CHECK(kKey.decrypt("name", forged) == to_bytes(text));
     forged.resize(8);  // The header, which names the key.
     forged.insert(forged.end(), data, data + size);
-    SHOAL_CHECK(!disk_key.decrypt("other", forged).has_value());
+    SHOAL_CHECK(!kKey.decrypt("other", forged).has_value());
     return 0;
 }
