@@ -51,7 +51,12 @@ class Play:
 
     def pids(self) -> dict[str, int]:
         """container -> pid, as containerd has it."""
-        lines = self.guest.run("ctr -n shoal tasks ls").splitlines()[1:]
+        def table() -> str:
+            """containerd lists a task as UNKNOWN if a busy machine takes two seconds to report its state."""
+            text = self.guest.run("ctr -n shoal tasks ls")
+            return "" if "UNKNOWN" in text else text
+
+        lines = wait("containerd knows the state of every task", table).splitlines()[1:]
         return {words[0]: int(words[1]) for words in map(str.split, lines) if words[2] == "RUNNING"}
 
     def agent(self) -> int:
