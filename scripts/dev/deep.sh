@@ -3,7 +3,7 @@
 
 # A part takes at most ten minutes with all that it compiles beyond the release build. Split one that outgrows that.
 deep_parts=(daemon package host clang1 sim faces threads clang2 stacks containers cli clang3 seeds
-    mutants demo clang4 traces soak)
+    mutants demo clang4 traces operations soak)
 asked_parts=(tidy consul compose) # never in the gate
 
 # deep [PART..]: without any, all of them.
@@ -151,11 +151,16 @@ deep_demo() {
     run_tests release deep -R '^containerd\.(demo|isolation)$'
 }
 
-# Ten projects as people have them, on the images of real servers; databases that lose a node; releases
-# and reboots under requests.
+# Ten projects as people have them, on the images of real servers; databases that lose a node.
 deep_stacks() {
     compile release test_programs shoal
-    run_tests release deep -R '^containerd\.(stacks|failover|operations|real_operations)$'
+    run_tests release deep -R '^containerd\.(stacks|failover)$'
+}
+
+# Releases, drains and reboots, while clients count their requests.
+deep_operations() {
+    compile release test_programs shoal
+    run_tests release deep -R '^containerd\.(real_)?operations$'
 }
 
 # Three agents, busy for an hour, or for as long as soak_minutes says.
