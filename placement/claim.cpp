@@ -170,6 +170,8 @@ std::string_view to_string(StopReason reason) {
             return "job expired";
         case StopReason::TimedOut:
             return "timed out";
+        case StopReason::VolumeMoved:
+            return "its volume is being moved or replaced";
         case StopReason::DrainDeadline:
             return "the deadline of the drain has passed";
         case StopReason::Cancelled:
