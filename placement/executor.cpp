@@ -3,6 +3,7 @@
 #include "node/base/check.h"
 #include "node/base/mutant.h"
 #include "placement/batch/batch.h"
+#include "placement/copies/queries.h"
 #include "placement/publishing.h"
 #include "placement/releases/canary.h"
 #include "placement/reload/reload_rules.h"
@@ -188,6 +189,8 @@ void Executor::launch(Instant now, const ContainerId& id, Effects& out) {
         give_up(id, ClaimState::Failed, false, out);
         return;
     }
+    if (mounts_locked_volume(view_, promise->spec, id.slot.index))
+        return stop(now, id, StopReason::VolumeMoved, out);
     if (waits_for_another(now, id, out)) return;
     set_state(now, id, ClaimState::Starting, "", out);
     const bool had_hooks = std::exchange(promise->post_start_passed, 0U) != 0;

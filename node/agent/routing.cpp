@@ -15,6 +15,7 @@
 #include "node/base/utf8.h"
 #include "node/base/wire.h"
 #include "node/job/sealed.h"
+#include "placement/copies/records.h"
 
 #include <algorithm>
 #include <optional>
@@ -96,6 +97,28 @@ void queue_secret(auto& errands, const std::string& key, const store::Store& sto
     if (const auto record = find_secret(store, input.name))
         input.scope = placement::scope_of(*record);
     errands.push_back(placement::Input{std::move(input)});
+}
+
+void queue_copy_fact(auto& errands, const store::FactChanged& changed) {
+    if (!placement::is_copy_fact(changed.key)) return;
+    std::erase_if(errands, [&](const auto& errand) {
+        const auto* input = std::get_if<placement::Input>(&errand);
+        const auto* seen = input == nullptr ? nullptr : std::get_if<placement::CopyFactSeen>(input);
+        return seen != nullptr && seen->node == changed.origin && seen->key == changed.key;
+    });
+    // A record goes first, so that placement knows of a copy before it misses the volume's holder.
+    const auto first_other = std::find_if(errands.begin(), errands.end(), [](const auto& errand) {
+        const auto* input = std::get_if<placement::Input>(&errand);
+        return input == nullptr || !std::holds_alternative<placement::CopyFactSeen>(*input);
+    });
+    errands.insert(
+        changed.value ? first_other : errands.end(),
+        placement::Input{placement::CopyFactSeen{changed.origin, changed.key, changed.value}});
+}
+
+void queue_rollback(auto& errands, const store::Notice& notice) {
+    if (notice.kind != store::NoticeKind::LogRaised) return;
+    errands.push_back(placement::Input{CopyRequest{.action = placement::CopyAction::Distrust}});
 }
 
 store::Publish publication_of(const placement::PublishNote& effect) {
@@ -181,6 +204,7 @@ void Agent::carry(Instant now, const store::Effect& effect, Effects& out) {
                    },
                    [&](const store::FactChanged& e) {
                        if (auto note = note_in(e)) queue_note(errands_, std::move(*note));
+                       queue_copy_fact(errands_, e);
                        tell_placement(e);
                        out.push_back(e);
                    },
@@ -213,6 +237,7 @@ void Agent::carry(Instant now, const store::Effect& effect, Effects& out) {
                    },
                    [&](const store::Notice& e) {
                        if (e.kind == store::NoticeKind::OverBudget) tell_refused(e.detail);
+                       queue_rollback(errands_, e);
                        out.push_back(e);
                    },
                    [&](const auto& e) { out.push_back(e); },
@@ -243,6 +268,9 @@ void Agent::carry(Instant now, const placement::Effect& effect, Effects& out) {
                 if (e.record) value = Blob{placement::encode_volume(*e.record)};
                 errands_.push_back(
                     store::Input{store::Publish{{{placement::volume_key(e.volume), value}}}});
+            },
+            [&](const placement::PublishCopyFact& e) {
+                errands_.push_back(store::Input{store::Publish{{{e.key, e.value}}}});
             },
             [&](const placement::PublishNote& e) {
                 errands_.push_back(store::Input{publication_of(e)});
