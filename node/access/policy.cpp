@@ -105,6 +105,11 @@ constexpr auto kOwnApiPolicy = std::to_array<PolicyRow>({
     {"GET", "/v1/volumes", Permission::ViewState},
     {"PUT", "/v1/volumes/{name}", Permission::MountHostPath},
     {"DELETE", "/v1/volumes/{name}", Permission::ManageVolume},
+    {"POST", "/v1/volumes/{name}/move", Permission::Administer},
+    {"POST", "/v1/volumes/{name}/cancel-move", Permission::Administer},
+    {"POST", "/v1/volumes/{name}/sync", Permission::Administer},
+    {"POST", "/v1/volumes/{name}/use", Permission::Administer},
+    {"DELETE", "/v1/copies/{id}", Permission::Administer},
 
     {"GET", "/v1/images", Permission::ViewState},
     {"GET", "/v1/images/disk", Permission::ViewState},

@@ -43,6 +43,8 @@ void add_stale_copies(const ClusterView& cluster, const job::VolumeId& id,
                 to_string(id), display_name(cluster, *holder), display_name(cluster, copy.first)));
             continue;
         }
+        // After a move or a takeover, the node sets its directory aside by itself.
+        if (copy.second.used && view.volumes.at(id).at(*holder).promoted) continue;
         out.push_back(fmt::format(
             "volume {0} has a current copy on {1} and a stale copy on {2}; save any data that you "
             "need from the stale copy, then run 'shoal volume rm {0} --node {2}'",
