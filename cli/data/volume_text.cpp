@@ -76,6 +76,7 @@ bool has_usable_standby(const Json& volume) {
 }
 
 std::string copy_age(const Json& copy) {
+    if (count_at(copy, "age_s") == 0) return "0s";
     return short_age(std::chrono::seconds{static_cast<std::uint32_t>(count_at(copy, "age_s"))});
 }
 

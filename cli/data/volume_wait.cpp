@@ -134,7 +134,7 @@ Outcome<void> CopyTaskWatch::check(const Json& volume, const std::string& node_i
             if (context_.world.now() - *failing_since_ < kFailedTaskPatience) return {};
             return failed({Exit::Failed, wanted_,
                            fmt::format("on {}: {}", text_at(copy, "node"), error),
-                           "the node keeps trying; see shoal status"});
+                           "the change stays pending; see shoal status"});
         }
     }
     failing_since_.reset();

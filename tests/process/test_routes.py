@@ -125,6 +125,7 @@ class Routes(RouteTest):
         self.ask(a, "POST /v1/init", body={})
         self.ask(b, "POST /v1/join", body={"seeds": [a.address], "token": self.token_of(a)})
         self.jobs(a)
+        self.volume_copies()
         self.batches(a)
         self.hooks(a)
         self.history(a)
@@ -225,6 +226,24 @@ class Routes(RouteTest):
         self.settles(a, "GET /v1/jobs/{name}", lambda job: job["healthy"] == 3, name="slow")
         self.ask(a, "DELETE /v1/jobs/{name}", "slow")
         self.settles(a, "GET /v1/slots", len, query="?ending=1")
+
+    def volume_copies(self):
+        nodes = self.cluster("v", "w")
+        self.apply(nodes[0], name="db", image="fake/stubborn", stop_grace_ms=600_000, standby={"copies": 1},
+                   mounts=[{"type": "volume", "source": "rows", "target": "/rows"}])
+
+        def ready_copy(node):
+            self.settles(node, "GET /v1/volumes",
+                         lambda volumes: any(copy["usable"] for one in volumes for copy in one["standbys"]))
+            return self.ask(node, "GET /v1/volumes")[0]["standbys"][0]
+        holder, standby = nodes if ready_copy(nodes[0])["node"] == "w" else reversed(nodes)
+        self.ask(standby, "DELETE /v1/copies/{id}", ready_copy(standby)["id"])
+        for verb in ("sync", "move"):
+            self.ask(holder, f"POST /v1/volumes/{{name}}/{verb}", "rows.0", body={})
+        self.settles(holder, "GET /v1/volumes", lambda volumes: "sealed" in volumes[0].get("move", {}))
+        self.ask(holder, "POST /v1/volumes/{name}/cancel-move", "rows.0", body={})
+        use = {"copy": ready_copy(standby)["id"], "force": True}
+        self.ask(standby, "POST /v1/volumes/{name}/use", "rows.0", body=use)
 
     def batches(self, a):
         self.ask(a, "GET /v1/timezones/{name}", "Europe/Berlin")

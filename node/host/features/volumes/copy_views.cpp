@@ -59,7 +59,7 @@ json view_copy(const Member& member, const VolumeId& id, const NodeId& node,
         out["age_s"] = record_age_s(member, copy.as_of);
     }
     if (node == cluster.self() && copy.id != 0) {
-        out["path"] = member.copies().path_of(copy.id) + "/volumes/" + to_string(id);
+        out["path"] = member.copies().path_of(copy.id, id);
     }
     return out;
 }
@@ -67,7 +67,11 @@ json view_copy(const Member& member, const VolumeId& id, const NodeId& node,
 void add_copy_lists(const Member& member, const VolumeId& id, const GroupRecord* group, json& out) {
     const auto& index = placement::copy_index(member.cluster().view());
     auto others = index.copies_of(id);
-    for (const auto& node : group == nullptr ? std::vector<NodeId>{} : group->standbys) {
+    auto nodes = group == nullptr ? std::vector<NodeId>{} : group->standbys;
+    if (group != nullptr && group->move.active && std::ranges::count(nodes, group->move.to) == 0) {
+        nodes.push_back(group->move.to);
+    }
+    for (const auto& node : nodes) {
         const CopyRecord not_begun{};
         const auto* copy = index.standby_at(node, *group);
         const auto health = placement::standby_health(*group, copy, member.clock().wall());
