@@ -5,11 +5,11 @@
 build_packages=(g++ cmake ninja-build pkg-config ccache mold git
     libasio-dev libmsgpack-cxx-dev libsodium-dev librocksdb-dev libspdlog-dev libfmt-dev
     libexpected-dev libcli11-dev libyaml-cpp-dev nlohmann-json3-dev libvalijson-dev libhttp-parser-dev
-    libcurl4-openssl-dev libssl-dev libldns-dev libarchive-dev liblzma-dev libtomlplusplus-dev
+    libcurl4-openssl-dev libssl-dev libldns-dev libarchive-dev liblzma-dev libtomlplusplus-dev libxxhash-dev
     libgrpc++-dev protobuf-compiler-grpc libprotobuf-dev protobuf-compiler)
 test_packages=(libgtest-dev libgmock-dev librapidcheck-dev python3 valgrind
     openssl clang libclang-rt-dev clang-tidy binutils mmdebstrap debian-archive-keyring
-    shellcheck flake8 mypy
+    shellcheck flake8 mypy rsync xfsprogs
     nftables netbase tzdata wireguard-tools wireguard-go iproute2 iptables bind9-dnsutils curl e2fsprogs
     containerd runc busybox-static musl-tools)
 bench_packages=(iproute2 python3)

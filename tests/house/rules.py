@@ -51,7 +51,10 @@ IN_MEMORY = """
 ON_THE_LOOP = """
     containerd/unpack.cpp core/recorder.cpp images/logins.cpp runtime/fake_runtime.cpp
     runtime/fake_runtime.h""".split()
-TOUCHES_FILES = {f"node/host/{name}" for name in ON_A_THREAD + AT_A_START + IN_MEMORY + ON_THE_LOOP}
+# In a child process of the agent.
+IN_A_CHILD = """
+    containerd/share_child.cpp containerd/share_content.cpp""".split()
+TOUCHES_FILES = {f"node/host/{name}" for name in ON_A_THREAD + AT_A_START + IN_MEMORY + ON_THE_LOOP + IN_A_CHILD}
 _FILE_WORK = re.compile(
     r"std::(filesystem|[io]?fstream)\b|\bfs::\w+\(|(?<!\w)::(access|chmod|chown|fdatasync|fstatat|fsync|ftruncate|link"
     r"|lstat|mkdir|mkfifo|mount|open|openat|opendir|pread|pwrite|readlink|rename|rmdir|stat|statfs|statvfs|symlink"
@@ -87,7 +90,7 @@ def determinism(root):
 def disks(root):
     """The loop waits for no disk."""
     for path, lines in files(root, SOURCES):
-        if not path.startswith("node/host/") or "/helpers/" in path:
+        if not path.startswith("node/host/") or "/helpers/" in path or "/copier/" in path:
             continue
         touches = [number for number, line in enumerate(lines, 1) if _FILE_WORK.search(line.split("//")[0])]
         if touches and path not in TOUCHES_FILES:
