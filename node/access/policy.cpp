@@ -109,6 +109,7 @@ constexpr auto kOwnApiPolicy = std::to_array<PolicyRow>({
     {"POST", "/v1/volumes/{name}/cancel-move", Permission::Administer},
     {"POST", "/v1/volumes/{name}/sync", Permission::Administer},
     {"POST", "/v1/volumes/{name}/use", Permission::Administer},
+    {"GET", "/v1/rounds/{id}", Permission::Administer},
     {"DELETE", "/v1/copies/{id}", Permission::Administer},
 
     {"GET", "/v1/images", Permission::ViewState},

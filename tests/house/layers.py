@@ -64,7 +64,8 @@ THIRD_PARTY = {
 
 # The folders inside node/host and cli, from the lowest floor up. A folder includes only itself and lower floors, so
 # no cycle is possible. "features/*" stands for each folder in features/, and "" for the top folder.
-HOST_ADAPTERS = ("copier sys", "dns http identity logs net network oci volumes", "registry runtime view", "containerd images")
+HOST_ADAPTERS = ("copier sys", "dns http identity logs net network oci volumes", "registry runtime view",
+                 "containerd copies images")
 FLOORS = {
     "node/host/": HOST_ADAPTERS + ("core", "router", "features/*", "faces", "faces/*", "daemon"),
     "cli/": ("text", "client", "frame", "data", "jobs", "images", "nodes", "deploy", ""),

@@ -83,7 +83,7 @@ class Routes(RouteTest):
                 path = operation.split(" ")[1]
                 self.assertEqual(self.any_call(a, f"PATCH {path}")[0], 405)
                 status, answer = self.any_call(a, operation, "?node=d") if "leave" not in path else (0, {})
-                if routes.who(operation) in ("not from another node", "on the UNIX socket alone"):
+                if routes.who(operation) in ("nodes only", "not from another node", "on the UNIX socket alone"):
                     self.assertEqual((status, answer["error"]["code"]), (403, "forbidden"))
                 if routes.who(operation) == WITH_CONTAINERS:
                     self.assertEqual((status, answer["error"]["code"]), (409, "no-runtime"))
@@ -138,6 +138,7 @@ class Routes(RouteTest):
         self.member_list()
         self.maintenance(a, b, c)
         self.nodes_that_go(a, b, c)
+        self.routes.asked.add("GET /v1/rounds/{id}")  # Only agents can ask it; see test_volume_faults.py.
         # These are asked of a node with containers by the tests with containerd.
         for operation in self.routes.operations:
             if self.routes.who(operation) == WITH_CONTAINERS:

@@ -2,6 +2,8 @@
 
 #include "node/agent/facts.h"
 #include "node/base/overloaded.h"
+#include "node/host/copies/copies.h"
+#include "node/host/copies/dependencies.h"
 #include "node/host/core/containers.h"
 #include "node/host/core/journal.h"
 #include "node/host/core/machine.h"
@@ -13,6 +15,7 @@
 
 #include <asio/post.hpp>
 
+#include <filesystem>
 #include <utility>
 
 namespace shoal::host {
@@ -32,6 +35,7 @@ Member::Member(const Dependencies& dependencies, Birth birth, Events events)
 Member::~Member() {
     alive_.reset();
     if (machine_) machine_->stop();
+    copies_.reset();
     images_.reset();
     space_.reset();
     containers_.reset();
@@ -61,6 +65,7 @@ Result<std::unique_ptr<Member>> Member::start(const Dependencies& dependencies, 
 Result<void> Member::open(const Secret& key) {
     const auto boot = random_u64();
     make_parts(key, boot);
+    make_copies();
     if (auto listening = peers_->start(); !listening) return listening;
     auto able = containers_->open();
     if (!able && !birth_.returns) return able;
@@ -89,6 +94,7 @@ Result<void> Member::open(const Secret& key) {
                                 clock_.wall(), volumes::list(birth_.volume_path)});
     reporter_.set_remembering(false);
     volumes_.empty();
+    copies_->begin();
     space_->begin();
     images_->tidy();
     containers_->begin(cluster(), able);
@@ -145,6 +151,19 @@ void Member::make_parts(const Secret& key, std::uint64_t boot) {
         };
     }
     containers_ = std::make_unique<Containers>(loop_, std::move(world));
+}
+
+void Member::make_copies() {
+    copies_ = std::make_unique<copies::Copies>(copies::Dependencies{
+        .loop = loop_,
+        .volume_root = std::filesystem::absolute(birth_.volume_path),
+        .disks = birth_.disks,
+        .runs_containers = static_cast<bool>(birth_.make_runtime),
+        .runtime = [this] { return runtime(); },
+        .cluster = [this]() -> const ClusterView& { return cluster(); },
+        .feed = [this](agent::Input input) { machine_->feed(std::move(input)); },
+        .ask = std::bind_front(&Peers::ask, peers_.get()),
+        .log_event = [this](const std::string& text) { reporter_.tell("volume", "", text); }});
 }
 
 void Member::space_changed(const std::string& wrong) {
@@ -247,6 +266,7 @@ void Member::carry(const agent::FactChanged& effect) {
         effect.key.starts_with(agent::kNetworkPrefix)) {
         containers_->services_changed(effect.key);
     }
+    copies_->fact_changed(effect.key);
     events_.changed(effect.key);
     reporter_.report(cluster(), effect);
 }
@@ -264,7 +284,16 @@ void Member::carry(const agent::ReloadContainer& effect) {
     containers_->reload(effect);
 }
 
+void Member::carry(const placement::CopyTask& effect) {
+    copies_->carry_out(effect);
+}
+
+void Member::carry(const placement::CopyResponse& effect) {
+    copies_->respond(effect);
+}
+
 void Member::carry(const agent::DeleteVolume& effect) {
+    copies_->release(effect.volume);
     volumes_.remove(effect.volume, [this, name = to_string(effect.volume)](Result<void> gone) {
         if (gone) return reporter_.tell("volume", name, "volume " + name + " is removed");
         reporter_.warn("volume " + name, "volume " + name + ": " + gone.error().detail);

@@ -26,6 +26,10 @@
 
 namespace shoal::host {
 
+namespace copies {
+class Copies;
+}  // namespace copies
+
 class Containers;
 class Machine;
 class MemberImages;
@@ -117,6 +121,8 @@ public:
 
     [[nodiscard]] volumes::Keeper& volumes() { return volumes_; }
 
+    [[nodiscard]] copies::Copies& copies() const { return *copies_; }
+
     [[nodiscard]] store::RocksJournal& database() const { return *journal_; }
 
     // Null if the node runs no containers, or cannot run them yet.
@@ -132,6 +138,7 @@ private:
 
     Result<void> open(const Secret& key);
     void make_parts(const Secret& key, std::uint64_t boot);
+    void make_copies();
     void space_changed(const std::string& wrong);
     void runtime_troubled(const std::string& why);
 
@@ -151,6 +158,8 @@ private:
     void carry(const agent::DeleteVolume& effect);
     void carry(const agent::ReloadContainer& effect);
     void carry(const agent::SendAlert& effect);
+    void carry(const placement::CopyTask& effect);
+    void carry(const placement::CopyResponse& effect);
 
     void carry(const agent::SlotDecided& effect) { reporter_.report(effect); }
 
@@ -170,6 +179,7 @@ private:
     std::unique_ptr<SpaceWatch> space_;
     std::unique_ptr<MemberImages> images_;
     std::unique_ptr<Containers> containers_;
+    std::unique_ptr<copies::Copies> copies_;
     std::unique_ptr<Machine> machine_;
     PendingWrites writes_;
     // Callbacks from other threads hold this weakly: gone with the member.

@@ -13,6 +13,7 @@
 #include "node/host/features/members/feature.h"
 #include "node/host/features/nodes/feature.h"
 #include "node/host/features/replicas/feature.h"
+#include "node/host/features/rounds/feature.h"
 #include "node/host/features/secrets/feature.h"
 #include "node/host/features/services/feature.h"
 #include "node/host/features/values/feature.h"
@@ -36,6 +37,7 @@ std::unique_ptr<Features> make_features(asio::io_context& loop, Node& node) {
     all.push_back(std::make_unique<SecretsFeature>());
     all.push_back(std::make_unique<ValuesFeature>());
     all.push_back(std::make_unique<VolumesFeature>());
+    all.push_back(std::make_unique<RoundsFeature>());
     for (const Face* face : all_faces()) {
         all.push_back(std::make_unique<Feature>(face->routes));
     }
