@@ -41,6 +41,8 @@ CopyDirectory::CopyDirectory(std::string path)
     const auto file = open_path(path_ + "/state", O_RDONLY);
     try {
         state_ = parse_first<CopyState>(FrameFile{file.get()}.next(), Tag::State);
+        // No fingerprint covers the time since an interruption, so the next round hashes the copy.
+        if (state_->passes != 0) state_->token = 0;
     } catch (const Failure& failure) {
         if (failure.number != 0) throw;  // Otherwise it is malformed, and the copy incomplete.
     }

@@ -10,7 +10,7 @@
 namespace shoal::host::copier {
 
 struct CopyState {
-    std::uint64_t token = 0;        // 0 for an adopted copy
+    std::uint64_t token = 0;        // 0 if no index is known to match
     std::uint64_t fingerprint = 0;  // It is valid if `passes` is 0.
     std::uint64_t shape = 0;        // This and the following describe a closed round in the stage.
     std::uint32_t passes = 0;
