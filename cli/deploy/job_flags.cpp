@@ -382,7 +382,7 @@ const std::vector<std::string>& JobFlags::given(const std::string& member) const
 Outcome<void> JobFlags::put_into(Json& job) const {
     for (const auto& flag : flags_) {
         if (flag.texts.empty() && !flag.is_on) continue;
-        const Json on = flag.member == "copies" ? Json(1) : Json(true);
+        const Json on = flag.member == "copies" ? Json(1U) : Json(true);
         const auto value = flag.is_on ? Result<Json>{on} : flag.read(flag.texts);
         if (!value) {
             const auto name = flag.names.substr(flag.names.rfind(',') + 1);
