@@ -176,13 +176,14 @@ class VolumeCopies(ProcessTest):
 
     def test_a_standby_takes_over_from_a_forgotten_node(self):
         a, b = self.cluster("a", "b")
-        self.start_on(a, "db", "data", standby=STANDBY, on_volume_node_loss="standby")
+        self.start_on(a, "db", "data", standby={"copies": 1, "every_ms": 5000}, on_volume_node_loss="standby")
         self.says(b, "volume sync data")
         self.has_standby(b)
         self.assertNotIn("will wait", self.says(a, "leave", 2))
         self.says(a, "leave --now", 2, "will wait")
         a.kill()
         self.shows(b, ["status"], "the standby on b does not take over: only the holder's agent is down")
+        self.shows(b, ["status"], "warning: volume data.0: the standby on b is late")
         self.says(b, "node forget -y a")
         until(lambda: self.healthy_on(b, "db") == ["b"], "it runs on b", b)
         self.assertEqual(file_of(b).read_text(), "first")
