@@ -9,6 +9,7 @@
 #include "placement/releases/canary.h"
 #include "placement/releases/rules.h"
 #include "placement/runs/run_rules.h"
+#include "placement/share_permits.h"
 #include "placement/slots.h"
 
 #include <algorithm>
@@ -269,7 +270,8 @@ std::optional<RefusedSlot> Executor::refusal(const Award& award, const AwardedSl
         return because(Refusal::Privilege);
     }
     if (lacks_strict_permit(view_, award.spec, view_.self)) return because(Refusal::Privilege);
-    if (!forbidden_bind(award.spec.container.mounts, facts_.binds).empty()) {
+    if (!forbidden_bind(award.spec.container.mounts, facts_.binds).empty() ||
+        !share_obstacle(view_, award.spec, view_.self, facts_).empty()) {
         return because(Refusal::Bind);
     }
     if (must_not_have(award.spec, wanted.index)) return because(Refusal::Volume);

@@ -141,7 +141,7 @@ std::string_view to_string(Refusal refusal) {
         case Refusal::Volume:
             return "volume held elsewhere";
         case Refusal::Bind:
-            return "host directory not allowed";
+            return "host directory or share not allowed";
     }
     return "unknown";
 }

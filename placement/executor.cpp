@@ -7,6 +7,7 @@
 #include "placement/publishing.h"
 #include "placement/releases/canary.h"
 #include "placement/reload/reload_rules.h"
+#include "placement/share_permits.h"
 
 #include <algorithm>
 #include <utility>
@@ -181,6 +182,11 @@ void Executor::launch(Instant now, const ContainerId& id, Effects& out) {
     if (needs_privilege(promise->spec.container.process) && !facts_.privileged &&
         !view_.permits.cover(promise->spec, view_.self)) {
         run.detail = kNoPrivilege;
+        give_up(id, ClaimState::Failed, false, out);
+        return;
+    }
+    if (auto why = share_obstacle(view_, promise->spec, view_.self, facts_); !why.empty()) {
+        run.detail = std::move(why);
         give_up(id, ClaimState::Failed, false, out);
         return;
     }

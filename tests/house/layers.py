@@ -71,7 +71,7 @@ FLOORS = {
     "cli/": ("text", "client", "frame", "data", "jobs", "images", "nodes", "deploy", ""),
 }
 # The only includes within a floor: each of these may include those before it.
-FEATURE_ORDER = ("features/images", "features/jobs", "features/nodes")
+FEATURE_ORDER = ("features/images", "features/jobs", "features/nodes", "features/backups")
 
 # The host reads the agent through ClusterView, so a private change in these headers recompiles only two sources.
 AGENT_HEADERS = ("node/agent/agent.h", "placement/placement.h", "placement/coordinator.h")
