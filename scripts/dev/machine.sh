@@ -23,7 +23,7 @@ machine_root() {
     if [ "$(cat "$home/packages" 2>/dev/null)" != "$machine_packages" ]; then new_machine_root "$1" "$home"; fi
     # Of alternatives the first, which apt takes where neither is installed.
     depends="$(dpkg-deb -f "$2" Depends | sed 's/([^)]*)//g; s/|[^,]*//g; s/,/ /g') $demo_packages"
-    depends+=" $(dpkg-deb -f "$2" Recommends)"
+    depends+=" $(dpkg-deb -f "$2" Recommends | tr -d ,)"
     if [ "$(cat "$home/depends" 2>/dev/null)" != "$depends" ]; then
         say "downloading what the package depends on into $home/root" >&2
         # Its own may be from another network, or was emptied by what ran in it.

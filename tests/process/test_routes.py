@@ -126,6 +126,7 @@ class Routes(RouteTest):
         self.ask(b, "POST /v1/join", body={"seeds": [a.address], "token": self.token_of(a)})
         self.jobs(a)
         self.volume_copies()
+        self.backups()
         self.batches(a)
         self.hooks(a)
         self.history(a)
@@ -245,6 +246,22 @@ class Routes(RouteTest):
         self.ask(holder, "POST /v1/volumes/{name}/cancel-move", "rows.0", body={})
         use = {"copy": ready_copy(standby)["id"], "force": True}
         self.ask(standby, "POST /v1/volumes/{name}/use", "rows.0", body=use)
+
+    def backups(self):
+        node, = self.cluster("saved")
+        self.apply(node, name="db", image="x", backup={"enabled": True},
+                   mounts=[{"type": "volume", "source": "rows", "target": "/rows"}])
+        self.settles(node, "GET /v1/jobs/{name}", lambda job: job["healthy"], name="db")
+        target = {"target": {"url": os.path.join(self.root, "target"), "password": "of the test"}}
+        for action, body in (("init", target), ("now", {})):
+            task = self.ask(node, f"POST /v1/backup/{action}", body=body)
+            self.settles(node, "GET /v1/backup/tasks/{id}", lambda state: "result" in state, name=task["id"])
+        self.settles(node, "GET /v1/volumes", lambda volumes: "tried_age_s" in volumes[0].get("backup", {}))
+        self.assertTrue(self.ask(node, "GET /v1/backup")["configured"])
+        for action in ("list", "try", "restore"):
+            self.ask(node, f"POST /v1/backup/{action}", body={"volume": "rows"})
+        self.ask(node, "POST /v1/backup/restore-all", body=target)
+        node.kill()
 
     def batches(self, a):
         self.ask(a, "GET /v1/timezones/{name}", "Europe/Berlin")
