@@ -76,10 +76,10 @@ def check(guest: Guest, say: Callable[[str], None]) -> str:
     say("NFS 3, NFS 4 and CIFS are mounted nosuid,nodev, and empty shares have the image's files")
     _start(guest, "denied", {**VOLUMES["smb"], "o": "username=ann,password=close-sesame"})
     _await_error(guest, "denied", "Permission denied")
-    guest.run("shoal down -y -v nas")
     say("a wrong password fails the start with the kernel's error")
     _silent_server(guest)
     say("a silent server fails the start, and other containers still start")
+    guest.run("shoal down -y -v -p nas")
     wait("no share is mounted on the host", lambda: "/pins/" not in guest.run("cat /proc/mounts"))
     _expect(guest, "cat /srv/*/written /srv/full/kept; journalctl -u shoal -u containerd --no-pager",
             "from-empty", "from-squashed", "from-smb", "theirs")
