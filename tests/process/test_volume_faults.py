@@ -59,8 +59,8 @@ class VolumeFaults(ProcessTest):
         """Begins a round whose receiver waits for the lock of its copy."""
         lock = os.open(copy_directories(self.standby)[0], os.O_RDONLY)
         try:
-            fcntl.flock(lock, fcntl.LOCK_EX)
             self.wait(lambda: not any(map(copiers, self.nodes)), "the previous round has ended")
+            fcntl.flock(lock, fcntl.LOCK_EX)
             status, answer = self.holder.api("POST", f"/v1/volumes/data.0/{verb}", {})
             self.assertLess(status, 300, answer)
             self.wait(lambda: all(map(copiers, self.nodes)), "both copiers run")
@@ -120,9 +120,6 @@ class VolumeFaults(ProcessTest):
         self.standby.kill()
         shutil.rmtree(os.path.join(self.standby.data, "state/db"))
         self.standby.start()
-        ran = self.standby.cli("join", "--again", self.holder.address, "--token-file", "-",
-                               stdin=self.token_of(self.holder).encode())
-        self.assertEqual(ran.code, 0, ran)
         self.wait(lambda: [one["id"] for one in volume(self.holder)["kept"]] == [copy.name], "the copy is kept")
         self.assertTrue((copy / "volumes/data.0/rows").read_bytes() == self.written)
 
@@ -131,6 +128,22 @@ class VolumeFaults(ProcessTest):
         self.shoal("volume", "mv", "data")
         self.wait(lambda: volume(self.standby).get("kept"), "it is kept")
         self.assertEqual(os.listdir(volume(self.standby)["kept"][0]["path"]), ["stray"])
+
+    def test_more_groups_than_senders_are_all_copied(self):
+        self.shoal("node", "cordon", self.standby.name)
+        self.apply(self.holder, **self.spec, replicas=12)
+        self.wait(lambda: len(self.healthy_on(self.holder, "db")) == 12, "all replicas run")
+        self.shoal("node", "uncordon", self.standby.name)
+        self.wait(lambda: all([one["state"] for one in volume(self.holder, f"data.{index}").get("standbys", [])]
+                              == ["ready"] for index in range(12)), "all standbys are ready")
+
+    def test_a_volume_is_removed_during_a_round(self):
+        with self.stalled("sync"):
+            self.assertEqual(self.holder.api("DELETE", "/v1/jobs/db")[0], 200)
+            for name in GROUP:
+                self.wait(lambda: self.holder.cli("volume", "rm", "-y", name).code == 0, f"{name} is removed")
+            self.wait(lambda: not any(map(copiers, self.nodes)), "the round has ended")
+        self.wait(lambda: not copy_directories(self.standby), "the copy is deleted")
 
     def test_rounds_are_private_and_leave_nothing_behind(self):
         for node in self.nodes:

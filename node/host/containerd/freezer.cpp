@@ -2,12 +2,11 @@
 
 #include "node/host/containerd/labels.h"
 #include "node/host/containerd/launch.h"
+#include "node/host/containerd/tasks.h"
 #include "node/host/copier/copier.h"
 #include "node/host/sys/files.h"
 
 #include <spdlog/spdlog.h>
-
-#include <filesystem>
 
 namespace shoal::host::ctrd {
 namespace {
@@ -63,12 +62,9 @@ Awaitable<void> grant_hold(std::shared_ptr<Site> site, std::weak_ptr<Holds::Hold
     }
 }
 
-// runc has a directory for each container of this node.
 void thaw_containers(const Settings& settings) {
-    std::error_code error;
-    std::filesystem::directory_iterator at{settings.runc_root + "/" + settings.name_space, error};
-    for (const std::filesystem::directory_iterator end; !error && at != end; at.increment(error)) {
-        const auto cgroup = freezer_of(settings, at->path().filename());
+    for (const auto& name : known_to_runc(settings.runc_root, settings.name_space)) {
+        const auto cgroup = freezer_of(settings, name);
         if (cgroup.empty()) continue;
         if (const auto thawed = copier::thaw(cgroup); !thawed) {
             spdlog::error("{}", thawed.error().detail);

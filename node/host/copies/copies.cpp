@@ -10,7 +10,9 @@
 namespace shoal::host::copies {
 
 struct Copies::Parts {
-    explicit Parts(Dependencies given) : dependencies(std::move(given)) {}
+    explicit Parts(Dependencies given) : dependencies(std::move(given)) {
+        dependencies.volume_root = absolute_root(dependencies.volume_root);
+    }
 
     Dependencies dependencies;
     Senders senders{dependencies};

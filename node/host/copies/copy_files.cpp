@@ -77,6 +77,10 @@ std::string marker_of(const job::VolumeId& id) {
 
 }  // namespace
 
+std::string absolute_root(const std::string& root) {
+    return root.empty() ? root : fs::absolute(root).string();
+}
+
 std::string copies_path(const std::string& root) {
     return root + "/.copies";
 }

@@ -1,5 +1,5 @@
 // The directories of copies and indexes. `root` is the directory of the volumes. Except for the
-// first three, these functions block.
+// first four, these functions block.
 #pragma once
 
 #include "node/base/result.h"
@@ -14,6 +14,7 @@ namespace shoal::host::copies {
 using placement::CopyId;
 using Volumes = std::vector<job::VolumeId>;
 
+[[nodiscard]] std::string absolute_root(const std::string& root);
 [[nodiscard]] std::string copies_path(const std::string& root);
 [[nodiscard]] std::string copy_path(const std::string& root, CopyId copy);
 [[nodiscard]] std::string copy_path(const std::string& root, CopyId copy,

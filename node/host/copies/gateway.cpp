@@ -1,5 +1,6 @@
 #include "node/host/copies/gateway.h"
 
+#include "node/host/net/advertise.h"
 #include "node/host/sys/files.h"
 #include "node/host/sys/secret.h"
 #include "node/os/descriptor.h"
@@ -7,11 +8,9 @@
 #include <array>
 #include <chrono>
 #include <cstring>
-#include <fstream>
 #include <netinet/in.h>
 #include <netinet/ip_icmp.h>
 #include <poll.h>
-#include <sstream>
 #include <sys/socket.h>
 
 namespace shoal::host::copies {
@@ -20,21 +19,6 @@ namespace {
 constexpr int kPings = 3;
 constexpr std::chrono::seconds kPingTimeout{1};
 constexpr int kPingPollMs = 100;
-
-// Returns 0 if there is none. The kernel lists default routes in the order of their metric.
-in_addr_t default_gateway() {
-    std::ifstream routes{"/proc/net/route"};
-    for (std::string line; std::getline(routes, line);) {
-        std::istringstream row{line};
-        std::string unused;
-        in_addr_t gateway = 0;
-        in_addr_t mask = 0;
-        row >> unused >> unused >> std::hex >> gateway >> unused >> unused >> unused >> unused >>
-            mask;
-        if (row && mask == 0 && gateway != 0) return gateway;
-    }
-    return 0;
-}
 
 bool is_echoed(int socket) {
     // The sequence number cancels the identifier out of the checksum.

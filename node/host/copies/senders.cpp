@@ -4,7 +4,6 @@
 #include "node/host/volumes/directories.h"
 
 #include <algorithm>
-#include <filesystem>
 
 namespace shoal::host::copies {
 namespace {
@@ -39,9 +38,10 @@ std::string host_path(const Dependencies& dependencies, const job::VolumeId& id)
     return is_linked ? record->path : volumes::path_of(dependencies.volume_root, id);
 }
 
-bool are_nested(const std::filesystem::path& a, const std::filesystem::path& b) {
-    const auto ends = std::mismatch(a.begin(), a.end(), b.begin(), b.end());
-    return ends.first == a.end() || ends.second == b.end();
+bool are_nested(std::string a, std::string b) {
+    if (!a.ends_with('/')) a += '/';
+    if (!b.ends_with('/')) b += '/';
+    return a.starts_with(b) || b.starts_with(a);
 }
 
 // Paths are compared because a bind mount or another volume may overlap a host directory.

@@ -90,7 +90,7 @@ public:
     // The result is valid until the loop turns.
     [[nodiscard]] Sight sight() const;
 
-    [[nodiscard]] const Clock& clock() const { return clock_; }
+    [[nodiscard]] const Clock& clock() const { return dependencies_.clock; }
 
     [[nodiscard]] const Birth& birth() const { return birth_; }
 
@@ -158,8 +158,6 @@ private:
     void carry(const agent::DeleteVolume& effect);
     void carry(const agent::ReloadContainer& effect);
     void carry(const agent::SendAlert& effect);
-    void carry(const placement::CopyTask& effect);
-    void carry(const placement::CopyResponse& effect);
 
     void carry(const agent::SlotDecided& effect) { reporter_.report(effect); }
 
@@ -167,10 +165,8 @@ private:
 
     void carry(const store::Notice& effect) { reporter_.report(cluster(), effect); }
 
-    asio::io_context& loop_;
-    const Clock& clock_;
+    Dependencies dependencies_;
     Birth birth_;
-    const SodiumSigner& signer_;
     Events events_;
     Reporter reporter_;
     std::unique_ptr<store::RocksJournal> journal_;
