@@ -98,7 +98,8 @@ class Access(FacesTest):
                 continue
             method, pattern = operation.split(" ")
             views = bool(STATUS.fullmatch(operation))
-            allowed = {"admin": not SOCKET_ONLY.fullmatch(operation), "read": views, "service": False,
+            takes_tokens = not SOCKET_ONLY.fullmatch(operation) and operation != "GET /v1/rounds/{id}"
+            allowed = {"admin": takes_tokens, "read": views, "service": False,
                        "deploy": views or bool(DEPLOY.fullmatch(operation))}[role]
             for project in ("shop", "blog"):
                 name = f"{project}_data.0" if "volumes" in pattern else f"{project}/web"
