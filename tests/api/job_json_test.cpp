@@ -82,6 +82,8 @@ TEST(JobJson, ComesBackAsItWent) {
         "secrets": [{"source": "db", "target": "/db", "uid": 3, "gid": 4, "mode": "0440"}],
         "on_change": {"signal": "SIGHUP", "check": ["CMD", "nginx", "-t"]},
         "on_volume_node_loss": "recreate",
+        "standby": {"copies": 2, "every_ms": 9000, "unwitnessed": true},
+        "backup": {"enabled": true, "keep_daily": 3, "from": "running"},
         "post_start": [{"command": ["warm", "up"], "user": "root", "working_dir": "/srv",
                         "environment": {"K": "w"}, "timeout_ms": 5000}],
         "pre_stop": [], "hooks": {"revision": 7, "verify": true},
