@@ -93,8 +93,7 @@ void CopyLedger::write(Effects& out) {
     out.push_back(Persist{token_, std::move(rows)});
 }
 
-// Other nodes may see only the first of these facts. In this order, they never see a volume without
-// its group, and a copy shows that a swap is under way until all its volumes are published.
+// No other effect may come between these facts, because the agent then publishes them in one batch.
 void CopyLedger::written(Instant now, Effects& out) {
     const CopyChange change = *std::exchange(pending_, std::nullopt);
     put_records(groups_, change.groups, group_key, encode_group, out);

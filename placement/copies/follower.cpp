@@ -43,6 +43,11 @@ bool is_released(const CopyStep& step, const CopyRecord& copy, const GroupRecord
 
 // True if a volume is current on a node that does not continue the copy's history.
 bool has_diverged(const View& view, const CopyRecord& copy) {
+    // The holder of a replaced group ends it after a move, and erases it after a takeover.
+    const auto group = copy_index(view).group(copy.history);
+    if (group && group->record->phase == GroupPhase::Replaced && !view.has_left(group->node)) {
+        return false;
+    }
     return std::any_of(copy.volumes.begin(), copy.volumes.end(), [&](const GroupVolume& volume) {
         const auto holder = view.holder(volume.id);
         return holder && is_in_sync_with(view, *holder) &&
@@ -176,7 +181,7 @@ void CopyFollower::fetch(CopyStep& step, CopyRecord copy, Progress& progress,
     copy.volumes = group->volumes;
     if (!start(step, copy, progress, CopyTaskKind::Fetch)) return;
     progress.verified_until = {};
-    if (SHOAL_MUTANT(UseIncompleteCopy)) progress.fresh_at = step.now;
+    if (copy.round == 0 && SHOAL_MUTANT(UseIncompleteCopy)) progress.fresh_at = step.now;
     step.put(copy);
 }
 

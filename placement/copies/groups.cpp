@@ -56,6 +56,26 @@ bool is_excluded_from_standby(const View& view, const VolumeId& id) {
     return excluded;
 }
 
+bool is_within_directory(const std::string& path, const std::string& directory) {
+    return (path + "/").starts_with(directory.ends_with('/') ? directory : directory + "/");
+}
+
+// A volume of some job that shares files with this one, because their host directories overlap.
+std::optional<VolumeId> overlapping_volume(const View& view, const VolumeId& id) {
+    const auto holder = view.holder(id);
+    if (!holder) return std::nullopt;
+    const std::string& path = view.volumes.at(id).at(*holder).path;
+    if (path.empty()) return std::nullopt;
+    for (const auto& [other, records] : view.volumes) {
+        if (other == id || !view.users.contains(other.name) || view.holder(other) != holder)
+            continue;
+        const std::string& its = records.at(*holder).path;
+        if (!its.empty() && (is_within_directory(path, its) || is_within_directory(its, path)))
+            return other;
+    }
+    return std::nullopt;
+}
+
 }  // namespace
 
 std::vector<VolumeId> group_around(const View& view, const NodeId& holder, const VolumeId& volume) {
@@ -149,6 +169,12 @@ std::string obstacle_for_group(const View& view, const NodeId& node,
     if (!view.is_present(node)) return "is not reachable";
     const NodeFacts& facts = view.facts.at(node);
     if (!facts.availability.is_open()) return closed_reason(facts);
+    for (const VolumeId& id : volumes) {
+        if (const auto other = overlapping_volume(view, id)) {
+            return std::string{"would separate volumes whose host directories overlap: "}.append(
+                show_volumes({id, *other}));
+        }
+    }
     Occupancy occupancy{view};
     for (const GroupReplica& replica : replicas_mounting(view, volumes)) {
         auto obstacle = occupancy.obstacle(node, *replica.spec);

@@ -17,9 +17,10 @@ constexpr Duration kFormerHolderKeeps = std::chrono::minutes{10};
 constexpr Duration kEndedGroupStays = std::chrono::minutes{1};
 constexpr Duration kDrainMoveRetry = std::chrono::minutes{1};
 
-// True if others know a later state of the history than this node, whose disk has then gone back.
+// True if others know a later state of the history than this node: its move is complete, or its
+// disk has gone back in time.
 bool is_behind_others(const View& view, const GroupRecord& group) {
-    if (SHOAL_MUTANT(FollowRolledBack)) return false;
+    if (SHOAL_MUTANT(FollowRolledBack) && group.phase == GroupPhase::Open) return false;
     const auto latest = copy_index(view).group(group.history);
     const auto copies = copy_index(view).copies_of(group.volumes.front().id);
     return (latest && latest->record->moves > group.moves) ||
@@ -58,16 +59,15 @@ bool is_known_elsewhere(const View& view, const GroupRecord& group) {
            std::any_of(groups.begin(), groups.end(), has_history);
 }
 
+// A target that is forgotten may have used the volumes for a long time. They become a standby then
+// too, which takes over unless another one is newer.
 void advance_transferred(CopyStep& step, const GroupRecord& group) {
     const View& view = step.view;
     const auto volumes = ids_of(group.volumes);
-    const auto latest = copy_index(view).group(group.history);
-    const bool target_is_gone =
-        has_departed(view, group.move.to) ||
-        (SHOAL_MUTANT(ReopenAfterTransfer) && !view.is_present(group.move.to));
-    if (latest && latest->record->moves > group.moves) {
+    if (is_behind_others(view, group) ||
+        (has_departed(view, group.move.to) && holds_all(view, view.self, volumes))) {
         begin_set_aside(step, volumes, &group);
-    } else if (target_is_gone && holds_all(view, view.self, volumes)) {
+    } else if (SHOAL_MUTANT(ReopenAfterTransfer) && !view.is_present(group.move.to)) {
         reclaim_transferred(step, group);
     }
 }
@@ -81,7 +81,10 @@ void advance_replaced(CopyStep& step, GroupRecord group) {
             return has_ready_copy(step.view, *next, node);
         });
     };
-    if (std::any_of(group.volumes.begin(), group.volumes.end(), is_exposed)) return;
+    if (is_known_elsewhere(step.view, group) &&
+        std::any_of(group.volumes.begin(), group.volumes.end(), is_exposed)) {
+        return;
+    }
     group.phase = GroupPhase::Ended;
     step.put(group);
 }

@@ -53,7 +53,10 @@ void begin_set_aside(CopyStep& step, const std::vector<VolumeId>& volumes,
                     .state = CopyState::SettingAside,
                     .volumes = step.own_records(volumes)};
     for (const auto& [history, group] : step.ledger.groups()) {
-        if (group.phase != GroupPhase::Ended && overlaps(group.volumes, volumes)) {
+        // After a move, the standbys of a replaced group are still released in the usual way.
+        const bool stays = group.phase == GroupPhase::Ended ||
+                           (group.phase == GroupPhase::Replaced && moved != nullptr);
+        if (!stays && overlaps(group.volumes, volumes)) {
             step.change.groups[history] = std::nullopt;
         }
     }

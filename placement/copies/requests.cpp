@@ -71,6 +71,19 @@ void register_copy(CopyStep& step, const CopyRequest& request) {
     step.respond(request, CopyStatus::Accepted);
 }
 
+// Why the copy cannot be deleted; empty if it can. A swap is never given up, because that would
+// leave some of the group's directories in place.
+std::string removal_conflict(const View& view, const CopyRecord& copy) {
+    if (is_swapping(copy) && !copy.error.empty()) {
+        return "the directories of the copy are being renamed, which continues once this is "
+               "repaired: " +
+               copy.error;
+    }
+    const auto group = copy_index(view).group(copy.history);
+    const bool is_target = group && is_move_target(*group->record, view.self) && copy.error.empty();
+    return is_swapping(copy) || is_target ? "a move or a takeover is using the copy" : "";
+}
+
 // Why the copy cannot become current; empty if it can.
 std::string use_conflict(const CopyStep& step, const CopyRecord& copy, bool force) {
     if (copy.state == CopyState::Standby && copy.round == 0) return "the copy is not complete yet";
@@ -148,16 +161,12 @@ void CopyFollower::handle(CopyStep& step, const CopyRequest& request) {
     CopyRecord copy = found->second;
     Progress& progress = progress_[copy.id];
     if (request.action == CopyAction::Remove) {
-        const auto group = copy_index(step.view).group(copy.history);
-        const bool is_stuck =
-            copy.state != CopyState::SettingAside && !copy.error.empty() && !progress.task;
-        const bool is_needed =
-            is_swapping(copy) || (group && is_move_target(*group->record, step.view.self));
-        if (progress.use || (is_needed && !is_stuck)) {
-            return step.respond(request, CopyStatus::Conflict,
-                                "a move or a takeover is using the copy");
-        }
+        auto conflict =
+            progress.use ? "the copy is being installed" : removal_conflict(step.view, copy);
+        if (!conflict.empty())
+            return step.respond(request, CopyStatus::Conflict, std::move(conflict));
         copy.state = CopyState::Deleting;
+        copy.error.clear();
         step.put(copy);
         return step.respond(request, CopyStatus::Accepted);
     }

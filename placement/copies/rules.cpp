@@ -21,6 +21,19 @@ bool holds_data(const View& view, const Published<CopyRecord>& copy) {
     return copy->round != 0 && !(group && group->record->phase == GroupPhase::Ended);
 }
 
+std::string move_wait_reason(const View& view, const GroupRecord& group, const VolumeId& volume) {
+    const NodeId& target = group.move.to;
+    const auto name = to_string(volume);
+    auto text = "volume " + name + ", which is moving to " + view.name_of(target);
+    const CopyRecord* copy = copy_index(view).standby_at(target, group);
+    const bool can_install = is_swapping_at(view, target, volume) ||
+                             (copy != nullptr && copy->round == group.round && copy->error.empty());
+    if (group.phase == GroupPhase::Sealed || (view.is_present(target) && can_install)) return text;
+    return text + "; that node cannot finish the move now; to undo it, run: shoal volume use " +
+           name + " --node " + view.name_of(group.move.from) +
+           (view.is_present(target) ? " --force" : "");
+}
+
 }  // namespace
 
 Result<RoundPlan> plan_round(const View& view, const NodeId& peer, HistoryId history,
@@ -68,16 +81,16 @@ bool has_copy(const View& view, const VolumeId& volume) {
 }
 
 std::string copy_wait_reason(const View& view, const VolumeId& volume) {
-    if (!has_copy(view, volume)) return {};
     const auto holder = view.holder(volume);
-    const auto name = to_string(volume);
     if (holder && view.is_present(*holder)) {
         const GroupRecord* group = copy_index(view).group_at(*holder, volume);
         if (group != nullptr && group->phase != GroupPhase::Open) {
-            return "volume " + name + ", which is moving to " + view.name_of(group->move.to);
+            return move_wait_reason(view, *group, volume);
         }
         if (!is_swapping_at(view, *holder, volume)) return {};
     }
+    if (!has_copy(view, volume)) return {};
+    const auto name = to_string(volume);
     auto copies = usable_copies(view, volume);
     if (copies.empty() || (holder && view.is_present(*holder))) {
         return "volume " + name + ", which is being replaced by a copy";

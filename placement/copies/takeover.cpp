@@ -13,6 +13,8 @@ namespace {
 // After a partition has healed, the holder needs a moment to refute its death.
 constexpr Duration kTakeoverSettles = std::chrono::seconds{2};
 constexpr Duration kTakeoverStagger = std::chrono::seconds{10};
+// Of many nodes that appear together, the store synchronizes with only a few at once.
+constexpr Duration kReturnedPeerCounts = std::chrono::seconds{30};
 
 // True if the holder was forgotten, and no node has a state of the volumes as new as the copy.
 bool is_orphaned(const View& view, const CopyRecord& copy) {
@@ -43,8 +45,20 @@ std::optional<Duration> holder_patience(const View& view, const GroupRecord& gro
     return is_anonymous ? std::optional{Delays{}.implied_volume} : std::nullopt;
 }
 
+// Why this node may have missed another takeover; empty if it reaches most nodes.
+std::string doubt_about_view(const View& view, Instant now) {
+    const auto others = std::count_if(view.peers.begin(), view.peers.end(), [&](const auto& peer) {
+        const auto unsynced = view.unsynced.find(peer.first);
+        return view.is_present(peer.first) &&
+               (unsynced == view.unsynced.end() || now - unsynced->second >= kReturnedPeerCounts);
+    });
+    const bool sees_most = 2 * static_cast<std::size_t>(others + 1) > view.members();
+    return sees_most || SHOAL_MUTANT(TakeOverInMinority) ? ""
+                                                         : "the standby does not reach most nodes";
+}
+
 // Why the holder may still be running; empty if its loss is certain enough.
-std::string doubt_about_loss(const View& view, const PeerView& holder) {
+std::string doubt_about_loss(const View& view, Instant now, const PeerView& holder) {
     const bool is_agent_down = holder.standing == Standing::AgentDown;
     if (is_agent_down && !SHOAL_MUTANT(TakeOverAgentDown)) {
         return "only the holder's agent is down, and its containers may still write";
@@ -52,12 +66,7 @@ std::string doubt_about_loss(const View& view, const PeerView& holder) {
     if ((holder.standing != Standing::Dead && !is_agent_down) || holder.left_out) {
         return "no other node has confirmed that the holder is dead";
     }
-    const auto others = std::count_if(view.peers.begin(), view.peers.end(), [&](const auto& peer) {
-        return is_in_sync_with(view, peer.first);
-    });
-    const bool sees_most = 2 * static_cast<std::size_t>(others + 1) > view.members();
-    return sees_most || SHOAL_MUTANT(TakeOverInMinority) ? ""
-                                                         : "the standby does not reach most nodes";
+    return doubt_about_view(view, now);
 }
 
 // Why the copy cannot replace the volumes; empty if it can.
@@ -95,7 +104,11 @@ TakeoverVerdict judge_takeover(const CopyStep& step, const CopyRecord& copy,
         });
     if (has_begun_elsewhere || (copy.round == 0 && !SHOAL_MUTANT(UseIncompleteCopy))) return {};
     const auto group = copy_index(view).group(copy.history);
-    if (!group) return {.allowed = is_orphaned(view, copy)};
+    if (!group) {
+        if (!is_orphaned(view, copy)) return {};
+        const auto doubt = doubt_about_view(view, step.now);
+        return {.allowed = doubt.empty(), .obstacle = doubt};
+    }
     const auto peer = view.peers.find(group->node);
     if (peer == view.peers.end() || present(peer->second.standing)) return {};
     const auto patience = holder_patience(view, *group->record);
@@ -104,7 +117,7 @@ TakeoverVerdict judge_takeover(const CopyStep& step, const CopyRecord& copy,
     TakeoverVerdict out;
     out.needs_gateway = group->record->options.unwitnessed && view.members() == 2 &&
                         holder.standing == Standing::Unreachable && !holder.left_out;
-    if (!out.needs_gateway) out.obstacle = doubt_about_loss(view, holder);
+    if (!out.needs_gateway) out.obstacle = doubt_about_loss(view, step.now, holder);
     if (out.obstacle.empty()) out.obstacle = doubt_about_copy(step, *group, copy, fresh_at);
     out.allowed = out.obstacle.empty() && step.now - holder.since >= *patience;
     return out;
