@@ -11,6 +11,7 @@ import urllib.request
 import kernel
 import make_image
 import real_images
+import scratch_disks
 from containerd_process import Containerd
 from data_files import decrypted_file
 from debian import PASSWORD, PASSWORDS, Registry
@@ -65,8 +66,13 @@ class SlowWay:
             end.close()
 
 
-class Pulls(ProcessTest):
+class PullTest(ProcessTest):
+    def disk(self):
+        """Free space decides whether a node pulls for others and makes spare copies."""
+        return scratch_disks.in_memory()
+
     def setUp(self):
+        self.enterContext(self.disk())
         super().setUp()
         self.stores = {}
 
@@ -98,6 +104,8 @@ class Pulls(ProcessTest):
         found = [one for one in node.api("GET", "/v1/images")[1] if one["name"] == name]
         return found[0] if found else {"nodes": []}
 
+
+class Pulls(PullTest):
     def test_all_nodes_get_it_and_the_registry_is_asked_once(self):
         nodes = self.cluster("abcd")
         registry = self.registry()
