@@ -3,7 +3,7 @@
 
 # A part takes at most ten minutes with all that it compiles beyond the release build. Split one that outgrows that.
 deep_parts=(daemon package host clang1 sim faces threads clang2 stacks containers cli clang3 seeds
-    mutants demo clang4 traces operations soak databases)
+    mutants demo clang4 traces operations soak databases data)
 asked_parts=(tidy consul compose s3) # never in the gate
 
 # deep [PART..]: without any, all of them.
@@ -161,6 +161,12 @@ deep_stacks() {
 deep_operations() {
     compile release test_programs shoal
     run_tests release deep -R '^containerd\.(real_)?operations$'
+}
+
+# Standbys and moves with full disks, cut links and power cuts.
+deep_data() {
+    compile release test_programs shoal
+    run_tests release deep -R '^containerd\.standby_outages$'
 }
 
 # 100 standby copies of databases under write load: 25 in each of four tests.
