@@ -31,7 +31,7 @@ peer_packages=(serf etcd-server wrk libluajit-5.1-2 dnsperf unbound libunbound8 
 # What images are pulled from in tests; likewise.
 registry_packages=(docker-registry)
 # The SFTP server for the tests of backups; likewise.
-sshd_packages=(openssh-server libwrap0 libnsl2 libssl3)
+sshd_packages=(openssh-server libwrap0 libnsl2 libssl3 libnss-wrapper)
 # What builds images in tests. Installed, it would replace parts of the machine.
 builder_packages=(buildah golang-github-containers-common libgpgme11 libassuan0 libdevmapper1.02.1)
 # Programs that look for services, as they are. Installed, some would begin to serve.

@@ -1,6 +1,5 @@
 """OpenSSH's server on loopback, as `./dev setup test` unpacks it. It never runs as root."""
 import os
-import pwd
 import shutil
 import socket
 import subprocess
@@ -17,7 +16,10 @@ class SftpServer:
         root = Path(tempfile.mkdtemp(prefix="shoal-sftp-"))
         test.addCleanup(shutil.rmtree, root)
         port = free_port()
-        user = pwd.getpwuid(os.geteuid()) if os.geteuid() else pwd.getpwnam("nobody")
+        # The only account exists in these files, and not on the machine.
+        uid, gid = os.geteuid() or 54321, os.getegid() or 54321
+        (root / "passwd").write_text(f"shoal-test:x:{uid}:{gid}::{root}:/bin/sh\n")
+        (root / "group").write_text(f"shoal-test:x:{gid}:\n")
         # That user may be unable to read the cache.
         shutil.copy(UNPACKED / "usr/sbin/sshd", root)
         shutil.copytree(UNPACKED / "usr/lib/x86_64-linux-gnu", root / "lib")
@@ -28,13 +30,14 @@ class SftpServer:
             f"ListenAddress 127.0.0.1:{port}\nHostKey {root}/host\nAuthorizedKeysFile {root}/client.pub\n"
             "StrictModes no\nPidFile none\nPasswordAuthentication no\nLogLevel ERROR\nSubsystem sftp internal-sftp\n")
         for path in (root, *root.iterdir()):
-            os.chown(path, user.pw_uid, -1)
-        server = subprocess.Popen([root / "sshd", "-D", "-e", "-f", root / "config"], user=user.pw_uid,
-                                  env={"LD_LIBRARY_PATH": root / "lib"})
+            os.chown(path, uid, gid)
+        server = subprocess.Popen([root / "sshd", "-D", "-e", "-f", root / "config"], user=uid, group=gid,
+                                  env={"LD_LIBRARY_PATH": root / "lib", "LD_PRELOAD": "libnss_wrapper.so",
+                                       "NSS_WRAPPER_PASSWD": root / "passwd", "NSS_WRAPPER_GROUP": root / "group"})
         test.addCleanup(server.wait)
         test.addCleanup(server.kill)
         until(lambda: socket.create_connection(("127.0.0.1", port)).close() is None, "sshd listens")
-        self.url = f"sftp://{user.pw_name}@127.0.0.1:{port}/{root}/target"
+        self.url = f"sftp://shoal-test@127.0.0.1:{port}/{root}/target"
         self.key = root / "client"
         self.known_hosts = root / "host.known"
         self.wrong_known_hosts = root / "client.known"

@@ -70,7 +70,9 @@ void collect_volumes(const placement::View& view, ClusterExport& out) {
     }
     // The records of a volume disappear when its node is forgotten, but its backups remain.
     for (const auto& spec : out.jobs) {
-        for (const auto& slot : placement::slots_when_running(view, spec)) {
+        auto slots = placement::slots_when_running(view, spec);
+        if (slots.empty() && !spec.global) slots.emplace_back();  // It may be started again.
+        for (const auto& slot : slots) {
             const auto mounted = job::volumes_of(spec.container.mounts, slot.index);
             out.volumes.insert(mounted.begin(), mounted.end());
         }
