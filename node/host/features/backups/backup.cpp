@@ -66,6 +66,19 @@ Result<void> test_restore(const Task& task, const Backup& backup, BackupRecord& 
     return done ? done : fail(Errc::Io, kTestFailed + done.error().detail);
 }
 
+// The result is published if it concerns the newest backup.
+Result<void> test_on_request(const Task& task, const Backup& backup) {
+    auto records = records_of(task, {backup.volume});
+    if (!records) return fail(records.error());
+    BackupRecord& record = records->begin()->second;
+    auto done = test_restore(task, backup, record);
+    if (record.error.starts_with(kTestFailed)) record.error.clear();
+    if (record.snapshot == backup.snapshot.id) {
+        publish_records(task, *records, done ? record.error : done.error().detail);
+    }
+    return done;
+}
+
 class GroupBackup {
 public:
     GroupBackup(const Task& task, const Plan& plan, Records& records)
@@ -227,14 +240,7 @@ Result<json> try_backup(const Task& task) {
     if (!run) return fail(run.error());
     Report report;
     for (const auto& backup : *run) {
-        auto records = records_of(task, {backup.volume});
-        if (!records) return fail(records.error());
-        BackupRecord& record = records->begin()->second;
-        const auto done = test_restore(task, backup, record);
-        if (record.error.starts_with(kTestFailed)) record.error.clear();
-        if (record.snapshot == backup.snapshot.id) {
-            publish_records(task, *records, done ? record.error : done.error().detail);
-        }
+        const auto done = test_on_request(task, backup);
         if (done) report.add(backup);
         if (!done) report.add(job::to_string(backup.volume), fail(done.error()));
     }
