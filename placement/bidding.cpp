@@ -65,6 +65,13 @@ std::vector<Reason> against_sharing(const NodeFacts& facts, const Ledger& ledger
     return shared_by_others(ledger, job, ports);
 }
 
+// An award can overtake the claim of the replica that has to stop first, which would then seem to
+// have stopped. The coordinator tries again after a refusal.
+bool misses_predecessor(const View& view, const SlotId& slot, const AwardedSlot& wanted) {
+    return wanted.stop_first && wanted.replaces && wanted.replaces->node != view.self &&
+           !view.claims_at(slot).contains({wanted.replaces->node, wanted.replaces->epoch});
+}
+
 }  // namespace
 
 std::optional<std::string> attribute_of(const std::string& name, const NodeFacts& facts) {
@@ -314,7 +321,7 @@ void Executor::awarded(Instant now, const Award& award, NodeId from, Effects& ou
             continue;
         }
         auto no = refusal(award, wanted);
-        if (!no && !good_ticket) {
+        if (!no && (!good_ticket || misses_predecessor(view_, id.slot, wanted))) {
             no = RefusedSlot{.index = wanted.index, .epoch = wanted.epoch, .why = Refusal::Expired};
         }
         if (no) {

@@ -25,7 +25,7 @@ const std::vector<NamedScenario>& all_scenarios() {
         {"alerts", run_alerts, 6},
         {"batches", run_batches, 16},
         {"expiry", run_expiry, 6},
-        {"shares", run_shares, 20},
+        {"shares", run_shares, 30},
         {"history", run_history, 4},
         {"hooks", run_hooks, 6},
         {"maintenance", run_maintenance, 6},
