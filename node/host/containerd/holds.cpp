@@ -22,7 +22,7 @@ Awaitable<std::shared_ptr<void>> Holds::enter(placement::ContainerId id, Work wo
     while (is_held(id, work)) {
         co_await changed_->wait();
     }
-    co_return enlist(entered_, std::move(id), changed_);
+    co_return enlist(entered_, id, changed_);
 }
 
 std::shared_ptr<Holds::Hold> Holds::add(const Runtime::Selector& selects) {
