@@ -12,6 +12,17 @@ using placement::CopyAction;
 using placement::CopyState;
 using std::chrono::seconds;
 
+namespace {
+
+// Only a move or a takeover sets other directories aside. Beside a volume that was found or created
+// after the loss of a disk, they stay in place as stale volumes.
+bool is_left_stale(const placement::View& view, const job::VolumeId& volume) {
+    const auto holder = view.holder(volume);
+    return holder && *holder != view.self && !view.volumes.at(volume).at(*holder).promoted;
+}
+
+}  // namespace
+
 VolumeRun::VolumeRun(Host nodes, const ScenarioOptions& options)
     : ScenarioRun{nodes, options},
       contents_{cluster(), oracles()},
@@ -87,7 +98,7 @@ std::string VolumeRun::unrest(const job::VolumeId& volume, std::uint32_t since) 
     const auto all = running();
     for (const Host host : all) {
         const HostFiles& files = contents_.files(host);
-        const bool holds = files.volumes.contains(volume);
+        const bool holds = files.volumes.contains(volume) && !is_left_stale(view_of(host), volume);
         if (holds && !is_fresh(files.volumes))
             return "nothing writes to " + to_string(volume) + " on " +
                    cluster().machine(host).facts.name;

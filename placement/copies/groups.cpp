@@ -70,8 +70,9 @@ std::optional<VolumeId> overlapping_volume(const View& view, const VolumeId& id)
         if (other == id || !view.users.contains(other.name) || view.holder(other) != holder)
             continue;
         const std::string& its = records.at(*holder).path;
-        if (!its.empty() && (is_within_directory(path, its) || is_within_directory(its, path)))
-            return other;
+        // A monitor that mounts the root directory must not tie every volume to its node.
+        if (its.empty() || its == "/") continue;
+        if (is_within_directory(path, its) || is_within_directory(its, path)) return other;
     }
     return std::nullopt;
 }

@@ -53,6 +53,13 @@ void handle_sync(CopyStep& step, const CopyRequest& request, GroupRecord group) 
         return step.respond(request, CopyStatus::NoPlace,
                             name + " has no standby: " + group.shortage);
     }
+    // A holder whose disk has gone back in time must not overtake its standbys while it is alone.
+    const auto& peers = step.view.peers;
+    if (std::none_of(peers.begin(), peers.end(),
+                     [&](const auto& peer) { return is_in_sync_with(step.view, peer.first); })) {
+        return step.respond(request, CopyStatus::Unavailable,
+                            "the standby of " + name + " is not reachable");
+    }
     ++group.round;
     step.accept(request, group);
 }
@@ -134,6 +141,10 @@ void GroupHolder::handle_move(CopyStep& step, const CopyRequest& request, GroupR
     if (request.node == view.self) {
         return step.respond(request, CopyStatus::Conflict,
                             name + " is already on " + view.name_of(view.self));
+    }
+    if (has_split(view, ids_of(group.volumes))) {
+        return step.respond(request, CopyStatus::Conflict,
+                            "the group of " + name + " is changing; try again in 10 seconds");
     }
     const auto target = request.node.is_zero() ? choose_move_target(view, view.self, group)
                                                : Result<NodeId>{request.node};

@@ -30,6 +30,7 @@ struct CopyRequests : testing::Test {
         for (std::size_t i = 0; i < 4; ++i) {
             world.sees(i / 2, FactsSeen{world.id(i % 2), copy_node_facts()});
         }
+        world.sees(0, SyncedWith{world.id(1)});
         world.sees(0, SetVolume{data, "/srv/data"});
         world.submits(job_with_standby("db", {"data"}));
         world.runs(seconds{10});
@@ -166,6 +167,8 @@ TEST_F(CopyGroups, OverlappingHostDirectoriesDoNotMove) {
     add(job_with_standby("two", {"b"}));
     view.volumes[{"a", 0}][kSelf].path = "/srv/data";
     view.volumes[{"b", 0}][kSelf].path = "/srv/database";
+    EXPECT_EQ(obstacle_for_group(view, kAnn, {{"a", 0}}), "");
+    view.volumes[{"b", 0}][kSelf].path = "/";
     EXPECT_EQ(obstacle_for_group(view, kAnn, {{"a", 0}}), "");
     view.volumes[{"b", 0}][kSelf].path = "/srv/data/sub";
     EXPECT_TRUE(obstacle_for_group(view, kAnn, {{"a", 0}}).ends_with("overlap: a.0, b.0"));
