@@ -47,6 +47,7 @@ Effects Placement::step(Instant now, const Input& input) {
     Effects out;
     std::visit(Overloaded{
                    [&](const DiskSpace& space) { executor_.set_low_disk(space.low); },
+                   [&](const RuntimeTroubled& troubled) { executor_.troubled(troubled.why); },
                    [&](const LocalHealth& health) { executor_.set_unwell(health.bad); },
                    [&](const SelfExcluded& self) { view_.excluded = self.excluded; },
                    [&](const AlertSent& sent) { changes_.sent_alerts.push_back(sent); },
@@ -159,10 +160,6 @@ void Placement::on(Instant now, const RuntimeReported& reported, Effects& out) {
     executor_.reported(now, reported.report, out);
     reloader_.reported(reported.report, out);
     copies_->container_changed(now);
-}
-
-void Placement::on(Instant /*now*/, const RuntimeTroubled& troubled, Effects& /*out*/) {
-    executor_.troubled(troubled.why);
 }
 
 void Placement::on(Instant now, const CheckReport& report, Effects& out) {

@@ -89,7 +89,6 @@ private:
     void on(Instant now, const Start& start, Effects& out);
     void on(Instant now, const RuntimeListed& listed, Effects& out);
     void on(Instant now, const RuntimeReported& reported, Effects& out);
-    void on(Instant now, const RuntimeTroubled& troubled, Effects& out);
     void on(Instant now, const CheckReport& report, Effects& out);
     void on(Instant now, const JobChanged& changed, Effects& out);
     void on(Instant now, const ClaimsSeen& seen, Effects& out);
