@@ -35,7 +35,7 @@ public:
     }
 
 private:
-    void disturb() {
+    void choose_conditions() {
         auto& conditions = hosts().conditions();
         conditions.failure_percent = random().below(2) * 3;
         conditions.transfer_ms = random().below(3) == 0 ? 5'000 : 300;
@@ -44,6 +44,10 @@ private:
             const Host victim = random().below(3) == 0 ? any_host() : event.host;
             after(milliseconds{random().below(12)}, [this, victim] { strike(victim); });
         };
+    }
+
+    void disturb() {
+        choose_conditions();
         const Host fragile = any_host();
         DiskImage image;
         for (int step = 0; step < 14 && !oracles().violation(); ++step) {

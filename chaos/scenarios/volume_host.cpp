@@ -132,25 +132,26 @@ VolumeHosts::Outcome VolumeHosts::advance(Machine& m, Task& task) {
 }
 
 VolumeHosts::Outcome VolumeHosts::read_round(const Machine& m, Task& task) {
-    for (const auto& holder : cluster_.machines()) {
-        if (holder->id != task.order.holder || !holder->runs() || holder->paused) continue;
-        if (conditions_.rounds_fail ||
-            cluster_.network().call(m.host, holder->host) != Call::Passes)
-            break;
-        const auto plan = placement::plan_round(holder->agent->placement().view(), m.id,
-                                                task.order.history, task.order.round);
-        if (!plan) return plan.error().detail;
-        const Directories& volumes = contents_.files(holder->host).volumes;
-        task.round.emplace();
-        for (const job::VolumeId& id : plan->volumes) {
-            if (!volumes.contains(id)) return "the holder lacks a directory";
-            const bool is_excluded =
-                std::count(plan->excluded.begin(), plan->excluded.end(), id) != 0;
-            task.round->emplace(id, is_excluded ? Writes{} : volumes.at(id));
-        }
-        return std::nullopt;
+    const auto& machines = cluster_.machines();
+    const auto found = std::find_if(machines.begin(), machines.end(), [&](const auto& one) {
+        return one->id == task.order.holder && one->runs() && !one->paused;
+    });
+    if (found == machines.end() || conditions_.rounds_fail ||
+        cluster_.network().call(m.host, (*found)->host) != Call::Passes) {
+        return "the holder does not answer";
     }
-    return "the holder does not answer";
+    const auto& holder = *found;
+    const auto plan = placement::plan_round(holder->agent->placement().view(), m.id,
+                                            task.order.history, task.order.round);
+    if (!plan) return plan.error().detail;
+    const Directories& volumes = contents_.files(holder->host).volumes;
+    task.round.emplace();
+    for (const job::VolumeId& id : plan->volumes) {
+        if (!volumes.contains(id)) return "the holder lacks a directory";
+        const bool is_excluded = std::count(plan->excluded.begin(), plan->excluded.end(), id) != 0;
+        task.round->emplace(id, is_excluded ? Writes{} : volumes.at(id));
+    }
+    return std::nullopt;
 }
 
 // Returns false if nothing is staged.

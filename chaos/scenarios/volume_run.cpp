@@ -99,9 +99,10 @@ std::string VolumeRun::unrest(const job::VolumeId& volume, std::uint32_t since) 
     for (const Host host : all) {
         const HostFiles& files = contents_.files(host);
         const bool holds = files.volumes.contains(volume) && !is_left_stale(view_of(host), volume);
-        if (holds && !is_fresh(files.volumes))
+        if (holds && !is_fresh(files.volumes)) {
             return "nothing writes to " + to_string(volume) + " on " +
                    cluster().machine(host).facts.name;
+        }
         holders += holds ? 1U : 0U;
         for (const auto& copy : placement::copy_index(view_of(host)).copies_of(volume)) {
             const auto found = files.copies.find(copy->id);
