@@ -98,7 +98,8 @@ Pins::Pin Pins::of(Instant now, const job::Spec& spec, std::uint32_t index) cons
         }
         if (out.only && *out.only != *holder) {
             return {.waits = "one node with all its volumes: " + to_string(id) + " is on " + name +
-                             ", others on " + view_.name_of(*out.only)};
+                             ", others on " + view_.name_of(*out.only) + " (shoal volume mv " +
+                             to_string(id) + " " + view_.name_of(*out.only) + ")"};
         }
         out.only = holder;
         out.why = "volume " + to_string(id) + " is on " + name;

@@ -17,8 +17,11 @@ namespace {
 constexpr std::chrono::milliseconds kUseAnswerTimeout{600'000};
 
 std::string describe_volume_copy(const Json& copy) {
+    auto content = texts_at(copy, "host_directories");
+    if (content.empty() || count_at(copy, "size") != 0)
+        content.push_back(human_size(count_at(copy, "size")));
     auto out = fmt::format("copy {} on {} ({}, {}", text_at(copy, "id"), text_at(copy, "node"),
-                           text_at(copy, "state"), human_size(count_at(copy, "size")));
+                           text_at(copy, "state"), join(content, " and "));
     if (copy.contains("age_s")) out += ", " + copy_age(copy) + " old";
     return out + ")";
 }
@@ -91,6 +94,15 @@ Outcome<View> run_volume_use(Context& context, const VolumeUseArguments& argumen
                                [](const Json& one) { return is_set(one, "usable"); });
         if (!chosen) return failed(chosen.error());
         copy = *chosen;
+        // The node would refuse this too, but only after the user has confirmed it.
+        if (!arguments.force && is_on_present_node(*volume) &&
+            !is_on_node(*volume, context.flags.node)) {
+            return failed(
+                {Exit::Conflict, wanted, "its node " + text_at(*volume, "node") + " is alive",
+                 fmt::format(
+                     "'shoal volume mv {} {}' loses no writes, and --force uses the copy anyway",
+                     name, context.flags.node)});
+        }
     }
     const auto sure = confirm(context, wanted, printable(loss_by_use(*volume, copy)));
     if (!sure) return failed(sure.error());
@@ -114,13 +126,17 @@ Outcome<View> remove_volume_copy(Context& context, const std::string& name,
     const auto volume = volume_for_copy(context, wanted, name);
     if (!volume) return failed(volume.error());
     const auto copy = choose_volume_copy(context, wanted, *volume, copy_id, [&](const Json& one) {
-        return text_at(one, "state") == "kept" || has_only_copies(*volume);
+        const auto state = text_at(one, "state");
+        return state == "kept" || (has_only_copies(*volume) && state != "deleting");
     });
     if (!copy) return failed(copy.error());
     const auto id = text_at(*copy, "id");
     const auto what =
         printable(describe_volume_copy(*copy) + " of " + join(texts_at(*copy, "volumes"), ", "));
-    const auto sure = confirm(context, wanted, "all data in " + what + " is lost");
+    const char* loss = items_at(*copy, "host_directories").empty()
+                           ? " is lost"
+                           : " is lost, except that host directories stay untouched";
+    const auto sure = confirm(context, wanted, "all data in " + what + loss);
     if (!sure) return failed(sure.error());
     const auto begun = context.client.call_at(
         text_at(*copy, "node_id"),

@@ -39,8 +39,10 @@ Outcome<void> check_volume_move(const std::string& wanted, const Json& volume,
     if (text_at(member(volume, "group"), "phase") == "transferred") {
         if (auto going = tasks.check(volume, text_at(move, "to_id")); !going) return going;
     }
-    if (!is_on_present_node(volume)) return failed(holder_lost(wanted, volume));
-    return {};
+    if (is_on_present_node(volume)) return {};
+    auto lost = holder_lost(wanted, volume);
+    lost.happened += "; the move stays pending, and continues when that node returns";
+    return failed(std::move(lost));
 }
 
 // `begun` has the group, the first round and the target of the move.

@@ -18,7 +18,11 @@ std::string volume_state_note(const Json& volume) {
     if (has_only_copies(volume)) return "only copies are left";
     if (state == "unconfirmed") return "may be the holder's own directory";
     if (state != "moving" && !is_set(volume, "holder")) return "stale: another node holds it";
-    if (!is_on_present_node(volume)) return "its node is " + text_at(volume, "standing");
+    if (!is_on_present_node(volume)) {
+        const auto pending =
+            is_set(move, "active") ? "; a move to " + text_at(move, "to") + " is pending" : "";
+        return "its node is " + text_at(volume, "standing") + pending;
+    }
     if (is_set(move, "active")) return "moving to " + text_at(move, "to");
     if (state == "moving") return "being replaced by a copy";
     if (!text_at(volume, "job").empty()) {

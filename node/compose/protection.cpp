@@ -2,6 +2,8 @@
 
 #include "node/base/ascii.h"
 
+#include <algorithm>
+#include <array>
 #include <cstdint>
 #include <limits>
 #include <optional>
@@ -30,6 +32,16 @@ const Value* volume_declared_at(const Value& root, const Value& keys, const std:
             return at(root, "volumes").find(source);
     }
     return nullptr;
+}
+
+// Monitoring services mount these to observe their node. Removable disks are under /run/media.
+bool observes_system(const job::Mount& mount) {
+    if (mount.kind != job::MountKind::Bind || !mount.read_only) return false;
+    constexpr std::array kSystem{"/proc/", "/sys/", "/dev/", "/run/", "/var/run/"};
+    const auto path = mount.source + "/";
+    const auto is_within = [&](const char* directory) { return path.starts_with(directory); };
+    return mount.source == "/" ||
+           (std::ranges::any_of(kSystem, is_within) && !is_within("/run/media/"));
 }
 
 // Reads one of the two keys for one service. job::validate() checks the bounds of the values.
@@ -61,7 +73,9 @@ public:
             if (wanted.value_or(false)) {
                 enabled = true;
             } else {
-                (wanted ? excluded : unspecified).insert(mount.source);
+                const bool is_excluded =
+                    wanted.has_value() || (by_default && observes_system(mount));
+                (is_excluded ? excluded : unspecified).insert(mount.source);
             }
         }
         if (!enabled) options = Options{};

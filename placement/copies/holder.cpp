@@ -29,12 +29,6 @@ bool is_behind_others(const View& view, const GroupRecord& group) {
            });
 }
 
-// Volumes that no job mounts stay with their group.
-bool has_split(const View& view, std::vector<VolumeId> volumes) {
-    std::erase_if(volumes, [&](const VolumeId& id) { return !view.users.contains(id.name); });
-    return !volumes.empty() && group_around(view, view.self, volumes.front()) != volumes;
-}
-
 bool are_replicas_healthy(const View& view, const std::vector<VolumeId>& volumes) {
     const auto replicas = replicas_mounting(view, volumes);
     return std::all_of(replicas.begin(), replicas.end(), [&](const GroupReplica& replica) {

@@ -81,4 +81,11 @@ namespace shoal::placement {
     });
 }
 
+// True if replicas no longer tie these volumes of this node together. Those that no job mounts stay
+// with their group.
+[[nodiscard]] inline bool has_split(const View& view, std::vector<VolumeId> volumes) {
+    std::erase_if(volumes, [&](const VolumeId& id) { return !view.users.contains(id.name); });
+    return !volumes.empty() && group_around(view, view.self, volumes.front()) != volumes;
+}
+
 }  // namespace shoal::placement

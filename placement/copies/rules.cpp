@@ -107,7 +107,7 @@ std::string copy_wait_reason(const View& view, const VolumeId& volume) {
     text += "; to use the copy on " + node + ", run: shoal volume use " + name + " --node " + node;
     if (holder) return text;
     return text + "; to start empty instead: shoal volume rm " + name + " --node " + node +
-           " --kept";
+           (copies.size() == 1 ? " --kept" : " --kept, and likewise for its other copies");
 }
 
 Duration round_interval(const job::StandbyOptions& options, std::uint32_t pause_ms) {

@@ -16,6 +16,20 @@ class Pauses(StandbyTest):
             self.writes_on(target)
             self.assertEqual(set(rows(self.acks)) - set(rows(self.data(target))), set())
 
+    def test_a_standby_and_the_target_of_a_move_unpack_the_image_in_advance(self):
+        def is_unpacked(member):
+            return "Committed" in member.containerd.ctr("snapshots", "list", name_space=member.name_space)
+
+        self.boot(3)
+        target, = set(self.members) - {self.holder, self.standby}
+        self.wait(lambda: is_unpacked(self.standby), "the standby has unpacked the image")
+        # Loading has unpacked it on the first node.
+        self.assertEqual(is_unpacked(target), target is self.members[0])
+        # The first round fails, so no container starts on the target.
+        self.data(self.holder).rename(self.data(self.holder).with_name("away"))
+        self.assertEqual(target.agent.cli("volume", "mv", "data", target.name).code, 1)
+        self.assertTrue(is_unpacked(target))
+
     def test_checks_and_commands_wait_for_a_pause_which_the_agent_ends(self):
         self.boot(2)
         before = self.holder.containers()

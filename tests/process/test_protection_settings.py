@@ -63,6 +63,19 @@ class ProtectionSettings(FacesTest):
             self.assertIn(expected, self.up(a, volume={"standby": True}, volumes=["data:/data", "./logs:/logs"]))
         self.assertEqual(self.job(a, "shop%2Fdb")["standby"], {"copies": 1, "exclude": ["shop.logs"]})
 
+    def test_read_only_system_directories_are_not_copied(self):
+        a, = self.cluster("a")
+        system = ["/", "/dev", "/proc", "/run", "/sys/fs", "/var/run"]
+        mounts = [f"{path}:/m{index}:ro" for index, path in enumerate([*system, "/system", "/run/media/disk"])]
+        model = {"x-shoal": {"standby": True}, "services": {"db": {"image": "x", "volumes": [*mounts, "/run/db:/db"]}}}
+        plan = a.cli("up", "--dry-run", "-p", "shop", "-", stdin=json.dumps(model).encode())
+        self.assertIn(f"empty after a takeover: {', '.join(system)}\n", plan.err)
+        self.up(a, volumes=["/proc:/host:ro"])
+        self.assertFalse(self.job(a, "shop%2Fdb").get("standby"))
+        self.up(a, {"standby": True, "backup": True}, volumes=["/proc:/host:ro"])
+        job = self.job(a, "shop%2Fdb")
+        self.assertEqual([job[key]["exclude"] for key in ("standby", "backup")], [["shop.-proc"]] * 2)
+
     def test_a_moved_host_directory_is_not_linked_again(self):
         a, b = self.cluster("a", "b")
         self.assertIn("add 'x-shoal: {standby: true}'", self.up(a, volumes=["./files:/files"]))
@@ -71,6 +84,7 @@ class ProtectionSettings(FacesTest):
         for node in (a, b):
             self.assertIn("its data is in volume shop.files.0 on b", self.up(node, volumes=["./files:/files"]))
             self.assertEqual(self.healthy_on(node, "shop%2Fdb"), ["b"])
+        self.assertIn("shoal volume mv shop.more.0 b", self.up(a, volumes=["./files:/files", "./more:/more"], code=3))
 
     def test_a_missing_standby_and_a_kept_copy_are_reported(self):
         a, b = self.with_faces("a", "b")

@@ -4,6 +4,7 @@ import os
 import pathlib
 import shutil
 import signal
+from concurrent.futures import ThreadPoolExecutor
 
 import releases
 from harness import ProcessTest, main, until
@@ -44,10 +45,10 @@ class VolumeCopies(ProcessTest):
             file_of(node, volume).write_text("first")
             until(lambda: all(row(one, f"{volume}.0").get("used") for one in self.nodes), "all know it", node)
 
-    def has_standby(self, standby, volume="data.0"):
+    def has_standby(self, standby, volume="data.0", state="ready"):
         for node in self.nodes:
             until(lambda: [(one["node"], one["state"]) for one in row(node, volume).get("standbys", [])]
-                  == [(standby.name, "ready")], f"{node.name} sees the standby", *self.nodes)
+                  == [(standby.name, state)], f"{node.name} sees the standby", *self.nodes)
         return row(standby, volume)["standbys"][0]
 
     def with_standby(self):
@@ -104,6 +105,28 @@ class VolumeCopies(ProcessTest):
         self.shows(target, ["volume", "ls"], "it was cancelled")
         self.says(target, "volume mv -d data", 0, "data.0 is being moved")
 
+    def test_a_move_waits_for_a_source_that_goes_down(self):
+        a, b = self.cluster("a", "b")
+        self.apply(a, name="db", image="fake/stubborn", stop_grace_ms=600_000, restart="always",
+                   mounts=[{"type": "volume", "source": "data", "target": "/data"}])
+        until(lambda: row(a).get("used") and row(b).get("used"), "it runs", a, b)
+        source, target = (a, b) if row(a)["node"] == "a" else (b, a)
+        with ThreadPoolExecutor() as pool:
+            move = pool.submit(self.says, target, "volume mv data", 7, "continues when that node returns")
+            until(lambda: row(target).get("move", {}).get("sealed"), "the replica is stopping", a, b)
+            source.kill()
+            move.result()
+        self.says(target, "volume ls", 0, f"a move to {target.name} is pending")
+
+    def test_a_volume_that_has_left_its_group_moves_alone(self):
+        a, b = self.cluster("a", "b")
+        self.start_on(a, "db", "data", "log", standby=STANDBY)
+        self.has_standby(b)
+        self.start_on(a, "db", "data", standby=STANDBY)
+        self.start_on(a, "logger", "log")
+        until(lambda: a.cli("volume", "mv", "log", "b").code == 0, "it has moved", a, b)
+        self.assertEqual([row(a, one)["node"] for one in ("data.0", "log.0")], ["a", "b"])
+
     def test_a_host_directory_stays_behind(self):
         a, b = self.cluster("a", "b")
         directory = pathlib.Path(self.root, "photos")
@@ -115,7 +138,10 @@ class VolumeCopies(ProcessTest):
         self.assertEqual(file_of(b, volume).read_text(), "first")
         self.says(a, "up -y -p shop -", stdin=text)
         self.assertEqual(self.healthy_on(a, "shop/db"), ["b"])
-        self.says(a, f"volume rm -y {volume} --node a --kept --copy {self.has_standby(a, volume + '.0')['id']}")
+        left = self.has_standby(a, volume + ".0", "detached")
+        self.says(a, f"volume rm {volume} --node a --kept --copy {left['id']}", 2, f"(detached, {directory},",
+                  "host directories stay untouched")
+        self.says(a, f"volume rm -y {volume} --node a --kept --copy {left['id']}")
         self.assertEqual((directory / "rows").read_text(), "first")
 
     def test_a_standby_is_listed_and_made_anew_and_its_failure_is_reported(self):
@@ -141,8 +167,9 @@ class VolumeCopies(ProcessTest):
     def test_a_takeover_keeps_the_other_data_until_it_is_used_or_removed(self):
         a, b = self.with_standby()
         file_of(a).write_text("second")
-        self.says(a, "volume use data --node b", 2, "lacks all later writes", "add -y")
-        self.says(a, "volume use data --node b -y", 6, "--force")
+        self.says(a, "volume use data --node b --force", 2, "lacks all later writes", "add -y")
+        self.says(a, "volume use data --node b", 6, "--force")
+        self.assertEqual(b.api("POST", "/v1/volumes/data.0/use", {"copy": self.has_standby(b)["id"]})[0], 409)
         a.signal(signal.SIGSTOP)
         until(lambda: b.standings()["a"] not in ("alive", "suspect"), "b misses a", b)
         self.says(b, "volume mv data", 7, "its node a is", "shoal volume use")
@@ -169,6 +196,8 @@ class VolumeCopies(ProcessTest):
         job = {"name": "blog/db", "image": "x", "mounts": [{"type": "volume", "source": "data", "target": "/data"}]}
         self.assertEqual(a.api("PUT", "/v1/jobs/blog/db", job, stranger)[0], 403)
         until(lambda: not any(row(one)["standbys"] or row(one)["tasks"] for one in (a, b)), "standbys end", a, b)
+        self.says(a, "run --name again -v data:/data example/db", 3, "to start empty instead")
+        self.says(a, "rm -y again")
         for copy in row(a)["kept"]:
             self.says(a, f"volume rm data --node {copy['node']} --kept", 2, "is lost")
             self.says(a, f"volume rm data --node {copy['node']} --kept -y", 0, "removed")

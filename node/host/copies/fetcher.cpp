@@ -1,6 +1,7 @@
 #include "node/host/copies/fetcher.h"
 
 #include "node/host/http/upgrade.h"
+#include "node/host/runtime/unpacking_images.h"
 #include "placement/copies/copy_index.h"
 #include "placement/copies/groups.h"
 
@@ -14,6 +15,12 @@ namespace {
 bool is_waiting(const std::weak_ptr<Worker>& weak) {
     const auto worker = weak.lock();
     return worker && !worker->has_ended();
+}
+
+// Null if the node's runtime needs no images.
+UnpackingImages* images_to_unpack(const Dependencies& dependencies) {
+    Runtime* runtime = dependencies.runtime();
+    return runtime == nullptr ? nullptr : dynamic_cast<UnpackingImages*>(runtime->images());
 }
 
 std::string refusal_in(const http::Response& response) {
@@ -37,8 +44,7 @@ std::vector<std::string> names_of(const Volumes& ids) {
 }
 
 void Fetcher::fetch(const placement::CopyTask& task, const std::weak_ptr<Worker>& worker) {
-    Runtime* runtime = dependencies_.runtime();
-    if (runtime == nullptr || runtime->images() == nullptr) return connect_after({}, task, worker);
+    if (images_to_unpack(dependencies_) == nullptr) return connect_after({}, task, worker);
     const auto& view = dependencies_.cluster().view();
     const auto group = placement::copy_index(view).group(task.history);
     const bool moves_here =
@@ -57,12 +63,13 @@ void Fetcher::fetch(const placement::CopyTask& task, const std::weak_ptr<Worker>
 void Fetcher::prefetch(const std::string& image) {
     if (!prefetching_->insert(image).second) return;
     const std::weak_ptr weak{prefetching_};
-    dependencies_.runtime()->images()->get(
-        image, [weak] { return !weak.expired(); },
-        [weak, image](const Result<void>& got) {
-            if (const auto prefetching = weak.lock()) prefetching->erase(image);
-            if (!got) spdlog::warn("a standby lacks image {}: {}", image, got.error().detail);
-        });
+    images_to_unpack(dependencies_)
+        ->get_unpacked(
+            image, [weak] { return !weak.expired(); },
+            [weak, image](const Result<void>& got) {
+                if (const auto prefetching = weak.lock()) prefetching->erase(image);
+                if (!got) spdlog::warn("a standby lacks image {}: {}", image, got.error().detail);
+            });
 }
 
 void Fetcher::connect_after(std::set<std::string> images, const placement::CopyTask& task,
@@ -79,13 +86,14 @@ void Fetcher::connect_after(std::set<std::string> images, const placement::CopyT
         });
     }
     const auto image = images.extract(images.begin()).value();
-    dependencies_.runtime()->images()->get(
-        image, [worker] { return is_waiting(worker); },
-        [this, image, images, task, worker](const Result<void>& got) {
-            if (!is_waiting(worker)) return;
-            if (got) return connect_after(images, task, worker);
-            worker.lock()->end("fetching image " + image + ": " + got.error().detail);
-        });
+    images_to_unpack(dependencies_)
+        ->get_unpacked(
+            image, [worker] { return is_waiting(worker); },
+            [this, image, images, task, worker](const Result<void>& got) {
+                if (!is_waiting(worker)) return;
+                if (got) return connect_after(images, task, worker);
+                worker.lock()->end("fetching image " + image + ": " + got.error().detail);
+            });
 }
 
 void Fetcher::receive(const placement::CopyTask& task, const Result<http::Response>& response,

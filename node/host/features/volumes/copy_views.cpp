@@ -54,6 +54,12 @@ json view_copy(const Member& member, const VolumeId& id, const NodeId& node,
                 {"size", copy.size},
                 {"error", copy.error},
                 {"takeover_obstacle", copy.takeover_obstacle}};
+    out["host_directories"] = json::array();
+    for (const auto& volume : copy.volumes) {
+        if (copy.linked && !volume.record.path.empty()) {
+            out["host_directories"].push_back(volume.record.path);
+        }
+    }
     if (copy.as_of != WallTime{}) {
         out["since"] = show_time(copy.as_of);
         out["age_s"] = record_age_s(member, copy.as_of);
@@ -74,6 +80,9 @@ void add_copy_lists(const Member& member, const VolumeId& id, const GroupRecord*
     for (const auto& node : nodes) {
         const CopyRecord not_begun{};
         const auto* copy = index.standby_at(node, *group);
+        const bool gets_rounds =
+            group->options.copies != 0 || (group->move.active && group->move.to == node);
+        if (!gets_rounds) continue;
         const auto health = placement::standby_health(*group, copy, member.clock().wall());
         out["standbys"].push_back(view_copy(member, id, node, copy == nullptr ? not_begun : *copy));
         out["standbys"].back()["state"] = kStandbyHealthNames.at(static_cast<std::size_t>(health));
