@@ -84,6 +84,7 @@ class ProtectionSettings(FacesTest):
         for node in (a, b):
             self.assertIn("its data is in volume shop.files.0 on b", self.up(node, volumes=["./files:/files"]))
             self.assertEqual(self.healthy_on(node, "shop%2Fdb"), ["b"])
+        self.ran(a, "down", "-y", "-p", "shop")
         self.assertIn("shoal volume mv shop.more.0 b", self.up(a, volumes=["./files:/files", "./more:/more"], code=3))
 
     def test_a_missing_standby_and_a_kept_copy_are_reported(self):

@@ -144,6 +144,14 @@ class VolumeCopies(ProcessTest):
         self.says(a, f"volume rm -y {volume} --node a --kept --copy {left['id']}")
         self.assertEqual((directory / "rows").read_text(), "first")
 
+    def test_overlapping_host_directories_do_not_move(self):
+        a, _ = self.cluster("a", "b")
+        for name, path in (("outer", "d"), ("inner", "d/sub")):
+            self.says(a, f"run --name {name} -v {self.root}/{path}:/data example/db")
+        outer, inner = a.api("GET", "/v1/volumes")[1]
+        for volume in (outer, inner):
+            self.says(a, f"volume mv {volume['name']} b", 3, "overlap")
+
     def test_a_standby_is_listed_and_made_anew_and_its_failure_is_reported(self):
         a, b = self.with_standby()
         self.assertRegex(self.says(a, "volume ls", 0, "STANDBY BACKUP"), r"db\.0 b \d+m?s -")
@@ -180,6 +188,7 @@ class VolumeCopies(ProcessTest):
         self.shows(b, ["status"], "warning: volume data.0: a keeps a copy")
         self.has_standby(a)
         kept, = row(a)["kept"]
+        self.says(b, "status", 0, f"--kept --copy {kept['id']}")
         self.says(b, "volume use data --node a -y --force", 2, "several copies", kept["id"])
         self.says(b, f"volume use data --node a -y --force --copy {kept['id']}")
         self.assertEqual(file_of(a).read_text(), "second")
@@ -213,6 +222,7 @@ class VolumeCopies(ProcessTest):
         a.kill()
         self.shows(b, ["status"], "the standby on b does not take over: only the holder's agent is down")
         self.shows(b, ["status"], "warning: volume data.0: the standby on b is late")
+        self.says(b, "explain db", 0, "no automatic takeover because", "shoal volume use data.0 --node b")
         self.says(b, "node forget -y a")
         until(lambda: self.healthy_on(b, "db") == ["b"], "it runs on b", b)
         self.assertEqual(file_of(b).read_text(), "first")

@@ -1,6 +1,7 @@
 #include "node/host/features/jobs/volume_remarks.h"
 
 #include "node/host/core/node_names.h"
+#include "placement/copies/rules.h"
 #include "placement/slots.h"
 
 #include <fmt/format.h>
@@ -73,6 +74,9 @@ std::string volume_away(const ClusterView& agent, const std::string& job, std::u
         if (agent.trust().is_excluded()) {
             return fmt::format("{} holds volume {}; this node is not a member, and cannot reach it",
                                name, to_string(id));
+        }
+        if (const auto reason = placement::copy_wait_reason(view, id); !reason.empty()) {
+            return std::string{"waiting for "}.append(reason);
         }
         const auto standing = standing_of(agent, *holder);
         return fmt::format("waiting for {}, which holds volume {} and is {}; {}", name,

@@ -48,8 +48,9 @@ void warn_of_copy(const std::string& node, const placement::CopyRecord& copy,
     if (copy.state == CopyState::Kept) {
         out.push_back(fmt::format(
             "volume {0}: {1} keeps a copy that may hold writes that exist nowhere else; see 'shoal "
-            "volume inspect {0}', and remove it with 'shoal volume rm {0} --node {1} --kept'",
-            name, node));
+            "volume inspect {0}', and remove it with 'shoal volume rm {0} --node {1} --kept --copy "
+            "{2}'",
+            name, node, placement::show_copy_id(copy.id)));
     }
     if (!copy.error.empty()) {
         out.push_back(fmt::format(
