@@ -1,5 +1,7 @@
 // `shoal backup init`, `now`, `ls`, `try` and `restore`. Each starts a task on a node and waits.
 #include "cli/client/older_agent.h"
+#include "cli/data/volume_text.h"
+#include "cli/data/volume_wait.h"
 #include "cli/frame/commands.h"
 #include "cli/text/files.h"
 #include "cli/text/human.h"
@@ -7,9 +9,12 @@
 
 #include <fmt/format.h>
 
+#include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <utility>
+#include <vector>
 
 namespace shoal::cli {
 namespace {
@@ -35,6 +40,7 @@ struct BackupTask {
     std::string verb{};      // what has happened to each backup of the result; empty: list them
     std::string summary{};   // printed after a success
     std::string password{};  // a new one, which the user has to see
+    std::function<Outcome<void>(const std::vector<std::string>& volumes)> await{};
 };
 
 Json parse_backup_environment(const std::string& text) {
@@ -73,8 +79,11 @@ Outcome<Json> await_backup_task(Context& context, const std::string& wanted,
         const auto state =
             context.client.call({.wanted = wanted, .path = "/v1/backup/tasks/" + url_escaped(id)});
         if (!state) return failed(state.error());
-        if (state->body.contains("result")) return member(state->body, "result");
-        const auto& limit = context.flags.timeout;
+        auto& limit = context.flags.timeout;
+        if (state->body.contains("result")) {
+            if (limit) *limit -= context.world.now() - began;
+            return member(state->body, "result");
+        }
         const bool is_late = limit && context.world.now() - began >= *limit;
         if (is_late || !context.world.pause(std::chrono::milliseconds{200})) {
             return failed({is_late ? Exit::TimedOut : Exit::Interrupted, wanted,
@@ -117,11 +126,15 @@ Outcome<Exit> run_backup_task(Context& context, const BackupTask& task,
     if (!task.password.empty()) {
         (context.talkative() ? context.world.out : context.world.err)
             << "password: " << task.password
-            << "\nStore it outside the cluster. It is not shown again, and a new cluster needs "
-               "it.\n"
+            << "\nOnce the target is ready, store it outside the cluster. It is not shown again, "
+               "and a new cluster needs it.\n"
             << std::flush;
     }
     auto result = await_backup_task(context, task.wanted, text_at(started->body, "id"));
+    if (!result && !task.password.empty() && result.error().exit == Exit::Failed) {
+        context.world.err << "note: if the target was used before, ignore the password above, and "
+                             "pass its own with --password-file\n";
+    }
     if (!result) return failed(result.error());
     if (!task.password.empty()) (*result)["password"] = task.password;
     const auto problems = texts_at(*result, "problems");
@@ -132,15 +145,23 @@ Outcome<Exit> run_backup_task(Context& context, const BackupTask& task,
     for (const auto& note : texts_at(*result, "notes")) {
         context.world.err << "note: " << printable(note) << '\n';
     }
-    if (problems.empty()) return Exit::Ok;
-    return failed({Exit::Failed, task.wanted, join(problems, "\n"), {}});
+    if (!problems.empty()) return failed({Exit::Failed, task.wanted, join(problems, "\n"), {}});
+    if (!task.await) return Exit::Ok;
+    return task.await(texts_of(backups, "volume")).map([] { return Exit::Ok; });
 }
 
 Outcome<Exit> run_backup_init(Context& context, const BackupArguments& arguments) {
     auto target = read_backup_target(context, arguments);
     if (!target) return failed(target.error());
     BackupTask task{"init", "set up the backup target", "saved", "the backup target is ready\n"};
+    if (arguments.replace) {
+        task.summary += "earlier backups are not copied to a new target; run 'shoal backup now'\n";
+    }
     if (arguments.password_file.empty()) {
+        if (arguments.replace) {
+            return failed({Exit::Usage, task.wanted, "--replace needs --password-file",
+                           "pass the password that you have stored; a new target accepts any"});
+        }
         task.password = context.world.draw_id();
         (*target)["password"] = task.password;
     }
@@ -160,9 +181,57 @@ Outcome<Exit> run_cluster_restore(Context& context, const BackupArguments& argum
                            {{"target", *target}, {"allow_empty", arguments.allow_empty}});
 }
 
+// `before` are the rows of all volumes from before the restore.
+Outcome<void> await_restored(Context& context, const std::vector<Json>& before,
+                             const std::vector<std::string>& restored) {
+    std::map<std::string, Json> previous;
+    for (const auto& volume : before) {
+        previous[text_at(volume, "name")] = volume;
+    }
+    for (const auto& name : restored) {
+        const auto& old = previous[name];
+        if (!old.contains("path")) continue;
+        context.world.err
+            << printable(fmt::format(
+                   "note: the host directory {0} on {1} is unchanged, and the service now uses "
+                   "volume "
+                   "{2} instead; 'shoal volume use {2} --node {1}' returns to the directory",
+                   text_at(old, "path"), text_at(old, "node"), name))
+            << '\n';
+    }
+    for (const auto& name : restored) {
+        const auto wanted = "start the replicas of the restored volume " + name;
+        // The node that answers may still see the previous volume and its healthy replicas.
+        auto volume = await_volume(context, wanted, name, [&](const Json& now) {
+            return is_set(now, "holder") && member(now, "since") != member(previous[name], "since");
+        });
+        if (volume)
+            volume = await_installed(context, wanted, name, text_at(*volume, "node_id"), {});
+        if (!volume) return failed(volume.error());
+    }
+    return {};
+}
+
+std::string restore_consequence(const std::vector<Json>& volumes, const std::string& name) {
+    std::string out =
+        "the replicas restart with the backup of all volumes in the group, and their "
+        "present data is kept as a copy";
+    for (const auto& volume : volumes) {
+        if (!is_volume_named(volume, name)) continue;
+        if (volume.contains("path")) {
+            out += fmt::format("; they stop using the host directory {}", text_at(volume, "path"));
+        }
+        if (!is_on_present_node(volume) && has_usable_standby(volume)) {
+            out += fmt::format("; a standby ({}) may be newer, see 'shoal volume use'",
+                               standby_cell(volume).text);
+        }
+    }
+    return printable(out);
+}
+
 Outcome<Exit> run_backup_restore(Context& context, const BackupArguments& arguments) {
     if (arguments.all) return run_cluster_restore(context, arguments);
-    const BackupTask task{"restore", "restore volume '" + arguments.volume + "'", "restored"};
+    BackupTask task{"restore", "restore volume '" + arguments.volume + "'", "restored"};
     const auto of_all = arguments.target + arguments.password_file + arguments.env_file +
                         arguments.ssh_key + arguments.known_hosts;
     if (arguments.volume.empty() || !of_all.empty() || arguments.allow_empty) {
@@ -172,10 +241,14 @@ Outcome<Exit> run_backup_restore(Context& context, const BackupArguments& argume
                        {}});
     }
     if (arguments.as.empty()) {
-        const auto agreed = confirm(context, task.wanted,
-                                    "the replicas restart with the backup of all volumes in "
-                                    "the group, and their present data is kept as a copy");
+        const auto before = main_volume_rows(context, task.wanted);
+        if (!before) return failed(before.error());
+        const auto agreed =
+            confirm(context, task.wanted, restore_consequence(*before, arguments.volume));
         if (!agreed) return failed(agreed.error());
+        task.await = [&context, before](const auto& restored) {
+            return await_restored(context, *before, restored);
+        };
     }
     return run_backup_task(context, task, arguments, {{"here", !context.flags.node.empty()}});
 }

@@ -2,6 +2,8 @@
 import json
 import os
 import subprocess
+import time
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from harness import ProcessTest, main, until
@@ -55,7 +57,8 @@ class Backups(ProcessTest):
         self.warns(other, "there is no backup target")
         self.assertRegex(self.backup(other, "init", self.target).out, "^password: [0-9a-f]{32}\n")
         self.refused(other, ["init", self.target], "--replace", code=6)
-        self.refused(other, ["init", self.target, "--replace"], "the password does not open the target")
+        self.assertEqual(self.backup(other, "init", self.target, "--replace", code=2).out, "")
+        self.refused(other, ["init", self.target, "--replace", "--password-file", "-"], "does not open the target")
         owner = os.geteuid() or 70
         content = os.urandom(100_000)
         for name in ("rows", "wal", "cache"):
@@ -75,9 +78,14 @@ class Backups(ProcessTest):
             self.assertEqual((root.stat().st_uid, root.stat().st_mode & 0o7777), (owner, 0o1710))
             self.assertEqual([one.read_bytes() for one in root.glob("file")], [] if name == "cache" else [content])
         self.assertEqual(os.getxattr(self.path(other, "rows"), "user.mark"), b"1")
-        until(lambda: self.healthy_on(other, "db") == [other.name], "the job follows", *nodes)
+        self.assertEqual(self.healthy_on(other, "db"), [other.name])
         until(lambda: [one.read_bytes() for one in Path(holder.data).glob("**/rows.0/file")] == [b"later"],
               "the old data is kept, and the local copy is removed", holder)
+
+        for words in (["rm", "db"], *(["volume", "rm", name] for name in ("rows", "wal", "cache"))):
+            until(lambda: other.cli(*words, "-y").code == 0, " ".join(words), *nodes)
+        self.assertIn("cache.0 is excluded from backups", self.backup(other, "restore", "rows", "-y").err)
+        self.assertIs(self.run_job(other, "db", ["rows", "wal", "cache"], {"exclude": ["cache"]}), other)
 
         (self.path(other, "rows") / "file").write_text("newest")
         pack = max(self.target.glob("*/wal.0/data/*/*"), key=lambda one: one.stat().st_size)
@@ -122,6 +130,50 @@ class Backups(ProcessTest):
         self.backup(a, "restore", "rows", "-y", "--id", first["id"])
         self.assertEqual(os.listdir(self.path(a, "rows")), ["starts"])
 
+    def test_a_missed_backup_of_a_host_directory_is_made_and_restored(self):
+        day, photos = Path(self.root, "day"), Path(self.root, "photos")
+        shifted = ["env", "LD_PRELOAD=" + os.environ["SHOAL_DAY_LATER"], f"DAY_LATER_FILE={day}", "DAY_LATER_WALL=1"]
+        a, = self.joined(self.node("a", inside=shifted))
+        ready = Path(self.root, "ready")
+        ready.touch()
+        self.refused(a, ["init", ready], "the target is not a directory")
+        self.backup(a, "init", self.target, "--password-file", "-")
+        model = {"x-shoal": {"backup": {"schedule": f"0 {(time.gmtime().tm_hour + 12) % 24} * * *"}},
+                 "services": {"db": {"image": f"fake/checked:{ready}", "volumes": [f"{photos}:/photos"]}}}
+        ran = a.cli("up", "-y", "-p", "shop", "-", stdin=json.dumps(model).encode())
+        self.assertEqual(ran.code, 0, ran)
+        volume = a.api("GET", "/v1/volumes")[1][0]["volume"]
+        for verb in ("ls", "now"):
+            self.refused(a, [verb, "typo"], "there is no volume 'typo'")
+        self.assertNotIn("backup", self.row(a, volume))
+        a.kill()
+        (photos / "file").write_text("saved")
+        day.touch()
+        a.start()
+        until(lambda: self.row(a, volume).get("backup", {}).get("id"), "the missed backup is made", a)
+
+        (photos / "file").write_text("later")
+        self.refused(a, ["restore", volume], f"stop using the host directory {photos}", code=2)
+        ready.unlink()
+        with ThreadPoolExecutor() as pool:
+            restore = pool.submit(self.backup, a, "restore", volume, "-y")
+            until(lambda: self.row(a, volume).get("kept") and self.row(a, volume)["state"] == "current",
+                  "the backup is installed", a)
+            self.backup(a, "ls", volume)
+            has_waited = not restore.done()
+            ready.touch()
+        self.assertIn(f"the host directory {photos} on a is unchanged", restore.result().err)
+        self.assertTrue(has_waited, "the command waits for the replica")
+        self.assertEqual(self.healthy_on(a, "shop/db"), ["a"])
+        self.assertEqual([(one / "file").read_text() for one in (self.path(a, volume), photos)], ["saved", "later"])
+
+        repository, = self.target.glob(f"*/{volume}.0")
+        (repository / "config").unlink()
+        for verb in ("ls", "now"):
+            self.refused(a, [verb, volume], "the repository is damaged")
+        self.assertEqual(len(os.listdir(repository / "keys")), 1)
+        self.assertIn("shoal backup now", self.backup(a, "init", self.target, "--replace", "--password-file", "-").out)
+
     def test_a_cluster_is_restored_from_sftp_onto_new_nodes(self):
         server = SftpServer(self)
         keys = ["--password-file", "-", "--ssh-key", server.key, "--known-hosts", server.known_hosts]
@@ -129,6 +181,7 @@ class Backups(ProcessTest):
         self.refused(old, ["init", server.url, *keys[:-1], server.wrong_known_hosts], "host key")
         self.backup(old, "init", server.url, *keys)
         old.api("PUT", "/v1/kv/colour", {"value": "green"})
+        old.api("PUT", "/v1/kv/Colour", {"value": "red"})
         old.api("PUT", "/v1/secrets/key", {"value": "the-secret-value"})
         self.run_job(old, "db", ["rows", "cache"], {"exclude": ["cache"]}, constraints=["node.labels.disk == ssd"],
                      files=[{"target": "/large", "content": "x" * 100_000}])
@@ -184,6 +237,7 @@ class Backups(ProcessTest):
         a = self.node("a").start(env={"PATH": self.root})  # It has no restic, so nothing is contacted.
         self.assertEqual(a.cli("init").code, 0)
         self.refused(a, ["init", self.target], "apt install restic")
+        self.refused(a, ["init", self.target], "ignore the password above")
         self.refused(a, ["now"], "shoal backup init")
         self.refused(a, ["init", "relative"], "expected /PATH")
         self.refused(a, ["init", "sftp:-v:path"], "expected /PATH")

@@ -52,6 +52,8 @@ struct Report {
 // catalog.cpp
 Result<json> init_target(const Task& task);
 Result<json> list_backups(const Task& task);
+// Fails if the task names a volume that no node has.
+[[nodiscard]] Result<void> check_volume_exists(const Task& task);
 // The one volume that the task names. It need not exist.
 [[nodiscard]] Result<VolumeId> named_volume(const Task& task);
 // The snapshots of the newest complete run of a volume's group, or of the run with task.id. That

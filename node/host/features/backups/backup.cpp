@@ -209,6 +209,7 @@ Result<json> back_up(const Task& task) {
     const auto all = plans_of(task);
     if (!all) return fail(all.error());
     if (all->empty()) {
+        if (const auto exists = check_volume_exists(task); !exists) return fail(exists.error());
         return fail(Errc::NotFound,
                     fmt::format("no job asks for a backup of {}; set x-shoal: {{backup: true}}, or "
                                 "use run --backup",
@@ -219,7 +220,7 @@ Result<json> back_up(const Task& task) {
         Task one = task;
         one.volume = job::to_string(plan.volumes.front());
         if (!task.here) {
-            report.add(one.volume,
+            report.add(placement::show_volumes(plan.volumes),
                        task.worker->run_at(plan.holder, "now", {{"volume", one.volume}}));
             continue;
         }

@@ -122,7 +122,20 @@ Result<json> list_backups(const Task& task) {
             report.add(backup);
         }
     }
+    if (report.backups.empty() && report.problems.empty()) {
+        if (const auto exists = check_volume_exists(task); !exists) return fail(exists.error());
+    }
     return report.to_json();
+}
+
+Result<void> check_volume_exists(const Task& task) {
+    if (task.volume.empty()) return {};
+    return task.worker->on_loop<void>([&](Member& member) -> Result<void> {
+        for (const auto& [id, records] : member.cluster().view().volumes) {
+            if (is_named(id, task.volume)) return {};
+        }
+        return fail(Errc::NotFound, "there is no volume '" + task.volume + "'; shoal volume ls");
+    });
 }
 
 Result<VolumeId> named_volume(const Task& task) {
@@ -139,7 +152,10 @@ Result<std::vector<Backup>> find_run(const Task& task, const VolumeId& volume) {
     const auto name = "volume " + job::to_string(volume);
     if (!task.id.empty()) {
         std::erase_if(*all, [&](const Backup& one) { return one.snapshot.id != task.id; });
-        if (all->empty()) return fail(Errc::NotFound, name + " has no backup with that ID");
+        if (all->empty()) {
+            return fail(Errc::NotFound,
+                        name + " has no backup with that ID; copy a whole ID from shoal backup ls");
+        }
     }
     if (all->empty()) return fail(Errc::NotFound, name + " has no backup");
     if (!task.as.empty()) return std::vector{all->front()};

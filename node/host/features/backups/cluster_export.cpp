@@ -6,6 +6,7 @@
 #include "node/api/stopped.h"
 #include "node/host/core/member_images.h"
 #include "node/host/images/records.h"
+#include "node/host/router/field_reader.h"
 #include "node/job/stored_files.h"
 #include "placement/copies/copy_index.h"
 #include "placement/slots.h"
@@ -104,6 +105,8 @@ Result<ClusterExport> collect(const Member& member) {
     return out;
 }
 
+}  // namespace
+
 std::string encode_export(const ClusterExport& state) {
     json out{{"format", kExportFormat},
              {"images", state.images},
@@ -120,8 +123,6 @@ std::string encode_export(const ClusterExport& state) {
     }
     return out.dump(-1, ' ', false, json::error_handler_t::replace);
 }
-
-}  // namespace
 
 Result<void> export_cluster(const Task& task, const std::vector<Snapshot>& known) {
     constexpr std::int64_t kWeekMs = std::int64_t{7} * 86'400'000;
@@ -158,28 +159,38 @@ Result<void> export_cluster(const Task& task, const std::vector<Snapshot>& known
 
 Result<ClusterExport> read_export(const Task& task, const Snapshot& snapshot) {
     const auto text = task.exports().run({"dump", "--no-lock", snapshot.id, "/cluster.json"});
-    if (!text) return fail(text.error());
+    return text ? parse_export(*text) : fail(text.error());
+}
+
+Result<ClusterExport> parse_export(const std::string& text) {
     const Error unreadable{Errc::Io, "the export is damaged, or needs a newer version of shoal"};
-    const auto in = json::parse(*text, nullptr, false);
-    if (!in.is_object() || in.value("format", 0) != kExportFormat) return fail(unreadable);
-    ClusterExport out{.images = in.value("images", std::set<std::string>{}),
-                      .origins = in.value("origins", Words{}),
-                      .notes = in.value("notes", Words{})};
-    for (const auto& coded : in.value("jobs", Words{})) {
+    const auto object = json::parse(text, nullptr, false);
+    if (!object.is_object()) return fail(unreadable);
+    std::string wrong;
+    FieldReader in{object, wrong};
+    if (in.value("format") != kExportFormat) return fail(unreadable);
+    const auto images = in.texts("images");
+    ClusterExport out{.images = {images.begin(), images.end()},
+                      .origins = in.texts("origins"),
+                      .notes = in.texts("notes")};
+    for (const auto& coded : in.texts("jobs")) {
         auto spec = job::decode(to_bytes(api::from_base64(coded).value_or("")));
         if (!spec) return fail(unreadable);
         out.jobs.push_back(std::move(*spec));
     }
-    for (const auto& [key, coded] : in.value("entries", std::map<std::string, std::string>{})) {
-        const auto value = api::from_base64(coded);
+    // FieldReader::text_map() would confuse keys that differ only in case.
+    for (const auto& [key, coded] : in.value("entries").items()) {
+        if (!coded.is_string()) return fail(unreadable);
+        const auto value = api::from_base64(coded.get<std::string>());
         if (!value || !is_exported_key(key)) return fail(unreadable);
         out.entries[key] = to_blob(*value);
     }
-    for (const auto& name : in.value("volumes", Words{})) {
+    for (const auto& name : in.texts("volumes")) {
         const auto id = parse_volume(name);
         if (!id) return fail(unreadable);
         out.volumes.insert(*id);
     }
+    if (!wrong.empty()) return fail(unreadable);
     return out;
 }
 

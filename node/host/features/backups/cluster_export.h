@@ -21,6 +21,8 @@ struct ClusterExport {
 
 // `known` are the snapshots of the repository. An image is saved only once.
 [[nodiscard]] Result<void> export_cluster(const Task& task, const std::vector<Snapshot>& known);
+[[nodiscard]] std::string encode_export(const ClusterExport& state);
+[[nodiscard]] Result<ClusterExport> parse_export(const std::string& text);
 [[nodiscard]] Result<ClusterExport> read_export(const Task& task, const Snapshot& snapshot);
 
 // The newest export of each other cluster.

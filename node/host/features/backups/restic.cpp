@@ -131,9 +131,29 @@ std::string supervise(Worker& worker, const os::Process& process, const ResticFi
     return {};
 }
 
+// restic takes a repository without its config file for a missing one, and `init` would add a key
+// that makes the old backups unreadable.
+Result<void> check_target_directory(const Repository& repository) {
+    namespace fs = std::filesystem;
+    const fs::path target{repository.target.url};
+    if (!target.is_absolute()) return {};
+    std::error_code ignored;
+    if (fs::is_regular_file(target, ignored))
+        return fail(Errc::Io, "the target is not a directory");
+    const auto root = target / repository.name;
+    if (fs::exists(root / "config", ignored) ||
+        fs::directory_iterator{root / "snapshots", ignored} == fs::directory_iterator{}) {
+        return {};
+    }
+    return fail(Errc::Io, fmt::format("the repository is damaged\nput the config file of {} back, "
+                                      "or move that directory away",
+                                      root.string()));
+}
+
 Result<std::string> run_restic(const Repository& repository, const Words& arguments,
                                const std::string& input, const std::string& directory) {
     const Target& target = repository.target;
+    if (const auto good = check_target_directory(repository); !good) return fail(good.error());
     const Scratch scratch{repository.worker};
     const ResticFiles files{};
     if (!files.input.fill(input) || !files.key.fill(target.ssh_key + "\n") ||

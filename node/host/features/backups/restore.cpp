@@ -39,7 +39,20 @@ Result<Volumes> volumes_to_empty(const placement::View& view, const Volumes& res
     return Volumes{others.begin(), others.end()};
 }
 
-Result<Volumes> check_restore(const Task& task, const Volumes& restored) {
+// Replicas would wait for an excluded volume of which only copies are left.
+void add_lost_volumes(const placement::View& view, const Snapshot& snapshot, Volumes& emptied) {
+    std::set<VolumeId> lost;
+    for (const auto& [key, copy] : placement::copy_index(view).copies()) {
+        for (const auto& volume : copy.volumes) {
+            if (!view.holder(volume.id)) lost.insert(volume.id);
+        }
+    }
+    for (const auto& id : lost) {
+        if (!snapshot.value("excluded:" + job::to_string(id)).empty()) emptied.push_back(id);
+    }
+}
+
+Result<Volumes> check_restore(const Task& task, const Snapshot& snapshot, const Volumes& restored) {
     return task.worker->on_loop<Volumes>([&](Member& member) -> Result<Volumes> {
         const auto& view = member.cluster().view();
         const auto& first = restored.front();
@@ -52,7 +65,9 @@ Result<Volumes> check_restore(const Task& task, const Volumes& restored) {
             return fail(Errc::Conflict,
                         view.name_of(view.self) + " " + unfit + "; choose a node with --node");
         }
-        return volumes_to_empty(view, restored);
+        auto emptied = volumes_to_empty(view, restored);
+        if (emptied && task.as.empty()) add_lost_volumes(view, snapshot, *emptied);
+        return emptied;
     });
 }
 
@@ -131,7 +146,8 @@ Result<json> restore_here(const Task& task, const std::vector<Backup>& run) {
         restored.push_back(backup.volume);
     }
     if (!task.as.empty()) restored = {parse_volume(task.as).value_or(VolumeId{task.as, 0})};
-    if (const auto good = check_restore(task, restored); !good) return fail(good.error());
+    const auto good = check_restore(task, run[0].snapshot, restored);
+    if (!good) return fail(good.error());
     const Scratch scratch{*task.worker};
     const auto parent = scratch.path + "/volumes/";
     if (::mkdir(parent.c_str(), 0700) != 0) return fail(io_error("creating", parent));
@@ -142,7 +158,8 @@ Result<json> restore_here(const Task& task, const std::vector<Backup>& run) {
         if (!done) return fail(done.error());
         report.add({restored[i], run[i].cluster, run[i].snapshot});
     }
-    const auto emptied = check_restore(task, restored);  // The download may have taken hours.
+    // The download may have taken hours.
+    const auto emptied = check_restore(task, run[0].snapshot, restored);
     if (!emptied) return fail(emptied.error());
     for (const auto& id : *emptied) {
         const auto name = job::to_string(id);

@@ -17,12 +17,27 @@ void Scheduler::watch(Changes& changes) {
     check();
 }
 
+// Reads only the jobs that have changed, so that a large cluster without backups pays nothing.
+bool Scheduler::is_any_job_asking() {
+    const auto& view = member_.cluster().view();
+    if (!view.changed_jobs.read(position_, asking_)) {
+        for (const auto& [name, known] : view.jobs) {
+            asking_.insert(name);
+        }
+    }
+    std::erase_if(asking_, [&](const std::string& name) {
+        const job::Spec* spec = view.spec(name);
+        return spec == nullptr || !spec->backup.enabled;
+    });
+    return !asking_.empty();
+}
+
 void Scheduler::check() {
     constexpr std::int64_t kMinuteMs = 60'000;
     if (is_busy_) return;
     alarm_.call_off();
     const auto& view = member_.cluster().view();
-    auto own = plans(view);
+    auto own = is_any_job_asking() ? plans(view) : std::vector<Plan>{};
     std::erase_if(own, [&](const Plan& plan) { return plan.holder != view.self || view.excluded; });
     const bool is_used = !own.empty() || local_copies_ || find_target(member_.cluster());
     if (!is_used) return;

@@ -9,6 +9,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -22,6 +23,7 @@ public:
     void watch(Changes& changes);
 
 private:
+    bool is_any_job_asking();
     void check();
     void tidy(const std::vector<Plan>& own);
     void start(const Plan& plan);
@@ -30,6 +32,8 @@ private:
     std::shared_ptr<Worker> worker_;
     Alarm alarm_;
     bool is_busy_ = false;
+    std::uint64_t position_ = 0;                // in View::changed_jobs
+    std::set<std::string> asking_;              // the jobs that want backups
     std::optional<Words> local_copies_;         // that were wanted at the last tidy()
     std::map<std::string, unsigned> failures_;  // in a row, by Plan::key()
 };
