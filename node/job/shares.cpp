@@ -77,9 +77,12 @@ std::string options_fault(const Mount& share) {
     });
     if (unknown == options.end()) {
         const bool has_both = std::ranges::any_of(options, [](const std::string& one) {
-            return one.starts_with("user") && one.find('%') != std::string::npos;
+            if (is_password_option(one)) return false;
+            return std::ranges::count(one, '=') > 1 ||
+                   (one.starts_with("user") && one.find('%') != std::string::npos);
         });
-        return has_both ? "write username=USER,password=PASSWORD in place of USER%PASSWORD" : "";
+        return has_both ? "separate options with commas, as in username=USER,password=PASSWORD"
+                        : "";
     }
     // It may be the rest of a password, or a mistyped one.
     if (std::any_of(options.begin(), unknown, is_password_option) || unknown->starts_with("pass")) {

@@ -41,6 +41,7 @@ class Shares(ProcessTest):
                       ("rollback", "-y", "shop")):
             self.output(a, *words, "-o", "json")
         self.assertIn("comma", self.output(a, "up", "-y", "-", text=FILE.replace("sesame1", "a,sesame"), code=1))
+        self.assertIn("commas", self.output(a, "up", "-y", "-", text=FILE.replace("ann,", "ann;"), code=1))
         self.assertNotIn("sesame", a.read_log())
 
     def test_the_defaults_apply_only_to_writers_that_do_not_choose(self):
