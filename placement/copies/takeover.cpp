@@ -81,9 +81,10 @@ std::string doubt_about_copy(const CopyStep& step, const Published<GroupRecord>&
     if (SHOAL_MUTANT(AgeByWallClock))
         fresh_at = step.now - std::chrono::milliseconds{step.wall.ms - copy.as_of.ms};
     if (wants_takeover(view, volumes) && !SHOAL_MUTANT(IgnoreMaxLoss)) {
-        if (!fresh_at)
+        if (!fresh_at) {
             return "the standby has restarted since its last round, so the age of the copy is "
                    "unknown";
+        }
         const Duration loss = view.peers.at(group.node).since - *fresh_at;
         if (loss > std::chrono::milliseconds{group->options.max_loss_ms})
             return "the copy is older than max_loss";
