@@ -2,6 +2,7 @@
 #include "chaos/oracles.h"
 #include "chaos/ports.h"
 #include "node/agent/node_settings.h"
+#include "placement/copies/queries.h"
 #include "placement/runs/run_rules.h"
 #include "placement/slots.h"
 
@@ -151,6 +152,12 @@ void Oracles::effect(const Machine& m, const agent::StopContainer& e) {
             const auto* promise = m.agent->placement().ledger().find(e.id);
             good = deleted || (known && promise != nullptr &&
                                placement::has_run_ended(*job->second.spec, promise->spec));
+            break;
+        }
+        case StopReason::VolumeMoved: {
+            const auto* promise = m.agent->placement().ledger().find(e.id);
+            good = promise != nullptr &&
+                   placement::mounts_locked_volume(view, promise->spec, e.id.slot.index);
             break;
         }
         case StopReason::NoLedgerEntry:

@@ -1,7 +1,9 @@
 #include "chaos/narrator.h"
 
 #include "node/base/overloaded.h"
+#include "placement/copies/records.h"
 
+#include <array>
 #include <cstdio>
 #include <string>
 
@@ -48,6 +50,14 @@ std::string tell(const agent::Input& input) {
                            ? "check of " + name(e.report.id) + " fails"
                            : std::string{};
             },
+            [](const agent::CopyRequest& e) {
+                constexpr std::array kActions{"move",   "cancel",   "sync",    "use",
+                                              "remove", "register", "distrust"};
+                return std::string{"is asked to "} +
+                       kActions.at(static_cast<std::size_t>(e.action)) + " " +
+                       (e.copy == 0 ? placement::show_volumes(e.volumes)
+                                    : placement::show_copy_id(e.copy));
+            },
             [](const agent::ClientJob& e) {
                 return "accepts job " + e.spec.name + " x" + std::to_string(e.spec.replicas);
             },
@@ -75,6 +85,7 @@ std::string tell(const agent::Effect& effect) {
             },
             [](const trust::ListChanged&) { return std::string{"  has a new member list"}; },
             [](const trust::Done& e) { return e.error ? "  refuses: " + e.why : std::string{}; },
+            [](const agent::CopyResponse& e) { return e.message.empty() ? "" : "  " + e.message; },
             [](const agent::MustStop&) { return std::string{"  must stop"}; },
             [](const store::Notice& e) {
                 return "  notices of " + to_short(e.node) + ": " + e.detail;
@@ -84,19 +95,40 @@ std::string tell(const agent::Effect& effect) {
         effect);
 }
 
-void print(Instant now, const Machine& machine, const std::string& line) {
+std::string tell_copy_fact(const agent::FactChanged& e) {
+    const auto text = "  publishes " + e.key;
+    if (!e.value) return text + ": removed";
+    if (const auto group = placement::decode_group(e.value->view())) {
+        constexpr std::array kPhases{"open", "sealed", "transferred", "replaced", "ended"};
+        return text + ": " + kPhases.at(static_cast<std::size_t>(group->phase)) + ", round " +
+               std::to_string(group->round) + " of " +
+               placement::show_volumes(ids_of(group->volumes));
+    }
+    const auto copy = placement::decode_copy(e.value->view());
+    if (!copy) return {};
+    constexpr std::array kStates{"standby", "kept", "setting aside", "installing", "deleting"};
+    return text + ": " + kStates.at(static_cast<std::size_t>(copy->state)) + ", round " +
+           std::to_string(copy->round) + " of " + placement::show_copy_id(copy->history) + " " +
+           copy->takeover_obstacle;
+}
+
+}  // namespace
+
+void narrate(Instant now, const Machine& machine, const std::string& line) {
     if (line.empty()) return;
     std::printf("%10.6f %s %s\n", static_cast<double>(now.time_since_epoch().count()) / 1e6,
                 machine.facts.name.c_str(), line.c_str());
 }
 
-}  // namespace
-
 void narrate(Instant now, const Machine& machine, const agent::Input& input,
              const agent::Effects& effects) {
-    print(now, machine, tell(input));
+    narrate(now, machine, tell(input));
     for (const auto& effect : effects) {
-        print(now, machine, tell(effect));
+        narrate(now, machine, tell(effect));
+        const auto* fact = std::get_if<agent::FactChanged>(&effect);
+        if (fact != nullptr && fact->origin == machine.id && placement::is_copy_fact(fact->key)) {
+            narrate(now, machine, tell_copy_fact(*fact));
+        }
     }
 }
 

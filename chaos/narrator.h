@@ -8,5 +8,6 @@ namespace shoal::chaos {
 
 void narrate(Instant now, const Machine& machine, const agent::Input& input,
              const agent::Effects& effects);
+void narrate(Instant now, const Machine& machine, const std::string& line);
 
 }  // namespace shoal::chaos

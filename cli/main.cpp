@@ -2,8 +2,15 @@
 #include "cli/agent_command.h"
 #include "cli/frame/program.h"
 #include "cli/run.h"
+#include "node/host/containerd/share_child.h"
+#include "node/host/copier/copier.h"
 
 int main(int count, char** words) {
+    if (count == 2 && words[1] == shoal::host::ctrd::kShareSubcommand) {
+        return shoal::host::ctrd::share_child_main();
+    }
+    namespace copier = shoal::host::copier;
+    if (count == 2 && words[1] == copier::kSubcommand) copier::child_main();
     auto world = shoal::cli::real_world();
     shoal::cli::Program program{world};
     shoal::cli::add_agent_command(program);

@@ -34,6 +34,7 @@ void add_commands(Program& program) {
     add_pull_command(program);
     add_login_commands(program);
     add_volume_commands(program);
+    add_backup_commands(program);
     add_secret_commands(program);
     add_logs_command(program);
     add_exec_command(program);

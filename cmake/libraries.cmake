@@ -28,6 +28,7 @@ shoal_external(http_parser http_parser)
 shoal_external(ldns ldns SHARED OpenSSL::SSL)
 shoal_external(rocksdb rocksdb snappy bz2 lz4 zstd SHARED ZLIB::ZLIB Threads::Threads)
 shoal_external(sodium sodium)
+shoal_external(xxhash xxhash)
 shoal_external(yaml yaml-cpp)
 
 # containerd is reached over a UNIX socket, so gRPC needs no TLS. Abseil is dozens of archives, which

@@ -1,6 +1,7 @@
 // What the executor does after a start of the agent: it takes over containers that run, and starts
 // the other promised ones again once it has heard from another node.
 #include "node/base/mutant.h"
+#include "placement/copies/copy_index.h"
 #include "placement/executor.h"
 #include "placement/maintenance/cordon.h"
 #include "placement/runs/run_rules.h"
@@ -16,6 +17,15 @@ bool healthy_elsewhere(const View& view, const SlotId& slot) {
     return std::any_of(claims.begin(), claims.end(), [&](const Held& held) {
         return held.node != view.self && held.claim.state == ClaimState::Healthy &&
                view.is_present(held.node);
+    });
+}
+
+// A standby may have taken over while this node was off, which only another node can tell.
+bool may_be_taken_over(const View& view, const job::Spec& spec, std::uint32_t index) {
+    const auto volumes = volumes_of(spec.container.mounts, index);
+    return std::any_of(volumes.begin(), volumes.end(), [&](const VolumeId& id) {
+        const GroupRecord* group = copy_index(view).group_at(view.self, id);
+        return group != nullptr && !group->standbys.empty();
     });
 }
 
@@ -161,6 +171,11 @@ void Executor::may_restart(Instant now, Effects& out) {
     };
     for (const ContainerId& id : idle()) {
         const auto& spec = ledger_.find(id)->spec;
+        if (!settled_ && may_be_taken_over(view_, spec, id.slot.index)) {
+            set_state(now, id, ClaimState::Awarded,
+                      "waits to hear whether a standby has taken over", out);
+            continue;
+        }
         const job::Spec* wanted = view_.spec(id.slot.job);
         const bool done = wanted != nullptr && is_done(id.slot, *wanted);
         if (done || later_runs(id) || healthy_elsewhere(view_, id.slot) ||

@@ -9,6 +9,7 @@
 #include "placement/releases/canary.h"
 #include "placement/releases/rules.h"
 #include "placement/runs/run_rules.h"
+#include "placement/share_permits.h"
 #include "placement/slots.h"
 
 #include <algorithm>
@@ -62,6 +63,13 @@ std::vector<Reason> against_sharing(const NodeFacts& facts, const Ledger& ledger
         return {{Filter::Constraint, 0, 0, std::string{kNoRoutes}}};
     }
     return shared_by_others(ledger, job, ports);
+}
+
+// An award can overtake the claim of the replica that has to stop first, which would then seem to
+// have stopped. The coordinator tries again after a refusal.
+bool misses_predecessor(const View& view, const SlotId& slot, const AwardedSlot& wanted) {
+    return wanted.stop_first && wanted.replaces && wanted.replaces->node != view.self &&
+           !view.claims_at(slot).contains({wanted.replaces->node, wanted.replaces->epoch});
 }
 
 }  // namespace
@@ -269,7 +277,8 @@ std::optional<RefusedSlot> Executor::refusal(const Award& award, const AwardedSl
         return because(Refusal::Privilege);
     }
     if (lacks_strict_permit(view_, award.spec, view_.self)) return because(Refusal::Privilege);
-    if (!forbidden_bind(award.spec.container.mounts, facts_.binds).empty()) {
+    if (!forbidden_bind(award.spec.container.mounts, facts_.binds).empty() ||
+        !share_obstacle(view_, award.spec, view_.self, facts_).empty()) {
         return because(Refusal::Bind);
     }
     if (must_not_have(award.spec, wanted.index)) return because(Refusal::Volume);
@@ -312,7 +321,7 @@ void Executor::awarded(Instant now, const Award& award, NodeId from, Effects& ou
             continue;
         }
         auto no = refusal(award, wanted);
-        if (!no && !good_ticket) {
+        if (!no && (!good_ticket || misses_predecessor(view_, id.slot, wanted))) {
             no = RefusedSlot{.index = wanted.index, .epoch = wanted.epoch, .why = Refusal::Expired};
         }
         if (no) {

@@ -141,7 +141,7 @@ std::string_view to_string(Refusal refusal) {
         case Refusal::Volume:
             return "volume held elsewhere";
         case Refusal::Bind:
-            return "host directory not allowed";
+            return "host directory or share not allowed";
     }
     return "unknown";
 }
@@ -170,6 +170,8 @@ std::string_view to_string(StopReason reason) {
             return "job expired";
         case StopReason::TimedOut:
             return "timed out";
+        case StopReason::VolumeMoved:
+            return "its volume is being moved or replaced";
         case StopReason::DrainDeadline:
             return "the deadline of the drain has passed";
         case StopReason::Cancelled:

@@ -94,10 +94,11 @@ enum class StopReason : std::uint8_t {
     DrainDeadline = 11,  // the node is drained, and the deadline that an operator set has passed
     Cancelled = 12,      // its release failed or was reverted, or its predecessor's node is lost
     RunEnded = 13,       // its run has a result or was cancelled, or a later run has started
+    VolumeMoved = 14,    // its volume moves, or another copy of it has become the current one
 };
 
 [[nodiscard]] constexpr bool valid(StopReason reason) {
-    return reason <= StopReason::RunEnded;
+    return reason <= StopReason::VolumeMoved;
 }
 
 [[nodiscard]] std::string_view to_string(StopReason reason);

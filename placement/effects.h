@@ -8,6 +8,7 @@
 #include "placement/alerts/webhook.h"
 #include "placement/claim.h"
 #include "placement/container.h"
+#include "placement/copies/copy_types.h"
 #include "placement/job_words.h"
 #include "placement/messages.h"
 #include "placement/notes/note.h"
@@ -121,7 +122,7 @@ auto fields(Is<Drained> auto& /*v*/) {
 using Effect =
     Choice<std::variant<Send, Persist, PublishClaim, StartContainer, StopContainer, SlotDecided,
                         Drained, PublishVolume, DeleteVolume, CheckContainer, WriteJob, PublishNote,
-                        ReloadContainer, SendAlert>>;
+                        ReloadContainer, SendAlert, PublishCopyFact, CopyTask, CopyResponse>>;
 using Effects = std::vector<Effect>;
 
 }  // namespace shoal::placement

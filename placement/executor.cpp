@@ -3,9 +3,11 @@
 #include "node/base/check.h"
 #include "node/base/mutant.h"
 #include "placement/batch/batch.h"
+#include "placement/copies/queries.h"
 #include "placement/publishing.h"
 #include "placement/releases/canary.h"
 #include "placement/reload/reload_rules.h"
+#include "placement/share_permits.h"
 
 #include <algorithm>
 #include <utility>
@@ -183,11 +185,18 @@ void Executor::launch(Instant now, const ContainerId& id, Effects& out) {
         give_up(id, ClaimState::Failed, false, out);
         return;
     }
+    if (auto why = share_obstacle(view_, promise->spec, view_.self, facts_); !why.empty()) {
+        run.detail = std::move(why);
+        give_up(id, ClaimState::Failed, false, out);
+        return;
+    }
     if (lacks_strict_permit(view_, promise->spec, view_.self)) {
         run.detail = kNoStrictPermit;
         give_up(id, ClaimState::Failed, false, out);
         return;
     }
+    if (mounts_locked_volume(view_, promise->spec, id.slot.index))
+        return stop(now, id, StopReason::VolumeMoved, out);
     if (waits_for_another(now, id, out)) return;
     set_state(now, id, ClaimState::Starting, "", out);
     const bool had_hooks = std::exchange(promise->post_start_passed, 0U) != 0;

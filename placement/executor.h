@@ -99,6 +99,12 @@ public:
         return runs_.find(id)->reload;
     }
 
+    // These are for the CopyMachine (copies/copy_machine.h), which writes the ledger rows itself.
+    [[nodiscard]] Token next_token() { return ++last_token_; }
+
+    [[nodiscard]] bool may_be_mounted(const VolumeId& id) const;
+    void record_volume(const VolumeId& id, const std::optional<VolumeRecord>& record, Effects& out);
+
     void set_wall(WallTime wall) { wall_ = wall; }
 
     void set_low_disk(std::string which) { low_disk_ = std::move(which); }

@@ -2,6 +2,8 @@
 // everybody, and keeps it for good once something has run with it. Also: replicas that cannot run
 // beside one another.
 #include "node/base/mutant.h"
+#include "placement/copies/queries.h"
+#include "placement/copies/rules.h"
 #include "placement/executor.h"
 #include "placement/implied.h"
 #include "placement/releases/rules.h"
@@ -43,6 +45,18 @@ std::uint64_t version_above_others(const View& view, const VolumeId& id, std::ui
     return least;
 }
 
+// While a copy of a volume is known, only its holder may use it: no node creates an empty one, or
+// returns to a stale one.
+bool is_barred_by_copies(const View& view, const VolumeBook& own, const job::Spec& spec,
+                         std::uint32_t index) {
+    const auto volumes = volumes_of(spec.container.mounts, index);
+    return mounts_locked_volume(view, spec, index) ||
+           std::any_of(volumes.begin(), volumes.end(), [&](const VolumeId& id) {
+               return has_copy(view, id) &&
+                      (own.find(id) == nullptr || view.holder(id) != view.self);
+           });
+}
+
 }  // namespace
 
 void Executor::start(const NodeFacts& facts, const std::vector<VolumeId>& volumes, Effects& out) {
@@ -78,6 +92,7 @@ void Executor::volume_moved(Instant now, const VolumeId& id, Effects& out) {
 
 void Executor::remove_volume(const VolumeId& id, Effects& out) {
     if (!ledger_.with_volume(id).empty() || volumes_.find(id) == nullptr) return;
+    if (view_.locked_volumes.contains(id)) return;
     out.push_back(Persist{++last_token_, {volumes_.erase(id)}});
     out.push_back(PublishVolume{id, std::nullopt});
     out.push_back(DeleteVolume{id});
@@ -85,7 +100,7 @@ void Executor::remove_volume(const VolumeId& id, Effects& out) {
 
 void Executor::set_volume_expiry(const VolumeId& id, WallTime expires, Effects& out) {
     const VolumeRecord* known = volumes_.find(id);
-    if (known == nullptr) return;
+    if (known == nullptr || view_.locked_volumes.contains(id)) return;
     VolumeRecord record = *known;
     record.expires = expires;
     out.push_back(Persist{++last_token_, {volumes_.put(id, record)}});
@@ -93,6 +108,7 @@ void Executor::set_volume_expiry(const VolumeId& id, WallTime expires, Effects& 
 }
 
 void Executor::hold_volume(const VolumeId& id, const std::string& path, Effects& out) {
+    if (view_.locked_volumes.contains(id)) return;
     // Whatever is in the folder is data: the volume counts as used before anything ran with it.
     VolumeRecord record{.used = true, .since = wall_, .path = path};
     const VolumeRecord* own = volumes_.find(id);
@@ -102,10 +118,22 @@ void Executor::hold_volume(const VolumeId& id, const std::string& path, Effects&
     out.push_back(PublishVolume{id, record});
 }
 
+// Until the runtime has listed its containers, any of them may have the volume.
+bool Executor::may_be_mounted(const VolumeId& id) const {
+    return (facts_.runtime && !listed_) || !ledger_.with_volume(id).empty();
+}
+
+void Executor::record_volume(const VolumeId& id, const std::optional<VolumeRecord>& record,
+                             Effects& out) {
+    (void)(record ? volumes_.put(id, *record) : volumes_.erase(id));
+    out.push_back(PublishVolume{id, record});
+}
+
 // True if this node may not have a volume that the slot needs: another one counts for its holder
 // and is not given up, or it has to be there already and is not.
 bool Executor::must_not_have(const job::Spec& spec, std::uint32_t index) const {
     if (SHOAL_MUTANT(IgnoreVolumes)) return false;
+    if (is_barred_by_copies(view_, volumes_, spec, index)) return true;
     // What has to be there already is never made here, not even when no node has it any more.
     for (const Mount& mount : spec.container.mounts) {
         const VolumeId id{mount.source, mount.shared ? 0 : index};

@@ -10,6 +10,7 @@
 #include "placement/alerts/webhook.h"
 #include "placement/claim.h"
 #include "placement/container.h"
+#include "placement/copies/copy_types.h"
 #include "placement/devices.h"
 #include "placement/job_words.h"
 #include "placement/messages.h"
@@ -277,11 +278,12 @@ auto fields(Is<Forget> auto& v) {
     return std::tie(v.jobs, v.peers);
 }
 
-using Input = Choice<
-    std::variant<Start, RuntimeListed, RuntimeReported, JobChanged, ClaimsSeen, FactsSeen,
-                 PeerChanged, SyncedWith, Receive, Drain, Persisted, PersistFailed, Tick, DiskSpace,
-                 RuntimeTroubled, VolumeSeen, SetVolume, CheckReport, ImageSeen, LocalHealth,
-                 ClaimRefused, ImageWeighed, Forget, PermitSeen, HostDevices, OwnFacts, NoteSeen,
-                 WebhookChanged, DrainChanged, AlertSent, SelfExcluded, SecretChanged>>;
+using Input =
+    Choice<std::variant<Start, RuntimeListed, RuntimeReported, JobChanged, ClaimsSeen, FactsSeen,
+                        PeerChanged, SyncedWith, Receive, Drain, Persisted, PersistFailed, Tick,
+                        DiskSpace, RuntimeTroubled, VolumeSeen, SetVolume, CheckReport, ImageSeen,
+                        LocalHealth, ClaimRefused, ImageWeighed, Forget, PermitSeen, HostDevices,
+                        OwnFacts, NoteSeen, WebhookChanged, DrainChanged, AlertSent, SelfExcluded,
+                        SecretChanged, CopyFactSeen, CopyRequest, CopyTaskDone>>;
 
 }  // namespace shoal::placement

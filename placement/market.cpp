@@ -7,6 +7,7 @@
 #include "placement/older_nodes.h"
 #include "placement/publishing.h"
 #include "placement/reload/reload_rules.h"
+#include "placement/share_permits.h"
 #include "placement/slots.h"
 
 #include <algorithm>
@@ -124,6 +125,9 @@ std::vector<Reason> unfit_by_facts(const View& view, const NodeId& node, const j
         out.push_back(
             {Filter::Bind, 0, 0,
              "does not allow containers to mount " + bind + " (its agent's --allow-bind)"});
+    }
+    if (auto why = share_obstacle(view, spec, node, facts); !why.empty()) {
+        out.push_back({Filter::Bind, 0, 0, std::move(why)});
     }
     return out;
 }

@@ -54,6 +54,13 @@ Instant replica_lost_at(const View& view, const Delays& delays, const NodeId& no
     return is_never_repeated(spec) ? kNever : lost_at(view, delays, node, spec);
 }
 
+// A replica on an absent node cannot be stopped, and is replaced once it is lost. One that still
+// waits for its predecessor would end at once, and its successor would start beside that one.
+bool can_stop_first(const View& view, const Held& old) {
+    return view.is_present(old.node) && !old.claim.waits_for_stop &&
+           !is_being_vacated(view, old.claim.slot);
+}
+
 }  // namespace
 
 // Until when slots without any claim have to wait after a coordinator was lost: awards of the lost
@@ -330,8 +337,7 @@ std::vector<Need> Coordinator::changes_of(Survey& survey, std::size_t slots) con
         }
         auto pin = pins_.of(survey.now, survey.spec, due.index);
         if (waits_for_volume(due.index, pin, survey)) return std::nullopt;
-        // A replica on an absent node cannot be stopped first. It is replaced once it is lost.
-        if (survey.rules.pace.stop_first && !view_.is_present(due.old.node)) return std::nullopt;
+        if (survey.rules.pace.stop_first && !can_stop_first(view_, due.old)) return std::nullopt;
         return update_of(survey, due);
     };
     return next_changes(progress, std::move(survey.due), successor);

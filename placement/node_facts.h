@@ -37,14 +37,15 @@ struct NodeFacts {
     std::uint64_t devices_came = 0;
     bool routes = false;  // its containers have networks of their own, so they can share a port
     Availability availability{};
-    bool strict_permits = false;  // see permit.h
+    bool strict_permits = false;               // see permit.h
+    std::vector<std::string> share_servers{};  // whose shares all jobs may mount (--allow-mount)
     friend bool operator==(const NodeFacts&, const NodeFacts&) = default;
 };
 
 auto fields(Is<NodeFacts> auto& v) {
     return std::tie(v.name, v.zone, v.version, v.labels, v.capacity, v.runtime, v.draining,
                     v.addresses, v.privileged, v.binds, v.level, v.devices_came, v.routes,
-                    v.availability, v.strict_permits);
+                    v.availability, v.strict_permits, v.share_servers);
 }
 
 [[nodiscard]] Bytes encode_facts(const NodeFacts& facts);

@@ -3,6 +3,7 @@
 #include "node/base/mutant.h"
 #include "node/base/wire.h"
 #include "node/job/process.h"
+#include "placement/share_permits.h"
 #include "placement/view.h"
 
 #include <algorithm>
@@ -88,7 +89,8 @@ bool needs_strict_permit(const View& view, const job::Spec& spec, const NodeId& 
     if (job::needs_privilege(spec.container.process) && !facts->second.privileged) return true;
     const auto& mounts = spec.container.mounts;
     return std::any_of(mounts.begin(), mounts.end(), [&](const job::Mount& mount) {
-        return is_restricted_directory(view, mount, node);
+        return is_restricted_directory(view, mount, node) ||
+               is_restricted_share(mount, facts->second);
     });
 }
 

@@ -1,6 +1,7 @@
 #include "placement/pins.h"
 
 #include "node/base/mutant.h"
+#include "placement/copies/rules.h"
 #include "placement/implied.h"
 #include "placement/slots.h"
 
@@ -56,7 +57,7 @@ std::optional<NodeId> Pins::holder_of(Instant now, const VolumeId& id) const {
 // When a slot stops waiting for a volume on that node; kNever if it waits until something changes.
 Instant Pins::given_up_at(const NodeId& holder, const job::Spec& spec, const VolumeId& id) const {
     const bool implied = is_implied(view_, spec, holder, id);
-    if (!may_leave_behind(view_, spec, holder, implied)) return kNever;
+    if (has_copy(view_, id) || !may_leave_behind(view_, spec, holder, implied)) return kNever;
     if (view_.is_present(holder)) return Instant{};
     const auto peer = view_.peers.find(holder);
     if (peer == view_.peers.end()) return kNever;
@@ -72,6 +73,8 @@ Pins::Pin Pins::of(Instant now, const job::Spec& spec, std::uint32_t index) cons
     for (const Mount& mount : spec.container.mounts) {
         if (mount.kind != MountKind::Volume) continue;
         const VolumeId id{mount.source, mount.shared ? 0 : index};
+        if (auto waits = copy_wait_reason(view_, id); !waits.empty())
+            return {.waits = std::move(waits)};
         const auto holder = holder_of(now, id);
         if (!holder) {
             if (!mount.external || SHOAL_MUTANT(MakeMissing)) continue;
@@ -95,7 +98,8 @@ Pins::Pin Pins::of(Instant now, const job::Spec& spec, std::uint32_t index) cons
         }
         if (out.only && *out.only != *holder) {
             return {.waits = "one node with all its volumes: " + to_string(id) + " is on " + name +
-                             ", others on " + view_.name_of(*out.only)};
+                             ", others on " + view_.name_of(*out.only) + " (shoal volume mv " +
+                             to_string(id) + " " + view_.name_of(*out.only) + ")"};
         }
         out.only = holder;
         out.why = "volume " + to_string(id) + " is on " + name;

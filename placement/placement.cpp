@@ -3,6 +3,8 @@
 #include "node/base/mutant.h"
 #include "node/base/overloaded.h"
 #include "placement/alerts/alert_controller.h"
+#include "placement/copies/copy_machine.h"
+#include "placement/copies/groups.h"
 #include "placement/expiry/expiry.h"
 #include "placement/releases/release_controller.h"
 #include "placement/removal/removal.h"
@@ -21,6 +23,7 @@ Placement::Placement(NodeId self, const Config& config, Random random, const Sna
     : view_{.self = self},
       executor_(view_, config.executor, random.fork(), rows),
       coordinator_(view_, config.coordinator, random.fork()),
+      copies_(std::make_unique<CopyMachine>(view_, executor_, random.fork(), rows)),
       config_(config) {
     controllers_.push_back(std::make_unique<RemovalController>(view_, config.coordinator));
     ExpiryActions actions;
@@ -44,6 +47,7 @@ Effects Placement::step(Instant now, const Input& input) {
     Effects out;
     std::visit(Overloaded{
                    [&](const DiskSpace& space) { executor_.set_low_disk(space.low); },
+                   [&](const RuntimeTroubled& troubled) { executor_.troubled(troubled.why); },
                    [&](const LocalHealth& health) { executor_.set_unwell(health.bad); },
                    [&](const SelfExcluded& self) { view_.excluded = self.excluded; },
                    [&](const AlertSent& sent) { changes_.sent_alerts.push_back(sent); },
@@ -62,6 +66,8 @@ Effects Placement::step(Instant now, const Input& input) {
                    [&](const ImageSeen& seen) { executor_.images().seen(seen); },
                    [&](const ImageWeighed& weighed) { executor_.images().weighed(weighed); },
                    [&](const OwnFacts& own) { executor_.set_facts(now, own.facts, out); },
+                   [&](const CopyRequest& request) { copies_->request(now, request, out); },
+                   [&](const CopyTaskDone& done) { copies_->task_done(now, done); },
                    [&](const NoteSeen& seen) {
                        changes_.jobs.insert(seen.job);
                        if (!view_.see(seen)) return;
@@ -109,7 +115,7 @@ void Placement::step_controllers(Instant now, Effects& out) {
 
 Instant Placement::wakeup() const {
     Instant next = std::min({executor_.wakeup(), coordinator_.wakeup(), settle_by_, restart_at_});
-    next = std::min(next, reloader_.wakeup());
+    next = std::min({next, reloader_.wakeup(), copies_->wakeup()});
     if (view_.excluded) return next;
     for (const auto& controller : controllers_) {
         next = std::min(next, controller->wakeup());
@@ -118,6 +124,7 @@ Instant Placement::wakeup() const {
 }
 
 void Placement::on(Instant now, const Start& start, Effects& out) {
+    copies_->start(out);
     executor_.start(start.facts, start.volumes, out);
     view_.facts[view_.self] = start.facts;
     if (start.alone) {
@@ -133,6 +140,7 @@ void Placement::settle(Instant now, Effects& out) {
     if (coordinator_.is_settled()) return;
     coordinator_.settled();
     executor_.settled(now, out);
+    copies_->settle(now);
 }
 
 // Starts this node's own promises again if, after the wait, no other node is present. It may take
@@ -151,10 +159,7 @@ void Placement::on(Instant now, const RuntimeListed& listed, Effects& out) {
 void Placement::on(Instant now, const RuntimeReported& reported, Effects& out) {
     executor_.reported(now, reported.report, out);
     reloader_.reported(reported.report, out);
-}
-
-void Placement::on(Instant /*now*/, const RuntimeTroubled& troubled, Effects& /*out*/) {
-    executor_.troubled(troubled.why);
+    copies_->container_changed(now);
 }
 
 void Placement::on(Instant now, const CheckReport& report, Effects& out) {
@@ -165,6 +170,7 @@ void Placement::on(Instant now, const CheckReport& report, Effects& out) {
 void Placement::on(Instant now, const JobChanged& changed, Effects& out) {
     view_.see(changed);
     executor_.job_changed(now, changed.job, out);
+    copies_->job_changed(now, changed.job);
     coordinator_.wake(changed.job);
     changes_.jobs.insert(changed.job);
 }
@@ -191,10 +197,18 @@ void Placement::on(Instant now, const VolumeSeen& seen, Effects& out) {
     if (seen.node == view_.self) executor_.own_volume_seen(seen, out);
     if (seen.node == view_.self) changes_.volumes.insert(seen.volume);
     executor_.volume_moved(now, seen.volume, out);
+    copies_->volume_changed(now, seen.volume);
     const auto users = view_.users.find(seen.volume.name);
     if (users == view_.users.end()) return;
     for (const auto& name : users->second) {
         coordinator_.wake(name);
+    }
+}
+
+void Placement::on(Instant now, const CopyFactSeen& seen, Effects& out) {
+    for (const job::Spec* spec : jobs_mounting(view_, copies_->see(now, seen, out))) {
+        coordinator_.wake(spec->name);
+        changes_.jobs.insert(spec->name);
     }
 }
 
@@ -279,11 +293,13 @@ void Placement::on(Instant now, const Drain& drain, Effects& out) {
 void Placement::on(Instant now, const Persisted& persisted, Effects& out) {
     executor_.persisted(now, persisted.token, out);
     reloader_.persisted(persisted.token, out);
+    copies_->persisted(now, persisted.token, out);
 }
 
 void Placement::on(Instant now, const PersistFailed& failed, Effects& out) {
     executor_.persist_failed(now, failed.token, out);
     reloader_.persist_failed(failed.token, out);
+    copies_->persist_failed(now, failed.token);
 }
 
 void Placement::on(Instant now, const Tick& tick, Effects& out) {
@@ -303,6 +319,7 @@ void Placement::on(Instant now, const Tick& tick, Effects& out) {
     }
     executor_.tick(now, out);
     reloader_.tick(now, out);
+    copies_->tick(now, tick.wall, out);
 }
 
 void Placement::on(Instant /*now*/, const Forget& forget, Effects& out) {

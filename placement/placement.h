@@ -25,6 +25,8 @@
 
 namespace shoal::placement {
 
+class CopyMachine;
+
 struct Config {
     ExecutorConfig executor{};
     CoordinatorConfig coordinator{};
@@ -87,13 +89,13 @@ private:
     void on(Instant now, const Start& start, Effects& out);
     void on(Instant now, const RuntimeListed& listed, Effects& out);
     void on(Instant now, const RuntimeReported& reported, Effects& out);
-    void on(Instant now, const RuntimeTroubled& troubled, Effects& out);
     void on(Instant now, const CheckReport& report, Effects& out);
     void on(Instant now, const JobChanged& changed, Effects& out);
     void on(Instant now, const ClaimsSeen& seen, Effects& out);
     void on(Instant now, const ClaimRefused& refused, Effects& out);
     void on(Instant now, const FactsSeen& seen, Effects& out);
     void on(Instant now, const VolumeSeen& seen, Effects& out);
+    void on(Instant now, const CopyFactSeen& seen, Effects& out);
     void on(Instant now, const SetVolume& wish, Effects& out);
     void on(Instant now, const PermitSeen& seen, Effects& out);
     void on(Instant now, const SecretChanged& changed, Effects& out);
@@ -115,6 +117,7 @@ private:
     Executor executor_;
     Reloader reloader_{view_, executor_};
     Coordinator coordinator_;
+    std::unique_ptr<CopyMachine> copies_;
     NoteKeeper notes_{view_};
     std::vector<std::unique_ptr<Controller>> controllers_;
     ViewChanges changes_;  // since the controllers were last stepped

@@ -1,5 +1,6 @@
 // When the executor stops what it runs, and how: only on the evidence listed in StopReason.
 #include "node/base/mutant.h"
+#include "placement/copies/queries.h"
 #include "placement/executor.h"
 #include "placement/maintenance/cordon.h"
 #include "placement/releases/canary.h"
@@ -16,8 +17,10 @@ void Executor::stop(Instant now, const ContainerId& id, StopReason reason, Effec
     Run& run = runs_.change(id);
     Promise* promise = ledger_.find(id);
     // A replica that serves leaves the catalog of every node before it gets its stop signal. A node
-    // that leaves the cluster has a deadline of its own.
+    // that leaves the cluster has a deadline of its own, and a single replica whose volume moves
+    // has nobody to hand over to.
     const bool hands_over = run.state == ClaimState::Healthy && reason != StopReason::Draining &&
+                            (reason != StopReason::VolumeMoved || promise->spec.replicas > 1) &&
                             can_hand_over_traffic(view_, *promise);
     const bool runs_hooks = run.running && !run.restarting;
     run.hooks = runs_hooks
@@ -47,6 +50,7 @@ void Executor::ask_to_stop(const ContainerId& id, Effects& out) const {
 std::optional<StopReason> Executor::evidence(Instant now, const ContainerId& id, Run& run) const {
     const Promise& promise = ledger_.all().at(id);
     if (view_.is_deleted(promise.spec)) return StopReason::JobDeleted;
+    if (mounts_locked_volume(view_, promise.spec, id.slot.index)) return StopReason::VolumeMoved;
     const job::Spec* job = view_.spec(id.slot.job);
     if (job == nullptr) {
         if (stop_all_) return StopReason::Draining;

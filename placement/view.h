@@ -25,6 +25,8 @@
 
 namespace shoal::placement {
 
+class CopyIndex;
+
 struct JobView {
     std::uint64_t gen = 0;
     std::optional<job::Spec> spec{};          // in force; nothing: the job was deleted
@@ -80,6 +82,9 @@ struct View {
     std::set<NodeId> drained{};  // by an operator
     bool excluded = false;       // see SelfExcluded
     SecretIndex secrets{};
+    const CopyIndex* copies = nullptr;  // see copy_index() in copies/copy_index.h
+    // No replica of this node may use these volumes, because they are being moved or replaced.
+    std::set<VolumeId> locked_volumes{};
 
     void see(const JobChanged& job) {
         changed_jobs.note(job.job);

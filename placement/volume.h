@@ -33,11 +33,13 @@ struct VolumeRecord {
     WallTime expires{};  // if only jobs with a time to live have mounted it; 0: never
     // For each job, the generation of an unproven template that has used the volume.
     std::map<std::string, std::uint64_t> opened_by{};
+    // It came from a move, a takeover or a restore. Nodes with a lower version set theirs aside.
+    bool promoted = false;
     friend bool operator==(const VolumeRecord&, const VolumeRecord&) = default;
 };
 
 auto fields(Is<VolumeRecord> auto& v) {
-    return std::tie(v.version, v.used, v.since, v.job, v.path, v.expires, v.opened_by);
+    return std::tie(v.version, v.used, v.since, v.job, v.path, v.expires, v.opened_by, v.promoted);
 }
 
 [[nodiscard]] std::string volume_key(const VolumeId& id);

@@ -8,6 +8,11 @@ std::optional<Violation> run_release_story(const ScenarioOptions& options) {
     return run_release(Story, options);
 }
 
+template <VolumeFaults Level>
+std::optional<Violation> run_volume_level(const ScenarioOptions& options) {
+    return run_volume_faults(Level, options);
+}
+
 template <ScheduleStory Story>
 std::optional<Violation> run_schedule_story(const ScenarioOptions& options) {
     return run_schedules(Story, options);
@@ -20,6 +25,7 @@ const std::vector<NamedScenario>& all_scenarios() {
         {"alerts", run_alerts, 6},
         {"batches", run_batches, 16},
         {"expiry", run_expiry, 6},
+        {"shares", run_shares, 30},
         {"history", run_history, 4},
         {"hooks", run_hooks, 6},
         {"maintenance", run_maintenance, 6},
@@ -45,6 +51,10 @@ const std::vector<NamedScenario>& all_scenarios() {
         {"trust-recovery", run_trust_recovery, 4},
         {"trust-thief", run_trust_thief, 4},
         {"trust-tokens", run_trust_tokens, 4},
+        {"volume-moves", run_volume_level<VolumeFaults::Moves>, 16},
+        {"volume-conflicts", run_volume_level<VolumeFaults::Takeovers>, 16},
+        {"volume-disks", run_volume_level<VolumeFaults::Disks>, 16},
+        {"volume-takeovers", run_volume_takeovers, 42},
     };
     return kAll;
 }

@@ -47,6 +47,16 @@ enum class ScheduleStory : std::uint8_t {
     ClocksGoBack,    // a local time occurs twice
 };
 
+// Each level adds to the one before.
+enum class VolumeFaults : std::uint8_t {
+    Moves,      // no takeover is allowed, so no write may be lost
+    Takeovers,  // automatic and requested ones, and restores
+    Disks,      // a disk is lost or rolled back
+};
+
+[[nodiscard]] std::optional<Violation> run_volume_faults(VolumeFaults level,
+                                                         const ScenarioOptions& options);
+[[nodiscard]] std::optional<Violation> run_volume_takeovers(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_alerts(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_batches(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_expiry(const ScenarioOptions& options);
@@ -56,6 +66,7 @@ enum class ScheduleStory : std::uint8_t {
 [[nodiscard]] std::optional<Violation> run_beside_older_node(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_reloads(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_secrets(const ScenarioOptions& options);
+[[nodiscard]] std::optional<Violation> run_shares(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_trust_absence(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_trust_recovery(const ScenarioOptions& options);
 [[nodiscard]] std::optional<Violation> run_trust_thief(const ScenarioOptions& options);

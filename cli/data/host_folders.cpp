@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <optional>
 #include <string_view>
 #include <system_error>
 #include <utility>
@@ -38,6 +39,67 @@ bool is_allowed(const Json& nodes, const std::string& path, bool read_only) {
     });
 }
 
+// The row of the volume's holder, or that of its copies if it has no holder; otherwise null.
+const Json* folder_row(const std::vector<Json>& volumes, const std::string& name) {
+    const auto found = std::find_if(volumes.begin(), volumes.end(), [&](const Json& one) {
+        return text_at(one, "volume") == name &&
+               (is_set(one, "holder") || text_at(one, "state") == "copies-only");
+    });
+    return found == volumes.end() ? nullptr : &*found;
+}
+
+// `run` names a directory after the node that it asks. Returns the volumes that this path of any
+// node has become by a move or a takeover.
+std::vector<const Json*> moved_run_folders(const std::vector<Json>& volumes,
+                                           const std::string& path) {
+    std::vector<const Json*> out;
+    for (const auto& row : volumes) {
+        const auto name = text_at(row, "volume");
+        const auto dots = name.find("..");
+        if (dots == std::string::npos || row.contains("path")) continue;
+        if (folder_volume({name.substr(0, dots + 1)}, path) != name) continue;
+        if (folder_row(volumes, name) == &row) out.push_back(&row);
+    }
+    return out;
+}
+
+void rename_excluded_folder(Json& job, const std::string& path, const std::string& volume) {
+    for (const char* key : {"standby", "backup"}) {
+        if (!member(job, key).contains("exclude")) continue;
+        auto names = texts_at(job[key], "exclude");
+        std::replace(names.begin(), names.end(), path, volume);
+        std::sort(names.begin(), names.end());  // The order of paths differs between machines.
+        job[key]["exclude"] = names;
+    }
+}
+
+void warn_of_moved_folders(Context& context, const std::vector<HostFolder>& folders) {
+    for (const auto& folder : folders) {
+        if (!folder.moved) continue;
+        warn(context, fmt::format("{} is no longer used: its data is in volume {}.0{}", folder.path,
+                                  folder.volume,
+                                  folder.node.empty()
+                                      ? ", of which only a copy is left; see 'shoal volume ls'"
+                                      : " on " + folder.node));
+    }
+}
+
+Outcome<void> refuse_local_folders(const Context& context, const std::vector<HostFolder>& folders,
+                                   const std::string& base) {
+    for (const auto& folder : folders) {
+        const bool is_of_project = !base.empty() && folder.path.starts_with(base);
+        std::error_code ignored;
+        if (!folder.node.empty() || !is_of_project || asks_this_machine(context)) continue;
+        if (folder.moved || !std::filesystem::exists(folder.path, ignored)) continue;
+        // An empty one would be made on that node instead.
+        return failed({Exit::Failed, "mount " + folder.path,
+                       "the directory is on this machine, but the request goes to another node",
+                       "run this command on that node, use a named volume, or add ':ro' if the "
+                       "directory is small and read-only"});
+    }
+    return {};
+}
+
 class Settler {
 public:
     Settler(FolderOwner owner, const Json& nodes, const std::vector<Json>& volumes)
@@ -47,21 +109,42 @@ public:
         // One on each node ties nothing: it has the folder of whatever node it is on.
         if (!job.contains("mounts") || text_at(job, "mode") == "global") return;
         for (auto& mount : job["mounts"]) {
-            if (is_bind(mount)) settle_mount(mount);
+            if (!is_bind(mount)) continue;
+            const auto path = text_at(mount, "source");
+            settle_mount(mount);
+            rename_excluded_folder(job, path, text_at(mount, "source"));
         }
     }
 
-    std::vector<HostFolder> take() { return std::move(out_); }
+    Outcome<std::vector<HostFolder>> take() {
+        if (failure_) return failed(*failure_);
+        return std::move(out_);
+    }
 
 private:
+    // The same path on another node may be unrelated, so its volume never gets a second writer.
+    const Json* moved_from_another_node(const std::string& path) {
+        if (!owner_.project.ends_with('.')) return nullptr;
+        const auto rows = moved_run_folders(volumes_, path);
+        if (rows.empty()) return nullptr;
+        const auto name = text_at(*rows.front(), "volume");
+        if (rows.size() > 1 || !items_at(*rows.front(), "slots").empty()) {
+            failure_ = Failure{
+                Exit::Conflict, "mount " + path,
+                "this directory of another node has become volume " + name +
+                    (rows.size() > 1 ? ", and there are more such volumes" : ", which is in use"),
+                "to mount that volume: -v " + name + ":TARGET; otherwise use another directory"};
+        }
+        return rows.front();
+    }
+
     void settle_mount(Json& mount) {
         const auto path = text_at(mount, "source");
-        const auto volume = folder_volume(owner_, path);
-        const auto holder = std::find_if(volumes_.begin(), volumes_.end(), [&](const Json& one) {
-            return text_at(one, "volume") == volume && is_set(one, "holder");
-        });
-        const bool is_held = holder != volumes_.end();
-        if (!is_held && is_allowed(nodes_, path, is_set(mount, "read_only"))) return;
+        const Json* holder = folder_row(volumes_, folder_volume(owner_, path));
+        if (holder == nullptr && is_allowed(nodes_, path, is_set(mount, "read_only"))) return;
+        if (holder == nullptr) holder = moved_from_another_node(path);
+        const bool is_held = holder != nullptr;
+        const auto volume = is_held ? text_at(*holder, "volume") : folder_volume(owner_, path);
         mount["type"] = "volume";
         mount["source"] = volume;
         mount["shared"] = true;
@@ -72,13 +155,15 @@ private:
         if (is_known) return;
         const auto there = is_held ? text_at(*holder, "path") : std::string{};
         out_.push_back({volume, there.empty() ? path : there,
-                        is_held ? text_at(*holder, "node") : std::string{}});
+                        is_held ? text_at(*holder, "node") : std::string{},
+                        is_held && !holder->contains("path")});
     }
 
     FolderOwner owner_;
     const Json& nodes_;
     const std::vector<Json>& volumes_;
     std::vector<HostFolder> out_{};
+    std::optional<Failure> failure_{};
 };
 
 }  // namespace
@@ -117,11 +202,7 @@ Outcome<void> keep_written_files(Context& context, const std::vector<job::Mount>
     const auto volumes = all_volumes(context, "look up the host directories");
     if (!volumes) return failed(volumes.error());
     for (const auto& file : travelling) {
-        const auto volume = folder_volume(owner, file.source);
-        const bool is_held = std::any_of(volumes->begin(), volumes->end(), [&](const Json& one) {
-            return text_at(one, "volume") == volume && is_set(one, "holder");
-        });
-        if (!is_held) continue;
+        if (folder_row(*volumes, folder_volume(owner, file.source)) == nullptr) continue;
         auto kept = Json::array();
         for (const auto& one : items_at(job, "files")) {
             if (text_at(one, "target") != file.target) kept.push_back(one);
@@ -157,23 +238,16 @@ Outcome<std::vector<HostFolder>> settle_folders(Context& context, std::vector<Js
         settler.settle(job);
     }
     auto folders = settler.take();
-    for (const auto& folder : folders) {
-        const bool is_of_project = !base.empty() && folder.path.starts_with(base);
-        std::error_code ignored;
-        if (!folder.node.empty() || !is_of_project || asks_this_machine(context)) continue;
-        if (!std::filesystem::exists(folder.path, ignored)) continue;
-        // An empty one would be made on that node instead.
-        return failed({Exit::Failed, "mount " + folder.path,
-                       "the directory is on this machine, but the request goes to another node",
-                       "run this command on that node, use a named volume, or add ':ro' if the "
-                       "directory is small and read-only"});
-    }
+    if (!folders) return folders;
+    if (auto good = refuse_local_folders(context, *folders, base); !good)
+        return failed(good.error());
+    warn_of_moved_folders(context, *folders);
     return folders;
 }
 
 Outcome<void> give_folders(Context& context, const std::vector<HostFolder>& folders) {
     for (const auto& folder : folders) {
-        if (!folder.node.empty()) continue;
+        if (!folder.node.empty() || folder.moved) continue;
         const auto given = context.client.call({.wanted = "mount " + folder.path,
                                                 .method = "PUT",
                                                 .path = "/v1/volumes/" + folder.volume + ".0",

@@ -23,6 +23,7 @@ struct HostFolder {
     std::string volume{};  // "shop.data"
     std::string path{};
     std::string node{};  // that has it; empty: nobody yet
+    bool moved = false;  // Its data is in an ordinary volume or a copy now, and `path` is stale.
 };
 
 // In whose name folders are found again: a project has its own, and paths below `base` are the same

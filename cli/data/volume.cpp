@@ -1,6 +1,9 @@
 // `shoal volume ls|inspect|rm`: what containers keep, and where it is.
 #include "cli/data/volume.h"
 
+#include "cli/data/volume_copies.h"
+#include "cli/data/volume_move.h"
+#include "cli/data/volume_text.h"
 #include "cli/frame/commands.h"
 #include "cli/text/human.h"
 #include "cli/text/text.h"
@@ -20,22 +23,12 @@ using std::chrono::milliseconds;
 
 constexpr milliseconds kVolumePoll{300};
 
-bool is_present(const Json& volume) {
-    const auto standing = text_at(volume, "standing");
-    return standing == "alive" || standing == "suspect";
-}
-
-// "shop_data" is all of shop_data.0, shop_data.1 and so on.
-bool is_named(const Json& volume, const std::string& name) {
-    return text_at(volume, "name") == name || text_at(volume, "volume") == name;
-}
-
 // Only the node that has one knows how large it is.
 void add_sizes(Context& context, std::vector<Json>& volumes) {
     std::map<std::string, std::map<std::string, Json>> of_node;
     for (auto& volume : volumes) {
         const auto node = text_at(volume, "node");
-        if (volume.contains("size") || !is_present(volume)) continue;
+        if (volume.contains("size") || !is_on_present_node(volume)) continue;
         if (!of_node.contains(node)) {
             auto& known = of_node[node];
             const auto answer = context.client.call_at(
@@ -52,22 +45,11 @@ void add_sizes(Context& context, std::vector<Json>& volumes) {
     }
 }
 
-std::string note_of(const Json& volume) {
-    if (!is_set(volume, "holder")) return "stale: another node holds it";
-    if (!is_present(volume)) return "its node is " + text_at(volume, "standing");
-    if (!text_at(volume, "job").empty()) {
-        return "anonymous volume of the image; removed with its job";
-    }
-    if (volume.contains("path")) return "host directory " + text_at(volume, "path");
-    if (volume.contains("expires")) return "expires at " + text_at(volume, "expires");
-    return is_set(volume, "used") ? "" : "not used yet";
-}
-
 Outcome<View> volume_list(Context& context) {
     auto volumes = all_volumes(context, "list the volumes");
     if (!volumes) return failed(volumes.error());
     add_sizes(context, *volumes);
-    Table table{{"VOLUME", "NODE", "SIZE", "SLOTS", "NOTE"}};
+    Table table{{"VOLUME", "NODE", "SIZE", "SLOTS", "STANDBY", "BACKUP", "NOTE"}};
     table.wrap_last_column(context.width());
     std::vector<std::string> names;
     for (const auto& volume : *volumes) {
@@ -78,7 +60,9 @@ Outcome<View> volume_list(Context& context) {
                    {text_at(volume, "node")},
                    {whole ? size : ">" + size},
                    {join(texts_at(volume, "slots"), ",")},
-                   {note_of(volume), Tone::Warning}});
+                   standby_cell(volume),
+                   backup_cell(volume),
+                   {volume_note(volume), Tone::Warning}});
     }
     return View{Json(*volumes), names, context.printed(table), {}};
 }
@@ -87,7 +71,7 @@ Outcome<std::vector<Json>> volumes_named(Context& context, const std::string& wa
                                          const std::string& name) {
     auto volumes = all_volumes(context, wanted);
     if (!volumes) return failed(volumes.error());
-    std::erase_if(*volumes, [&](const Json& volume) { return !is_named(volume, name); });
+    std::erase_if(*volumes, [&](const Json& volume) { return !is_volume_named(volume, name); });
     if (volumes->empty()) {
         return failed(
             {Exit::Failed, wanted, "there is no volume '" + name + "'", "shoal volume ls"});
@@ -139,6 +123,18 @@ Outcome<std::vector<Json>> volumes_to_remove(Context& context, const std::string
                                              const std::string& name) {
     auto volumes = volumes_named(context, wanted, name);
     if (!volumes) return volumes;
+    std::erase_if(*volumes, has_only_copies);
+    if (volumes->empty()) {
+        return failed({Exit::Failed, wanted, "only copies of it are left",
+                       "shoal volume rm " + name + " --node NODE --kept"});
+    }
+    const auto is_moving = [](const Json& one) {
+        return text_at(one, "state") == "moving" && is_on_present_node(one);
+    };
+    if (std::ranges::any_of(*volumes, is_moving)) {
+        return failed({Exit::Conflict, wanted, "it is being moved",
+                       "wait for the move, or run: shoal volume mv " + name + " --cancel"});
+    }
     const auto& node = context.flags.node;
     if (node.empty()) {
         if (auto single = check_single(context, wanted, *volumes); !single) {
@@ -153,7 +149,7 @@ Outcome<std::vector<Json>> volumes_to_remove(Context& context, const std::string
     std::erase_if(*volumes, [&](const Json& one) { return text_at(one, "node") != node; });
     if (!volumes->empty()) return volumes;
     return failed({Exit::Failed, wanted, "it is not on " + node + ", but on " + join(others, ", "),
-                   "shoal volume ls"});
+                   "shoal volume ls; --kept removes a copy"});
 }
 
 // What is gone for good when these volumes are removed. A folder of the host stays.
@@ -165,6 +161,10 @@ std::string loss_of(const std::vector<Json>& volumes) {
         const bool stays = volume.contains("path");
         (stays ? kept : lost)
             .push_back((stays ? text_at(volume, "path") : text_at(volume, "name")) + " on " + node);
+        for (const auto& standby : texts_of(items_at(volume, "standbys"), "node")) {
+            lost.push_back(
+                fmt::format("the standby of {} on {}", text_at(volume, "name"), standby));
+        }
     }
     std::vector<std::string> out;
     if (!lost.empty()) out.push_back("all data in " + join(lost, ", ") + " is lost");
@@ -173,6 +173,17 @@ std::string loss_of(const std::vector<Json>& volumes) {
                       " stays on disk, and replicas are no longer pinned to its node");
     }
     return join(out, "; ");
+}
+
+void warn_of_remaining_copies(Context& context, const Json& volume) {
+    for (const auto& copy : all_copies_of(volume)) {
+        const bool stays = text_at(copy, "state") == "kept" || has_only_copies(volume);
+        if (!stays || !is_set(copy, "usable")) continue;
+        warn(context,
+             fmt::format("a copy of volume {0} stays on {1}, so no empty volume of that name "
+                         "is created; to remove it: shoal volume rm {0} --node {1} --kept",
+                         text_at(volume, "name"), text_at(copy, "node")));
+    }
 }
 
 Outcome<Exit> remove_named(Context& context, const std::vector<std::string>& names) {
@@ -189,6 +200,7 @@ Outcome<Exit> remove_named(Context& context, const std::vector<std::string>& nam
     for (const auto& volume : volumes) {
         const auto done = remove_volume(context, volume, milliseconds{0});
         if (!done) return failed(done.error());
+        warn_of_remaining_copies(context, volume);
         view.names.push_back(text_at(volume, "name"));
         view.text += fmt::format("{} on {} removed\n", printable(text_at(volume, "name")),
                                  printable(text_at(volume, "node")));
@@ -196,6 +208,23 @@ Outcome<Exit> remove_named(Context& context, const std::vector<std::string>& nam
     view.document = Json(view.names);
     print(view, context.flags.shape, context.world.out);
     return Exit::Ok;
+}
+
+struct VolumeRemoval {
+    std::vector<std::string> names{};
+    bool kept = false;
+    std::string copy{};
+};
+
+Outcome<Exit> run_volume_removal(Context& context, const VolumeRemoval& removal) {
+    if (!removal.kept && removal.copy.empty()) return remove_named(context, removal.names);
+    if (!removal.kept || removal.names.size() != 1) {
+        return failed({Exit::Usage, "remove a copy", "this needs --kept and exactly one volume",
+                       "shoal volume rm VOLUME --node NODE --kept [--copy ID]"});
+    }
+    return show(context, [&](Context& c) {
+        return remove_volume_copy(c, removal.names.front(), removal.copy);
+    });
 }
 
 void warn_of_stale_copy(Context& context, const Json& volume, const std::string& reason) {
@@ -246,7 +275,7 @@ Outcome<std::vector<std::string>> removable_stale_copies(Context& context,
     if (!all) return failed(all.error());
     std::vector<std::string> out;
     for (const auto& volume : *all) {
-        if (is_set(volume, "holder") || !is_present(volume)) continue;
+        if (is_set(volume, "holder") || !is_on_present_node(volume)) continue;
         if (std::find(names.begin(), names.end(), text_at(volume, "volume")) == names.end())
             continue;
         out.push_back(fmt::format("{} on {}", text_at(volume, "name"), text_at(volume, "node")));
@@ -262,8 +291,10 @@ Outcome<std::string> remove_volumes(Context& context, const std::vector<std::str
     for (const auto& volume : *all) {
         const auto of = text_at(volume, "volume");
         if (std::find(names.begin(), names.end(), of) == names.end()) continue;
+        warn_of_remaining_copies(context, volume);
+        if (has_only_copies(volume)) continue;
         const bool stale = !is_set(volume, "holder");
-        if (stale && !is_present(volume)) {
+        if (stale && !is_on_present_node(volume)) {
             warn_of_stale_copy(context, volume, "its node cannot be reached");
             continue;
         }
@@ -292,15 +323,23 @@ void add_volume_commands(Program& program) {
     inspection.add_option("VOLUME", *name, "volume name, such as shop_data or shop_data.0")
         .required();
 
-    auto names = std::make_shared<std::vector<std::string>>();
-    auto removal =
-        program.command(group, "rm", "remove volumes and their data; fails if a volume is in use",
-                        [names](Context& context) { return remove_named(context, *names); });
+    auto arguments = std::make_shared<VolumeRemoval>();
+    auto removal = program.command(
+        group, "rm", "remove volumes and their data; fails if a volume is in use",
+        [arguments](Context& context) { return run_volume_removal(context, *arguments); });
     removal
         .add_option(
-            "VOLUME", *names,
+            "VOLUME", arguments->names,
             "volume name: shop_data for the volumes of all replicas, or shop_data.0 for one")
         .required();
+    removal.add_flag("--kept", arguments->kept,
+                     "remove the kept copy on --node instead of the volume");
+    removal
+        .add_option("--copy", arguments->copy,
+                    "with --kept: which copy, which may also be a standby's")
+        .type_name("ID");
+    add_volume_move_commands(program, group);
+    add_volume_use_command(program, group);
 }
 
 }  // namespace shoal::cli

@@ -1,5 +1,6 @@
 #include "cli/deploy/job_flags.h"
 
+#include "cli/deploy/mount_flag.h"
 #include "cli/text/files.h"
 #include "cli/text/text.h"
 #include "node/api/content.h"
@@ -299,6 +300,7 @@ Result<Json> restart_policy(const std::string& word) {
 std::string title_of(const std::string& object) {
     if (object == "schedule" || object == "batch") return "Schedule and batch options";
     if (object == "update" || object == "rollback") return "Update options";
+    if (object == "standby" || object == "backup") return "Standby and backup options";
     if (object == "on_change") return "Update options";
     return object == "process"  ? "Container options"
            : object == "health" ? "Health check options"
@@ -347,6 +349,14 @@ struct JobFlags::Collector {
 JobFlags::JobFlags() {
     const job::Spec any;
     job::each_member(any, Collector{flags_});
+    flags_.push_back({.member = "mounts",
+                      .names = "--mount",
+                      .takes = "KEY=VALUE,...",
+                      .help = "mount a volume, an NFS or CIFS share, a directory or a tmpfs, with "
+                              "Docker's keys: type, source, target, readonly, volume-nocopy, "
+                              "volume-opt, tmpfs-size, tmpfs-mode; repeatable",
+                      .repeats = true,
+                      .read = parse_mount_flags});
 }
 
 void JobFlags::add_to(Command& command) {
@@ -372,12 +382,18 @@ const std::vector<std::string>& JobFlags::given(const std::string& member) const
 Outcome<void> JobFlags::put_into(Json& job) const {
     for (const auto& flag : flags_) {
         if (flag.texts.empty() && !flag.is_on) continue;
-        const auto value = flag.is_on ? Result<Json>{Json(true)} : flag.read(flag.texts);
+        const Json on = flag.member == "copies" ? Json(1U) : Json(true);
+        const auto value = flag.is_on ? Result<Json>{on} : flag.read(flag.texts);
         if (!value) {
             const auto name = flag.names.substr(flag.names.rfind(',') + 1);
             return failed({Exit::Usage, "run the job", name + ": " + value.error().detail, {}});
         }
-        (flag.object.empty() ? job : job[flag.object])[flag.member] = *value;
+        Json& field = (flag.object.empty() ? job : job[flag.object])[flag.member];
+        if (flag.names == "--mount" && field.is_array()) {
+            field.insert(field.end(), value->begin(), value->end());
+        } else {
+            field = *value;
+        }
     }
     return {};
 }

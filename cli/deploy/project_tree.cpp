@@ -1,5 +1,6 @@
 #include "cli/deploy/project_tree.h"
 
+#include "cli/deploy/share_plan.h"
 #include "cli/deploy/volume_plan.h"
 #include "cli/jobs/batches.h"
 #include "cli/jobs/exited.h"
@@ -39,7 +40,7 @@ std::vector<std::string> mounts_of(const Json& job, const std::vector<HostFolder
     for (const auto& mount : items_at(job, "mounts")) {
         auto source = text_at(mount, "source");
         for (const auto& folder : folders) {
-            if (folder.volume != source) continue;
+            if (folder.volume != source || folder.moved) continue;
             source = folder.path + (folder.node.empty() ? " on this node" : " on " + folder.node);
             break;
         }
@@ -73,6 +74,12 @@ std::string replicas_of(const Step& step) {
 void branch(std::string& out, std::string_view what, const std::vector<std::string>& items) {
     if (items.empty()) return;
     out += fmt::format("    {:<8} {}\n", what, printable(join(items, ", ")));
+}
+
+void add_share_branches(std::string& out, const Json& job) {
+    for (const auto& line : share_lines(job)) {
+        branch(out, "share", {line});
+    }
 }
 
 void add_trigger_branches(std::string& out, const Json& job) {
@@ -177,6 +184,7 @@ std::string project_tree(const ComposeFile& file, const std::vector<Step>& steps
             branch(out, "ports", texts_at(job, "ports"));
             add_trigger_branches(out, job);
             branch(out, "volumes", mounts_of(job, folders));
+            add_share_branches(out, job);
         }
         branch(out, "changes", changes_of(step));
         for (const auto& change : step.differences) {

@@ -1,6 +1,7 @@
 #include "cli/deploy/project_warnings.h"
 
 #include "cli/deploy/neighbours.h"
+#include "cli/deploy/protection_notes.h"
 #include "cli/deploy/volume_plan.h"
 #include "cli/jobs/hooks.h"
 #include "node/compose/render.h"
@@ -56,6 +57,11 @@ void warn_of_plan(Context& context, const std::vector<Step>& all_steps) {
     auto steps = all_steps;
     std::erase_if(steps, [](const Step& step) { return !service_of_hook(step.job).empty(); });
     warn_of_missing_secrets(context, steps);
+    std::vector<Json> jobs;
+    for (const auto& step : steps) {
+        if (step.kind != Step::Kind::Remove) jobs.push_back(step.job);
+    }
+    warn_of_unmet_protection(context, jobs);
     const bool has_volumes = std::ranges::any_of(
         steps, [](const Step& step) { return !volume_mounts(step.job).empty(); });
     const bool has_ports = std::ranges::any_of(

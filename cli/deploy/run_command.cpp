@@ -4,6 +4,7 @@
 // is made from the image and the submission's id, so that a retry at another node names the same.
 #include "cli/data/host_folders.h"
 #include "cli/deploy/neighbours.h"
+#include "cli/deploy/protection_notes.h"
 #include "cli/deploy/run_job.h"
 #include "cli/deploy/run_once.h"
 #include "cli/deploy/run_placement.h"
@@ -129,6 +130,7 @@ Outcome<Json> prepare_job(Context& context, const RunWords& words) {
     if (!folders) return failed(folders.error());
     const auto given = give_folders(context, *folders);
     if (!given) return failed(given.error());
+    warn_of_unmet_protection(context, jobs);
     return std::move(jobs.front());
 }
 
@@ -166,6 +168,7 @@ Outcome<Exit> run_job(Context& context, const RunWords& words) {
     const auto made = create(context, words, *job);
     if (!made) return failed(made.error());
     warn_of_shared_ports(context, made->name, *job);
+    warn_if_nothing_is_protected(context, *job, made->answer);
     if (waits_for_end) return run_to_its_end(context, made->name, attached);
     return report_accepted(context, words, *made);
 }

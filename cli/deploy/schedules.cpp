@@ -71,11 +71,14 @@ Outcome<void> apply_batch_flags(const RunWords& words, Json& job) {
 Outcome<void> check_time_zones(Context& context, const ComposeFile& file) {
     std::set<std::string> checked{std::string{job::kUtc}};
     for (const auto& service : file.project.services) {
+        std::set<std::string> zones{service.job.backup.timezone};
         for (const auto& schedule : service.job.schedule) {
-            if (!checked.insert(schedule.timezone).second) continue;
-            const auto answer =
-                context.client.call({.wanted = fmt::format("read {}", file.file),
-                                     .path = "/v1/timezones/" + url_escaped(schedule.timezone)});
+            zones.insert(schedule.timezone);
+        }
+        for (const auto& zone : zones) {
+            if (!checked.insert(zone).second) continue;
+            const auto answer = context.client.call({.wanted = fmt::format("read {}", file.file),
+                                                     .path = "/v1/timezones/" + url_escaped(zone)});
             if (answer) continue;
             auto failure = answer.error();
             const auto& name = file.project.files.at(static_cast<std::size_t>(service.mark.file));

@@ -14,6 +14,7 @@
 #include "cli/deploy/project_ttl.h"
 #include "cli/deploy/project_warnings.h"
 #include "cli/deploy/project_writes.h"
+#include "cli/deploy/protection_notes.h"
 #include "cli/deploy/rollback.h"
 #include "cli/deploy/schedules.h"
 #include "cli/deploy/up_plan.h"
@@ -133,6 +134,7 @@ Outcome<Exit> release_project(Context& context, const ComposeFile& file,
     const auto done = carry_out(context, steps, {release_id, arguments.message});
     if (!done) return failed(done.error());
     warn_of_unrecorded_message(context, arguments, done->answers);
+    report_protection(context, file.project, steps, done->answers);
     return conclude_up(context, file, arguments, *done);
 }
 

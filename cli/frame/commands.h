@@ -32,6 +32,7 @@ void add_image_commands(Program& program);
 void add_pull_command(Program& program);
 void add_login_commands(Program& program);  // login, logout
 void add_volume_commands(Program& program);
+void add_backup_commands(Program& program);
 void add_secret_commands(Program& program);
 void add_logs_command(Program& program);
 void add_exec_command(Program& program);

@@ -92,6 +92,7 @@ constexpr std::array kHabits = {
     Habit{"volume create", "a volume is created when it is first used",
           "shoal run -v data:/data IMAGE"},
     Habit{"volume list", {}, "shoal volume ls"},
+    Habit{"volume move", {}, "shoal volume mv NAME NODE"},
     Habit{"volume prune", {}, "shoal volume ls, then shoal volume rm NAME"},
 };
 

@@ -26,7 +26,7 @@ Monitor
   status, events, audit, notify    show the status and activity; send alerts
 Images and data
   pull, image, login, logout       manage images and registry credentials
-  volume, secret, kv               manage volumes, secrets and key-value pairs
+  volume, backup, secret, kv       manage volumes, backups, secrets and values
 Cluster
   init, token, join, leave, reset  create, join or leave a cluster
   node, cluster, rebalance, agent  manage nodes and members; run the agent

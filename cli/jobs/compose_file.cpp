@@ -178,7 +178,10 @@ Outcome<void> validate_jobs(const ComposeFile& file) {
         auto spec = compose::spec_of(file.project, service, {});
         for (auto& mount : spec.container.mounts) {
             // Most folders of the host become volumes before a node sees the job.
-            if (mount.kind == job::MountKind::Bind) mount.source = "/";
+            if (mount.kind != job::MountKind::Bind) continue;
+            std::erase(spec.standby.exclude, mount.source);
+            std::erase(spec.backup.exclude, mount.source);
+            mount.source = "/";
         }
         const auto valid = job::validate_submitted(spec);
         if (valid) continue;

@@ -51,6 +51,7 @@ Outcome<View> job_list(Context& context) {
 // "volume shop_data at /data, read only"; a file has no source.
 std::string line_of_mount(const Json& mount) {
     auto out = text_at(mount, "type") + " " + text_at(mount, "source");
+    if (mount.contains("device")) out = trimmed(out) + " (" + text_at(mount, "device") + ")";
     return trimmed(out) + " at " + text_at(mount, "target") +
            (is_set(mount, "read_only") ? ", read only" : "");
 }

@@ -15,10 +15,12 @@ bool has_slot_in_state(const Json& job, const char* state) {
                        [&](const Json& slot) { return text_at(slot, "state") == state; });
 }
 
-// Nodes may bid for such a replica, but none can start it. The text is that of placement/pins.cpp.
-bool lacks_external_volume(const Json& pending) {
-    return text_at(pending, "sentence").find("is external and which no node holds") !=
-           std::string::npos;
+// Nodes may bid for such a replica, but none can start it. The texts are those of Pins::of().
+bool cannot_get_volumes(const Json& pending) {
+    const auto sentence = text_at(pending, "sentence");
+    return sentence.find("is external and which no node holds") != std::string::npos ||
+           sentence.find("to start empty instead") != std::string::npos ||
+           sentence.find("one node with all its volumes") != std::string::npos;
 }
 
 }  // namespace
@@ -56,7 +58,7 @@ bool Reasons::nobody_bids() const {
     return std::any_of(known_.begin(), known_.end(), [](const auto& entry) {
         if (entry.second.contains("remark")) return false;  // All its slots have a node.
         const auto& pending = items_at(entry.second, "pending");
-        if (std::any_of(pending.begin(), pending.end(), lacks_external_volume)) return true;
+        if (std::any_of(pending.begin(), pending.end(), cannot_get_volumes)) return true;
         const auto& nodes = items_at(entry.second, "nodes");
         return !nodes.empty() && std::none_of(nodes.begin(), nodes.end(), [](const Json& node) {
             return is_set(node, "bids");

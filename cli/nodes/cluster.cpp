@@ -1,4 +1,5 @@
 // `shoal init`, `leave`, `reset`: this node's place in a cluster. `join` has its own file.
+#include "cli/data/volume_text.h"
 #include "cli/frame/commands.h"
 #include "cli/jobs/job.h"
 #include "cli/jobs/settling.h"
@@ -56,13 +57,14 @@ Outcome<Exit> init(Context& context, bool secure) {
 }
 
 // Replicas that could go nowhere else without what this node keeps for them.
-std::vector<std::string> bound_to(Client& client, const std::string& node) {
+std::vector<std::string> bound_to(Client& client, const std::string& node, bool moves) {
     const std::string wanted = "list the volumes of this node";
     const auto volumes = client.call({.wanted = wanted, .path = "/v1/volumes"});
     std::vector<std::string> out;
     if (!volumes) return out;
     for (const auto& volume : volumes->body) {
         if (text_at(volume, "node") != node || !is_set(volume, "holder")) continue;
+        if (moves && has_usable_standby(volume)) continue;
         for (const auto& slot : texts_at(volume, "slots")) {
             const auto job =
                 client.call({.wanted = wanted, .path = job_path(replica_word(slot).job)});
@@ -77,7 +79,7 @@ std::vector<std::string> bound_to(Client& client, const std::string& node) {
 
 // Before it is asked whether to go on. Of several addresses only the request to leave itself finds
 // out which one answers, and it has to reach the node that was meant.
-void warn_of_bound(Context& context) {
+void warn_of_bound(Context& context, bool moves) {
     auto settings = context.client.settings();
     if (settings.addresses.size() != 1) return;
     settings.timeout = std::min(settings.timeout, kLookMax);
@@ -85,11 +87,12 @@ void warn_of_bound(Context& context) {
     const auto status =
         client.call({.wanted = "read the status of this node", .path = "/v1/status"});
     const auto node = status ? text_at(status->body, "node") : std::string{};
-    const auto bound = node.empty() ? std::vector<std::string>{} : bound_to(client, node);
+    const auto bound = node.empty() ? std::vector<std::string>{} : bound_to(client, node, moves);
     if (bound.empty()) return;
-    warn(context, fmt::format("{} will wait for this node indefinitely; the volume data stays on "
-                              "its disk, so copy it first, then run 'shoal node forget {}' on "
-                              "another node to start them with empty volumes",
+    warn(context, fmt::format("{0} will wait for this node indefinitely; the volume data stays on "
+                              "its disk, so move it first with 'shoal node drain {1} --volumes', "
+                              "or run 'shoal node forget {1}' on "
+                              "another node to start them from a standby or with empty volumes",
                               join(bound, ", "), node));
 }
 
@@ -108,7 +111,7 @@ Outcome<Exit> leave(Context& context, const LeaveArguments& arguments) {
         }
         body["deadline_ms"] = deadline->count();
     }
-    warn_of_bound(context);
+    warn_of_bound(context, !arguments.now);
     const auto sure =
         confirm(context, wanted,
                 "this node moves or stops its replicas and deletes its copy of the cluster "

@@ -1,6 +1,7 @@
 // `shoal node drain NAME`, and the drain before a shutdown.
 #include "cli/nodes/drain.h"
 
+#include "cli/data/volume_move.h"
 #include "cli/frame/write.h"
 #include "cli/jobs/job.h"
 #include "cli/jobs/replicas.h"
@@ -96,6 +97,10 @@ Outcome<Exit> conclude_drain(Context& context, const std::string& wanted, const 
             unplaced.push_back(staying_line(replica));
         }
     }
+    if (context.talkative() && has_replica_in(status, {"volume"}) && !is_node_absent(status)) {
+        context.world.err << "to move the volumes too: shoal node drain " << printable(name)
+                          << " --volumes\n";
+    }
     const View view{status, {name}, unplaced.empty() ? printable(name) + " is drained\n" : "", {}};
     print(view, context.flags.shape, context.world.out);
     if (unplaced.empty()) return Exit::Ok;
@@ -131,6 +136,7 @@ struct DrainArguments {
     std::string name{};
     std::string deadline{};
     bool detach = false;
+    bool volumes = false;
 };
 
 Outcome<Exit> run_node_drain(Context& context, const DrainArguments& arguments) {
@@ -157,6 +163,10 @@ Outcome<Exit> run_node_drain(Context& context, const DrainArguments& arguments) 
         show_written(context, *answer, name, printable(name) + " is being drained");
         return Exit::Ok;
     }
+    if (arguments.volumes) {
+        if (auto moved = move_volumes_away(context, wanted, id); !moved)
+            return failed(moved.error());
+    }
     Json before = Json::object();
     before["replicas"] = items_at(node->body, "slots");
     auto last_progress = context.world.now();
@@ -174,17 +184,6 @@ Outcome<Exit> run_node_drain(Context& context, const DrainArguments& arguments) 
 }
 
 }  // namespace
-
-Failure naming_older_agent(Failure failure) {
-    if (failure.happened.starts_with("POST is not possible on ") ||
-        failure.happened.starts_with("there is nothing at ")) {
-        failure.exit = Exit::Conflict;
-        failure.happened =
-            "the agent that answered runs an older shoal, which does not support this";
-        failure.hint = "upgrade that node first";
-    }
-    return failure;
-}
 
 Outcome<Json> change_node(Context& context, const std::string& wanted, const std::string& node,
                           const std::string& verb, Json body) {
@@ -300,7 +299,12 @@ void add_drain_command(Program& program, CLI::App& group) {
         [arguments](Context& context) { return run_node_drain(context, *arguments); },
         {.acks = true, .objects = Objects::Nodes});
     command.add_option("NAME", arguments->name, "node name, ID or ID prefix").required();
-    command.add_flag("-d,--detach", arguments->detach, "do not wait for the replicas to move");
+    const auto detach =
+        command.add_flag("-d,--detach", arguments->detach, "do not wait for the replicas to move");
+    command
+        .add_flag("--volumes", arguments->volumes,
+                  "move all volumes too, not only those with a standby")
+        .not_with(detach);
     command
         .add_option("--deadline", arguments->deadline,
                     "stop the replicas that remain after this time, except those of global jobs")

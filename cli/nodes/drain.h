@@ -1,6 +1,7 @@
 // Waits until a node has applied its settings and its replicas have moved.
 #pragma once
 
+#include "cli/client/older_agent.h"
 #include "cli/frame/context.h"
 #include "cli/frame/program.h"
 
@@ -10,9 +11,6 @@
 #include <string>
 
 namespace shoal::cli {
-
-// Rewords the error of an agent that does not have the route yet.
-[[nodiscard]] Failure naming_older_agent(Failure failure);
 
 // Sends POST /v1/nodes/NAME/VERB. `wanted` is used in failures.
 Outcome<Json> change_node(Context& context, const std::string& wanted, const std::string& node,

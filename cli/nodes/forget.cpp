@@ -16,9 +16,10 @@ Outcome<Exit> forget(Context& context, const std::string& name) {
     Request request{.wanted = "forget node '" + name + "'",
                     .method = "DELETE",
                     .path = "/v1/nodes/" + url_escaped(name)};
-    const auto sure =
-        confirm(context, request.wanted,
-                "its replicas are rescheduled immediately, and its volumes are treated as lost");
+    const auto sure = confirm(
+        context, request.wanted,
+        "its replicas are rescheduled immediately, and its volumes are treated as lost: a standby "
+        "takes over where there is one, and a volume without any copy starts empty");
     if (!sure) return failed(sure.error());
     return send_write(context, std::move(request), name,
                       fmt::format("node '{}' forgotten", printable(name)));

@@ -159,8 +159,9 @@ void add_notify_commands(Program& program) {
         .required();
     add.add_option("--on", arguments->kinds,
                    "kinds to send, separated by commas: job.down, job.up, release.failed, "
-                   "release.rolled-back, run.failed, run.missed, node.down, node.up, heartbeat "
-                   "(default: all)")
+                   "release.rolled-back, run.failed, run.missed, node.down, node.up, "
+                   "standby.late, standby.ready, copy.kept, copy.cleared, backup.failed, "
+                   "backup.ok, heartbeat (default: all)")
         .type_name("KINDS")
         .one_value()
         .keep_all();

@@ -1,4 +1,6 @@
 // `shoal status`: one screen of what the answering node sees.
+#include "cli/data/volume_text.h"
+#include "cli/data/volume_wait.h"
 #include "cli/frame/commands.h"
 #include "cli/jobs/conflict.h"
 #include "cli/jobs/release.h"
@@ -133,6 +135,7 @@ Outcome<View> status_view(Context& context) {
         for (const auto& conflict : conflicts(context)) {
             view.text += "warning: " + printable(conflict) + "\n";
         }
+        view.text += main_volume_rows(context, {}).map(single_volumes_line).value_or("");
     }
     view.quiet = printable(text_at(status, "state")) + "\n";
     return view;

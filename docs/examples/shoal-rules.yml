@@ -30,6 +30,18 @@ groups:
       - alert: ShoalRunMissed
         expr: time() - max by (project, service) (shoal_service_last_run_timestamp_seconds{state="missed"}) < 86400
         annotations: {summary: "{{ $labels.project }}/{{ $labels.service }} has missed a run in the last 24 hours"}
+      - alert: ShoalStandbyLate
+        expr: max by (volume) (shoal_volume_standby_late) > 0
+        for: 15m
+        annotations: {summary: "a standby of volume {{ $labels.volume }} is late or missing"}
+      - alert: ShoalCopyKept
+        expr: max by (volume) (shoal_volume_kept_copies) > 0
+        for: 5m
+        annotations: {summary: "volume {{ $labels.volume }} has a kept copy"}
+      - alert: ShoalBackupFailed
+        expr: max by (volume) (shoal_volume_backup_failing) > 0
+        for: 5m
+        annotations: {summary: "the backup of volume {{ $labels.volume }} has failed or is overdue"}
       - alert: ShoalWebhookFailing
         expr: max by (webhook) (shoal_webhook_failing) == 1
         for: 5m

@@ -2,6 +2,8 @@
 
 #include "node/job/plain_name.h"
 #include "node/job/port_range.h"
+#include "node/job/shares.h"
+#include "placement/copies/copy_index.h"
 
 #include <algorithm>
 #include <map>
@@ -61,6 +63,7 @@ std::string host_access_of(const placement::View& view, const job::Template& con
     const auto bind = job::forbidden_bind(container.mounts, {});
     if (!bind.empty()) return "the host directory " + bind;
     for (const auto& mount : container.mounts) {
+        if (job::is_share(mount)) return "the share " + job::share_location(mount);
         if (mount.kind == job::MountKind::Volume && is_host_directory(view, mount.source)) {
             return "the host directory of the volume " + mount.source;
         }
@@ -222,6 +225,11 @@ Result<void> check_job(const Grant& grant, const Inventory& inventory, const job
 }
 
 bool is_unused_volume(const placement::View& view, const std::string& volume) {
+    for (const auto& [key, copy] : placement::copy_index(view).copies()) {
+        for (const auto& copied : copy.volumes) {
+            if (copied.id.name == volume) return false;
+        }
+    }
     const auto exists = [](const placement::VolumeRecord& /*record*/) { return true; };
     return !view.users.contains(volume) && !any_volume_record(view, volume, exists);
 }

@@ -11,6 +11,7 @@
 #include "node/base/mutant.h"
 #include "node/base/overloaded.h"
 #include "node/job/sealed.h"
+#include "placement/copies/records.h"
 #include "placement/older_nodes.h"
 #include "placement/releases/accept.h"
 #include "placement/runs/run_rules.h"
@@ -73,6 +74,8 @@ Effects Agent::step(Instant now, const Input& input) {
     if (!tells_time) tell_time(now);
     const auto route = Overloaded{
         [&](const AlertSent& sent) { errands_.push_back(placement::Input{sent}); },
+        [&](const CopyRequest& request) { errands_.push_back(placement::Input{request}); },
+        [&](const CopyTaskDone& done) { errands_.push_back(placement::Input{done}); },
         [&](const Restarting& event) { errands_.push_back(membership::Input{event}); },
         [&](const Seek& event) { errands_.push_back(membership::Input{event}); },
         [&](const trust::Request& request) { errands_.push_back(trust::Input{request}); },
@@ -420,7 +423,7 @@ void Agent::on(Instant /*now*/, const HostFacts& told, Effects& /*out*/) {
         const std::string_view key{fact.key};
         return !key.starts_with(kImagePrefix) && !key.starts_with(kLoginPrefix) &&
                !key.starts_with(kPermitPrefix) && !key.starts_with(kServicePrefix) &&
-               !key.starts_with(kNetworkPrefix);
+               !key.starts_with(kNetworkPrefix) && !key.starts_with(placement::kBackupPrefix);
     });
     if (!publish.facts.empty()) errands_.push_back(store::Input{std::move(publish)});
     if (!told.devices) return;

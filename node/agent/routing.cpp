@@ -15,6 +15,7 @@
 #include "node/base/utf8.h"
 #include "node/base/wire.h"
 #include "node/job/sealed.h"
+#include "placement/copies/records.h"
 
 #include <algorithm>
 #include <optional>
@@ -96,6 +97,41 @@ void queue_secret(auto& errands, const std::string& key, const store::Store& sto
     if (const auto record = find_secret(store, input.name))
         input.scope = placement::scope_of(*record);
     errands.push_back(placement::Input{std::move(input)});
+}
+
+void queue_copy_fact(auto& errands, const store::FactChanged& changed) {
+    if (!placement::is_copy_fact(changed.key)) return;
+    std::erase_if(errands, [&](const auto& errand) {
+        const auto* input = std::get_if<placement::Input>(&errand);
+        const auto* seen = input == nullptr ? nullptr : std::get_if<placement::CopyFactSeen>(input);
+        return seen != nullptr && seen->node == changed.origin && seen->key == changed.key;
+    });
+    // A record goes first, so that placement knows of a copy before it misses the volume's holder.
+    const auto first_other = std::find_if(errands.begin(), errands.end(), [](const auto& errand) {
+        const auto* input = std::get_if<placement::Input>(&errand);
+        return input == nullptr || !std::holds_alternative<placement::CopyFactSeen>(*input);
+    });
+    errands.insert(
+        changed.value ? first_other : errands.end(),
+        placement::Input{placement::CopyFactSeen{changed.origin, changed.key, changed.value}});
+}
+
+// Consecutive records of volumes and copies are published in one batch. A node that saw only some
+// volumes of a group would copy or set aside those without the others.
+void queue_volume_fact(auto& errands, store::Fact fact) {
+    auto* last = errands.empty() ? nullptr : std::get_if<store::Input>(&errands.back());
+    auto* batch = last == nullptr ? nullptr : std::get_if<store::Publish>(last);
+    const std::string key = batch == nullptr || batch->facts.empty() ? "" : batch->facts.back().key;
+    if (batch != nullptr && (key.starts_with(kVolumePrefix) || placement::is_copy_fact(key))) {
+        batch->facts.push_back(std::move(fact));
+    } else {
+        errands.push_back(store::Input{store::Publish{{std::move(fact)}}});
+    }
+}
+
+void queue_rollback(auto& errands, const store::Notice& notice) {
+    if (notice.kind != store::NoticeKind::LogRaised) return;
+    errands.push_back(placement::Input{CopyRequest{.action = placement::CopyAction::Distrust}});
 }
 
 store::Publish publication_of(const placement::PublishNote& effect) {
@@ -181,6 +217,7 @@ void Agent::carry(Instant now, const store::Effect& effect, Effects& out) {
                    },
                    [&](const store::FactChanged& e) {
                        if (auto note = note_in(e)) queue_note(errands_, std::move(*note));
+                       queue_copy_fact(errands_, e);
                        tell_placement(e);
                        out.push_back(e);
                    },
@@ -213,6 +250,7 @@ void Agent::carry(Instant now, const store::Effect& effect, Effects& out) {
                    },
                    [&](const store::Notice& e) {
                        if (e.kind == store::NoticeKind::OverBudget) tell_refused(e.detail);
+                       queue_rollback(errands_, e);
                        out.push_back(e);
                    },
                    [&](const auto& e) { out.push_back(e); },
@@ -241,8 +279,10 @@ void Agent::carry(Instant now, const placement::Effect& effect, Effects& out) {
             [&](const placement::PublishVolume& e) {
                 std::optional<Blob> value;
                 if (e.record) value = Blob{placement::encode_volume(*e.record)};
-                errands_.push_back(
-                    store::Input{store::Publish{{{placement::volume_key(e.volume), value}}}});
+                queue_volume_fact(errands_, {placement::volume_key(e.volume), value});
+            },
+            [&](const placement::PublishCopyFact& e) {
+                queue_volume_fact(errands_, {e.key, e.value});
             },
             [&](const placement::PublishNote& e) {
                 errands_.push_back(store::Input{publication_of(e)});
@@ -345,10 +385,13 @@ void Agent::tell_of_volume(const store::FactChanged& changed) {
         seen.record = *record;
     }
     // Volumes come before claims of the same log: placement must know where the data is before it
-    // acts on the claims.
+    // acts on the claims. They also come before the removal of the copy that they were made from.
     const auto claims = std::find_if(errands_.begin(), errands_.end(), [](const Errand& errand) {
         const auto* input = std::get_if<placement::Input>(&errand);
-        return input != nullptr && std::holds_alternative<placement::ClaimsSeen>(*input);
+        if (input == nullptr) return false;
+        const auto* copy = std::get_if<placement::CopyFactSeen>(input);
+        return std::holds_alternative<placement::ClaimsSeen>(*input) ||
+               (copy != nullptr && !copy->value);
     });
     errands_.insert(claims, placement::Input{std::move(seen)});
 }

@@ -45,6 +45,8 @@ using membership::Seek;
 using membership::StreamBroken;
 using membership::StreamProbed;
 using placement::AlertSent;
+using placement::CopyRequest;
+using placement::CopyTaskDone;
 using placement::DiskSpace;
 using placement::RuntimeListed;
 using placement::RuntimeReported;
@@ -168,8 +170,8 @@ auto fields(Is<Tick> auto& v) {
 }
 
 // Facts of the host for this node's log. Only keys that begin with kImagePrefix, kLoginPrefix,
-// kPermitPrefix, kServicePrefix or kNetworkPrefix are taken. What devices it has, if it says so,
-// stays with this node.
+// kPermitPrefix, kServicePrefix, kNetworkPrefix or kBackupPrefix are taken. What devices it has, if
+// it says so, stays with this node.
 struct HostFacts {
     std::vector<store::Fact> facts{};
     std::optional<placement::HostDevices> devices{};
@@ -180,11 +182,11 @@ auto fields(Is<HostFacts> auto& v) {
 }
 
 // A new kind of input is added last: recordings name them by their place.
-using Input =
-    Choice<std::variant<Start, Receive, SeedsResolved, StreamBroken, StreamProbed, Persisted,
-                        PersistFailed, RuntimeListed, RuntimeReported, ClientWrite, ClientJob,
-                        Leave, Restarting, Tick, HostFacts, DiskSpace, RuntimeTroubled, SetVolume,
-                        CheckReported, Seek, PrepareShutdown, AlertSent, trust::Request>>;
+using Input = Choice<
+    std::variant<Start, Receive, SeedsResolved, StreamBroken, StreamProbed, Persisted,
+                 PersistFailed, RuntimeListed, RuntimeReported, ClientWrite, ClientJob, Leave,
+                 Restarting, Tick, HostFacts, DiskSpace, RuntimeTroubled, SetVolume, CheckReported,
+                 Seek, PrepareShutdown, AlertSent, trust::Request, CopyRequest, CopyTaskDone>>;
 
 // ---- effects, in the order they are to be carried out
 
@@ -216,6 +218,8 @@ using membership::MustStop;
 using membership::ProbeStream;
 using membership::ResolveSeeds;
 using placement::CheckContainer;
+using placement::CopyResponse;
+using placement::CopyTask;
 using placement::DeleteVolume;
 using placement::ReloadContainer;
 using placement::SendAlert;
@@ -232,7 +236,7 @@ using Effect =
                         // What follows asks for nothing: it is told for logs, events and oracles.
                         MemberChanged, FactChanged, EntryChanged, SlotDecided, membership::Notice,
                         store::Notice, DeleteVolume, ReloadContainer, SendAlert, trust::Done,
-                        trust::ListChanged>>;
+                        trust::ListChanged, CopyTask, CopyResponse>>;
 using Effects = std::vector<Effect>;
 
 }  // namespace shoal::agent

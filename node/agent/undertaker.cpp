@@ -1,14 +1,18 @@
 #include "node/agent/undertaker.h"
 
 #include "node/base/rendezvous.h"
+#include "placement/copies/copy_index.h"
 
 #include <algorithm>
 
 namespace shoal::agent {
 namespace {
 
-// Whether the node holds a volume with a name, which somebody may want back.
+// Whether the node holds a volume with a name or a kept copy, which somebody may want back.
 bool holds_volume(const placement::View& view, const NodeId& node) {
+    for (const auto& [key, copy] : placement::copy_index(view).copies()) {
+        if (key.second == node && copy.state == placement::CopyState::Kept) return true;
+    }
     return std::any_of(view.volumes.begin(), view.volumes.end(), [&](const auto& volume) {
         const auto held = volume.second.find(node);
         return held != volume.second.end() && held->second.job.empty();

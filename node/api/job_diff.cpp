@@ -5,6 +5,7 @@
 #include "node/api/stopped.h"
 #include "node/base/ascii.h"
 #include "node/job/members.h"
+#include "node/job/shares.h"
 
 #include <algorithm>
 #include <array>
@@ -53,7 +54,7 @@ Visibility visibility_of(std::string_view field, const json& before, const json&
     constexpr auto kPrivate = std::to_array<std::string_view>({"environment", "labels", "files"});
     constexpr auto kPublic = std::to_array<std::string_view>(
         {"ports", "expose", "aliases", "networks", "constraints", "spread", "mounts", "after",
-         "process", "schedule", "update", "rollback", "secrets"});
+         "process", "schedule", "update", "rollback", "secrets", "standby", "backup"});
     if (std::ranges::find(kPrivate, field) != kPrivate.end()) return Visibility::OnRequest;
     if (std::ranges::find(kPublic, field) != kPublic.end()) return Visibility::Always;
     return before.is_structured() || after.is_structured() ? Visibility::OnRequest
@@ -125,6 +126,38 @@ void add_field_changes(const ComparedField& field, const json& before, const jso
     };
     out.push_back(field.name == "files" ? change_between(field, order_of(before), order_of(after))
                                         : change_between(field, before, after));
+}
+
+std::string text_or_empty(const json& object, std::string_view name) {
+    const auto& value = entry_or_null(object, name);
+    return value.is_string() ? value.get<std::string>() : std::string{};
+}
+
+json mounts_without_passwords(json mounts) {
+    for (auto& mount : mounts) {
+        if (!mount.contains("options")) continue;
+        mount["options"] = job::hide_share_password(text_or_empty(mount, "options"));
+        mount.erase("digest");
+    }
+    return mounts;
+}
+
+// A node answers with a digest in place of a share's password.
+bool have_same_password(const json& before, const json& after) {
+    const auto password = job::share_password(text_or_empty(after, "options"));
+    return before.contains("digest")
+               ? is_digest_of(text_or_empty(before, "digest"), password)
+               : job::share_password(text_or_empty(before, "options")) == password;
+}
+
+void add_mount_changes(const ComparedField& field, const json& before, const json& after,
+                       std::vector<FieldChange>& out) {
+    const auto old_mounts = mounts_without_passwords(before);
+    const auto new_mounts = mounts_without_passwords(after);
+    if (old_mounts != new_mounts) return add_field_changes(field, old_mounts, new_mounts, out);
+    if (std::equal(before.begin(), before.end(), after.begin(), have_same_password)) return;
+    out.push_back(
+        {.field = "mounts.password", .visibility = Visibility::Never, .replaces_containers = true});
 }
 
 // The JSON form of job::has_trigger().
@@ -263,7 +296,8 @@ std::vector<FieldChange> diff_jobs(const json& before, const json& after) {
         const auto& stated = entry_or_null(before, field.name);
         const auto& old_value = stated.is_null() ? entry_or_null(kDefaults, field.name) : stated;
         const auto& new_value = entry_or_null(after, field.name);
-        if (old_value != new_value) add_field_changes(field, old_value, new_value, out);
+        const auto add_changes = field.name == "mounts" ? add_mount_changes : add_field_changes;
+        if (old_value != new_value) add_changes(field, old_value, new_value, out);
     }
     mark_batch_changes(before, after, out);
     mark_reloads(before, after, out);

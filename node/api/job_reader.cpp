@@ -5,6 +5,7 @@
 #include "node/api/values.h"
 #include "node/base/no_words.h"
 #include "node/job/members.h"
+#include "node/job/shares.h"
 #include "node/job/stored_files.h"
 #include "node/job/text.h"
 #include "node/job/words.h"
@@ -356,6 +357,11 @@ Result<void> read_object(const Said& said, T& out) {
     return members.done();
 }
 
+void imply_standby(const json& object, job::Spec& spec) {
+    const bool has_copies = object.contains("standby") && object["standby"].contains("copies");
+    if (spec.on_volume_loss == job::OnVolumeLoss::Standby && !has_copies) spec.standby.copies = 1;
+}
+
 }  // namespace
 
 Result<job::Spec> parse_job(const json& job) {
@@ -373,6 +379,10 @@ Result<job::Spec> parse_job(const json& job) {
         if (secret.target.empty()) secret.target = job::secret_target(secret.source);
     }
     if (job::is_batch(spec) && !job.contains("restart")) spec.restart = job::RestartPolicy::Never;
+    if (job::has_writable_share(spec.container.mounts) && !job.contains("on_partition")) {
+        spec.on_partition = job::OnPartition::Keep;
+    }
+    imply_standby(job, spec);
     if (const auto good = job::validate_submitted(spec); !good) return fail(good.error());
     return spec;
 }

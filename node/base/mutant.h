@@ -147,6 +147,23 @@ enum class Mutant : std::uint8_t {
     OldLineCounts,           // a record from before a recovery is accepted
     LeftOutIsDead,           // a node that is only left out counts as dead
     ScopeFollowsToken,       // a node loses its rights when its join token is removed
+    // copies of volumes
+    UseIncompleteCopy,     // a standby takes over before its first round is complete
+    SkipVerification,      // a copy is installed without finishing the round that was interrupted
+    FollowRolledBack,      // a standby follows a holder whose disk has gone back in time
+    DeleteDiverged,        // the volumes of a holder that was taken over are deleted
+    SkipLastRound,         // a move ends without a round after the replicas have stopped
+    ReopenAfterTransfer,   // a holder reopens a transferred group when the target is absent
+    RunWhileSealed,        // replicas keep running with a sealed group
+    TakeOverAgentDown,     // a standby takes over from a node whose agent alone is down
+    TakeOverInMinority,    // a standby takes over without seeing most members
+    IgnoreMaxLoss,         // a copy of any age takes over automatically
+    AgeByWallClock,        // the age of a copy is measured with the wall clock
+    StartEmptyBesideCopy,  // an empty volume is created although a copy is known
+    ForgetInstallation,    // an agent that restarts takes an interrupted installation for complete
+    LateTransferWins,      // a move that completes late undoes a takeover
+    StaySealed,            // a group stays sealed when the target of its move is lost
+    ShareStartsFirst,      // a replica with a writable share overlaps with its replacement
     // subnets
     OwnSubnetFirst,      // of two claims of a subnet every node prefers its own
     ForgetSubnetRank,    // a node that restarts claims its subnet as a newcomer would

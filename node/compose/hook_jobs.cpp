@@ -99,7 +99,10 @@ Service pre_start_service(const Service& service, std::size_t index) {
     out.job.constraints = service.job.constraints;
     out.job.naming = service.job.naming;
     out.job.on_partition = service.job.on_partition;
-    out.job.on_volume_loss = service.job.on_volume_loss;
+    // The standby, the takeover and the backup of the volumes are settings of the service alone.
+    if (service.job.on_volume_loss == job::OnVolumeLoss::Recreate) {
+        out.job.on_volume_loss = job::OnVolumeLoss::Recreate;
+    }
     out.job.batch.timeout_ms = hook.process.timeout_ms;
     mark_as_hook(out, job::HookKind::PreStart, service);
     return out;

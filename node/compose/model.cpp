@@ -103,9 +103,22 @@ private:
             for (const auto resource : kResources) {
                 import(resource, included->root, root);
             }
+            refuse_included_protection(included->root, root);
             of_services.merge(included->variables);
         }
         return good;
+    }
+
+    // These keys are not imported, which must not leave volumes without protection unnoticed.
+    void refuse_included_protection(const Value& included, const Value& root) {
+        for (const char* key : {"standby", "backup"}) {
+            const Value& value = at(at(included, "x-shoal"), key);
+            if (!is_said(value) || is_said(at(at(root, "x-shoal"), key))) continue;
+            problems_.add(value.mark,
+                          std::string{key} +
+                              ": the top-level 'x-shoal' of an included file has no effect; set it "
+                              "in the including file, or in the services");
+        }
     }
 
     std::optional<Inclusion> read_inclusion(const Value& item, std::size_t index) {

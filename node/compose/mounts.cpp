@@ -6,6 +6,7 @@
 #include "node/compose/mount_sources.h"
 #include "node/compose/paths.h"
 #include "node/compose/templates.h"
+#include "node/job/shares.h"
 
 #include <algorithm>
 #include <array>
@@ -22,8 +23,8 @@ constexpr std::string_view kSocket =
     "shoal has no Docker socket, and mounting one would give the container root access to its "
     "node; list the services in the program's own configuration";
 constexpr std::string_view kDriver =
-    "a volume is a local directory on a node; mount other file systems on the node and use a bind "
-    "mount";
+    "a volume is a local directory on a node, or a share of the type nfs, nfs4 or cifs; mount "
+    "other file systems on the node and use a bind mount";
 constexpr std::string_view kVolumeTemplate =
     "a template here can only name a field such as {{.Task.Slot}}, and for an external volume only "
     "a field of .Service";
@@ -69,6 +70,29 @@ std::string bound_folder(const Value& declared) {
     const bool binds =
         words.find(",bind,") != std::string::npos || words.find(",rbind,") != std::string::npos;
     return binds ? at(options, "device").text : std::string{};
+}
+
+Mount as_share(Mount mount, const Value& declared) {
+    const auto& options = at(declared, "driver_opts");
+    mount.kind = MountKind::Share;
+    mount.fs_type = at(options, "type").text;
+    mount.device = at(options, "device").text;
+    mount.options = at(options, "o").text;
+    return mount;
+}
+
+// Says why a declared volume is not a share. Empty: it is one.
+std::string share_refusal(const Value& declared) {
+    const Mount share = as_share({}, declared);
+    if (!share.fs_type.starts_with("nfs") && share.fs_type != "cifs") return std::string{kDriver};
+    for (const auto& option : at(declared, "driver_opts").members) {
+        if (option.key != "type" && option.key != "device" && option.key != "o") {
+            return "a share takes only type, device and o; write mount options in o";
+        }
+    }
+    const auto& external = at(declared, "external");
+    if (is_said(external) && !external.is_truth(false)) return "a share cannot be external";
+    return job::share_fault(share);
 }
 
 class MountReader {
@@ -230,6 +254,11 @@ private:
             sort(mark, std::move(mount));
             return;
         }
+        // Releases refused shares, and a service that came up without the key has a local volume.
+        const bool is_share =
+            share_refusal(*found).empty() &&
+            !left_out_on_request({"volumes", mount.source, "driver_opts"}, mark, place_.ignored);
+        if (is_share) mount = as_share(std::move(mount), *found);
         const auto& external = at(*found, "external");
         mount.external = external.kind == Value::Kind::Map ||
                          (is_said(external) && !is_empty_text(external) &&
@@ -355,15 +384,17 @@ private:
 
 }  // namespace
 
-std::vector<Finding> judge_volumes(const Value& root) {
+std::vector<Finding> judge_volumes(const Value& root, const std::vector<Path>& ignored) {
     std::vector<Finding> out;
     for (const auto& volume : at(root, "volumes").members) {
         const auto& options = at(volume.value, "driver_opts");
         if (options.members.empty() || !bound_folder(volume.value).empty()) continue;
-        out.push_back({{"volumes", volume.key, "driver_opts"},
-                       options.mark,
-                       Treatment::Refused,
-                       std::string{kDriver}});
+        const Path path{"volumes", volume.key, "driver_opts"};
+        if (auto why = share_refusal(volume.value); !why.empty()) {
+            out.push_back({path, options.mark, Treatment::Refused, std::move(why)});
+        } else if (auto finding = left_out_as_before(path, options.mark, ignored)) {
+            out.push_back(std::move(*finding));
+        }
     }
     return out;
 }

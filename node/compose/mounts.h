@@ -37,7 +37,8 @@ struct Mounts {
 };
 
 // What declared volumes ask of a driver that there is not.
-[[nodiscard]] std::vector<Finding> judge_volumes(const Value& root);
+[[nodiscard]] std::vector<Finding> judge_volumes(const Value& root,
+                                                 const std::vector<Path>& ignored);
 
 [[nodiscard]] Mounts read_mounts(const Value& service, const MountPlace& place, Problems& problems);
 

@@ -166,7 +166,7 @@ public:
             }
             remarks.clear();
         }
-        const auto volumes = judge_volumes(out_.root);
+        const auto volumes = judge_volumes(out_.root, inputs_.source.ignored);
         out_.findings.insert(out_.findings.end(), volumes.begin(), volumes.end());
         join_networks(out_, problems_);
         share_volumes();

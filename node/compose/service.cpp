@@ -14,9 +14,11 @@
 #include "node/compose/placement.h"
 #include "node/compose/ports.h"
 #include "node/compose/process.h"
+#include "node/compose/protection.h"
 #include "node/compose/resources.h"
 #include "node/compose/templates.h"
 #include "node/compose/update_config.h"
+#include "node/job/shares.h"
 
 #include <algorithm>
 #include <array>
@@ -142,6 +144,7 @@ public:
         read_canary(at(at(from_, "x-shoal"), "canary"), out_, problems_);
         read_hooks(from_, around_, out_, problems_);
         apply_templates(out_, around_.project, remarks_);
+        read_protection(around_.root, from_, out_, problems_, remarks_);
         return std::move(out_);
     }
 
@@ -298,8 +301,9 @@ private:
 
     void read_what_is_mounted() {
         read_word(at(at(from_, "x-shoal"), "on_volume_node_loss"), "on_volume_node_loss",
-                  Words<OnVolumeLoss, 2>{
-                      {{"wait", OnVolumeLoss::Wait}, {"recreate", OnVolumeLoss::Recreate}}},
+                  Words<OnVolumeLoss, 3>{{{"wait", OnVolumeLoss::Wait},
+                                          {"recreate", OnVolumeLoss::Recreate},
+                                          {"standby", OnVolumeLoss::Standby}}},
                   out_.job.on_volume_loss, problems_);
         const auto home = around_.variables.find("HOME");
         auto mounts =
@@ -318,6 +322,10 @@ private:
                         problems_);
         std::move(mounts.remarks.begin(), mounts.remarks.end(), std::back_inserter(remarks_));
         container_.mounts = std::move(mounts.mounts);
+        if (job::has_writable_share(container_.mounts) &&
+            !is_said(at(at(from_, "x-shoal"), "on_partition"))) {
+            out_.job.on_partition = OnPartition::Keep;
+        }
         out_.travelling = std::move(mounts.travelling);
         std::move(mounts.refused.begin(), mounts.refused.end(), std::back_inserter(out_.findings));
         auto own = read_files(from_, around_, problems_);

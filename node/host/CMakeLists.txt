@@ -15,7 +15,7 @@ target_compile_definitions(shoal_adapters PUBLIC ASIO_STANDALONE ASIO_NO_DEPRECA
     ASIO_SEPARATE_COMPILATION ASIO_HAS_STD_ALIGNED_ALLOC=1)
 shoal_sanitized_objects(adapters)
 
-shoal_library(host TOGETHER FOLDERS runtime view images core router features faces daemon
-    DEPENDS shoal::adapters shoal::access shoal::rocks shoal::registry external::timezone
+shoal_library(host TOGETHER FOLDERS runtime view images copies core router features faces daemon
+    DEPENDS shoal::adapters shoal::access shoal::rocks shoal::registry shoal::copier external::timezone
     PRECOMPILE ${precompiled})
 shoal_sanitized_objects(host)

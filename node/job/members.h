@@ -118,7 +118,7 @@ void each_member(Is<HealthCheck> auto& check, auto&& see) {
 
 void each_member(Is<UpdatePolicy> auto& policy, auto&& see) {
     see(Member{"parallelism", "number of replicas that are replaced at a time, or 0 for all; default: a quarter", "--update-parallelism", "N", 4}, form::Plain{}, policy.parallelism);
-    see(Member{"order", "start-first, or stop-first to stop a replica before its replacement starts; default start-first", "--update-order", "ORDER", 4}, form::words<UpdateOrder>({{"default", UpdateOrder::Default}, {"start-first", UpdateOrder::StartFirst}, {"stop-first", UpdateOrder::StopFirst}}), policy.order);
+    see(Member{"order", "start-first, or stop-first to stop a replica before its replacement starts; default start-first, or stop-first with a writable share", "--update-order", "ORDER", 4}, form::words<UpdateOrder>({{"default", UpdateOrder::Default}, {"start-first", UpdateOrder::StartFirst}, {"stop-first", UpdateOrder::StopFirst}}), policy.order);
     see(Member{"delay_ms", "time for which a new replica must be healthy before the update continues; default 5s", "--update-delay", "TIME", 4}, form::Span{}, policy.delay_ms);
     see(Member{"monitor_ms", "time for which each new replica is monitored for failures; default 5s", "--update-monitor", "TIME", 4}, form::Span{}, policy.monitor_ms);
     see(Member{"max_failure_ratio", "share of the replicas that may fail, from 0 to 1; default 0", "--update-max-failure-ratio", "RATIO", 4}, form::Ratio{}, policy.max_failure_ratio);
@@ -179,10 +179,31 @@ void each_member(Is<BatchOptions> auto& batch, auto&& see) {
     see(Member{"timeout_ms", "time after which an attempt is stopped and counts as failed; default: no limit", "--attempt-timeout", "TIME", 4}, form::Span{}, batch.timeout_ms);
 }
 
+void each_member(Is<StandbyOptions> auto& standby, auto&& see) {
+    see(Member{"copies", "keep standby copies of the volumes on other nodes: one with the flag, up to 4 in the API", "--standby", "", 4}, form::Plain{}, standby.copies);
+    see(Member{"every_ms", "time between updates of a standby, at least 5s; default 1m, or longer if pauses would exceed 2 % of the time", "--standby-every", "TIME", 4}, form::Span{}, standby.every_ms);
+    see(Member{"max_pause_ms", "longest time for which an update of a standby may pause the replicas; default 5s", "--standby-max-pause", "TIME", 4}, form::Span{}, standby.max_pause_ms);
+    see(Member{"after_ms", "time for which the volume's node must be dead before an automatic takeover; default 30s", "", "", 4}, form::Span{}, standby.after_ms);
+    see(Member{"max_loss_ms", "maximum age of a standby that takes over automatically; default 5m", "", "", 4}, form::Span{}, standby.max_loss_ms);
+    see(Member{"unwitnessed", "in a cluster of two nodes, take over from a node that is only unreachable", "", "", 4}, form::Plain{}, standby.unwitnessed);
+    see(Member{"exclude", "names of volumes that are not copied, and are empty after a takeover", "", "", 4}, form::Plain{}, standby.exclude);
+}
+
+void each_member(Is<BackupOptions> auto& backup, auto&& see) {
+    see(Member{"enabled", "back up the volumes to the target of 'shoal backup init'", "--backup", "", 4}, form::Plain{}, backup.enabled);
+    see(Member{"schedule", "when backups are made, in the syntax of --cron; default '0 3 * * *'", "--backup-schedule", "SCHEDULE", 4}, form::Plain{}, backup.schedule);
+    see(Member{"timezone", "IANA time zone of the schedule; default UTC", "", "", 4}, form::Plain{}, backup.timezone);
+    see(Member{"keep_daily", "number of days for which the last backup is kept; default 7", "", "", 4}, form::Plain{}, backup.keep_daily);
+    see(Member{"keep_weekly", "number of weeks for which the last backup is kept; default 4", "", "", 4}, form::Plain{}, backup.keep_weekly);
+    see(Member{"keep_monthly", "number of months for which the last backup is kept; default 6", "", "", 4}, form::Plain{}, backup.keep_monthly);
+    see(Member{"from", "copy reads a crash-consistent copy (default); running reads the volume itself, which is only correct for files that are written once", "", "", 4}, form::words<BackupSource>({{"copy", BackupSource::Copy}, {"running", BackupSource::Running}}), backup.from);
+    see(Member{"exclude", "names of volumes that are not backed up", "", "", 4}, form::Plain{}, backup.exclude);
+}
+
 // Of a mount that is told, the members of its kind alone; all may be read.
 void each_member(Is<Mount> auto& mount, auto&& see) {
     constexpr bool kRead = !std::is_const_v<std::remove_reference_t<decltype(mount)>>;
-    see(Member{"type", "volume, bind or tmpfs"}, form::words<MountKind>({{"volume", MountKind::Volume}, {"bind", MountKind::Bind}, {"tmpfs", MountKind::Tmpfs}}), mount.kind);
+    see(Member{"type", "volume, bind, tmpfs, or share for NFS and CIFS"}, form::words<MountKind>({{"volume", MountKind::Volume}, {"bind", MountKind::Bind}, {"tmpfs", MountKind::Tmpfs}, {"share", MountKind::Share}}), mount.kind);
     if (kRead || mount.kind != MountKind::Tmpfs) {
         see(Member{"source", "name of a volume, or a path on the node"}, form::Plain{}, mount.source);
     }
@@ -191,7 +212,14 @@ void each_member(Is<Mount> auto& mount, auto&& see) {
     if (kRead || mount.kind == MountKind::Volume) {
         see(Member{"shared", "volumes only: all replicas of all jobs that name the volume share it, on one node"}, form::Plain{}, mount.shared);
         see(Member{"external", "volumes only: wait until the volume exists on a node"}, form::Plain{}, mount.external);
-        see(Member{"copy", "volumes only: fill a new volume with the image's content at the target"}, form::Plain{}, mount.copy);
+    }
+    if (kRead || mount.kind == MountKind::Volume || mount.kind == MountKind::Share) {
+        see(Member{"copy", "fill a new volume or an empty share with the image's content at the target"}, form::Plain{}, mount.copy);
+    }
+    if (kRead || mount.kind == MountKind::Share) {
+        see(Member{"fs_type", "shares only: nfs, nfs4 or cifs", "", "", 4}, form::Plain{}, mount.fs_type);
+        see(Member{"device", "shares only: :/EXPORT or SERVER:/EXPORT for NFS, //SERVER/SHARE for CIFS", "", "", 4}, form::Plain{}, mount.device);
+        see(Member{"options", "shares only: mount options, such as addr=10.0.0.5,nfsvers=4; a password is never shown", "", "", 4}, form::Plain{}, mount.options);
     }
     if (kRead || mount.kind == MountKind::Tmpfs) {
         see(Member{"size", "tmpfs only: maximum size in bytes; 0 means half of the node's memory"}, form::Plain{}, mount.size_bytes);
@@ -248,7 +276,7 @@ void each_member(Is<Spec> auto& spec, auto&& see) {
     see(Member{"schedule", "schedules on which the job runs, see below", "", "", 4}, kPlain, spec.schedule);
     see(Member{"manual", "whether a user can start a run: allowed (default), only for a job that runs on request only, or forbidden", "--manual", "POLICY", 4}, form::words<ManualStart>({{"allowed", ManualStart::Allowed}, {"only", ManualStart::Only}, {"forbidden", ManualStart::Forbidden}}), spec.manual);
     see(Member{"batch", "settings of a job that runs to completion, see below"}, form::Sparse{}, spec.batch);
-    see(Member{"on_partition", "whether a replica on an unreachable node is replaced: replace or keep", "--on-partition", "POLICY"}, form::words<OnPartition>({{"replace", OnPartition::Replace}, {"keep", OnPartition::Keep}}), spec.on_partition);
+    see(Member{"on_partition", "whether a replica on an unreachable node is replaced: replace or keep; default replace, or keep with a writable share", "--on-partition", "POLICY"}, form::words<OnPartition>({{"replace", OnPartition::Replace}, {"keep", OnPartition::Keep}}), spec.on_partition);
     see(Member{"reconcile", "which copy to keep when a replica runs twice: oldest or newest", "--reconcile", "POLICY"}, form::words<Reconcile>({{"oldest", Reconcile::Oldest}, {"newest", Reconcile::Newest}}), spec.reconcile);
     see(Member{"stop_grace_ms", "time to wait after the stop signal before killing the container; default 10s", "--stop-timeout", "TIME"}, form::Span{}, container.stop_grace_ms);
     see(Member{"init", "run an init process as PID 1 that forwards signals and reaps orphans", "--init"}, kPlain, container.init);
@@ -259,7 +287,9 @@ void each_member(Is<Spec> auto& spec, auto&& see) {
     see(Member{"files", "configs and secrets to mount as files", "--config", "FILE:TARGET"}, kPlain, container.files);
     see(Member{"secrets", "mount a stored secret: NAME for /run/secrets/NAME, or source=NAME,target=PATH,uid=N,gid=N,mode=0400", "--secret", "SECRET", 4}, kPlain, container.secrets);
     see(Member{"on_change", "how containers reload changed files, see below; default: they are replaced"}, form::Sparse{}, spec.on_change);
-    see(Member{"on_volume_node_loss", "what to do while the node that holds a volume is unavailable: wait, or recreate the volume empty", "--on-volume-node-loss", "POLICY"}, form::words<OnVolumeLoss>({{"wait", OnVolumeLoss::Wait}, {"recreate", OnVolumeLoss::Recreate}}), spec.on_volume_loss);
+    see(Member{"on_volume_node_loss", "what to do while the node that holds a volume is unavailable: wait, recreate the volume empty, or standby to continue with a standby copy, which implies --standby", "--on-volume-node-loss", "POLICY"}, form::words<OnVolumeLoss>({{"wait", OnVolumeLoss::Wait}, {"recreate", OnVolumeLoss::Recreate}, {"standby", OnVolumeLoss::Standby}}), spec.on_volume_loss);
+    see(Member{"standby", "standby copies of the volumes, see below"}, form::Sparse{}, spec.standby);
+    see(Member{"backup", "backups of the volumes, see below"}, form::Sparse{}, spec.backup);
     see(Member{"health", "health check of the replicas; default: the image's"}, form::Sparse{}, container.health);
     see(Member{"post_start", "command to run in each container after it has started", "--post-start", "LINE", 4}, kPlain, container.post_start);
     see(Member{"pre_stop", "command to run in each container before its stop signal", "--pre-stop", "LINE", 4}, kPlain, container.pre_stop);

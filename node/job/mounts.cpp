@@ -1,5 +1,7 @@
 #include "node/job/mounts.h"
 
+#include "node/job/shares.h"
+
 #include <algorithm>
 #include <set>
 
@@ -13,11 +15,22 @@ bool is_alphanumeric(char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
 }
 
+std::string misplaced_field(const Mount& mount) {
+    if (is_share(mount)) {
+        const bool has_other =
+            mount.shared || mount.external || mount.size_bytes != 0 || mount.mode != 0;
+        return has_other ? "a share takes no shared, external, size or mode" : "";
+    }
+    const bool has_none = mount.fs_type.empty() && mount.device.empty() && mount.options.empty();
+    return has_none ? "" : "fs_type, device and options require the type 'share'";
+}
+
 std::string fault_of(const Mount& mount) {
     const auto where = "mounts: '" + mount.target.substr(0, 64) + "': ";
     if (!is_plain_path(mount.target) || mount.target == "/") {
         return where + "the target must be an absolute path below /, without '.' and '..'";
     }
+    if (auto fault = misplaced_field(mount); !fault.empty()) return where + fault;
     switch (mount.kind) {
         case MountKind::Volume:
             if (is_volume_name(mount.source)) return {};
@@ -32,6 +45,10 @@ std::string fault_of(const Mount& mount) {
             if (!mount.source.empty()) return where + "a tmpfs mount takes no source";
             return mount.mode <= kModeMax ? std::string{}
                                           : where + "the mode must be 0 to 7777, in octal";
+        case MountKind::Share:
+            if (auto fault = share_fault(mount); !fault.empty()) return where + fault;
+            if (mount.source.empty() || is_volume_name(mount.source)) return {};
+            return where + "the source of a share must be empty or a name, such as media";
     }
     return {};
 }
@@ -73,7 +90,8 @@ std::string fault_of(const std::vector<Mount>& mounts) {
 std::size_t text_size(const std::vector<Mount>& mounts) {
     std::size_t out = 0;
     for (const Mount& mount : mounts) {
-        out += mount.source.size() + mount.target.size();
+        out +=
+            mount.source.size() + mount.target.size() + mount.device.size() + mount.options.size();
     }
     return out;
 }

@@ -1,5 +1,6 @@
 // What a container finds at some of its paths instead of its image's files: volumes, which outlive
-// it and bind its slot to the node that holds them; folders of the host; memory.
+// it and bind its slot to the node that holds them; folders of the host; memory; NFS and CIFS
+// shares (shares.h).
 //
 // A volume is one directory of one node. Replica i of a job has the volume `name.i` to itself. A
 // volume that several services share is `name.0` for all of them, and they all run on its node.
@@ -23,10 +24,10 @@
 
 namespace shoal::job {
 
-enum class MountKind : std::uint8_t { Volume = 0, Bind = 1, Tmpfs = 2 };
+enum class MountKind : std::uint8_t { Volume = 0, Bind = 1, Tmpfs = 2, Share = 3 };
 
 [[nodiscard]] constexpr bool valid(MountKind kind) {
-    return kind <= MountKind::Tmpfs;
+    return kind <= MountKind::Share;
 }
 
 struct Mount {
@@ -40,13 +41,18 @@ struct Mount {
     std::uint64_t size_bytes = 0;  // of memory; 0: up to half of the host's
     std::uint32_t mode = 0;        // of memory; 0: 1777
     bool implied = false;          // a volume: the job does not say so, its image does
+    std::string fs_type{};         // a share: "nfs", "nfs4" or "cifs"
+    std::string device{};          // a share: ":/export" or "//server/share"
+    std::string options{};         // a share: Docker's `o`, which may contain a password
     Rest rest{};
     friend bool operator==(const Mount&, const Mount&) = default;
+
+    static constexpr std::size_t kReleasedFields = 10;  // see fields_in_use()
 };
 
 auto fields(Is<Mount> auto& v) {
     return std::tie(v.kind, v.source, v.target, v.read_only, v.shared, v.external, v.copy,
-                    v.size_bytes, v.mode, v.implied, v.rest);
+                    v.size_bytes, v.mode, v.implied, v.fs_type, v.device, v.options, v.rest);
 }
 
 inline constexpr std::size_t kMountsMax = 64;

@@ -3,6 +3,7 @@
 #include "node/base/trace.h"
 #include "node/job/members.h"
 #include "node/job/port_range.h"
+#include "node/job/shares.h"
 #include "node/job/stored_files.h"
 
 #include <algorithm>
@@ -46,8 +47,14 @@ std::vector<std::string> members_above(std::uint32_t level, const Spec& spec) {
     std::vector<std::string> out;
     if (level < kReservationLevel && needs_stored_files(spec))
         out.emplace_back("files over 64 KiB");
+    if (level < kReservationLevel && spec.on_volume_loss == OnVolumeLoss::Standby) {
+        out.emplace_back("on_volume_node_loss: standby");
+    }
     for (std::size_t i = 0; i < said.size(); ++i) {
         if (said[i].level > level && said[i].value != usual[i].value) out.push_back(said[i].name);
+    }
+    if (level < kReservationLevel && has_share(spec.container.mounts)) {
+        out.emplace_back("NFS or CIFS share");
     }
     const auto& ports = spec.container.ports;
     if (level < kReservationLevel && std::any_of(ports.begin(), ports.end(), is_range)) {

@@ -3,6 +3,7 @@
 #include "node/base/ascii.h"
 #include "node/base/utf8.h"
 #include "node/job/port_range.h"
+#include "node/job/shares.h"
 #include "node/job/spec.h"
 
 #include <algorithm>
@@ -98,6 +99,10 @@ std::string canary_obstacle(const Spec& spec) {
     if (spec.global) return "a global job has one replica on each node, and cannot have canaries";
     if (spec.update.order == UpdateOrder::StopFirst) {
         return "a canary runs beside the old replica, which 'order: stop-first' forbids";
+    }
+    if (spec.update.order == UpdateOrder::Default && has_writable_share(spec.container.mounts)) {
+        return "a canary would write to the share beside the old replica, which requires 'order: "
+               "start-first'";
     }
     const auto resource = exclusive_resource(spec.container);
     if (resource.empty()) return {};

@@ -1,8 +1,10 @@
 #include "node/job/spec.h"
 
+#include "node/base/ascii.h"
 #include "node/base/hash.h"
 #include "node/base/trace.h"
 #include "node/job/port_range.h"
+#include "node/job/protection_rules.h"
 #include "node/job/templates.h"
 
 #include <algorithm>
@@ -46,6 +48,9 @@ std::size_t text_of(const Spec& spec) {
     }
     for (const auto& word : container.health.test) {
         out += word.size();
+    }
+    for (const auto* names : {&spec.standby.exclude, &spec.backup.exclude}) {
+        out += join(*names, "").size();
     }
     out += text_size(container.post_start) + text_size(container.pre_stop);
     for (const auto& word : spec.on_change.check.test) {
@@ -127,6 +132,7 @@ Result<void> validate_release(const Spec& spec) {
     if (auto good = validate(spec.hold); !good) return good;
     if (auto good = validate_hooks(spec); !good) return good;
     if (auto good = validate(spec.on_change); !good) return good;
+    if (auto good = validate_protection(spec); !good) return good;
     if (!spec.before) return {};
     return validate(with_template(spec, *spec.before));
 }

@@ -9,6 +9,7 @@
 #include "node/base/time.h"
 #include "node/job/after.h"
 #include "node/job/batch.h"
+#include "node/job/data_protection.h"
 #include "node/job/files.h"
 #include "node/job/health.h"
 #include "node/job/hooks.h"
@@ -155,12 +156,12 @@ enum class Reconcile : std::uint8_t { Oldest = 0, Newest = 1 };
     return policy <= Reconcile::Newest;
 }
 
-// What becomes of a slot whose volume is on a lost node: it waits for the node, or starts elsewhere
-// with an empty volume.
-enum class OnVolumeLoss : std::uint8_t { Wait = 0, Recreate = 1 };
+// What becomes of a slot whose volume is on a lost node: it waits for the node, starts elsewhere
+// with an empty volume, or starts with the volume's standby copy.
+enum class OnVolumeLoss : std::uint8_t { Wait = 0, Recreate = 1, Standby = 2 };
 
 [[nodiscard]] constexpr bool valid(OnVolumeLoss policy) {
-    return policy <= OnVolumeLoss::Recreate;
+    return policy <= OnVolumeLoss::Standby;
 }
 
 // The last template that is known to be good, to which a failed release returns.
@@ -213,6 +214,8 @@ struct Spec {
     OnChange on_change{};
     TriggerState trigger{};
     LatestRun run{};
+    StandbyOptions standby{};
+    BackupOptions backup{};
     Rest rest{};
     friend bool operator==(const Spec&, const Spec&) = default;
 
@@ -224,7 +227,8 @@ auto fields(Is<Spec> auto& v) {
                     v.on_partition, v.reconcile, v.template_gen, v.spread, v.naming,
                     v.on_volume_loss, v.after, v.global, v.template_hash, v.remove_after_ms,
                     v.ttl_ms, v.expires, v.schedule, v.manual, v.batch, v.update, v.rollback,
-                    v.hold, v.before, v.release, v.hooks, v.on_change, v.trigger, v.run, v.rest);
+                    v.hold, v.before, v.release, v.hooks, v.on_change, v.trigger, v.run, v.standby,
+                    v.backup, v.rest);
 }
 
 // Starts the job's time to live at `now`. A `ttl_ms` of 0 makes the job permanent.

@@ -1,6 +1,7 @@
 #include "node/job/stored_files.h"
 
 #include "node/base/ascii.h"
+#include "node/job/protection_rules.h"
 #include "node/job/sealed.h"
 
 #include <algorithm>
@@ -57,6 +58,7 @@ Result<void> validate_submitted(const Spec& spec) {
                     "on_change: only a service with configs, secrets or copied files can be "
                     "reloaded; add a file, or remove the setting");
     }
+    if (auto good = validate_protection_applies(spec); !good) return good;
     Spec without_content = spec;
     for (File& file : without_content.container.files) {
         file.content = {};

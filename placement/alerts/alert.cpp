@@ -15,7 +15,8 @@ constexpr std::string_view kWebhookNotePrefix = "notify:";
 // In the order of AlertKind.
 constexpr auto kAlertKindNames = std::to_array<std::string_view>(
     {"job.down", "job.up", "release.failed", "release.rolled-back", "run.failed", "run.missed",
-     "node.down", "node.up", "heartbeat", "test"});
+     "node.down", "node.up", "heartbeat", "test", "standby.late", "standby.ready", "copy.kept",
+     "copy.cleared", "backup.failed", "backup.ok"});
 
 // Keeps the highest IDs, which are those of the newest webhooks.
 std::vector<WebhookId> join_webhook_ids(std::vector<WebhookId> all,
@@ -49,8 +50,9 @@ std::string_view to_string(AlertKind kind) {
 }
 
 std::optional<AlertKind> parse_alert_kind(std::string_view text) {
-    for (std::size_t index = 0; index < static_cast<std::size_t>(AlertKind::Test); ++index) {
-        if (kAlertKindNames.at(index) == text) return static_cast<AlertKind>(index);
+    for (std::size_t index = 0; index < kAlertKindNames.size(); ++index) {
+        const auto kind = static_cast<AlertKind>(index);
+        if (kAlertKindNames.at(index) == text && kind != AlertKind::Test) return kind;
     }
     return std::nullopt;
 }

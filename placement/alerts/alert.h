@@ -32,10 +32,17 @@ enum class AlertKind : std::uint8_t {
     // No note records these two.
     Heartbeat = 8,
     Test = 9,
+    // These concern the volumes of a job.
+    StandbyLate = 10,
+    StandbyReady = 11,
+    CopyKept = 12,
+    CopyCleared = 13,
+    BackupFailed = 14,
+    BackupOk = 15,
 };
 
 [[nodiscard]] constexpr bool valid(AlertKind kind) {
-    return kind <= AlertKind::Test;
+    return kind <= AlertKind::BackupOk;
 }
 
 // No webhook subscribes to tests, so this node does not send the kinds of newer nodes.
@@ -48,14 +55,22 @@ enum class AlertKind : std::uint8_t {
 // Accepts the kinds that a webhook can subscribe to.
 [[nodiscard]] std::optional<AlertKind> parse_alert_kind(std::string_view text);
 
+// An outage is any condition that lasts until its recovery, which is the next kind.
 [[nodiscard]] constexpr bool is_outage(AlertKind kind) {
-    return kind == AlertKind::JobDown || kind == AlertKind::NodeDown;
+    return kind == AlertKind::JobDown || kind == AlertKind::NodeDown ||
+           kind == AlertKind::StandbyLate || kind == AlertKind::CopyKept ||
+           kind == AlertKind::BackupFailed;
+}
+
+[[nodiscard]] constexpr AlertKind recovery_of(AlertKind outage) {
+    return static_cast<AlertKind>(static_cast<std::uint8_t>(outage) + 1);
 }
 
 // An outage and its recovery are numbered in one series. Every other kind is a series of its own.
 [[nodiscard]] constexpr AlertKind series_of(AlertKind kind) {
-    if (kind == AlertKind::JobUp) return AlertKind::JobDown;
-    return kind == AlertKind::NodeUp ? AlertKind::NodeDown : kind;
+    if (kind == AlertKind::JobDown) return kind;
+    const auto previous = static_cast<AlertKind>(static_cast<std::uint8_t>(kind) - 1);
+    return is_outage(previous) ? previous : kind;
 }
 
 using WebhookId = std::uint64_t;

@@ -11,10 +11,6 @@ AlertKind outage_kind_of(const std::string& note) {
     return node_of_note(note) ? AlertKind::NodeDown : AlertKind::JobDown;
 }
 
-AlertKind recovery_kind_of(const std::string& note) {
-    return node_of_note(note) ? AlertKind::NodeUp : AlertKind::JobUp;
-}
-
 bool is_subscriber(const Webhook& webhook, const std::string& note, AlertKind kind) {
     const bool in_scope = webhook.project.empty() || series_of(kind) == AlertKind::NodeDown ||
                           job::project_of(note) == webhook.project;
@@ -56,25 +52,57 @@ void AlertController::watch_everything(Instant now) {
     }
 }
 
-void AlertController::check(const std::string& note, Instant now, Effects& out) {
-    if (!view_.has_subject(note)) return watches_.erase(note);
-    Watch& watch = watches_.change(note);
+AlertController::Readings AlertController::read(const std::string& note, Watch& watch,
+                                                Instant now) const {
+    Readings out;
     const job::Spec* spec = view_.spec(note);
-    OutageReading reading;
+    OutageReading& reading = out[outage_kind_of(note)];
     if (spec != nullptr) reading = watch.monitor.check_job(view_, *spec, now);
     if (const auto node = node_of_note(note)) reading = watch.monitor.check_node(view_, *node, now);
     const Alert* last = newest_alert(view_.notes.joined(note).alerts, outage_kind_of(note));
     watch.damper.apply(reading, last, now);
     watch.next = reading.changes_at;
+    if (spec != nullptr) read_volumes(*spec, watch, now, out);
+    return out;
+}
+
+void AlertController::read_volumes(const job::Spec& spec, Watch& watch, Instant now,
+                                   Readings& out) const {
+    for (const AlertKind kind : kVolumeAlerts) {
+        const Alert* last = newest_alert(view_.notes.joined(spec.name).alerts, kind);
+        const auto problem = worst_volume_problem(view_, spec, kind, wall_);
+        if (!problem && last == nullptr && !watch.volumes.contains(kind)) continue;
+        VolumeWatch& volumes = watch.volumes[kind];
+        out[kind] = volumes.monitor.check_volumes(view_, spec, kind, problem, now);
+        // A standby that was reported stays so during its first copy.
+        if (problem && last != nullptr && last->kind == kind && !last->is_from_minority())
+            out[kind].state = OutageReading::State::Down;
+        volumes.damper.apply(out[kind], last, now);
+        watch.next = std::min(watch.next, out[kind].changes_at);
+    }
+    // Standbys and backups become late without any change of the view.
+    if ((spec.standby.copies != 0 || spec.backup.enabled) && !spec.container.mounts.empty()) {
+        watch.next = std::min(watch.next, now + kVolumeAlertAfter);
+    }
+}
+
+void AlertController::check(const std::string& note, Instant now, Effects& out) {
+    if (!view_.has_subject(note)) return watches_.erase(note);
+    Watch& watch = watches_.change(note);
+    const Readings readings = read(note, watch, now);
     if (!is_alert_sender(notes_, note, watch.rank)) return watch.repeated.reset();
     if (const Instant synced = notes_.synced_at(); synced > now) {
         watch.next = std::min(watch.next, synced);
         return;
     }
-    const bool is_down = reading.state == OutageReading::State::Down;
-    if (is_down) raise_outage(note, reading, out);
-    if (reading.state == OutageReading::State::Up) raise_recovery(note, reading, out);
-    if (spec != nullptr) raise_incidents(*spec, out);
+    bool is_down = false;
+    for (const auto& [kind, reading] : readings) {
+        if (reading.state == OutageReading::State::Up) raise_recovery(note, kind, reading, out);
+        if (reading.state != OutageReading::State::Down) continue;
+        raise_outage(note, kind, reading, out);
+        is_down = true;
+    }
+    if (const job::Spec* spec = view_.spec(note)) raise_incidents(*spec, out);
 
     bool repeat = false;
     if (const Duration interval = repeat_interval(note, is_down); interval != Duration{}) {
@@ -94,15 +122,14 @@ Duration AlertController::repeat_interval(const std::string& note, bool is_down)
 }
 
 // An outage that is known already is addressed to the webhooks that were added since.
-void AlertController::raise_outage(const std::string& note, const OutageReading& reading,
-                                   Effects& out) {
-    const AlertKind kind = outage_kind_of(note);
+void AlertController::raise_outage(const std::string& note, AlertKind kind,
+                                   const OutageReading& reading, Effects& out) {
     const Note latest = notes_.latest(note);
     const Alert* last = newest_alert(latest.alerts, kind);
     Alert alert = new_alert(view_, kind, reading.message, wall_);
     if (last == nullptr || last->kind != kind) {
         alert.number = last == nullptr ? 1 : last->number + 1;
-        if (kind == AlertKind::JobDown) alert.generation = view_.jobs.at(note).gen;
+        if (kind != AlertKind::NodeDown) alert.generation = view_.jobs.at(note).gen;
     } else if (last->is_from_minority() && !alert.is_from_minority()) {
         alert.number = last->number;
         alert.generation = last->generation;
@@ -110,20 +137,19 @@ void AlertController::raise_outage(const std::string& note, const OutageReading&
         alert = *last;
     }
     for (const auto& [name, webhook] : view_.webhooks) {
-        if (is_subscriber(webhook, note, kind) ||
-            is_subscriber(webhook, note, recovery_kind_of(note))) {
+        if (is_subscriber(webhook, note, kind) || is_subscriber(webhook, note, recovery_of(kind))) {
             alert.webhooks.push_back(webhook.id);
         }
     }
     if (!alert.webhooks.empty()) record(note, std::move(alert), out);
 }
 
-void AlertController::raise_recovery(const std::string& note, const OutageReading& reading,
-                                     Effects& out) {
+void AlertController::raise_recovery(const std::string& note, AlertKind kind,
+                                     const OutageReading& reading, Effects& out) {
     const Note latest = notes_.latest(note);
-    const Alert* outage = newest_alert(latest.alerts, outage_kind_of(note));
+    const Alert* outage = newest_alert(latest.alerts, kind);
     if (outage == nullptr || !is_outage(outage->kind)) return;
-    Alert alert = new_alert(view_, recovery_kind_of(note), reading.message, wall_);
+    Alert alert = new_alert(view_, recovery_of(kind), reading.message, wall_);
     alert.number = outage->number + 1;
     alert.generation = outage->generation;
     // What only a minority has seen was probably no outage, and is not reported afterwards.

@@ -12,6 +12,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <map>
 #include <optional>
 #include <string>
 
@@ -33,12 +34,20 @@ public:
     }
 
 private:
+    struct VolumeWatch {
+        OutageMonitor monitor{};
+        DisputeDamper damper{};
+    };
+
+    using Readings = std::map<AlertKind, OutageReading>;  // by the kind of outage
+
     // Every node watches every subject, so a successor knows how long an outage has lasted.
     struct Watch {
         Rank rank{};
         OutageMonitor monitor{};
         DisputeDamper damper{};
-        std::optional<Instant> repeated{};  // the last heartbeat or renewal by this node
+        std::map<AlertKind, VolumeWatch> volumes{};  // only those that have had a problem
+        std::optional<Instant> repeated{};           // the last heartbeat or renewal by this node
         Instant next = kNever;
 
         [[nodiscard]] Instant due() const { return next; }
@@ -46,9 +55,13 @@ private:
 
     void watch_everything(Instant now);
     void check(const std::string& note, Instant now, Effects& out);
+    [[nodiscard]] Readings read(const std::string& note, Watch& watch, Instant now) const;
+    void read_volumes(const job::Spec& spec, Watch& watch, Instant now, Readings& out) const;
     [[nodiscard]] Duration repeat_interval(const std::string& note, bool is_down) const;
-    void raise_outage(const std::string& note, const OutageReading& reading, Effects& out);
-    void raise_recovery(const std::string& note, const OutageReading& reading, Effects& out);
+    void raise_outage(const std::string& note, AlertKind kind, const OutageReading& reading,
+                      Effects& out);
+    void raise_recovery(const std::string& note, AlertKind kind, const OutageReading& reading,
+                        Effects& out);
     void raise_incidents(const job::Spec& spec, Effects& out);
     void record(const std::string& note, Alert alert, Effects& out);
 

@@ -184,6 +184,15 @@ OutageReading OutageMonitor::check_node(const View& view, const NodeId& node, In
     return out;
 }
 
+OutageReading OutageMonitor::check_volumes(const View& view, const job::Spec& spec, AlertKind kind,
+                                           const std::optional<VolumeProblem>& problem,
+                                           Instant now) {
+    auto out = read(view, problem.has_value(), problem ? problem->tolerated : Duration{}, now);
+    out.message =
+        spec.name + ": " + (problem ? problem->message : volume_recovery_text(spec, kind));
+    return out;
+}
+
 void DisputeDamper::apply(OutageReading& reading, const Alert* last, Instant now) {
     constexpr Duration kPauseMax = std::chrono::minutes{5};
     if (last == nullptr) return;

@@ -4,6 +4,7 @@
 #include "node/base/id.h"
 #include "node/base/time.h"
 #include "placement/alerts/alert.h"
+#include "placement/alerts/volume_conditions.h"
 #include "placement/view.h"
 
 #include <chrono>
@@ -40,6 +41,11 @@ class OutageMonitor {
 public:
     [[nodiscard]] OutageReading check_job(const View& view, const job::Spec& spec, Instant now);
     [[nodiscard]] OutageReading check_node(const View& view, const NodeId& node, Instant now);
+    // `kind` is one of kVolumeAlerts.
+    [[nodiscard]] OutageReading check_volumes(const View& view, const job::Spec& spec,
+                                              AlertKind kind,
+                                              const std::optional<VolumeProblem>& problem,
+                                              Instant now);
 
 private:
     [[nodiscard]] OutageReading read(const View& view, bool failing, Duration down_after,

@@ -59,7 +59,7 @@ const WebhookStatus* webhook_failure(const View& view, const std::string& name) 
 }
 
 std::optional<Alert> AlertOutbox::next_alert(const std::string& name, const std::string& note,
-                                             bool repeat, WallTime wall) const {
+                                             std::optional<AlertKind> repeat, WallTime wall) const {
     const Webhook& webhook = view_.webhooks.at(name);
     if (const auto owner = webhook_of_note(note)) {
         if (*owner != name || !repeat || webhook.heartbeat_ms == 0) return std::nullopt;
@@ -72,8 +72,8 @@ std::optional<Alert> AlertOutbox::next_alert(const std::string& name, const std:
     const Note latest = notes_.latest(note);
     for (const Alert& alert : latest.alerts) {
         if (!lists_webhook(alert.webhooks, webhook.id) || !webhook.subscribes(alert.kind)) continue;
-        const bool is_due =
-            !lists_webhook(alert.told, webhook.id) || (renews && is_lasting_outage(latest, alert));
+        const bool is_due = !lists_webhook(alert.told, webhook.id) ||
+                            (renews && alert.kind >= *repeat && is_lasting_outage(latest, alert));
         if (is_due && !is_outdated_outage(view_, alert) && !is_disproved_run_alert(latest, alert)) {
             return alert;
         }
@@ -82,12 +82,13 @@ std::optional<Alert> AlertOutbox::next_alert(const std::string& name, const std:
 }
 
 void AlertOutbox::enqueue(const std::string& note, bool repeat, Instant now, WallTime wall) {
+    const auto first = repeat ? std::optional{AlertKind::JobDown} : std::nullopt;
     for (const auto& [name, webhook] : view_.webhooks) {
-        if (!next_alert(name, note, repeat, wall)) continue;
+        if (!next_alert(name, note, first, wall)) continue;
         Queue& queue = queues_[name];
         const auto [item, is_new] = queue.items.try_emplace(note, Item{now});
         if (is_new) queue.order.push_back(note);
-        if (repeat) item->second.repeat = true;
+        if (repeat) item->second.repeat = first;
     }
 }
 
@@ -149,7 +150,10 @@ void AlertOutbox::finish(const AlertSent& result, Instant now, WallTime wall, Ef
     const bool has_expired =
         now - item.since >= kAlertRetriedFor && !is_lasting_outage(notes_.latest(note), alert);
     if (delivered || has_expired || SHOAL_MUTANT(FailureCountsAsTold)) {
+        // A job can have several outages at once, and each of them is renewed.
+        const bool renews_more = item.repeat && alert.kind != AlertKind::Heartbeat;
         item = Item{now};
+        if (renews_more) item.repeat = recovery_of(series_of(alert.kind));
         mark_told(note, std::move(alert), webhook->second.id, out);
     }
     queue.pause =

@@ -47,7 +47,7 @@ public:
 private:
     struct Item {
         Instant since{};  // when it was queued, or its previous alert was finished
-        bool repeat = false;
+        std::optional<AlertKind> repeat{};  // the first kind that still has to be repeated
     };
 
     struct InFlight {
@@ -64,7 +64,8 @@ private:
     };
 
     [[nodiscard]] std::optional<Alert> next_alert(const std::string& name, const std::string& note,
-                                                  bool repeat, WallTime wall) const;
+                                                  std::optional<AlertKind> repeat,
+                                                  WallTime wall) const;
     void send_next(const std::string& name, Queue& queue, Instant now, WallTime wall, Effects& out);
     void mark_told(const std::string& note, Alert alert, WebhookId webhook, Effects& out);
     void record_status(const AlertSent& result, WebhookId webhook, WallTime wall, Effects& out);

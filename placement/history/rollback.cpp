@@ -1,6 +1,7 @@
 #include "placement/history/rollback.h"
 
 #include "node/base/mutant.h"
+#include "node/job/protection_rules.h"
 #include "placement/slots.h"
 
 #include <algorithm>
@@ -74,6 +75,7 @@ Result<job::Spec> restored_job(const View& view, const job::Spec& recorded) {
     }
     out.ttl_ms = current.ttl_ms;
     out.expires = current.expires;
+    job::keep_protection(out, current);
     out.after = restored_dependencies(view, recorded);
     for (job::File& file : out.container.files) {
         if (!file.secret) continue;
@@ -112,7 +114,15 @@ RollbackStep step_for_newer_job(const job::Spec& spec) {
                 "it was created later, and has a volume");
 }
 
-std::string remark_on_restore(const ReleaseRecord& wanted, bool restores_secrets) {
+std::string remark_on_protection(const job::Spec& recorded, const job::Spec& restored) {
+    const bool is_same = recorded.standby == restored.standby &&
+                         recorded.backup == restored.backup &&
+                         recorded.on_volume_loss == restored.on_volume_loss;
+    return is_same ? "" : "it keeps its current standby and backup settings";
+}
+
+std::string remark_on_restore(const ReleaseRecord& wanted, bool restores_secrets,
+                              const std::string& more) {
     std::string out;
     if (wanted.outcome == RecordedOutcome::Failed ||
         wanted.outcome == RecordedOutcome::RolledBack) {
@@ -122,6 +132,7 @@ std::string remark_on_restore(const ReleaseRecord& wanted, bool restores_secrets
     if (restores_secrets) {
         out.append(out.empty() ? "" : "; ").append("it gets the secrets of its last good version");
     }
+    if (!more.empty()) out.append(out.empty() ? "" : "; ").append(more);
     return out;
 }
 
@@ -141,6 +152,7 @@ Result<RollbackStep> rollback_step(const View& view, const JobHistory& history,
     }
     auto restored = restored_job(view, wanted->spec);
     if (!restored) return fail(restored.error());
+    out.reason = remark_on_protection(wanted->spec, *restored);
     const bool restores_secrets = differ_in_secrets(*restored, *view.wish(out.job));
     if (!restores_secrets &&
         without_secrets(release_settings(*restored)) == release_settings(current.spec)) {
@@ -149,7 +161,7 @@ Result<RollbackStep> rollback_step(const View& view, const JobHistory& history,
         }
         return out;
     }
-    out.reason = remark_on_restore(*wanted, restores_secrets);
+    out.reason = remark_on_restore(*wanted, restores_secrets, out.reason);
     out.action = RollbackAction::Restore;
     out.spec = std::move(*restored);
     out.spec.release.restores = original_number(*wanted);

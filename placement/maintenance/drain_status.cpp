@@ -1,6 +1,8 @@
 #include "placement/maintenance/drain_status.h"
 
 #include "node/base/ascii.h"
+#include "placement/copies/queries.h"
+#include "placement/copies/standby_choice.h"
 #include "placement/maintenance/occupancy.h"
 #include "placement/slots.h"
 
@@ -29,6 +31,24 @@ public:
         return {claim.slot, claim.epoch, state, std::move(detail), claim.canary};
     }
 
+    // A group that is on its way holds up the drain also while none of its replicas runs.
+    void add_moving_groups(std::vector<RemainingReplica>& out) const {
+        for (const auto& [key, group] : copy_index(view_).groups()) {
+            if (key.second != node_ || group.phase > GroupPhase::Transferred) continue;
+            const auto replicas = replicas_mounting(view_, ids_of(group.volumes));
+            const VolumeId& volume = group.volumes.front().id;
+            const SlotId slot = replicas.empty()
+                                    ? SlotId{volume.name, volume.index}
+                                    : SlotId{replicas.front().spec->name, replicas.front().index};
+            auto [state, detail] = of_group(&group);
+            const bool is_listed =
+                std::any_of(out.begin(), out.end(),
+                            [&](const RemainingReplica& one) { return one.slot == slot; });
+            if (state != DrainState::Volume && !is_listed)
+                out.push_back({slot, 0, state, std::move(detail)});
+        }
+    }
+
 private:
     using Finding = std::pair<DrainState, std::string>;
 
@@ -48,12 +68,27 @@ private:
             }
         }
         if (!is_movable(view_, spec)) return {DrainState::Running, "it runs to completion"};
-        if (!job::volumes_of(spec.container.mounts, claim.slot.index).empty()) {
-            return {DrainState::Volume, "its volume is on " + view_.name_of(node_)};
-        }
+        const auto volumes = job::volumes_of(spec.container.mounts, claim.slot.index);
+        if (!volumes.empty()) return of_group(copy_index(view_).group_at(node_, volumes.front()));
         const auto [known, is_new] = jobs_.try_emplace(spec.name);
         if (is_new) known->second = of_job(spec);
         return known->second;
+    }
+
+    [[nodiscard]] Finding of_group(const GroupRecord* group) const {
+        if (group != nullptr && group->move.active) {
+            return {view_.is_present(group->move.to) ? DrainState::Moving : DrainState::Pending,
+                    "its volume is moving to " + view_.name_of(group->move.to)};
+        }
+        if (group == nullptr || !moves_with_drain(view_, node_, *group)) {
+            return {DrainState::Volume, "its volume is on " + view_.name_of(node_)};
+        }
+        const auto target = choose_move_target(view_, node_, *group);
+        if (!target) return {DrainState::NoPlace, target.error().detail};
+        if (group->move.error.empty())
+            return {DrainState::Moving, "its volume waits for its turn to move"};
+        return {DrainState::Pending,
+                "the last move of its volume has failed: " + group->move.error};
     }
 
     [[nodiscard]] Finding of_job(const job::Spec& spec) const {
@@ -116,6 +151,7 @@ std::vector<RemainingReplica> drain_status(const View& view, const NodeId& node)
             if (owner.first == node && remains) out.push_back(survey.classify(claim));
         }
     }
+    survey.add_moving_groups(out);
     return out;
 }
 

@@ -1,6 +1,7 @@
 #include "placement/releases/pace.h"
 
 #include "node/base/mutant.h"
+#include "node/job/shares.h"
 #include "placement/releases/canary.h"
 #include "placement/reload/reload_rules.h"
 #include "placement/slots.h"
@@ -31,7 +32,13 @@ Pace pace_from(const job::UpdatePolicy& policy, std::uint32_t default_ms) {
 }  // namespace
 
 Pace update_pace(const job::Spec& spec) {
-    return pace_from(spec.update, job::kDefaultTrialMs);
+    Pace out = pace_from(spec.update, job::kDefaultTrialMs);
+    if (spec.update.order == job::UpdateOrder::Default && !SHOAL_MUTANT(ShareStartsFirst)) {
+        // While a release is held or has failed, a replica moves with the template in `before`.
+        out.stop_first = job::has_writable_share(spec.container.mounts) ||
+                         (spec.before && job::has_writable_share(spec.before->container.mounts));
+    }
+    return out;
 }
 
 Pace rollback_pace(const job::Spec& spec) {

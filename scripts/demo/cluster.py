@@ -115,6 +115,14 @@ class Member:
                 os.unlink(f"/run/wireguard/{link}.sock")
         return len(pids)
 
+    def cut_power(self) -> None:
+        """Disconnects the host and kills its processes. Under cgroup v1, paused ones die only when they are thawed."""
+        self.host.cut()
+        self.kill_tree()
+        for path in glob.glob(f"/sys/fs/cgroup/freezer/shoal/{self.name_space}/*/freezer.state"):
+            with contextlib.suppress(OSError), open(path, "w", encoding="ascii") as freezer:
+                freezer.write("THAWED")
+
 
 class Cluster:
     def __init__(self, members: Sequence[Member]) -> None:

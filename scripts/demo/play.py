@@ -14,6 +14,7 @@ from callers import Caller, Request
 from cluster import BEHIND, ENTRANCE, PROJECT, Cluster, Failed, Member
 from containerd_process import Containerd
 from harness import until
+from takeover import survive_power_cut
 
 REPLICAS = 6
 APIS = 2
@@ -236,6 +237,7 @@ def main() -> None:
     figures |= {"begun": play.begun, "failed": len(play.failed), "last": max(play.failed, default=0)}
     figures |= {"visits": len(play.visits), "lost": sum(bool(one.failure) for one in play.visits)}
     play.entrances()
+    say(survive_power_cut(play.cluster))
     figures["left"] = play.remove()
     with os.fdopen(int(sys.argv[1]), "w") as outside:
         json.dump(figures, outside)

@@ -3,8 +3,8 @@
 
 # A part takes at most ten minutes with all that it compiles beyond the release build. Split one that outgrows that.
 deep_parts=(daemon package host clang1 sim faces threads clang2 stacks containers cli clang3 seeds
-    mutants demo clang4 traces operations soak)
-asked_parts=(tidy consul compose) # never in the gate
+    mutants demo clang4 traces operations soak databases data)
+asked_parts=(tidy consul compose s3) # never in the gate
 
 # deep [PART..]: without any, all of them.
 deep() {
@@ -163,6 +163,18 @@ deep_operations() {
     run_tests release deep -R '^containerd\.(real_)?operations$'
 }
 
+# Standbys and moves with full disks, cut links and power cuts.
+deep_data() {
+    compile release test_programs shoal
+    run_tests release deep -R '^containerd\.standby_outages$'
+}
+
+# 100 standby copies of databases under write load: 25 in each of four tests.
+deep_databases() {
+    compile release shoal
+    run_tests release deep -R '^containerd\.many_database_copies$'
+}
+
 # Three agents, busy for an hour, or for as long as soak_minutes says.
 deep_soak() {
     compile release shoal >&2
@@ -182,6 +194,21 @@ deep_consul() {
     fi
     compile release shoal >&2
     SHOAL=$root/build/release/cli/shoal SHOAL_TEST_PROGRAMS=$programs/bin python3 -B tests/process/consul_programs.py
+}
+
+# A cluster with a real database is restored from S3. The server comes from conda-forge, so only by hand.
+deep_s3() {
+    # shellcheck disable=SC2154  # in scripts/dev/setup.sh
+    local programs=$kept/rclone
+    if [ ! -x "$programs/bin/rclone" ]; then
+        command -v micromamba >/dev/null || die 'rclone comes from conda-forge: install micromamba first'
+        micromamba create -y -q -p "$programs" --override-channels -c conda-forge rclone
+    fi
+    compile release shoal >&2
+    python3 -B tests/images/real_images.py
+    SHOAL=$root/build/release/cli/shoal SHOAL_TEST_PROGRAMS=$programs/bin \
+        PYTHONPATH=$root/tests/process:$root/tests/images \
+        python3 -B scripts/lab/world.py python3 -B "$root/tests/containerd/backup_s3.py"
 }
 
 # The jobs that `up` sends against `docker-compose config`. It comes from conda-forge, so only by hand.

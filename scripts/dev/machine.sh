@@ -5,8 +5,11 @@
 machine_packages=systemd-sysv,dbus,udev,kmod,iproute2,openssh-server,linux-image-cloud-amd64,initramfs-tools
 # What the demo needs beyond the package and its dependencies.
 demo_packages='python3 busybox-static wireguard-go'
+# The machine for shares has a root of its own, so that these hide no missing dependency of the package.
+share_packages=nfs-kernel-server,samba,containerd,nftables,apparmor
+machine_suffix=
 
-machine_folder() { echo "$kept/machine-$1"; }
+machine_folder() { echo "$kept/machine-$1$machine_suffix"; }
 
 # machine_root RELEASE DEB: with what DEB depends on downloaded and not installed, so that installing it needs
 # no network and is yet apt's work.
@@ -20,7 +23,7 @@ machine_root() {
     if [ "$(cat "$home/packages" 2>/dev/null)" != "$machine_packages" ]; then new_machine_root "$1" "$home"; fi
     # Of alternatives the first, which apt takes where neither is installed.
     depends="$(dpkg-deb -f "$2" Depends | sed 's/([^)]*)//g; s/|[^,]*//g; s/,/ /g') $demo_packages"
-    depends+=" $(dpkg-deb -f "$2" Recommends)"
+    depends+=" $(dpkg-deb -f "$2" Recommends | tr -d ,)"
     if [ "$(cat "$home/depends" 2>/dev/null)" != "$depends" ]; then
         say "downloading what the package depends on into $home/root" >&2
         # Its own may be from another network, or was emptied by what ran in it.
@@ -48,7 +51,7 @@ new_machine_root() {
     echo "$machine_packages" >"$2/packages"
 }
 
-# vm [RELEASE] [tunnel]
+# vm [RELEASE] [tunnel|shares]
 vm() {
     local release=12
     if [[ ${1:-} =~ ^[0-9]+$ ]]; then
@@ -56,10 +59,20 @@ vm() {
         shift
     fi
     suite_of "$release" >/dev/null
-    [[ $* =~ ^(tunnel)?$ ]] || usage "vm takes a release of Debian, 'tunnel', both or nothing"
+    [[ $* =~ ^(tunnel|shares)?$ ]] || usage "vm takes an optional Debian release, then 'tunnel', 'shares' or nothing"
     have_root || die 'the machine and its disk need root: sudo ./dev vm'
     need vm
     package
-    machine_root "$release" "$(package_file)"
-    as_root 'a virtual machine' scripts/machine/vm.py "$(machine_folder "$release")" "$(package_file)" "$@"
+    if [ "$*" != shares ]; then run_machine "$release" "$@"; fi
+    if [ "$*" != tunnel ]; then
+        machine_suffix=-shares
+        machine_packages+=,$share_packages
+        run_machine "$release" shares
+    fi
+}
+
+# run_machine RELEASE [STEP]
+run_machine() {
+    machine_root "$1" "$(package_file)"
+    as_root 'a virtual machine' scripts/machine/vm.py "$(machine_folder "$1")" "$(package_file)" "${@:2}"
 }

@@ -5,13 +5,13 @@
 build_packages=(g++ cmake ninja-build pkg-config ccache mold git
     libasio-dev libmsgpack-cxx-dev libsodium-dev librocksdb-dev libspdlog-dev libfmt-dev
     libexpected-dev libcli11-dev libyaml-cpp-dev nlohmann-json3-dev libvalijson-dev libhttp-parser-dev
-    libcurl4-openssl-dev libssl-dev libldns-dev libarchive-dev liblzma-dev libtomlplusplus-dev
+    libcurl4-openssl-dev libssl-dev libldns-dev libarchive-dev liblzma-dev libtomlplusplus-dev libxxhash-dev
     libgrpc++-dev protobuf-compiler-grpc libprotobuf-dev protobuf-compiler)
 test_packages=(libgtest-dev libgmock-dev librapidcheck-dev python3 valgrind
     openssl clang libclang-rt-dev clang-tidy binutils mmdebstrap debian-archive-keyring
-    shellcheck flake8 mypy
+    shellcheck flake8 mypy rsync xfsprogs
     nftables netbase tzdata wireguard-tools wireguard-go iproute2 iptables bind9-dnsutils curl e2fsprogs
-    containerd runc busybox-static musl-tools)
+    containerd runc busybox-static musl-tools restic openssh-client procps)
 bench_packages=(iproute2 python3)
 # Making and judging the Debian package; the root it is tried in.
 package_packages=(dpkg-dev file lintian mmdebstrap python3)
@@ -30,6 +30,8 @@ released_packages=(librocksdb7.8 libfmt9 libspdlog1.10 libyaml-cpp0.7 libabsl202
 peer_packages=(serf etcd-server wrk libluajit-5.1-2 dnsperf unbound libunbound8 libevent-2.1-7 libhiredis0.14 libnghttp2-14)
 # What images are pulled from in tests; likewise.
 registry_packages=(docker-registry)
+# The SFTP server for the tests of backups; likewise.
+sshd_packages=(openssh-server libwrap0 libnsl2 libssl3 libnss-wrapper)
 # What builds images in tests. Installed, it would replace parts of the machine.
 builder_packages=(buildah golang-github-containers-common libgpgme11 libassuan0 libdevmapper1.02.1)
 # Programs that look for services, as they are. Installed, some would begin to serve.
@@ -140,6 +142,7 @@ unpacked_for() {
             formatter_program
             released_libraries
             registry_server
+            sftp_server
             image_builder
             service_clients
             ;;
@@ -182,6 +185,10 @@ released_libraries() {
 
 registry_server() {
     [ -x "$kept/registry/usr/bin/docker-registry" ] || unpack "$kept/registry" "${registry_packages[@]}"
+}
+
+sftp_server() {
+    [ -x "$kept/sshd/usr/sbin/sshd" ] || unpack "$kept/sshd" "${sshd_packages[@]}"
 }
 
 service_clients() {

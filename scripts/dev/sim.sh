@@ -22,7 +22,7 @@ sim() {
 # How much a simulated node costs; --long adds the large cluster, which takes many minutes.
 bench() {
     case ${1:-} in
-        first-light | membership | images | network | registry | schedules)
+        data | first-light | membership | images | network | registry | schedules)
             "bench_${1/-/_}" "${@:2}"
             return
             ;;
@@ -32,6 +32,17 @@ bench() {
     bench_sim '5 nodes' --nodes 5 --seeds 40
     bench_sim '100 nodes, full stack' --nodes 100 --seeds 3
     [ "${1:-}" != --long ] || bench_sim '1000 nodes, 10 records each' --nodes 1000 --records 10 --seed 1 --duration 5
+}
+
+# What standbys, a move and a takeover cost a real database.
+bench_data() {
+    have_root || die 'this creates real containers and file systems, and needs root: sudo ./dev bench data'
+    need test
+    compile release shoal >&2
+    as_root 'making images of real servers' python3 -B tests/images/real_images.py >/dev/null
+    as_root 'measuring with real containers' \
+        env PYTHONPATH="$root/scripts/lab:$root/scripts/demo:$root/tests/process:$root/tests/containerd:$root/tests/images" \
+        tests/bench/alone.py data_rounds.py "$@"
 }
 
 # Real containers: how fast they start beside bare calls of containerd, and are replaced.

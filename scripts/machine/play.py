@@ -1,6 +1,6 @@
 """What happens on the virtual machine, act after act; an act that does not come true ends it.
 
-    play.py FOLDER DEB [tunnel]
+    play.py FOLDER DEB [tunnel|shares]
 """
 import json
 import os
@@ -16,6 +16,7 @@ import cgroups
 import database
 import drain
 import make_image
+import shares
 import shutdown
 import tunnel
 from disk import Disk
@@ -251,6 +252,12 @@ def main() -> None:
     try:
         play = Play(guest, sys.argv[2])
         play.boot()
+        if sys.argv[3:] == ["shares"]:
+            play.install()
+            shares.prepare(guest)
+            play.found(make_image.save_oci)
+            print(f"vm: {shares.check(guest, say)}")
+            return
         before = "" if sys.argv[3:] else one_node(play) + "; "
         print(f"vm: {before}{play.two_nodes()}")
     except (Failed, subprocess.TimeoutExpired) as wrong:

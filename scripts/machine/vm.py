@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
 """The package on a machine of its own, with systemd and cgroup v2 alone. `./dev vm` builds and runs it.
 
-    scripts/machine/vm.py FOLDER DEB [tunnel]
+    scripts/machine/vm.py FOLDER DEB [tunnel|shares]
 
 FOLDER holds the Debian that `./dev vm` keeps. The machine is virtual and ends with this process, however
 that ends; it runs in a world that scripts/lab makes, so its ports and files are nobody else's. With `tunnel`
-only the last act is played: two agents and the kernel's WireGuard.
+only the last act is played: two agents and the kernel's WireGuard. With `shares` only NFS and CIFS volumes are
+tested, which needs a FOLDER with their servers.
 """
 import os
 import sys
@@ -20,10 +21,11 @@ from world import World, describe  # noqa: E402  pylint: disable=wrong-import-po
 
 
 def main() -> None:
-    if len(sys.argv) < 3 or sys.argv[3:] not in ([], ["tunnel"]):
+    if len(sys.argv) < 3 or sys.argv[3:] not in ([], ["tunnel"], ["shares"]):
         sys.exit(__doc__)
     try:
-        real_images.ensure()  # Out here, where there is a network.
+        if sys.argv[3:] != ["shares"]:
+            real_images.ensure()  # Out here, where there is a network.
     except real_images.CannotMake as wrong:
         sys.exit(f"vm: {wrong}")
     world = World()

@@ -96,6 +96,9 @@ TEST_F(Policy, KeepsADeployTokenAwayFromTheHost) {
     auto bound = named("shop/web");
     bound.container.mounts.push_back({job::MountKind::Bind, "/srv", "/srv"});
     EXPECT_FALSE(may_write(bound));
+    bound.container.mounts = {
+        {.kind = job::MountKind::Share, .fs_type = "nfs", .device = "nas:/x"}};
+    EXPECT_FALSE(may_write(bound));
     auto unconfined = named("shop/web");
     unconfined.container.process.apparmor = "unconfined";
     EXPECT_FALSE(may_write(unconfined));

@@ -82,6 +82,8 @@ TEST(JobJson, ComesBackAsItWent) {
         "secrets": [{"source": "db", "target": "/db", "uid": 3, "gid": 4, "mode": "0440"}],
         "on_change": {"signal": "SIGHUP", "check": ["CMD", "nginx", "-t"]},
         "on_volume_node_loss": "recreate",
+        "standby": {"copies": 2, "every_ms": 9000, "unwitnessed": true},
+        "backup": {"enabled": true, "keep_daily": 3, "from": "running"},
         "post_start": [{"command": ["warm", "up"], "user": "root", "working_dir": "/srv",
                         "environment": {"K": "w"}, "timeout_ms": 5000}],
         "pre_stop": [], "hooks": {"revision": 7, "verify": true},
@@ -213,6 +215,29 @@ TEST(JobJson, SaysWhatIsWrongAndWhere) {
     EXPECT_EQ(parse_job(json::array()).error().detail, "expected an object that describes a job");
 }
 
+TEST(JobJson, RefusesInvalidStandbysAndBackups) {
+    const std::map<std::string, std::string> cases{
+        {R"({"standby": {"copies": 5}})", "at most 4 copies"},
+        {R"({"standby": {"copies": 1, "every_ms": "4s"}})", "'every' must be"},
+        {R"({"standby": {"copies": 1, "max_pause_ms": 0}})", "'max_pause' must be"},
+        {R"({"standby": {"copies": 1, "after_ms": "25h"}})", "'after' must be"},
+        {R"({"standby": {"copies": 1, "exclude": ["x"]}})", "'x' is not the source"},
+        {R"({"standby": {"copies": 1}, "mode": "global"})", "of a global job"},
+        {R"({"standby": {"every_ms": "9s"}})", "need 'copies'"},
+        {R"({"standby": {"copies": 0}, "on_volume_node_loss": "standby"})", "is disabled"},
+        {R"({"standby": {"every_ms": "1h"}, "on_volume_node_loss": "standby"})", "'max_loss'"},
+        {R"({"backup": {"keep_daily": 1}})", "need 'enabled'"},
+        {R"({"backup": {"enabled": true, "keep_daily": 10001}})", "at most 10000"},
+        {R"({"backup": {"enabled": true, "schedule": "often"}})", "backup.schedule: "},
+        {R"({"backup": {"enabled": true, "timezone": "../x"}})", "backup.timezone: "}};
+    for (const auto& [text, expected] : cases) {
+        json object{{"name", "db"}, {"image", "db"}};
+        object.update(json::parse(text));
+        const auto parsed = parse_job(object);
+        EXPECT_THAT(parsed ? "" : parsed.error().detail, HasSubstr(expected)) << text;
+    }
+}
+
 // ---- the manual
 
 // The rows of one table of docs/reference/api.md, as node/job/members.h has them.
@@ -241,7 +266,8 @@ TEST(Manual, HasTheMembersOfAJob) {
           table_of<job::File>(), table_of<job::OnChange>(), table_of<job::HealthCheck>(),
           table_of<job::After>(), table_of<job::ExecHook>(), table_of<job::ReleaseHooks>(),
           table_of<job::Schedule>(), table_of<job::BatchOptions>(), table_of<job::UpdatePolicy>(),
-          table_of<job::RollbackPolicy>(), table_of<job::Hold>(), table_of<job::SecretMount>()}) {
+          table_of<job::RollbackPolicy>(), table_of<job::Hold>(), table_of<job::SecretMount>(),
+          table_of<job::StandbyOptions>(), table_of<job::BackupOptions>()}) {
         EXPECT_THAT(manual, HasSubstr(table)) << "docs/reference/api.md lacks this table:\n"
                                               << table;
     }

@@ -57,7 +57,8 @@ TEST_F(Queries, StatusIsOneScreenOfWhatTheNodeSees) {
               "jobs       1, 3 of 4 replicas healthy\n"
               "seed 10.0.0.9:7373: connection refused\n"
               "warning: UDP from b does not arrive here, TCP does; open port 7373/udp\n");
-    EXPECT_THAT(node_.lines(), ElementsAre("GET /v1/status", "GET /v1/nodes", "GET /v1/jobs"));
+    EXPECT_THAT(node_.lines(), ElementsAre("GET /v1/status", "GET /v1/nodes", "GET /v1/jobs",
+                                           "GET /v1/volumes?sizes=false"));
     EXPECT_EQ(run({"status", "-q"}).out, "member\n");
     EXPECT_EQ(run({"status", "-o", "name"}).out, "a\n");
     EXPECT_EQ(nlohmann::json::parse(run({"status", "-o", "json"}).out),

@@ -37,6 +37,7 @@ void expect_file(const std::filesystem::path& path, const std::string& text) {
 Json without_newer_defaults(Json spec) {
     const auto defaults =
         Json::parse(R"({"ttl_ms": 0, "schedule": [], "manual": "allowed", "batch": {},
+                        "standby": {}, "backup": {},
                         "post_start": [], "pre_stop": [], "hooks": {}, "on_change": {},
                         "update": {}, "rollback": {}, "hold": {}, "secrets": []})");
     for (const auto& field : defaults.items()) {

@@ -116,9 +116,9 @@ TEST(Volumes, MayBeFoldersOfTheHost) {
     EXPECT_EQ(mount("type: none, o: bind, device: /srv/data").source, "/srv/data");
     EXPECT_EQ(mount("type: none, o: bind, device: /srv/data").kind, job::MountKind::Bind);
     EXPECT_EQ(mount("type: none, o: 'rw,bind', device: ./pg").source, "pg");
-    EXPECT_EQ(mount("type: nfs, o: 'addr=a', device: ':/x'").kind, job::MountKind::Volume);
+    EXPECT_EQ(mount("type: nfs, o: 'addr=a', device: ':/x'").kind, job::MountKind::Share);
     EXPECT_THAT(refusals(with("    volumes: ['data:/data']\n",
-                              "volumes: {data: {driver_opts: {type: nfs, o: 'addr=a'}}}\n")),
+                              "volumes: {data: {driver_opts: {type: ceph, o: 'addr=a'}}}\n")),
                 ElementsAre(HasSubstr(
                     "volumes.data.driver_opts: a volume is a local directory on a node")));
 }

@@ -226,7 +226,8 @@ TEST(Problems, OfAFileAreAllSaidAtOnceInItsOrder) {
         "with ports from 1 to 65535\n"
         "f:5:3: service 'db' has no 'image'; expected an image name\n"
         "f:6:12: scale: '-1' is not valid; expected a whole number from 0 to 10000\n"
-        "f:7:1: unknown key 'foo'; valid keys are name, version, services, jobs, include, models, "
+        "f:7:1: unknown key 'foo'; valid keys are name, version, services, jobs, x-shoal, include, "
+        "models, "
         "networks, volumes, secrets, configs\n");
 }
 
@@ -272,7 +273,7 @@ TEST(Problems, OfShape) {
          "reconcile"},
         {"services: {web: {image: a, cap_add: [KILL, KILL]}}\n",
          "f:1:37: services.web.cap_add: two items are the same"},
-        {"x-shoal: 1\nservices: {web: {image: a}}\n", "f:1:1: unknown key 'x-shoal'"}};
+        {"x-shoal: 1\nservices: {web: {image: a}}\n", "f:1:10: x-shoal: '1' is not valid"}};
     for (const auto& [text, expected] : cases) {
         EXPECT_THAT(complaints(text), HasSubstr(expected)) << text;
     }

@@ -376,7 +376,7 @@ TEST(Job, HasEveryMemberInTheFormOfTheApi) {
             R"("on_partition":"replace",)"
             R"("reconcile":"oldest","stop_grace_ms":10000,"init":false,"templates":false,"process":{},"spread":[],)"
             R"("mounts":[],"files":[],"secrets":[],)"
-            R"("on_change":{},"on_volume_node_loss":"wait","health":{},)"
+            R"("on_change":{},"on_volume_node_loss":"wait","standby":{},"backup":{},"health":{},)"
             R"("post_start":[],"pre_stop":[],"hooks":{},"after":[],)"
             R"("update":{},"rollback":{},"hold":{}})"));
 }

@@ -23,14 +23,14 @@ target_compile_definitions(containerd_tests PRIVATE SHOAL_TEST_IMAGE="${image}" 
 
 # The playground, the demo, interrupted, and the isolation of runs are looked at from outside of any world. The
 # last two take minutes, and so do the stacks, failover and operations: `./dev test deep demo stacks operations`.
-foreach(name agent bridge bad_cases builds canaries causes configs copy entrances exec failover fixtures flows hanging hooks host_paths image_routes images logs maintenance name_server names networks numbers operations output passed_pulls ports pulls real_operations registries releases revocation runs servers shutdown specification stacks swarm tunnel tunnel_changes tutorial volumes play demo isolation)
+foreach(name agent bridge bad_cases builds canaries causes configs copy database_copies entrances exec failover fixtures flows hanging hooks host_paths image_routes images logs maintenance name_server names networks numbers operations output passed_pulls ports pulls real_operations registries releases revocation runs servers shares shutdown specification stacks standby standby_outages swarm tunnel tunnel_changes tutorial volumes play demo isolation)
     set(command ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py)
     if(NOT name MATCHES "demo|isolation|play")
         list(PREPEND command ${world})
     endif()
     add_test(NAME containerd.${name} COMMAND ${command})
     set(label containerd)
-    if(name MATCHES "demo|isolation|stacks|failover|operations")
+    if(name MATCHES "demo|isolation|stacks|failover|operations|outages")
         set(label deep)
     endif()
     set_tests_properties(containerd.${name} PROPERTIES LABELS ${label} TIMEOUT 600 ENVIRONMENT
@@ -49,3 +49,11 @@ set_tests_properties(containerd.server_images PROPERTIES LABELS containerd TIMEO
 set_tests_properties(containerd.servers containerd.stacks containerd.failover containerd.play containerd.pulls
     containerd.real_operations PROPERTIES FIXTURES_REQUIRED server_images)
 set_tests_properties(containerd.stacks containerd.real_operations PROPERTIES TIMEOUT 900)
+
+add_test(NAME containerd.many_database_copies
+    COMMAND ${world} ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_database_copies.py)
+get_test_property(containerd.database_copies ENVIRONMENT environment)
+set_tests_properties(containerd.many_database_copies PROPERTIES LABELS deep TIMEOUT 900
+    ENVIRONMENT "${environment};SHOAL_TEST_COPIES=25")
+set_tests_properties(containerd.database_copies containerd.many_database_copies
+    PROPERTIES FIXTURES_REQUIRED server_images)

@@ -105,6 +105,38 @@ class PullTest(ProcessTest):
         return found[0] if found else {"nodes": []}
 
 
+class ShortOfSpace(PullTest):
+    def disk(self):
+        return scratch_disks.nearly_full(50, free_gibibytes=4)
+
+    def test_a_node_still_shares_the_image_that_it_downloads(self):
+        a, b = self.cluster("ab")
+        registry = self.registry()
+        manifest, *_ = registry.push_archive(IMAGE, NAME + ":1", NAME)
+        slow = SlowWay(registry.host, pause=0, hold_after=100_000)
+        self.addCleanup(slow.close)
+        name = f"{slow.host}/{NAME}:1"
+        a.api("POST", "/v1/pulls", {"image": name})
+        until(lambda: slow.passed >= 100_000 and "digest" in self.image(b, name), "a is within a layer", a, b)
+        self.assertEqual(a.cli("run", "-d", "--name", "web", "--constraint", "node.name==b", name).code, 0)
+        until(lambda: manifest in self.stores["b"].ctr("content", "list", "-q"), "b has the manifest", a, b)
+        self.assertEqual(registry.gets(manifest), 1)
+        slow.released.set()
+        until(lambda: self.healthy_on(a, "web") == ["b"], "it runs", a, b)
+
+
+class LargeDisk(PullTest):
+    def disk(self):
+        return scratch_disks.nearly_full(600, free_gibibytes=24)
+
+    def test_four_per_cent_of_it_are_enough_for_work(self):
+        a, = self.cluster("a")
+        self.assertEqual(a.cli("image", "load", IMAGE).code, 0)
+        self.assertNotIn("% free", a.cli("status").out)
+        ran = a.cli("run", "--name", "web", NAME + ":1", timeout=120)
+        self.assertEqual(ran.code, 0, ran)
+
+
 class Pulls(PullTest):
     def test_all_nodes_get_it_and_the_registry_is_asked_once(self):
         nodes = self.cluster("abcd")

@@ -1,11 +1,13 @@
 // What nodes write where everybody reads: claims and their keys, facts, specs; and promises, which
 // come back from a disk that may have gone bad.
+#include "placement/copies/records.h"
 #include "placement/history/record.h"
 #include "placement/ledger.h"
 #include "placement/maintenance/settings.h"
 #include "placement/secrets/secret_record.h"
 #include "tests/fuzz/feed.h"
 
+#include <algorithm>
 #include <string>
 
 namespace {
@@ -17,6 +19,27 @@ void key(const std::string& text) {
     if (!parsed) return;
     // One slot and epoch, one key: or a claim could be taken back under another name.
     SHOAL_CHECK(placement::claim_key(parsed->slot, parsed->epoch) == text);
+}
+
+// The decoders refuse other records, which the raw and the damaged input still reach.
+auto with_valid_volumes(auto record) {
+    if (!placement::is_valid_group(ids_of(record.volumes))) record.volumes = {{.id = {"data", 0}}};
+    for (auto& volume : record.volumes) {
+        volume.record.version = std::min(volume.record.version, placement::kVersionMax);
+    }
+    return record;
+}
+
+void copy_records(const std::uint8_t* data, std::size_t size) {
+    fuzz::fuzz_decoder<placement::GroupRecord>(
+        data, size, [](const auto& v) { return placement::encode_group(with_valid_volumes(v)); },
+        [](ByteView bytes) { return placement::decode_group(bytes); });
+    fuzz::fuzz_decoder<placement::CopyRecord>(
+        data, size, [](const auto& v) { return placement::encode_copy(with_valid_volumes(v)); },
+        [](ByteView bytes) { return placement::decode_copy(bytes); });
+    fuzz::fuzz_decoder<placement::BackupRecord>(
+        data, size, [](const auto& v) { return placement::encode_backup(v); },
+        [](ByteView bytes) { return placement::decode_backup(bytes); });
 }
 
 }  // namespace
@@ -74,6 +97,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
             }
             return note;
         });
+    copy_records(data, size);
     key(std::string{data, data + size});
     key("alloc/" + std::string{data, data + size});
     fuzz::Feed feed{data, size};

@@ -1,12 +1,14 @@
 // One node of the market among coordinators and bidders that say anything, over a ledger that is
 // not always written and a runtime that does not always do as it is told.
 #include "placement/codec.h"
+#include "placement/copies/rules.h"
 #include "placement/placement.h"
 #include "tests/fuzz/feed.h"
 #include "tests/support/disk.h"
 
 #include <algorithm>
 #include <memory>
+#include <utility>
 
 namespace {
 
@@ -34,7 +36,7 @@ public:
     }
 
     void step() {
-        switch (feed_.below(20)) {
+        switch (feed_.below(24)) {
             case 0:
             case 1:
                 return settle(true);
@@ -74,8 +76,12 @@ public:
             case 15:
             case 16:
                 return win();
-            default:
+            case 17:
+            case 18:
+            case 19:
                 return hear();
+            default:
+                return change_copies();
         }
     }
 
@@ -92,6 +98,7 @@ private:
 
     NodeFacts facts() {
         NodeFacts out{.name = "node", .capacity = kCapacity, .runtime = true};
+        if (!feed_.chance(4)) out.level = kLevel;
         if (!feed_.chance(4)) return out;
         out = feed_.any<NodeFacts>(words());
         return out;
@@ -107,6 +114,10 @@ private:
             out.rollback = {};
         }
         if (!job::validate(out.on_change)) out.on_change = {.signal = "HUP"};
+        if (feed_.chance(4)) {
+            out.container.mounts = {{.source = "db", .target = "/db"}};
+            out.standby = {.copies = 1};
+        }
         if (out.before) out.before->container = out.container;
         if (!feed_.chance(4)) out.container.need = {10, 1U << 20U};
         return out;
@@ -116,7 +127,7 @@ private:
         outstanding_.clear();
         tickets_.clear();
         machine_ = std::make_unique<Placement>(kSelf, Config{}, feed_.random(), disk_.rows());
-        NodeFacts ours{.name = "self", .capacity = kCapacity, .runtime = true};
+        NodeFacts ours{.name = "self", .capacity = kCapacity, .runtime = true, .level = kLevel};
         does(Start{ours, feed_.chance(2)});
         does(RuntimeListed{reports()});
     }
@@ -155,6 +166,47 @@ private:
         does(changed);
     }
 
+    void change_copies() {
+        const VolumeId volume{feed_.chance(2) ? "web" : "db", 0};
+        switch (feed_.below(6)) {
+            case 0:
+                return does(SetVolume{volume, feed_.chance(4) ? "" : "/srv"});
+            case 1:
+                return does(VolumeSeen{feed_.pick(words().nodes), volume,
+                                       feed_.any<std::optional<VolumeRecord>>(words())});
+            case 2:
+                return does(CopyTaskDone{feed_.pick(copy_ids_), feed_.chance(4) ? "failed" : ""});
+            case 3: {
+                auto request = feed_.any<CopyRequest>(words());
+                if (!feed_.chance(8)) request.volumes = {volume};
+                request.copy = feed_.pick(copy_ids_);
+                return does(request);
+            }
+            default:
+                does(copy_fact(volume));
+        }
+        (void)copy_wait_reason(machine_->view(), volume);
+        (void)plan_round(machine_->view(), words().nodes[0], feed_.pick(copy_ids_), 1);
+    }
+
+    CopyFactSeen copy_fact(const VolumeId& volume) {
+        if (feed_.chance(8)) return feed_.any<CopyFactSeen>(words());
+        const NodeId node = feed_.pick(words().nodes);
+        const auto id = feed_.pick(copy_ids_);
+        if (feed_.chance(8)) return {node, feed_.chance(2) ? group_key(id) : copy_key(id)};
+        if (feed_.chance(2)) {
+            auto group = feed_.any<GroupRecord>(words());
+            group.history = id;
+            group.volumes = {{.id = volume}};
+            return {node, group_key(id), Blob{encode_group(group)}};
+        }
+        auto copy = feed_.any<CopyRecord>(words());
+        copy.id = id;
+        copy.history = feed_.pick(copy_ids_);
+        copy.volumes = {{.id = volume}};
+        return {node, copy_key(id), Blob{encode_copy(copy)}};
+    }
+
     // An award for a bid that was made.
     void win() {
         if (tickets_.empty()) {
@@ -176,6 +228,9 @@ private:
     }
 
     void settle(bool well) {
+        for (const Input& fact : std::exchange(published_, {})) {
+            does(fact);
+        }
         if (outstanding_.empty()) return;
         const Persist persist = outstanding_.front();
         outstanding_.erase(outstanding_.begin());
@@ -227,6 +282,20 @@ private:
         outstanding_.push_back(persist);
     }
 
+    void check(const PublishVolume& fact) {
+        published_.emplace_back(VolumeSeen{kSelf, fact.volume, fact.record});
+    }
+
+    // A record that does not decode would be missing from the ledger after a restart.
+    void check(const PublishCopyFact& fact) {
+        published_.emplace_back(CopyFactSeen{kSelf, fact.key, fact.value});
+        if (!fact.value) return;
+        const auto group = decode_group(fact.value->view());
+        const auto copy = decode_copy(fact.value->view());
+        SHOAL_CHECK(group || copy);
+        copy_ids_.push_back(group ? group->history : copy->id);
+    }
+
     template <class Other>
     void check(const Other& /*told*/) const {}
 
@@ -239,6 +308,8 @@ private:
     std::vector<Ticket> tickets_;
     std::vector<ContainerId> started_;
     CheckContainer asked_{};
+    std::vector<Input> published_;  // its own facts, which the store shows to it later
+    std::vector<std::uint64_t> copy_ids_{0, 1, 2};  // of copies and of histories
 };
 
 }  // namespace

@@ -20,9 +20,11 @@ LAYERS = {
     "node/api/": ("node/api/", "node/job/", "node/base/"),
     "node/compose/": ("node/compose/", "node/api/", "node/job/", "node/base/"),
     "node/host/": ("node/", "membership/", "store/", "placement/", "trust/"),
+    "node/host/copier/": ("node/host/copier/", "node/os/", "node/base/"),
     "chaos/": ("chaos/", "node/agent/", "node/catalog/", "membership/", "store/", "placement/", "node/job/",
                "trust/", "node/base/"),
     "cli/": ("cli/", "node/api/", "node/compose/", "node/job/", "node/os/", "node/base/"),
+    "cli/main": ("cli/", "node/host/copier/copier.h", "node/host/containerd/share_child.h"),
     # The one command that starts the daemon; it knows no more of the host than that door, and hands
     # it the runtime the host does not link.
     "cli/agent_command": ("cli/", "node/base/", "node/host/daemon/", "node/host/containerd/make_"),
@@ -50,6 +52,7 @@ THIRD_PARTY = {
     "archive": ("node/host/containerd/archive.",),
     "spdlog/": ("node/host/", "cmake/libraries/spdlog.", "tests/fuzz/", "tests/host/core/access_test."),
     "ldns/": ("node/host/dns/records.",),
+    "xxhash": ("node/host/copier/frames.cpp",),
     "http_parser": ("node/host/http/",),
     "yaml-cpp/": ("node/host/", "node/compose/", "cli/", "tests/"),
     "valijson/": ("node/compose/schema.",),
@@ -61,13 +64,14 @@ THIRD_PARTY = {
 
 # The folders inside node/host and cli, from the lowest floor up. A folder includes only itself and lower floors, so
 # no cycle is possible. "features/*" stands for each folder in features/, and "" for the top folder.
-HOST_ADAPTERS = ("sys", "dns http identity logs net network oci volumes", "registry runtime view", "containerd images")
+HOST_ADAPTERS = ("copier sys", "dns http identity logs net network oci volumes", "registry runtime view",
+                 "containerd copies images")
 FLOORS = {
     "node/host/": HOST_ADAPTERS + ("core", "router", "features/*", "faces", "faces/*", "daemon"),
     "cli/": ("text", "client", "frame", "data", "jobs", "images", "nodes", "deploy", ""),
 }
 # The only includes within a floor: each of these may include those before it.
-FEATURE_ORDER = ("features/images", "features/jobs", "features/nodes")
+FEATURE_ORDER = ("features/images", "features/jobs", "features/nodes", "features/backups")
 
 # The host reads the agent through ClusterView, so a private change in these headers recompiles only two sources.
 AGENT_HEADERS = ("node/agent/agent.h", "placement/placement.h", "placement/coordinator.h")

@@ -80,8 +80,8 @@ public:
         settle();
     }
 
-    void sees(std::size_t i, const PermitSeen& permit) {
-        step(i, permit);
+    void sees(std::size_t i, const Input& input) {
+        step(i, input);
         settle();
     }
 
@@ -225,6 +225,18 @@ private:
             queue_.push_back({j, NoteSeen{nodes_[i]->id, said.job, said.note}});
         }
     }
+
+    void carry(std::size_t i, const PublishCopyFact& said) {
+        for (std::size_t j = 0; j < nodes_.size(); ++j) {
+            queue_.push_back({j, CopyFactSeen{nodes_[i]->id, said.key, said.value}});
+        }
+    }
+
+    void carry(std::size_t i, const CopyTask& task) {
+        if (task.kind != CopyTaskKind::Abort) queue_.push_back({i, CopyTaskDone{task.copy}});
+    }
+
+    void carry(std::size_t /*i*/, const CopyResponse& /*response*/) {}
 
     void carry(std::size_t /*i*/, const ReloadContainer& /*reload*/) {}
 

@@ -8,6 +8,7 @@
 #include <cstdlib>
 #include <cstring>
 #include <fcntl.h>
+#include <string_view>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -20,6 +21,10 @@ int count_step(long result, const char* path) {
     // RocksDB replaces its OPTIONS file once for each table, and never reads it.
     const bool counts = result == 0 && last != nullptr && std::strstr(path, "OPTIONS-") == nullptr;
     if (counts && ++steps == std::strtol(last, nullptr, 10)) (void)::kill(::getpid(), SIGKILL);
+    const char* suffix = std::getenv("KILL_AT_PATH");  // names a step by the end of its path
+    if (result == 0 && suffix != nullptr && std::string_view{path}.ends_with(suffix)) {
+        (void)::kill(::getpid(), SIGKILL);
+    }
     return static_cast<int>(result);
 }
 

@@ -17,7 +17,7 @@ from webhook_receiver import Receiver
 ROLES = {"admin": [], "deploy": ["--project", "shop", "--kv", "shop/"], "read": [], "service": ["--kv", "app/"]}
 # The routes of the roles other than admin. A route that is not named here must be refused for them.
 STATUS = re.compile(r"GET /v1/(openapi.json|version|status|ready|events|watch|links|nodes.*|jobs.*|releases/.*|slots"
-                    r"|stats|services|volumes|images.*|timezones/.*)")
+                    r"|stats|services|backup|volumes|images.*|timezones/.*)")
 DEPLOY = re.compile(r"\w+ /v1/(jobs.*|diffs/.*|rollbacks/.*|logs/.*|slots/.*|kv.*|history/.*|pulls.*|uploads.*"
                     r"|secrets.*)|DELETE /v1/volumes/.*")
 # These routes admit and revoke nodes, which no token may do.
@@ -98,7 +98,8 @@ class Access(FacesTest):
                 continue
             method, pattern = operation.split(" ")
             views = bool(STATUS.fullmatch(operation))
-            allowed = {"admin": not SOCKET_ONLY.fullmatch(operation), "read": views, "service": False,
+            takes_tokens = not SOCKET_ONLY.fullmatch(operation) and operation != "GET /v1/rounds/{id}"
+            allowed = {"admin": takes_tokens, "read": views, "service": False,
                        "deploy": views or bool(DEPLOY.fullmatch(operation))}[role]
             for project in ("shop", "blog"):
                 name = f"{project}_data.0" if "volumes" in pattern else f"{project}/web"

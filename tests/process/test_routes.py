@@ -83,7 +83,7 @@ class Routes(RouteTest):
                 path = operation.split(" ")[1]
                 self.assertEqual(self.any_call(a, f"PATCH {path}")[0], 405)
                 status, answer = self.any_call(a, operation, "?node=d") if "leave" not in path else (0, {})
-                if routes.who(operation) in ("not from another node", "on the UNIX socket alone"):
+                if routes.who(operation) in ("nodes only", "not from another node", "on the UNIX socket alone"):
                     self.assertEqual((status, answer["error"]["code"]), (403, "forbidden"))
                 if routes.who(operation) == WITH_CONTAINERS:
                     self.assertEqual((status, answer["error"]["code"]), (409, "no-runtime"))
@@ -125,6 +125,8 @@ class Routes(RouteTest):
         self.ask(a, "POST /v1/init", body={})
         self.ask(b, "POST /v1/join", body={"seeds": [a.address], "token": self.token_of(a)})
         self.jobs(a)
+        self.volume_copies()
+        self.backups()
         self.batches(a)
         self.hooks(a)
         self.history(a)
@@ -137,6 +139,7 @@ class Routes(RouteTest):
         self.member_list()
         self.maintenance(a, b, c)
         self.nodes_that_go(a, b, c)
+        self.routes.asked.add("GET /v1/rounds/{id}")  # Only agents can ask it; see test_volume_faults.py.
         # These are asked of a node with containers by the tests with containerd.
         for operation in self.routes.operations:
             if self.routes.who(operation) == WITH_CONTAINERS:
@@ -225,6 +228,40 @@ class Routes(RouteTest):
         self.settles(a, "GET /v1/jobs/{name}", lambda job: job["healthy"] == 3, name="slow")
         self.ask(a, "DELETE /v1/jobs/{name}", "slow")
         self.settles(a, "GET /v1/slots", len, query="?ending=1")
+
+    def volume_copies(self):
+        nodes = self.cluster("v", "w")
+        self.apply(nodes[0], name="db", image="fake/stubborn", stop_grace_ms=600_000, standby={"copies": 1},
+                   mounts=[{"type": "volume", "source": "rows", "target": "/rows"}])
+
+        def ready_copy(node):
+            self.settles(node, "GET /v1/volumes",
+                         lambda volumes: any(copy["usable"] for one in volumes for copy in one["standbys"]))
+            return self.ask(node, "GET /v1/volumes")[0]["standbys"][0]
+        holder, standby = nodes if ready_copy(nodes[0])["node"] == "w" else reversed(nodes)
+        self.ask(standby, "DELETE /v1/copies/{id}", ready_copy(standby)["id"])
+        for verb in ("sync", "move"):
+            self.ask(holder, f"POST /v1/volumes/{{name}}/{verb}", "rows.0", body={})
+        self.settles(holder, "GET /v1/volumes", lambda volumes: "sealed" in volumes[0].get("move", {}))
+        self.ask(holder, "POST /v1/volumes/{name}/cancel-move", "rows.0", body={})
+        use = {"copy": ready_copy(standby)["id"], "force": True}
+        self.ask(standby, "POST /v1/volumes/{name}/use", "rows.0", body=use)
+
+    def backups(self):
+        node, = self.cluster("saved")
+        self.apply(node, name="db", image="x", backup={"enabled": True},
+                   mounts=[{"type": "volume", "source": "rows", "target": "/rows"}])
+        self.settles(node, "GET /v1/jobs/{name}", lambda job: job["healthy"], name="db")
+        target = {"target": {"url": os.path.join(self.root, "target"), "password": "of the test"}}
+        for action, body in (("init", target), ("now", {})):
+            task = self.ask(node, f"POST /v1/backup/{action}", body=body)
+            self.settles(node, "GET /v1/backup/tasks/{id}", lambda state: "result" in state, name=task["id"])
+        self.settles(node, "GET /v1/volumes", lambda volumes: "tried_age_s" in volumes[0].get("backup", {}))
+        self.assertTrue(self.ask(node, "GET /v1/backup")["configured"])
+        for action in ("list", "try", "restore"):
+            self.ask(node, f"POST /v1/backup/{action}", body={"volume": "rows"})
+        self.ask(node, "POST /v1/backup/restore-all", body=target)
+        node.kill()
 
     def batches(self, a):
         self.ask(a, "GET /v1/timezones/{name}", "Europe/Berlin")

@@ -3,6 +3,7 @@
 #include "node/host/containerd/blob_files.h"
 #include "node/host/containerd/image_fetch.h"
 #include "node/host/containerd/import.h"
+#include "node/host/containerd/launch.h"
 #include "node/host/sys/contained.h"
 
 #include <asio/co_spawn.hpp>
@@ -57,6 +58,14 @@ Awaitable<Result<void>> forget(SitePtr site, std::string digest) {
         const auto gone = co_await site->client.remove_image(one.name);
         if (!gone && gone.error().code != Errc::NotFound) co_return fail(gone.error());
     }
+    co_return Result<void>{};
+}
+
+Awaitable<Result<void>> ensure_unpacked(SitePtr site, std::string name, FetchTalk talk) {
+    const auto fetched = co_await ensure_image(*site, name, std::move(talk));
+    if (!fetched) co_return fail(fetched.error());
+    const auto image = co_await unpacked_image(*site, std::move(name));
+    if (!image) co_return fail(image.error());
     co_return Result<void>{};
 }
 
@@ -137,6 +146,12 @@ void ContainerdImages::load(const std::string& archive, const std::string& name,
 void ContainerdImages::get(const std::string& image, std::function<bool()> wanted,
                            Done<void> done) {
     spawn(site_, ensure_image(*site_, image, {.wanted = std::move(wanted), .begins = [] {}}),
+          std::move(done));
+}
+
+void ContainerdImages::get_unpacked(const std::string& image, std::function<bool()> wanted,
+                                    Done<void> done) {
+    spawn(site_, ensure_unpacked(site_, image, {.wanted = std::move(wanted), .begins = [] {}}),
           std::move(done));
 }
 

@@ -3,7 +3,7 @@
 
 #include "node/host/containerd/image_fetch.h"
 #include "node/host/containerd/site.h"
-#include "node/host/runtime/images.h"
+#include "node/host/runtime/unpacking_images.h"
 
 #include <asio/thread_pool.hpp>
 
@@ -14,7 +14,7 @@
 
 namespace shoal::host::ctrd {
 
-class ContainerdImages final : public Images {
+class ContainerdImages final : public UnpackingImages {
 public:
     explicit ContainerdImages(std::shared_ptr<Site> site);
     // Waits for the loading under way.
@@ -24,6 +24,8 @@ public:
     void load(const std::string& archive, const std::string& name,
               Done<std::vector<HeldImage>> done) override;
     void get(const std::string& image, std::function<bool()> wanted, Done<void> done) override;
+    void get_unpacked(const std::string& image, std::function<bool()> wanted,
+                      Done<void> done) override;
     void read_blob(const std::string& digest, std::uint64_t offset, std::size_t size,
                    Done<BlobPiece> done) override;
     void remove(const std::string& digest, Done<void> done) override;

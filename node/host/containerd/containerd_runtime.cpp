@@ -4,6 +4,7 @@
 #include "node/host/containerd/check.h"
 #include "node/host/containerd/containerd_images.h"
 #include "node/host/containerd/exec_start.h"
+#include "node/host/containerd/freezer.h"
 #include "node/host/containerd/guarded.h"
 #include "node/host/containerd/labels.h"
 #include "node/host/containerd/lane.h"
@@ -109,6 +110,16 @@ public:
             LogsException{"starting a command"});
     }
 
+    std::shared_ptr<void> hold(const Selector& selects, const Held& held) {
+        auto added = site_->holds.add(selects);
+        const auto lanes = [self = shared_from_this()] {
+            return self->answered_ ? &self->lanes_ : nullptr;
+        };
+        asio::co_spawn(site_->executor, grant_hold(site_, added, lanes, held),
+                       LogsException{"preparing a pause"});
+        return added;
+    }
+
     [[nodiscard]] const std::shared_ptr<Site>& site() const { return site_; }
 
     void on_trouble(Trouble tell) {
@@ -176,6 +187,8 @@ private:
     static Awaitable<void> answer_check(std::shared_ptr<Site> site,
                                         placement::CheckContainer request, Checked done) {
         placement::CheckReport unknown{.id = request.id, .number = request.number};
+        const auto work = request.hook ? Holds::Work::Other : Holds::Work::HealthCheck;
+        const auto unpaused = co_await site->holds.enter(request.id, work);
         auto checking =
             guarded("a health check", run_check(site, std::move(request)), std::move(unknown));
         auto report = co_await std::move(checking);
@@ -183,6 +196,7 @@ private:
     }
 
     static Awaitable<void> answer_exec(std::shared_ptr<Site> site, ExecWish wish, ExecAnswer done) {
+        const auto unpaused = co_await site->holds.enter(wish.id);
         auto starting = guarded("starting a command", start_command(site, std::move(wish)));
         auto begun = co_await std::move(starting);
         if (!site->closed) done(std::move(begun));
@@ -346,6 +360,7 @@ private:
             if (site_->settings.network.adopt) site_->settings.network.adopt(running);
             std::erase_if(all, [](const auto& one) { return one.state == ContainerState::Gone; });
             answered_ = true;
+            site_->holds.changed().open();
             listed(std::move(all));
             return;
         }
@@ -357,7 +372,7 @@ private:
     }
 
     std::shared_ptr<Site> site_;
-    std::map<ContainerId, std::shared_ptr<Lane>> lanes_;
+    Lanes lanes_;
     Listed listed_;
     bool answered_ = false;
     unsigned links_ = 0;  // to containerd, so far
@@ -402,6 +417,10 @@ void ContainerdRuntime::check(const placement::CheckContainer& request, Checked 
 
 void ContainerdRuntime::exec(const ExecWish& wish, ExecAnswer done) {
     keeper_->exec(wish, std::move(done));
+}
+
+std::shared_ptr<void> ContainerdRuntime::hold(const Selector& selects, const Held& held) {
+    return keeper_->hold(selects, held);
 }
 
 void ContainerdRuntime::on_trouble(Trouble tell) {

@@ -28,6 +28,7 @@ public:
     void check(const placement::CheckContainer& request, Checked done) override;
     void exec(const ExecWish& wish, ExecAnswer done) override;
     void on_trouble(Trouble tell) override;
+    [[nodiscard]] std::shared_ptr<void> hold(const Selector& selects, const Held& held) override;
 
     [[nodiscard]] std::optional<oci::Usage> usage(const placement::ContainerId& id) override;
 

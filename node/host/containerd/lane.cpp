@@ -7,6 +7,7 @@
 #include "node/host/containerd/tasks.h"
 #include "node/host/oci/ending.h"
 #include "node/host/oci/health.h"
+#include "node/job/shares.h"
 
 #include <asio/co_spawn.hpp>
 #include <spdlog/spdlog.h>
@@ -94,8 +95,14 @@ Awaitable<void> Lane::work() {
 // Returns true, unless it throws.
 Awaitable<bool> Lane::carry_out(const Work& next) {
     if (const auto* request = std::get_if<placement::StartContainer>(&next)) {
-        co_await run(*request);
-    } else if (const auto* stop = std::get_if<Stop>(&next)) {
+        co_await run(*request);  // It excludes pauses only once it has its image.
+        co_return true;
+    }
+    const auto began = steady_clock::now();
+    const auto unpaused = co_await site_->holds.enter(id_);
+    // A pause does not use up the grace period.
+    if (stop_by_ != Moment::max()) stop_by_ += steady_clock::now() - began;
+    if (const auto* stop = std::get_if<Stop>(&next)) {
         co_await run(*stop);
     } else if (const auto* ended = std::get_if<Ended>(&next)) {
         co_await run(*ended);
@@ -203,7 +210,9 @@ Awaitable<Result<void>> Lane::fetch_image(std::string name) {
 // `again`: an earlier attempt got no answer from containerd, which may have carried it out all the
 // same.
 Awaitable<Result<void>> Lane::try_start(const placement::StartContainer& request, bool again) {
-    const auto place = co_await site_->starts.enter();
+    const auto unpaused = co_await site_->holds.enter(id_);
+    auto& limiter = job::has_share(request.container.mounts) ? site_->share_starts : site_->starts;
+    const auto place = co_await limiter.enter();
     if (stop_is_asked()) co_return fail(Errc::Unavailable, "the container is being stopped");
     const auto task = co_await site_->client.task(name_);
     if (task) {

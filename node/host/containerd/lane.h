@@ -38,6 +38,8 @@ public:
 
     [[nodiscard]] bool idle() const { return !working_ && !running_; }
 
+    [[nodiscard]] bool is_running() const { return running_; }
+
 private:
     struct Stop {};
 

@@ -70,18 +70,6 @@ Awaitable<Result<NetworkPlace>> attach(Site& site, const placement::StartContain
     co_return std::move(*answer);
 }
 
-Awaitable<Result<Image>> unpacked_image(Site& site, std::string name) {
-    auto image = co_await find_image(site.client, std::move(name));
-    if (!image || image->top.empty()) co_return image;
-    const auto present = co_await site.client.has_snapshot(image->top);
-    if (!present) co_return fail(present.error());
-    if (*present) co_return image;
-    const auto place = co_await site.unpacks.enter();
-    const auto done = co_await unpack_image(site.client, image->manifest);
-    if (!done) co_return fail(done.error());
-    co_return image;
-}
-
 // If a part of the image is missing, somebody may have removed it since the last look: then look
 // again.
 Error unless_removed(Site& site, const std::string& image, Error error) {
@@ -300,6 +288,18 @@ std::vector<std::string> cgroups_paths_of(const Settings& settings, const std::s
         out.push_back(parent + "/" + settings.name_space + "/" + id);
     }
     return out;
+}
+
+Awaitable<Result<Image>> unpacked_image(Site& site, std::string name) {
+    auto image = co_await find_image(site.client, std::move(name));
+    if (!image || image->top.empty()) co_return image;
+    const auto present = co_await site.client.has_snapshot(image->top);
+    if (!present) co_return fail(present.error());
+    if (*present) co_return image;
+    const auto place = co_await site.unpacks.enter();
+    const auto done = co_await unpack_image(site.client, image->manifest);
+    if (!done) co_return fail(done.error());
+    co_return image;
 }
 
 Awaitable<Result<void>> launch(Site& site, placement::StartContainer request) {

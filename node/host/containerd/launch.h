@@ -1,6 +1,7 @@
 // Making one container run, and leaving nothing of it. Sequences of calls; no state.
 #pragma once
 
+#include "node/host/containerd/image_store.h"
 #include "node/host/containerd/labels.h"
 #include "node/host/containerd/site.h"
 
@@ -13,6 +14,9 @@ namespace shoal::host::ctrd {
 // them, then where they may be if an older one made it, or one that was started otherwise.
 [[nodiscard]] std::vector<std::string> cgroups_paths_of(const Settings& settings,
                                                         const std::string& id);
+
+// Finds an image that is on this node, and unpacks it if necessary.
+[[nodiscard]] Awaitable<Result<Image>> unpacked_image(Site& site, std::string name);
 
 // From nothing to a started program. An error leaves remains, which remove() takes away.
 [[nodiscard]] Awaitable<Result<void>> launch(Site& site, placement::StartContainer request);

@@ -3,6 +3,7 @@
 #include "node/host/containerd/apparmor.h"
 #include "node/host/containerd/bridge_network.h"
 #include "node/host/containerd/containerd_runtime.h"
+#include "node/host/containerd/freezer.h"
 #include "node/host/containerd/helper_files.h"
 #include "node/host/oci/cgroup_parent.h"
 
@@ -61,6 +62,7 @@ Result<std::unique_ptr<Runtime>> make_containerd_runtime(asio::io_context& loop,
                                                          const RuntimeBirth& birth,
                                                          Runtime::Report report) {
     auto settings = settings_of(birth);
+    thaw_containers(settings);
     settings.host.default_net_raw = !birth.drop_net_raw;
     settings.apparmor = set_up_apparmor();
     auto init = place_init(birth.volatile_path);

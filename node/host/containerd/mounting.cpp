@@ -1,12 +1,20 @@
 #include "node/host/containerd/mounting.h"
 
+#include "node/base/wire.h"
 #include "node/host/containerd/on_disk.h"
 #include "node/host/containerd/root_folder.h"
+#include "node/host/containerd/root_paths.h"
+#include "node/host/containerd/share_child.h"
 #include "node/host/sys/files.h"
 #include "node/host/volumes/directories.h"
 #include "node/host/volumes/host_paths.h"
+#include "node/job/shares.h"
+#include "node/os/process.h"
+
+#include <spdlog/spdlog.h>
 
 #include <chrono>
+#include <csignal>
 #include <filesystem>
 #include <fstream>
 #include <iterator>
@@ -80,6 +88,12 @@ struct MountResolver {
         return confined(std::move(mount));
     }
 
+    [[nodiscard]] job::Mount of_share(job::Mount mount) const {
+        mount.source = pin + "/share";
+        mount.read_only = !job::is_writable_share(mount);
+        return mount;
+    }
+
     [[nodiscard]] Result<job::Mount> confined(job::Mount mount) const {
         if (!volumes::needs_confinement(mount.source, allowed)) return mount;
         const auto pinned = volumes::pin_allowed(mount.source, allowed, pin);
@@ -96,11 +110,52 @@ Awaitable<Result<job::Mount>> resolve_mount(Site& site, const job::Mount& mount,
     const auto volume = volume_of(mount, container);
     const auto resolve = [resolver, mount, volume]() -> Result<job::Mount> {
         if (mount.kind == MountKind::Bind) return resolver.of_bind(mount);
+        if (job::is_share(mount)) return resolver.of_share(mount);
         return mount.kind == MountKind::Volume ? resolver.of_volume(mount, volume) : mount;
     };
     Disks::Errand errand{mount.source, "looking for a directory to mount", kFolderAnswers};
     if (mount.kind == MountKind::Volume) errand = {volumes::place_of(volume), "finding a volume"};
     return on_disk(site.disks, std::move(errand), resolve);
+}
+
+Result<os::Process> start_share_child(const ShareTask& task, const os::MemoryFile& output) {
+    const os::MemoryFile input;
+    if (!output.open() || !input.fill(to_text(wire::encode(task)))) {
+        return fail(io_error("preparing to mount", task.share.target));
+    }
+    auto child = os::Process::start({.arguments = {"shoal", std::string{kShareSubcommand}},
+                                     .path = "/proc/self/exe",
+                                     .input = input.get(),
+                                     .output = output.get(),
+                                     .isolated = true});
+    if (child) return std::move(*child);
+    errno = child.error();
+    return fail(io_error("starting a process to mount", task.share.target));
+}
+
+Result<void> share_outcome(const job::Mount& share, const os::ExitStatus& status,
+                           std::string text) {
+    const auto action = "mounting " + job::share_location(share) + " on " + share.target + ": ";
+    if (!status.failed() && status.wait_error == 0) {
+        if (!text.empty()) spdlog::warn("{}{}", action, text);
+        return {};
+    }
+    if (status.signal == SIGALRM) {
+        text = "the server did not answer within " + std::to_string(kShareTimeoutSeconds) + " s";
+    }
+    return fail(Errc::Io, action + (text.empty() ? "the process " + describe(status) : text));
+}
+
+Awaitable<Result<void>> mount_share(Site& site, const ShareTask& task) {
+    const os::MemoryFile output;
+    auto child = start_share_child(task, output);
+    if (!child) co_return fail(child.error());
+    Gate pause{site.executor};
+    while (!child->exits_within(std::chrono::milliseconds{0})) {
+        if (site.closed) co_return fail(Errc::Unavailable, "the agent is stopping");
+        co_await pause.wait_until(std::chrono::steady_clock::now() + std::chrono::milliseconds{50});
+    }
+    co_return share_outcome(task.share, child->wait(), output.content());
 }
 
 Result<void> make_memory(const std::string& folder) {
@@ -179,6 +234,11 @@ Awaitable<Result<void>> prepare_mounts(Site& site, placement::StartContainer req
     auto on_host = resolved.begin();
     for (const auto& mount : request.container.mounts) {
         const auto& folder = (on_host++)->source;
+        if (job::is_share(mount)) {
+            const ShareTask task{mount, folder, layers_of(root.layers)};
+            const auto mounted = co_await mount_share(site, task);
+            if (!mounted) co_return fail(mounted.error());
+        }
         if (mount.kind != MountKind::Volume) continue;
         const auto id = volume_of(mount, request.id);
         FirstContent content{.path = mount.target, .copy = mount.copy, .user = root.user};

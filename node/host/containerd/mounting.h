@@ -24,7 +24,7 @@ struct RootOf {
 };
 
 // Makes the volumes that are not there yet: each begins with what the image has at its target, or
-// empty and the user's own. `resolved` is the result of resolve_mounts().
+// empty and the user's own. Mounts the shares. `resolved` is the result of resolve_mounts().
 [[nodiscard]] Awaitable<Result<void>> prepare_mounts(Site& site, placement::StartContainer request,
                                                      std::vector<job::Mount> resolved, RootOf root);
 

@@ -3,6 +3,7 @@
 #include "node/api/quantities.h"
 #include "node/base/ascii.h"
 #include "node/host/containerd/check.h"
+#include "node/host/containerd/freezer.h"
 #include "node/host/containerd/guarded.h"
 #include "node/host/containerd/labels.h"
 #include "node/host/containerd/launch.h"
@@ -217,6 +218,7 @@ Result<void> end_containers(const Parting& parting, const Tell& tell) {
     }
     // containerd may be gone or never have come, and nobody has to wait for it.
     if (runs_nothing(parting)) return {};
+    thaw_containers({.name_space = parting.name_space, .runc_root = parting.runc_root});
     asio::io_context loop{1};
     const auto open = asio::make_work_guard(loop);
     Result<void> out;

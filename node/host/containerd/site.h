@@ -5,6 +5,7 @@
 #include "node/host/containerd/apparmor.h"
 #include "node/host/containerd/client.h"
 #include "node/host/containerd/gate.h"
+#include "node/host/containerd/holds.h"
 #include "node/host/oci/spec.h"
 #include "node/host/runtime/container_network.h"
 #include "node/host/runtime/runtime.h"
@@ -64,7 +65,9 @@ struct Site {
           client(settings.socket, settings.name_space),
           report(std::move(to)),
           link_changed(on),
+          holds(on),
           starts(on, settings.starts_max),
+          share_starts(on, settings.starts_max),
           checks(on, settings.checks_max),
           unpacks(on, 1),
           fetches(on, 1),
@@ -91,7 +94,9 @@ struct Site {
     std::string trouble{};  // why it is not
     bool closed = false;    // the runtime is ending
     Gate link_changed;
+    Holds holds;
     Limiter starts;
+    Limiter share_starts;  // They may wait for a server, and must not delay the others.
     Limiter checks;
     Limiter unpacks;
     Limiter fetches;

@@ -6,6 +6,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <filesystem>
 #include <fstream>
 #include <set>
 #include <string>
@@ -56,6 +57,17 @@ Awaitable<void> begun(const Client& client, std::string id) {
     while (is_runc(task->pid) && std::chrono::steady_clock::now() < end) {
         co_await pause(co_await asio::this_coro::executor, kLook);
     }
+}
+
+std::vector<std::string> known_to_runc(const std::string& runc_root,
+                                       const std::string& name_space) {
+    std::vector<std::string> out;
+    std::error_code error;
+    std::filesystem::directory_iterator at{runc_root + "/" + name_space, error};
+    for (const std::filesystem::directory_iterator end; !error && at != end; at.increment(error)) {
+        out.push_back(at->path().filename());
+    }
+    return out;
 }
 
 }  // namespace shoal::host::ctrd

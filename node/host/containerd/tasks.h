@@ -18,4 +18,8 @@ namespace shoal::host::ctrd {
 // process is still runc, and a signal that comes then is lost or ends runc.
 [[nodiscard]] Awaitable<void> begun(const Client& client, std::string id);
 
+// The containers for which runc has a directory. It does not ask containerd.
+[[nodiscard]] std::vector<std::string> known_to_runc(const std::string& runc_root,
+                                                     const std::string& name_space);
+
 }  // namespace shoal::host::ctrd

@@ -73,6 +73,9 @@ OperationResult<void> apply_access_rules(const Caller& caller, std::string_view 
     if (object.audience == Audience::Clients && caller.is_node()) {
         return reject(Errc::Denied, object.path + " is not accepted from another node");
     }
+    if (object.audience == Audience::Peers && !caller.is_node()) {
+        return reject(Errc::Denied, object.path + " is only for other nodes of the cluster");
+    }
     if (object.audience == Audience::Socket && !caller.is_trusted()) {
         return reject(Errc::Denied, object.path + " is answered on the UNIX socket only" +
                                         (caller.has_token ? ", without a token" : ""));

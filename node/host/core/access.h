@@ -44,6 +44,7 @@ enum class Audience : std::uint8_t {
     Clients,  // not other nodes
     Socket,   // the users of the UNIX socket
     Owner,    // of those, root and the user that runs the agent
+    Peers,    // other nodes, on their own behalf
 };
 
 struct AccessObject {

@@ -2,6 +2,8 @@
 
 #include "node/agent/facts.h"
 #include "node/base/overloaded.h"
+#include "node/host/copies/copies.h"
+#include "node/host/copies/dependencies.h"
 #include "node/host/core/containers.h"
 #include "node/host/core/journal.h"
 #include "node/host/core/machine.h"
@@ -18,13 +20,11 @@
 namespace shoal::host {
 
 Member::Member(const Dependencies& dependencies, Birth birth, Events events)
-    : loop_(dependencies.loop),
-      clock_(dependencies.clock),
+    : dependencies_(dependencies),
       birth_(std::move(birth)),
-      signer_(dependencies.signer),
       events_(std::move(events)),
-      reporter_(clock_, dependencies.log, birth_.advertised),
-      volumes_(loop_, birth_.volume_path, birth_.disks),
+      reporter_(dependencies_.clock, dependencies.log, birth_.advertised),
+      volumes_(dependencies_.loop, birth_.volume_path, birth_.disks),
       alive_(std::make_shared<Member*>(this)) {}
 
 // The journal ends last: it still answers for what it has to write, and by then nobody may be
@@ -32,6 +32,7 @@ Member::Member(const Dependencies& dependencies, Birth birth, Events events)
 Member::~Member() {
     alive_.reset();
     if (machine_) machine_->stop();
+    copies_.reset();
     images_.reset();
     space_.reset();
     containers_.reset();
@@ -61,10 +62,11 @@ Result<std::unique_ptr<Member>> Member::start(const Dependencies& dependencies, 
 Result<void> Member::open(const Secret& key) {
     const auto boot = random_u64();
     make_parts(key, boot);
+    make_copies();
     if (auto listening = peers_->start(); !listening) return listening;
     auto able = containers_->open();
     if (!able && !birth_.returns) return able;
-    auto journal = open_journal(birth_.state_path, birth_.disk_key, clock_.wall());
+    auto journal = open_journal(birth_.state_path, birth_.disk_key, dependencies_.clock.wall());
     if (!journal) return fail(journal.error());
     journal_ = std::move(journal->file);
     for (const auto& [about, text] : journal->remarks) {
@@ -82,13 +84,16 @@ Result<void> Member::open(const Secret& key) {
         recorder = std::move(*opened);
     }
     machine_ = std::make_unique<Machine>(
-        loop_, clock_, Machine::Birth{signer_.id(), boot, random_u64(), std::move(journal->rows)},
-        signer_, [this](const agent::Effect& effect) { carry_out(effect); }, std::move(recorder));
+        dependencies_.loop, dependencies_.clock,
+        Machine::Birth{dependencies_.signer.id(), boot, random_u64(), std::move(journal->rows)},
+        dependencies_.signer, [this](const agent::Effect& effect) { carry_out(effect); },
+        std::move(recorder));
     reporter_.set_remembering(true);
     machine_->feed(agent::Start{birth_.advertised, !birth_.seeds.empty(), birth_.facts,
-                                clock_.wall(), volumes::list(birth_.volume_path)});
+                                dependencies_.clock.wall(), volumes::list(birth_.volume_path)});
     reporter_.set_remembering(false);
     volumes_.empty();
+    copies_->begin();
     space_->begin();
     images_->tidy();
     containers_->begin(cluster(), able);
@@ -99,11 +104,12 @@ void Member::make_parts(const Secret& key, std::uint64_t boot) {
     const auto view = [this]() -> const ClusterView& { return cluster(); };
     const auto feed = [this](agent::Input input) { machine_->feed(std::move(input)); };
 
-    TransportConfig transport{.self = signer_.id(), .cluster = birth_.cluster, .boot = boot};
+    TransportConfig transport{
+        .self = dependencies_.signer.id(), .cluster = birth_.cluster, .boot = boot};
     transport.bind.push_back({birth_.bind, birth_.advertised.port});
     peers_ =
-        std::make_unique<Peers>(loop_,
-                                Peers::Options{key, signer_, std::move(transport),
+        std::make_unique<Peers>(dependencies_.loop,
+                                Peers::Options{key, dependencies_.signer, std::move(transport),
                                                birth_.advertised, birth_.seeds, birth_.is_secured},
                                 reporter_, Peers::Dependencies{view, feed, events_.relay});
 
@@ -114,25 +120,25 @@ void Member::make_parts(const Secret& key, std::uint64_t boot) {
         return out;
     };
     space_ = std::make_unique<SpaceWatch>(
-        loop_, birth_.disks,
+        dependencies_.loop, birth_.disks,
         SpaceWatch::World{.folders = folders,
                           .changed = [this](const std::string& wrong) { space_changed(wrong); },
                           .oldest_write = [this] { return journal_->waiting_since(); }});
 
     images_ = std::make_unique<MemberImages>(
-        loop_, birth_.spool_path,
+        dependencies_.loop, birth_.spool_path,
         images::Logins{birth_.data_dir + "/registry-logins", birth_.disk_key},
         MemberImages::Dependencies{*peers_, *space_, birth_.disks, view, feed});
 
     Containers::World world{.feed = feed,
                             .troubled = [this](const std::string& why) { runtime_troubled(why); },
                             .ready = [this] { images_->begin(*runtime()); },
-                            .signer = &signer_,
+                            .signer = &dependencies_.signer,
                             .disks = birth_.disks,
                             .environment = birth_.environment,
                             .node_name = birth_.facts.name};
     world.decrypt_secret = [this](const std::string& name, const placement::SecretRecord& record) {
-        return decrypt_secret(signer_, name, record);
+        return decrypt_secret(dependencies_.signer, name, record);
     };
     if (birth_.make_runtime) {
         world.make_runtime = [this](Runtime::Report report) {
@@ -144,7 +150,20 @@ void Member::make_parts(const Secret& key, std::uint64_t boot) {
                 });
         };
     }
-    containers_ = std::make_unique<Containers>(loop_, std::move(world));
+    containers_ = std::make_unique<Containers>(dependencies_.loop, std::move(world));
+}
+
+void Member::make_copies() {
+    copies_ = std::make_unique<copies::Copies>(copies::Dependencies{
+        .loop = dependencies_.loop,
+        .volume_root = birth_.volume_path,
+        .disks = birth_.disks,
+        .runs_containers = static_cast<bool>(birth_.make_runtime),
+        .runtime = [this] { return runtime(); },
+        .cluster = [this]() -> const ClusterView& { return cluster(); },
+        .feed = [this](agent::Input input) { machine_->feed(std::move(input)); },
+        .ask = std::bind_front(&Peers::ask, peers_.get()),
+        .log_event = [this](const std::string& text) { reporter_.tell("volume", "", text); }});
 }
 
 void Member::space_changed(const std::string& wrong) {
@@ -176,6 +195,8 @@ void Member::carry_out(const agent::Effect& effect) {
         if (const auto secured = std::exchange(events_.secured, {})) secured();
     };
     std::visit(Overloaded{[this](const trust::Done& done) { peers_->trust().complete(done); },
+                          [this](const placement::CopyTask& task) { copies_->carry_out(task); },
+                          [this](const placement::CopyResponse& sent) { copies_->respond(sent); },
                           list_changed, [this](const auto& one) { carry(one); }},
                effect);
 }
@@ -185,7 +206,7 @@ void Member::carry(const agent::Persist& effect) {
         journal_->write(effect.batch);
         return;
     }
-    journal_->write_synced(effect.batch, [&loop = loop_, weak = std::weak_ptr{alive_},
+    journal_->write_synced(effect.batch, [&loop = dependencies_.loop, weak = std::weak_ptr{alive_},
                                           token =
                                               effect.token](std::optional<std::string> refused) {
         asio::post(loop, [weak, token, refused = std::move(refused)] {
@@ -207,7 +228,7 @@ void Member::carry(const agent::WriteDone& effect) {
 }
 
 void Member::carry(const agent::MustStop& effect) {
-    asio::post(loop_, [weak = std::weak_ptr{alive_}, effect] {
+    asio::post(dependencies_.loop, [weak = std::weak_ptr{alive_}, effect] {
         if (const auto self = weak.lock()) (*self)->events_.must_stop(effect);
     });
 }
@@ -247,6 +268,7 @@ void Member::carry(const agent::FactChanged& effect) {
         effect.key.starts_with(agent::kNetworkPrefix)) {
         containers_->services_changed(effect.key);
     }
+    copies_->fact_changed(effect.key);
     events_.changed(effect.key);
     reporter_.report(cluster(), effect);
 }
@@ -265,6 +287,7 @@ void Member::carry(const agent::ReloadContainer& effect) {
 }
 
 void Member::carry(const agent::DeleteVolume& effect) {
+    copies_->release(effect.volume);
     volumes_.remove(effect.volume, [this, name = to_string(effect.volume)](Result<void> gone) {
         if (gone) return reporter_.tell("volume", name, "volume " + name + " is removed");
         reporter_.warn("volume " + name, "volume " + name + ": " + gone.error().detail);
@@ -273,7 +296,7 @@ void Member::carry(const agent::DeleteVolume& effect) {
 
 // The first alerts of a start come before the features have begun.
 void Member::carry(const agent::SendAlert& effect) {
-    asio::post(loop_, [weak = std::weak_ptr{alive_}, effect] {
+    asio::post(dependencies_.loop, [weak = std::weak_ptr{alive_}, effect] {
         const auto self = weak.lock();
         if (self && (*self)->events_.send_alert) (*self)->events_.send_alert(effect);
     });
@@ -286,7 +309,8 @@ const ClusterView& Member::cluster() const {
 }
 
 Sight Member::sight() const {
-    return {cluster(), clock_.now(), reporter_.blocked(), signer_, containers_->network()};
+    return {cluster(), dependencies_.clock.now(), reporter_.blocked(), dependencies_.signer,
+            containers_->network()};
 }
 
 Runtime* Member::runtime() const {

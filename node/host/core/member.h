@@ -26,6 +26,10 @@
 
 namespace shoal::host {
 
+namespace copies {
+class Copies;
+}  // namespace copies
+
 class Containers;
 class Machine;
 class MemberImages;
@@ -86,7 +90,7 @@ public:
     // The result is valid until the loop turns.
     [[nodiscard]] Sight sight() const;
 
-    [[nodiscard]] const Clock& clock() const { return clock_; }
+    [[nodiscard]] const Clock& clock() const { return dependencies_.clock; }
 
     [[nodiscard]] const Birth& birth() const { return birth_; }
 
@@ -117,6 +121,8 @@ public:
 
     [[nodiscard]] volumes::Keeper& volumes() { return volumes_; }
 
+    [[nodiscard]] copies::Copies& copies() const { return *copies_; }
+
     [[nodiscard]] store::RocksJournal& database() const { return *journal_; }
 
     // Null if the node runs no containers, or cannot run them yet.
@@ -132,6 +138,7 @@ private:
 
     Result<void> open(const Secret& key);
     void make_parts(const Secret& key, std::uint64_t boot);
+    void make_copies();
     void space_changed(const std::string& wrong);
     void runtime_troubled(const std::string& why);
 
@@ -158,10 +165,8 @@ private:
 
     void carry(const store::Notice& effect) { reporter_.report(cluster(), effect); }
 
-    asio::io_context& loop_;
-    const Clock& clock_;
+    Dependencies dependencies_;
     Birth birth_;
-    const SodiumSigner& signer_;
     Events events_;
     Reporter reporter_;
     std::unique_ptr<store::RocksJournal> journal_;
@@ -170,6 +175,7 @@ private:
     std::unique_ptr<SpaceWatch> space_;
     std::unique_ptr<MemberImages> images_;
     std::unique_ptr<Containers> containers_;
+    std::unique_ptr<copies::Copies> copies_;
     std::unique_ptr<Machine> machine_;
     PendingWrites writes_;
     // Callbacks from other threads hold this weakly: gone with the member.

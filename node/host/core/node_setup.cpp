@@ -47,7 +47,8 @@ placement::NodeFacts Node::facts() const {
             .level = kLevel,
             .routes = options_.runtime == RuntimeKind::Containerd &&
                       options_.network == NetworkKind::Bridge,
-            .strict_permits = options_.strict_permits};
+            .strict_permits = options_.strict_permits,
+            .share_servers = options_.allow_mount};
 }
 
 Member::MakeRuntimeFor Node::runtime_maker(const ClusterId& cluster,

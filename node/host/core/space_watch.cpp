@@ -14,6 +14,8 @@ namespace shoal::host {
 namespace {
 
 constexpr std::size_t kDiskBlock = 4096;
+// A larger disk counts as one of this size, because a few per cent of it are still plenty.
+constexpr std::uint64_t kCountedBytesMax = 100ULL << 30U;
 
 // Does something that the disk itself has to answer, not the kernel's cache.
 void touch(const WatchedFolder& folder) {
@@ -33,9 +35,11 @@ std::optional<Space> space_of(const std::string& folder) {
 
     if (folder.empty() || ::statvfs(folder.c_str(), &facts) != 0) return std::nullopt;
     const auto used = facts.f_blocks - facts.f_bfree;
-    const auto usable = used + facts.f_bavail;
+    const auto usable =
+        std::min<std::uint64_t>((used + facts.f_bavail) * facts.f_frsize, kCountedBytesMax);
     if (usable == 0) return std::nullopt;  // Not a disk.
-    return Space{folder, 100.0 * static_cast<double>(facts.f_bavail) / static_cast<double>(usable)};
+    const auto available = std::min<std::uint64_t>(facts.f_bavail * facts.f_frsize, usable);
+    return Space{folder, 100.0 * static_cast<double>(available) / static_cast<double>(usable)};
 }
 
 }  // namespace

@@ -8,11 +8,13 @@
 #include "node/host/features/access/feature.h"
 #include "node/host/features/alerts/feature.h"
 #include "node/host/features/audit/feature.h"
+#include "node/host/features/backups/feature.h"
 #include "node/host/features/images/feature.h"
 #include "node/host/features/jobs/feature.h"
 #include "node/host/features/members/feature.h"
 #include "node/host/features/nodes/feature.h"
 #include "node/host/features/replicas/feature.h"
+#include "node/host/features/rounds/feature.h"
 #include "node/host/features/secrets/feature.h"
 #include "node/host/features/services/feature.h"
 #include "node/host/features/values/feature.h"
@@ -35,7 +37,9 @@ std::unique_ptr<Features> make_features(asio::io_context& loop, Node& node) {
     all.push_back(std::make_unique<AccessFeature>(node.options()));
     all.push_back(std::make_unique<SecretsFeature>());
     all.push_back(std::make_unique<ValuesFeature>());
+    all.push_back(std::make_unique<BackupsFeature>(loop, node));
     all.push_back(std::make_unique<VolumesFeature>());
+    all.push_back(std::make_unique<RoundsFeature>());
     for (const Face* face : all_faces()) {
         all.push_back(std::make_unique<Feature>(face->routes));
     }

@@ -5,6 +5,7 @@
 #include "node/base/ascii.h"
 #include "node/base/utf8.h"
 #include "node/host/daemon/faces.h"
+#include "node/job/shares.h"
 #include "node/job/words.h"
 
 #include <algorithm>
@@ -57,6 +58,13 @@ Result<void> apply_capacity(AgentOptions& options, const std::string& value) {
             return bad("capacity", value, valid);
         }
     }
+    return {};
+}
+
+Result<void> apply_share_server(AgentOptions& options, const std::string& value) {
+    auto server = job::parse_share_server(value);
+    if (server.empty()) return bad("allow-mount", value, "a host name or an IP address");
+    options.allow_mount.push_back(std::move(server));
     return {};
 }
 
@@ -243,6 +251,9 @@ const std::vector<Entry>& entries() {
         {{"allow-bind", "PATH",
           "allow containers to mount this host directory and its subdirectories; repeatable", true},
          apply_bind},
+        {{"allow-mount", "SERVER",
+          "allow containers to mount the NFS and CIFS shares of this server; repeatable", true},
+         apply_share_server},
         {{"strict-permits", "",
           "run a privileged job or one with a host directory only in the version that was "
           "submitted "
@@ -389,6 +400,7 @@ std::string print_config(const AgentOptions& options) {
     if (options.allow_privileged) line("allow-privileged", "true");
     if (options.strict_permits) line("strict-permits", "true");
     list("allow-bind", options.allow_bind);
+    list("allow-mount", options.allow_mount);
     line("http", options.http);
     std::vector<std::string> faces;
     for (const auto& face : options.faces) {

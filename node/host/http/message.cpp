@@ -2,6 +2,7 @@
 
 #include "node/api/exec_frame.h"
 #include "node/base/overloaded.h"
+#include "node/host/http/upgrade.h"
 
 #include <nlohmann/json.hpp>
 
@@ -31,7 +32,8 @@ Response json_error(int status, std::string_view code, std::string_view message,
 
 std::string offered_upgrade(const Request& request) {
     const auto found = request.headers.find("upgrade");
-    const bool spoken = found != request.headers.end() && found->second == api::kExecProtocol;
+    const bool spoken = found != request.headers.end() &&
+                        (found->second == api::kExecProtocol || found->second == kRoundProtocol);
     return spoken ? found->second : std::string{};
 }
 

@@ -6,10 +6,12 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
 #include <ifaddrs.h>
 #include <memory>
 #include <net/if.h>
 #include <netinet/in.h>
+#include <sstream>
 #include <sys/socket.h>
 #include <system_error>
 
@@ -154,6 +156,21 @@ std::optional<std::string> route_source(const std::optional<Endpoint>& seed) {
     const auto local = socket.local_endpoint(error);
     if (error) return std::nullopt;
     return to_endpoint(local).ip;
+}
+
+// The kernel lists default routes in the order of their metric.
+std::uint32_t default_gateway() {
+    std::ifstream routes{"/proc/net/route"};
+    for (std::string line; std::getline(routes, line);) {
+        std::istringstream row{line};
+        std::string unused;
+        std::uint32_t gateway = 0;
+        std::uint32_t mask = 0;
+        row >> unused >> unused >> std::hex >> gateway >> unused >> unused >> unused >> unused >>
+            mask;
+        if (row && mask == 0 && gateway != 0) return gateway;
+    }
+    return 0;
 }
 
 }  // namespace shoal::host

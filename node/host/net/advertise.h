@@ -13,6 +13,7 @@
 #include "node/base/endpoint.h"
 #include "node/base/result.h"
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
@@ -46,5 +47,8 @@ struct AdvertiseQuestion {
 
 // The source address of the route to `seed`, of the default route without one. Sends nothing.
 [[nodiscard]] std::optional<std::string> route_source(const std::optional<Endpoint>& seed);
+
+// The IPv4 default gateway in network byte order, or 0 if there is none.
+[[nodiscard]] std::uint32_t default_gateway();
 
 }  // namespace shoal::host

@@ -1,6 +1,7 @@
 #include "node/host/oci/spec_mounts.h"
 
 #include "node/api/quantities.h"
+#include "node/job/shares.h"
 
 #include <algorithm>
 #include <utility>
@@ -27,6 +28,11 @@ Json of_memory(const Mount& mount) {
 Json of_folder(const Mount& mount, const HostFacts& host) {
     auto options = Json::array({"rbind", "rprivate"});
     if (mount.kind == MountKind::Volume) options.push_back("nodev");
+    if (job::is_share(mount)) {
+        // The runtime replaces the flags with which the share was mounted.
+        options.insert(options.end(), {"nosuid", "nodev"});
+        if (job::has_share_option(mount, "noexec")) options.push_back("noexec");
+    }
     options.push_back(mount.read_only ? "ro" : "rw");
     // "ro" alone leaves the mounts below the folder writable.
     if (mount.read_only && host.recursive_read_only) options.push_back("rro");

@@ -3,6 +3,7 @@
 #include "node/api/exec_frame.h"
 #include "node/base/ascii.h"
 #include "node/base/version.h"
+#include "node/host/http/upgrade.h"
 #include "node/host/router/job_schema.h"
 #include "node/host/router/schema.h"
 
@@ -40,7 +41,8 @@ json parameters_of(const Route& route) {
         if (asked.for_nodes) one["description"] = "only for other nodes of the cluster";
         out.push_back(std::move(one));
     }
-    const bool relayed = route.who != Who::NoNode && route.who != Who::Socket;
+    const bool relayed =
+        route.who != Who::NoNode && route.who != Who::Socket && route.who != Who::Peer;
     if (relayed) out.push_back({{"$ref", "#/components/parameters/node"}});
     return out;
 }
@@ -52,7 +54,8 @@ json content_of(std::string_view text) {
 
 json responses_of(const Route& route) {
     json out{{"default", {{"description", "an error"}, {"content", content_of("Error")}}}};
-    if (const std::string_view answer = route.answer; answer == api::kExecProtocol) {
+    if (const std::string_view answer = route.answer;
+        answer == api::kExecProtocol || answer == http::kRoundProtocol) {
         out["101"] = {{"description", "the connection switches to " + std::string{answer}}};
     } else {
         out["2XX"] = {{"description", "the request has succeeded or was accepted"},

@@ -45,6 +45,21 @@ bool shows_volume(const FilterScope& scope, const json& item) {
     return access::covers_volume(scope.grant, scope.inventory, item_field(item, "volume"));
 }
 
+// A warning about a volume begins with "volume NAME.INDEX: ".
+bool shows_warning(const FilterScope& scope, const json& item) {
+    constexpr std::string_view kAboutVolume = "volume ";
+    auto text = item.is_string() ? item.get<std::string>() : std::string{};
+    if (!text.starts_with(kAboutVolume)) return true;
+    text.erase(0, kAboutVolume.size());
+    return access::covers_volume(scope.grant, scope.inventory,
+                                 text.substr(0, text.rfind('.', text.find(' '))));
+}
+
+bool shows_volume_replica(const FilterScope& scope, const json& item) {
+    const auto slot = item_field(item, "slot");
+    return scope.grant.covers_job(slot.substr(0, slot.rfind('.')));
+}
+
 bool shows_key(const FilterScope& scope, const json& item) {
     return scope.grant.covers_key(item_field(item, "key"));
 }
@@ -85,12 +100,14 @@ constexpr auto kListFilters = std::to_array<ListFilter>({
     {"/v1/slots", "", shows_job},
     {"/v1/stats", "containers/", shows_job},
     {"/v1/status", "releases/", shows_job},
+    {"/v1/status", "warnings/", shows_warning},
     {"/v1/status", "network/ports/", shows_job},
     {"/v1/nodes/{name}", "slots/", shows_job},
     {"/v1/nodes/{name}/drain", "replicas/", shows_job},
     {"/v1/images", "jobs/", shows_job},
     {"/v1/services", "services/", shows_service},
     {"/v1/volumes", "", shows_volume},
+    {"/v1/volumes", "replicas/", shows_volume_replica},
     {"/v1/kv", "", shows_key},
     {"/v1/secrets", "", shows_project},
     {"/v1/watch", "changed/", shows_entry},

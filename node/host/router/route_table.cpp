@@ -28,6 +28,8 @@ const char* to_string(Who who) {
             return "in a cluster";
         case Who::Holder:
             return "in a cluster, where containers run";
+        case Who::Peer:
+            return "nodes only";
         case Who::NoNode:
             return "not from another node";
         case Who::Socket:

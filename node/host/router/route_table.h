@@ -22,6 +22,7 @@ enum class Who : std::uint8_t {
     Holder,     // by a node in a cluster that runs containers, and so holds images
     NoNode,     // also by a node that is in no cluster, but no other node
     Socket,     // on the UNIX socket alone
+    Peer,       // by a node in a cluster, and only to the agent of another one
 };
 
 [[nodiscard]] const char* to_string(Who who);

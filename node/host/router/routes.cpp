@@ -33,11 +33,12 @@ using nlohmann::json;
 
 Audience audience_of(Who who) {
     if (who == Who::Socket) return Audience::Socket;
+    if (who == Who::Peer) return Audience::Peers;
     return who == Who::NoNode ? Audience::Clients : Audience::Anybody;
 }
 
 // Passes every request to allow(), so that no route can omit it. The audience of a route counts
-// only on the node that answers.
+// only on the node that answers, except that no client may pose as a node by being relayed.
 OperationResult<void> admit(const Node& node, const Caller& caller, const Request& request,
                             const FoundRoute& found, bool is_relayed) {
     const auto audience = found.has_method ? audience_of(found.route->who) : Audience::Anybody;
@@ -45,7 +46,7 @@ OperationResult<void> admit(const Node& node, const Caller& caller, const Reques
     return allow(
         caller, request.method,
         {.path = request.path,
-         .audience = is_relayed ? Audience::Anybody : audience,
+         .audience = is_relayed && audience != Audience::Peers ? Audience::Anybody : audience,
          .is_heartbeat = found.has_method && found.route->is_heartbeat,
          .route = found.has_method ? std::string_view{found.route->path} : access::kUnknownRoute,
          .project = project == request.query.end() ? std::string_view{}
@@ -54,7 +55,8 @@ OperationResult<void> admit(const Node& node, const Caller& caller, const Reques
 }
 
 bool is_for_members(const Route* route) {
-    return route == nullptr || route->who == Who::Member || route->who == Who::Holder;
+    return route == nullptr || route->who == Who::Member || route->who == Who::Holder ||
+           route->who == Who::Peer;
 }
 
 // Why this node cannot answer the request, by the row of the route.

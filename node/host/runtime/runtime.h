@@ -14,7 +14,9 @@
 #include "placement/types.h"
 
 #include <functional>
+#include <memory>
 #include <optional>
+#include <string>
 #include <vector>
 
 namespace shoal::host {
@@ -26,6 +28,8 @@ public:
     using Trouble = std::function<void(const std::string& why)>;
     using Listed = std::function<void(std::vector<placement::ContainerReport>)>;
     using Checked = std::function<void(placement::CheckReport)>;
+    using Selector = std::function<bool(const placement::ContainerId&)>;
+    using Held = std::function<void(Result<std::vector<std::string>> cgroups)>;
 
     virtual ~Runtime() = default;
 
@@ -46,6 +50,15 @@ public:
     // with the container.
     virtual void exec(const ExecWish& /*wish*/, ExecAnswer done) {
         done(fail(Errc::Refused, "the fake runtime cannot run commands in containers"));
+    }
+
+    // Prepares a pause: until the result is dropped, the selected containers are not started,
+    // stopped, checked or entered. `held` gets the freezer cgroups of those that run, possibly
+    // before this call returns, and never after the result was dropped.
+    [[nodiscard]] virtual std::shared_ptr<void> hold(const Selector& /*selects*/,
+                                                     const Held& held) {
+        held(std::vector<std::string>{});
+        return nullptr;
     }
 
     // Null: it has none, and takes any name for one.

@@ -64,7 +64,9 @@ std::string place_of(const VolumeId& id) {
 
 bool is_there(const std::string& root, const VolumeId& id) {
     std::error_code ignored;
-    return fs::is_directory(path_of(root, id), ignored) || !linked_to(root, id).empty();
+    // A file of the host that has moved to this node is a regular file.
+    const auto status = fs::status(path_of(root, id), ignored);
+    return fs::is_directory(status) || fs::is_regular_file(status) || !linked_to(root, id).empty();
 }
 
 std::string linked_to(const std::string& root, const VolumeId& id) {

@@ -62,6 +62,31 @@ TEST_F(Compose, UpFindsAFolderWhereItWasFirst) {
     EXPECT_EQ(mounts_sent(node_)[0]["source"], "notes.data");
 }
 
+TEST_F(Compose, UpDoesNotLinkAFolderOfWhichOnlyACopyIsKnown) {
+    node_.answers("GET /v1/jobs", "[]");
+    node_.answers("GET /v1/nodes", R"([{"name": "a", "binds": ["/"]}])");
+    node_.answers("GET /v1/volumes", R"([{"volume": "notes.data", "state": "copies-only"}])");
+    node_.answers("PUT /v1/jobs/notes%2Fdb", answer_for("notes/db"));
+    const auto ran = run({"up", "-y", "-d", write("notes/compose.yaml", kNotes)});
+    EXPECT_THAT(ran.err, HasSubstr("volume notes.data.0, of which only a copy is left"));
+    EXPECT_THAT(writes(), ElementsAre("PUT /v1/jobs/notes%2Fdb"));
+    EXPECT_EQ(mounts_sent(node_)[0]["source"], "notes.data");
+}
+
+TEST_F(Compose, RunFindsTheMovedFolderOfAnotherNode) {
+    node_.answers("GET /v1/nodes", R"([{"name": "b", "binds": ["/all"]}])");
+    node_.answers("GET /v1/volumes", R"([{"volume": "a..-srv-x", "holder": true, "node": "c"},
+        {"volume": "a..-srv-y", "holder": true, "node": "c", "slots": ["other.0"]}])");
+    node_.answers("PUT /v1/jobs/db", answer_for("db"));
+    const auto ran = run(
+        {"run", "-d", "--name", "db", "--backup", "-v", "/srv/x:/x", "-v", "/all:/all", "redis"});
+    EXPECT_THAT(ran.err, HasSubstr("its data is in volume a..-srv-x.0 on c"));
+    EXPECT_THAT(ran.err, HasSubstr("/all gets no standby or backup"));
+    EXPECT_EQ(mounts_sent(node_)[0]["source"], "a..-srv-x");
+    EXPECT_EQ(run({"run", "-d", "-v", "/srv/y:/y", "redis"}).exit, Exit::Conflict);
+    EXPECT_THAT(writes(), ElementsAre("PUT /v1/jobs/db"));
+}
+
 TEST(HostFolders, HaveNamesThatTellThemApart) {
     const FolderOwner owner{"shop", "/srv/ann/shop"};
     EXPECT_EQ(folder_volume(owner, "/srv/ann/shop/data/db"), "shop.data-db");

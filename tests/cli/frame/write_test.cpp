@@ -243,10 +243,10 @@ TEST_F(Writes, LeaveNamesWhatWillWaitForThisNodeForEver) {
     node_.answers("GET /v1/jobs/shop%2Fcache", R"({"on_volume_node_loss": "recreate"})");
     const auto ran = run({"leave"});
     EXPECT_EQ(ran.exit, Exit::Usage) << "it still asks";
-    EXPECT_TRUE(
-        ran.err.starts_with("warning: shop/db.0 (volume shop_data.0) will wait for this node "
-                            "indefinitely; the volume data stays on its disk, so copy it first, "
-                            "then run 'shoal node forget n1' on another node "))
+    EXPECT_TRUE(ran.err.starts_with(
+        "warning: shop/db.0 (volume shop_data.0) will wait for this node "
+        "indefinitely; the volume data stays on its disk, so move it first "
+        "with 'shoal node drain n1 --volumes', or run 'shoal node forget n1' on another node "))
         << ran.err;
 }
 

@@ -1,5 +1,6 @@
 // Which alerts are raised, who sends them, and how they are retried.
 #include "placement/alerts/alert_controller.h"
+#include "placement/copies/copy_index.h"
 #include "tests/placement/lone_coordinator.h"
 
 #include <gtest/gtest.h>
@@ -41,7 +42,7 @@ struct Alerting : testing::Test {
         for (Effects out;; out.clear()) {
             const ViewChanges current = std::exchange(changes, {});
             keeper.step(current, out);
-            controller.step(now, WallTime{1}, current, out);
+            controller.step(now, wall, current, out);
             if (out.empty()) return;
             for (const auto& published : all<PublishNote>(out)) {
                 view.see(NoteSeen{kSelf, published.job, published.note});
@@ -74,6 +75,7 @@ struct Alerting : testing::Test {
     AlertController controller{view, keeper};
     ViewChanges changes;
     Instant now = kMorning;
+    WallTime wall{1};
     std::string response;
     std::vector<SendAlert> requests;
 };
@@ -314,6 +316,102 @@ TEST(AlertJoin, UnitesWhoWasToldAndKeepsTheNewestAlerts) {
     ASSERT_EQ(joined.size(), kAlertsKept);
     EXPECT_EQ(joined[1].sees, 2U);
     EXPECT_EQ(joined[1].told.size(), 2U);
+}
+
+// A healthy job with a ready standby and a backup, both made at midnight.
+struct VolumeAlerting : Alerting {
+    static constexpr std::int64_t kHourMs = 3'600'000;
+
+    VolumeAlerting() {
+        view.copies = &index;
+        wall = copy.as_of;
+        spec.container.mounts = {{.source = "data", .target = "/data"}};
+        spec.standby.copies = 1;
+        spec.backup.enabled = true;
+        view.volumes[volume.id][kSelf] = volume.record;
+        sees(claim_of(spec, 0, 1));
+    }
+
+    AlertKinds publishes(Duration duration = seconds{30}) {
+        index.see({kSelf, group_key(group.history), Blob{encode_group(group)}});
+        index.see({other, copy_key(copy.id), Blob{encode_copy(copy)}});
+        index.see({kSelf, backup_key(volume.id), Blob{encode_backup(backup)}});
+        learns(spec);
+        return waits(duration);
+    }
+
+    job::Spec spec = job();
+    CopyIndex index;
+    NodeId other{7, 7};
+    GroupVolume volume{{"data", 0}, {.used = true}};
+    GroupRecord group{.history = 1,
+                      .volumes = {volume},
+                      .standbys = {other},
+                      .options = {.copies = 1}};
+    CopyRecord copy{.id = 1,
+                    .volumes = {volume},
+                    .history = 1,
+                    .round = 1,
+                    .as_of = {2400 * kHourMs}};
+    BackupRecord backup{.snapshot = "s", .time = copy.as_of};
+};
+
+TEST_F(VolumeAlerting, NoticesALateStandbyWithoutAChangeOfTheView) {
+    EXPECT_EQ(publishes(), AlertKinds{});
+    wall.ms += kHourMs;
+    EXPECT_EQ(waits(minutes{5}), AlertKinds{AlertKind::StandbyLate});
+    copy.as_of = wall;
+    EXPECT_EQ(publishes(), AlertKinds{AlertKind::StandbyReady});
+}
+
+TEST_F(VolumeAlerting, GivesAFirstCopyAnHour) {
+    copy.round = 0;
+    EXPECT_EQ(publishes(minutes{59}), AlertKinds{});
+    EXPECT_EQ(waits(minutes{2}), AlertKinds{AlertKind::StandbyLate});
+}
+
+TEST_F(VolumeAlerting, DoesNotTakeAnotherAttemptForARecovery) {
+    copy.round = 0;
+    copy.error = "the disk is full";
+    EXPECT_EQ(publishes(), AlertKinds{AlertKind::StandbyLate});
+    copy.error.clear();
+    EXPECT_EQ(publishes(), AlertKinds{});
+    spec.standby.exclude = {"data"};
+    EXPECT_EQ(publishes(), AlertKinds{AlertKind::StandbyReady});
+}
+
+TEST_F(VolumeAlerting, ReportsAKeptCopyUntilItIsRemoved) {
+    spec.standby = {};
+    spec.backup = {};
+    copy.state = CopyState::Kept;
+    EXPECT_EQ(publishes(), AlertKinds{AlertKind::CopyKept});
+    copy.state = CopyState::Deleting;
+    EXPECT_EQ(publishes(), AlertKinds{AlertKind::CopyCleared});
+    EXPECT_EQ(controller.wakeup(), kNever);
+}
+
+TEST_F(VolumeAlerting, ReportsABackupThatIsSixHoursOverdue) {
+    spec.standby = {};
+    wall.ms += 9 * kHourMs;
+    EXPECT_EQ(publishes(), AlertKinds{});
+    wall.ms += kHourMs;
+    spec.backup.timezone = "Asia/Tokyo";
+    EXPECT_EQ(publishes(), AlertKinds{});
+    spec.backup.timezone = "UTC";
+    ASSERT_EQ(publishes(), AlertKinds{AlertKind::BackupFailed});
+    EXPECT_EQ(requests[0].alert.message, "web: volume data.0: its backup is overdue");
+    backup.time = wall;
+    EXPECT_EQ(publishes(), AlertKinds{AlertKind::BackupOk});
+}
+
+TEST_F(VolumeAlerting, RenewsEachProblemOfAJobAtAlertmanager) {
+    adds("ops", {.id = 1, .format = WebhookFormat::Alertmanager});
+    group.standbys.clear();
+    group.shortage = "there is no other node";
+    backup.error = "there is no target";
+    const AlertKinds both{AlertKind::StandbyLate, AlertKind::BackupFailed};
+    EXPECT_EQ(publishes(), both);
+    EXPECT_EQ(waits(minutes{1}), both);
 }
 
 }  // namespace

@@ -3,11 +3,16 @@
 #include "node/base/version.h"
 #include "node/host/core/node_names.h"
 #include "node/host/features/jobs/views.h"
+#include "node/job/protection_rules.h"
 #include "placement/alerts/outbox.h"
+#include "placement/alerts/volume_conditions.h"
+#include "placement/copies/copy_index.h"
+#include "placement/copies/groups.h"
 #include "placement/releases/report.h"
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <map>
 #include <set>
@@ -49,6 +54,12 @@ constexpr std::array kMeanings{
             "The state of the newest release; reported by one node only."},
     Meaning{"shoal_service_last_run_timestamp_seconds",
             "Scheduled time of the newest recorded run in that state; reported by one node only."},
+    Meaning{"shoal_volume_standby_age_seconds", "Age of the data in that standby copy."},
+    Meaning{"shoal_volume_standby_pause_seconds", "Pause of the replicas for its last update."},
+    Meaning{"shoal_volume_standby_late", "Whether a standby of the volume is late or missing."},
+    Meaning{"shoal_volume_kept_copies", "Copies that may have writes which the volume lacks."},
+    Meaning{"shoal_volume_backup_age_seconds", "Age of the last successful backup."},
+    Meaning{"shoal_volume_backup_failing", "Whether the backup has failed or is overdue."},
     Meaning{"shoal_webhook_failing", "Whether the last request to that webhook has failed."},
     Meaning{"shoal_replica_healthy", "Whether a replica of this node is healthy."},
     Meaning{"shoal_replica_restarts_total", "How often a replica of this node was started again."},
@@ -185,6 +196,67 @@ void add_node_mode(Samples& out, const placement::View& view, const NodeId& node
     out.add("shoal_node_drained", {{"node", name}}, view.drained.contains(node) ? 1 : 0);
 }
 
+double metric_age(WallTime then, WallTime now) {
+    return std::max(static_cast<double>(now.ms) - static_cast<double>(then.ms), 0.0) / 1000;
+}
+
+void add_volume_copies(Samples& out, const ClusterView& cluster, const job::VolumeId& id,
+                       WallTime now) {
+    const auto& view = cluster.view();
+    const auto& index = placement::copy_index(view);
+    const Labels labels{{"volume", to_string(id)}};
+    const auto holder = view.holder(id);
+    const auto* group = holder ? index.group_at(*holder, id) : nullptr;
+    const bool is_copied =
+        group != nullptr && std::ranges::count(group->options.exclude, id.name) == 0;
+    std::uint32_t kept = 0;
+    for (const auto& copy : index.copies_of(id)) {
+        if (view.has_left(copy.node)) continue;
+        if (copy->state == placement::CopyState::Kept) ++kept;
+        if (!is_copied || copy->round == 0 || index.standby_at(copy.node, *group) != copy.record)
+            continue;
+        const Labels of_copy{labels.front(), {"standby", display_name(cluster, copy.node)}};
+        out.add("shoal_volume_standby_age_seconds", of_copy, metric_age(copy->as_of, now));
+        out.add("shoal_volume_standby_pause_seconds", of_copy, as_double(copy->pause_ms) / 1000);
+    }
+    out.add("shoal_volume_kept_copies", labels, kept);
+    if (const auto* backup = index.backup_of(id); backup != nullptr && !backup->snapshot.empty()) {
+        out.add("shoal_volume_backup_age_seconds", labels, metric_age(backup->time, now));
+    }
+}
+
+void add_volume_problems(Samples& out, const placement::View& view, const job::VolumeId& id,
+                         WallTime now) {
+    const auto add = [&](std::string_view name, placement::AlertKind kind, auto asks) {
+        auto jobs = placement::jobs_mounting(view, {id});
+        std::erase_if(jobs, [&](const job::Spec* spec) { return !asks(*spec, id.name); });
+        const bool fails = std::any_of(jobs.begin(), jobs.end(), [&](const job::Spec* spec) {
+            return placement::volume_problem(view, *spec, id, kind, now).has_value();
+        });
+        if (!jobs.empty()) out.add(name, {{"volume", to_string(id)}}, fails ? 1 : 0);
+    };
+    add("shoal_volume_standby_late", placement::AlertKind::StandbyLate, job::asks_for_standby);
+    add("shoal_volume_backup_failing", placement::AlertKind::BackupFailed, job::asks_for_backup);
+}
+
+// One node reports each volume. It need not be the holder, which may be down.
+void add_volume_metrics(Samples& out, const ClusterView& cluster, WallTime now) {
+    const auto& view = cluster.view();
+    std::set<job::VolumeId> ids;
+    for (const auto& [id, records] : view.volumes) {
+        ids.insert(id);
+    }
+    for (const auto& [key, copy] : placement::copy_index(view).copies()) {
+        const auto of_copy = placement::ids_of(copy.volumes);
+        ids.insert(of_copy.begin(), of_copy.end());
+    }
+    for (const auto& id : ids) {
+        if (coordinator_of(view, id.name) != view.self) continue;
+        add_volume_copies(out, cluster, id, now);
+        add_volume_problems(out, view, id, now);
+    }
+}
+
 }  // namespace
 
 std::string metrics_of(Member& member, WallTime now) {
@@ -196,6 +268,7 @@ std::string metrics_of(Member& member, WallTime now) {
         add_container(out, member, id, promise, now);
     }
     add_replicas(out, cluster);
+    add_volume_metrics(out, cluster, now);
     // Each job by one node: with many nodes, all would say the same otherwise.
     for (const auto& job : cluster.jobs()) {
         if (coordinator_of(view, job.name) != view.self) continue;

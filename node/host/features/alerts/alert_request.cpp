@@ -65,11 +65,13 @@ json alertmanager_body(const placement::SendAlert& send, const std::string& clus
     constexpr std::array kAlertNames{
         "ShoalJobDown",   "ShoalJobDown",   "ShoalReleaseFailed", "ShoalReleaseRolledBack",
         "ShoalRunFailed", "ShoalRunMissed", "ShoalNodeDown",      "ShoalNodeDown",
-        "ShoalHeartbeat", "ShoalTest"};
+        "ShoalHeartbeat", "ShoalTest",      "ShoalStandbyLate",   "ShoalStandbyLate",
+        "ShoalCopyKept",  "ShoalCopyKept",  "ShoalBackupFailed",  "ShoalBackupFailed"};
     const AlertKind kind = placement::series_of(send.alert.kind);
+    const bool is_down = kind == AlertKind::JobDown || kind == AlertKind::NodeDown;
     json labels{{"alertname", kAlertNames.at(static_cast<std::size_t>(kind))},
                 {"cluster", cluster},
-                {"severity", placement::is_outage(kind) ? "critical" : "warning"}};
+                {"severity", is_down ? "critical" : "warning"}};
     if (kind == AlertKind::NodeDown) {
         labels["node"] = send.subject;
     } else if (kind == AlertKind::Heartbeat || kind == AlertKind::Test) {

@@ -12,6 +12,7 @@
 #include "node/host/sys/clock.h"
 
 #include <algorithm>
+#include <chrono>
 #include <map>
 #include <optional>
 #include <string>
@@ -72,8 +73,15 @@ std::optional<Response> refuse_to_pull(const Member& member, const std::string& 
     if (api::digest_in(image).empty() || !images::is_from_registry(member.cluster(), image)) {
         return not_found("no registry is known to have an image '" + image + "'");
     }
-    if (!member.images().has_room()) return error(Errc::Full, "this node is short of space");
     return std::nullopt;
+}
+
+// A node that is short of space starts no download for others, but shares one that is under way.
+bool pulls_for_others(Member& member, const std::string& image) {
+    if (member.images().has_room()) return true;
+    const auto progress = member.images().supply().downloads().describe(
+        std::string{api::digest_in(image)}, 0, std::chrono::steady_clock::now());
+    return !progress.empty();
 }
 
 // A pull replaces an image that was loaded under the same name.
@@ -174,7 +182,7 @@ void show_blob(const Call& call) {
     };
     Member& member = call.member();
     const auto image = call.request.query.find("image");
-    if (image == call.request.query.end()) {
+    if (image == call.request.query.end() || !pulls_for_others(member, image->second)) {
         return member.images().store()->read_blob(digest, *offset, *length, send);
     }
     if (const auto refused = refuse_to_pull(member, image->second)) return call.respond(*refused);

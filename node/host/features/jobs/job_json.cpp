@@ -6,6 +6,7 @@
 #include "node/api/limits.h"
 #include "node/api/replicas.h"
 #include "node/host/sys/secret.h"
+#include "node/job/shares.h"
 
 #include <string_view>
 
@@ -28,10 +29,24 @@ void tell_mark(const job::File& file, nlohmann::ordered_json& out) {
                                                : api::digest_of(bytes);
 }
 
+// The digest lets `up` see whether the password has changed.
+void hide_mount_password(json& mount) {
+    static const std::uint64_t salt = random_u64();
+    const std::string options = mount.value("options", "");
+    const auto password = job::share_password(options);
+    if (password.empty()) return;
+    mount["options"] = job::hide_share_password(options);
+    mount["digest"] = api::salted_digest_of(password, salt);
+}
+
 }  // namespace
 
 json to_json(const job::Spec& spec) {
-    return api::to_json(spec, tell_mark);
+    json out = api::to_json(spec, tell_mark);
+    for (json& mount : out["mounts"]) {
+        hide_mount_password(mount);
+    }
+    return out;
 }
 
 json to_json(job::Spec spec, const store::Store& store) {

@@ -51,6 +51,14 @@ void change_job(const Call& call, jobs::Action action, std::optional<std::uint32
                  answering(call, "name", call.name));
 }
 
+std::vector<std::string> mounted_volume_names(const job::Spec& spec) {
+    std::vector<std::string> out;
+    for (const auto& id : job::volumes_of(spec.container.mounts, 0)) {
+        out.push_back(id.name);
+    }
+    return out;
+}
+
 }  // namespace
 
 void list_jobs(const Call& call) {
@@ -113,6 +121,7 @@ void put_job(const Call& call) {
         json more{{"unkept", unkept}};
         const auto* wish = cluster.view().wish(name);
         if (wish != nullptr && wish->release.id == id) more["release"] = wish->release.number;
+        if (wish != nullptr) more["volumes"] = mounted_volume_names(*wish);
         respond(answer_write(written, "name", name, more));
     };
     jobs::submit(call.member(), call.caller, std::move(*spec), *options, done, *release);

@@ -20,6 +20,7 @@
 #include "placement/publishing.h"
 #include "placement/releases/report.h"
 #include "placement/runs/run_rules.h"
+#include "placement/share_permits.h"
 #include "placement/slots.h"
 #include "placement/waiting.h"
 
@@ -57,6 +58,7 @@ void permit(Member& member, const job::Spec& spec) {
     const auto key = std::string{agent::kPermitPrefix} + spec.name;
     placement::Permit wanted;
     if (!is_allowed) wanted.reach = reach;
+    placement::permit_shares(member.cluster().view(), spec, wanted);
     placement::pin_templates(member.cluster().view(), spec, wanted);
     if (wanted != placement::Permit{}) {
         member.publish({{{key, Blob{placement::encode_permit(wanted)}}}});

@@ -73,6 +73,9 @@ Result<void> store_time_zones(job::Spec& spec, WallTime now) {
         }
         spec.schedule[i].offsets = std::move(*table);
     }
+    if (const auto zone = read_time_zone(spec.backup.timezone, now); !zone) {
+        return fail(Errc::Malformed, "backup.timezone: " + zone.error().detail);
+    }
     return {};
 }
 

@@ -1,6 +1,7 @@
 #include "node/host/features/jobs/volume_remarks.h"
 
 #include "node/host/core/node_names.h"
+#include "placement/copies/rules.h"
 #include "placement/slots.h"
 
 #include <fmt/format.h>
@@ -43,6 +44,8 @@ void add_stale_copies(const ClusterView& cluster, const job::VolumeId& id,
                 to_string(id), display_name(cluster, *holder), display_name(cluster, copy.first)));
             continue;
         }
+        // After a move or a takeover, the node sets its directory aside by itself.
+        if (copy.second.used && view.volumes.at(id).at(*holder).promoted) continue;
         out.push_back(fmt::format(
             "volume {0} has a current copy on {1} and a stale copy on {2}; save any data that you "
             "need from the stale copy, then run 'shoal volume rm {0} --node {2}'",
@@ -71,6 +74,9 @@ std::string volume_away(const ClusterView& agent, const std::string& job, std::u
         if (agent.trust().is_excluded()) {
             return fmt::format("{} holds volume {}; this node is not a member, and cannot reach it",
                                name, to_string(id));
+        }
+        if (const auto reason = placement::copy_wait_reason(view, id); !reason.empty()) {
+            return std::string{"waiting for "}.append(reason);
         }
         const auto standing = standing_of(agent, *holder);
         return fmt::format("waiting for {}, which holds volume {} and is {}; {}", name,

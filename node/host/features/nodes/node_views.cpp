@@ -53,6 +53,7 @@ json outline(const Sight& sight, const membership::Member& member) {
     out["routes"] = facts.routes;
     out["privileged"] = facts.privileged;
     out["binds"] = facts.binds;
+    out["share_servers"] = facts.share_servers;
     out["capacity"] = to_json(facts.capacity);
     job::Resources committed;
     json slots = json::array();

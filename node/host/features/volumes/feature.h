@@ -1,4 +1,4 @@
-// Volumes: listing and removing them, and using a directory of the host as one.
+// Volumes: listing, moving and removing them and their copies, and using host directories.
 #pragma once
 
 #include "node/host/router/feature.h"
@@ -8,6 +8,8 @@ namespace shoal::host {
 class VolumesFeature : public Feature {
 public:
     VolumesFeature();
+
+    [[nodiscard]] std::vector<std::string> warnings(const Member& member) const override;
 };
 
 }  // namespace shoal::host

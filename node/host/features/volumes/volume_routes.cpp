@@ -1,10 +1,10 @@
 #include "node/host/features/volumes/volume_routes.h"
 
 #include "node/host/core/node_names.h"
+#include "node/host/features/volumes/volume_views.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
-#include "node/host/sys/clock.h"
-#include "placement/slots.h"
+#include "placement/copies/rules.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
@@ -18,74 +18,6 @@ namespace {
 
 using http::Response;
 using job::VolumeId;
-using nlohmann::json;
-using placement::VolumeRecord;
-
-void add_slots_mounting(const placement::View& view, const job::Spec& spec, const job::Mount& mount,
-                        const VolumeId& id, std::vector<std::string>& out) {
-    for (const auto& wanted : placement::slots_when_running(view, spec)) {
-        if ((mount.shared ? 0 : wanted.index) != id.index) continue;
-        auto slot = to_string(placement::SlotId{spec.name, wanted.index});
-        if (out.empty() || out.back() != slot) out.push_back(std::move(slot));
-    }
-}
-
-// Slots of jobs that are wanted and need the volume.
-std::vector<std::string> slots_using(const ClusterView& cluster, const VolumeId& id) {
-    std::vector<std::string> out;
-    const auto& view = cluster.view();
-    for (const auto& [name, job] : view.jobs) {
-        if (!job.spec) continue;
-        for (const auto& mount : job.spec->container.mounts) {
-            if (mount.kind != job::MountKind::Volume || mount.source != id.name) continue;
-            add_slots_mounting(view, *job.spec, mount, id, out);
-        }
-    }
-    return out;
-}
-
-json view_volume(const ClusterView& cluster, const VolumeId& id, const NodeId& node,
-                 const VolumeRecord& record) {
-    const auto& view = cluster.view();
-    const auto peer = view.peers.find(node);
-    const auto standing = peer == view.peers.end() ? Standing::Alive : peer->second.standing;
-    json out = {{"name", to_string(id)},
-                {"volume", id.name},
-                {"index", id.index},
-                {"node", display_name(cluster, node)},
-                {"standing", std::string{to_string(standing)}},
-                {"holder", view.holder(id) == node},
-                {"used", record.used},
-                {"since", show_time(record.since)},
-                {"job", record.job},
-                {"slots", slots_using(cluster, id)}};
-    if (!record.path.empty()) out["path"] = record.path;
-    if (record.expires != WallTime{}) out["expires"] = show_time(record.expires);
-    return out;
-}
-
-json view_volumes(const ClusterView& cluster, const volumes::Sizes& sizes) {
-    json out = json::array();
-    for (const auto& [id, nodes] : cluster.view().volumes) {
-        for (const auto& [node, record] : nodes) {
-            out.push_back(view_volume(cluster, id, node, record));
-            // How large it is only who has it can say: ask that one.
-            const auto size = sizes.find(id);
-            if (node != cluster.self() || size == sizes.end()) continue;
-            out.back()["size"] = size->second.bytes;
-            out.back()["size_is_whole"] = size->second.whole;
-        }
-    }
-    return out;
-}
-
-// "shop_data.0"
-std::optional<VolumeId> parse_name(const std::string& name) {
-    const auto dot = name.rfind('.');
-    if (dot == std::string::npos) return std::nullopt;
-    return placement::parse_volume_key("volume/" + name.substr(0, dot) + "/" +
-                                       name.substr(dot + 1));
-}
 
 // Why a volume of this node stays.
 std::optional<Response> refuse_to_remove(const ClusterView& cluster, const std::string& name,
@@ -94,6 +26,17 @@ std::optional<Response> refuse_to_remove(const ClusterView& cluster, const std::
     if (own == nullptr) {
         return not_found("this node holds no volume '" + name + "'",
                          "shoal volume ls shows its node; select that node with --node NAME");
+    }
+    if (is_volume_moving(cluster.view(), cluster.self(), *id)) {
+        return error(Errc::Conflict, "volume " + name + " is being moved",
+                     "wait for the move, or run: shoal volume mv " + name + " --cancel");
+    }
+    if (may_be_holders_directory(cluster, cluster.self(), *id)) {
+        const auto holder = display_name(cluster, *cluster.view().holder(*id));
+        return error(Errc::Conflict,
+                     "this may be the only copy of volume " + name + ", because its holder " +
+                         holder + " may be an earlier identity of this machine",
+                     "if it is: shoal node forget " + holder + "; otherwise start that node first");
     }
     for (const auto& [container, promise] : cluster.ledger().all()) {
         const auto used = job::volumes_of(promise.spec.container.mounts, container.slot.index);
@@ -111,15 +54,27 @@ std::optional<Response> refuse_to_remove(const ClusterView& cluster, const std::
 
 }  // namespace
 
+std::optional<VolumeId> parse_volume_name(const std::string& name) {
+    const auto dot = name.rfind('.');
+    if (dot == std::string::npos) return std::nullopt;
+    return placement::parse_volume_key("volume/" + name.substr(0, dot) + "/" +
+                                       name.substr(dot + 1));
+}
+
 void list_volumes(const Call& call) {
+    const auto measures =
+        call.request.query.contains("sizes") ? flag_of(call.request, "sizes") : true;
+    if (!measures) return call.respond(error(measures.error()));
+    if (!*measures) return call.respond(answer(view_volumes(call.member(), {})));
     const auto& cluster = call.member().cluster();
     std::vector<VolumeId> own;
     for (const auto& [id, nodes] : cluster.view().volumes) {
         if (nodes.contains(cluster.self())) own.push_back(id);
     }
     call.member().volumes().measure(
-        std::move(own), [&cluster, respond = call.respond](const volumes::Sizes& sizes) {
-            respond(answer(view_volumes(cluster, sizes)));
+        std::move(own),
+        [&member = call.member(), respond = call.respond](const volumes::Sizes& sizes) {
+            respond(answer(view_volumes(member, sizes)));
         });
 }
 
@@ -127,7 +82,7 @@ void list_volumes(const Call& call) {
 // UNIX socket is as good as root here; others need the folder to be among those the agent allows.
 void link_volume(const Call& call) {
     const auto& cluster = call.member().cluster();
-    const auto id = parse_name(call.name);
+    const auto id = parse_volume_name(call.name);
     const auto path = call.body.find("path");
     const bool has_path = path != call.body.end() && path->is_string();
     if (!id || !has_path || !job::is_plain_path(path->get<std::string>())) {
@@ -148,6 +103,14 @@ void link_volume(const Call& call) {
         return call.respond(error(
             Errc::Conflict, "volume " + call.name + " is on " + display_name(cluster, *holder)));
     }
+    if (is_volume_moving(cluster.view(), cluster.self(), *id)) {
+        return call.respond(error(Errc::Conflict, "volume " + call.name + " is being moved"));
+    }
+    if (!holder && placement::has_copy(cluster.view(), *id)) {
+        return call.respond(error(Errc::Conflict, "a copy of volume " + call.name + " exists",
+                                  "shoal volume ls shows it; use it with 'shoal volume use', or "
+                                  "remove it with 'shoal volume rm --kept'"));
+    }
     const auto reply = [name = call.name, folder, node = display_name(cluster, cluster.self()),
                         respond = call.respond](const Result<void>& held) {
         respond(held ? answer({{"name", name}, {"node", node}, {"path", folder}})
@@ -167,7 +130,7 @@ void link_volume(const Call& call) {
 
 // Removes a volume of this node. Others are asked through the node that has them.
 void delete_volume(const Call& call) {
-    const auto id = parse_name(call.name);
+    const auto id = parse_volume_name(call.name);
     if (const auto refused = refuse_to_remove(call.member().cluster(), call.name, id)) {
         return call.respond(*refused);
     }

@@ -1,0 +1,165 @@
+#include "cli/data/volume_copies.h"
+
+#include "cli/data/volume_text.h"
+#include "cli/data/volume_wait.h"
+#include "cli/text/human.h"
+#include "cli/text/text.h"
+
+#include <fmt/format.h>
+
+#include <functional>
+#include <memory>
+
+namespace shoal::cli {
+namespace {
+
+// Verifying a copy may have to finish a large round first.
+constexpr std::chrono::milliseconds kUseAnswerTimeout{600'000};
+
+std::string describe_volume_copy(const Json& copy) {
+    auto content = texts_at(copy, "host_directories");
+    if (content.empty() || count_at(copy, "size") != 0)
+        content.push_back(human_size(count_at(copy, "size")));
+    auto out = fmt::format("copy {} on {} ({}, {}", text_at(copy, "id"), text_at(copy, "node"),
+                           text_at(copy, "state"), join(content, " and "));
+    if (copy.contains("age_s")) out += ", " + copy_age(copy) + " old";
+    return out + ")";
+}
+
+Outcome<Json> volume_for_copy(Context& context, const std::string& wanted,
+                              const std::string& name) {
+    if (!context.flags.node.empty()) return find_one_volume(context, wanted, name);
+    return failed(
+        {Exit::Usage, wanted, "--node must name the node that has the copy", "shoal volume ls"});
+}
+
+// The node's copy with that ID, or without an ID its only one that `fits`.
+Outcome<Json> choose_volume_copy(const Context& context, const std::string& wanted,
+                                 const Json& volume, const std::string& id,
+                                 const std::function<bool(const Json&)>& fits) {
+    const auto& node = context.flags.node;
+    std::vector<Json> found;
+    std::string known;
+    for (const auto& copy : all_copies_of(volume)) {
+        known.append("\n").append(describe_volume_copy(copy));
+        const bool is_meant = id.empty() ? fits(copy) : text_at(copy, "id") == id;
+        if (is_meant && is_on_node(copy, node)) found.push_back(copy);
+    }
+    if (found.size() == 1) return found.front();
+    if (known.empty())
+        return failed({Exit::Failed, wanted, "the volume has no copies", "shoal volume ls"});
+    return failed({found.empty() ? Exit::Failed : Exit::Usage, wanted,
+                   fmt::format("{} has {}; these exist:{}", node,
+                               found.empty() ? "no such copy" : "several copies", known),
+                   "choose one with --node NODE --copy ID"});
+}
+
+// `copy` is null if a transferred group is reopened.
+std::string loss_by_use(const Json& volume, const Json& copy) {
+    if (copy.is_null()) {
+        const auto& move = member(volume, "move");
+        return fmt::format(
+            "the volume was transferred to {0}, which is {1}; anything written there is "
+            "missing afterwards, and stays on {0} as a kept copy",
+            text_at(move, "to"), text_at(move, "to_standing"));
+    }
+    auto out = fmt::format("the replicas restart with {} of {}, which lacks all later writes",
+                           describe_volume_copy(copy), join(texts_at(copy, "volumes"), ", "));
+    const auto excluded = texts_at(member(volume, "group"), "excluded");
+    if (!excluded.empty() && text_at(copy, "state") != "kept") {
+        out += " and the content of " + join(excluded, ", ");
+    }
+    if (has_only_copies(volume)) return out;
+    return out + fmt::format("; {} is {}, and its data stays there as a kept copy",
+                             text_at(volume, "node"), text_at(volume, "standing"));
+}
+
+struct VolumeUseArguments {
+    std::string volume{};
+    std::string copy{};
+    bool force = false;
+};
+
+Outcome<View> run_volume_use(Context& context, const VolumeUseArguments& arguments) {
+    const auto wanted = "use a copy of volume " + arguments.volume;
+    const auto volume = volume_for_copy(context, wanted, arguments.volume);
+    if (!volume) return failed(volume.error());
+    const auto name = text_at(*volume, "name");
+    const bool reopens = arguments.copy.empty() && is_on_node(*volume, context.flags.node) &&
+                         text_at(member(*volume, "group"), "phase") == "transferred";
+    Json copy;
+    if (!reopens) {
+        const auto chosen =
+            choose_volume_copy(context, wanted, *volume, arguments.copy,
+                               [](const Json& one) { return is_set(one, "usable"); });
+        if (!chosen) return failed(chosen.error());
+        copy = *chosen;
+        // The node would refuse this too, but only after the user has confirmed it.
+        if (!arguments.force && is_on_present_node(*volume) &&
+            !is_on_node(*volume, context.flags.node)) {
+            return failed(
+                {Exit::Conflict, wanted, "its node " + text_at(*volume, "node") + " is alive",
+                 fmt::format(
+                     "'shoal volume mv {} {}' loses no writes, and --force uses the copy anyway",
+                     name, context.flags.node)});
+        }
+    }
+    const auto sure = confirm(context, wanted, printable(loss_by_use(*volume, copy)));
+    if (!sure) return failed(sure.error());
+    const auto node = text_at(reopens ? *volume : copy, "node_id");
+    Request request{
+        .wanted = wanted, .method = "POST", .path = "/v1/volumes/" + url_escaped(name) + "/use"};
+    request.body.emplace(Json{{"copy", text_at(copy, "id")}, {"force", arguments.force}});
+    request.timeout = context.flags.timeout.value_or(kUseAnswerTimeout);
+    if (const auto done = context.client.call_at(node, request); !done) return failed(done.error());
+    const auto now = await_installed(context, wanted, name, node, text_at(copy, "id"));
+    if (!now) return failed(now.error());
+    return View{
+        *now, {name}, printable(name + " is now current on " + text_at(*now, "node")) + "\n", {}};
+}
+
+}  // namespace
+
+Outcome<View> remove_volume_copy(Context& context, const std::string& name,
+                                 const std::string& copy_id) {
+    const auto wanted = "remove a kept copy of volume " + name;
+    const auto volume = volume_for_copy(context, wanted, name);
+    if (!volume) return failed(volume.error());
+    const auto copy = choose_volume_copy(context, wanted, *volume, copy_id, [&](const Json& one) {
+        const auto state = text_at(one, "state");
+        return state == "kept" || (has_only_copies(*volume) && state != "deleting");
+    });
+    if (!copy) return failed(copy.error());
+    const auto id = text_at(*copy, "id");
+    const auto what =
+        printable(describe_volume_copy(*copy) + " of " + join(texts_at(*copy, "volumes"), ", "));
+    const char* loss = items_at(*copy, "host_directories").empty()
+                           ? " is lost"
+                           : " is lost, except that host directories stay untouched";
+    const auto sure = confirm(context, wanted, "all data in " + what + loss);
+    if (!sure) return failed(sure.error());
+    const auto begun = context.client.call_at(
+        text_at(*copy, "node_id"),
+        {.wanted = wanted, .method = "DELETE", .path = "/v1/copies/" + url_escaped(id)});
+    if (!begun) return failed(begun.error());
+    const auto gone = await_copy_gone(context, wanted, text_at(*volume, "name"), id);
+    if (!gone) return failed(gone.error());
+    return View{Json::array({id}), {id}, what + " removed\n", {}};
+}
+
+void add_volume_use_command(Program& program, CLI::App& group) {
+    auto arguments = std::make_shared<VolumeUseArguments>();
+    auto command = program.command(
+        group, "use", "make the standby or kept copy on --node the current volume",
+        [arguments](Context& context) {
+            return show(context, [&](Context& c) { return run_volume_use(c, *arguments); });
+        });
+    command.add_option("VOLUME", arguments->volume, "volume name, such as shop_data or shop_data.0")
+        .required();
+    command.add_option("--copy", arguments->copy, "which copy, if the node has several")
+        .type_name("ID");
+    command.add_flag("--force", arguments->force,
+                     "also if the volume's node may still run the replicas");
+}
+
+}  // namespace shoal::cli

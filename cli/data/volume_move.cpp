@@ -1,0 +1,290 @@
+#include "cli/data/volume_move.h"
+
+#include "cli/client/older_agent.h"
+#include "cli/data/volume_text.h"
+#include "cli/data/volume_wait.h"
+#include "cli/text/text.h"
+#include "node/api/values.h"
+#include "node/job/spec.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <memory>
+#include <set>
+#include <utility>
+
+namespace shoal::cli {
+namespace {
+
+// How long the answering node may lack the record of a request that the holder has accepted.
+constexpr std::chrono::milliseconds kGroupRecordPatience{30'000};
+
+Failure holder_lost(const std::string& wanted, const Json& volume) {
+    return {Exit::Unreachable, wanted,
+            fmt::format("its node {} is {}", text_at(volume, "node"), text_at(volume, "standing")),
+            "shoal volume ls"};
+}
+
+// Fails if the move that the row shows has failed, or cannot go on.
+Outcome<void> check_volume_move(const std::string& wanted, const Json& volume,
+                                CopyTaskWatch& tasks) {
+    const auto& move = member(volume, "move");
+    if (!is_set(move, "active")) {
+        return failed({Exit::Failed,
+                       wanted,
+                       text_at(move, "error") + "; the volume stays on " + text_at(volume, "node"),
+                       {}});
+    }
+    if (text_at(member(volume, "group"), "phase") == "transferred") {
+        if (auto going = tasks.check(volume, text_at(move, "to_id")); !going) return going;
+    }
+    if (is_on_present_node(volume)) return {};
+    auto lost = holder_lost(wanted, volume);
+    lost.happened += "; the move stays pending, and continues when that node returns";
+    return failed(std::move(lost));
+}
+
+// `begun` has the group, the first round and the target of the move.
+Outcome<Json> await_volume_move(Context& context, const std::string& wanted,
+                                const std::string& name, const Json& begun) {
+    const auto target = text_at(begun, "to_id");
+    CopyTaskWatch tasks{context, wanted};
+    auto last_seen = context.world.now();
+    auto arrived = await_volume(context, wanted, name, [&](const Json& volume) -> Outcome<bool> {
+        if (text_at(volume, "node_id") == target) return true;
+        const auto& move = member(volume, "move");
+        if (text_at(move, "group") == text_at(begun, "group") &&
+            count_at(move, "round") == count_at(begun, "round")) {
+            last_seen = context.world.now();
+            return check_volume_move(wanted, volume, tasks).map([] { return false; });
+        }
+        if (context.world.now() - last_seen < kGroupRecordPatience) return false;
+        return failed(
+            {Exit::Conflict, wanted, "another change has ended the move", "shoal volume ls"});
+    });
+    if (!arrived) return arrived;
+    auto running = await_installed(context, wanted, name, target, {});
+    if (running && text_at(member(*running, "move"), "group") != text_at(begun, "group")) {
+        return failed(
+            {Exit::Conflict, wanted,
+             "the target has taken over from a copy instead, which may lack the last writes",
+             "shoal volume inspect " + name});
+    }
+    return running;
+}
+
+// `before` has the main rows of all volumes from before the move.
+std::string move_report(const std::vector<Json>& before, const Json& volume) {
+    const auto& move = member(volume, "move");
+    auto names = texts_at(member(volume, "group"), "volumes");
+    if (names.empty()) names.push_back(text_at(volume, "name"));
+    auto out = fmt::format("moved {} from {} to {}", join(names, ", "), text_at(move, "from"),
+                           text_at(volume, "node"));
+    const auto sealed = api::parse_time(text_at(move, "sealed"));
+    for (const auto& replica : items_at(volume, "replicas")) {
+        const auto healthy = api::parse_time(text_at(replica, "since"));
+        // The two times come from the clocks of different nodes.
+        if (!sealed || !healthy || *healthy < *sealed) continue;
+        out += fmt::format("; {} was down for {:.1f}s", text_at(replica, "slot"),
+                           static_cast<double>(healthy->ms - sealed->ms) / 1000);
+    }
+    out = printable(out) + "\n";
+    for (const auto& old : before) {
+        if (!old.contains("path") || std::ranges::count(names, text_at(old, "name")) == 0) continue;
+        out += fmt::format("the host directory {} stays untouched on {}, and is no longer used\n",
+                           printable(text_at(old, "path")), printable(text_at(old, "node")));
+    }
+    return out;
+}
+
+struct VolumeMoveArguments {
+    std::string volume{};
+    std::string node{};
+    bool detach = false;
+    bool cancel = false;
+};
+
+Outcome<View> run_volume_move(Context& context, const VolumeMoveArguments& arguments) {
+    const auto wanted =
+        (arguments.cancel ? "cancel the move of volume " : "move volume ") + arguments.volume;
+    if (!arguments.cancel && arguments.node.empty() && !context.flags.node.empty()) {
+        return failed({Exit::Usage, wanted, "--node selects the node that answers, not the target",
+                       "shoal volume mv " + arguments.volume + " " + context.flags.node});
+    }
+    const auto volume = find_one_volume(context, wanted, arguments.volume);
+    if (!volume) return failed(volume.error());
+    const auto name = text_at(*volume, "name");
+    if (arguments.cancel) {
+        const auto done = ask_volume_holder(context, wanted, *volume, "cancel-move");
+        if (!done) return failed(done.error());
+        return View{
+            *done, {name}, printable(name + " stays on " + text_at(*volume, "node")) + "\n", {}};
+    }
+    const auto before = main_volume_rows(context, wanted);
+    if (!before) return failed(before.error());
+    const auto begun =
+        ask_volume_holder(context, wanted, *volume, "move", {{"to", arguments.node}});
+    if (!begun) return failed(begun.error());
+    if (arguments.detach) return View{*begun, {name}, printable(name) + " is being moved\n", {}};
+    const auto moved = await_volume_move(context, wanted, name, *begun);
+    if (!moved) return failed(moved.error());
+    return View{*moved, {name}, move_report(*before, *moved), {}};
+}
+
+// Whether every standby of the group has that round.
+Outcome<bool> is_round_complete(const std::string& wanted, const Json& volume,
+                                std::uint64_t round) {
+    if (!is_on_present_node(volume)) return failed(holder_lost(wanted, volume));
+    std::size_t complete = 0;
+    std::vector<std::string> errors;
+    for (const auto& copy : items_at(volume, "standbys")) {
+        const auto node = text_at(copy, "node");
+        if (text_at(copy, "state") == "detached") continue;
+        if (count_at(copy, "round") >= round) {
+            ++complete;
+        } else if (!is_on_present_node(copy)) {
+            errors.push_back(fmt::format("the standby {} is {}", node, text_at(copy, "standing")));
+        } else if (count_at(copy, "attempt") >= round && !text_at(copy, "error").empty()) {
+            errors.push_back(
+                fmt::format("the round to {} has failed: {}", node, text_at(copy, "error")));
+        } else {
+            return false;
+        }
+    }
+    if (errors.empty() && complete > 0) return true;
+    return failed({Exit::Failed, wanted, errors.empty() ? "it has no standby" : join(errors, "\n"),
+                   "shoal volume ls"});
+}
+
+Outcome<Json> sync_one_volume(Context& context, const Json& volume) {
+    const auto name = text_at(volume, "name");
+    const auto wanted = "sync volume " + name;
+    if (is_left_out_of_standbys(volume)) {
+        return failed({Exit::Conflict, wanted, "its jobs exclude it from standbys",
+                       "remove 'standby: false' from the volume"});
+    }
+    const auto begun = ask_volume_holder(context, wanted, volume, "sync");
+    if (!begun) return failed(begun.error());
+    const auto round = count_at(*begun, "round");
+    const auto asked = context.world.now();
+    return await_volume(context, wanted, name, [&](const Json& now) -> Outcome<bool> {
+        const auto& group = member(now, "group");
+        if (text_at(group, "id") == text_at(*begun, "group") && count_at(group, "round") >= round) {
+            return is_round_complete(wanted, now, round);
+        }
+        if (context.world.now() - asked < kGroupRecordPatience) return false;
+        return failed({Exit::Conflict, wanted, "its group has changed", "run the command again"});
+    });
+}
+
+Outcome<View> run_volume_sync(Context& context, const std::string& name) {
+    const auto volumes = find_volumes(context, "sync volume " + name, name);
+    if (!volumes) return failed(volumes.error());
+    View view;
+    for (const auto& volume : *volumes) {
+        const auto synced = sync_one_volume(context, volume);
+        if (!synced) return failed(synced.error());
+        view.document.push_back(*synced);
+        view.names.push_back(text_at(volume, "name"));
+        for (const auto& copy : items_at(*synced, "standbys")) {
+            if (text_at(copy, "state") == "detached") continue;
+            view.text += fmt::format("synced {} to {}; the replicas were paused for {}ms\n",
+                                     printable(view.names.back()), printable(text_at(copy, "node")),
+                                     count_at(copy, "pause_ms"));
+        }
+    }
+    return view;
+}
+
+// A drained node begins to move the groups with a standby by itself, so this may join such a move.
+// `volumes` has the node's volumes, beginning with the one to move.
+Outcome<void> move_for_drain(Context& context, const std::string& wanted,
+                             const std::vector<Json>& volumes) {
+    const auto& volume = volumes.front();
+    const auto name = text_at(volume, "name");
+    auto begun = ask_volume_holder(context, wanted, volume, "move");
+    if (!begun) {
+        const auto now = main_volume_rows(context, wanted, text_at(volume, "node_id"));
+        if (!now) return failed(begun.error());
+        const auto moving = std::ranges::find_if(*now, [&](const Json& one) {
+            return text_at(one, "name") == name &&
+                   (is_set(member(one, "move"), "active") ||
+                    text_at(one, "node_id") != text_at(volume, "node_id"));
+        });
+        if (moving == now->end()) return failed(begun.error());
+        begun = member(*moving, "move");
+    }
+    const auto moved = await_volume_move(context, wanted, name, *begun);
+    if (!moved) return failed(moved.error());
+    if (context.talkative()) context.world.out << move_report(volumes, *moved) << std::flush;
+    return {};
+}
+
+// Moves that have begun come first, then those that the node is about to begin.
+bool moves_earlier(const Json& a, const Json& b) {
+    return std::pair{is_set(member(a, "move"), "active"), has_usable_standby(a)} >
+           std::pair{is_set(member(b, "move"), "active"), has_usable_standby(b)};
+}
+
+}  // namespace
+
+Outcome<void> move_volumes_away(Context& context, const std::string& wanted,
+                                const std::string& node_id) {
+    std::set<std::string> tried;
+    std::vector<std::string> errors;
+    auto exit = Exit::Failed;
+    for (;;) {
+        auto volumes = main_volume_rows(context, wanted);
+        if (!volumes) return failed(volumes.error());
+        if (!volumes->empty() && !volumes->front().contains("state"))
+            return failed(older_agent_failure(wanted));
+        std::erase_if(*volumes, [&](const Json& one) {
+            const bool is_of_global_job = count_at(one, "index") >= job::kReplicasMax;
+            return text_at(one, "node_id") != node_id || !is_set(one, "used") || is_of_global_job ||
+                   tried.contains(text_at(one, "name"));
+        });
+        if (volumes->empty()) break;
+        std::stable_sort(volumes->begin(), volumes->end(), moves_earlier);
+        const auto name = text_at(volumes->front(), "name");
+        tried.insert(name);
+        auto moved = move_for_drain(context, wanted, *volumes);
+        if (moved) continue;
+        exit = moved.error().exit;
+        if (exit == Exit::TimedOut || exit == Exit::Interrupted) {
+            return failed({exit, wanted,
+                           fmt::format("the move of {} continues in the background", name),
+                           "run the command again to move the other volumes"});
+        }
+        errors.push_back(fmt::format("{}: {}", name, moved.error().happened));
+    }
+    if (errors.empty()) return {};
+    return failed(
+        {exit, wanted, join(errors, "\n"), "the node stays drained; see shoal volume ls"});
+}
+
+void add_volume_move_commands(Program& program, CLI::App& group) {
+    auto arguments = std::make_shared<VolumeMoveArguments>();
+    auto move = program.command(
+        group, "mv", "move a volume and its replicas to another node",
+        [arguments](Context& context) {
+            return show(context, [&](Context& c) { return run_volume_move(c, *arguments); });
+        });
+    move.add_option("VOLUME", arguments->volume, "volume name, such as shop_data or shop_data.0")
+        .required();
+    const auto node = move.add_option("NODE", arguments->node,
+                                      "target node (default: a standby, or any node that fits)");
+    const auto detach = move.add_flag("-d,--detach", arguments->detach, "do not wait for the move");
+    move.add_flag("--cancel", arguments->cancel, "cancel a move that has begun")
+        .not_with(node)
+        .not_with(detach);
+
+    auto name = std::make_shared<std::string>();
+    auto sync = program.command(
+        group, "sync", "bring the standbys of a volume up to date now", [name](Context& context) {
+            return show(context, [&](Context& c) { return run_volume_sync(c, *name); });
+        });
+    sync.add_option("VOLUME", *name, "volume name, such as shop_data or shop_data.0").required();
+}
+
+}  // namespace shoal::cli

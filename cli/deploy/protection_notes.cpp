@@ -1,0 +1,144 @@
+#include "cli/deploy/protection_notes.h"
+
+#include "cli/jobs/settling.h"
+#include "cli/text/text.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <ostream>
+#include <set>
+
+namespace shoal::cli {
+namespace {
+
+constexpr std::size_t kSingleVolumesShown = 4;
+
+bool job_wants_standby(const Json& job) {
+    return count_at(member(job, "standby"), "copies") != 0 ||
+           text_at(job, "on_volume_node_loss") == "standby";
+}
+
+bool job_wants_backup(const Json& job) {
+    return is_set(member(job, "backup"), "enabled");
+}
+
+bool job_excludes(const Json& job, const char* key, const std::string& source) {
+    const auto names = texts_at(member(job, key), "exclude");
+    return std::count(names.begin(), names.end(), source) != 0;
+}
+
+bool job_protects(const Json& job, const std::string& source) {
+    return (job_wants_standby(job) && !job_excludes(job, "standby", source)) ||
+           (job_wants_backup(job) && !job_excludes(job, "backup", source));
+}
+
+bool is_cluster_of_one(Context& context) {
+    const auto nodes = context.client.call({.wanted = "list the nodes", .path = "/v1/nodes"});
+    return nodes && std::count_if(nodes->body.begin(), nodes->body.end(), [](const Json& node) {
+                        return text_at(node, "standing") != "left";
+                    }) == 1;
+}
+
+void warn_of_unprotected_binds(Context& context, const Json& job) {
+    for (const auto& mount : items_at(job, "mounts")) {
+        const auto path = text_at(mount, "source");
+        const bool is_written = text_at(mount, "type") == "bind" && !is_set(mount, "read_only");
+        if (!is_written || !job_protects(job, path)) continue;
+        warn(context, fmt::format("{} gets no standby or backup, because each node mounts its own "
+                                  "directory; use a named volume",
+                                  path));
+    }
+}
+
+// Whether the file or the service has made a choice, which may be to go without.
+bool mentions_protection(const compose::Value& keys) {
+    const auto& extension = compose::at(keys, "x-shoal");
+    return extension.find("standby") != nullptr || extension.find("backup") != nullptr ||
+           compose::at(extension, "on_volume_node_loss").text == "standby";
+}
+
+// Whether no job protects the volume, and some job writes data to it that is meant to last.
+bool lacks_protection(const std::vector<Step>& steps, const std::string& volume) {
+    bool is_listed = false;  // A volume that only the image declares is not.
+    bool is_written = false;
+    for (const auto& step : steps) {
+        if (step.kind == Step::Kind::Remove) continue;
+        const bool is_opted_out =
+            !job_wants_standby(step.job) && job_excludes(step.job, "standby", volume);
+        for (const auto& mount : items_at(step.job, "mounts")) {
+            if (text_at(mount, "source") != volume) continue;
+            if (is_opted_out || job_protects(step.job, volume)) return false;
+            is_listed = true;
+            is_written = is_written || !is_set(mount, "read_only");
+        }
+    }
+    return is_written || !is_listed;
+}
+
+void note_single_volumes(Context& context, std::vector<std::string> names) {
+    const auto count = names.size();
+    names.resize(std::min(count, kSingleVolumesShown));
+    const auto more = count > names.size() ? fmt::format(" and {} more", count - names.size()) : "";
+    const char* remedy =
+        is_cluster_of_one(context)
+            ? "for backups, run 'shoal backup init TARGET' and add 'x-shoal: {backup: true}'"
+            : "for a copy on another node, add 'x-shoal: {standby: true}'";
+    context.world.err << printable(
+                             fmt::format("note: the data in {}{} exists only once; {} to the file",
+                                         join(names, ", "), more, remedy))
+                      << '\n';
+}
+
+}  // namespace
+
+void warn_of_unmet_protection(Context& context, const std::vector<Json>& jobs) {
+    for (const auto& job : jobs) {
+        warn_of_unprotected_binds(context, job);
+    }
+    if (std::any_of(jobs.begin(), jobs.end(), job_wants_standby) && is_cluster_of_one(context)) {
+        warn(context, "there is no standby until a second node joins the cluster");
+    }
+    if (std::none_of(jobs.begin(), jobs.end(), job_wants_backup)) return;
+    const auto backup = context.client.call({.path = "/v1/backup"});
+    if (!backup || is_set(backup->body, "configured")) return;
+    warn(context, "no backups are made until the cluster has a target: shoal backup init TARGET");
+}
+
+void warn_if_nothing_is_protected(Context& context, const Json& job, const Json& answer) {
+    if (!job_wants_standby(job) && !job_wants_backup(job)) return;
+    for (const auto& volume : texts_at(answer, "volumes")) {
+        if (job_protects(job, volume)) return;
+    }
+    warn(context, text_at(answer, "name") +
+                      ": 'standby' and 'backup' have no effect, because the job has no volume that "
+                      "they apply to");
+}
+
+void report_protection(Context& context, const compose::Project& project,
+                       const std::vector<Step>& steps, const std::vector<Json>& answers) {
+    std::set<std::string> single;
+    for (const auto& service : compose::at(project.root, "services").members) {
+        const auto name = compose::job_name(project.name, service.key);
+        const auto step = std::find_if(steps.begin(), steps.end(),
+                                       [&](const Step& one) { return one.name == name; });
+        const auto answer = std::find_if(answers.begin(), answers.end(), [&](const Json& one) {
+            return text_at(one, "name") == name;
+        });
+        if (answer == answers.end() || !answer->contains("volumes") || step == steps.end())
+            continue;
+        if (mentions_protection(service.value)) {
+            warn_if_nothing_is_protected(context, step->job, *answer);
+        } else if (!is_global(step->job) && count_at(step->job, "ttl_ms") == 0) {
+            auto volumes = texts_at(*answer, "volumes");
+            std::erase_if(volumes,
+                          [&](const std::string& one) { return job_protects(step->job, one); });
+            single.insert(volumes.begin(), volumes.end());
+        }
+    }
+    std::erase_if(single, [&](const std::string& one) { return !lacks_protection(steps, one); });
+    if (single.empty() || mentions_protection(project.root) || !context.talkative()) return;
+    note_single_volumes(context, {single.begin(), single.end()});
+}
+
+}  // namespace shoal::cli

@@ -1,0 +1,23 @@
+// What `up` and `run` say about standbys and backups.
+#pragma once
+
+#include "cli/frame/context.h"
+#include "cli/jobs/project_plan.h"
+#include "node/compose/project.h"
+
+#include <vector>
+
+namespace shoal::cli {
+
+// Warns of what these jobs ask for and the cluster cannot provide.
+void warn_of_unmet_protection(Context& context, const std::vector<Json>& jobs);
+
+// `answer` is the response to the job's submission, which also lists the volumes of its image.
+void warn_if_nothing_is_protected(Context& context, const Json& job, const Json& answer);
+
+// Of the jobs that `up` has written, names the volumes that exist only once, and the services that
+// ask for protection and have no volume.
+void report_protection(Context& context, const compose::Project& project,
+                       const std::vector<Step>& steps, const std::vector<Json>& answers);
+
+}  // namespace shoal::cli

@@ -1,0 +1,14 @@
+// What the plan of `shoal up` says about NFS and CIFS shares.
+#pragma once
+
+#include "cli/text/json.h"
+
+#include <string>
+#include <vector>
+
+namespace shoal::cli {
+
+// A line for each share of the job, and what keeps two writers apart. Options are never shown.
+[[nodiscard]] std::vector<std::string> share_lines(const Json& job);
+
+}  // namespace shoal::cli

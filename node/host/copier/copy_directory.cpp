@@ -1,0 +1,124 @@
+#include "node/host/copier/copy_directory.h"
+
+#include "node/host/copier/copier.h"
+#include "node/host/copier/player.h"
+
+#include <fcntl.h>
+#include <filesystem>
+#include <sys/file.h>
+
+namespace shoal::host::copier {
+namespace {
+
+Descriptor lock_directory(const std::string& path) {
+    auto out = open_path(path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW);
+    while (::flock(out.get(), LOCK_EX) != 0) {
+        must(errno == EINTR, "lock", path);
+    }
+    return out;
+}
+
+void create_durably(const std::filesystem::path& path) {
+    if (std::filesystem::exists(path)) return;
+    create_durably(path.parent_path());
+    must(::mkdir(path.c_str(), 0700) == 0 || errno == EEXIST, "create", path.native());
+    sync_with(::fsync, open_path(path.parent_path(), O_RDONLY).get());
+}
+
+}  // namespace
+
+void CopyDirectory::create(const std::string& path) {
+    create_durably(std::filesystem::absolute(path) / "volumes");
+}
+
+CopyDirectory::CopyDirectory(std::string path)
+    : path_(std::move(path)),
+      directory_(lock_directory(path_)),
+      volumes_(open_path(path_ + "/volumes", O_RDONLY | O_DIRECTORY | O_NOFOLLOW)) {
+    // Other users must not reach the setuid programs of a container.
+    must(::fchmod(directory_.get(), 0700) == 0, "set the mode of", path_);
+    if (!stat_in(directory_.get(), "state")) return;
+    const auto file = open_path(path_ + "/state", O_RDONLY);
+    try {
+        state_ = parse_first<CopyState>(FrameFile{file.get()}.next(), Tag::State);
+        // No fingerprint covers the time since an interruption, so the next round hashes the copy.
+        if (state_->passes != 0) state_->token = 0;
+    } catch (const Failure& failure) {
+        if (failure.number != 0) throw;  // Otherwise it is malformed, and the copy incomplete.
+    }
+}
+
+void CopyDirectory::save(const CopyState& state) {
+    replace_file(path_ + "/state", [&](int file) {
+        FrameFile frames{file};
+        frames.put({Tag::State, kFormat, wire::encode(state)});
+        frames.flush();
+    });
+    state_ = state;
+}
+
+void CopyDirectory::mark_incomplete() {
+    remove_in(directory_.get(), "state");
+    sync_with(::fsync, directory_.get());
+    state_.reset();
+    discard_stage();
+}
+
+Survey CopyDirectory::mark_complete(std::uint64_t token, std::optional<std::uint64_t> shape) {
+    const auto found = survey(volumes());
+    if (shape && found.shape != *shape) {
+        throw Failure{"the files in " + path_ + " differ from those that were sent"};
+    }
+    save({token, found.fingerprint});
+    remove_in(directory_.get(), "accept");
+    discard_stage();
+    return found;
+}
+
+Descriptor CopyDirectory::create_stage() const {
+    must(::mkdirat(directory_.get(), "stage", 0700) == 0, "create the stage in", path_);
+    return open_path(path_ + "/stage", O_RDONLY);
+}
+
+std::string CopyDirectory::pass_file(std::uint32_t pass) const {
+    return path_ + "/stage/" + std::to_string(pass);
+}
+
+void CopyDirectory::discard_stage() const {
+    remove_in(directory_.get(), "stage");
+}
+
+Survey CopyDirectory::finish_round() {
+    if (!state_ || state_->passes == 0) {
+        discard_stage();
+        return survey(volumes());
+    }
+    // A pass must not be repeated once the next has begun, because a path may have changed its
+    // kind.
+    for (auto state = *state_;; save(state)) {
+        const auto file = open_path(pass_file(state.applied), O_RDONLY);
+        FrameFile steps{file.get()};
+        Player player{volumes()};
+        for (Frame step; step.tag != Tag::End;) {
+            step = steps.next();
+            player.play(step);
+        }
+        player.sync();
+        if (++state.applied == state.passes) return mark_complete(state.token, state.shape);
+    }
+}
+
+Result<void> remove_copy(const std::string& directory) {
+    return attempt([&] {
+        if (!stat_in(AT_FDCWD, directory)) return;
+        const auto locked = lock_directory(directory);
+        const auto parent = open_path(directory + "/..", O_RDONLY);
+        remove_in(locked.get(), "state");
+        for (const auto& name : sorted_names(locked.get())) {
+            remove_in(locked.get(), name);
+        }
+        must(::rmdir(directory.c_str()) == 0 && ::fsync(parent.get()) == 0, "remove", directory);
+    });
+}
+
+}  // namespace shoal::host::copier

@@ -1,0 +1,77 @@
+// What the routes below /v1/backup do. These functions block, and run on a disk thread.
+#pragma once
+
+#include "node/host/core/access.h"
+#include "node/host/features/backups/plan.h"
+#include "node/host/features/backups/restic.h"
+#include "placement/copies/records.h"
+
+#include <functional>
+#include <string>
+#include <vector>
+
+namespace shoal::host::backup {
+
+struct Task {
+    std::shared_ptr<Worker> worker{};
+    Target target{};
+    Caller caller{};
+    std::string volume{};   // NAME or NAME.INDEX; empty: all
+    std::string id{};       // of a snapshot; empty: the newest
+    std::string as{};       // the name of a new volume
+    std::string cluster{};  // whose backups are read; empty: this cluster and its origins
+    bool here = false;      // on this node, and not on the volume's
+    bool allow_empty = false;
+
+    [[nodiscard]] Repository exports() const { return {*worker, target}; }
+
+    [[nodiscard]] Repository repository(const std::string& owner, const VolumeId& of) const {
+        return {*worker, target, owner + "/" + job::to_string(of)};
+    }
+};
+
+// The snapshot of one volume.
+struct Backup {
+    VolumeId volume{};
+    std::string cluster{};
+    Snapshot snapshot{};
+};
+
+// The result of a task. It has done only a part of its work if there are problems.
+struct Report {
+    json backups = json::array();
+    Words notes{};
+    Words problems{};
+
+    void add(const Backup& backup);
+    // Adds the result of another task, or its failure as a problem.
+    void add(const std::string& subject, const Result<json>& result);
+    [[nodiscard]] json to_json() const;
+};
+
+// catalog.cpp
+Result<json> init_target(const Task& task);
+Result<json> list_backups(const Task& task);
+// Fails if the task names a volume that no node has.
+[[nodiscard]] Result<void> check_volume_exists(const Task& task);
+// The one volume that the task names. It need not exist.
+[[nodiscard]] Result<VolumeId> named_volume(const Task& task);
+// The snapshots of the newest complete run of a volume's group, or of the run with task.id. That
+// of the volume is first. NotFound: it has no backup at all.
+[[nodiscard]] Result<std::vector<Backup>> find_run(const Task& task, const VolumeId& volume);
+
+// backup.cpp
+Result<json> back_up(const Task& task);
+Result<json> try_backup(const Task& task);
+// Removes the local copies that no plan of this node reads.
+Result<json> remove_unwanted_copies(const Task& task);
+
+// restore.cpp
+Result<json> restore_group(const Task& task);
+// Passes the task to the holder of the volume, or runs it on this node if none is present.
+Result<json> run_at_holder(const Task& task, const VolumeId& volume, const std::string& action);
+
+// cluster_restore.cpp
+Result<json> restore_cluster(const Task& task);
+
+}  // namespace shoal::host::backup

@@ -1,0 +1,267 @@
+// Backs up a group on its holder, tests the result, and publishes the records.
+#include "node/host/copier/copier.h"
+#include "node/host/copies/copies.h"
+#include "node/host/features/backups/cluster_export.h"
+#include "node/host/volumes/directories.h"
+#include "placement/copies/copy_index.h"
+
+#include <fmt/format.h>
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <sys/stat.h>
+
+namespace shoal::host::backup {
+namespace {
+
+using placement::BackupRecord;
+using Records = std::map<VolumeId, BackupRecord>;
+
+constexpr std::int64_t kTestEveryMs = std::int64_t{30} * 86'400'000;
+constexpr const char* kTestFailed = "the test restore failed: ";
+
+Result<std::vector<Plan>> plans_of(const Task& task) {
+    return task.worker->on_loop<std::vector<Plan>>([&](Member& member) {
+        auto all = plans(member.cluster().view(), task.volume);
+        std::erase_if(all, [&](const Plan& plan) {
+            return task.here && plan.holder != member.cluster().self();
+        });
+        return all;
+    });
+}
+
+Result<Records> records_of(const Task& task, const std::vector<VolumeId>& volumes) {
+    return task.worker->on_loop<Records>([&](Member& member) {
+        Records out;
+        for (const auto& id : volumes) {
+            const auto* known = placement::copy_index(member.cluster().view()).backup_of(id);
+            out[id] = known == nullptr ? BackupRecord{} : *known;
+        }
+        return out;
+    });
+}
+
+void publish_records(const Task& task, Records records, const std::string& failure) {
+    (void)task.worker->on_loop<void>([&](Member& member) {
+        agent::HostFacts out;
+        for (auto& [id, record] : records) {
+            if (!failure.empty()) spdlog::warn("backup of {}: {}", job::to_string(id), failure);
+            record.attempted.ms = std::max(record.attempted.ms + 1, member.clock().wall().ms);
+            record.error = failure.substr(0, std::min<std::size_t>(failure.find('\n'), 300));
+            out.facts.push_back(
+                {placement::backup_key(id), Blob{placement::encode_backup(record)}});
+        }
+        member.publish(std::move(out));
+        return Result<void>{};
+    });
+}
+
+// After a failure, each backup is tested until one passes.
+Result<void> test_restore(const Task& task, const Backup& backup, BackupRecord& record) {
+    const Scratch scratch{*task.worker};
+    const auto done = task.repository(backup.cluster, backup.volume)
+                          .restore(backup.snapshot.id, scratch.path + "/volume");
+    record.tried = done ? Clock{}.wall() : WallTime{};
+    return done ? done : fail(Errc::Io, kTestFailed + done.error().detail);
+}
+
+// The result is published if it concerns the newest backup.
+Result<void> test_on_request(const Task& task, const Backup& backup) {
+    auto records = records_of(task, {backup.volume});
+    if (!records) return fail(records.error());
+    BackupRecord& record = records->begin()->second;
+    auto done = test_restore(task, backup, record);
+    if (record.error.starts_with(kTestFailed)) record.error.clear();
+    if (record.snapshot == backup.snapshot.id) {
+        publish_records(task, *records, done ? record.error : done.error().detail);
+    }
+    return done;
+}
+
+class GroupBackup {
+public:
+    GroupBackup(const Task& task, const Plan& plan, Records& records)
+        : task_(task), plan_(plan), records_(records) {}
+
+    Result<void> run(Report& report) {
+        if (task_.target.url.empty()) {
+            return fail(Errc::NotFound, "there is no backup target; shoal backup init TARGET");
+        }
+        // This also proves that a directory target is mounted, before anything is written there.
+        const auto exports = task_.exports().snapshots();
+        if (!exports) return fail(exports.error());
+        auto done = prepare_source();
+        if (!done) return done;
+        done = save();
+        if (!done) discard();
+        if (!done) return done;
+        for (const auto& backup : saved_) {
+            records_[backup.volume].snapshot = backup.snapshot.id;
+            records_[backup.volume].time = time_;
+            report.add(backup);
+        }
+        const auto exported = export_cluster(task_, *exports);
+        done = test_and_prune();
+        if (!done || exported) return done;
+        return fail(Errc::Io, "the export of the cluster failed: " + exported.error().detail);
+    }
+
+private:
+    [[nodiscard]] Repository repository(const VolumeId& id) const {
+        return task_.repository(task_.worker->cluster, id);
+    }
+
+    [[nodiscard]] std::string local_copy() const {
+        return task_.worker->directory + "/local/" + plan_.key();
+    }
+
+    Result<void> prepare_source() {
+        return task_.worker->await<void>([&](Member& member, const Reply<void>& reply) {
+            time_ = member.clock().wall();
+            volume_root_ = member.birth().volume_path;
+            if (plan_.options.from == job::BackupSource::Running) return reply({});
+            member.copies().copy_locally(
+                plan_.volumes, local_copy(), plan_.max_pause_ms, [reply](const auto& round) {
+                    if (round) return reply({});
+                    reply(fail(Errc::Io, "the local copy failed\n" + round.error().detail));
+                });
+        });
+    }
+
+    // An excluded volume is restored as an empty directory with its owner and its mode.
+    [[nodiscard]] Words group_tags() const {
+        Words tags;
+        for (const auto& id : plan_.volumes) {
+            tags.push_back("volume=" + job::to_string(id));
+        }
+        for (const auto& id : plan_.excluded) {
+            struct stat root = {};
+            if (::stat(volumes::path_of(volume_root_, id).c_str(), &root) != 0) continue;
+            tags.push_back(fmt::format("excluded:{}={} {} {}", job::to_string(id), root.st_uid,
+                                       root.st_gid, root.st_mode & 07777U));
+        }
+        return tags;
+    }
+
+    Result<void> save() {
+        for (std::size_t i = 0; i < plan_.volumes.size(); ++i) {
+            const VolumeId& id = plan_.volumes[i];
+            const auto path = plan_.options.from == job::BackupSource::Running
+                                  ? volumes::path_of(volume_root_, id)
+                                  : fmt::format("{}/volumes/{}", local_copy(), job::to_string(id));
+            auto tags = group_tags();
+            tags.push_back("since=" + show_time(plan_.lineages[i]));
+            auto made = repository(id).save(path, time_, tags);
+            if (!made && made.error().code == Errc::NotFound) {
+                made = repository(id).run({"init"});
+                if (made) made = repository(id).save(path, time_, tags);
+            }
+            if (!made) return fail(made.error());
+            tags.push_back(fmt::format("run={}", time_.ms));
+            saved_.push_back({id, task_.worker->cluster, {*made, tags}});
+        }
+        const auto current = plans_of(task_).value_or(std::vector<Plan>{});
+        if (!current.empty() && current.front().key() == plan_.key()) return {};
+        return fail(Errc::Conflict, "the volume was moved or replaced during its backup");
+    }
+
+    // The snapshots of a failed run would take the place of complete ones in the retention.
+    void discard() const {
+        for (std::size_t i = 0; i <= saved_.size() && i < plan_.volumes.size(); ++i) {
+            const auto from = repository(plan_.volumes[i]);
+            for (const auto& snapshot : from.snapshots().value_or(std::vector<Snapshot>{})) {
+                if (snapshot.run() == time_) (void)from.run({"forget", snapshot.id});
+            }
+        }
+    }
+
+    Result<void> test_and_prune() {
+        for (const auto& backup : saved_) {
+            BackupRecord& record = records_[backup.volume];
+            if (time_.ms - kTestEveryMs < record.tried.ms) continue;
+            if (auto tested = test_restore(task_, backup, record); !tested) return tested;
+        }
+        for (const auto& backup : saved_) {
+            const auto pruned =
+                repository(backup.volume)
+                    .run({"forget", "--prune", "--host=shoal", "--group-by=host",
+                          "--keep-within=24h", "--tag=since=" + backup.snapshot.value("since"),
+                          fmt::format("--keep-daily={}", plan_.options.keep_daily),
+                          fmt::format("--keep-weekly={}", plan_.options.keep_weekly),
+                          fmt::format("--keep-monthly={}", plan_.options.keep_monthly)});
+            if (!pruned) return fail(pruned.error());
+        }
+        return {};
+    }
+
+    const Task& task_;
+    const Plan& plan_;
+    Records& records_;
+    WallTime time_{};
+    std::string volume_root_;
+    std::vector<Backup> saved_;
+};
+
+}  // namespace
+
+Result<json> back_up(const Task& task) {
+    const auto all = plans_of(task);
+    if (!all) return fail(all.error());
+    if (all->empty()) {
+        if (const auto exists = check_volume_exists(task); !exists) return fail(exists.error());
+        return fail(Errc::NotFound,
+                    fmt::format("no job asks for a backup of {}; set x-shoal: {{backup: true}}, or "
+                                "use run --backup",
+                                task.volume.empty() ? "an existing volume" : task.volume));
+    }
+    Report report;
+    for (const auto& plan : *all) {
+        Task one = task;
+        one.volume = job::to_string(plan.volumes.front());
+        if (!task.here) {
+            report.add(placement::show_volumes(plan.volumes),
+                       task.worker->run_at(plan.holder, "now", {{"volume", one.volume}}));
+            continue;
+        }
+        auto records = records_of(task, plan.volumes);
+        if (!records) return fail(records.error());
+        const auto done = GroupBackup{one, plan, *records}.run(report);
+        publish_records(task, *records, done ? "" : done.error().detail);
+        if (!done) report.add(placement::show_volumes(plan.volumes), fail(done.error()));
+    }
+    return report.to_json();
+}
+
+Result<json> try_backup(const Task& task) {
+    const auto volume = named_volume(task);
+    if (!volume) return fail(volume.error());
+    if (!task.here) return run_at_holder(task, *volume, "try");
+    const auto run = find_run(task, *volume);
+    if (!run) return fail(run.error());
+    Report report;
+    for (const auto& backup : *run) {
+        const auto done = test_on_request(task, backup);
+        if (done) report.add(backup);
+        if (!done) report.add(job::to_string(backup.volume), fail(done.error()));
+    }
+    return report.to_json();
+}
+
+Result<json> remove_unwanted_copies(const Task& task) {
+    const auto wanted = plans_of(task);
+    if (!wanted) return fail(wanted.error());
+    Scratch::remove_stale(*task.worker);
+    std::error_code ignored;
+    for (const auto& copy :
+         std::filesystem::directory_iterator{task.worker->directory + "/local", ignored}) {
+        const bool is_wanted = std::any_of(wanted->begin(), wanted->end(), [&](const Plan& plan) {
+            return plan.options.from == job::BackupSource::Copy &&
+                   copy.path().filename().string().starts_with(plan.key());
+        });
+        if (!is_wanted) (void)copier::remove_copy(copy.path());
+    }
+    return json::object();
+}
+
+}  // namespace shoal::host::backup

@@ -1,0 +1,212 @@
+#include "node/host/features/backups/cluster_export.h"
+
+#include "node/agent/secret_content.h"
+#include "node/api/content.h"
+#include "node/api/image_name.h"
+#include "node/api/stopped.h"
+#include "node/host/core/member_images.h"
+#include "node/host/images/records.h"
+#include "node/host/router/field_reader.h"
+#include "node/job/stored_files.h"
+#include "placement/copies/copy_index.h"
+#include "placement/slots.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace shoal::host::backup {
+namespace {
+
+constexpr int kExportFormat = 1;
+
+bool is_exported_key(const std::string& key) {
+    if (key == agent::secret_key(kTargetSecret)) return false;
+    return key.starts_with(agent::kKvPrefix) || key.starts_with(placement::kSecretPrefix) ||
+           key.starts_with(job::kPiecePrefix) || key.starts_with(agent::kImagePrefix) ||
+           key.starts_with(volume_owner_key(""));
+}
+
+// Such a job must not run again on restored data, unless another job waits for it.
+bool has_run_once(const placement::View& view, const job::Spec& spec) {
+    if (job::has_trigger(spec) || spec.global || view.dependents.contains(spec.name)) return false;
+    for (const auto& [slot, claims] : view.claims_of_job(spec.name)) {
+        for (const auto& [owner, claim] : claims) {
+            if (claim.state == placement::ClaimState::Complete) {
+                return placement::runs_once(view, spec);
+            }
+        }
+    }
+    return false;
+}
+
+void collect_job(const Member& member, job::Spec spec, ClusterExport& out) {
+    if (job::is_hook(spec) || spec.remove_after_ms != 0) return;
+    if (spec.replicas != 0 && has_run_once(member.cluster().view(), spec)) {
+        spec.container.labels[api::kStoppedLabel] = std::to_string(std::exchange(spec.replicas, 0));
+        out.notes.push_back("job " + spec.name + " had finished, so it is restored as stopped");
+    }
+    spec.before.reset();
+    spec.hold = {};
+    spec.release = {};
+    spec.hooks = {};
+    spec.trigger = {};
+    spec.run = {};
+    const auto& image = spec.container.image;
+    if (!member.images().pretends() && !api::digest_in(image).empty() &&
+        !images::is_from_registry(member.cluster(), image)) {
+        out.images.insert(image);
+    }
+    out.jobs.push_back(std::move(spec));
+}
+
+void collect_volumes(const placement::View& view, ClusterExport& out) {
+    for (const auto& [id, records] : view.volumes) {
+        out.volumes.insert(id);
+    }
+    for (const auto& [key, copy] : placement::copy_index(view).copies()) {
+        for (const auto& volume : copy.volumes) {
+            out.volumes.insert(volume.id);
+        }
+    }
+    // The records of a volume disappear when its node is forgotten, but its backups remain.
+    for (const auto& spec : out.jobs) {
+        auto slots = placement::slots_when_running(view, spec);
+        if (slots.empty() && !spec.global) slots.emplace_back();  // It may be started again.
+        for (const auto& slot : slots) {
+            const auto mounted = job::volumes_of(spec.container.mounts, slot.index);
+            out.volumes.insert(mounted.begin(), mounted.end());
+        }
+    }
+    std::erase_if(out.volumes, [&](const VolumeId& id) {
+        if (!is_excluded(view, id)) return false;
+        out.notes.push_back(fmt::format("volume {} is excluded from backups, and starts empty",
+                                        job::to_string(id)));
+        return true;
+    });
+}
+
+Result<ClusterExport> collect(const Member& member) {
+    const auto& cluster = member.cluster();
+    ClusterExport out;
+    for (const auto& [name, known] : cluster.view().jobs) {
+        if (known.spec) collect_job(member, *known.spec, out);
+    }
+    collect_volumes(cluster.view(), out);
+    for (const auto& [key, held] : cluster.store().map().all()) {
+        const auto* version = is_exported_key(key) ? cluster.store().find(key) : nullptr;
+        if (version != nullptr && !version->tombstone) out.entries[key] = version->body;
+    }
+    for (const auto& [name, scope] : cluster.view().secrets.all()) {
+        if (scope.nodes.empty()) continue;
+        out.entries.erase(agent::secret_key(name));
+        out.notes.push_back(fmt::format("secret {} was limited to some nodes; set it again", name));
+    }
+    return out;
+}
+
+}  // namespace
+
+std::string encode_export(const ClusterExport& state) {
+    json out{{"format", kExportFormat},
+             {"images", state.images},
+             {"origins", state.origins},
+             {"notes", state.notes}};
+    for (const auto& spec : state.jobs) {
+        out["jobs"].push_back(api::to_base64(to_text(job::encode(spec))));
+    }
+    for (const auto& [key, value] : state.entries) {
+        out["entries"][key] = api::to_base64(to_text(value.view()));
+    }
+    for (const auto& id : state.volumes) {
+        out["volumes"].push_back(job::to_string(id));
+    }
+    return out.dump(-1, ' ', false, json::error_handler_t::replace);
+}
+
+Result<void> export_cluster(const Task& task, const std::vector<Snapshot>& known) {
+    constexpr std::int64_t kWeekMs = std::int64_t{7} * 86'400'000;
+    auto state = task.worker->on_loop<ClusterExport>(collect);
+    if (!state) return fail(state.error());
+    state->origins = task.target.origins;
+    const auto now = Clock{}.wall();
+    // The secrets pass through memory only.
+    const auto saved =
+        task.exports().run({"backup", "--host=shoal", "--stdin", "--stdin-filename=cluster.json",
+                            fmt::format("--tag=run={},cluster={},jobs={}", now.ms,
+                                        task.worker->cluster, state->jobs.size())},
+                           encode_export(*state));
+    if (!saved) return fail(saved.error());
+    Words forget{"forget", "--prune"};
+    bool is_prune_due = false;  // It locks out the other nodes, so it runs about once a week.
+    for (const auto& snapshot : known) {
+        if (snapshot.value("cluster") != task.worker->cluster) continue;
+        if (state->images.erase(snapshot.value("image")) != 0) continue;
+        const auto age = now.ms - snapshot.run().ms;
+        if (age > kWeekMs && forget.size() < 10'000) forget.push_back(snapshot.id);
+        is_prune_due = is_prune_due || age > 2 * kWeekMs;
+    }
+    Result<void> result;
+    for (const auto& image : state->images) {
+        const auto done = export_image(task, image);
+        if (done) continue;
+        result = fail(Errc::Io,
+                      fmt::format("an image was not saved\n{}: {}", image, done.error().detail));
+    }
+    if (is_prune_due) (void)task.exports().run(forget);  // The next export tries it again.
+    return result;
+}
+
+Result<ClusterExport> read_export(const Task& task, const Snapshot& snapshot) {
+    const auto text = task.exports().run({"dump", "--no-lock", snapshot.id, "/cluster.json"});
+    return text ? parse_export(*text) : fail(text.error());
+}
+
+Result<ClusterExport> parse_export(const std::string& text) {
+    const Error unreadable{Errc::Io, "the export is damaged, or needs a newer version of shoal"};
+    const auto object = json::parse(text, nullptr, false);
+    if (!object.is_object()) return fail(unreadable);
+    std::string wrong;
+    FieldReader in{object, wrong};
+    if (in.value("format") != kExportFormat) return fail(unreadable);
+    const auto images = in.texts("images");
+    ClusterExport out{.images = {images.begin(), images.end()},
+                      .origins = in.texts("origins"),
+                      .notes = in.texts("notes")};
+    for (const auto& coded : in.texts("jobs")) {
+        auto spec = job::decode(to_bytes(api::from_base64(coded).value_or("")));
+        if (!spec) return fail(unreadable);
+        out.jobs.push_back(std::move(*spec));
+    }
+    // FieldReader::text_map() would confuse keys that differ only in case.
+    for (const auto& [key, coded] : in.value("entries").items()) {
+        if (!coded.is_string()) return fail(unreadable);
+        const auto value = api::from_base64(coded.get<std::string>());
+        if (!value || !is_exported_key(key)) return fail(unreadable);
+        out.entries[key] = to_blob(*value);
+    }
+    for (const auto& name : in.texts("volumes")) {
+        const auto id = parse_volume(name);
+        if (!id) return fail(unreadable);
+        out.volumes.insert(*id);
+    }
+    if (!wrong.empty()) return fail(unreadable);
+    return out;
+}
+
+std::vector<Snapshot> other_exports(const Task& task, const std::vector<Snapshot>& known) {
+    std::set<std::string> seen{task.worker->cluster};
+    std::vector<Snapshot> out;
+    for (const auto& snapshot : known) {
+        if (snapshot.value("jobs").empty()) continue;
+        if (seen.insert(snapshot.value("cluster")).second) out.push_back(snapshot);
+    }
+    return out;
+}
+
+std::string describe_export(const Snapshot& snapshot) {
+    return fmt::format("cluster {} (jobs: {}, saved {})", snapshot.value("cluster"),
+                       snapshot.value("jobs"), show_time(snapshot.run()));
+}
+
+}  // namespace shoal::host::backup

@@ -1,0 +1,38 @@
+// The repository TARGET/cluster: what a new cluster needs besides the volumes.
+#pragma once
+
+#include "node/host/features/backups/actions.h"
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace shoal::host::backup {
+
+struct ClusterExport {
+    std::vector<job::Spec> jobs{};          // ready to be submitted to a new cluster
+    std::map<std::string, Blob> entries{};  // of the shared map
+    std::set<VolumeId> volumes{};           // all that have data, with or without a backup
+    std::set<std::string> images{};         // pinned; those that no registry has
+    Words origins{};                        // see Target
+    Words notes{};                          // what a restore leaves out
+};
+
+// `known` are the snapshots of the repository. An image is saved only once.
+[[nodiscard]] Result<void> export_cluster(const Task& task, const std::vector<Snapshot>& known);
+[[nodiscard]] std::string encode_export(const ClusterExport& state);
+[[nodiscard]] Result<ClusterExport> parse_export(const std::string& text);
+[[nodiscard]] Result<ClusterExport> read_export(const Task& task, const Snapshot& snapshot);
+
+// The newest export of each other cluster.
+[[nodiscard]] std::vector<Snapshot> other_exports(const Task& task,
+                                                  const std::vector<Snapshot>& known);
+[[nodiscard]] std::string describe_export(const Snapshot& snapshot);
+
+// image_export.cpp
+[[nodiscard]] Result<void> export_image(const Task& task, const std::string& image);
+[[nodiscard]] Result<void> import_image(const Task& task, const std::string& image,
+                                        const std::vector<Snapshot>& known);
+
+}  // namespace shoal::host::backup

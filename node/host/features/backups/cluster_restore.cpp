@@ -1,0 +1,251 @@
+// Restores another cluster's export: entries, volumes, images, and at last the jobs whose data is
+// there. It overwrites nothing, so it can be repeated after a failure.
+#include "node/agent/secret_content.h"
+#include "node/base/ascii.h"
+#include "node/host/features/backups/cluster_export.h"
+#include "node/host/features/jobs/operations.h"
+#include "node/job/stored_files.h"
+#include "placement/ledger.h"
+#include "placement/maintenance/occupancy.h"
+#include "placement/slots.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace shoal::host::backup {
+namespace {
+
+bool mounts_volume(const job::Spec& spec, const VolumeId& id) {
+    const auto mounted = job::volumes_of(spec.container.mounts, id.index);
+    return std::find(mounted.begin(), mounted.end(), id) != mounted.end();
+}
+
+Result<Snapshot> choose_export(const Task& task, const std::vector<Snapshot>& known) {
+    const auto all = other_exports(task, known);
+    if (all.empty()) return fail(Errc::NotFound, "the target has no backup of another cluster");
+    Words choices;
+    for (const auto& one : all) {
+        if (task.cluster.empty() ? all.size() == 1 : task.cluster == one.value("cluster"))
+            return one;
+        choices.push_back(describe_export(one));
+    }
+    return fail(Errc::Conflict, "choose one with --cluster ID:\n" + shoal::join(choices, "\n"));
+}
+
+class ClusterRestore {
+public:
+    ClusterRestore(Task task, ClusterExport state)
+        : task_(std::move(task)), state_(std::move(state)), report_{.notes = state_.notes} {}
+
+    Result<json> run(const std::vector<Snapshot>& known) {
+        auto done = task_.worker->on_loop<void>(
+            [&](Member& member) { return skip_existing(member.cluster()); });
+        state_.entries[agent::secret_key(kTargetSecret)] = encode_target(task_.target);
+        write_entries(false, done);
+        if (!done) return fail(done.error());
+        restore_volumes();
+        for (const auto& image : state_.images) {
+            note("image " + image, import_image(task_, image, known));
+        }
+        write_entries(true, done);  // Files that no job uses would be deleted meanwhile.
+        if (!done) return fail(done.error());
+        for (const auto& spec : state_.jobs) {
+            note(fmt::format("job {} was not restored", spec.name), restore_job(spec));
+        }
+        return report_.to_json();
+    }
+
+private:
+    using Jobs = std::vector<const job::Spec*>;
+
+    void note(const std::string& subject, const Result<void>& result) {
+        if (!result) report_.add(subject, fail(result.error()));
+    }
+
+    void write_entries(bool files, Result<void>& done) const {
+        for (const auto& [key, value] : state_.entries) {
+            if (done && key.starts_with(job::kPiecePrefix) == files) {
+                done = task_.worker->write(key, value);
+            }
+        }
+    }
+
+    Result<void> skip_existing(const ClusterView& cluster) {
+        const auto& view = cluster.view();
+        std::erase_if(state_.entries, [&](const auto& entry) {
+            const auto* version = cluster.store().find(entry.first);
+            return version != nullptr && !version->tombstone &&
+                   !entry.first.starts_with(job::kPiecePrefix);
+        });
+        std::erase_if(state_.jobs, [&](const job::Spec& spec) {
+            if (view.spec(spec.name) == nullptr) return false;
+            report_.notes.push_back("job " + spec.name + " exists, and is left as it is");
+            return true;
+        });
+        for (const auto& id : state_.volumes) {
+            const auto holder = view.holder(id);
+            if (holder) existing_.insert(id);
+            if (!holder || !view.volumes.at(id).at(*holder).promoted) missing_.insert(id);
+        }
+        return {};
+    }
+
+    [[nodiscard]] Jobs jobs_of(const std::vector<Backup>& group) const {
+        Jobs out;
+        for (const auto& spec : state_.jobs) {
+            if (std::any_of(group.begin(), group.end(),
+                            [&](const Backup& one) { return mounts_volume(spec, one.volume); })) {
+                out.push_back(&spec);
+            }
+        }
+        return out;
+    }
+
+    // Of the nodes that meet the constraints, the one with the fewest obstacles and then jobs.
+    // If all have obstacles it is this node, where the caller may permit a privileged job.
+    [[nodiscard]] Result<NodeId> choose_node(const placement::View& view, const Jobs& jobs) const {
+        placement::Occupancy occupancy{view};
+        for (const auto& [node, spec] : placed_) {
+            occupancy.add(node, spec->name, placement::reserved(*spec));
+        }
+        std::set<std::tuple<int, bool, std::size_t, NodeId>> ranked;
+        std::string reason = "none runs containers";
+        for (const auto& [node, facts] : view.facts) {
+            if (!view.is_present(node) || !facts.runtime) continue;
+            int obstacles = 0;
+            bool is_meant = true;
+            for (const job::Spec* spec : jobs) {
+                const auto obstacle = occupancy.obstacle(node, *spec);
+                obstacles += static_cast<int>(!obstacle.empty());
+                if (placement::is_meant(*spec, facts)) continue;
+                is_meant = false;
+                reason = fmt::format("{} {}", facts.name, obstacle);
+            }
+            const bool is_second_choice = obstacles != 0 && node != view.self;
+            if (is_meant) ranked.emplace(obstacles, is_second_choice, placed_.count(node), node);
+        }
+        if (ranked.empty()) return fail(Errc::Conflict, "no node fits: " + reason);
+        return std::get<NodeId>(*ranked.begin());
+    }
+
+    Result<json> restore_run(const std::vector<Backup>& group) {
+        for (const auto& one : group) {
+            if (!existing_.contains(one.volume)) continue;
+            return fail(Errc::Conflict,
+                        fmt::format("{} exists already; to replace it: shoal backup restore {}",
+                                    job::to_string(one.volume), job::to_string(group[0].volume)));
+        }
+        const auto jobs = jobs_of(group);
+        const auto node = task_.worker->on_loop<NodeId>(
+            [&](Member& member) { return choose_node(member.cluster().view(), jobs); });
+        if (!node) return fail(node.error());
+        auto result = task_.worker->run_at(*node, "restore",
+                                           {{"volume", job::to_string(group[0].volume)},
+                                            {"id", group[0].snapshot.id},
+                                            {"cluster", group[0].cluster}});
+        if (!result) return result;
+        for (const job::Spec* spec : jobs) {
+            placed_.emplace(*node, spec);
+        }
+        for (const auto& one : group) {
+            existing_.insert(one.volume);
+            missing_.erase(one.volume);
+        }
+        return result;
+    }
+
+    // A group may have changed between its backups, so the newest runs go first.
+    void restore_volumes() {
+        std::multimap<std::int64_t, std::vector<Backup>, std::greater<>> runs;
+        for (const auto& id : state_.volumes) {
+            if (!missing_.contains(id)) continue;
+            const auto group = find_run(task_, id);
+            if (group) {
+                runs.emplace(group->front().snapshot.run().ms, *group);
+            } else if (group.error().code == Errc::NotFound) {
+                report_.notes.push_back(group.error().detail);
+                unsaved_.insert(id);
+            } else {
+                report_.add(job::to_string(id), fail(group.error()));
+            }
+        }
+        for (const auto& [time, group] : runs) {
+            const auto& id = group[0].volume;
+            if (missing_.contains(id)) report_.add(job::to_string(id), restore_run(group));
+        }
+    }
+
+    // The volumes of a global job are numbered by node, so new nodes do not mount the old ones.
+    [[nodiscard]] Result<void> check_data(const job::Spec& spec) const {
+        for (const auto& id : state_.volumes) {
+            if (!mounts_volume(spec, id)) continue;
+            const auto name = job::to_string(id);
+            if (unsaved_.contains(id) || (spec.global && id.index != 0)) {
+                if (task_.allow_empty) continue;
+                return fail(Errc::Conflict,
+                            fmt::format("it would start without the data of {}; to accept that, "
+                                        "repeat the command with --allow-empty",
+                                        name));
+            }
+            if (missing_.contains(id) || !await_volume(id)) {
+                return fail(Errc::Io, "it needs volume " + name);
+            }
+        }
+        return {};
+    }
+
+    // The record of a volume on another node has to spread before its job does.
+    [[nodiscard]] bool await_volume(const VolumeId& id) const {
+        for (int attempt = 0; attempt < 300; ++attempt) {
+            const auto is_known = task_.worker->on_loop<bool>(
+                [&](Member& member) { return member.cluster().view().holder(id).has_value(); });
+            if (is_known.value_or(false)) return true;
+            if (!task_.worker->sleep(std::chrono::milliseconds{100})) break;
+        }
+        return false;
+    }
+
+    Result<void> restore_job(job::Spec spec) {
+        if (auto ready = check_data(spec); !ready) return ready;
+        return task_.worker->await<void>([&](Member& member, const Reply<void>& reply) {
+            if (const auto node = choose_node(member.cluster().view(), {&spec}); !node) {
+                report_.notes.push_back("job " + spec.name + " waits: " + node.error().detail);
+            }
+            job::set_ttl(spec, spec.ttl_ms, member.clock().wall());
+            jobs::restore(member, task_.caller,
+                          {spec, {.id = release_, .message = "restored from a backup"}},
+                          {.if_absent = true}, [reply](const auto& done) {
+                              reply(done ? Result<void>{} : fail(Errc::Io, done.error().detail));
+                          });
+        });
+    }
+
+    Task task_;
+    ClusterExport state_;
+    Report report_;
+    SubmissionId release_ = WriteOptions{}.submission;
+    std::set<VolumeId> existing_;  // in this cluster
+    std::set<VolumeId> missing_;   // not restored yet
+    std::set<VolumeId> unsaved_;   // without any backup
+    std::multimap<NodeId, const job::Spec*> placed_;
+};
+
+}  // namespace
+
+Result<json> restore_cluster(const Task& task) {
+    const auto known = task.exports().snapshots();
+    if (!known) return fail(known.error());
+    const auto chosen = choose_export(task, *known);
+    if (!chosen) return fail(chosen.error());
+    auto state = read_export(task, *chosen);
+    if (!state) return fail(state.error());
+    Task adopted = task;
+    adopted.cluster.clear();
+    adopted.target.origins = state->origins;
+    adopted.target.origins.insert(adopted.target.origins.begin(), chosen->value("cluster"));
+    state->notes.insert(state->notes.begin(), "the source is " + describe_export(*chosen));
+    return ClusterRestore{std::move(adopted), std::move(*state)}.run(*known);
+}
+
+}  // namespace shoal::host::backup

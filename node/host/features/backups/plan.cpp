@@ -1,0 +1,121 @@
+#include "node/host/features/backups/plan.h"
+
+#include "node/host/features/jobs/time_zones.h"
+#include "node/job/cron.h"
+#include "placement/copies/copy_index.h"
+#include "placement/copies/groups.h"
+#include "store/shared_map.h"
+
+#include <algorithm>
+
+namespace shoal::host::backup {
+namespace {
+
+bool excludes(const job::Spec& spec, const VolumeId& id) {
+    const auto& names = spec.backup.exclude;
+    return std::find(names.begin(), names.end(), id.name) != names.end();
+}
+
+bool is_asked_for(const placement::View& view, const VolumeId& id) {
+    const auto jobs = placement::jobs_mounting(view, {id});
+    return std::any_of(jobs.begin(), jobs.end(), [&](const job::Spec* spec) {
+        return spec->backup.enabled && !excludes(*spec, id);
+    });
+}
+
+Plan plan_around(const placement::View& view, const NodeId& holder, const VolumeId& volume) {
+    Plan plan{.holder = holder};
+    for (const auto& id : placement::group_around(view, holder, volume)) {
+        (is_excluded(view, id) ? plan.excluded : plan.volumes).push_back(id);
+    }
+    for (const auto& id : plan.volumes) {
+        plan.lineages.push_back(view.volumes.at(id).at(holder).since);
+    }
+    plan.max_pause_ms = std::numeric_limits<std::uint32_t>::max();
+    auto& merged = plan.options;
+    for (const job::Spec* spec : placement::jobs_mounting(view, plan.volumes)) {
+        if (!spec->backup.enabled) continue;
+        plan.max_pause_ms = std::min(plan.max_pause_ms, spec->standby.max_pause_ms);
+        if (!merged.enabled) merged = spec->backup;
+        merged.keep_daily = std::max(merged.keep_daily, spec->backup.keep_daily);
+        merged.keep_weekly = std::max(merged.keep_weekly, spec->backup.keep_weekly);
+        merged.keep_monthly = std::max(merged.keep_monthly, spec->backup.keep_monthly);
+        merged.from = std::min(merged.from, spec->backup.from);
+    }
+    return plan;
+}
+
+WallTime scheduled_after(const placement::View& view, const Plan& plan, WallTime time) {
+    WallTime next{std::numeric_limits<std::int64_t>::max()};
+    for (const job::Spec* spec : placement::jobs_mounting(view, plan.volumes)) {
+        const auto cron = job::parse_cron(spec->backup.schedule);
+        if (!spec->backup.enabled || !cron) continue;
+        // A node whose tzdata lacks the zone uses UTC, which is better than no backup.
+        const auto zone = read_time_zone(spec->backup.timezone, time).value_or(job::ZoneTable{});
+        next.ms = std::min(next.ms, job::tick_after(*cron, zone, time.ms / 1000) * 1000);
+    }
+    return next;
+}
+
+}  // namespace
+
+std::string Plan::key() const {
+    auto text = placement::show_volumes(volumes);
+    for (const WallTime since : lineages) {
+        text += std::to_string(since.ms);
+    }
+    return placement::show_copy_id(store::key_hash(text));
+}
+
+std::optional<VolumeId> parse_volume(const std::string& text) {
+    const auto dot = text.rfind('.');
+    if (dot == std::string::npos || !job::is_volume_name(text.substr(0, dot))) return std::nullopt;
+    return placement::parse_volume_key("volume/" + std::string{text}.replace(dot, 1, "/"));
+}
+
+bool is_named(const VolumeId& id, const std::string& text) {
+    return text.empty() || text == id.name || text == job::to_string(id);
+}
+
+bool is_excluded(const placement::View& view, const VolumeId& id) {
+    const auto jobs = placement::jobs_mounting(view, {id});
+    return !is_asked_for(view, id) &&
+           std::any_of(jobs.begin(), jobs.end(),
+                       [&](const job::Spec* spec) { return excludes(*spec, id); });
+}
+
+std::vector<Plan> plans(const placement::View& view, const std::string& volume) {
+    std::vector<Plan> out;
+    std::set<VolumeId> seen;
+    for (const auto& [id, records] : view.volumes) {
+        if (seen.contains(id) || !is_asked_for(view, id)) continue;
+        const NodeId holder = *view.holder(id);
+        if (!records.at(holder).used) continue;
+        auto plan = plan_around(view, holder, id);
+        seen.insert(plan.volumes.begin(), plan.volumes.end());
+        if (std::any_of(plan.volumes.begin(), plan.volumes.end(),
+                        [&](const VolumeId& one) { return is_named(one, volume); })) {
+            out.push_back(std::move(plan));
+        }
+    }
+    return out;
+}
+
+WallTime due_at(const placement::View& view, const Plan& plan, WallTime now,
+                std::int64_t retry_ms) {
+    constexpr std::int64_t kClockErrorMs = 3'600'000;
+    WallTime oldest = now;
+    for (std::size_t i = 0; i < plan.volumes.size(); ++i) {
+        const auto* record = placement::copy_index(view).backup_of(plan.volumes[i]);
+        const WallTime last = record == nullptr ? plan.lineages[i] : record->time;
+        if (record != nullptr && !record->error.empty()) {
+            const WallTime failed{std::clamp<std::int64_t>(record->attempted.ms, 0, now.ms)};
+            return {std::min(failed.ms + retry_ms, scheduled_after(view, plan, failed).ms)};
+        }
+        if (last.ms > now.ms + kClockErrorMs) return now;
+        oldest.ms = std::clamp<std::int64_t>(last.ms, 0, oldest.ms);
+    }
+    return scheduled_after(view, plan, oldest);
+}
+
+}  // namespace shoal::host::backup

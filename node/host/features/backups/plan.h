@@ -1,0 +1,41 @@
+// Which groups of volumes want backups, and when the next one is due.
+#pragma once
+
+#include "placement/view.h"
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace shoal::host::backup {
+
+using job::VolumeId;
+
+struct Plan {
+    NodeId holder{};
+    std::vector<VolumeId> volumes{};  // those that are saved; sorted, and never empty
+    std::vector<VolumeId> excluded{};
+    std::vector<WallTime> lineages{};  // VolumeRecord::since of each of `volumes`
+    job::BackupOptions options{};      // the longest retention and the safest source of its jobs
+    std::uint32_t max_pause_ms = 0;
+
+    // Names the local copy. It changes when a volume is added, removed or replaced.
+    [[nodiscard]] std::string key() const;
+};
+
+// Reads NAME.INDEX.
+[[nodiscard]] std::optional<VolumeId> parse_volume(const std::string& text);
+// Whether the text is the volume's NAME or NAME.INDEX, or empty.
+[[nodiscard]] bool is_named(const VolumeId& id, const std::string& text);
+
+// True if a job excludes the volume, and none asks for it.
+[[nodiscard]] bool is_excluded(const placement::View& view, const VolumeId& id);
+
+// The groups of all nodes, or only those that save a volume of that name.
+[[nodiscard]] std::vector<Plan> plans(const placement::View& view, const std::string& volume = {});
+
+// The time is in the past if a backup was missed. A failure is tried again after `retry_ms`.
+[[nodiscard]] WallTime due_at(const placement::View& view, const Plan& plan, WallTime now,
+                              std::int64_t retry_ms);
+
+}  // namespace shoal::host::backup

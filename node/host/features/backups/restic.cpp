@@ -1,0 +1,276 @@
+#include "node/host/features/backups/restic.h"
+
+#include "node/base/ascii.h"
+#include "node/host/sys/files.h"
+#include "node/os/process.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <csignal>
+#include <filesystem>
+#include <fstream>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/stat.h>
+
+namespace shoal::host::backup {
+namespace {
+
+constexpr std::size_t kShortId = 8;
+
+struct ResticFiles {
+    os::MemoryFile input, output, errors, key, hosts, pid;
+};
+
+struct KnownFailure {
+    const char* output;
+    Errc code;
+    const char* meaning;
+};
+
+// restic 0.14 exits with 1 for all of these. The first that matches counts.
+constexpr auto kKnownFailures = std::to_array<KnownFailure>({
+    {"wrong password", Errc::Malformed, "the password does not open the target"},
+    {"already locked", Errc::Conflict, "another restic has locked the repository"},
+    {"Host key verification failed", Errc::Io, "the server's host key is not the known one"},
+    {"Permission denied (", Errc::Io, "the server refuses the SSH key"},
+    {"no space left", Errc::Full, "a disk is full"},
+    {"/config: no such file", Errc::NotFound, "the target has no repository; is it mounted?"},
+    {"config file: Lstat: file does not exist", Errc::NotFound, "the target has no repository"},
+    {"config file: Stat: The specified", Errc::NotFound, "the target has no repository"},
+    {"repository does not exist", Errc::NotFound, "the target has no repository"},
+});
+
+Error restic_error(const std::string& verb, const os::ExitStatus& status, const std::string& text) {
+    if (status.code == os::kNotExecuted) {
+        return {Errc::Io, "restic cannot be started on the node; apt install restic"};
+    }
+    for (const auto& known : kKnownFailures) {
+        if (text.find(known.output) != std::string::npos) return {known.code, known.meaning};
+    }
+    return {Errc::Io, fmt::format("restic {} {}\n{}", verb, os::describe(status),
+                                  trim(std::string_view{text}.substr(0, 1000), " \n"))};
+}
+
+// ssh closes the descriptors that it inherits, so it opens those of the agent.
+std::string sftp_option(const SshServer& server, const ResticFiles& files) {
+    return fmt::format(
+        "--option=sftp.command=ssh -F /dev/null -oBatchMode=yes -oIdentitiesOnly=yes "
+        "-oStrictHostKeyChecking=yes -oUpdateHostKeys=no -oGlobalKnownHostsFile=/dev/null "
+        "-oUserKnownHostsFile=/proc/{0}/fd/{1} -i /proc/{0}/fd/{2} -oConnectTimeout=30 "
+        "-oServerAliveInterval=30 -p {3} -s -- {4} sftp",
+        ::getpid(), files.hosts.get(), files.key.get(), server.port, server.login);
+}
+
+Words restic_environment(const Repository& repository, const Scratch& scratch) {
+    const char* path = std::getenv("PATH");
+    Words out{"RESTIC_REPOSITORY=" + repository.target.url + "/" + repository.name,
+              "RESTIC_PASSWORD=" + repository.target.password,
+              "RESTIC_CACHE_DIR=" + repository.worker.directory + "/cache",
+              "TMPDIR=" + scratch.path,
+              "TZ=UTC",
+              fmt::format("PATH={}", path == nullptr ? "/usr/bin:/bin" : path)};
+    for (const auto& [name, value] : repository.target.environment) {
+        out.push_back(fmt::format("{}={}", name, value));
+    }
+    return out;
+}
+
+os::Process::Started start_restic(const Words& command, Words environment, const ResticFiles& files,
+                                  const std::string& directory) {
+    std::vector<char*> variables;
+    for (auto& variable : environment) {
+        variables.push_back(variable.data());
+    }
+    variables.push_back(nullptr);
+    const auto prepare = [&, parent = ::getpid()] {
+        const pid_t self = ::setsid();
+        environ = variables.data();
+        (void)::setpriority(PRIO_PROCESS, 0, 5);
+        const bool is_ready = ::prctl(PR_SET_PDEATHSIG, SIGKILL) == 0 && ::getppid() == parent &&
+                              ::write(files.pid.get(), &self, sizeof self) > 0 &&
+                              ::chdir(directory.c_str()) == 0 &&
+                              ::dup2(files.input.get(), STDIN_FILENO) >= 0 &&
+                              ::dup2(files.output.get(), STDOUT_FILENO) >= 0 &&
+                              ::dup2(files.errors.get(), STDERR_FILENO) >= 0;
+        ::closefrom(STDERR_FILENO + 1);
+        return is_ready;
+    };
+    return os::Process::start_after(prepare, command);
+}
+
+// The MiB that restic has read and written, or nothing if the kernel does not count them.
+std::optional<std::uint64_t> restic_progress(const ResticFiles& files) {
+    pid_t pid = 0;
+    if (::pread(files.pid.get(), &pid, sizeof pid, 0) <= 0) return 0;
+    std::ifstream counters{fmt::format("/proc/{}/io", pid)};
+    std::string label;
+    std::uint64_t read = 0;
+    std::uint64_t written = 0;
+    if (!(counters >> label >> read >> label >> written)) return std::nullopt;
+    return (read + written) >> 20U;
+}
+
+// Returns why restic has to be killed, or an empty string once it has exited.
+std::string supervise(Worker& worker, const os::Process& process, const ResticFiles& files) {
+    constexpr off_t kOutputMax = off_t{512} << 20U;
+    std::optional<std::uint64_t> progress;
+    auto progressed = std::chrono::steady_clock::now();
+    while (!process.exits_within(std::chrono::milliseconds{200})) {
+        const auto now = std::chrono::steady_clock::now();
+        const auto current = restic_progress(files);
+        if (std::exchange(progress, current) != current) progressed = now;
+        if (now - progressed > std::chrono::minutes{current ? 15 : 1440}) {
+            return "restic was stopped, because it made no progress";
+        }
+        if (::lseek(files.output.get(), 0, SEEK_CUR) > kOutputMax) return "restic prints too much";
+        if (!worker.sleep({})) return "the agent is stopping";
+    }
+    return {};
+}
+
+// restic takes a repository without its config file for a missing one, and `init` would add a key
+// that makes the old backups unreadable.
+Result<void> check_target_directory(const Repository& repository) {
+    namespace fs = std::filesystem;
+    const fs::path target{repository.target.url};
+    if (!target.is_absolute()) return {};
+    std::error_code ignored;
+    if (fs::is_regular_file(target, ignored))
+        return fail(Errc::Io, "the target is not a directory");
+    const auto root = target / repository.name;
+    if (fs::exists(root / "config", ignored) ||
+        fs::directory_iterator{root / "snapshots", ignored} == fs::directory_iterator{}) {
+        return {};
+    }
+    return fail(Errc::Io, fmt::format("the repository is damaged\nput the config file of {} back, "
+                                      "or move that directory away",
+                                      root.string()));
+}
+
+Result<std::string> run_restic(const Repository& repository, const Words& arguments,
+                               const std::string& input, const std::string& directory) {
+    const Target& target = repository.target;
+    if (const auto good = check_target_directory(repository); !good) return fail(good.error());
+    const Scratch scratch{repository.worker};
+    const ResticFiles files{};
+    if (!files.input.fill(input) || !files.key.fill(target.ssh_key + "\n") ||
+        !files.hosts.fill(target.known_hosts) || !files.errors.fix_size(65536) ||
+        ::fchmod(files.key.get(), 0600) != 0) {
+        return fail(io_error("preparing", "restic"));
+    }
+    Words command{"restic", "--quiet", "--cleanup-cache"};
+    if (const auto server = ssh_server_of(target.url))
+        command.push_back(sftp_option(*server, files));
+    command.insert(command.end(), arguments.begin(), arguments.end());
+    auto process = start_restic(command, restic_environment(repository, scratch), files, directory);
+    if (!process) return fail(io_error("starting", "restic"));
+    if (auto why = supervise(repository.worker, *process, files); !why.empty()) {
+        process->send_signal(SIGKILL);
+        return fail(Errc::Io, std::move(why));
+    }
+    const auto status = process->wait();
+    if (!status.failed() && status.wait_error == 0) return files.output.content();
+    auto errors = files.errors.content();
+    std::erase(errors, '\0');
+    return fail(restic_error(arguments.front(), status, redact(std::move(errors), target)));
+}
+
+// The last line of restic's output that is JSON.
+json last_json_line(const std::string& output) {
+    json out = json::object();
+    for (const auto line : split(output, '\n')) {
+        auto parsed = json::parse(line, nullptr, false);
+        if (parsed.is_structured()) out = std::move(parsed);
+    }
+    return out;
+}
+
+}  // namespace
+
+Words Snapshot::values(const std::string& name) const {
+    const auto prefix = name + "=";
+    Words out;
+    for (const auto& tag : tags) {
+        if (tag.starts_with(prefix)) out.push_back(tag.substr(prefix.size()));
+    }
+    return out;
+}
+
+std::string Snapshot::value(const std::string& name) const {
+    const auto all = values(name);
+    return all.empty() ? "" : all.front();
+}
+
+WallTime Snapshot::run() const {
+    return {parse_number<std::int64_t>(value("run")).value_or(0)};
+}
+
+Result<std::string> Repository::run(const Words& arguments, const std::string& input,
+                                    const std::string& directory) const {
+    for (int attempt = 0;; ++attempt) {
+        auto output = run_restic(*this, arguments, input, directory);
+        if (output || output.error().code != Errc::Conflict || attempt == 8) return output;
+        if (!worker.sleep(std::chrono::milliseconds{random_u64() % 5000} * attempt)) return output;
+        (void)run_restic(*this, {"unlock"}, {},
+                         "/");  // It removes only the locks of dead processes.
+    }
+}
+
+Result<std::vector<Snapshot>> Repository::snapshots() const {
+    const auto output = run({"snapshots", "--json", "--no-lock", "--host=shoal"});
+    if (!output) return fail(output.error());
+    std::vector<Snapshot> out;
+    for (const auto& one : last_json_line(*output)) {
+        Snapshot snapshot{one.value("id", "").substr(0, kShortId), one.value("tags", Words{})};
+        if (snapshot.run().ms > 0) out.push_back(std::move(snapshot));
+    }
+    std::sort(out.begin(), out.end(),
+              [](const Snapshot& a, const Snapshot& b) { return a.run().ms > b.run().ms; });
+    return out;
+}
+
+Result<std::string> Repository::save(const std::string& path, WallTime time,
+                                     const Words& tags) const {
+    std::error_code failure;
+    const auto real = std::filesystem::canonical(path, failure);
+    if (failure) return fail(Errc::Io, "the data cannot be read: " + failure.message());
+    const auto output = run(
+        {"backup", "--json", "--host=shoal", "--one-file-system",
+         "--time=" + show_time(time).substr(0, 19).replace(10, 1, " "),
+         fmt::format("--tag=run={},{}", time.ms, shoal::join(tags, ",")), "--", real.filename()},
+        {}, real.parent_path());
+    if (!output) return fail(output.error());
+    auto id = last_json_line(*output).value("snapshot_id", "").substr(0, kShortId);
+    if (id.empty()) return fail(Errc::Io, "restic has not reported a snapshot");
+    return id;
+}
+
+Result<void> Repository::restore(const std::string& id, const std::string& path) const {
+    namespace fs = std::filesystem;
+    const Scratch scratch{worker};
+    const auto stats = run({"stats", "--json", "--no-lock", id});
+    if (!stats) return fail(stats.error());
+    const auto size = last_json_line(*stats).value("total_size", std::uint64_t{0});
+    if (auto room = check_room(scratch.path, size); !room) return room;
+    // The cache would hide damage in the target.
+    Words command{"restore", id, "--no-cache", "--verify", "--target=" + scratch.path};
+    if (run({"restore", "--help"}).value_or("").find("--sparse") != std::string::npos) {
+        command.emplace_back("--sparse");
+    }
+    if (const auto done = run(command); !done) return fail(done.error());
+    std::error_code ignored;
+    const std::vector<fs::directory_entry> roots{fs::directory_iterator{scratch.path, ignored}, {}};
+    const auto type =
+        roots.size() == 1 ? roots[0].symlink_status(ignored).type() : fs::file_type::none;
+    if (type != fs::file_type::directory && type != fs::file_type::regular) {
+        return fail(Errc::Io, "the snapshot does not hold exactly one directory or file");
+    }
+    if (::rename(roots[0].path().c_str(), path.c_str()) != 0)
+        return fail(io_error("creating", path));
+    return {};
+}
+
+}  // namespace shoal::host::backup

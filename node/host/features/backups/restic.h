@@ -1,0 +1,45 @@
+// One restic repository of a target. Every call runs restic as a child process, and blocks.
+//
+// The first line of an error names neither the target nor a file, so every role may read it.
+#pragma once
+
+#include "node/host/features/backups/worker.h"
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace shoal::host::backup {
+
+using Words = std::vector<std::string>;
+
+struct Snapshot {
+    std::string id{};
+    Words tags{};
+
+    // The values of all tags NAME=VALUE, and the first of them or an empty string.
+    [[nodiscard]] Words values(const std::string& name) const;
+    [[nodiscard]] std::string value(const std::string& name) const;
+    // The tag "run": the time that all snapshots of one backup share.
+    [[nodiscard]] WallTime run() const;
+};
+
+struct Repository {
+    Worker& worker;
+    const Target& target;
+    std::string name = "cluster";  // its path below the target
+
+    // Returns the standard output. NotFound: there is no such repository.
+    Result<std::string> run(const Words& arguments, const std::string& input = {},
+                            const std::string& directory = "/") const;
+
+    // Newest first, and only those that shoal has made.
+    [[nodiscard]] Result<std::vector<Snapshot>> snapshots() const;
+    // Saves a directory or a file with its own attributes, and returns the ID of the snapshot.
+    [[nodiscard]] Result<std::string> save(const std::string& path, WallTime time,
+                                           const Words& tags) const;
+    // Creates `path` from what save() has saved, and verifies it against the snapshot.
+    [[nodiscard]] Result<void> restore(const std::string& id, const std::string& path) const;
+};
+
+}  // namespace shoal::host::backup

@@ -1,0 +1,200 @@
+// Restores one group into a new copy, and makes that copy current.
+#include "node/host/copier/copier.h"
+#include "node/host/copies/copies.h"
+#include "node/host/features/backups/actions.h"
+#include "node/host/sys/files.h"
+#include "placement/copies/queries.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <sstream>
+#include <sys/stat.h>
+
+namespace shoal::host::backup {
+namespace {
+
+using placement::CopyAction;
+using Volumes = std::vector<VolumeId>;
+
+// The excluded volumes that have to arrive empty, because their group changes its node.
+Result<Volumes> volumes_to_empty(const placement::View& view, const Volumes& restored) {
+    std::set<VolumeId> others;
+    for (const auto& id : restored) {
+        const auto holder = view.holder(id);
+        if (!holder || *holder == view.self) continue;
+        const auto group = placement::group_around(view, *holder, id);
+        others.insert(group.begin(), group.end());
+    }
+    for (const auto& id : restored) {
+        others.erase(id);
+    }
+    for (const auto& id : others) {
+        if (is_excluded(view, id)) continue;
+        return fail(Errc::Conflict,
+                    fmt::format("the backup lacks {}, which is in the group now; restore on {}, "
+                                "or use --as",
+                                job::to_string(id), view.name_of(*view.holder(id))));
+    }
+    return Volumes{others.begin(), others.end()};
+}
+
+// Replicas would wait for an excluded volume of which only copies are left.
+void add_lost_volumes(const placement::View& view, const Snapshot& snapshot, Volumes& emptied) {
+    std::set<VolumeId> lost;
+    for (const auto& [key, copy] : placement::copy_index(view).copies()) {
+        for (const auto& volume : copy.volumes) {
+            if (!view.holder(volume.id)) lost.insert(volume.id);
+        }
+    }
+    for (const auto& id : lost) {
+        if (!snapshot.value("excluded:" + job::to_string(id)).empty()) emptied.push_back(id);
+    }
+}
+
+Result<Volumes> check_restore(const Task& task, const Snapshot& snapshot, const Volumes& restored) {
+    return task.worker->on_loop<Volumes>([&](Member& member) -> Result<Volumes> {
+        const auto& view = member.cluster().view();
+        const auto& first = restored.front();
+        if (!task.as.empty() &&
+            (view.holder(first) || !placement::copy_index(view).copies_of(first).empty())) {
+            return fail(Errc::Conflict, "volume " + job::to_string(first) + " exists already");
+        }
+        const auto unfit = placement::unfit_for_group(view, view.self, restored);
+        if (!unfit.empty() && !placement::holds_all(view, view.self, restored)) {
+            return fail(Errc::Conflict,
+                        view.name_of(view.self) + " " + unfit + "; choose a node with --node");
+        }
+        auto emptied = volumes_to_empty(view, restored);
+        if (emptied && task.as.empty()) add_lost_volumes(view, snapshot, *emptied);
+        return emptied;
+    });
+}
+
+// `attributes` is "UID GID MODE", or empty if the backup does not know the volume.
+Result<void> make_empty_root(const std::string& path, const std::string& attributes) {
+    uid_t owner = ::geteuid();
+    gid_t group = ::getegid();
+    mode_t mode = 0755;
+    std::istringstream{attributes} >> owner >> group >> mode;
+    if (::mkdir(path.c_str(), 0700) != 0 || ::chown(path.c_str(), owner, group) != 0 ||
+        ::chmod(path.c_str(), mode) != 0) {
+        return fail(io_error("creating", path));
+    }
+    return {};
+}
+
+Result<void> request_copy(Worker& worker, const placement::CopyRequest& request) {
+    return worker.await<void>([&](Member& member, const Reply<void>& reply) {
+        const auto done = [reply](const placement::CopyResponse& response) {
+            if (response.status == placement::CopyStatus::Accepted) return reply({});
+            reply(fail(Errc::Conflict, response.message));
+        };
+        if (request.action != CopyAction::Register) return member.copies().request(request, done);
+        member.copies().adopt(request.copy, request.volumes, done);
+    });
+}
+
+// Installing a copy gives its volumes a new lineage.
+Result<bool> is_installed(const placement::View& view, const placement::CopyRequest& use,
+                          WallTime began) {
+    const auto& known = placement::copy_index(view).copies();
+    if (const auto copy = known.find({use.copy, view.self}); copy != known.end()) {
+        if (copy->second.error.empty()) return false;
+        return fail(Errc::Io, "the restored copy is not installed yet: " + copy->second.error);
+    }
+    return std::all_of(use.volumes.begin(), use.volumes.end(), [&](const VolumeId& id) {
+        return view.holder(id) == view.self &&
+               view.volumes.at(id).at(view.self).since.ms >= began.ms;
+    });
+}
+
+Result<void> install(Worker& worker, const std::string& directory, Volumes volumes) {
+    std::sort(volumes.begin(), volumes.end());
+    const auto copy = copies::Copies::new_id();
+    const auto path =
+        worker.on_loop<std::string>([&](Member& member) { return member.copies().path_of(copy); });
+    if (!path) return fail(path.error());
+    if (::rename(directory.c_str(), path->c_str()) != 0) return fail(io_error("creating", *path));
+    const auto began = Clock{}.wall();
+    const placement::CopyRequest use{
+        .action = CopyAction::Use, .volumes = volumes, .copy = copy, .force = true};
+    auto done =
+        request_copy(worker, {.action = CopyAction::Register, .volumes = volumes, .copy = copy});
+    if (!done) {
+        if (done.error().code == Errc::Conflict) (void)copier::remove_copy(*path);
+        return done;
+    }
+    done = request_copy(worker, use);
+    if (!done) {
+        (void)request_copy(worker, {.action = CopyAction::Remove, .copy = copy});
+        return done;
+    }
+    for (int attempt = 0; attempt < 18'000 && worker.sleep(std::chrono::milliseconds{100});
+         ++attempt) {
+        const auto installed = worker.on_loop<bool>(
+            [&](Member& member) { return is_installed(member.cluster().view(), use, began); });
+        if (!installed) return fail(installed.error());
+        if (*installed) return {};
+    }
+    return fail(Errc::TimedOut, "the restored copy is not installed yet; shoal volume ls");
+}
+
+Result<json> restore_here(const Task& task, const std::vector<Backup>& run) {
+    Volumes restored;
+    for (const auto& backup : run) {
+        restored.push_back(backup.volume);
+    }
+    if (!task.as.empty()) restored = {parse_volume(task.as).value_or(VolumeId{task.as, 0})};
+    const auto good = check_restore(task, run[0].snapshot, restored);
+    if (!good) return fail(good.error());
+    const Scratch scratch{*task.worker};
+    const auto parent = scratch.path + "/volumes/";
+    if (::mkdir(parent.c_str(), 0700) != 0) return fail(io_error("creating", parent));
+    Report report;
+    for (std::size_t i = 0; i < run.size(); ++i) {
+        const auto done = task.repository(run[i].cluster, run[i].volume)
+                              .restore(run[i].snapshot.id, parent + job::to_string(restored[i]));
+        if (!done) return fail(done.error());
+        report.add({restored[i], run[i].cluster, run[i].snapshot});
+    }
+    // The download may have taken hours.
+    const auto emptied = check_restore(task, run[0].snapshot, restored);
+    if (!emptied) return fail(emptied.error());
+    for (const auto& id : *emptied) {
+        const auto name = job::to_string(id);
+        const auto made = make_empty_root(parent + name, run[0].snapshot.value("excluded:" + name));
+        if (!made) return fail(made.error());
+        restored.push_back(id);
+        report.notes.push_back(
+            fmt::format("volume {} is excluded from backups, and starts empty", name));
+    }
+    const auto installed = install(*task.worker, scratch.path, std::move(restored));
+    if (!installed) return fail(installed.error());
+    return report.to_json();
+}
+
+}  // namespace
+
+Result<json> run_at_holder(const Task& task, const VolumeId& volume, const std::string& action) {
+    const auto node = task.worker->on_loop<NodeId>([&](Member& member) {
+        const auto& view = member.cluster().view();
+        const auto holder = view.holder(volume);
+        return holder && view.is_present(*holder) ? *holder : view.self;
+    });
+    if (!node) return fail(node.error());
+    json body{{"volume", job::to_string(volume)}, {"id", task.id}, {"cluster", task.cluster}};
+    if (!task.as.empty()) body["as"] = task.as;
+    return task.worker->run_at(*node, action, std::move(body));
+}
+
+Result<json> restore_group(const Task& task) {
+    const auto volume = named_volume(task);
+    if (!volume) return fail(volume.error());
+    if (!task.here) return run_at_holder(task, *volume, "restore");
+    const auto run = find_run(task, *volume);
+    if (!run) return fail(run.error());
+    return restore_here(task, *run);
+}
+
+}  // namespace shoal::host::backup

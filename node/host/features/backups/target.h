@@ -1,0 +1,44 @@
+// The target of a cluster's backups and its credentials, which are stored as a reserved secret.
+#pragma once
+
+#include "node/base/result.h"
+#include "node/host/view/cluster_view.h"
+
+#include <map>
+#include <nlohmann/json.hpp>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace shoal::host::backup {
+
+using nlohmann::json;
+
+inline constexpr const char* kTargetSecret = "shoal/backup";
+
+struct Target {
+    std::string url{};
+    std::string password{};
+    std::map<std::string, std::string> environment{};
+    std::string ssh_key{};
+    std::string known_hosts{};
+    std::vector<std::string> origins{};  // the clusters from which this one was restored
+};
+
+struct SshServer {
+    std::string login{};  // USER@HOST
+    std::string port{};
+};
+
+// Reads sftp:USER@HOST:PATH or sftp://USER@HOST:PORT/PATH.
+[[nodiscard]] std::optional<SshServer> ssh_server_of(const std::string& url);
+
+// An error never quotes a value.
+[[nodiscard]] Result<Target> parse_target(const json& object);
+[[nodiscard]] Blob encode_target(const Target& target);
+[[nodiscard]] Result<Target> find_target(const ClusterView& cluster);
+
+// Replaces the URL and the credentials in a message of restic.
+[[nodiscard]] std::string redact(std::string text, const Target& target);
+
+}  // namespace shoal::host::backup

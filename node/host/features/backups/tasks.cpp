@@ -1,0 +1,88 @@
+#include "node/host/features/backups/tasks.h"
+
+#include "node/host/router/field_reader.h"
+#include "placement/level.h"
+
+namespace shoal::host::backup {
+namespace {
+
+Result<Target> new_target(const Member& member, const Caller& caller, const json& object,
+                          bool replaces, bool is_restore) {
+    auto target = parse_target(object);
+    if (!target) return target;
+    if (!target->origins.empty()) return fail(Errc::Malformed, "target: origins cannot be set");
+    if (target->url.starts_with('/') && !caller.is_trusted()) {
+        return fail(Errc::Denied,
+                    "a directory becomes the target only through a node's UNIX socket");
+    }
+    const auto& view = member.cluster().view();
+    const auto common = placement::common_level(view, member.clock().now());
+    if (common.held_by && common.level < placement::kCopiesLevel) {
+        return fail(Errc::Conflict, "node " + view.name_of(*common.held_by) +
+                                        " runs an older shoal, which does not support backups");
+    }
+    const auto known = find_target(member.cluster());
+    if (!known) return target;
+    target->origins = known->origins;
+    if (replaces || (is_restore && known->url == target->url)) return target;
+    return fail(Errc::Conflict,
+                "the cluster has a backup target already; shoal backup init --replace changes it");
+}
+
+void check_names(const Task& task, bool needs_volume, FieldReader& body) {
+    const auto is_volume = [](const std::string& text) {
+        return job::is_volume_name(text) || parse_volume(text);
+    };
+    if ((needs_volume || !task.volume.empty()) && !is_volume(task.volume)) {
+        body.refuse("volume", "expected NAME or NAME.INDEX");
+    }
+    if (!task.as.empty() && !is_volume(task.as)) body.refuse("as", "expected NAME or NAME.INDEX");
+    if (!task.cluster.empty() && !shoal::detail::parse_hex128(task.cluster)) {
+        body.refuse("cluster", "expected an ID of 32 hexadecimal digits");
+    }
+}
+
+}  // namespace
+
+Result<Task> parse_task(const Member& member, const Caller& caller, const std::string& action,
+                        const json& body) {
+    const bool is_init = action == "init";
+    const bool is_all = action == "restore-all";
+    const bool reads_one = action == "try" || action == "restore";
+    std::string wrong;
+    FieldReader reader{body, wrong};
+    Task task{.caller = caller};
+    task.caller.audit.reset();  // The request's entry is written before the task ends.
+    if (!is_init && !is_all) task.volume = reader.text("volume");
+    if (!is_init && action != "now") task.cluster = reader.text("cluster");
+    if (reads_one) task.id = reader.text("id");
+    if (action == "restore") task.as = reader.text("as");
+    if (reads_one || action == "now") task.here = reader.flag("here");
+    if (is_all) task.allow_empty = reader.flag("allow_empty");
+    auto target = is_init || is_all ? new_target(member, caller, reader.value("target"),
+                                                 is_init && reader.flag("replace"), is_all)
+                                    : find_target(member.cluster());
+    check_names(task, reads_one, reader);
+    reader.refuse_unread();
+    if (!wrong.empty()) return fail(Errc::Malformed, wrong);
+    if (!target) return fail(target.error());
+    task.target = std::move(*target);
+    return task;
+}
+
+void run_task(const Member& member, const std::string& action, Task task, Reply<json> done) {
+    // Tasks of one queue run in order. One that only passes work on waits in none.
+    static const std::map<std::string, std::pair<Result<json> (*)(const Task&), std::string>> kAll{
+        {"init", {init_target, "target"}},      {"restore-all", {restore_cluster, "target"}},
+        {"list", {list_backups, "list"}},       {"now", {back_up, "backup"}},
+        {"try", {try_backup, "backup"}},        {"tidy", {remove_unwanted_copies, "backup"}},
+        {"restore", {restore_group, "restore"}}};
+    const auto& known = kAll.at(action);
+    const bool waits = task.here || known.second == "target" || known.second == "list";
+    member.birth().disks->run(
+        {.place = "restic " + (waits ? known.second : std::to_string(random_u64())),
+         .what = "backup " + action},
+        [work = known.first, task = std::move(task)] { return work(task); }, std::move(done));
+}
+
+}  // namespace shoal::host::backup

@@ -1,0 +1,105 @@
+// The routes that pass a request to the machine in placement/copies, which validates it.
+#include "node/host/copies/copies.h"
+#include "node/host/core/node_names.h"
+#include "node/host/features/volumes/volume_routes.h"
+#include "node/host/router/answers.h"
+#include "node/host/router/field_reader.h"
+#include "placement/copies/copy_index.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace shoal::host {
+namespace {
+
+using placement::CopyAction;
+using placement::CopyRequest;
+using placement::CopyStatus;
+
+constexpr const char* kCopyIdExpected =
+    "expected the ID of a copy, which has 16 hexadecimal digits";
+
+http::Response answer_copy_request(const std::string& name, const placement::CopyResponse& result) {
+    switch (result.status) {
+        case CopyStatus::NotFound:
+            return error(Errc::NotFound, result.message, "shoal volume ls");
+        case CopyStatus::Conflict:
+            return error(Errc::Conflict, result.message);
+        case CopyStatus::NoPlace:
+            return http::json_error(409, "no-place", result.message, "shoal node ls");
+        case CopyStatus::Unavailable:
+            return error(Errc::Unavailable, result.message);
+        case CopyStatus::Accepted:
+            break;
+    }
+    nlohmann::json out = {{"name", name}};
+    if (result.history != 0) {
+        out["group"] = placement::show_copy_id(result.history);
+        out["round"] = result.round;
+    }
+    if (result.node != NodeId{}) out["to_id"] = to_hex(result.node);
+    return answer(out);
+}
+
+void submit_copy_request(const Call& call, CopyRequest request) {
+    call.member().copies().request(std::move(request), [name = call.name, respond = call.respond](
+                                                           const placement::CopyResponse& result) {
+        respond(answer_copy_request(name, result));
+    });
+}
+
+void submit_for_volume(const Call& call, CopyRequest request) {
+    const auto id = parse_volume_name(call.name);
+    if (!id) {
+        return call.respond(error(Errc::Malformed, "expected a volume name such as shop_data.0"));
+    }
+    const auto copies = placement::copy_index(call.member().cluster().view()).copies_of(*id);
+    const auto is_meant = [&](const auto& copy) { return copy->id == request.copy; };
+    if (request.copy != 0 && std::ranges::none_of(copies, is_meant)) {
+        return call.respond(error(Errc::NotFound, "volume " + call.name + " has no such copy",
+                                  "shoal volume inspect " + call.name));
+    }
+    request.volumes = {*id};
+    submit_copy_request(call, std::move(request));
+}
+
+}  // namespace
+
+void move_volume(const Call& call) {
+    std::string wrong;
+    FieldReader body{call.body, wrong};
+    const auto to = body.text("to");
+    body.refuse_unread();
+    if (!wrong.empty()) return call.respond(error(Errc::Malformed, wrong));
+    const auto node = to.empty() ? NodeId{} : find_node(call.member().cluster(), to);
+    if (!node) return call.respond(error(node.error()));
+    submit_for_volume(call, {.action = CopyAction::Move, .node = *node});
+}
+
+void cancel_volume_move(const Call& call) {
+    submit_for_volume(call, {.action = CopyAction::CancelMove});
+}
+
+void sync_volume(const Call& call) {
+    submit_for_volume(call, {.action = CopyAction::Sync});
+}
+
+void use_volume_copy(const Call& call) {
+    std::string wrong;
+    FieldReader body{call.body, wrong};
+    const auto text = body.text("copy");
+    const bool force = body.flag("force");
+    const auto copy = placement::parse_copy_id(text).value_or(0);
+    if (copy == 0 && !text.empty()) body.refuse("copy", kCopyIdExpected);
+    body.refuse_unread();
+    if (!wrong.empty()) return call.respond(error(Errc::Malformed, wrong));
+    submit_for_volume(call, {.action = CopyAction::Use, .copy = copy, .force = force});
+}
+
+void delete_volume_copy(const Call& call) {
+    const auto copy = placement::parse_copy_id(call.name);
+    if (!copy) return call.respond(error(Errc::Malformed, kCopyIdExpected));
+    submit_copy_request(call, {.action = CopyAction::Remove, .copy = *copy});
+}
+
+}  // namespace shoal::host

@@ -1,0 +1,18 @@
+// What the API and the status say about the copies, the move and the backup of a volume.
+#pragma once
+
+#include "node/host/core/member.h"
+
+#include <nlohmann/json.hpp>
+#include <string>
+#include <vector>
+
+namespace shoal::host {
+
+// The fields `standbys`, `kept`, `tasks`, `replicas`, `group`, `move` and `backup`.
+[[nodiscard]] nlohmann::json view_volume_copies(const Member& member, const job::VolumeId& id);
+
+// Each begins with "volume NAME.INDEX: ", by which router/response_filter.cpp finds its project.
+[[nodiscard]] std::vector<std::string> volume_copy_warnings(const Member& member);
+
+}  // namespace shoal::host

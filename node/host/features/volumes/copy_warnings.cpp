@@ -1,0 +1,87 @@
+#include "node/host/core/node_names.h"
+#include "node/host/features/volumes/copy_views.h"
+#include "placement/copies/rules.h"
+
+#include <fmt/format.h>
+
+namespace shoal::host {
+namespace {
+
+using placement::CopyState;
+using placement::GroupPhase;
+
+constexpr std::int64_t kTransferPatienceMs = 60'000;
+
+void warn_of_group(const Member& member, const NodeId& holder, const placement::GroupRecord& group,
+                   std::vector<std::string>& out) {
+    const auto& cluster = member.cluster();
+    const auto name = to_string(group.volumes.front().id);
+    const auto now = member.clock().wall();
+    const bool is_overdue = group.move.sealed.ms < now.ms - kTransferPatienceMs;
+    if (group.phase == GroupPhase::Transferred &&
+        (is_overdue || !cluster.view().is_present(group.move.to))) {
+        out.push_back(fmt::format(
+            "volume {0}: it was transferred to {1}, which has not opened it; if {1} is lost: shoal "
+            "volume use {0} --node {2}",
+            name, display_name(cluster, group.move.to), display_name(cluster, holder)));
+    }
+    if (group.options.copies == 0) return;
+    if (!group.shortage.empty()) {
+        out.push_back(fmt::format("volume {}: a standby is missing: {}", name, group.shortage));
+    }
+    for (const auto& node : group.standbys) {
+        const auto* copy = placement::copy_index(cluster.view()).standby_at(node, group);
+        if (copy != nullptr && standby_health(group, copy, now) == placement::StandbyHealth::Late) {
+            out.push_back(fmt::format("volume {}: the standby on {} is late; its copy is from {}",
+                                      name, display_name(cluster, node), show_time(copy->as_of)));
+        } else if (!cluster.view().is_present(node)) {
+            out.push_back(fmt::format("volume {}: the standby {} is {}", name,
+                                      display_name(cluster, node),
+                                      to_string(standing_of(cluster, node))));
+        }
+    }
+}
+
+void warn_of_copy(const std::string& node, const placement::CopyRecord& copy,
+                  std::vector<std::string>& out) {
+    const auto name = to_string(copy.volumes.front().id);
+    if (copy.state == CopyState::Kept) {
+        out.push_back(fmt::format(
+            "volume {0}: {1} keeps a copy that may hold writes that exist nowhere else; see 'shoal "
+            "volume inspect {0}', and remove it with 'shoal volume rm {0} --node {1} --kept --copy "
+            "{2}'",
+            name, node, placement::show_copy_id(copy.id)));
+    }
+    if (!copy.error.empty()) {
+        out.push_back(fmt::format(
+            "volume {}: {} on {} has failed: {}", name,
+            copy.state == CopyState::Standby ? "the standby" : "work on a copy", node, copy.error));
+    }
+    if (!copy.takeover_obstacle.empty()) {
+        out.push_back(fmt::format(
+            "volume {0}: the standby on {1} does not take over: {2}; to use it anyway: shoal "
+            "volume use {0} --node {1}",
+            name, node, copy.takeover_obstacle));
+    }
+}
+
+}  // namespace
+
+std::vector<std::string> volume_copy_warnings(const Member& member) {
+    const auto& view = member.cluster().view();
+    const auto& index = placement::copy_index(view);
+    std::vector<std::string> out;
+    for (const auto& [key, group] : index.groups()) {
+        const bool is_held = view.holder(group.volumes.front().id) == key.second;
+        if (is_held && group.phase < GroupPhase::Replaced) {
+            warn_of_group(member, key.second, group, out);
+        }
+    }
+    for (const auto& [key, copy] : index.copies()) {
+        if (view.has_left(key.second)) continue;
+        warn_of_copy(display_name(member.cluster(), key.second), copy, out);
+    }
+    return out;
+}
+
+}  // namespace shoal::host

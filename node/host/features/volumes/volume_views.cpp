@@ -1,0 +1,139 @@
+#include "node/host/features/volumes/volume_views.h"
+
+#include "node/host/core/node_names.h"
+#include "node/host/features/volumes/copy_views.h"
+#include "placement/copies/rules.h"
+#include "placement/slots.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+namespace shoal::host {
+namespace {
+
+using job::VolumeId;
+using nlohmann::json;
+using placement::VolumeRecord;
+
+void add_slots_mounting(const placement::View& view, const job::Spec& spec, const job::Mount& mount,
+                        const VolumeId& id, std::vector<std::string>& out) {
+    for (const auto& wanted : placement::slots_when_running(view, spec)) {
+        if ((mount.shared ? 0 : wanted.index) != id.index) continue;
+        auto slot = to_string(placement::SlotId{spec.name, wanted.index});
+        if (out.empty() || out.back() != slot) out.push_back(std::move(slot));
+    }
+}
+
+const char* volume_state(const ClusterView& cluster, const NodeId& node, const VolumeId& id) {
+    if (is_volume_moving(cluster.view(), node, id)) return "moving";
+    if (cluster.view().holder(id) == node) return "current";
+    return may_be_holders_directory(cluster, node, id) ? "unconfirmed" : "stale";
+}
+
+json view_volume(const ClusterView& cluster, const VolumeId& id, const NodeId& node,
+                 const VolumeRecord& record) {
+    const auto& view = cluster.view();
+    const auto peer = view.peers.find(node);
+    const auto standing = peer == view.peers.end() ? Standing::Alive : peer->second.standing;
+    json out = {{"name", to_string(id)},
+                {"volume", id.name},
+                {"index", id.index},
+                {"node", display_name(cluster, node)},
+                {"standing", std::string{to_string(standing)}},
+                {"node_id", to_hex(node)},
+                {"state", volume_state(cluster, node, id)},
+                {"holder", view.holder(id) == node},
+                {"used", record.used},
+                {"since", show_time(record.since)},
+                {"job", record.job},
+                {"slots", slots_using(cluster, id)}};
+    for (const char* list : {"standbys", "kept", "tasks", "replicas"}) {
+        out[list] = json::array();
+    }
+    if (!record.path.empty()) out["path"] = record.path;
+    if (record.expires != WallTime{}) out["expires"] = show_time(record.expires);
+    return out;
+}
+
+void add_volumes_without_holder(const Member& member, json& out) {
+    const auto& view = member.cluster().view();
+    std::map<VolumeId, VolumeRecord> found;
+    for (const auto& [key, copy] : placement::copy_index(view).copies()) {
+        if (view.has_left(key.second)) continue;
+        for (const auto& [id, record] : copy.volumes) {
+            if (view.volumes.contains(id)) continue;
+            if (copy.state != placement::CopyState::Deleting && !has_copy(view, id)) continue;
+            found[id] = {.used = true, .since = record.since, .job = record.job};
+        }
+    }
+    for (const auto& [id, record] : found) {
+        auto row = view_volume(member.cluster(), id, {}, record);
+        row.update({{"node", ""}, {"node_id", ""}, {"standing", ""}, {"state", "copies-only"}});
+        row.update(view_volume_copies(member, id));
+        out.push_back(std::move(row));
+    }
+}
+
+}  // namespace
+
+std::vector<std::string> slots_using(const ClusterView& cluster, const VolumeId& id) {
+    std::vector<std::string> out;
+    const auto& view = cluster.view();
+    for (const auto& [name, job] : view.jobs) {
+        if (!job.spec) continue;
+        for (const auto& mount : job.spec->container.mounts) {
+            if (mount.kind != job::MountKind::Volume || mount.source != id.name) continue;
+            add_slots_mounting(view, *job.spec, mount, id, out);
+        }
+    }
+    return out;
+}
+
+bool is_volume_moving(const placement::View& view, const NodeId& node, const VolumeId& id) {
+    const auto& index = placement::copy_index(view);
+    const auto is_sending = [&](const auto& group) {
+        return group.node == node &&
+               (group->move.active || group->phase == placement::GroupPhase::Transferred);
+    };
+    const auto is_swapping = [&](const auto& copy) {
+        return copy.node == node && (copy->state == placement::CopyState::SettingAside ||
+                                     copy->state == placement::CopyState::Installing);
+    };
+    return (node == view.self && view.locked_volumes.contains(id)) ||
+           std::ranges::any_of(index.groups_of(id), is_sending) ||
+           std::ranges::any_of(index.copies_of(id), is_swapping);
+}
+
+bool may_be_holders_directory(const ClusterView& cluster, const NodeId& node, const VolumeId& id) {
+    const auto& view = cluster.view();
+    const auto holder = view.holder(id);
+    if (!holder || *holder == node) return false;
+    const auto& records = view.volumes.at(id);
+    const auto own = records.find(node);
+    if (own == records.end() || own->second.version != placement::kVersionFound) return false;
+    // An earlier identity counts as alive for some seconds after it has stopped.
+    return standing_of(cluster, *holder) != Standing::Alive ||
+           view.name_of(*holder) == view.name_of(node);
+}
+
+json view_volumes(const Member& member, const volumes::Sizes& sizes) {
+    const auto& cluster = member.cluster();
+    json out = json::array();
+    for (const auto& [id, nodes] : cluster.view().volumes) {
+        for (const auto& [node, record] : nodes) {
+            out.push_back(view_volume(cluster, id, node, record));
+            if (cluster.view().holder(id) == node)
+                out.back().update(view_volume_copies(member, id));
+            // Only the node that has a volume knows its size.
+            const auto size = sizes.find(id);
+            if (node != cluster.self() || size == sizes.end()) continue;
+            out.back()["size"] = size->second.bytes;
+            out.back()["size_is_whole"] = size->second.whole;
+        }
+    }
+    add_volumes_without_holder(member, out);
+    return out;
+}
+
+}  // namespace shoal::host

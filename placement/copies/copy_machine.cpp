@@ -1,0 +1,167 @@
+#include "placement/copies/copy_machine.h"
+
+#include "node/base/mutant.h"
+#include "placement/copies/promotion.h"
+#include "placement/copies/queries.h"
+#include "placement/level.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace shoal::placement {
+namespace {
+
+constexpr Duration kCopyStepDelay = std::chrono::milliseconds{1};
+constexpr Duration kCopyStepEvery = std::chrono::seconds{1};
+
+void set_membership(auto& items, const auto& item, bool is_member) {
+    if (is_member) {
+        items.insert(item);
+    } else {
+        items.erase(item);
+    }
+}
+
+// The standbys then keep their copies, which may have writes that this node has lost.
+void forget_histories(CopyStep& step) {
+    if (SHOAL_MUTANT(FollowRolledBack)) return;
+    for (const auto& [history, group] : step.ledger.groups()) {
+        if (group.phase != GroupPhase::Transferred) step.change.groups[history] = std::nullopt;
+    }
+}
+
+}  // namespace
+
+CopyMachine::CopyMachine(View& view, Executor& executor, Random random, const Snapshot& rows)
+    : view_(view), executor_(executor), random_(random), ledger_(view, executor, rows) {
+    view.copies = &index_;
+}
+
+bool CopyMachine::is_active() const {
+    return !ledger_.groups().empty() || !ledger_.copies().empty() || !requests_.empty() ||
+           !invitations_.empty() || !outranked_.empty() ||
+           (!jobs_with_standby_.empty() && !executor_.volumes().all().empty());
+}
+
+void CopyMachine::wake(Instant now) {
+    if (settled_ && !ledger_.is_writing() && is_active())
+        due_ = std::min(due_, now + kCopyStepDelay);
+}
+
+void CopyMachine::settle(Instant now) {
+    settled_ = true;
+    wake(now);
+}
+
+std::vector<VolumeId> CopyMachine::see(Instant now, const CopyFactSeen& seen, Effects& out) {
+    auto volumes = index_.see(seen);
+    const auto id = parse_copy_id(seen.key.substr(seen.key.find('/') + 1));
+    if (!id || volumes.empty()) return volumes;
+    const bool is_own = ledger_.groups().contains(*id) || ledger_.copies().contains(*id);
+    if (seen.node == view_.self && seen.value && !is_own)
+        out.push_back(PublishCopyFact{seen.key, {}});
+    const auto group = index_.group(*id);
+    set_membership(invitations_, *id, group && receives_rounds(*group->record, view_.self));
+    if (invitations_.contains(*id)) wake(now);
+    volume_changed(now, volumes.front());
+    return volumes;
+}
+
+void CopyMachine::volume_changed(Instant now, const VolumeId& volume) {
+    set_membership(outranked_, volume, is_outranked(view_, volume));
+    if (executor_.volumes().find(volume) != nullptr || ledger_.group_with(volume) != nullptr ||
+        ledger_.has_copy_in(CopyState::Standby, {volume})) {
+        wake(now);
+    }
+}
+
+void CopyMachine::job_changed(Instant now, const std::string& job) {
+    const job::Spec* spec = view_.spec(job);
+    set_membership(jobs_with_standby_, job, spec != nullptr && spec->standby.copies != 0);
+    if (jobs_with_standby_.contains(job)) wake(now);
+}
+
+void CopyMachine::container_changed(Instant now) {
+    if (!view_.locked_volumes.empty()) wake(now);
+}
+
+void CopyMachine::request(Instant now, const CopyRequest& request, Effects& out) {
+    std::string trouble;
+    if (!settled_) trouble = " has just started, and has not reached another node yet";
+    if (view_.excluded) trouble = " is excluded from the member list";
+    if (write_failed_) trouble = " cannot write to its disk";
+    if (!trouble.empty() && request.request != 0 && request.action != CopyAction::Register) {
+        out.push_back(CopyResponse{request.request, CopyStatus::Unavailable,
+                                   view_.name_of(view_.self) + trouble});
+        return;
+    }
+    requests_.push_back(request);
+    wake(now);
+}
+
+void CopyMachine::task_done(Instant now, const CopyTaskDone& done) {
+    if (!ledger_.copies().contains(done.copy)) return;
+    results_.push_back(done);
+    wake(now);
+}
+
+void CopyMachine::persisted(Instant now, Token token, Effects& out) {
+    if (!ledger_.awaits(token)) return;
+    write_failed_ = false;
+    ledger_.written(now, out);
+    wake(now);
+}
+
+void CopyMachine::persist_failed(Instant now, Token token) {
+    if (!ledger_.awaits(token)) return;
+    write_failed_ = true;
+    due_ = now + kCopyStepEvery;
+}
+
+void CopyMachine::tick(Instant now, WallTime wall, Effects& out) {
+    if (now < due_) return;
+    due_ = kNever;
+    if (ledger_.is_writing()) return ledger_.write(out);
+    CopyStep step{view_, executor_, ledger_, random_, now, wall};
+    if (!view_.excluded) decide(step);
+    ledger_.commit(std::move(step.change), out);
+    if (!ledger_.is_writing() && is_active()) due_ = now + kCopyStepEvery;
+}
+
+// Stops at the first change of a record, so that each decision sees all earlier ones.
+void CopyMachine::decide(CopyStep& step) {
+    const auto is_free = [&] { return !step.change.has_records(); };
+    for (; is_free() && !results_.empty(); results_.pop_front()) {
+        follower_.finish_task(step, results_.front());
+    }
+    for (; is_free() && !requests_.empty(); requests_.pop_front()) {
+        handle(step, requests_.front());
+    }
+    if (is_free()) holder_.advance(step);
+    if (is_free()) yield_outranked(step, outranked_);
+    if (is_free()) follower_.advance(step);
+    if (is_free()) create_wanted_copy(step, invitations_);
+    if (is_free() && !jobs_with_standby_.empty()) form_wanted_group(step);
+}
+
+void CopyMachine::handle(CopyStep& step, const CopyRequest& request) {
+    if (request.action == CopyAction::Distrust) {
+        forget_histories(step);
+        return step.respond(request, CopyStatus::Accepted);
+    }
+    const auto common = common_level(view_, step.now);
+    const bool changes_holder =
+        request.action == CopyAction::Move || request.action == CopyAction::Use;
+    if (changes_holder && common.level < kCopiesLevel) {
+        return step.respond(request, CopyStatus::Conflict,
+                            view_.name_of(common.held_by.value_or(view_.self)) +
+                                " runs an older version of shoal, which does not know that volumes "
+                                "can move; upgrade it first");
+    }
+    const bool is_about_group = request.action <= CopyAction::Sync ||
+                                (request.action == CopyAction::Use && request.copy == 0);
+    if (is_about_group) return holder_.handle(step, request);
+    follower_.handle(step, request);
+}
+
+}  // namespace shoal::placement

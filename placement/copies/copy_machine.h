@@ -1,0 +1,60 @@
+// The entry point of this directory. Inputs are only noted, and all decisions are made in tick(),
+// when the facts that arrived together are all in the view.
+#pragma once
+
+#include "placement/copies/copy_index.h"
+#include "placement/copies/copy_ledger.h"
+#include "placement/copies/follower.h"
+#include "placement/copies/holder.h"
+
+#include <deque>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace shoal::placement {
+
+class CopyMachine {
+public:
+    CopyMachine(View& view, Executor& executor, Random random, const Snapshot& rows);
+
+    void start(Effects& out) const { ledger_.publish_all(out); }
+
+    void settle(Instant now);
+    // Returns the volumes that the fact concerns.
+    std::vector<VolumeId> see(Instant now, const CopyFactSeen& seen, Effects& out);
+    void volume_changed(Instant now, const VolumeId& volume);
+    void job_changed(Instant now, const std::string& job);
+    void container_changed(Instant now);
+    void request(Instant now, const CopyRequest& request, Effects& out);
+    void task_done(Instant now, const CopyTaskDone& done);
+    void persisted(Instant now, Token token, Effects& out);
+    void persist_failed(Instant now, Token token);
+    void tick(Instant now, WallTime wall, Effects& out);
+
+    [[nodiscard]] Instant wakeup() const { return due_; }
+
+private:
+    [[nodiscard]] bool is_active() const;
+    void wake(Instant now);
+    void decide(CopyStep& step);
+    void handle(CopyStep& step, const CopyRequest& request);
+
+    const View& view_;
+    const Executor& executor_;
+    Random random_;
+    CopyIndex index_;
+    CopyLedger ledger_;
+    GroupHolder holder_;
+    CopyFollower follower_;
+    std::deque<CopyRequest> requests_;
+    std::deque<CopyTaskDone> results_;
+    std::set<std::string> jobs_with_standby_;
+    std::set<HistoryId> invitations_;  // the histories that send rounds to this node
+    std::set<VolumeId> outranked_;
+    Instant due_ = kNever;
+    bool settled_ = false;
+    bool write_failed_ = false;
+};
+
+}  // namespace shoal::placement

@@ -1,0 +1,46 @@
+// The holder's side: it forms groups of this node's volumes, offers their rounds and ends them.
+#pragma once
+
+#include "placement/copies/copy_ledger.h"
+#include "placement/copies/mover.h"
+
+#include <map>
+#include <optional>
+
+namespace shoal::placement {
+
+// A new history for the group around a volume that this node holds.
+[[nodiscard]] Result<GroupRecord> new_group(const CopyStep& step, const VolumeId& volume);
+
+// Records the first group that wants a standby and has no record yet.
+void form_wanted_group(CopyStep& step);
+
+class GroupHolder {
+public:
+    // Changes at most one group.
+    void advance(CopyStep& step);
+    // Handles Move, CancelMove, Sync, and Use without a copy.
+    void handle(CopyStep& step, const CopyRequest& request);
+
+private:
+    struct Progress {
+        Mover mover{};
+        std::optional<Instant> offered{};  // the last periodic round
+        Instant drain_at{};                // a move for a drain is not tried again before
+        bool synced_for_shutdown = false;
+        ConditionTimer unwanted{};
+        ConditionTimer split{};
+        ConditionTimer healthy{};
+        ConditionTimer unneeded{};
+    };
+
+    static void advance_open(CopyStep& step, GroupRecord group, Progress& progress);
+    static void maintain(CopyStep& step, GroupRecord& group, Progress& progress);
+    static void offer_round(const CopyStep& step, GroupRecord& group, Progress& progress);
+    static void move_if_drained(CopyStep& step, GroupRecord& group, Progress& progress);
+    void handle_move(CopyStep& step, const CopyRequest& request, GroupRecord group);
+
+    std::map<HistoryId, Progress> progress_;
+};
+
+}  // namespace shoal::placement

@@ -1,0 +1,107 @@
+#include "placement/copies/mover.h"
+
+#include "node/base/mutant.h"
+#include "placement/copies/queries.h"
+
+namespace shoal::placement {
+namespace {
+
+constexpr Duration kMoveStallMax = std::chrono::seconds{60};
+constexpr Duration kMoveStopMax = std::chrono::minutes{15};
+constexpr std::uint64_t kMoveRoundsMax = 5;
+constexpr std::uint32_t kQuickRoundMs = 2'000;
+// Files that are being written are read again in every round, so such a pause does not get shorter.
+constexpr std::uint32_t kLongPauseMs = 1'000;
+
+// Why the replicas must not be stopped now; empty if they may.
+std::string sealing_obstacle(const CopyStep& step, const GroupRecord& group) {
+    for (const GroupVolume& volume : group.volumes) {
+        for (const Promise* promise : step.executor.ledger().with_volume(volume.id)) {
+            if (job::is_batch(promise->spec) || job::is_hook(promise->spec)) {
+                return promise->slot.job + " is running, and would be interrupted";
+            }
+        }
+    }
+    const auto obstacle = obstacle_for_group(step.view, group.move.to, ids_of(group.volumes));
+    return obstacle.empty() ? "" : step.view.name_of(group.move.to) + " " + obstacle;
+}
+
+}  // namespace
+
+void Mover::begin(CopyStep& step, GroupRecord& group, const NodeId& target) {
+    *this = {};
+    group.move = {
+        .from = step.view.self, .to = target, .first_round = ++group.round, .active = true};
+    step.log(ids_of(group.volumes), "a move to " + step.view.name_of(target) + " has begun");
+}
+
+void Mover::abandon(CopyStep& step, GroupRecord& group, const std::string& reason) {
+    if (!group.move.active) return;
+    group.phase = GroupPhase::Open;
+    group.move.active = false;
+    group.move.error = reason;
+    step.log(ids_of(group.volumes),
+             "the move to " + step.view.name_of(group.move.to) + " has failed: " + reason);
+}
+
+void Mover::advance(CopyStep& step, GroupRecord& group) {
+    const bool is_sealed = group.phase == GroupPhase::Sealed;
+    if (!step.view.is_present(group.move.to)) {
+        if (is_sealed && SHOAL_MUTANT(StaySealed)) return;
+        return abandon(step, group, step.view.name_of(group.move.to) + " is not reachable");
+    }
+    const CopyRecord* copy = copy_index(step.view).standby_at(group.move.to, group);
+    if (copy != nullptr && copy->attempt == group.round && !copy->error.empty()) {
+        return abandon(step, group, copy->error);
+    }
+    if (is_sealed) return finish(step, group, copy);
+    prepare(step, group, copy);
+}
+
+void Mover::prepare(CopyStep& step, GroupRecord& group, const CopyRecord* copy) {
+    if (copy == nullptr || copy->round != group.round) {
+        // A round that makes no progress fails by itself.
+        const bool is_fetching =
+            copy != nullptr && copy->attempt > copy->round && copy->error.empty();
+        if (stalled_.has_held(!is_fetching, step.now, kMoveStallMax)) {
+            abandon(step, group, "the target did not begin to copy");
+        }
+        return;
+    }
+    stalled_ = {};
+    if (copy->took_ms >= kQuickRoundMs && copy->pause_ms < kLongPauseMs &&
+        group.round + 1 < group.move.first_round + kMoveRoundsMax) {
+        ++group.round;
+        return;
+    }
+    const auto obstacle = sealing_obstacle(step, group);
+    if (!obstacle.empty()) return abandon(step, group, obstacle);
+    group.phase = GroupPhase::Sealed;
+    group.move.sealed = step.wall;
+}
+
+void Mover::finish(CopyStep& step, GroupRecord& group, const CopyRecord* copy) {
+    if (step.may_be_mounted(ids_of(group.volumes)) && !SHOAL_MUTANT(RunWhileSealed)) {
+        last_round_ = 0;
+        if (stalled_.has_held(true, step.now, kMoveStopMax)) {
+            abandon(step, group, "the replicas did not stop");
+        }
+        return;
+    }
+    if (last_round_ == 0) {
+        if (!SHOAL_MUTANT(SkipLastRound)) ++group.round;
+        last_round_ = group.round;
+        stalled_ = {};
+        return;
+    }
+    if (copy != nullptr && copy->round == last_round_) {
+        group.phase = GroupPhase::Transferred;
+        return;
+    }
+    const std::chrono::milliseconds previous_round{copy == nullptr ? 0 : copy->took_ms};
+    if (stalled_.has_held(true, step.now, kMoveStallMax + previous_round * 2)) {
+        abandon(step, group, "the last round did not finish in time");
+    }
+}
+
+}  // namespace shoal::placement

@@ -1,0 +1,129 @@
+#include "placement/copies/rules.h"
+
+#include "node/base/mutant.h"
+#include "placement/copies/queries.h"
+
+#include <algorithm>
+#include <tuple>
+
+namespace shoal::placement {
+namespace {
+
+// A move stops the replicas anyway, so its rounds may pause them for longer than a standby's.
+constexpr std::uint32_t kMovePauseMs = 60'000;
+constexpr std::int64_t kIntervalPerPause = 50;
+constexpr std::int64_t kRoundsUntilLate = 3;
+
+bool holds_data(const View& view, const Published<CopyRecord>& copy) {
+    if (view.has_left(copy.node) || copy->state == CopyState::Deleting) return false;
+    if (copy->state != CopyState::Standby) return true;
+    const auto group = copy_index(view).group(copy->history);
+    return copy->round != 0 && !(group && group->record->phase == GroupPhase::Ended);
+}
+
+std::string move_wait_reason(const View& view, const GroupRecord& group, const VolumeId& volume) {
+    const NodeId& target = group.move.to;
+    const auto name = to_string(volume);
+    auto text = "volume " + name + ", which is moving to " + view.name_of(target);
+    const CopyRecord* copy = copy_index(view).standby_at(target, group);
+    const bool can_install = is_swapping_at(view, target, volume) ||
+                             (copy != nullptr && copy->round == group.round && copy->error.empty());
+    if (group.phase == GroupPhase::Sealed || (view.is_present(target) && can_install)) return text;
+    return text + "; that node cannot finish the move now; to undo it, run: shoal volume use " +
+           name + " --node " + view.name_of(group.move.from) +
+           (view.is_present(target) ? " --force" : "");
+}
+
+}  // namespace
+
+Result<RoundPlan> plan_round(const View& view, const NodeId& peer, HistoryId history,
+                             std::uint64_t round) {
+    const auto group = copy_index(view).group(history);
+    if (!group || group->node != view.self || !receives_rounds(*group->record, peer) ||
+        round > group->record->round) {
+        return fail(Errc::Conflict, view.name_of(view.self) + " does not offer this round");
+    }
+    const job::StandbyOptions& options = group->record->options;
+    RoundPlan plan{.volumes = ids_of(group->record->volumes), .max_pause_ms = options.max_pause_ms};
+    for (const VolumeId& id : plan.volumes) {
+        const bool is_replaced =
+            group->record->phase == GroupPhase::Open && view.locked_volumes.contains(id);
+        if (is_replaced || view.holder(id) != view.self) {
+            return fail(Errc::Conflict, "volume " + to_string(id) + " is being moved or replaced");
+        }
+        if (std::count(options.exclude.begin(), options.exclude.end(), id.name) != 0) {
+            plan.excluded.push_back(id);
+        }
+    }
+    if (is_move_target(*group->record, peer)) {
+        plan.excluded.clear();
+        plan.max_pause_ms = std::max(plan.max_pause_ms, kMovePauseMs);
+    }
+    return plan;
+}
+
+std::vector<Published<CopyRecord>> usable_copies(const View& view, const VolumeId& volume) {
+    auto copies = copy_index(view).copies_of(volume);
+    std::erase_if(copies, [&](const auto& copy) {
+        return is_swapping(*copy.record) || !holds_data(view, copy);
+    });
+    std::stable_sort(copies.begin(), copies.end(), [](const auto& a, const auto& b) {
+        return std::tie(a->state, b->as_of.ms) < std::tie(b->state, a->as_of.ms);
+    });
+    return copies;
+}
+
+bool has_copy(const View& view, const VolumeId& volume) {
+    if (SHOAL_MUTANT(StartEmptyBesideCopy)) return false;
+    const auto copies = copy_index(view).copies_of(volume);
+    return std::any_of(copies.begin(), copies.end(),
+                       [&](const auto& copy) { return holds_data(view, copy); });
+}
+
+std::string copy_wait_reason(const View& view, const VolumeId& volume) {
+    const auto holder = view.holder(volume);
+    if (holder && view.is_present(*holder)) {
+        const GroupRecord* group = copy_index(view).group_at(*holder, volume);
+        if (group != nullptr && group->phase != GroupPhase::Open) {
+            return move_wait_reason(view, *group, volume);
+        }
+        if (!is_swapping_at(view, *holder, volume)) return {};
+    }
+    if (!has_copy(view, volume)) return {};
+    const auto name = to_string(volume);
+    auto copies = usable_copies(view, volume);
+    if (copies.empty() || (holder && view.is_present(*holder))) {
+        return "volume " + name + ", which is being replaced by a copy";
+    }
+    std::stable_partition(copies.begin(), copies.end(),
+                          [&](const auto& copy) { return view.is_present(copy.node); });
+    const auto& best = copies.front();
+    const auto node = view.name_of(best.node);
+    auto text = holder ? view.name_of(*holder) + ", which holds volume " + name + " and is away"
+                       : "volume " + name + ", which no node holds";
+    if (!best->takeover_obstacle.empty()) {
+        text += "; there is no automatic takeover because " + best->takeover_obstacle;
+    }
+    text += "; to use the copy on " + node + ", run: shoal volume use " + name + " --node " + node;
+    if (holder) return text;
+    return text + "; to start empty instead: shoal volume rm " + name + " --node " + node +
+           (copies.size() == 1 ? " --kept" : " --kept, and likewise for its other copies");
+}
+
+Duration round_interval(const job::StandbyOptions& options, std::uint32_t pause_ms) {
+    if (options.every_ms != 0) return std::chrono::milliseconds{options.every_ms};
+    return std::chrono::milliseconds{std::max<std::int64_t>(
+        job::kStandbyEveryDefaultMs, kIntervalPerPause * std::min(pause_ms, kMovePauseMs))};
+}
+
+StandbyHealth standby_health(const GroupRecord& group, const CopyRecord* copy, WallTime now) {
+    if (copy == nullptr || copy->round == 0) return StandbyHealth::Copying;
+    if (group.options.copies == 0) return StandbyHealth::Ready;
+    const auto interval = std::chrono::duration_cast<std::chrono::milliseconds>(
+        round_interval(group.options, copy->pause_ms));
+    const std::int64_t limit = kRoundsUntilLate * (interval.count() + copy->took_ms);
+    return now.ms > limit && copy->as_of.ms < now.ms - limit ? StandbyHealth::Late
+                                                             : StandbyHealth::Ready;
+}
+
+}  // namespace shoal::placement

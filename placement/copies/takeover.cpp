@@ -1,0 +1,138 @@
+#include "placement/copies/takeover.h"
+
+#include "node/base/mutant.h"
+#include "placement/copies/queries.h"
+#include "placement/delays.h"
+
+#include <algorithm>
+#include <tuple>
+
+namespace shoal::placement {
+namespace {
+
+// After a partition has healed, the holder needs a moment to refute its death.
+constexpr Duration kTakeoverSettles = std::chrono::seconds{2};
+constexpr Duration kTakeoverStagger = std::chrono::seconds{10};
+// Of many nodes that appear together, the store synchronizes with only a few at once.
+constexpr Duration kReturnedPeerCounts = std::chrono::seconds{30};
+
+// True if the holder was forgotten, and no node has a state of the volumes as new as the copy.
+bool is_orphaned(const View& view, const CopyRecord& copy) {
+    return has_departed(view, copy.holder) &&
+           std::none_of(copy.volumes.begin(), copy.volumes.end(), [&](const GroupVolume& volume) {
+               const auto holder = view.holder(volume.id);
+               if (!holder) return false;
+               // A directory that was found may be the same machine's, under a new identity.
+               const auto version = view.volumes.at(volume.id).at(*holder).version;
+               return version == kVersionFound || version >= volume.record.version;
+           });
+}
+
+// How long the jobs wait for a lost holder; nothing if they wait for a user. Those that would
+// otherwise start with empty volumes use the copy instead.
+std::optional<Duration> holder_patience(const View& view, const GroupRecord& group) {
+    const auto volumes = ids_of(group.volumes);
+    if (replicas_mounting(view, volumes).empty()) return std::nullopt;
+    const auto jobs = jobs_mounting(view, volumes);
+    const bool recreates = std::all_of(jobs.begin(), jobs.end(), [](const job::Spec* spec) {
+        return spec->on_volume_loss == OnVolumeLoss::Recreate;
+    });
+    if (recreates || wants_takeover(view, volumes))
+        return std::chrono::milliseconds{group.options.after_ms};
+    const bool is_anonymous =
+        std::all_of(group.volumes.begin(), group.volumes.end(),
+                    [](const GroupVolume& volume) { return !volume.record.job.empty(); });
+    return is_anonymous ? std::optional{Delays{}.implied_volume} : std::nullopt;
+}
+
+// Why this node may have missed another takeover; empty if it reaches most nodes.
+std::string doubt_about_view(const View& view, Instant now) {
+    const auto others = std::count_if(view.peers.begin(), view.peers.end(), [&](const auto& peer) {
+        const auto unsynced = view.unsynced.find(peer.first);
+        return view.is_present(peer.first) &&
+               (unsynced == view.unsynced.end() || now - unsynced->second >= kReturnedPeerCounts);
+    });
+    const bool sees_most = 2 * static_cast<std::size_t>(others + 1) > view.members();
+    return sees_most || SHOAL_MUTANT(TakeOverInMinority) ? ""
+                                                         : "the standby does not reach most nodes";
+}
+
+// Why the holder may still be running; empty if its loss is certain enough.
+std::string doubt_about_loss(const View& view, Instant now, const PeerView& holder) {
+    const bool is_agent_down = holder.standing == Standing::AgentDown;
+    if (is_agent_down && !SHOAL_MUTANT(TakeOverAgentDown)) {
+        return "only the holder's agent is down, and its containers may still write";
+    }
+    if ((holder.standing != Standing::Dead && !is_agent_down) || holder.left_out) {
+        return "no other node has confirmed that the holder is dead";
+    }
+    return doubt_about_view(view, now);
+}
+
+// Why the copy cannot replace the volumes; empty if it can.
+std::string doubt_about_copy(const CopyStep& step, const Published<GroupRecord>& group,
+                             const CopyRecord& copy, std::optional<Instant> fresh_at) {
+    const View& view = step.view;
+    const auto volumes = ids_of(copy.volumes);
+    if (group->phase == GroupPhase::Transferred) return "the volume was being moved";
+    if (group->phase == GroupPhase::Replaced || !is_whole_group(view, group.node, volumes)) {
+        return "the copy lacks a volume that the replicas mount now";
+    }
+    if (SHOAL_MUTANT(AgeByWallClock))
+        fresh_at = step.now - std::chrono::milliseconds{step.wall.ms - copy.as_of.ms};
+    if (wants_takeover(view, volumes) && !SHOAL_MUTANT(IgnoreMaxLoss)) {
+        if (!fresh_at) {
+            return "the standby has restarted since its last round, so the age of the copy is "
+                   "unknown";
+        }
+        const Duration loss = view.peers.at(group.node).since - *fresh_at;
+        if (loss > std::chrono::milliseconds{group->options.max_loss_ms})
+            return "the copy is older than max_loss";
+    }
+    const auto obstacle = obstacle_for_group(view, view.self, volumes);
+    return obstacle.empty() ? "" : view.name_of(view.self) + " " + obstacle;
+}
+
+}  // namespace
+
+TakeoverVerdict judge_takeover(const CopyStep& step, const CopyRecord& copy,
+                               std::optional<Instant> fresh_at) {
+    const View& view = step.view;
+    const auto copies = copy_index(view).copies_of(copy.volumes.front().id);
+    const bool has_begun_elsewhere =
+        std::any_of(copies.begin(), copies.end(), [&](const auto& other) {
+            return other->state == CopyState::Installing && view.is_present(other.node);
+        });
+    if (has_begun_elsewhere || (copy.round == 0 && !SHOAL_MUTANT(UseIncompleteCopy))) return {};
+    const auto group = copy_index(view).group(copy.history);
+    if (!group) {
+        if (!is_orphaned(view, copy)) return {};
+        const auto doubt = doubt_about_view(view, step.now);
+        return {.allowed = doubt.empty(), .obstacle = doubt};
+    }
+    const auto peer = view.peers.find(group->node);
+    if (peer == view.peers.end() || present(peer->second.standing)) return {};
+    const auto patience = holder_patience(view, *group->record);
+    if (!patience || !holds_all(view, group->node, ids_of(copy.volumes))) return {};
+    const PeerView& holder = peer->second;
+    TakeoverVerdict out;
+    out.needs_gateway = group->record->options.unwitnessed && view.members() == 2 &&
+                        holder.standing == Standing::Unreachable && !holder.left_out;
+    if (!out.needs_gateway) out.obstacle = doubt_about_loss(view, step.now, holder);
+    if (out.obstacle.empty()) out.obstacle = doubt_about_copy(step, *group, copy, fresh_at);
+    out.allowed = out.obstacle.empty() && step.now - holder.since >= *patience;
+    return out;
+}
+
+Duration takeover_delay(const View& view, const CopyRecord& copy) {
+    const auto copies = copy_index(view).copies_of(copy.volumes.front().id);
+    const auto ahead = std::count_if(copies.begin(), copies.end(), [&](const auto& other) {
+        if (other->state != CopyState::Standby || other->round == 0) return false;
+        if (other->id == copy.id || !view.is_present(other.node)) return false;
+        if (other->history != copy.history) return other->as_of.ms > copy.as_of.ms;
+        return std::tie(other->round, other->id) > std::tie(copy.round, copy.id);
+    });
+    return kTakeoverSettles + kTakeoverStagger * ahead;
+}
+
+}  // namespace shoal::placement

@@ -1,0 +1,24 @@
+// When a standby copy becomes current without a request.
+#pragma once
+
+#include "placement/copies/copy_ledger.h"
+
+#include <optional>
+#include <string>
+
+namespace shoal::placement {
+
+struct TakeoverVerdict {
+    bool allowed = false;
+    bool needs_gateway = false;  // nobody has confirmed the loss, so this node checks its own link
+    std::string obstacle{};      // why a takeover that the jobs want does not happen
+};
+
+// `fresh_at` is the start of the copy's last round, if that was since the agent started.
+[[nodiscard]] TakeoverVerdict judge_takeover(const CopyStep& step, const CopyRecord& copy,
+                                             std::optional<Instant> fresh_at);
+
+// How long a takeover must have been allowed. Standbys with a newer round go first.
+[[nodiscard]] Duration takeover_delay(const View& view, const CopyRecord& copy);
+
+}  // namespace shoal::placement

@@ -1,0 +1,186 @@
+// What the simulator's scenarios do not check: refusals, merged options and the choice of standbys.
+#include "placement/copies/queries.h"
+#include "placement/copies/rules.h"
+#include "placement/copies/standby_choice.h"
+#include "tests/placement/world.h"
+
+#include <gtest/gtest.h>
+
+namespace shoal::placement {
+namespace {
+
+job::Spec job_with_standby(const std::string& name, const std::vector<std::string>& volumes) {
+    job::Spec spec = job(1, 1, name);
+    spec.standby.copies = 1;
+    for (const auto& volume : volumes) {
+        spec.container.mounts.push_back({.source = volume, .target = "/" + volume});
+    }
+    return spec;
+}
+
+NodeFacts copy_node_facts(const std::string& zone = "z1") {
+    NodeFacts facts = facts_of("node");
+    facts.zone = zone;
+    facts.level = kCopiesLevel;
+    return facts;
+}
+
+struct CopyRequests : testing::Test {
+    CopyRequests() {
+        for (std::size_t i = 0; i < 4; ++i) {
+            world.sees(i / 2, FactsSeen{world.id(i % 2), copy_node_facts()});
+        }
+        world.sees(0, SyncedWith{world.id(1)});
+        world.sees(0, SetVolume{data, "/srv/data"});
+        world.submits(job_with_standby("db", {"data"}));
+        world.runs(seconds{10});
+    }
+
+    CopyStatus ask(std::size_t node, CopyRequest request) {
+        request.request = 1;
+        request.volumes = {data};
+        world.told(node).clear();
+        world.sees(node, request);
+        world.runs(seconds{5});
+        auto responses = all<CopyResponse>(world.told(node));
+        std::erase_if(responses, [](const CopyResponse& one) { return one.request == 0; });
+        EXPECT_EQ(responses.size(), 1U);
+        return responses.at(0).status;
+    }
+
+    CopyRecord standby() { return *usable_copies(world[1].view(), data).at(0).record; }
+
+    VolumeId data{"data", 0};
+    World world{2};
+};
+
+TEST_F(CopyRequests, AreRefusedIfThereIsNothingToDo) {
+    EXPECT_EQ(ask(1, {.action = CopyAction::Move}), CopyStatus::NotFound);
+    EXPECT_EQ(ask(0, {.action = CopyAction::Move, .node = world.id(0)}), CopyStatus::Conflict);
+    EXPECT_EQ(ask(0, {.action = CopyAction::CancelMove}), CopyStatus::Conflict);
+    EXPECT_EQ(ask(0, {.action = CopyAction::Use}), CopyStatus::Conflict);
+    EXPECT_EQ(ask(0, {.action = CopyAction::Remove, .copy = standby().id}), CopyStatus::NotFound);
+    EXPECT_EQ(ask(0, {.action = CopyAction::Register}), CopyStatus::Conflict);
+    world.sees(0, SelfExcluded{true});
+    EXPECT_EQ(ask(0, {.action = CopyAction::Sync}), CopyStatus::Unavailable);
+}
+
+TEST_F(CopyRequests, AMoveNeedsAnOpenTargetWithRoomAndNoOlderNode) {
+    const auto move_to = [&](const NodeFacts& facts) {
+        world.sees(0, FactsSeen{world.id(1), facts});
+        return ask(0, {.action = CopyAction::Move, .node = world.id(1)});
+    };
+    NodeFacts facts = copy_node_facts();
+    facts.capacity.cpu_milli = 1;
+    EXPECT_EQ(move_to(facts), CopyStatus::NoPlace);
+    facts = copy_node_facts();
+    facts.availability.mode = NodeMode::Cordoned;
+    EXPECT_EQ(move_to(facts), CopyStatus::NoPlace);
+    facts.level = kCopiesLevel - 1;
+    EXPECT_EQ(move_to(facts), CopyStatus::Conflict);
+    EXPECT_EQ(move_to(copy_node_facts()), CopyStatus::Accepted);
+    EXPECT_EQ(world.running("db"), (std::vector<std::size_t>{0, 1}));
+}
+
+TEST_F(CopyRequests, UseNeedsForceWhileTheHolderMayWrite) {
+    const CopyRequest use{.action = CopyAction::Use, .copy = standby().id};
+    EXPECT_EQ(ask(1, use), CopyStatus::Conflict);
+    world.dies(0, Standing::AgentDown);
+    EXPECT_EQ(ask(1, use), CopyStatus::Conflict);
+    world.dies(0, Standing::Unreachable);
+    EXPECT_EQ(ask(1, use), CopyStatus::Accepted);
+    EXPECT_EQ(world[1].view().holder(data), world.id(1));
+}
+
+TEST_F(CopyRequests, OnlyAStandbyGetsARoundAndOnlyOneThatWasOffered) {
+    const CopyRecord copy = standby();
+    EXPECT_FALSE(plan_round(world[0].view(), kCarol, copy.history, copy.round));
+    EXPECT_FALSE(plan_round(world[0].view(), world.id(1), copy.history, copy.round + 1));
+    EXPECT_EQ(ask(0, {.action = CopyAction::Sync}), CopyStatus::Accepted);
+    EXPECT_TRUE(plan_round(world[0].view(), world.id(1), copy.history, copy.round + 1));
+}
+
+struct CopyGroups : testing::Test {
+    CopyGroups() {
+        view.copies = &index;
+        view.facts = {
+            {kSelf, copy_node_facts()}, {kAnn, copy_node_facts()}, {kBob, copy_node_facts("z2")}};
+        view.see(kMorning, {kAnn, Standing::Alive});
+        view.see(kMorning, {kBob, Standing::Alive});
+    }
+
+    void add(const job::Spec& spec) {
+        view.see(JobChanged{spec.name, 1, spec});
+        for (const Mount& mount : spec.container.mounts) {
+            view.volumes[{mount.source, 0}][kSelf].used = true;
+            view.volumes[{mount.source, 1}][kSelf].used = true;
+        }
+    }
+
+    void finish_round(const NodeId& node) {
+        const CopyRecord copy{
+            .id = 7, .volumes = group.volumes, .history = group.history, .round = group.round};
+        index.see({node, copy_key(copy.id), Blob{encode_copy(copy)}});
+    }
+
+    std::vector<NodeId> standbys_after(Duration time) {
+        choose_standbys(view, kMorning + time, std::nullopt, group);
+        return group.standbys;
+    }
+
+    CopyIndex index;
+    View view{.self = kSelf};
+    GroupRecord group{.history = 1, .volumes = {{.id = {"a", 0}}}, .options = {.copies = 1}};
+};
+
+TEST_F(CopyGroups, ReplicasTieVolumesTransitivelyButNotAcrossIndexes) {
+    add(job_with_standby("one", {"a", "b"}));
+    add(job_with_standby("two", {"b", "c"}));
+    add(job_with_standby("three", {"d"}));
+    EXPECT_EQ(show_volumes(group_around(view, kSelf, {"a", 0})), "a.0, b.0, c.0");
+}
+
+TEST_F(CopyGroups, TheMostProtectiveOptionsCount) {
+    auto one = job_with_standby("one", {"a", "b", "c"});
+    one.standby = {.copies = 1, .every_ms = 5'000, .unwitnessed = true, .exclude = {"b", "c"}};
+    auto two = job_with_standby("two", {"b"});
+    two.standby = {.copies = 2, .after_ms = 90'000};
+    add(one);
+    add(two);
+    const job::StandbyOptions merged{
+        .copies = 2, .every_ms = 5'000, .after_ms = 90'000, .exclude = {"c"}};
+    EXPECT_EQ(standby_options(view, group_around(view, kSelf, {"a", 0})), merged);
+}
+
+TEST_F(CopyGroups, AStandbyIsInAnotherZoneAndIsReleasedOnlyWhenItsSuccessorIsReady) {
+    EXPECT_EQ(standbys_after({}), std::vector{kBob});
+    finish_round(kBob);
+    view.see(kMorning, {kBob, Standing::Dead});
+    EXPECT_EQ(standbys_after(minutes{59}), std::vector{kBob});
+    EXPECT_EQ(standbys_after(minutes{60}), (std::vector{kBob, kAnn}));
+    finish_round(kAnn);
+    EXPECT_EQ(standbys_after(minutes{61}), std::vector{kAnn});
+}
+
+TEST_F(CopyGroups, OverlappingHostDirectoriesDoNotMove) {
+    add(job_with_standby("one", {"a"}));
+    add(job_with_standby("two", {"b"}));
+    view.volumes[{"a", 0}][kSelf].path = "/srv/data";
+    view.volumes[{"b", 0}][kSelf].path = "/srv/database";
+    EXPECT_EQ(obstacle_for_group(view, kAnn, {{"a", 0}}), "");
+    view.volumes[{"b", 0}][kSelf].path = "/";
+    EXPECT_EQ(obstacle_for_group(view, kAnn, {{"a", 0}}), "");
+    view.volumes[{"b", 0}][kSelf].path = "/srv/data/sub";
+    EXPECT_TRUE(obstacle_for_group(view, kAnn, {{"a", 0}}).ends_with("overlap: a.0, b.0"));
+    EXPECT_TRUE(obstacle_for_group(view, kAnn, {{"b", 0}}).ends_with("overlap: b.0, a.0"));
+}
+
+TEST_F(CopyGroups, AShortageOfStandbysIsExplained) {
+    view.facts[kAnn].runtime = false;
+    view.facts[kBob].level = kCopiesLevel - 1;
+    EXPECT_TRUE(standbys_after({}).empty());
+    EXPECT_EQ(group.shortage, "node runs an older version of shoal; node runs no containers");
+}
+
+}  // namespace
+}  // namespace shoal::placement
