@@ -21,6 +21,13 @@ class Outages(StandbyTest):
             filler.unlink()
         self.sync()
 
+    def test_a_running_service_moves_off_a_full_disk(self):
+        self.boot(2)
+        (volume_root(self.holder.agent) / ".filler").write_bytes(bytes(190 << 20))
+        self.holder.shoal("volume", "mv", "data", self.standby.name)
+        self.writes_on(self.standby)
+        self.assertEqual(set(rows(self.acks)) - set(rows(self.data(self.standby))), set())
+
     def test_a_link_that_is_cut_in_a_pause_does_not_prolong_it(self):
         self.boot(2)
         sender = self.stop_sender_in_pause()

@@ -185,9 +185,10 @@ class VolumeCopies(ProcessTest):
         self.assertIn("b", self.healthy_on(b, "db"))
         self.assertEqual(file_of(b).read_text(), "first")
         a.signal(signal.SIGCONT)
-        self.shows(b, ["status"], "warning: volume data.0: a keeps a copy")
+        self.shows(b, ["status"], "warning: volume data.0: a keeps a copy that was current there until")
         self.has_standby(a)
         kept, = row(a)["kept"]
+        self.assertEqual(kept["origin"], "volume")
         self.says(b, "status", 0, f"--kept --copy {kept['id']}")
         self.says(b, "volume use data --node a -y --force", 2, "several copies", kept["id"])
         self.says(b, f"volume use data --node a -y --force --copy {kept['id']}")

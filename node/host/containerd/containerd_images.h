@@ -3,7 +3,7 @@
 
 #include "node/host/containerd/image_fetch.h"
 #include "node/host/containerd/site.h"
-#include "node/host/runtime/unpacking_images.h"
+#include "node/host/runtime/images.h"
 
 #include <asio/thread_pool.hpp>
 
@@ -14,7 +14,7 @@
 
 namespace shoal::host::ctrd {
 
-class ContainerdImages final : public UnpackingImages {
+class ContainerdImages final : public Images {
 public:
     explicit ContainerdImages(std::shared_ptr<Site> site);
     // Waits for the loading under way.

@@ -36,11 +36,13 @@ struct SendOptions {
     std::uint32_t max_pause_ms = 5'000;
     std::uint32_t timeout_ms = 60'000;  // without progress
     std::uint64_t max_spool = std::uint64_t{256} << 20U;
+    // If the disk has no room for the spool, the final pass is sent during the pause.
+    bool may_bypass_spool = false;
 };
 
 auto fields(Is<SendOptions> auto& v) {
     return std::tie(v.roots, v.index_file, v.spool_directory, v.max_pause_ms, v.timeout_ms,
-                    v.max_spool);
+                    v.max_spool, v.may_bypass_spool);
 }
 
 struct ReceiveOptions {

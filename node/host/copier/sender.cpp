@@ -28,15 +28,25 @@ Hash identity_of(int handle, const Root& root) {
                                facts.stx_btime.tv_nsec};
 }
 
-// Holds the steps of the frozen pass, so that the pause never waits for the network.
+bool bypasses_spool(const SendOptions& options) {
+    return options.may_bypass_spool &&
+           !attempt([&] { require_space(options.spool_directory, options.max_spool); });
+}
+
+// Holds the steps of the frozen pass, so that the pause does not wait for the network.
 class Spool {
 public:
-    explicit Spool(const SendOptions& options)
-        : options_(options), file_(anonymous_file(options.spool_directory)), steps_(file_.get()) {
-        require_space(options_.spool_directory, kMaxPayload);
+    Spool(const SendOptions& options, Sink sink)
+        : options_(options),
+          sink_(std::move(sink)),
+          bypassed_(bypasses_spool(options)),
+          file_(anonymous_file(options.spool_directory)),
+          steps_(file_.get()) {
+        if (!bypassed_) require_space(options_.spool_directory, kMaxPayload);
     }
 
     void put(const Frame& step) {
+        if (bypassed_) return sink_(step);
         const auto before = steps_.size();
         steps_.put(step);
         ++count_;
@@ -50,7 +60,7 @@ public:
 
     bool clone(int file, Item& item, const Path& path) {
         if (item.size > largest_.first) largest_ = {item.size, show_path(path)};
-        if (item.size < kCloneSize || clones_.size() == kMaxClones) return false;
+        if (bypassed_ || item.size < kCloneSize || clones_.size() == kMaxClones) return false;
         if (!spare_.open()) spare_ = anonymous_file(options_.spool_directory);
         if (::ioctl(spare_.get(), FICLONE, file) != 0) {
             if (errno != EOPNOTSUPP && errno != EXDEV) spare_ = {};  // It may not be empty.
@@ -68,19 +78,21 @@ public:
                                           " MiB), which XFS or btrfs could clone")};
     }
 
-    void drain(const Sink& sink) {
+    void drain() {
         steps_.flush();
         for (std::uint64_t step = 1; step <= count_; ++step) {
-            sink(steps_.next());
+            sink_(steps_.next());
             if (const auto found = clones_.extract(step)) {
                 compare_blocks(found.mapped().first.get(), *found.mapped().second,
-                               {PassKind::Final, sink});
+                               {PassKind::Final, sink_});
             }
         }
     }
 
 private:
     const SendOptions& options_;
+    Sink sink_;
+    bool bypassed_;
     Descriptor file_;
     FrameFile steps_;
     std::uint64_t count_ = 0;
@@ -191,7 +203,7 @@ private:
             parent_.thawed();
             return 0;
         }
-        Spool spool{options_};
+        Spool spool{options_, [&](const Frame& step) { channel_.put(step); }};
         Pause pause{std::move(cgroups), std::chrono::milliseconds{options_.max_pause_ms},
                     parent_.thawed};
         const auto check = [&] {
@@ -208,7 +220,7 @@ private:
             throw Failure{"something else thawed the containers during the pause"};
         }
         const auto pause_ms = pause.end();
-        spool.drain([&](const Frame& step) { channel_.put(step); });
+        spool.drain();
         channel_.put({Tag::End});
         return pause_ms;
     }

@@ -1,7 +1,7 @@
 #include "node/host/copies/fetcher.h"
 
 #include "node/host/http/upgrade.h"
-#include "node/host/runtime/unpacking_images.h"
+#include "node/host/runtime/images.h"
 #include "placement/copies/copy_index.h"
 #include "placement/copies/groups.h"
 
@@ -18,9 +18,9 @@ bool is_waiting(const std::weak_ptr<Worker>& weak) {
 }
 
 // Null if the node's runtime needs no images.
-UnpackingImages* images_to_unpack(const Dependencies& dependencies) {
+Images* images_to_unpack(const Dependencies& dependencies) {
     Runtime* runtime = dependencies.runtime();
-    return runtime == nullptr ? nullptr : dynamic_cast<UnpackingImages*>(runtime->images());
+    return runtime == nullptr ? nullptr : runtime->images();
 }
 
 std::string refusal_in(const http::Response& response) {

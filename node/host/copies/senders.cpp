@@ -2,6 +2,7 @@
 
 #include "node/host/oci/image.h"
 #include "node/host/volumes/directories.h"
+#include "placement/copies/queries.h"
 
 #include <algorithm>
 
@@ -64,14 +65,19 @@ bool can_write(const Dependencies& dependencies, const placement::ContainerId& i
     });
 }
 
-copier::SendOptions send_options(const std::string& root, const placement::RoundPlan& plan,
+// A move has to work off a full disk too, even if that makes its pauses longer.
+copier::SendOptions send_options(const Dependencies& dependencies, const Round& round,
                                  const std::string& directory) {
-    copier::SendOptions out{.index_file = directory + "/index",
-                            .spool_directory = directory,
-                            .max_pause_ms = plan.max_pause_ms};
-    for (const auto& id : plan.volumes) {
-        out.roots.push_back(
-            {to_string(id), volumes::path_of(root, id), includes(plan.excluded, id)});
+    const auto group =
+        placement::copy_index(dependencies.cluster().view()).group(round.fetch.history);
+    copier::SendOptions out{
+        .index_file = directory + "/index",
+        .spool_directory = directory,
+        .max_pause_ms = round.plan.max_pause_ms,
+        .may_bypass_spool = group && placement::is_move_target(*group->record, round.peer)};
+    for (const auto& id : round.plan.volumes) {
+        out.roots.push_back({to_string(id), volumes::path_of(dependencies.volume_root, id),
+                             includes(round.plan.excluded, id)});
     }
     return out;
 }
@@ -133,8 +139,7 @@ void Senders::start(Sender& sender) {
                 return worker->end(directory.error().detail);
             }
             const auto stream = std::move(round.stream);
-            worker->start(send_options(dependencies_.volume_root, round.plan, *directory),
-                          stream.get());
+            worker->start(send_options(dependencies_, round, *directory), stream.get());
         });
 }
 

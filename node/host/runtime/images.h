@@ -49,6 +49,9 @@ public:
                       Done<std::vector<HeldImage>> done) = 0;
     // Sees to it that a pinned image is here, whole. Unavailable once it is not `wanted` any more.
     virtual void get(const std::string& image, std::function<bool()> wanted, Done<void> done) = 0;
+    // Like get(), and also unpacks the image, so that its first container starts sooner.
+    virtual void get_unpacked(const std::string& image, std::function<bool()> wanted,
+                              Done<void> done) = 0;
     // A piece of a blob; less than `size` bytes at its end, none behind it.
     virtual void read_blob(const std::string& digest, std::uint64_t offset, std::size_t size,
                            Done<BlobPiece> done) = 0;

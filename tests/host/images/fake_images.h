@@ -45,6 +45,11 @@ public:
         done({});
     }
 
+    void get_unpacked(const std::string& image, std::function<bool()> wanted,
+                      Done<void> done) override {
+        get(image, std::move(wanted), std::move(done));
+    }
+
     void read_blob(const std::string& /*digest*/, std::uint64_t /*offset*/, std::size_t /*size*/,
                    Done<BlobPiece> done) override {
         done(BlobPiece{});

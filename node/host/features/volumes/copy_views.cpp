@@ -54,6 +54,7 @@ json view_copy(const Member& member, const VolumeId& id, const NodeId& node,
                 {"size", copy.size},
                 {"error", copy.error},
                 {"takeover_obstacle", copy.takeover_obstacle}};
+    if (copy.state == CopyState::Kept) out["origin"] = kept_copy_origin(copy);
     out["host_directories"] = json::array();
     for (const auto& volume : copy.volumes) {
         if (copy.linked && !volume.record.path.empty()) {
@@ -77,8 +78,8 @@ void add_copy_lists(const Member& member, const VolumeId& id, const GroupRecord*
     if (group != nullptr && group->move.active && std::ranges::count(nodes, group->move.to) == 0) {
         nodes.push_back(group->move.to);
     }
+    const CopyRecord not_begun{};
     for (const auto& node : nodes) {
-        const CopyRecord not_begun{};
         const auto* copy = index.standby_at(node, *group);
         const bool gets_rounds =
             group->options.copies != 0 || (group->move.active && group->move.to == node);
@@ -155,6 +156,11 @@ json view_last_backup(const Member& member, const placement::BackupRecord& backu
 }
 
 }  // namespace
+
+std::string kept_copy_origin(const CopyRecord& copy) {
+    if (copy.round != 0) return "standby";
+    return copy.volumes.front().record.used ? "volume" : "found";
+}
 
 json view_volume_copies(const Member& member, const VolumeId& id) {
     const auto& view = member.cluster().view();

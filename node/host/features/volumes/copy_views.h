@@ -2,6 +2,7 @@
 #pragma once
 
 #include "node/host/core/member.h"
+#include "placement/copies/records.h"
 
 #include <nlohmann/json.hpp>
 #include <string>
@@ -11,6 +12,9 @@ namespace shoal::host {
 
 // The fields `standbys`, `kept`, `tasks`, `replicas`, `group`, `move` and `backup`.
 [[nodiscard]] nlohmann::json view_volume_copies(const Member& member, const job::VolumeId& id);
+
+// What the copy was before: "volume", "standby", or "found" for data that had no record.
+[[nodiscard]] std::string kept_copy_origin(const placement::CopyRecord& copy);
 
 // Each begins with "volume NAME.INDEX: ", by which router/response_filter.cpp finds its project.
 [[nodiscard]] std::vector<std::string> volume_copy_warnings(const Member& member);

@@ -42,15 +42,22 @@ void warn_of_group(const Member& member, const NodeId& holder, const placement::
     }
 }
 
+std::string describe_kept_copy(const placement::CopyRecord& copy) {
+    const auto origin = kept_copy_origin(copy);
+    if (origin == "found") return "that was found or restored at " + show_time(copy.as_of);
+    return (origin == "standby" ? "that was a standby until " : "that was current there until ") +
+           show_time(copy.as_of);
+}
+
 void warn_of_copy(const std::string& node, const placement::CopyRecord& copy,
                   std::vector<std::string>& out) {
     const auto name = to_string(copy.volumes.front().id);
     if (copy.state == CopyState::Kept) {
         out.push_back(fmt::format(
-            "volume {0}: {1} keeps a copy that may hold writes that exist nowhere else; see 'shoal "
-            "volume inspect {0}', and remove it with 'shoal volume rm {0} --node {1} --kept --copy "
-            "{2}'",
-            name, node, placement::show_copy_id(copy.id)));
+            "volume {0}: {1} keeps a copy {3}, and may hold writes that exist nowhere else; see "
+            "'shoal volume inspect {0}', and remove it with 'shoal volume rm {0} --node {1} --kept "
+            "--copy {2}'",
+            name, node, placement::show_copy_id(copy.id), describe_kept_copy(copy)));
     }
     if (!copy.error.empty()) {
         out.push_back(fmt::format(
