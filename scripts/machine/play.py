@@ -12,6 +12,7 @@ from collections.abc import Callable
 from typing import Any
 
 import apparmor
+import backups
 import cgroups
 import database
 import drain
@@ -256,6 +257,7 @@ def main() -> None:
             play.install()
             shares.prepare(guest)
             play.found(make_image.save_oci)
+            say(backups.check(guest))
             print(f"vm: {shares.check(guest, say)}")
             return
         before = "" if sys.argv[3:] else one_node(play) + "; "

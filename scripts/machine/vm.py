@@ -5,8 +5,8 @@
 
 FOLDER holds the Debian that `./dev vm` keeps. The machine is virtual and ends with this process, however
 that ends; it runs in a world that scripts/lab makes, so its ports and files are nobody else's. With `tunnel`
-only the last act is played: two agents and the kernel's WireGuard. With `shares` only NFS and CIFS volumes are
-tested, which needs a FOLDER with their servers.
+only the last act is played: two agents and the kernel's WireGuard. With `shares` only a backup and NFS and CIFS
+volumes are tested, which needs a FOLDER with their servers.
 """
 import os
 import sys
