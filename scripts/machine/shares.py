@@ -25,10 +25,11 @@ VOLUMES = {
     "squashed": {"type": "nfs4", "device": "localhost:/srv/squashed"},
     "smb": {"type": "cifs", "device": "//localhost/files", "o": "username=ann,password=open,,sesame,vers=3.0"},
 }
-SERVICE = {"image": make_image.NAME, "command": ["sh", "-c", "trap exit INT TERM; sleep 9999 & wait"]}
+COMMAND = ["sh", "-c", "trap exit INT TERM; sleep 9999 & wait"]
 PROJECT = {
     "name": "nas",
-    "services": {name: {**SERVICE, "volumes": [f"{name}:/etc", "full:/full"]} for name in ("empty", "squashed", "smb")},
+    "services": {name: {"image": make_image.NAME, "command": COMMAND, "volumes": [f"{name}:/etc", "full:/full"]}
+                 for name in ("empty", "squashed", "smb")},
     "volumes": {name: {"driver_opts": options} for name, options in VOLUMES.items()},
 }
 
