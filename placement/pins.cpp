@@ -97,9 +97,10 @@ Pins::Pin Pins::of(Instant now, const job::Spec& spec, std::uint32_t index) cons
             return {.waits = std::move(waits)};
         }
         if (out.only && *out.only != *holder) {
-            return {.waits = "one node with all its volumes: " + to_string(id) + " is on " + name +
-                             ", others on " + view_.name_of(*out.only) + " (shoal volume mv " +
-                             to_string(id) + " " + view_.name_of(*out.only) + ")"};
+            return {.waits = "one node with all its volumes: volume " + to_string(id) + " is on " +
+                             name + ", but " + out.why +
+                             "; to bring them together: shoal volume mv " + to_string(id) + " " +
+                             view_.name_of(*out.only)};
         }
         out.only = holder;
         out.why = "volume " + to_string(id) + " is on " + name;

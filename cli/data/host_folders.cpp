@@ -196,13 +196,19 @@ std::string folder_volume(const FolderOwner& owner, const std::string& path) {
     return fmt::format("{}-{:08x}", name, hash.value() & 0xffffffffU);
 }
 
-Outcome<void> keep_written_files(Context& context, const std::vector<job::Mount>& travelling,
-                                 const FolderOwner& owner, Json& job) {
-    if (travelling.empty()) return {};
-    const auto volumes = all_volumes(context, "look up the host directories");
+Outcome<std::vector<std::string>> keep_written_files(Context& context,
+                                                     const std::vector<job::Mount>& travelling,
+                                                     const FolderOwner& owner, Json& job) {
+    const auto volumes = std::ranges::all_of(travelling, &job::Mount::read_only)
+                             ? std::vector<Json>{}
+                             : all_volumes(context, "look up the host directories");
     if (!volumes) return failed(volumes.error());
+    std::vector<std::string> copied;
     for (const auto& file : travelling) {
-        if (folder_row(*volumes, folder_volume(owner, file.source)) == nullptr) continue;
+        if (file.read_only || folder_row(*volumes, folder_volume(owner, file.source)) == nullptr) {
+            copied.push_back(file.source);
+            continue;
+        }
         auto kept = Json::array();
         for (const auto& one : items_at(job, "files")) {
             if (text_at(one, "target") != file.target) kept.push_back(one);
@@ -213,7 +219,7 @@ Outcome<void> keep_written_files(Context& context, const std::vector<job::Mount>
                                  {"target", file.target},
                                  {"read_only", false}});
     }
-    return {};
+    return copied;
 }
 
 Outcome<std::vector<HostFolder>> settle_folders(Context& context, std::vector<Json>& jobs,
@@ -247,7 +253,7 @@ Outcome<std::vector<HostFolder>> settle_folders(Context& context, std::vector<Js
 
 Outcome<void> give_folders(Context& context, const std::vector<HostFolder>& folders) {
     for (const auto& folder : folders) {
-        if (!folder.node.empty() || folder.moved) continue;
+        if (!folder.is_new()) continue;
         const auto given = context.client.call({.wanted = "mount " + folder.path,
                                                 .method = "PUT",
                                                 .path = "/v1/volumes/" + folder.volume + ".0",

@@ -24,6 +24,8 @@ struct HostFolder {
     std::string path{};
     std::string node{};  // that has it; empty: nobody yet
     bool moved = false;  // Its data is in an ordinary volume or a copy now, and `path` is stale.
+
+    [[nodiscard]] bool is_new() const { return node.empty() && !moved; }
 };
 
 // In whose name folders are found again: a project has its own, and paths below `base` are the same
@@ -38,9 +40,11 @@ struct FolderOwner {
 [[nodiscard]] std::string folder_volume(const FolderOwner& owner, const std::string& path);
 
 // A file that a container has written to stays where it is, though it is not empty any more and
-// would be handed over now. `travelling`: such files of the job.
-Outcome<void> keep_written_files(Context& context, const std::vector<job::Mount>& travelling,
-                                 const FolderOwner& owner, Json& job);
+// would be handed over now. `travelling`: what the job has copies of. Returns the paths that are
+// still copied.
+Outcome<std::vector<std::string>> keep_written_files(Context& context,
+                                                     const std::vector<job::Mount>& travelling,
+                                                     const FolderOwner& owner, Json& job);
 
 // Makes volumes of the folders these jobs mount, where no agent allows them to all.
 Outcome<std::vector<HostFolder>> settle_folders(Context& context, std::vector<Json>& jobs,

@@ -59,8 +59,7 @@ Outcome<Exit> config(Context& context, const ConfigArguments& arguments) {
         if (!line.empty()) context.world.err << printable(line) << '\n';
     }
     if (!refused.empty()) {
-        context.world.err << "to ignore these keys: " << printable(flags_without_refused(*file))
-                          << '\n';
+        context.world.err << printable(advice_for_refused(*file, "to ignore these keys: ")) << '\n';
     }
     View view{.document = compose::resolved(file->project), .quiet = ""};
     for (const auto& service : file->project.services) {

@@ -14,15 +14,6 @@ namespace {
 
 constexpr std::size_t kSingleVolumesShown = 4;
 
-bool job_wants_standby(const Json& job) {
-    return count_at(member(job, "standby"), "copies") != 0 ||
-           text_at(job, "on_volume_node_loss") == "standby";
-}
-
-bool job_wants_backup(const Json& job) {
-    return is_set(member(job, "backup"), "enabled");
-}
-
 bool job_excludes(const Json& job, const char* key, const std::string& source) {
     const auto names = texts_at(member(job, key), "exclude");
     return std::count(names.begin(), names.end(), source) != 0;
@@ -91,6 +82,15 @@ void note_single_volumes(Context& context, std::vector<std::string> names) {
 }
 
 }  // namespace
+
+bool job_wants_standby(const Json& job) {
+    return count_at(member(job, "standby"), "copies") != 0 ||
+           text_at(job, "on_volume_node_loss") == "standby";
+}
+
+bool job_wants_backup(const Json& job) {
+    return is_set(member(job, "backup"), "enabled");
+}
 
 void warn_of_unmet_protection(Context& context, const std::vector<Json>& jobs) {
     for (const auto& job : jobs) {

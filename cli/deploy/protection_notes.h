@@ -9,6 +9,9 @@
 
 namespace shoal::cli {
 
+[[nodiscard]] bool job_wants_standby(const Json& job);
+[[nodiscard]] bool job_wants_backup(const Json& job);
+
 // Warns of what these jobs ask for and the cluster cannot provide.
 void warn_of_unmet_protection(Context& context, const std::vector<Json>& jobs);
 

@@ -8,6 +8,8 @@
 #include "cli/deploy/run_job.h"
 #include "cli/deploy/run_once.h"
 #include "cli/deploy/run_placement.h"
+#include "cli/deploy/share_plan.h"
+#include "cli/deploy/stale_folders.h"
 #include "cli/frame/commands.h"
 #include "cli/frame/write.h"
 #include "cli/images/pull.h"
@@ -128,9 +130,11 @@ Outcome<Json> prepare_job(Context& context, const RunWords& words) {
     std::vector<Json> jobs{*job};
     const auto folders = settle_folders(context, jobs, {});
     if (!folders) return failed(folders.error());
+    warn_of_stale_folders(context, {}, jobs, *folders);
     const auto given = give_folders(context, *folders);
     if (!given) return failed(given.error());
     warn_of_unmet_protection(context, jobs);
+    if (const auto note = share_protection_note(jobs.front()); !note.empty()) warn(context, note);
     return std::move(jobs.front());
 }
 

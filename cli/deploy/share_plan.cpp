@@ -1,10 +1,22 @@
 #include "cli/deploy/share_plan.h"
 
+#include "cli/deploy/protection_notes.h"
 #include "node/job/shares.h"
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <utility>
+
 namespace shoal::cli {
+
+std::string share_protection_note(const Json& job) {
+    const bool has_share = std::ranges::any_of(items_at(job, "mounts"), [](const Json& mount) {
+        return text_at(mount, "type") == "share";
+    });
+    if (!has_share || (!job_wants_standby(job) && !job_wants_backup(job))) return {};
+    return "a share gets no standby or backup, so protect its data on its server";
+}
 
 std::vector<std::string> share_lines(const Json& job) {
     std::vector<std::string> out;
@@ -21,6 +33,7 @@ std::vector<std::string> share_lines(const Json& job) {
                                   text_at(mount, "source"), job::share_location(share),
                                   share.fs_type));
     }
+    if (auto note = share_protection_note(job); !note.empty()) out.push_back(std::move(note));
     if (!writes) return out;
     out.emplace_back(
         text_at(member(job, "update"), "order") == "start-first"

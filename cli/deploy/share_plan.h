@@ -11,4 +11,7 @@ namespace shoal::cli {
 // A line for each share of the job, and what keeps two writers apart. Options are never shown.
 [[nodiscard]] std::vector<std::string> share_lines(const Json& job);
 
+// Empty unless the job has a share and asks for a standby or a backup.
+[[nodiscard]] std::string share_protection_note(const Json& job);
+
 }  // namespace shoal::cli

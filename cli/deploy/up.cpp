@@ -77,8 +77,8 @@ Outcome<ComposeFile> load_for_up(Context& context, const UpArguments& arguments)
     auto file = load_selected_services(context, arguments.words);
     if (!file) return file;
     if (!file->refused.empty()) {
-        return failed({Exit::Failed, bringing_up(*file), lines_of_refused(*file),
-                       flags_without_refused(*file)});
+        return failed(
+            {Exit::Failed, bringing_up(*file), lines_of_refused(*file), advice_for_refused(*file)});
     }
     auto done = scale_services(*file, arguments.scale);
     if (done) done = check_canary_flags(arguments.canary);
@@ -194,7 +194,10 @@ Outcome<Exit> up(Context& context, UpArguments arguments) {
     const auto planned = plan_up(context, *file, arguments.words, arguments.canary);
     if (!planned) return failed(planned.error());
     const auto& steps = planned->steps;
-    if (!changes_anything(steps) && (arguments.detach || is_done(context, steps))) {
+    // After `node forget`, a host directory has to be assigned again although no job changes.
+    const bool changes =
+        changes_anything(steps) || std::ranges::any_of(planned->folders, &HostFolder::is_new);
+    if (!changes && (arguments.detach || is_done(context, steps))) {
         warn_of_plan(context, steps);
         const auto renewed = renew_project(context, file->project.name, planned->ttl, steps);
         if (!renewed) return failed(renewed.error());

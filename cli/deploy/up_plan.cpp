@@ -3,6 +3,7 @@
 #include "cli/client/access_denial.h"
 #include "cli/deploy/neighbours.h"
 #include "cli/deploy/project_upgrade.h"
+#include "cli/deploy/stale_folders.h"
 #include "cli/jobs/hooks.h"
 #include "cli/text/text.h"
 #include "node/compose/hook_jobs.h"
@@ -65,6 +66,7 @@ Outcome<UpPlan> plan_up(Context& context, const ComposeFile& file, const Compose
     auto ttl = ttl_of_project(project, *existing);
     const FolderOwner owner{project.name, file.folder};
     std::vector<Json> wanted;
+    std::set<std::string> copied;
     // In this order, no job is written before the jobs that it depends on.
     for (const auto& service : compose::services_to_deploy(project)) {
         auto job = with_stored_revision(compose::job_of(project, service, folder), *existing);
@@ -72,10 +74,12 @@ Outcome<UpPlan> plan_up(Context& context, const ComposeFile& file, const Compose
         if (!service.says_replicas) job = as_scaled(std::move(job), *existing, project.name);
         const auto kept = keep_written_files(context, service.travelling, owner, job);
         if (!kept) return failed(kept.error());
+        copied.insert(kept->begin(), kept->end());
         wanted.push_back(std::move(job));
     }
     auto folders = settle_folders(context, wanted, owner);
     if (!folders) return failed(folders.error());
+    warn_of_stale_folders(context, owner, wanted, *folders, copied);
     const auto all_existing = *existing;
     // Services that are in the file but not selected stay as they are.
     std::erase_if(*existing, [&](const Json& job) { return is_inactive_job(project, job); });

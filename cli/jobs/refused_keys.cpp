@@ -14,12 +14,22 @@
 namespace shoal::cli {
 namespace {
 
+// Without these options a volume is local and empty, which is harmless only in place of a tmpfs.
+bool locates_data(const ComposeFile& file, const compose::Finding& finding) {
+    using compose::at;
+    if (!compose::lies_within(finding.path, {"volumes", "*", "driver_opts"})) return false;
+    const auto& volume = at(at(file.project.root, "volumes"), finding.path[1]);
+    return at(at(volume, "driver_opts"), "type").text != "tmpfs";
+}
+
 std::string line_of(const ComposeFile& file, const compose::Finding& finding,
                     const std::string& verdict) {
+    const bool becomes_local = verdict == "ignored" && locates_data(file, finding);
     return fmt::format(
-        "{}: {}: {}: {}",
+        "{}: {}: {}: {}{}",
         compose::place(finding.file.empty() ? file.file : finding.file, finding.mark), verdict,
-        compose::to_string(finding.path), finding.why);
+        compose::to_string(finding.path), finding.why,
+        becomes_local ? "; the volume is a local directory instead" : "");
 }
 
 // A key of several services is "services.*.KEY".
@@ -126,19 +136,25 @@ std::string lines_of_refused(const ComposeFile& file) {
     return join(lines, "\n");
 }
 
-std::string flags_without_refused(const ComposeFile& file) {
+std::string advice_for_refused(const ComposeFile& file, const std::string& lead) {
     std::map<compose::Path, std::size_t> having;
     for (const auto& finding : file.refused) {
         ++having[for_all_services(finding.path)];
     }
     std::vector<std::string> words;
+    std::vector<std::string> lines;
     for (const auto& finding : file.refused) {
+        if (locates_data(file, finding)) {
+            lines.push_back("correct " + compose::to_string(finding.path) + " in the file");
+            continue;
+        }
         const auto common = for_all_services(finding.path);
         const auto path = compose::to_string(having[common] > 1 ? common : finding.path);
         if (std::find(words.begin(), words.end(), path) != words.end()) continue;
         words.insert(words.end(), {"--allow-ignored", path});
     }
-    return shell_line(words);
+    if (!words.empty()) lines.push_back(lead + shell_line(words));
+    return join(lines, "; ");
 }
 
 }  // namespace shoal::cli

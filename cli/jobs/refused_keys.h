@@ -20,7 +20,8 @@ void warn_of_ignored_keys(Context& context, const ComposeFile& file);
 // A line each, as above with "refused: " or "refused: not yet: ".
 [[nodiscard]] std::string lines_of_refused(const ComposeFile& file);
 
-// The flags that go without all that is refused: "--allow-ignored 'services.*.networks'".
-[[nodiscard]] std::string flags_without_refused(const ComposeFile& file);
+// `lead` and the flags that go without what is refused: "--allow-ignored 'services.*.networks'".
+// For the options that locate a volume's data, the advice is to correct them.
+[[nodiscard]] std::string advice_for_refused(const ComposeFile& file, const std::string& lead = {});
 
 }  // namespace shoal::cli

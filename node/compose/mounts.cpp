@@ -23,8 +23,8 @@ constexpr std::string_view kSocket =
     "shoal has no Docker socket, and mounting one would give the container root access to its "
     "node; list the services in the program's own configuration";
 constexpr std::string_view kDriver =
-    "a volume is a local directory on a node, or a share of the type nfs, nfs4 or cifs; mount "
-    "other file systems on the node and use a bind mount";
+    "a volume is a local directory on a node, or a share of the type nfs, nfs4, cifs or smb3; "
+    "mount other file systems on the node and use a bind mount";
 constexpr std::string_view kVolumeTemplate =
     "a template here can only name a field such as {{.Task.Slot}}, and for an external volume only "
     "a field of .Service";
@@ -84,7 +84,8 @@ Mount as_share(Mount mount, const Value& declared) {
 // Says why a declared volume is not a share. Empty: it is one.
 std::string share_refusal(const Value& declared) {
     const Mount share = as_share({}, declared);
-    if (!share.fs_type.starts_with("nfs") && share.fs_type != "cifs") return std::string{kDriver};
+    const auto& type = share.fs_type;
+    if (!type.starts_with("nfs") && type != "cifs" && type != "smb3") return std::string{kDriver};
     for (const auto& option : at(declared, "driver_opts").members) {
         if (option.key != "type" && option.key != "device" && option.key != "o") {
             return "a share takes only type, device and o; write mount options in o";
@@ -334,11 +335,9 @@ private:
         auto remark = "volumes: " + shown(mount.source) + " is a read-only copy" +
                       (mount.read_only ? "" : " (unless it was empty at the first 'shoal up')") +
                       ", so an edit takes effect with the next 'shoal up'";
-        if (!mount.read_only) {
-            out_.travelling.push_back(mount);
-            out_.travelling.back().source = whole(mount.source);
-            remark += "; with ':rw' the container may write to it";
-        }
+        if (!mount.read_only) remark += "; with ':rw' the container may write to it";
+        out_.travelling.push_back(mount);
+        out_.travelling.back().source = whole(mount.source);
         out_.remarks.push_back({mark, std::move(remark)});
         if (handed->is_folder) {  // Nothing of what the image has there is seen.
             keep(mark, {.kind = MountKind::Tmpfs,

@@ -33,7 +33,7 @@ struct Mounts {
     std::vector<job::File> files{};  // of this machine, handed over as they are now
     std::vector<Finding> refused{};  // by what they say, not by their key
     std::vector<Problem> remarks{};
-    std::vector<job::Mount> travelling{};  // files handed over, though the container could write
+    std::vector<job::Mount> travelling{};  // the mounts whose content was copied into `files`
 };
 
 // What declared volumes ask of a driver that there is not.

@@ -45,7 +45,7 @@ struct Service {
     std::set<std::string> replica_volumes{};
     std::vector<Finding> findings{};  // by what a key says
     std::vector<job::Mount>
-        travelling{};  // files it gets as they are, though it could write to them
+        travelling{};  // mounts of files and directories that are copied into the job
     std::vector<PreStartHook> pre_start{};
     std::string verify{};        // the service that `x-shoal.verify` names
     bool only_verifies = false;  // it runs only as the verify job of other services

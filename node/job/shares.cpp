@@ -14,8 +14,10 @@ constexpr std::size_t kShareServerMax = 253;
 // credentials of the host's users (cruid, multiuser), or change how the rest is parsed (sep).
 constexpr std::string_view kCommonOptions =
     "addr port vers sec ro rw hard soft intr nointr nolock rsize wsize actimeo acregmax acdirmax "
-    "noac acl noacl fsc sync async noatime nodiratime relatime noexec exec nosuid nodev defaults "
-    "_netdev";
+    "noac acl noacl fsc sync async noatime nodiratime relatime noexec exec nosuid nodev";
+// Only mount(8), its helpers and systemd read these, and the kernel would reject them.
+constexpr std::string_view kFstabOptions =
+    "defaults _netdev nofail auto noauto user users nouser atime diratime bg fg";
 constexpr std::string_view kNfsOptions =
     "nfsvers minorversion proto tcp udp timeo retrans softerr softreval lock local_lock ac "
     "acregmin acdirmin cto nocto lookupcache rdirplus nordirplus nconnect resvport noresvport "
@@ -40,6 +42,30 @@ bool is_address_option(std::string_view option) {
     return option.starts_with("addr=");
 }
 
+// With a value, `user` is the CIFS option.
+bool is_fstab_option(std::string_view option) {
+    return lists_option(kFstabOptions, option) || option.starts_with("x-") ||
+           option.starts_with("comment=") || option.starts_with("retry=");
+}
+
+bool is_cifs(const Mount& share) {
+    return share.fs_type == "cifs" || share.fs_type == "smb3";
+}
+
+// Splits at commas. In a password, two commas stand for one, and both are kept.
+std::vector<std::string> all_share_options(std::string_view options) {
+    std::vector<std::string> out;
+    while (!options.empty()) {
+        auto end = std::min(options.find(','), options.size());
+        while (is_password_option(options) && options.substr(end, 2) == ",,") {
+            end = std::min(options.find(',', end + 2), options.size());
+        }
+        if (end != 0) out.emplace_back(options.substr(0, end));
+        options.remove_prefix(std::min(end + 1, options.size()));
+    }
+    return out;
+}
+
 struct ShareDevice {
     std::string_view host{};
     std::string_view path{};  // It is empty if the device is malformed.
@@ -47,7 +73,7 @@ struct ShareDevice {
 
 ShareDevice device_of(const Mount& share) {
     const std::string_view device = share.device;
-    if (share.fs_type != "cifs") {
+    if (!is_cifs(share)) {
         const auto colon = device.find(":/");
         if (colon == std::string_view::npos) return {};
         return {device.substr(0, colon), device.substr(colon + 1)};
@@ -65,19 +91,20 @@ std::string options_fault(const Mount& share) {
     if (share.options.size() > kShareOptionsMax || has_control_character(share.options)) {
         return "the options must be one line of at most 1024 bytes";
     }
-    const auto options = split_share_options(share.options);
+    const auto options = all_share_options(share.options);
     if (std::ranges::count_if(options, is_address_option) > 1 ||
         std::ranges::count_if(options, is_password_option) > 1) {
         return "the options can have only one addr and one password";
     }
-    const auto own = share.fs_type == "cifs" ? kCifsOptions : kNfsOptions;
+    const auto own = is_cifs(share) ? kCifsOptions : kNfsOptions;
     const auto name_of = [](const std::string& one) { return one.substr(0, one.find('=')); };
     const auto unknown = std::ranges::find_if(options, [&](const std::string& one) {
-        return !lists_option(kCommonOptions, name_of(one)) && !lists_option(own, name_of(one));
+        return !is_fstab_option(one) && !lists_option(kCommonOptions, name_of(one)) &&
+               !lists_option(own, name_of(one));
     });
     if (unknown == options.end()) {
         const bool has_both = std::ranges::any_of(options, [](const std::string& one) {
-            if (is_password_option(one)) return false;
+            if (is_password_option(one) || is_fstab_option(one)) return false;
             return std::ranges::count(one, '=') > 1 ||
                    (one.starts_with("user") && one.find('%') != std::string::npos);
         });
@@ -96,15 +123,8 @@ std::string options_fault(const Mount& share) {
 }  // namespace
 
 std::vector<std::string> split_share_options(std::string_view options) {
-    std::vector<std::string> out;
-    while (!options.empty()) {
-        auto end = std::min(options.find(','), options.size());
-        while (is_password_option(options) && options.substr(end, 2) == ",,") {
-            end = std::min(options.find(',', end + 2), options.size());
-        }
-        if (end != 0) out.emplace_back(options.substr(0, end));
-        options.remove_prefix(std::min(end + 1, options.size()));
-    }
+    auto out = all_share_options(options);
+    std::erase_if(out, is_fstab_option);
     return out;
 }
 
@@ -122,7 +142,7 @@ std::string share_password(std::string_view options) {
 
 std::string hide_share_password(std::string_view options) {
     if (share_password(options).empty()) return std::string{options};
-    auto all = split_share_options(options);
+    auto all = all_share_options(options);
     for (auto& option : all) {
         if (is_password_option(option)) option.erase(option.find('=') + 1).append(kHiddenPassword);
     }
@@ -151,20 +171,20 @@ std::string share_server(const Mount& share) {
 std::string share_location(const Mount& share) {
     const auto server = share_server(share);
     const std::string path{device_of(share).path};
-    if (share.fs_type == "cifs") return "//" + server + path;
+    if (is_cifs(share)) return "//" + server + path;
     return (server.find(':') == std::string::npos ? server : "[" + server + "]") + ":" + path;
 }
 
 std::string share_fault(const Mount& share) {
-    if (share.fs_type != "nfs" && share.fs_type != "nfs4" && share.fs_type != "cifs") {
-        return "the type of a share must be nfs, nfs4 or cifs";
+    if (share.fs_type != "nfs" && share.fs_type != "nfs4" && !is_cifs(share)) {
+        return "the type of a share must be nfs, nfs4, cifs or smb3";
     }
     const auto [host, path] = device_of(share);
     if (!is_plain_path(path) || has_control_character(path) ||
         path.find_first_of("\\,{") != std::string_view::npos ||
         (!host.empty() && parse_share_server(host).empty())) {
         return std::string{"the device must be "} +
-               (share.fs_type == "cifs" ? "//SERVER/SHARE" : ":/EXPORT or SERVER:/EXPORT") +
+               (is_cifs(share) ? "//SERVER/SHARE" : ":/EXPORT or SERVER:/EXPORT") +
                ", without '..', commas, backslashes or templates";
     }
     if (auto fault = options_fault(share); !fault.empty()) return fault;

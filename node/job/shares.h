@@ -12,7 +12,7 @@ namespace shoal::job {
 
 inline constexpr std::string_view kHiddenPassword = "********";
 
-// Splits options at commas. In a password, two commas stand for one, and both are kept.
+// The options without those of fstab, such as nofail. A password keeps its doubled commas.
 [[nodiscard]] std::vector<std::string> split_share_options(std::string_view options);
 [[nodiscard]] bool has_share_option(const Mount& share, std::string_view option);
 

@@ -33,11 +33,21 @@ TEST(Shares, HaveOneServer) {
     }
 }
 
+TEST(Shares, AcceptTheOptionsOfFstabAndKeepThemFromTheKernel) {
+    const char* options =
+        "defaults,_netdev,nofail,noauto,user,bg,retry=2,x-systemd.automount,comment=a=b,soft";
+    EXPECT_EQ(share_fault(share_of("nfs", "nas:/x", options)), "");
+    EXPECT_EQ(share_fault(share_of("smb3", "//nas/x", options)), "");
+    EXPECT_THAT(split_share_options(options), testing::ElementsAre("soft"));
+    EXPECT_THAT(split_share_options("user=me,auto"), testing::ElementsAre("user=me"));
+    EXPECT_EQ(hide_share_password("nofail,pass=a"), "nofail,pass=********");
+}
+
 TEST(Shares, RefuseOptionsThatReachFurther) {
     for (const char* options :
          {"addr=nas,addr=b", "mountaddr=b", "mounthost=b", "ip=b", "unc=//b/x", "source=b:/x",
           "sep=;", "ADDR=b", " addr=b", "addr=", "addr=a b", "cruid=0", "credentials=/x", "bind",
-          "suid", "dev", "vers=3\n", "=x"}) {
+          "suid", "dev", "X-mount.subdir=a", "vers=3\n", "=x"}) {
         EXPECT_NE(share_fault(share_of("nfs", "nas:/x", options)), "") << options;
         EXPECT_NE(share_fault(share_of("cifs", "//nas/x", options)), "") << options;
     }

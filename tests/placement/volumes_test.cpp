@@ -371,7 +371,8 @@ TEST_F(Pinning, SaysThatVolumesOfOneSlotAreApart) {
     (void)lone.sees_volume(kAnn, kData);
     (void)lone.sees_volume(kBob, {"more", 0});
     EXPECT_THAT(pending(lone.learns(spec)),
-                HasSubstr("one node with all its volumes: more.0 is on bob, others on ann"));
+                HasSubstr("one node with all its volumes: volume more.0 is on bob, but volume "
+                          "data.0 is on ann; to bring them together: shoal volume mv more.0 ann"));
 }
 
 TEST_F(Pinning, BringsAllReplicasOfASharedVolumeTogether) {

@@ -65,6 +65,37 @@ class Shares(ProcessTest):
         for path in ("volumes.media.driver_opts", "volumes.*.driver_opts", "volumes"):
             self.assertIn("keep web", self.output(a, "up", "--dry-run", "--allow-ignored", path, "-", text=FILE))
 
+    def test_a_wrong_option_is_to_be_corrected_and_not_ignored(self):
+        a, = self.cluster("a")
+        for wrong in (FILE.replace("username", "usernam"), FILE.replace("cifs", "cfis")):
+            for command in ("up", "config"):
+                said = a.cli(command, "-", stdin=wrong.encode()).err
+                self.assertIn("correct volumes.media.driver_opts in the file", said)
+                self.assertNotIn("--allow-ignored", said)
+            self.assertIn("the volume is a local directory instead",
+                          self.output(a, "up", "-y", "-d", "--allow-ignored", "volumes.media.driver_opts", "-",
+                                      text=wrong.replace("shop", "old")).replace("\n", " "))
+            self.assertEqual(self.job(a, "old/web")["mounts"][0]["type"], "volume")
+            self.output(a, "down", "-y", "-p", "old")
+        said = self.output(a, "up", "-", text=wrong.replace("restart:", "uts: host, restart:"), code=1)
+        self.assertIn("--allow-ignored services.web.uts", said)
+        self.assertNotIn("--allow-ignored volumes", said)
+
+    def test_smb3_and_the_options_of_fstab_are_accepted(self):
+        a, = self.cluster("a")
+        text = FILE.replace("cifs", "smb3").replace("ann,", "ann,nofail,x-systemd.automount,")
+        self.assertIn("//nas.invalid/media (smb3)", self.output(a, "up", "-y", "-d", "-", text=text))
+        self.assertIn("keep web", self.output(a, "up", "--dry-run", "-", text=text))
+
+    def test_the_plan_says_that_a_share_is_not_copied(self):
+        a, = self.cluster("a")
+        note = "a share gets no standby or backup"
+        self.assertNotIn(note, self.output(a, "up", "--dry-run", "-", text=FILE))
+        for key in ("standby", "backup"):
+            self.assertIn(note, self.output(a, "up", "--dry-run", "-", text=f"{FILE}x-shoal: {{{key}: true}}"))
+        self.assertIn(note, self.output(a, "run", "-d", "--backup", "-v", "own:/own", "--mount",
+                                        "dst=/m,volume-opt=type=nfs,volume-opt=device=nas.invalid:/x", "example/web"))
+
     def test_run_takes_dockers_spelling(self):
         a, = self.cluster("a")
         share = ('type=volume,src=media,dst=/media,volume-driver=local,volume-nocopy,volume-opt=type=cifs,'

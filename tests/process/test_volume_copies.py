@@ -188,6 +188,7 @@ class VolumeCopies(ProcessTest):
         self.shows(b, ["status"], "warning: volume data.0: a keeps a copy that was current there until")
         self.has_standby(a)
         kept, = row(a)["kept"]
+        self.says(a, "leave", 2, "stays on its disk: a kept copy of data.0")
         self.assertEqual(kept["origin"], "volume")
         self.says(b, "status", 0, f"--kept --copy {kept['id']}")
         self.says(b, "volume use data --node a -y --force", 2, "several copies", kept["id"])

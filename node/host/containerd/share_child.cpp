@@ -94,9 +94,7 @@ KernelOptions kernel_options(const job::Mount& share, const std::string& address
                                                              {"async", 0},
                                                              {"exec", 0},
                                                              {"nosuid", 0},
-                                                             {"nodev", 0},
-                                                             {"defaults", 0},
-                                                             {"_netdev", 0}};
+                                                             {"nodev", 0}};
     KernelOptions out{MS_NOSUID | MS_NODEV, "addr=" + address};
     if (!job::is_writable_share(share)) out.flags |= MS_RDONLY;
     for (const auto& option : job::split_share_options(share.options)) {

@@ -86,7 +86,7 @@ std::vector<std::string> JobsFeature::warnings(const Member& member) const {
         out.push_back(display_name(sight.cluster, *level.held_by) +
                       " runs an older shoal: until it is upgraded, jobs cannot use newer features");
     }
-    for (auto& warning : stale_copy_warnings(sight.cluster)) {
+    for (auto& warning : volume_warnings(sight.cluster)) {
         out.push_back(std::move(warning));
     }
     return out;

@@ -20,23 +20,23 @@ static_assert(api::kJobTextMax == job::kSpecTextMax);
 
 // A mark to know a content by. That of a secret has this node's salt in it.
 void tell_mark(const job::File& file, nlohmann::ordered_json& out) {
-    static const std::uint64_t salt = random_u64();
+    static const std::uint64_t kSalt = random_u64();
     const auto view = file.content.view();
     const std::string_view bytes{reinterpret_cast<const char*>(view.data()), view.size()};
     out["size"] = file.size();
     out["digest"] = view.size() != file.size() ? std::string{}  // Its content is not here.
-                    : file.secret              ? api::salted_digest_of(bytes, salt)
+                    : file.secret              ? api::salted_digest_of(bytes, kSalt)
                                                : api::digest_of(bytes);
 }
 
 // The digest lets `up` see whether the password has changed.
 void hide_mount_password(json& mount) {
-    static const std::uint64_t salt = random_u64();
+    static const std::uint64_t kSalt = random_u64();
     const std::string options = mount.value("options", "");
     const auto password = job::share_password(options);
     if (password.empty()) return;
     mount["options"] = job::hide_share_password(options);
-    mount["digest"] = api::salted_digest_of(password, salt);
+    mount["digest"] = api::salted_digest_of(password, kSalt);
 }
 
 }  // namespace

@@ -87,8 +87,9 @@ std::string progress_of_successor(ClaimState state) {
     return "is " + std::string{to_string(state)};
 }
 
-// If the running replica is outdated, says so, and how far its successor is.
-void tell_successor(const ClusterView& agent, std::vector<Held> claims, json& slot) {
+// If the running replica is outdated, says so, and how far its successor is or what it waits for.
+void tell_successor(const ClusterView& agent, const job::Spec& spec, std::vector<Held> claims,
+                    json& slot) {
     slot["outdated"] = true;
     std::string detail = "runs the previous version of the job";
     const auto& view = agent.view();
@@ -101,6 +102,8 @@ void tell_successor(const ClusterView& agent, std::vector<Held> claims, json& sl
         if (next->claim.on_trial && !next->claim.canary)
             detail += " and must stay so for a short time";
         if (!next->claim.detail.empty()) detail += ": " + next->claim.detail;
+    } else if (const auto waits = update_obstacle(view, spec, slot["index"]); !waits.empty()) {
+        detail += "; its replacement waits for " + waits;
     }
     // A problem of the running replica takes precedence, but an agent restart is not a problem.
     const auto own = slot["detail"].get<std::string>();
@@ -186,7 +189,7 @@ json view_slot(const ClusterView& agent, const std::string& job, std::uint32_t i
         return out;
     }
     out.update(view_claim(agent, *held));
-    if (view.is_outdated(claim)) tell_successor(agent, claims, out);
+    if (spec != nullptr && view.is_outdated(claim)) tell_successor(agent, *spec, claims, out);
     if (spec != nullptr) describe_reload(claim, *spec, out);
     const auto wrong = spec == nullptr ? std::string{} : out_of_place(agent, *spec, *held, beside);
     if (!wrong.empty()) {

@@ -2,10 +2,12 @@
 
 #include "node/host/core/node_names.h"
 #include "placement/copies/rules.h"
+#include "placement/pins.h"
 #include "placement/slots.h"
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <set>
 
 namespace shoal::host {
@@ -13,12 +15,41 @@ namespace {
 
 // What to do about an absent node that holds a volume. If only its agent is down, its host is up
 // and has the data, so forgetting the node is the wrong advice.
-std::string advice_for_absent(const std::string& node, Standing standing) {
+std::string advice_for_absent(const std::string& node, Standing standing, bool is_external) {
     if (standing == Standing::AgentDown) {
         return "its containers may still be running; start the agent on " + node;
     }
     return "if it is gone for good, 'shoal node forget " + node +
-           "' lets it start elsewhere, with an empty one";
+           (is_external ? "' lets you provide the volume on another node"
+                        : "' lets it start elsewhere, with an empty one");
+}
+
+bool is_external_in(const job::Spec& spec, const job::VolumeId& id) {
+    return std::ranges::any_of(spec.container.mounts, [&](const job::Mount& mount) {
+        return mount.external && mount.source == id.name;
+    });
+}
+
+// Says what to do about a volume that no node holds and that no node may create by itself. The
+// names of host directories are those of cli::folder_volume(), and `up` recognizes the first
+// clause.
+std::string missing_volume(const placement::View& view, const job::Spec& spec,
+                           const job::VolumeId& id) {
+    if (view.holder(id)) return {};
+    if (placement::has_copy(view, id)) return placement::copy_wait_reason(view, id);
+    if (!is_external_in(spec, id)) return {};
+    auto remedy = "to create it: shoal run --rm -v " + id.name + ":/data IMAGE true";
+    const std::string folder =
+        "it is a host directory, so put its data at the same path on a node and ";
+    if (id.name.find("..-") != std::string::npos) {
+        remedy = folder + "repeat 'shoal run' there, after 'shoal rm " + spec.name + "'";
+    } else if (id.name.starts_with(spec.name.substr(0, spec.name.find('/')) + ".")) {
+        remedy = folder + "run 'shoal up' there";
+    }
+    return fmt::format(
+        "volume {}, which is external and which no node holds; {}; if it has a backup: shoal "
+        "backup restore {}",
+        to_string(id), remedy, id.name);
 }
 
 bool is_past_drain_deadline(const placement::View& view, const NodeId& node) {
@@ -53,6 +84,17 @@ void add_stale_copies(const ClusterView& cluster, const job::VolumeId& id,
     }
 }
 
+void add_missing_volumes(const placement::View& view, const job::Spec& spec,
+                         std::vector<std::string>& out) {
+    if (std::ranges::none_of(spec.container.mounts, &job::Mount::external)) return;
+    const auto slots = placement::wanted_slots(view, spec);
+    if (slots.empty()) return;
+    for (const auto& id : job::volumes_of(spec.container.mounts, slots.front().index)) {
+        const auto missing = missing_volume(view, spec, id);
+        if (!missing.empty()) out.push_back(spec.name + " waits for " + missing);
+    }
+}
+
 }  // namespace
 
 std::string volume_away(const ClusterView& agent, const std::string& job, std::uint32_t index) {
@@ -61,7 +103,11 @@ std::string volume_away(const ClusterView& agent, const std::string& job, std::u
     if (spec == nullptr) return {};
     for (const auto& id : job::volumes_of(spec->container.mounts, index)) {
         const auto holder = view.holder(id);
-        if (!holder) continue;
+        if (!holder) {
+            const auto missing = missing_volume(view, *spec, id);
+            if (missing.empty()) continue;
+            return "waiting for " + missing;
+        }
         const auto name = display_name(agent, *holder);
         if (!spec->global && is_past_drain_deadline(view, *holder)) {
             return fmt::format(
@@ -80,9 +126,16 @@ std::string volume_away(const ClusterView& agent, const std::string& job, std::u
         }
         const auto standing = standing_of(agent, *holder);
         return fmt::format("waiting for {}, which holds volume {} and is {}; {}", name,
-                           to_string(id), to_string(standing), advice_for_absent(name, standing));
+                           to_string(id), to_string(standing),
+                           advice_for_absent(name, standing, is_external_in(*spec, id)));
     }
     return {};
+}
+
+std::string update_obstacle(const placement::View& view, const job::Spec& spec,
+                            std::uint32_t index) {
+    const placement::CoordinatorConfig config{};
+    return placement::Pins{view, config}.of(Instant{}, spec, index).waits;
 }
 
 std::string with_stale_copies(const ClusterView& cluster, const job::Spec& spec,
@@ -102,11 +155,14 @@ std::string with_stale_copies(const ClusterView& cluster, const job::Spec& spec,
     return remark;
 }
 
-std::vector<std::string> stale_copy_warnings(const ClusterView& cluster) {
+std::vector<std::string> volume_warnings(const ClusterView& cluster) {
     const auto& view = cluster.view();
     std::vector<std::string> out;
     for (const auto& [id, copies] : view.volumes) {
         if (copies.size() > 1 && view.users.contains(id.name)) add_stale_copies(cluster, id, out);
+    }
+    for (const auto& [name, known] : view.jobs) {
+        if (known.spec) add_missing_volumes(view, *known.spec, out);
     }
     return out;
 }

@@ -10,15 +10,19 @@
 
 namespace shoal::host {
 
-// Why a replica can start only on a node that is away or drained; empty if it can start elsewhere.
+// Why a replica lacks a volume, or can start only on a node that is away or drained; or empty.
 [[nodiscard]] std::string volume_away(const ClusterView& agent, const std::string& job,
                                       std::uint32_t index);
+
+// What the replacement of a running replica waits for because of its volumes; empty if nothing.
+[[nodiscard]] std::string update_obstacle(const placement::View& view, const job::Spec& spec,
+                                          std::uint32_t index);
 
 // Returns the remark, followed by a sentence for each stale copy of the job's volumes.
 [[nodiscard]] std::string with_stale_copies(const ClusterView& cluster, const job::Spec& spec,
                                             std::string remark);
 
-// One sentence for each stale copy of a volume that a job mounts.
-[[nodiscard]] std::vector<std::string> stale_copy_warnings(const ClusterView& cluster);
+// One sentence for each stale copy of a volume that a job mounts, and for each missing volume.
+[[nodiscard]] std::vector<std::string> volume_warnings(const ClusterView& cluster);
 
 }  // namespace shoal::host
