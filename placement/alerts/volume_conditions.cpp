@@ -92,7 +92,7 @@ std::optional<VolumeProblem> volume_problem(const View& view, const job::Spec& s
     const VolumeRecord& volume = view.volumes.at(id).at(*holder);
     if (!volume.used) return std::nullopt;
     return is_standby ? standby_problem(view, copy_index(view).group_at(*holder, id), wall)
-                      : backup_problem(spec, volume, copy_index(view).backup_of(id), wall);
+                      : backup_problem(spec, volume, backup_of(view, id), wall);
 }
 
 std::optional<VolumeProblem> worst_volume_problem(const View& view, const job::Spec& spec,

@@ -100,19 +100,23 @@ const CopyRecord* CopyIndex::standby_at(const NodeId& node, const GroupRecord& g
     return out;
 }
 
-const BackupRecord* CopyIndex::backup_of(const VolumeId& volume) const {
-    const auto found = backups_.find(volume);
-    if (found == backups_.end()) return nullptr;
-    const BackupRecord* out = nullptr;
-    for (const auto& [node, record] : found->second) {
-        if (out == nullptr || record.attempted.ms > out->attempted.ms) out = &record;
-    }
-    return out;
-}
-
 const CopyIndex& copy_index(const View& view) {
     static const CopyIndex kEmpty{};
     return view.copies == nullptr ? kEmpty : *view.copies;
+}
+
+const BackupRecord* backup_of(const View& view, const VolumeId& volume) {
+    const auto& backups = copy_index(view).backups();
+    const auto found = backups.find(volume);
+    if (found == backups.end()) return nullptr;
+    const auto secret = view.secrets.all().find(kBackupTargetSecret);
+    const auto target = secret == view.secrets.all().end() ? "" : secret->second.project;
+    const BackupRecord* out = nullptr;
+    for (const auto& [node, record] : found->second) {
+        if (record.target != target) continue;
+        if (out == nullptr || record.attempted.ms > out->attempted.ms) out = &record;
+    }
+    return out;
 }
 
 }  // namespace shoal::placement

@@ -46,7 +46,6 @@ public:
     [[nodiscard]] std::vector<Published<CopyRecord>> copies_of(const VolumeId& volume) const;
     // The node's most advanced standby copy of the group, or null.
     [[nodiscard]] const CopyRecord* standby_at(const NodeId& node, const GroupRecord& group) const;
-    [[nodiscard]] const BackupRecord* backup_of(const VolumeId& volume) const;
 
 private:
     std::map<Key, GroupRecord> groups_;
@@ -58,5 +57,8 @@ private:
 
 // The index of the view; an empty one if the view belongs to no Placement.
 [[nodiscard]] const CopyIndex& copy_index(const View& view);
+
+// The latest record of the volume for the present backup target, or null.
+[[nodiscard]] const BackupRecord* backup_of(const View& view, const VolumeId& volume);
 
 }  // namespace shoal::placement

@@ -120,6 +120,10 @@ auto fields(Is<CopyRecord> auto& v) {
                     v.successor);
 }
 
+// The reserved secret with the backup target. Its project is the ID of the target, because
+// placement sees only the scope of a secret.
+inline constexpr const char* kBackupTargetSecret = "shoal/backup";
+
 // The last backup of a volume, published by the host of the node that made it.
 struct BackupRecord {
     std::string snapshot{};  // empty: none has succeeded
@@ -127,11 +131,12 @@ struct BackupRecord {
     WallTime tried{};      // the last successful test restore
     WallTime attempted{};  // of several records of a volume, the latest counts
     std::string error{};   // of that attempt; every role may read it
+    std::string target{};  // its ID; the record counts only while the cluster has that target
     friend bool operator==(const BackupRecord&, const BackupRecord&) = default;
 };
 
 auto fields(Is<BackupRecord> auto& v) {
-    return std::tie(v.snapshot, v.time, v.tried, v.attempted, v.error);
+    return std::tie(v.snapshot, v.time, v.tried, v.attempted, v.error, v.target);
 }
 
 // A copy's or a history's ID as 16 hexadecimal digits.

@@ -9,8 +9,9 @@ import subprocess
 from pathlib import Path
 
 import real_images
+from backup_case import BackupTest
 from containerd_process import Containerd
-from harness import ProcessTest, free_port, main, until
+from harness import free_port, main, until
 
 SHOP = b"""
 name: shop
@@ -27,7 +28,7 @@ volumes:
 ROWS = "select count(*), md5(string_agg(item, '' order by n)) from orders"
 
 
-class RestoreFromS3(ProcessTest):
+class RestoreFromS3(BackupTest):
     def serve_s3(self):
         """Returns the target, followed by the flags for its credentials."""
         self.assertEqual([name for _, name in socket.if_nameindex()], ["lo"], "nothing else may be reachable")
@@ -36,7 +37,8 @@ class RestoreFromS3(ProcessTest):
         (root / "keys").write_text("AWS_ACCESS_KEY_ID=test-key\nAWS_SECRET_ACCESS_KEY=test-secret\n")
         (root / "password").write_text("a-password-of-the-test\n")
         server = subprocess.Popen([os.environ["SHOAL_TEST_PROGRAMS"] + "/rclone", "serve", "s3", root / "s3", "-q",
-                                   "--config=", f"--addr=127.0.0.1:{port}", "--auth-key=test-key,test-secret"])
+                                   "--config=", f"--addr=127.0.0.1:{port}", "--auth-key=test-key,test-secret",
+                                   "--dir-cache-time=0"])
         self.addCleanup(server.wait)
         self.addCleanup(server.kill)
         until(lambda: socket.create_connection(("127.0.0.1", port)).close() is None, "rclone listens")
@@ -56,6 +58,9 @@ class RestoreFromS3(ProcessTest):
         psql = ["exec", "-q", "shop/db", "psql", "host=127.0.0.1 user=postgres password=secret", "-Atc"]
         until(lambda: node.cli(*psql, "select 1").code == 0, "PostgreSQL answers", node, deadline=240)
         return self.shoal(node, *psql, statement)
+
+    def test_a_repository_without_its_config_keeps_its_backups(self):
+        self.check_lost_config(Path(self.root, "s3/bucket"), self.serve_s3())
 
     def test_it_serves_the_same_rows(self):
         target = self.serve_s3()

@@ -38,6 +38,7 @@ class SftpServer:
         test.addCleanup(server.kill)
         until(lambda: socket.create_connection(("127.0.0.1", port)).close() is None, "sshd listens")
         self.url = f"sftp://shoal-test@127.0.0.1:{port}/{root}/target"
+        self.directory = root / "target"
         self.key = root / "client"
         self.known_hosts = root / "host.known"
         self.wrong_known_hosts = root / "client.known"

@@ -6,50 +6,12 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from harness import ProcessTest, main, until
+from backup_case import PASSWORD, BackupTest
+from harness import main, until
 from sftp_server import SftpServer
 
-PASSWORD = "a-password-of-the-test"
-RARELY = "0 0 29 2 *"
 
-
-class Backups(ProcessTest):
-    def setUp(self):
-        super().setUp()
-        self.target = Path(self.root) / "target"
-
-    def backup(self, node, *words, code=0, password=PASSWORD):
-        ran = node.cli("backup", *words, stdin=password.encode(), timeout=300)
-        self.assertEqual(ran.code, code, ran)
-        return ran
-
-    def refused(self, node, words, text, code=1, **more):
-        self.assertIn(text, " ".join(self.backup(node, *words, code=code, **more).err.split()))
-
-    def run_job(self, node, name, volumes, backup=None, **more):
-        if backup is not None:
-            more["backup"] = {"enabled": True, "schedule": RARELY, **backup}
-        self.apply(node, name=name, image="example/db", **more,
-                   mounts=[{"type": "volume", "source": one, "target": "/" + one} for one in volumes])
-        until(lambda: self.healthy_on(node, name) and self.row(node, volumes[-1]), f"{name} runs", node)
-        return next(one for one in self.nodes if [one.name] == self.healthy_on(node, name))
-
-    def row(self, node, volume):
-        rows = node.api("GET", "/v1/volumes")[1]
-        return next((one for one in rows if one["name"] == volume + ".0" and one["holder"]), {})
-
-    def path(self, node, volume):
-        found, = Path(node.data).glob(f"volumes/*/{volume}/0")
-        return found
-
-    def warns(self, node, text):
-        until(lambda: text in str(node.api("GET", "/v1/status")[1]["warnings"]), f"status warns: {text}", node)
-
-    def restic(self, volume, *words):
-        repository, = self.target.glob(f"*/{volume}.0")
-        return subprocess.run(["restic", "--no-cache", "-r", repository, *words], check=True, input=b"x",
-                              env={**os.environ, "RESTIC_PASSWORD": PASSWORD}, stdout=subprocess.PIPE).stdout
-
+class Backups(BackupTest):
     def test_a_group_is_restored_on_another_node_and_damage_changes_nothing(self):
         nodes = self.cluster("a", "b")
         holder = self.run_job(nodes[0], "db", ["rows", "wal", "cache"], {"exclude": ["cache"]})
@@ -91,7 +53,9 @@ class Backups(ProcessTest):
         pack = max(self.target.glob("*/wal.0/data/*/*"), key=lambda one: one.stat().st_size)
         pack.chmod(0o600)
         pack.write_bytes(os.urandom(pack.stat().st_size))
-        self.refused(holder, ["restore", "rows", "-y"], "restic restore")
+        error = self.refused(holder, ["restore", "rows", "-y"], "restic restore")
+        self.assertIn("try an older backup with --id", error)
+        self.assertIn(f"move {pack.parents[2]} away, and run 'shoal backup now'", error)
         self.assertEqual((self.path(other, "rows") / "file").read_text(), "newest")
         self.assertEqual(list(Path(other.data).glob("**/rows.0")), [])
         self.refused(holder, ["try", "rows"], "wal.0: the test restore failed")
@@ -99,6 +63,9 @@ class Backups(ProcessTest):
         self.refused(holder, ["restore", "rows", "--as", "wal"], "exists already", code=6)
         self.backup(holder, "restore", "rows", "--as", "old")
         self.assertEqual((self.path(other, "old") / "file").read_bytes(), content)
+        pack.parents[2].rename(Path(self.root, "damaged"))
+        self.backup(holder, "now")
+        self.backup(holder, "try", "rows")
 
     def test_the_schedule_retries_and_retention_spares_other_lineages(self):
         a, = self.cluster("a")
@@ -200,7 +167,7 @@ class Backups(ProcessTest):
         self.assertEqual(a.cli("node", "label", "b", "disk=ssd").code, 0)
         self.refused(a, restore, "without the data of uploads.0")
         self.assertIsNone(self.job(a, "unsaved"))
-        self.backup(a, *restore, "--allow-empty")
+        self.assertNotIn("differs", self.backup(a, *restore, "--allow-empty").err)
         until(lambda: self.healthy_on(a, "db") == ["b"] and self.healthy_on(a, "unsaved"), "the jobs run", a, b)
         self.assertEqual((self.path(b, "rows") / "file").read_text(), "saved")
         self.assertEqual(b.api("GET", "/v1/kv/colour")[1]["value"], "green")
@@ -244,6 +211,7 @@ class Backups(ProcessTest):
         self.refused(a, ["init", "sftp:me@127.0.0.1:path"], "--known-hosts")
         self.refused(a, ["init", self.target, "--env-file", "-"], "only for S3", password="A=b")
         self.refused(a, ["init", self.target, "--password-file", "-"], "8 characters", password="")
+        self.refused(a, ["init", self.target, "--password-file", "-"], "one line", password="first line\nsecond line")
         self.refused(a, ["try", "../rows"], "NAME.INDEX")
         self.refused(a, ["restore", "--all"], "--from", code=2)
         self.refused(a, ["restore", "rows", "--from", self.target], "--all", code=2)

@@ -220,7 +220,8 @@ void add_volume_copies(Samples& out, const ClusterView& cluster, const job::Volu
         out.add("shoal_volume_standby_pause_seconds", of_copy, as_double(copy->pause_ms) / 1000);
     }
     out.add("shoal_volume_kept_copies", labels, kept);
-    if (const auto* backup = index.backup_of(id); backup != nullptr && !backup->snapshot.empty()) {
+    const auto* backup = placement::backup_of(view, id);
+    if (backup != nullptr && !backup->snapshot.empty()) {
         out.add("shoal_volume_backup_age_seconds", labels, metric_age(backup->time, now));
     }
 }

@@ -19,7 +19,8 @@ struct Task {
     std::string volume{};   // NAME or NAME.INDEX; empty: all
     std::string id{};       // of a snapshot; empty: the newest
     std::string as{};       // the name of a new volume
-    std::string cluster{};  // whose backups are read; empty: this cluster and its origins
+    std::string cluster{};  // as the request names it; empty: this cluster and its origins
+    Words sources{};        // the clusters whose backups are read, in the order of preference
     bool here = false;      // on this node, and not on the volume's
     bool allow_empty = false;
 
@@ -44,6 +45,8 @@ struct Report {
     Words problems{};
 
     void add(const Backup& backup);
+    // Adds a note unless it is there already.
+    void note(const std::string& text);
     // Adds the result of another task, or its failure as a problem.
     void add(const std::string& subject, const Result<json>& result);
     [[nodiscard]] json to_json() const;
@@ -57,8 +60,10 @@ Result<json> list_backups(const Task& task);
 // The one volume that the task names. It need not exist.
 [[nodiscard]] Result<VolumeId> named_volume(const Task& task);
 // The snapshots of the newest complete run of a volume's group, or of the run with task.id. That
-// of the volume is first. NotFound: it has no backup at all.
-[[nodiscard]] Result<std::vector<Backup>> find_run(const Task& task, const VolumeId& volume);
+// of the volume is first. NotFound: it has no backup at all. The report gets notes about the
+// backups that the user may have wanted instead.
+[[nodiscard]] Result<std::vector<Backup>> find_run(const Task& task, const VolumeId& volume,
+                                                   Report& report);
 
 // backup.cpp
 Result<json> back_up(const Task& task);

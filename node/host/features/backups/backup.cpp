@@ -35,8 +35,9 @@ Result<Records> records_of(const Task& task, const std::vector<VolumeId>& volume
     return task.worker->on_loop<Records>([&](Member& member) {
         Records out;
         for (const auto& id : volumes) {
-            const auto* known = placement::copy_index(member.cluster().view()).backup_of(id);
-            out[id] = known == nullptr ? BackupRecord{} : *known;
+            const auto* known = placement::backup_of(member.cluster().view(), id);
+            const bool counts = known != nullptr && known->target == task.target.id;
+            out[id] = counts ? *known : BackupRecord{.target = task.target.id};
         }
         return out;
     });
@@ -101,7 +102,7 @@ public:
             records_[backup.volume].time = time_;
             report.add(backup);
         }
-        const auto exported = export_cluster(task_, *exports);
+        const auto exported = export_cluster(task_, *exports, plan_.volumes);
         done = test_and_prune();
         if (!done || exported) return done;
         return fail(Errc::Io, "the export of the cluster failed: " + exported.error().detail);
@@ -153,9 +154,12 @@ private:
             auto tags = group_tags();
             tags.push_back("since=" + show_time(plan_.lineages[i]));
             auto made = repository(id).save(path, time_, tags);
-            if (!made && made.error().code == Errc::NotFound) {
-                made = repository(id).run({"init"});
-                if (made) made = repository(id).save(path, time_, tags);
+            if (!made &&
+                (made.error().code == Errc::NotFound || made.error().code == Errc::Malformed)) {
+                // The backup that the record names is gone, and so is the value of its test.
+                records_[id] = {.attempted = records_[id].attempted, .target = task_.target.id};
+                if (auto created = repository(id).create(); !created) return created;
+                made = repository(id).save(path, time_, tags);
             }
             if (!made) return fail(made.error());
             tags.push_back(fmt::format("run={}", time_.ms));
@@ -237,9 +241,9 @@ Result<json> try_backup(const Task& task) {
     const auto volume = named_volume(task);
     if (!volume) return fail(volume.error());
     if (!task.here) return run_at_holder(task, *volume, "try");
-    const auto run = find_run(task, *volume);
-    if (!run) return fail(run.error());
     Report report;
+    const auto run = find_run(task, *volume, report);
+    if (!run) return fail(run.error());
     for (const auto& backup : *run) {
         const auto done = test_on_request(task, backup);
         if (done) report.add(backup);

@@ -4,126 +4,180 @@
 #include "node/host/features/backups/cluster_export.h"
 #include "placement/copies/copy_index.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 namespace shoal::host::backup {
 namespace {
 
-// The volumes with the task's name that may have backups.
-Result<std::set<VolumeId>> matching_volumes(const Task& task) {
-    auto found = task.worker->on_loop<std::set<VolumeId>>([&](Member& member) {
-        const auto& view = member.cluster().view();
-        std::set<VolumeId> out;
-        for (const auto& [id, records] : placement::copy_index(view).backups()) {
-            out.insert(id);
-        }
-        for (const auto& plan : plans(view)) {
-            out.insert(plan.volumes.begin(), plan.volumes.end());
-        }
-        return out;
-    });
-    if (!found) return found;
-    std::erase_if(*found, [&](const VolumeId& id) { return !is_named(id, task.volume); });
-    if (found->empty() && !task.volume.empty()) {
-        found->insert(parse_volume(task.volume).value_or(VolumeId{task.volume, 0}));
-    }
-    return found;
-}
+using Backups = std::vector<Backup>;
 
-// Newest first.
-Result<std::vector<Backup>> backups_of(const Task& task, const VolumeId& volume) {
-    Words clusters = task.cluster.empty() ? task.target.origins : Words{};
-    clusters.insert(clusters.begin(), task.cluster.empty() ? task.worker->cluster : task.cluster);
-    std::vector<Backup> out;
-    for (const auto& cluster : clusters) {
-        const auto snapshots = task.repository(cluster, volume).snapshots();
-        if (!snapshots && snapshots.error().code == Errc::NotFound) continue;
-        if (!snapshots) return fail(snapshots.error());
-        for (const auto& snapshot : *snapshots) {
-            out.push_back({volume, cluster, snapshot});
-        }
-    }
-    if (!out.empty()) return out;
-    // A target that is not mounted must not look like one without backups.
-    const auto present = task.exports().snapshots();
-    if (!present) return fail(Errc::Io, present.error().detail);
-    return out;
-}
+// Reads each repository at most once, and notes in the report what the user would not expect.
+class Catalog {
+public:
+    Catalog(const Task& task, Report& report) : task_(task), report_(report) {}
 
-// NotFound: the run lacks a volume.
-Result<std::vector<Backup>> complete_run(const Task& task, const Backup& first) {
-    std::vector<Backup> run{first};
-    for (const auto& name : first.snapshot.values("volume")) {
-        const auto id = parse_volume(name);
-        if (!id || *id == first.volume) continue;
-        const auto all = task.repository(first.cluster, *id).snapshots();
-        if (!all) return fail(all.error());
-        const auto same = std::find_if(all->begin(), all->end(), [&](const Snapshot& one) {
-            return one.run() == first.snapshot.run();
+    const Result<std::vector<Snapshot>>& exports() {
+        if (!exports_) exports_.emplace(task_.exports().snapshots());
+        return *exports_;
+    }
+
+    // The volumes with the task's name that may have backups. Only the target knows removed ones.
+    Result<std::set<VolumeId>> volumes(bool with_removed) {
+        auto found = task_.worker->on_loop<std::set<VolumeId>>([&](Member& member) {
+            const auto& view = member.cluster().view();
+            std::set<VolumeId> out;
+            for (const auto& [id, records] : placement::copy_index(view).backups()) {
+                out.insert(id);
+            }
+            for (const auto& plan : plans(view)) {
+                out.insert(plan.volumes.begin(), plan.volumes.end());
+            }
+            return out;
         });
-        if (same == all->end()) return fail(Errc::NotFound, name);
-        run.push_back({*id, first.cluster, *same});
+        if (!found) return found;
+        for (const auto& cluster : task_.sources) {
+            if (with_removed && exports()) found->merge(listed_volumes(*exports(), cluster));
+        }
+        std::erase_if(*found, [&](const VolumeId& id) { return !is_named(id, task_.volume); });
+        if (found->empty() && with_removed && !task_.volume.empty()) {
+            found->insert(parse_volume(task_.volume).value_or(VolumeId{task_.volume, 0}));
+        }
+        return found;
     }
-    return run;
-}
+
+    // Newest first.
+    const Result<Backups>& backups_of(const VolumeId& volume) {
+        if (!backups_.contains(volume)) backups_.emplace(volume, read(volume));
+        return backups_.at(volume);
+    }
+
+    // NotFound: the run lacks a volume, which the error names.
+    Result<Backups> complete_run(const Backup& first) {
+        Backups run{first};
+        for (const auto& name : first.snapshot.values("volume")) {
+            const auto id = parse_volume(name);
+            if (!id || *id == first.volume) continue;
+            const auto& all = backups_of(*id);
+            if (!all) return all;
+            const auto same = std::find_if(all->begin(), all->end(), [&](const Backup& one) {
+                return one.cluster == first.cluster && one.snapshot.run() == first.snapshot.run();
+            });
+            if (same == all->end()) return fail(Errc::NotFound, name);
+            run.push_back(*same);
+        }
+        return run;
+    }
+
+    // The newest backup may be that of an empty volume, which has replaced a lost one.
+    void note_earlier_data(const Backup& chosen) {
+        constexpr std::size_t kEarlierMax = 3;
+        const auto name = job::to_string(chosen.volume);
+        std::set<std::string> seen{chosen.snapshot.value("since")};
+        for (const auto& one : *backups_of(chosen.volume)) {
+            if (one.snapshot.run().ms >= chosen.snapshot.run().ms) continue;
+            if (seen.size() > kEarlierMax || !seen.insert(one.snapshot.value("since")).second) {
+                continue;
+            }
+            report_.note(fmt::format(
+                "volume {0} was created again or replaced at {1}, before its backup {2}; the "
+                "newest backup of its earlier data (since {3}) is from {4}: shoal backup restore "
+                "{0} --id {5}{6}",
+                name, chosen.snapshot.value("since"), chosen.snapshot.id,
+                one.snapshot.value("since"), show_time(one.snapshot.run()), one.snapshot.id,
+                task_.cluster.empty() ? "" : " --cluster " + task_.cluster));
+        }
+    }
+
+    void note_other_clusters() {
+        if (!exports()) return;
+        for (const auto& other : other_exports(task_, *exports())) {
+            const auto cluster = other.value("cluster");
+            if (std::ranges::count(task_.sources, cluster) != 0) continue;
+            report_.note(
+                fmt::format("the target also has backups of {}; shoal backup ls --cluster {}",
+                            describe_export(other), cluster));
+        }
+    }
+
+    // A task that fails has no report, so its error carries the notes.
+    [[nodiscard]] auto fail_with_notes(Error error) const {
+        for (const auto& note : report_.notes) {
+            error.detail += "\n" + note;
+        }
+        return fail(std::move(error));
+    }
+
+private:
+    Result<Backups> read(const VolumeId& volume) {
+        Backups out;
+        for (const auto& cluster : task_.sources) {
+            const auto repository = task_.repository(cluster, volume);
+            const auto snapshots = repository.snapshots();
+            if (!snapshots && snapshots.error().code != Errc::NotFound) {
+                return fail(snapshots.error());
+            }
+            for (const auto& snapshot : snapshots.value_or(std::vector<Snapshot>{})) {
+                out.push_back({volume, cluster, snapshot});
+            }
+            // The list of all volumes is silent, because a user may have deleted the repository.
+            if (!snapshots && !task_.volume.empty() && exports() &&
+                listed_volumes(*exports(), cluster).contains(volume)) {
+                report_.note(fmt::format(
+                    "volume {} had backups in {}/{}, which was deleted or has lost its config file",
+                    job::to_string(volume), task_.target.url, repository.name));
+            }
+        }
+        // A target that is not mounted must not look like one without backups.
+        if (out.empty() && !exports()) return fail(Errc::Io, exports().error().detail);
+        return out;
+    }
+
+    const Task& task_;
+    Report& report_;
+    std::optional<Result<std::vector<Snapshot>>> exports_;
+    std::map<VolumeId, Result<Backups>> backups_;
+};
 
 }  // namespace
 
-void Report::add(const Backup& backup) {
-    backups.push_back({{"volume", job::to_string(backup.volume)},
-                       {"id", backup.snapshot.id},
-                       {"time", show_time(backup.snapshot.run())},
-                       {"since", backup.snapshot.value("since")},
-                       {"cluster", backup.cluster}});
-}
-
-void Report::add(const std::string& subject, const Result<json>& result) {
-    if (!result) return problems.push_back(subject + ": " + result.error().detail);
-    for (const auto& backup : result->value("backups", json::array())) {
-        backups.push_back(backup);
-    }
-    for (const auto& note : result->value("notes", Words{})) {
-        notes.push_back(note);
-    }
-    for (const auto& problem : result->value("problems", Words{})) {
-        problems.push_back(problem);
-    }
-}
-
-json Report::to_json() const {
-    return {{"backups", backups}, {"notes", notes}, {"problems", problems}};
-}
-
 Result<json> init_target(const Task& task) {
-    const auto existing = task.exports().snapshots();
-    if (!existing && existing.error().code != Errc::NotFound) return fail(existing.error());
-    if (!existing) {
-        if (const auto made = task.exports().run({"init"}); !made) return fail(made.error());
-    }
+    if (const auto made = task.exports().create(); !made) return fail(made.error());
+    const auto id = task.exports().id();
+    if (!id) return fail(id.error());
     Report report;
-    const auto others = other_exports(task, existing.value_or(std::vector<Snapshot>{}));
-    for (const auto& other : others) {
-        report.notes.push_back("the target also has backups of " + describe_export(other));
-    }
-    const auto saved =
-        task.worker->write(agent::secret_key(kTargetSecret), encode_target(task.target));
+    Catalog{task, report}.note_other_clusters();
+    Target target = task.target;
+    target.id = *id;
+    const auto saved = task.worker->write(agent::secret_key(kTargetSecret), encode_target(target));
     if (!saved) return fail(saved.error());
     return report.to_json();
 }
 
 Result<json> list_backups(const Task& task) {
-    const auto volumes = matching_volumes(task);
-    if (!volumes) return fail(volumes.error());
     Report report;
+    Catalog catalog{task, report};
+    const auto volumes = catalog.volumes(true);
+    if (!volumes) return fail(volumes.error());
+    if (!catalog.exports()) report.add("the list of volumes", fail(catalog.exports().error()));
     for (const auto& volume : *volumes) {
-        const auto found = backups_of(task, volume);
-        if (!found) report.add(job::to_string(volume), fail(found.error()));
-        for (const auto& backup : found.value_or(std::vector<Backup>{})) {
+        Task one = task;
+        one.volume = job::to_string(volume);
+        const auto& found = catalog.backups_of(volume);
+        if (!found) report.add(one.volume, fail(found.error()));
+        if (!found || found->empty()) continue;
+        for (const auto& backup : *found) {
             report.add(backup);
         }
+        if (!task.cluster.empty() || check_volume_exists(one)) continue;
+        report.note(
+            fmt::format("volume {0} no longer exists; shoal backup restore {0}", one.volume));
     }
+    catalog.note_other_clusters();
     if (report.backups.empty() && report.problems.empty()) {
-        if (const auto exists = check_volume_exists(task); !exists) return fail(exists.error());
+        const auto exists = check_volume_exists(task);
+        if (!exists) return catalog.fail_with_notes(exists.error());
     }
     return report.to_json();
 }
@@ -139,17 +193,25 @@ Result<void> check_volume_exists(const Task& task) {
 }
 
 Result<VolumeId> named_volume(const Task& task) {
-    const auto found = matching_volumes(task);
+    Report unused;
+    Catalog catalog{task, unused};
+    auto found = catalog.volumes(false);
+    if (found && found->empty()) found = catalog.volumes(true);
     if (!found) return fail(found.error());
     if (found->size() == 1) return *found->begin();
     return fail(Errc::Malformed,
                 "name one of " + placement::show_volumes({found->begin(), found->end()}));
 }
 
-Result<std::vector<Backup>> find_run(const Task& task, const VolumeId& volume) {
-    auto all = backups_of(task, volume);
+Result<Backups> find_run(const Task& task, const VolumeId& volume, Report& report) {
+    Catalog catalog{task, report};
+    auto all = catalog.backups_of(volume);
     if (!all) return all;
     const auto name = "volume " + job::to_string(volume);
+    if (all->empty()) {
+        catalog.note_other_clusters();
+        return catalog.fail_with_notes({Errc::NotFound, name + " has no backup"});
+    }
     if (!task.id.empty()) {
         std::erase_if(*all, [&](const Backup& one) { return one.snapshot.id != task.id; });
         if (all->empty()) {
@@ -157,14 +219,21 @@ Result<std::vector<Backup>> find_run(const Task& task, const VolumeId& volume) {
                         name + " has no backup with that ID; copy a whole ID from shoal backup ls");
         }
     }
-    if (all->empty()) return fail(Errc::NotFound, name + " has no backup");
-    if (!task.as.empty()) return std::vector{all->front()};
     for (const auto& backup : *all) {
-        auto run = complete_run(task, backup);
-        if (run || run.error().code != Errc::NotFound) return run;
+        auto run = task.as.empty() ? catalog.complete_run(backup) : Backups{backup};
+        if (!run && run.error().code == Errc::NotFound) {
+            report.note(fmt::format("backup {} of {} is skipped, because it lacks {}",
+                                    backup.snapshot.id, name, run.error().detail));
+            continue;
+        }
+        for (const auto& one : run.value_or(Backups{})) {
+            if (task.id.empty()) catalog.note_earlier_data(one);
+        }
+        return run;
     }
-    return fail(Errc::Io, "the backup of " + name +
-                              " lacks another volume of its group; --as restores it alone");
+    return catalog.fail_with_notes(
+        {Errc::Io,
+         "the backup of " + name + " lacks another volume of its group; --as restores it alone"});
 }
 
 }  // namespace shoal::host::backup

@@ -46,18 +46,12 @@ void collect_job(const Member& member, job::Spec spec, ClusterExport& out) {
         spec.container.labels[api::kStoppedLabel] = std::to_string(std::exchange(spec.replicas, 0));
         out.notes.push_back("job " + spec.name + " had finished, so it is restored as stopped");
     }
-    spec.before.reset();
-    spec.hold = {};
-    spec.release = {};
-    spec.hooks = {};
-    spec.trigger = {};
-    spec.run = {};
     const auto& image = spec.container.image;
     if (!member.images().pretends() && !api::digest_in(image).empty() &&
         !images::is_from_registry(member.cluster(), image)) {
         out.images.insert(image);
     }
-    out.jobs.push_back(std::move(spec));
+    out.jobs.push_back(portable_job(std::move(spec)));
 }
 
 void collect_volumes(const placement::View& view, ClusterExport& out) {
@@ -105,7 +99,43 @@ Result<ClusterExport> collect(const Member& member) {
     return out;
 }
 
+// restic cannot list the repositories of a target, so permanent snapshots name them in their tags.
+Result<void> list_volumes(const Task& task, const std::vector<Snapshot>& known,
+                          const std::vector<VolumeId>& saved) {
+    const auto listed = listed_volumes(known, task.worker->cluster);
+    std::string tags;
+    for (const auto& id : saved) {
+        if (!listed.contains(id)) tags += ",volume=" + job::to_string(id);
+    }
+    if (tags.empty()) return {};
+    tags = fmt::format("run={},cluster={}{}", Clock{}.wall().ms, task.worker->cluster, tags);
+    return task.exports()
+        .run({"backup", "--host=shoal", "--stdin", "--stdin-filename=tags", "--tag=" + tags}, tags)
+        .map([](const auto&) {});
+}
+
 }  // namespace
+
+std::set<VolumeId> listed_volumes(const std::vector<Snapshot>& known, const std::string& cluster) {
+    std::set<VolumeId> out;
+    for (const auto& snapshot : known) {
+        if (snapshot.value("cluster") != cluster) continue;
+        for (const auto& name : snapshot.values("volume")) {
+            if (const auto id = parse_volume(name)) out.insert(*id);
+        }
+    }
+    return out;
+}
+
+job::Spec portable_job(job::Spec spec) {
+    spec.before.reset();
+    spec.hold = {};
+    spec.release = {};
+    spec.hooks = {};
+    spec.trigger = {};
+    spec.run = {};
+    return spec;
+}
 
 std::string encode_export(const ClusterExport& state) {
     json out{{"format", kExportFormat},
@@ -124,23 +154,26 @@ std::string encode_export(const ClusterExport& state) {
     return out.dump(-1, ' ', false, json::error_handler_t::replace);
 }
 
-Result<void> export_cluster(const Task& task, const std::vector<Snapshot>& known) {
+Result<void> export_cluster(const Task& task, const std::vector<Snapshot>& known,
+                            const std::vector<VolumeId>& saved) {
     constexpr std::int64_t kWeekMs = std::int64_t{7} * 86'400'000;
+    if (auto listed = list_volumes(task, known, saved); !listed) return listed;
     auto state = task.worker->on_loop<ClusterExport>(collect);
     if (!state) return fail(state.error());
     state->origins = task.target.origins;
     const auto now = Clock{}.wall();
     // The secrets pass through memory only.
-    const auto saved =
+    const auto exported =
         task.exports().run({"backup", "--host=shoal", "--stdin", "--stdin-filename=cluster.json",
                             fmt::format("--tag=run={},cluster={},jobs={}", now.ms,
                                         task.worker->cluster, state->jobs.size())},
                            encode_export(*state));
-    if (!saved) return fail(saved.error());
+    if (!exported) return fail(exported.error());
     Words forget{"forget", "--prune"};
     bool is_prune_due = false;  // It locks out the other nodes, so it runs about once a week.
     for (const auto& snapshot : known) {
         if (snapshot.value("cluster") != task.worker->cluster) continue;
+        if (!snapshot.value("volume").empty()) continue;
         if (state->images.erase(snapshot.value("image")) != 0) continue;
         const auto age = now.ms - snapshot.run().ms;
         if (age > kWeekMs && forget.size() < 10'000) forget.push_back(snapshot.id);

@@ -19,8 +19,15 @@ struct ClusterExport {
     Words notes{};                          // what a restore leaves out
 };
 
-// `known` are the snapshots of the repository. An image is saved only once.
-[[nodiscard]] Result<void> export_cluster(const Task& task, const std::vector<Snapshot>& known);
+// `known` are the snapshots of the repository, and `saved` have just been backed up. An image is
+// saved only once.
+[[nodiscard]] Result<void> export_cluster(const Task& task, const std::vector<Snapshot>& known,
+                                          const std::vector<VolumeId>& saved);
+// The volumes of that cluster that have ever been backed up to the target.
+[[nodiscard]] std::set<VolumeId> listed_volumes(const std::vector<Snapshot>& known,
+                                                const std::string& cluster);
+// The job without the state of its releases and runs.
+[[nodiscard]] job::Spec portable_job(job::Spec spec);
 [[nodiscard]] std::string encode_export(const ClusterExport& state);
 [[nodiscard]] Result<ClusterExport> parse_export(const std::string& text);
 [[nodiscard]] Result<ClusterExport> read_export(const Task& task, const Snapshot& snapshot);

@@ -21,6 +21,25 @@ bool mounts_volume(const job::Spec& spec, const VolumeId& id) {
     return std::find(mounted.begin(), mounted.end(), id) != mounted.end();
 }
 
+// The fields that the accepting node sets do not count.
+bool is_same_job(job::Spec present, const job::Spec& saved) {
+    present.template_gen = saved.template_gen;
+    present.template_hash = saved.template_hash;
+    present.expires = saved.expires;
+    return portable_job(std::move(present)) == saved;
+}
+
+// "secret NAME" for the key "secret/NAME".
+std::string describe_entry(const std::string& key) {
+    for (const auto& [prefix, kind] : {std::pair{agent::secret_key(""), "secret "},
+                                       {std::string{agent::kKvPrefix}, "value "},
+                                       {std::string{agent::kImagePrefix}, "image "},
+                                       {volume_owner_key(""), "the owner of volume "}}) {
+        if (key.starts_with(prefix)) return kind + key.substr(prefix.size());
+    }
+    return key;
+}
+
 Result<Snapshot> choose_export(const Task& task, const std::vector<Snapshot>& known) {
     const auto all = other_exports(task, known);
     if (all.empty()) return fail(Errc::NotFound, "the target has no backup of another cluster");
@@ -73,20 +92,33 @@ private:
 
     Result<void> skip_existing(const ClusterView& cluster) {
         const auto& view = cluster.view();
+        const auto differs = [&](const std::string& subject) {
+            report_.note(subject +
+                         " differs from the backup, and is left as it is; to restore it, remove "
+                         "it and repeat the command");
+        };
         std::erase_if(state_.entries, [&](const auto& entry) {
-            const auto* version = cluster.store().find(entry.first);
-            return version != nullptr && !version->tombstone &&
-                   !entry.first.starts_with(job::kPiecePrefix);
+            const auto& [key, value] = entry;
+            const auto* version = cluster.store().find(key);
+            if (version == nullptr || version->tombstone || key.starts_with(job::kPiecePrefix)) {
+                return false;
+            }
+            if (version->body != value) differs(describe_entry(key));
+            return true;
         });
         std::erase_if(state_.jobs, [&](const job::Spec& spec) {
-            if (view.spec(spec.name) == nullptr) return false;
-            report_.notes.push_back("job " + spec.name + " exists, and is left as it is");
-            return true;
+            const job::Spec* present = view.spec(spec.name);
+            if (present != nullptr && !is_same_job(*present, spec)) differs("job " + spec.name);
+            return present != nullptr;
         });
         for (const auto& id : state_.volumes) {
             const auto holder = view.holder(id);
             if (holder) existing_.insert(id);
-            if (!holder || !view.volumes.at(id).at(*holder).promoted) missing_.insert(id);
+            if (holder && view.volumes.at(id).at(*holder).promoted) {
+                report_.note("volume " + job::to_string(id) + " exists, and is left as it is");
+            } else {
+                missing_.insert(id);
+            }
         }
         return {};
     }
@@ -160,14 +192,18 @@ private:
         std::multimap<std::int64_t, std::vector<Backup>, std::greater<>> runs;
         for (const auto& id : state_.volumes) {
             if (!missing_.contains(id)) continue;
-            const auto group = find_run(task_, id);
+            Task one = task_;
+            one.volume = job::to_string(id);
+            Report found;
+            const auto group = find_run(one, id, found);
             if (group) {
+                report_.add(one.volume, found.to_json());
                 runs.emplace(group->front().snapshot.run().ms, *group);
             } else if (group.error().code == Errc::NotFound) {
                 report_.notes.push_back(group.error().detail);
                 unsaved_.insert(id);
             } else {
-                report_.add(job::to_string(id), fail(group.error()));
+                report_.add(one.volume, fail(group.error()));
             }
         }
         for (const auto& [time, group] : runs) {
@@ -240,10 +276,18 @@ Result<json> restore_cluster(const Task& task) {
     if (!chosen) return fail(chosen.error());
     auto state = read_export(task, *chosen);
     if (!state) return fail(state.error());
+    const auto id = task.exports().id();
+    if (!id) return fail(id.error());
     Task adopted = task;
     adopted.cluster.clear();
-    adopted.target.origins = state->origins;
-    adopted.target.origins.insert(adopted.target.origins.begin(), chosen->value("cluster"));
+    adopted.target.id = *id;
+    // This cluster may have saved an empty volume of the same name, so it is not a source.
+    adopted.sources = state->origins;
+    adopted.sources.insert(adopted.sources.begin(), chosen->value("cluster"));
+    auto& origins = adopted.target.origins;
+    std::erase_if(origins,
+                  [&](const auto& one) { return std::ranges::count(adopted.sources, one) != 0; });
+    origins.insert(origins.begin(), adopted.sources.begin(), adopted.sources.end());
     state->notes.insert(state->notes.begin(), "the source is " + describe_export(*chosen));
     return ClusterRestore{std::move(adopted), std::move(*state)}.run(*known);
 }

@@ -81,7 +81,7 @@ std::vector<std::string> BackupsFeature::warnings(const Member& member) const {
     for (const auto& plan : plans) {
         const auto due = backup::due_at(view, plan, now, 0);
         for (const auto& id : plan.volumes) {
-            const auto* record = placement::copy_index(view).backup_of(id);
+            const auto* record = placement::backup_of(view, id);
             if (record != nullptr && !record->error.empty()) {
                 out.push_back(
                     fmt::format("volume {0}: its backup failed: {1}; shoal backup now {0}",

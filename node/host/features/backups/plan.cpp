@@ -106,7 +106,7 @@ WallTime due_at(const placement::View& view, const Plan& plan, WallTime now,
     constexpr std::int64_t kClockErrorMs = 3'600'000;
     WallTime oldest = now;
     for (std::size_t i = 0; i < plan.volumes.size(); ++i) {
-        const auto* record = placement::copy_index(view).backup_of(plan.volumes[i]);
+        const auto* record = placement::backup_of(view, plan.volumes[i]);
         const WallTime last = record == nullptr ? plan.lineages[i] : record->time;
         if (record != nullptr && !record->error.empty()) {
             const WallTime failed{std::clamp<std::int64_t>(record->attempted.ms, 0, now.ms)};

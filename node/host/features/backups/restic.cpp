@@ -43,15 +43,49 @@ constexpr auto kKnownFailures = std::to_array<KnownFailure>({
     {"repository does not exist", Errc::NotFound, "the target has no repository"},
 });
 
-Error restic_error(const std::string& verb, const os::ExitStatus& status, const std::string& text) {
+// What restic prints if it cannot read stored data, or if the data is not what it has written.
+constexpr std::array kDamageSigns{"ciphertext verification failed", "not found in repository",
+                                  "invalid data returned", "wrong data returned", "Load(<data/"};
+
+std::string cure_by_moving(const Repository& repository) {
+    return fmt::format("move {}/{} away, and run {}'shoal backup now'", repository.target.url,
+                       repository.name,
+                       repository.name == "cluster" ? "'shoal backup init --replace' and " : "");
+}
+
+Error lost_config(const Repository& repository) {
+    return {Errc::Io,
+            "the repository is damaged\nits config file was lost or changed; write the original to "
+            "that "
+            "place again, or " +
+                cure_by_moving(repository)};
+}
+
+Error restic_error(const Repository& repository, const std::string& verb,
+                   const os::ExitStatus& status, const std::string& text) {
+    constexpr int kSourceUnreadable = 3;
     if (status.code == os::kNotExecuted) {
         return {Errc::Io, "restic cannot be started on the node; apt install restic"};
     }
-    for (const auto& known : kKnownFailures) {
-        if (text.find(known.output) != std::string::npos) return {known.code, known.meaning};
+    const auto shown = redact(text, repository.target).substr(0, 1000);
+    const auto failure =
+        fmt::format("restic {} {}\n{}", verb, os::describe(status), trim(shown, " \n"));
+    // The text names files of the volume then, and one of them may be called config.
+    if (status.code == kSourceUnreadable) return {Errc::Io, failure};
+    const auto says = [&](const char* sign) { return text.find(sign) != std::string::npos; };
+    if (says("config or key") || says("repository already contains")) {
+        return lost_config(repository);
     }
-    return {Errc::Io, fmt::format("restic {} {}\n{}", verb, os::describe(status),
-                                  trim(std::string_view{text}.substr(0, 1000), " \n"))};
+    for (const auto& known : kKnownFailures) {
+        if (says(known.output)) return {known.code, known.meaning};
+    }
+    if (std::none_of(kDamageSigns.begin(), kDamageSigns.end(), says)) return {Errc::Io, failure};
+    return {
+        Errc::Io,
+        fmt::format("data in the target is damaged or unreadable\n{}\nif that repeats, {}new "
+                    "backups would reuse the damaged data, so {}",
+                    failure, repository.name == "cluster" ? "" : "try an older backup with --id; ",
+                    cure_by_moving(repository))};
 }
 
 // ssh closes the descriptors that it inherits, so it opens those of the agent.
@@ -131,8 +165,7 @@ std::string supervise(Worker& worker, const os::Process& process, const ResticFi
     return {};
 }
 
-// restic takes a repository without its config file for a missing one, and `init` would add a key
-// that makes the old backups unreadable.
+// restic takes a repository without its config file for a missing one.
 Result<void> check_target_directory(const Repository& repository) {
     namespace fs = std::filesystem;
     const fs::path target{repository.target.url};
@@ -145,9 +178,7 @@ Result<void> check_target_directory(const Repository& repository) {
         fs::directory_iterator{root / "snapshots", ignored} == fs::directory_iterator{}) {
         return {};
     }
-    return fail(Errc::Io, fmt::format("the repository is damaged\nput the config file of {} back, "
-                                      "or move that directory away",
-                                      root.string()));
+    return fail(lost_config(repository));
 }
 
 Result<std::string> run_restic(const Repository& repository, const Words& arguments,
@@ -175,7 +206,7 @@ Result<std::string> run_restic(const Repository& repository, const Words& argume
     if (!status.failed() && status.wait_error == 0) return files.output.content();
     auto errors = files.errors.content();
     std::erase(errors, '\0');
-    return fail(restic_error(arguments.front(), status, redact(std::move(errors), target)));
+    return fail(restic_error(repository, arguments.front(), status, errors));
 }
 
 // The last line of restic's output that is JSON.
@@ -217,6 +248,40 @@ Result<std::string> Repository::run(const Words& arguments, const std::string& i
         (void)run_restic(*this, {"unlock"}, {},
                          "/");  // It removes only the locks of dead processes.
     }
+}
+
+// restic before 0.17 also initialises a repository that has only lost its config file, and a second
+// key for the same password makes its backups unreadable. shoal cannot look into a server first, so
+// the new key gets another password until the repository has proved to be empty.
+Result<void> Repository::create() const {
+    const auto existing = id();
+    if (existing) return {};
+    const bool is_missing = existing.error().code == Errc::NotFound;
+    // A wrong password may mean that an earlier call was interrupted.
+    if (!is_missing && existing.error().code != Errc::Malformed) return fail(existing.error());
+    const bool is_directory = target.url.starts_with('/');  // See check_target_directory().
+    Target interim = target;
+    if (!is_directory) interim.password += " (new)";
+    const Repository fresh{worker, interim, name};
+    if (is_missing) {
+        if (const auto made = fresh.run({"init"}); !made) return fail(made.error());
+        if (is_directory) return {};
+    }
+    for (const auto& [kind, expected] : {std::pair{"keys", 1}, {"snapshots", 0}}) {
+        const auto listed = fresh.run({"list", kind, "--no-lock"});
+        if (!listed) return fail(listed.error());
+        if (std::ranges::count(*listed, '\n') != expected) return fail(lost_config(*this));
+    }
+    return fresh.run({"key", "passwd"}, target.password + "\n").map([](const auto&) {});
+}
+
+Result<std::string> Repository::id() const {
+    const auto output = run({"cat", "config", "--no-lock"});
+    if (!output) return output;
+    const auto config = json::parse(*output, nullptr, false);
+    auto found = config.is_object() ? config.value("id", "").substr(0, 32) : "";
+    if (!job::is_name(found)) return fail(Errc::Io, "restic has not reported the repository's ID");
+    return found;
 }
 
 Result<std::vector<Snapshot>> Repository::snapshots() const {

@@ -29,9 +29,14 @@ struct Repository {
     const Target& target;
     std::string name = "cluster";  // its path below the target
 
-    // Returns the standard output. NotFound: there is no such repository.
+    // Returns the standard output. NotFound: there is no such repository. Malformed: the
+    // password is wrong.
     Result<std::string> run(const Words& arguments, const std::string& input = {},
                             const std::string& directory = "/") const;
+
+    // Creates the repository unless it exists. It refuses one that has lost its config file.
+    [[nodiscard]] Result<void> create() const;
+    [[nodiscard]] Result<std::string> id() const;
 
     // Newest first, and only those that shoal has made.
     [[nodiscard]] Result<std::vector<Snapshot>> snapshots() const;

@@ -140,7 +140,7 @@ Result<void> install(Worker& worker, const std::string& directory, Volumes volum
     return fail(Errc::TimedOut, "the restored copy is not installed yet; shoal volume ls");
 }
 
-Result<json> restore_here(const Task& task, const std::vector<Backup>& run) {
+Result<json> restore_here(const Task& task, const std::vector<Backup>& run, Report& report) {
     Volumes restored;
     for (const auto& backup : run) {
         restored.push_back(backup.volume);
@@ -151,7 +151,6 @@ Result<json> restore_here(const Task& task, const std::vector<Backup>& run) {
     const Scratch scratch{*task.worker};
     const auto parent = scratch.path + "/volumes/";
     if (::mkdir(parent.c_str(), 0700) != 0) return fail(io_error("creating", parent));
-    Report report;
     for (std::size_t i = 0; i < run.size(); ++i) {
         const auto done = task.repository(run[i].cluster, run[i].volume)
                               .restore(run[i].snapshot.id, parent + job::to_string(restored[i]));
@@ -192,9 +191,10 @@ Result<json> restore_group(const Task& task) {
     const auto volume = named_volume(task);
     if (!volume) return fail(volume.error());
     if (!task.here) return run_at_holder(task, *volume, "restore");
-    const auto run = find_run(task, *volume);
+    Report report;
+    const auto run = find_run(task, *volume, report);
     if (!run) return fail(run.error());
-    return restore_here(task, *run);
+    return restore_here(task, *run, report);
 }
 
 }  // namespace shoal::host::backup

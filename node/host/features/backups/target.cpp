@@ -45,8 +45,9 @@ std::string target_error(const Target& target) {
         return "expected /PATH, sftp:USER@HOST:PATH, sftp://USER@HOST:PORT//PATH or "
                "s3:https://HOST/BUCKET";
     }
-    if (target.password.size() < 8 || target.password.find('\0') != std::string::npos) {
-        return "the password must be a text of at least 8 characters";
+    if (target.password.size() < 8 ||
+        target.password.find_first_of(std::string_view{"\0\r\n", 3}) != std::string::npos) {
+        return "the password must be one line of at least 8 characters";
     }
     if (!is_s3 && !target.environment.empty()) return "--env-file is only for S3";
     if (target.ssh_key.empty() == is_sftp || target.known_hosts.empty() == is_sftp) {
@@ -99,13 +100,15 @@ Blob encode_target(const Target& target) {
                       {"ssh_key", target.ssh_key},
                       {"known_hosts", target.known_hosts},
                       {"origins", target.origins}};
-    return Blob{placement::encode_secret({.value = to_blob(object.dump())})};
+    return Blob{placement::encode_secret({.project = target.id, .value = to_blob(object.dump())})};
 }
 
 Result<Target> find_target(const ClusterView& cluster) {
     const auto secret = agent::find_secret(cluster.store(), kTargetSecret);
     if (!secret) return fail(Errc::NotFound, "there is no backup target; shoal backup init TARGET");
-    return parse_target(json::parse(to_text(secret->value.view()), nullptr, false));
+    auto target = parse_target(json::parse(to_text(secret->value.view()), nullptr, false));
+    if (target) target->id = secret->project;
+    return target;
 }
 
 std::string redact(std::string text, const Target& target) {

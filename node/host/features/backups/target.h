@@ -3,6 +3,7 @@
 
 #include "node/base/result.h"
 #include "node/host/view/cluster_view.h"
+#include "placement/copies/records.h"
 
 #include <map>
 #include <nlohmann/json.hpp>
@@ -14,7 +15,7 @@ namespace shoal::host::backup {
 
 using nlohmann::json;
 
-inline constexpr const char* kTargetSecret = "shoal/backup";
+inline constexpr const char* kTargetSecret = placement::kBackupTargetSecret;
 
 struct Target {
     std::string url{};
@@ -23,6 +24,7 @@ struct Target {
     std::string ssh_key{};
     std::string known_hosts{};
     std::vector<std::string> origins{};  // the clusters from which this one was restored
+    std::string id{};  // restic's ID of TARGET/cluster, which does not depend on the URL or keys
 };
 
 struct SshServer {

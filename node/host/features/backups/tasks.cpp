@@ -3,6 +3,8 @@
 #include "node/host/router/field_reader.h"
 #include "placement/level.h"
 
+#include <algorithm>
+
 namespace shoal::host::backup {
 namespace {
 
@@ -44,6 +46,35 @@ void check_names(const Task& task, bool needs_volume, FieldReader& body) {
 
 }  // namespace
 
+void Report::add(const Backup& backup) {
+    backups.push_back({{"volume", job::to_string(backup.volume)},
+                       {"id", backup.snapshot.id},
+                       {"time", show_time(backup.snapshot.run())},
+                       {"since", backup.snapshot.value("since")},
+                       {"cluster", backup.cluster}});
+}
+
+void Report::add(const std::string& subject, const Result<json>& result) {
+    if (!result) return problems.push_back(subject + ": " + result.error().detail);
+    for (const auto& backup : result->value("backups", json::array())) {
+        backups.push_back(backup);
+    }
+    for (const auto& text : result->value("notes", Words{})) {
+        note(text);
+    }
+    for (const auto& problem : result->value("problems", Words{})) {
+        problems.push_back(problem);
+    }
+}
+
+void Report::note(const std::string& text) {
+    if (std::ranges::count(notes, text) == 0) notes.push_back(text);
+}
+
+json Report::to_json() const {
+    return {{"backups", backups}, {"notes", notes}, {"problems", problems}};
+}
+
 Result<Task> parse_task(const Member& member, const Caller& caller, const std::string& action,
                         const json& body) {
     const bool is_init = action == "init";
@@ -67,6 +98,9 @@ Result<Task> parse_task(const Member& member, const Caller& caller, const std::s
     if (!wrong.empty()) return fail(Errc::Malformed, wrong);
     if (!target) return fail(target.error());
     task.target = std::move(*target);
+    if (task.cluster.empty()) task.sources = task.target.origins;
+    task.sources.insert(task.sources.begin(),
+                        task.cluster.empty() ? to_hex(member.birth().cluster) : task.cluster);
     return task;
 }
 

@@ -182,7 +182,9 @@ json view_volume_copies(const Member& member, const VolumeId& id) {
     if (const auto* moved = holder ? last_moved_group(view, *holder, id) : nullptr) {
         out["move"] = view_group_move(member.cluster(), *moved);
     }
-    if (const auto* backup = index.backup_of(id)) out["backup"] = view_last_backup(member, *backup);
+    if (const auto* backup = placement::backup_of(view, id)) {
+        out["backup"] = view_last_backup(member, *backup);
+    }
     return out;
 }
 

@@ -1,0 +1,137 @@
+"""Which backups count, which can be found, and what a restore says about its choice."""
+import json
+import os
+import shutil
+import subprocess
+import time
+import urllib.request
+from pathlib import Path
+
+from backup_case import PASSWORD, BackupTest
+from harness import free_port, main, until
+from sftp_server import SftpServer
+
+
+class BackupCatalog(BackupTest):
+    def init(self, node, target, *flags):
+        return self.backup(node, "init", target, "--password-file", "-", *flags)
+
+    def remove(self, node, job, *volumes):
+        for words in (["rm", job], *(["volume", "rm", name] for name in volumes)):
+            until(lambda: node.cli(*words, "-y").code == 0, " ".join(words), node)
+        until(lambda: not any(self.row(node, name) for name in volumes), "the volumes are gone", node)
+
+    def counted(self, node):
+        return self.row(node, "rows").get("backup", {}).get("id")
+
+    def test_only_backups_in_the_present_target_count_even_if_their_node_is_down(self):
+        ports = {name: free_port() for name in "ab"}
+        nodes = self.joined(*(self.node(name, flags=["--face", f"prometheus=127.0.0.1:{port}"])
+                              for name, port in ports.items()))
+        self.init(nodes[0], self.target)
+        holder = self.run_job(nodes[0], "db", ["rows"], {})
+        other, = set(nodes) - {holder}
+        first = self.saved(holder, "rows", "saved")["id"]
+        until(lambda: self.counted(other) == first, "the backup is known", other)
+        holder.kill()
+
+        def has_metric():
+            opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+            with opener.open(f"http://127.0.0.1:{ports[other.name]}/metrics") as response:
+                return b"shoal_volume_backup_age_seconds{" in response.read()
+        renamed = self.target.rename(Path(self.root, "renamed"))
+        for target, counts in ((renamed, True), (self.target, False), (renamed, True)):
+            self.init(other, target, "--replace")
+            self.assertEqual((self.counted(other), has_metric()), (first if counts else None, counts), target)
+            self.assertEqual("exist only once: rows.0" in other.cli("status").out, not counts)
+        shutil.rmtree(renamed)
+        self.init(other, renamed, "--replace")
+        self.assertIsNone(self.counted(other))
+
+    def test_a_backup_that_the_new_target_lacks_is_made_and_tested(self):
+        day = Path(self.root, "day")
+        shifted = ["env", "LD_PRELOAD=" + os.environ["SHOAL_DAY_LATER"], f"DAY_LATER_FILE={day}", "DAY_LATER_WALL=1"]
+        a, = self.joined(self.node("a", inside=shifted))
+        self.init(a, Path(self.root, "first"))
+        self.run_job(a, "db", ["rows"], {"schedule": f"0 {(time.gmtime().tm_hour + 12) % 24} * * *"})
+        a.kill()
+        day.touch()
+        a.start()
+        until(lambda: self.counted(a), "the missed backup is made", a, deadline=120)
+        first = self.counted(a)
+        self.init(a, self.target, "--replace")
+        until(lambda: self.counted(a) not in (None, first), "it is made again", a, deadline=120)
+        self.assertEqual([one["short_id"] for one in json.loads(self.restic("rows", "snapshots", "--json"))],
+                         [self.counted(a)])
+        self.assertIn("tried_age_s", self.row(a, "rows")["backup"])
+
+    def test_a_repository_on_sftp_without_its_config_keeps_its_backups(self):
+        server = SftpServer(self)
+        target = [server.url, "--password-file", "-", "--ssh-key", server.key, "--known-hosts", server.known_hosts]
+        a = self.check_lost_config(server.directory, target)
+
+        # This is what remains if the agent dies while it creates a repository.
+        repository, = server.directory.glob("*/rows.0")
+        shutil.rmtree(repository)
+        subprocess.run(["restic", "-q", "--no-cache", "-r", repository, "init"], check=True,
+                       env={**os.environ, "RESTIC_PASSWORD": PASSWORD + " (new)"}, stdout=subprocess.DEVNULL)
+        for path in (repository, *repository.rglob("*")):
+            os.chown(path, server.directory.stat().st_uid, -1)
+        self.backup(a, "now")
+
+    def test_the_backups_of_a_removed_volume_are_found(self):
+        a, = self.cluster("a")
+        self.init(a, self.target)
+        self.run_job(a, "db", ["rows"], {})
+        good = self.saved(a, "rows", "good")
+        self.remove(a, "db", "rows")
+        listed = self.backup(a, "ls", "-o", "json")
+        self.assertEqual(listed.json(), [good])
+        self.assertIn("volume rows.0 no longer exists; shoal backup restore rows.0", listed.err)
+
+        # Old exports are pruned, but not the list of volumes.
+        for tag in ("jobs=1", "volume=ancient.0"):
+            self.restic("cluster", "backup", "--stdin", "--host=shoal", f"--tag=run=1,cluster={good['cluster']},{tag}")
+        self.run_job(a, "db", ["rows"], {})
+        empty = self.saved(a, "rows", "")
+        old = json.loads(self.restic("cluster", "snapshots", "--json", "--tag=run=1"))
+        self.assertEqual([one["tags"][-1] for one in old], ["volume=ancient.0"])
+
+        advice = f"earlier data (since {good['since']}) is from {good['time']}: shoal backup restore rows.0 --id "
+        for words in (["try", "rows"], ["restore", "rows", "--as", "copy"], ["restore", "rows", "-y"]):
+            ran = self.backup(a, *words)
+            self.assertIn(empty["id"], ran.out)
+            self.assertIn(advice + good["id"], ran.err)
+        self.assertNotIn("earlier data", self.backup(a, "restore", "rows.0", "--id", good["id"], "-y").err)
+        self.assertEqual((self.path(a, "rows") / "file").read_text(), "good")
+
+    def test_a_new_cluster_names_the_old_one_and_what_it_does_not_restore(self):
+        a, old = (self.cluster(name)[0] for name in ("a", "old"))
+        for node in (old, a):
+            self.init(node, self.target)
+            for path in ("kv/", "secrets/"):
+                node.api("PUT", f"/v1/{path}changed", {"value": "value of " + node.name})
+                node.api("PUT", f"/v1/{path}same", {"value": "value"})
+            self.apply(node, name="changed", image="example/" + node.name)
+            self.run_job(node, "db", ["rows"], {})
+        origin = self.saved(old, "rows", "old")
+        advice = "shoal backup ls --cluster " + origin["cluster"]
+        self.assertIn(advice, self.backup(a, "ls").err)
+        self.refused(a, ["try", "rows"], advice)
+        self.saved(a, "rows", "empty")
+        self.remove(a, "db", "rows")
+        self.assertEqual(self.backup(a, "ls", "--cluster", origin["cluster"], "-o", "json").json(), [origin])
+
+        restore = ["restore", "--all", "--from", self.target, "--password-file", "-"]
+        for _ in range(2):
+            notes = self.backup(a, *restore).err
+            self.assertEqual([line.split(" differs")[0] for line in notes.splitlines() if "differs" in line],
+                             ["note: value changed", "note: secret changed", "note: job changed"])
+            self.assertNotIn("value of", notes)
+        self.assertIn("volume rows.0 exists, and is left as it is", notes)
+        self.assertEqual((self.path(a, "rows") / "file").read_text(), "old", "this cluster's backup is not the source")
+        self.assertEqual(a.api("GET", "/v1/kv/changed")[1]["value"], "value of a")
+
+
+if __name__ == "__main__":
+    main()
