@@ -22,8 +22,10 @@ std::string describe_volume_copy(const Json& copy) {
         content.push_back(human_size(count_at(copy, "size")));
     auto out = fmt::format("copy {} on {} ({}, {}", text_at(copy, "id"), text_at(copy, "node"),
                            text_at(copy, "state"), join(content, " and "));
-    if (text_at(copy, "origin") == "standby") out += ", a former standby";
-    if (text_at(copy, "origin") == "volume") out += ", once current there";
+    const auto origin = text_at(copy, "origin");
+    // Its last write may be much older, if its node was off.
+    if (origin == "volume") return out + ", once current, set aside " + copy_age(copy) + " ago)";
+    if (origin == "standby") out += ", a former standby";
     if (copy.contains("age_s")) out += ", " + copy_age(copy) + " old";
     return out + ")";
 }

@@ -49,6 +49,19 @@ bool mentions_protection(const compose::Value& keys) {
            compose::at(extension, "on_volume_node_loss").text == "standby";
 }
 
+// Whether another job protects a volume of this one, and with it the whole group.
+bool is_in_protected_group(const std::vector<Step>& steps, const Json& job) {
+    const auto own = texts_of(items_at(job, "mounts"), "source");
+    return std::ranges::any_of(steps, [&](const Step& step) {
+        if (step.kind == Step::Kind::Remove || &step.job == &job) return false;
+        return std::ranges::any_of(items_at(step.job, "mounts"), [&](const Json& mount) {
+            const auto source = text_at(mount, "source");
+            return text_at(mount, "type") == "volume" && job_protects(step.job, source) &&
+                   std::ranges::count(own, source) != 0;
+        });
+    });
+}
+
 // Whether no job protects the volume, and some job writes data to it that is meant to last.
 bool lacks_protection(const std::vector<Step>& steps, const std::string& volume) {
     bool is_listed = false;  // A volume that only the image declares is not.
@@ -60,6 +73,7 @@ bool lacks_protection(const std::vector<Step>& steps, const std::string& volume)
         for (const auto& mount : items_at(step.job, "mounts")) {
             if (text_at(mount, "source") != volume) continue;
             if (is_opted_out || job_protects(step.job, volume)) return false;
+            if (is_in_protected_group(steps, step.job)) return false;
             is_listed = true;
             is_written = is_written || !is_set(mount, "read_only");
         }

@@ -21,6 +21,11 @@ bool holds_data(const View& view, const Published<CopyRecord>& copy) {
     return copy->round != 0 && !(group && group->record->phase == GroupPhase::Ended);
 }
 
+bool is_agent_down(const View& view, const NodeId& node) {
+    const auto peer = view.peers.find(node);
+    return peer != view.peers.end() && peer->second.standing == Standing::AgentDown;
+}
+
 std::string move_wait_reason(const View& view, const GroupRecord& group, const VolumeId& volume) {
     const NodeId& target = group.move.to;
     const auto name = to_string(volume);
@@ -105,7 +110,7 @@ std::string copy_wait_reason(const View& view, const VolumeId& volume) {
         text += "; there is no automatic takeover because " + best->takeover_obstacle;
     }
     text += "; to use the copy on " + node + ", run: shoal volume use " + name + " --node " + node;
-    if (holder) return text;
+    if (holder) return is_agent_down(view, *holder) ? text + " --force" : text;
     return text + "; to start empty instead: shoal volume rm " + name + " --node " + node +
            (copies.size() == 1 ? " --kept" : " --kept, and likewise for its other copies");
 }

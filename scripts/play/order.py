@@ -10,7 +10,7 @@ ORDERS = {
     "kill-node": "kill the node's agent with SIGKILL; its containers keep running",
     "stop-node": "stop the node's agent gracefully; its containers keep running",
     "shut-down": "shut the node down in order: drain it, stop its agent, then stop its containers",
-    "power-off": "kill all of the node's processes at once, like a power failure",
+    "power-off": "kill all of the node's processes and take its link down, like a power failure",
     "start-node": "start the node's agent again after any of these; agent flags can follow the name",
     "cut-node": "disconnect the node from the network (a network partition)",
     "heal-node": "reconnect the node to the network",

@@ -8,6 +8,9 @@ from typing import Callable
 
 from cluster import Failed, Member
 
+# The nodes whose links come up again when they start.
+_powered_off: set[str] = set()
+
 
 class Refused(Exception):
     """Says why, and what would do."""
@@ -26,6 +29,9 @@ def _start(member: Member, *flags: str) -> str:
     if _runs(member):
         raise Refused(f"the agent of {member.name} is already running")
     member.agent.kill()  # Buries one that ended by itself.
+    if member.name in _powered_off:
+        _powered_off.remove(member.name)
+        member.host.heal()
     member.agent.start(*flags)
     return f"{member.name}: its agent is running"
 
@@ -49,8 +55,9 @@ def _shut_down(member: Member) -> str:
 
 
 def _power_off(member: Member) -> str:
-    count = member.kill_tree()
-    return f"{member.name}: all its {count} processes were killed; start-node {member.name} boots it"
+    member.cut_power()
+    _powered_off.add(member.name)
+    return f"{member.name}: its processes were killed and its link is down; start-node {member.name} boots it"
 
 
 def _cut(member: Member) -> str:

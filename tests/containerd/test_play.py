@@ -37,8 +37,8 @@ start-node n2; stands n2 alive
 on-node n2 shoal node ls -o name | sort | tr '\\n' ' '
 cut-node n2; stands n2 'unreachable|dead'
 heal-node n2; stands n2 alive
-power-off n2; stands n2 'agent-down|unreachable|dead'
-! busybox wget -q -O - http://n2:8080/group
+power-off n2; stands n2 'unreachable|dead'
+! timeout 2 busybox wget -q -O - http://n2:8080/group
 start-node n2 --zone west; stands n2 alive
 on-node n2 shoal node ls | grep west
 stop-node n2

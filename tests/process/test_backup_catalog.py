@@ -98,12 +98,25 @@ class BackupCatalog(BackupTest):
         self.assertEqual([one["tags"][-1] for one in old], ["volume=ancient.0"])
 
         advice = f"earlier data (since {good['since']}) is from {good['time']}: shoal backup restore rows.0 --id "
+        question = self.refused(a, ["restore", "rows"], f"backup {empty['id']} of rows.0, from {empty['time']}", code=2)
+        self.assertIn(advice + good["id"], question)
+        self.assertEqual(self.row(a, "rows")["kept"], [])
         for words in (["try", "rows"], ["restore", "rows", "--as", "copy"], ["restore", "rows", "-y"]):
             ran = self.backup(a, *words)
             self.assertIn(empty["id"], ran.out)
             self.assertIn(advice + good["id"], ran.err)
         self.assertNotIn("earlier data", self.backup(a, "restore", "rows.0", "--id", good["id"], "-y").err)
         self.assertEqual((self.path(a, "rows") / "file").read_text(), "good")
+
+    def test_a_later_backup_of_replaced_data_is_not_the_default(self):
+        a, = self.cluster("a")
+        self.init(a, self.target)
+        self.run_job(a, "db", ["rows"], {})
+        current = self.saved(a, "rows", "current")
+        later = int(time.time() + 60) * 1000
+        self.restic("rows", "backup", "--stdin", "--host=shoal",
+                    f"--tag=run={later},volume=rows.0,since=2020-01-01T00:00:00.000Z")
+        self.assertIn(current["id"], self.backup(a, "try", "rows").out)
 
     def test_a_new_cluster_names_the_old_one_and_what_it_does_not_restore(self):
         a, old = (self.cluster(name)[0] for name in ("a", "old"))

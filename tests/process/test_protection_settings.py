@@ -43,6 +43,15 @@ class ProtectionSettings(FacesTest):
         self.assertEqual((job["image"], job["standby"], job["backup"]),
                          ("example/db", {"copies": 1}, {"enabled": True}))
 
+    def test_a_volume_in_the_group_of_a_protected_one_is_not_called_single(self):
+        a, = self.cluster("a")
+        services = {"db": {"image": "example/db", "volumes": ["data:/data"], "x-shoal": {"backup": True}},
+                    "web": {"image": "example/web", "volumes": ["data:/data", "own:/own"]}}
+        model = {"name": "shop", "services": services, "volumes": {"data": {}, "own": {}}}
+        ran = a.cli("up", "-y", "-", stdin=json.dumps(model).encode())
+        self.assertEqual(ran.code, 0, ran)
+        self.assertNotIn("only once", ran.err)
+
     def test_settings_without_an_effect_are_reported(self):
         a, = self.cluster("a")
         self.assertNotIn("no effect", self.up(a, {"standby": True}, volumes=[]))

@@ -185,7 +185,7 @@ class VolumeCopies(ProcessTest):
         self.assertIn("b", self.healthy_on(b, "db"))
         self.assertEqual(file_of(b).read_text(), "first")
         a.signal(signal.SIGCONT)
-        self.shows(b, ["status"], "warning: volume data.0: a keeps a copy that was current there until")
+        self.shows(b, ["status"], "warning: volume data.0: a keeps a copy that was once current there")
         self.has_standby(a)
         kept, = row(a)["kept"]
         self.says(a, "leave", 2, "stays on its disk: a kept copy of data.0")
@@ -224,7 +224,8 @@ class VolumeCopies(ProcessTest):
         a.kill()
         self.shows(b, ["status"], "the standby on b does not take over: only the holder's agent is down")
         self.shows(b, ["status"], "warning: volume data.0: the standby on b is late")
-        self.says(b, "explain db", 0, "no automatic takeover because", "shoal volume use data.0 --node b")
+        self.says(b, "explain db", 0, "no automatic takeover because", "shoal volume use data.0 --node b --force")
+        self.says(b, "status", 0, "anyway: shoal volume use data.0 --node b --force")
         self.says(b, "node forget -y a")
         until(lambda: self.healthy_on(b, "db") == ["b"], "it runs on b", b)
         self.assertEqual(file_of(b).read_text(), "first")

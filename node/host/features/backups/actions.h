@@ -23,6 +23,7 @@ struct Task {
     Words sources{};        // the clusters whose backups are read, in the order of preference
     bool here = false;      // on this node, and not on the volume's
     bool allow_empty = false;
+    bool dry_run = false;  // A restore only reports the backups that it would use.
 
     [[nodiscard]] Repository exports() const { return {*worker, target}; }
 
@@ -59,9 +60,9 @@ Result<json> list_backups(const Task& task);
 [[nodiscard]] Result<void> check_volume_exists(const Task& task);
 // The one volume that the task names. It need not exist.
 [[nodiscard]] Result<VolumeId> named_volume(const Task& task);
-// The snapshots of the newest complete run of a volume's group, or of the run with task.id. That
-// of the volume is first. NotFound: it has no backup at all. The report gets notes about the
-// backups that the user may have wanted instead.
+// The snapshots of the newest complete run of the volume's latest lineage, or of the run with
+// task.id. That of the volume is first. NotFound: it has no backup at all. The report gets notes
+// about the backups that the user may have wanted instead.
 [[nodiscard]] Result<std::vector<Backup>> find_run(const Task& task, const VolumeId& volume,
                                                    Report& report);
 

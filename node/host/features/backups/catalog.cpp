@@ -76,7 +76,7 @@ public:
         const auto name = job::to_string(chosen.volume);
         std::set<std::string> seen{chosen.snapshot.value("since")};
         for (const auto& one : *backups_of(chosen.volume)) {
-            if (one.snapshot.run().ms >= chosen.snapshot.run().ms) continue;
+            if (one.snapshot.value("since") > chosen.snapshot.value("since")) continue;
             if (seen.size() > kEarlierMax || !seen.insert(one.snapshot.value("since")).second) {
                 continue;
             }
@@ -219,6 +219,12 @@ Result<Backups> find_run(const Task& task, const VolumeId& volume, Report& repor
                         name + " has no backup with that ID; copy a whole ID from shoal backup ls");
         }
     }
+    // The side of a partition that has lost the volume may have made the newest backup.
+    std::stable_sort(all->begin(), all->end(), [&](const Backup& a, const Backup& b) {
+        if (a.cluster == b.cluster) return a.snapshot.value("since") > b.snapshot.value("since");
+        return std::ranges::find(task.sources, a.cluster) <
+               std::ranges::find(task.sources, b.cluster);
+    });
     for (const auto& backup : *all) {
         auto run = task.as.empty() ? catalog.complete_run(backup) : Backups{backup};
         if (!run && run.error().code == Errc::NotFound) {

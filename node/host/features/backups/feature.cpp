@@ -39,7 +39,7 @@ constexpr auto kBackupRoutes = std::to_array<Route>({
     {"POST", "/v1/backup/now", Who::Member, "", "volume?:text here?:flag", "id:text", "starts a backup", start_backup_task},
     {"POST", "/v1/backup/list", Who::Member, "", "volume?:text cluster?:text", "id:text", "starts to list the backups in the target", start_backup_task},
     {"POST", "/v1/backup/try", Who::Member, "", "volume:text id?:text cluster?:text here?:flag", "id:text", "starts a test restore", start_backup_task},
-    {"POST", "/v1/backup/restore", Who::Member, "", "volume:text id?:text cluster?:text as?:text here?:flag", "id:text", "starts to restore a volume and its group", start_backup_task},
+    {"POST", "/v1/backup/restore", Who::Member, "", "volume:text id?:text cluster?:text as?:text here?:flag dry_run?:flag", "id:text", "starts to restore a volume and its group", start_backup_task},
     {"POST", "/v1/backup/restore-all", Who::Member, "", "target:BackupTarget cluster?:text allow_empty?:flag", "id:text", "starts to restore another cluster into this one", start_backup_task},
     {"GET", "/v1/backup/tasks/{id}", Who::Member, "", "", "id:text result?:BackupReport", "returns the result of a backup task of this node", show_backup_task},
 });

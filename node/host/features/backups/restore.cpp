@@ -148,6 +148,10 @@ Result<json> restore_here(const Task& task, const std::vector<Backup>& run, Repo
     if (!task.as.empty()) restored = {parse_volume(task.as).value_or(VolumeId{task.as, 0})};
     const auto good = check_restore(task, run[0].snapshot, restored);
     if (!good) return fail(good.error());
+    for (std::size_t i = 0; i < run.size(); ++i) {
+        report.add({restored[i], run[i].cluster, run[i].snapshot});
+    }
+    if (task.dry_run) return report.to_json();
     const Scratch scratch{*task.worker};
     const auto parent = scratch.path + "/volumes/";
     if (::mkdir(parent.c_str(), 0700) != 0) return fail(io_error("creating", parent));
@@ -155,7 +159,6 @@ Result<json> restore_here(const Task& task, const std::vector<Backup>& run, Repo
         const auto done = task.repository(run[i].cluster, run[i].volume)
                               .restore(run[i].snapshot.id, parent + job::to_string(restored[i]));
         if (!done) return fail(done.error());
-        report.add({restored[i], run[i].cluster, run[i].snapshot});
     }
     // The download may have taken hours.
     const auto emptied = check_restore(task, run[0].snapshot, restored);
@@ -184,6 +187,7 @@ Result<json> run_at_holder(const Task& task, const VolumeId& volume, const std::
     if (!node) return fail(node.error());
     json body{{"volume", job::to_string(volume)}, {"id", task.id}, {"cluster", task.cluster}};
     if (!task.as.empty()) body["as"] = task.as;
+    if (task.dry_run) body["dry_run"] = true;
     return task.worker->run_at(*node, action, std::move(body));
 }
 

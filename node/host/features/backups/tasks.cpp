@@ -87,7 +87,10 @@ Result<Task> parse_task(const Member& member, const Caller& caller, const std::s
     if (!is_init && !is_all) task.volume = reader.text("volume");
     if (!is_init && action != "now") task.cluster = reader.text("cluster");
     if (reads_one) task.id = reader.text("id");
-    if (action == "restore") task.as = reader.text("as");
+    if (action == "restore") {
+        task.as = reader.text("as");
+        task.dry_run = reader.flag("dry_run");
+    }
     if (reads_one || action == "now") task.here = reader.flag("here");
     if (is_all) task.allow_empty = reader.flag("allow_empty");
     auto target = is_init || is_all ? new_target(member, caller, reader.value("target"),

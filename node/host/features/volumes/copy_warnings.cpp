@@ -45,12 +45,13 @@ void warn_of_group(const Member& member, const NodeId& holder, const placement::
 std::string describe_kept_copy(const placement::CopyRecord& copy) {
     const auto origin = kept_copy_origin(copy);
     if (origin == "found") return "that was found or restored at " + show_time(copy.as_of);
-    return (origin == "standby" ? "that was a standby until " : "that was current there until ") +
-           show_time(copy.as_of);
+    if (origin == "standby") return "that was a standby until " + show_time(copy.as_of);
+    return "that was once current there and was set aside at " + show_time(copy.as_of);
 }
 
-void warn_of_copy(const std::string& node, const placement::CopyRecord& copy,
-                  std::vector<std::string>& out) {
+void warn_of_copy(const ClusterView& cluster, const NodeId& owner,
+                  const placement::CopyRecord& copy, std::vector<std::string>& out) {
+    const auto node = display_name(cluster, owner);
     const auto name = to_string(copy.volumes.front().id);
     if (copy.state == CopyState::Kept) {
         out.push_back(fmt::format(
@@ -67,8 +68,9 @@ void warn_of_copy(const std::string& node, const placement::CopyRecord& copy,
     if (!copy.takeover_obstacle.empty()) {
         out.push_back(fmt::format(
             "volume {0}: the standby on {1} does not take over: {2}; to use it anyway: shoal "
-            "volume use {0} --node {1}",
-            name, node, copy.takeover_obstacle));
+            "volume use {0} --node {1}{3}",
+            name, node, copy.takeover_obstacle,
+            standing_of(cluster, copy.holder) == Standing::AgentDown ? " --force" : ""));
     }
 }
 
@@ -86,7 +88,7 @@ std::vector<std::string> volume_copy_warnings(const Member& member) {
     }
     for (const auto& [key, copy] : index.copies()) {
         if (view.has_left(key.second)) continue;
-        warn_of_copy(display_name(member.cluster(), key.second), copy, out);
+        warn_of_copy(member.cluster(), key.second, copy, out);
     }
     return out;
 }

@@ -1,0 +1,130 @@
+#include "cli/data/backup_restore.h"
+
+#include "cli/data/volume_text.h"
+#include "cli/data/volume_wait.h"
+#include "cli/text/human.h"
+#include "cli/text/text.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <ostream>
+
+namespace shoal::cli {
+namespace {
+
+Outcome<Exit> run_cluster_restore(Context& context, const BackupArguments& arguments) {
+    const BackupTask task{"restore-all", "restore the whole cluster", "restored",
+                          "the cluster is restored; shoal ls shows its jobs\n"};
+    if (arguments.target.empty() || arguments.password_file.empty()) {
+        return failed({Exit::Usage, task.wanted, "--all needs --from and --password-file", {}});
+    }
+    const auto target = read_backup_target(context, arguments);
+    if (!target) return failed(target.error());
+    return run_backup_task(context, task, arguments,
+                           {{"target", *target}, {"allow_empty", arguments.allow_empty}});
+}
+
+// `before` are the rows of all volumes from before the restore.
+Outcome<void> await_restored(Context& context, const std::vector<Json>& before,
+                             const std::vector<std::string>& restored) {
+    std::map<std::string, Json> previous;
+    for (const auto& volume : before) {
+        previous[text_at(volume, "name")] = volume;
+    }
+    for (const auto& name : restored) {
+        const auto& old = previous[name];
+        if (!old.contains("path")) continue;
+        context.world.err
+            << printable(fmt::format(
+                   "note: the host directory {0} on {1} is unchanged, and the service now uses "
+                   "volume "
+                   "{2} instead; 'shoal volume use {2} --node {1}' returns to the directory",
+                   text_at(old, "path"), text_at(old, "node"), name))
+            << '\n';
+    }
+    for (const auto& name : restored) {
+        const auto wanted = "start the replicas of the restored volume " + name;
+        // The node that answers may still see the previous volume and its healthy replicas.
+        auto volume = await_volume(context, wanted, name, [&](const Json& now) {
+            return is_set(now, "holder") && member(now, "since") != member(previous[name], "since");
+        });
+        if (volume)
+            volume = await_installed(context, wanted, name, text_at(*volume, "node_id"), {});
+        if (!volume) return failed(volume.error());
+    }
+    return {};
+}
+
+std::string restore_consequence(const Context& context, const std::vector<Json>& volumes,
+                                const Json& backups) {
+    const auto names = texts_of(backups, "volume");
+    const auto time = text_at(backups.front(), "time");
+    auto out = fmt::format(
+        "the replicas restart with backup {} of {}, from {} ({} old), and their present data is "
+        "kept "
+        "as a copy",
+        text_at(backups.front(), "id"), join(names, ", "), time,
+        age_of(time, context.world.wall()));
+    for (const auto& volume : volumes) {
+        if (std::ranges::count(names, text_at(volume, "name")) == 0) continue;
+        if (volume.contains("path")) {
+            out += fmt::format("; they stop using the host directory {}", text_at(volume, "path"));
+        }
+        if (text_at(volume, "name") == names.front() && !is_on_present_node(volume) &&
+            has_usable_standby(volume)) {
+            out += fmt::format("; a standby ({}) may be newer, see 'shoal volume use'",
+                               standby_cell(volume).text);
+        }
+    }
+    return printable(out);
+}
+
+// Returns the ID of the backup to which the user has agreed.
+Outcome<std::string> confirm_restore(Context& context, const BackupTask& task,
+                                     const BackupArguments& arguments,
+                                     const std::vector<Json>& volumes) {
+    const auto started = start_backup_task(
+        context, task, arguments, {{"here", !context.flags.node.empty()}, {"dry_run", true}});
+    if (!started) return failed(started.error());
+    const auto planned = await_backup_task(context, task.wanted, *started);
+    if (!planned) return failed(planned.error());
+    const Json& backups = items_at(*planned, "backups");
+    if (backups.empty()) return failed({Exit::Failed, task.wanted, "it has no backup", {}});
+    print_backup_notes(context, *planned);
+    const auto agreed =
+        confirm(context, task.wanted, restore_consequence(context, volumes, backups));
+    if (!agreed) return failed(agreed.error());
+    return text_at(backups.front(), "id");
+}
+
+}  // namespace
+
+Outcome<Exit> run_backup_restore(Context& context, BackupArguments arguments) {
+    if (arguments.all) return run_cluster_restore(context, arguments);
+    BackupTask task{"restore", "restore volume '" + arguments.volume + "'", "restored"};
+    const auto of_all = arguments.target + arguments.password_file + arguments.env_file +
+                        arguments.ssh_key + arguments.known_hosts;
+    if (arguments.volume.empty() || !of_all.empty() || arguments.allow_empty) {
+        return failed({Exit::Usage,
+                       "restore a backup",
+                       "expected either VOLUME, or --all with --from and its credentials",
+                       {}});
+    }
+    if (arguments.as.empty()) {
+        const auto before = main_volume_rows(context, task.wanted);
+        if (!before) return failed(before.error());
+        if (!context.flags.yes) {
+            const auto id = confirm_restore(context, task, arguments, *before);
+            if (!id) return failed(id.error());
+            arguments.id = *id;
+        }
+        task.await = [&context, before](const auto& restored) {
+            return await_restored(context, *before, restored);
+        };
+    }
+    return run_backup_task(context, task, arguments, {{"here", !context.flags.node.empty()}});
+}
+
+}  // namespace shoal::cli

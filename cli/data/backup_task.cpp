@@ -1,0 +1,136 @@
+#include "cli/data/backup_task.h"
+
+#include "cli/client/older_agent.h"
+#include "cli/frame/commands.h"
+#include "cli/text/files.h"
+#include "cli/text/human.h"
+#include "cli/text/text.h"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+namespace shoal::cli {
+namespace {
+
+Json parse_backup_environment(const std::string& text) {
+    Json out = Json::object();
+    for (const auto raw : split(text, '\n')) {
+        auto line = trimmed(std::string{raw});
+        if (line.empty() || line.starts_with('#')) continue;
+        if (line.starts_with("export ")) line.erase(0, 7);
+        const auto equals = line.find('=');
+        const auto value = equals == std::string::npos ? "" : line.substr(equals + 1);
+        out[line.substr(0, equals)] = std::string{trim(value, "\"'")};
+    }
+    return out;
+}
+
+std::string backup_text(const Context& context, const BackupTask& task, const Json& backups) {
+    Table table{{"VOLUME", "ID", "TIME", "AGE", "VOLUME SINCE"}};
+    std::string lines;
+    for (const auto& backup : backups) {
+        const auto time = text_at(backup, "time");
+        table.row({{text_at(backup, "volume")},
+                   {text_at(backup, "id")},
+                   {time},
+                   {age_of(time, context.world.wall())},
+                   {text_at(backup, "since")}});
+        lines += printable(fmt::format("{} {}: backup {} of {}", task.verb,
+                                       text_at(backup, "volume"), text_at(backup, "id"), time));
+        lines += '\n';
+    }
+    return task.verb.empty() ? context.printed(table) : lines;
+}
+
+}  // namespace
+
+Outcome<Json> read_backup_target(Context& context, const BackupArguments& arguments) {
+    Json out = {{"url", arguments.target}};
+    for (const auto& [field, file] : {std::pair{"password", arguments.password_file},
+                                      {"environment", arguments.env_file},
+                                      {"ssh_key", arguments.ssh_key},
+                                      {"known_hosts", arguments.known_hosts}}) {
+        if (file.empty()) continue;
+        const auto text = file == "-" ? read_all(context.world.in) : read_file(file);
+        if (!text) return failed({Exit::Usage, "read " + file, text.error().detail, {}});
+        out[field] = trimmed(*text);
+    }
+    out["environment"] = parse_backup_environment(text_at(out, "environment"));
+    return out;
+}
+
+Outcome<Json> await_backup_task(Context& context, const std::string& wanted,
+                                const std::string& id) {
+    const auto began = context.world.now();
+    context.world.heed_interrupt();
+    for (;;) {
+        const auto state =
+            context.client.call({.wanted = wanted, .path = "/v1/backup/tasks/" + url_escaped(id)});
+        if (!state) return failed(state.error());
+        auto& limit = context.flags.timeout;
+        if (state->body.contains("result")) {
+            if (limit) *limit -= context.world.now() - began;
+            return member(state->body, "result");
+        }
+        const bool is_late = limit && context.world.now() - began >= *limit;
+        if (is_late || !context.world.pause(std::chrono::milliseconds{200})) {
+            return failed({is_late ? Exit::TimedOut : Exit::Interrupted, wanted,
+                           "it has not finished yet, and continues on the node",
+                           "shoal volume ls"});
+        }
+    }
+}
+
+Outcome<std::string> start_backup_task(Context& context, const BackupTask& task,
+                                       const BackupArguments& arguments, Json body) {
+    for (const auto& [field, value] : {std::pair{"volume", arguments.volume},
+                                       {"id", arguments.id},
+                                       {"as", arguments.as},
+                                       {"cluster", arguments.cluster}}) {
+        if (!value.empty()) body[field] = value;
+    }
+    Request request{.wanted = task.wanted, .method = "POST", .path = "/v1/backup/" + task.action};
+    request.body.emplace(std::move(body));
+    const auto started = context.client.call(request);
+    if (!started) return failed(naming_older_agent(started.error()));
+    return text_at(started->body, "id");
+}
+
+void print_backup_notes(Context& context, const Json& result) {
+    for (const auto& note : texts_at(result, "notes")) {
+        context.world.err << "note: " << printable(note) << '\n';
+    }
+}
+
+Outcome<Exit> run_backup_task(Context& context, const BackupTask& task,
+                              const BackupArguments& arguments, Json body) {
+    const auto started = start_backup_task(context, task, arguments, std::move(body));
+    if (!started) return failed(started.error());
+    // The target may get this password even if the command is interrupted.
+    if (!task.password.empty()) {
+        (context.talkative() ? context.world.out : context.world.err)
+            << "password: " << task.password
+            << "\nOnce the target is ready, store it outside the cluster. It is not shown again, "
+               "and a new cluster needs it.\n"
+            << std::flush;
+    }
+    auto result = await_backup_task(context, task.wanted, *started);
+    if (!result && !task.password.empty() && result.error().exit == Exit::Failed) {
+        context.world.err << "note: if the target was used before, ignore the password above, and "
+                             "pass its own with --password-file\n";
+    }
+    if (!result) return failed(result.error());
+    if (!task.password.empty()) (*result)["password"] = task.password;
+    const auto problems = texts_at(*result, "problems");
+    const Json& backups = items_at(*result, "backups");
+    const auto text = backup_text(context, task, backups) + (problems.empty() ? task.summary : "");
+    print(View{task.verb.empty() ? backups : *result, texts_of(backups, "id"), text, {}},
+          context.flags.shape, context.world.out);
+    print_backup_notes(context, *result);
+    if (!problems.empty()) return failed({Exit::Failed, task.wanted, join(problems, "\n"), {}});
+    if (!task.await) return Exit::Ok;
+    return task.await(texts_of(backups, "volume")).map([] { return Exit::Ok; });
+}
+
+}  // namespace shoal::cli

@@ -1,0 +1,49 @@
+// What the `shoal backup` commands share. Each starts a task on a node and waits for it.
+#pragma once
+
+#include "cli/frame/context.h"
+
+#include <functional>
+#include <string>
+#include <vector>
+
+namespace shoal::cli {
+
+struct BackupArguments {
+    std::string volume{};
+    std::string id{};
+    std::string as{};
+    std::string cluster{};
+    std::string target{};
+    std::string password_file{};
+    std::string env_file{};
+    std::string ssh_key{};
+    std::string known_hosts{};
+    bool replace = false;
+    bool all = false;
+    bool allow_empty = false;
+};
+
+struct BackupTask {
+    std::string action{};
+    std::string wanted{};
+    std::string verb{};      // what has happened to each backup of the result; empty: list them
+    std::string summary{};   // printed after a success
+    std::string password{};  // a new one, which the user has to see
+    std::function<Outcome<void>(const std::vector<std::string>& volumes)> await{};
+};
+
+// Reads the files that the arguments name.
+Outcome<Json> read_backup_target(Context& context, const BackupArguments& arguments);
+
+// Returns the ID of the task.
+Outcome<std::string> start_backup_task(Context& context, const BackupTask& task,
+                                       const BackupArguments& arguments, Json body);
+Outcome<Json> await_backup_task(Context& context, const std::string& wanted, const std::string& id);
+void print_backup_notes(Context& context, const Json& result);
+
+// Starts the task, waits for it and prints its result.
+Outcome<Exit> run_backup_task(Context& context, const BackupTask& task,
+                              const BackupArguments& arguments, Json body = Json::object());
+
+}  // namespace shoal::cli
