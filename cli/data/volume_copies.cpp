@@ -118,8 +118,9 @@ Outcome<View> run_volume_use(Context& context, const VolumeUseArguments& argumen
     if (const auto done = context.client.call_at(node, request); !done) return failed(done.error());
     const auto now = await_installed(context, wanted, name, node, text_at(copy, "id"));
     if (!now) return failed(now.error());
-    return View{
-        *now, {name}, printable(name + " is now current on " + text_at(*now, "node")) + "\n", {}};
+    auto text = name + " is now current on " + text_at(*now, "node");
+    if (now->contains("path")) text += ", in the host directory " + text_at(*now, "path");
+    return View{*now, {name}, printable(text) + "\n", {}};
 }
 
 }  // namespace

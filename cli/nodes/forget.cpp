@@ -1,4 +1,6 @@
 // `shoal node forget NAME`: gives up a node that will not come back.
+#include "cli/data/volume_text.h"
+#include "cli/data/volume_wait.h"
 #include "cli/frame/context.h"
 #include "cli/frame/write.h"
 #include "cli/nodes/node.h"
@@ -8,14 +10,50 @@
 
 #include <memory>
 #include <string>
+#include <vector>
 
 namespace shoal::cli {
 namespace {
+
+// The standby that takes over; null if there is none.
+const Json* newest_standby(const Json& volume) {
+    const Json* out = nullptr;
+    for (const auto& copy : items_at(volume, "standbys")) {
+        if (!is_set(copy, "usable") || is_left_out_of_standbys(volume)) continue;
+        if (out == nullptr || count_at(copy, "age_s") < count_at(*out, "age_s")) out = &copy;
+    }
+    return out;
+}
+
+std::string fate_of_volume(const Json& volume) {
+    const auto name = text_at(volume, "name");
+    const Json* copy = newest_standby(volume);
+    auto out = fmt::format("volume {} has no standby, so its data is lost", name);
+    if (copy != nullptr) {
+        out = fmt::format("volume {} continues from the copy on {}, which is {} old", name,
+                          text_at(*copy, "node"), copy_age(*copy));
+    }
+    const auto& backup = member(volume, "backup");
+    if (!backup.contains("age_s")) return out;
+    if (copy != nullptr && count_at(*copy, "age_s") <= count_at(backup, "age_s")) return out;
+    return out +
+           fmt::format("; its backup is {} old: shoal backup restore {}", copy_age(backup), name);
+}
+
+// A failure to list them is left to the request itself.
+void warn_of_lost_volumes(Context& context, const std::string& wanted, const std::string& node) {
+    for (const auto& volume : main_volume_rows(context, wanted).value_or(std::vector<Json>{})) {
+        if (is_on_node(volume, node) && !is_on_present_node(volume) && is_set(volume, "used")) {
+            warn(context, fate_of_volume(volume));
+        }
+    }
+}
 
 Outcome<Exit> forget(Context& context, const std::string& name) {
     Request request{.wanted = "forget node '" + name + "'",
                     .method = "DELETE",
                     .path = "/v1/nodes/" + url_escaped(name)};
+    warn_of_lost_volumes(context, request.wanted, name);
     const auto sure = confirm(
         context, request.wanted,
         "its replicas are rescheduled immediately, and its volumes are treated as lost: a standby "

@@ -44,6 +44,9 @@ class BackupCatalog(BackupTest):
             self.init(other, target, "--replace")
             self.assertEqual((self.counted(other), has_metric()), (first if counts else None, counts), target)
             self.assertEqual("exist only once: rows.0" in other.cli("status").out, not counts)
+        until(lambda: other.standings()[holder.name] == "agent-down", "the holder is missed", other)
+        self.assertRegex(other.cli("node", "forget", holder.name).err,
+                         "rows.0 has no standby, so its data is lost; its backup is .* old: shoal backup restore")
         shutil.rmtree(renamed)
         self.init(other, renamed, "--replace")
         self.assertIsNone(self.counted(other))
