@@ -111,7 +111,7 @@ Outcome<Exit> run_backup_task(Context& context, const BackupTask& task,
     if (!task.password.empty()) {
         (context.talkative() ? context.world.out : context.world.err)
             << "password: " << task.password
-            << "\nOnce the target is ready, store it outside the cluster. It is not shown again, "
+            << "\nStore this password outside the cluster. It is not shown again, "
                "and a new cluster needs it.\n"
             << std::flush;
     }

@@ -180,9 +180,10 @@ void warn_of_remaining_copies(Context& context, const Json& volume) {
         const bool stays = text_at(copy, "state") == "kept" || has_only_copies(volume);
         if (!stays || !is_set(copy, "usable")) continue;
         warn(context,
-             fmt::format("a copy of volume {0} stays on {1}, so no empty volume of that name "
-                         "is created; to remove it: shoal volume rm {0} --node {1} --kept",
-                         text_at(volume, "name"), text_at(copy, "node")));
+             fmt::format(
+                 "a copy of volume {0} stays on {1}, so no empty volume of that name "
+                 "is created; to remove it: shoal volume rm {0} --node {1} --kept --copy {2}",
+                 text_at(volume, "name"), text_at(copy, "node"), text_at(copy, "id")));
     }
 }
 

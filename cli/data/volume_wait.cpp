@@ -60,8 +60,9 @@ Outcome<std::vector<Json>> find_volumes(Context& context, const std::string& wan
     if (!volumes) return volumes;
     std::erase_if(*volumes, [&](const Json& volume) { return !is_volume_named(volume, name); });
     if (volumes->empty()) {
-        return failed(
-            {Exit::Failed, wanted, "there is no volume '" + name + "'", "shoal volume ls"});
+        return failed({Exit::Failed, wanted, "there is no volume '" + name + "'",
+                       "shoal volume ls, which also shows the names of host directories; shares "
+                       "stay on their servers"});
     }
     if (!volumes->front().contains("state")) return failed(older_agent_failure(wanted));
     return volumes;

@@ -104,6 +104,7 @@ class Backups(BackupTest):
         ready = Path(self.root, "ready")
         ready.touch()
         self.refused(a, ["init", ready], "the target is not a directory")
+        self.refused(a, ["init", self.target / "backups"], "target does not exist; mount its disk")
         self.backup(a, "init", self.target, "--password-file", "-")
         model = {"x-shoal": {"backup": {"schedule": f"0 {(time.gmtime().tm_hour + 12) % 24} * * *"}},
                  "services": {"db": {"image": f"fake/checked:{ready}", "volumes": [f"{photos}:/photos"]}}}

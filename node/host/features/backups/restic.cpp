@@ -56,8 +56,7 @@ std::string cure_by_moving(const Repository& repository) {
 Error lost_config(const Repository& repository) {
     return {Errc::Io,
             "the repository is damaged\nits config file was lost or changed; write the original to "
-            "that "
-            "place again, or " +
+            "that place again, or " +
                 cure_by_moving(repository)};
 }
 
@@ -80,12 +79,16 @@ Error restic_error(const Repository& repository, const std::string& verb,
         if (says(known.output)) return {known.code, known.meaning};
     }
     if (std::none_of(kDamageSigns.begin(), kDamageSigns.end(), says)) return {Errc::Io, failure};
-    return {
-        Errc::Io,
-        fmt::format("data in the target is damaged or unreadable\n{}\nif that repeats, {}new "
-                    "backups would reuse the damaged data, so {}",
-                    failure, repository.name == "cluster" ? "" : "try an older backup with --id; ",
-                    cure_by_moving(repository))};
+    Words cures;
+    const bool is_shared = repository.name == "cluster";
+    if (!is_shared) cures.emplace_back("try an older backup with --id");
+    if (is_shared || repository.name.starts_with(repository.worker.cluster)) {
+        cures.push_back("new backups would reuse the damaged data, so " +
+                        cure_by_moving(repository));
+    }
+    return {Errc::Io,
+            fmt::format("data in the target is damaged or unreadable\n{}\nif that repeats, {}",
+                        failure, shoal::join(cures, "; "))};
 }
 
 // ssh closes the descriptors that it inherits, so it opens those of the agent.
@@ -260,6 +263,11 @@ Result<void> Repository::create() const {
     // A wrong password may mean that an earlier call was interrupted.
     if (!is_missing && existing.error().code != Errc::Malformed) return fail(existing.error());
     const bool is_directory = target.url.starts_with('/');  // See check_target_directory().
+    // Backups must not go to the local disk because the intended one is not mounted.
+    const auto parent = std::filesystem::path{target.url}.parent_path().string();
+    if (is_directory && !exists(parent)) {
+        return fail(Errc::Io, parent + " does not exist; mount its disk, or create it");
+    }
     Target interim = target;
     if (!is_directory) interim.password += " (new)";
     const Repository fresh{worker, interim, name};
