@@ -62,18 +62,21 @@ bool is_in_protected_group(const std::vector<Step>& steps, const Json& job) {
     });
 }
 
+bool is_protected_or_opted_out(const std::vector<Step>& steps, const Json& job,
+                               const std::string& volume) {
+    return (!job_wants_standby(job) && job_excludes(job, "standby", volume)) ||
+           job_protects(job, volume) || is_in_protected_group(steps, job);
+}
+
 // Whether no job protects the volume, and some job writes data to it that is meant to last.
 bool lacks_protection(const std::vector<Step>& steps, const std::string& volume) {
     bool is_listed = false;  // A volume that only the image declares is not.
     bool is_written = false;
     for (const auto& step : steps) {
         if (step.kind == Step::Kind::Remove) continue;
-        const bool is_opted_out =
-            !job_wants_standby(step.job) && job_excludes(step.job, "standby", volume);
         for (const auto& mount : items_at(step.job, "mounts")) {
             if (text_at(mount, "source") != volume) continue;
-            if (is_opted_out || job_protects(step.job, volume)) return false;
-            if (is_in_protected_group(steps, step.job)) return false;
+            if (is_protected_or_opted_out(steps, step.job, volume)) return false;
             is_listed = true;
             is_written = is_written || !is_set(mount, "read_only");
         }

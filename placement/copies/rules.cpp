@@ -72,8 +72,9 @@ std::vector<Published<CopyRecord>> usable_copies(const View& view, const VolumeI
     std::erase_if(copies, [&](const auto& copy) {
         return is_swapping(*copy.record) || !holds_data(view, copy);
     });
-    std::stable_sort(copies.begin(), copies.end(), [](const auto& a, const auto& b) {
-        return std::tie(a->state, b->as_of.ms) < std::tie(b->state, a->as_of.ms);
+    std::sort(copies.begin(), copies.end(), [](const auto& a, const auto& b) {
+        return std::tie(a->state, b->as_of.ms, a->id, a.node) <
+               std::tie(b->state, a->as_of.ms, b->id, b.node);
     });
     return copies;
 }
@@ -96,13 +97,13 @@ std::string copy_wait_reason(const View& view, const VolumeId& volume) {
     }
     if (!has_copy(view, volume)) return {};
     const auto name = to_string(volume);
-    auto copies = usable_copies(view, volume);
+    const auto copies = usable_copies(view, volume);
     if (copies.empty() || (holder && view.is_present(*holder))) {
         return "volume " + name + ", which is being replaced by a copy";
     }
-    std::stable_partition(copies.begin(), copies.end(),
-                          [&](const auto& copy) { return view.is_present(copy.node); });
-    const auto& best = copies.front();
+    const auto present = std::find_if(copies.begin(), copies.end(),
+                                      [&](const auto& copy) { return view.is_present(copy.node); });
+    const auto& best = present == copies.end() ? copies.front() : *present;
     const auto node = view.name_of(best.node);
     auto text = holder ? view.name_of(*holder) + ", which holds volume " + name + " and is away"
                        : "volume " + name + ", which no node holds";
