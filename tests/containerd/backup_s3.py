@@ -32,17 +32,30 @@ class RestoreFromS3(BackupTest):
     def serve_s3(self):
         """Returns the target, followed by the flags for its credentials."""
         self.assertEqual([name for _, name in socket.if_nameindex()], ["lo"], "nothing else may be reachable")
-        root, port = Path(self.root), free_port()
+        root, self.port = Path(self.root), free_port()
         (root / "s3/bucket").mkdir(parents=True)
         (root / "keys").write_text("AWS_ACCESS_KEY_ID=test-key\nAWS_SECRET_ACCESS_KEY=test-secret\n")
         (root / "password").write_text("a-password-of-the-test\n")
-        server = subprocess.Popen([os.environ["SHOAL_TEST_PROGRAMS"] + "/rclone", "serve", "s3", root / "s3", "-q",
-                                   "--config=", f"--addr=127.0.0.1:{port}", "--auth-key=test-key,test-secret",
-                                   "--dir-cache-time=0"])
-        self.addCleanup(server.wait)
-        self.addCleanup(server.kill)
-        until(lambda: socket.create_connection(("127.0.0.1", port)).close() is None, "rclone listens")
-        return [f"s3:http://127.0.0.1:{port}/bucket", "--env-file", root / "keys", "--password-file", root / "password"]
+        self.start_server()
+        self.addCleanup(self.stop_server)
+        return [f"s3:http://127.0.0.1:{self.port}/bucket",
+                "--env-file", root / "keys", "--password-file", root / "password"]
+
+    def start_server(self):
+        self.server = subprocess.Popen([os.environ["SHOAL_TEST_PROGRAMS"] + "/rclone", "serve", "s3", self.root + "/s3",
+                                        "-q", "--config=", f"--addr=127.0.0.1:{self.port}",
+                                        "--auth-key=test-key,test-secret"])
+        until(lambda: socket.create_connection(("127.0.0.1", self.port)).close() is None, "rclone listens")
+
+    def stop_server(self):
+        self.server.kill()
+        self.server.wait()
+
+    def backup(self, node, *words, **more):
+        """rclone caches the directories that the test changes, and loops for ever if that cache is turned off."""
+        self.stop_server()
+        self.start_server()
+        return super().backup(node, *words, **more)
 
     def real_cluster(self, containerd, *names):
         containerd.start()

@@ -90,6 +90,12 @@ public:
         }
     }
 
+    void note_earlier_data(const Backups& run) {
+        for (const auto& backup : run) {
+            note_earlier_data(backup);
+        }
+    }
+
     void note_other_clusters() {
         if (!exports()) return;
         for (const auto& other : other_exports(task_, *exports())) {
@@ -140,6 +146,26 @@ private:
     std::map<VolumeId, Result<Backups>> backups_;
 };
 
+void report_backups(Task task, const VolumeId& volume, const Result<Backups>& found,
+                    Report& report) {
+    task.volume = job::to_string(volume);
+    if (!found) return report.add(task.volume, fail(found.error()));
+    for (const auto& backup : *found) {
+        report.add(backup);
+    }
+    if (found->empty() || !task.cluster.empty() || check_volume_exists(task)) return;
+    report.note(fmt::format("volume {0} no longer exists; shoal backup restore {0}", task.volume));
+}
+
+// The side of a partition that has lost the volume may have made the newest backup.
+void prefer_latest_lineage(const Task& task, Backups& backups) {
+    std::stable_sort(backups.begin(), backups.end(), [&](const Backup& a, const Backup& b) {
+        if (a.cluster == b.cluster) return a.snapshot.value("since") > b.snapshot.value("since");
+        return std::ranges::find(task.sources, a.cluster) <
+               std::ranges::find(task.sources, b.cluster);
+    });
+}
+
 }  // namespace
 
 Result<json> init_target(const Task& task) {
@@ -162,17 +188,7 @@ Result<json> list_backups(const Task& task) {
     if (!volumes) return fail(volumes.error());
     if (!catalog.exports()) report.add("the list of volumes", fail(catalog.exports().error()));
     for (const auto& volume : *volumes) {
-        Task one = task;
-        one.volume = job::to_string(volume);
-        const auto& found = catalog.backups_of(volume);
-        if (!found) report.add(one.volume, fail(found.error()));
-        if (!found || found->empty()) continue;
-        for (const auto& backup : *found) {
-            report.add(backup);
-        }
-        if (!task.cluster.empty() || check_volume_exists(one)) continue;
-        report.note(
-            fmt::format("volume {0} no longer exists; shoal backup restore {0}", one.volume));
+        report_backups(task, volume, catalog.backups_of(volume), report);
     }
     catalog.note_other_clusters();
     if (report.backups.empty() && report.problems.empty()) {
@@ -219,12 +235,7 @@ Result<Backups> find_run(const Task& task, const VolumeId& volume, Report& repor
                         name + " has no backup with that ID; copy a whole ID from shoal backup ls");
         }
     }
-    // The side of a partition that has lost the volume may have made the newest backup.
-    std::stable_sort(all->begin(), all->end(), [&](const Backup& a, const Backup& b) {
-        if (a.cluster == b.cluster) return a.snapshot.value("since") > b.snapshot.value("since");
-        return std::ranges::find(task.sources, a.cluster) <
-               std::ranges::find(task.sources, b.cluster);
-    });
+    prefer_latest_lineage(task, *all);
     for (const auto& backup : *all) {
         auto run = task.as.empty() ? catalog.complete_run(backup) : Backups{backup};
         if (!run && run.error().code == Errc::NotFound) {
@@ -232,9 +243,7 @@ Result<Backups> find_run(const Task& task, const VolumeId& volume, Report& repor
                                     backup.snapshot.id, name, run.error().detail));
             continue;
         }
-        for (const auto& one : run.value_or(Backups{})) {
-            if (task.id.empty()) catalog.note_earlier_data(one);
-        }
+        if (task.id.empty()) catalog.note_earlier_data(run.value_or(Backups{}));
         return run;
     }
     return catalog.fail_with_notes(

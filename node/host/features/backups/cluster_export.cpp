@@ -172,9 +172,11 @@ Result<void> export_cluster(const Task& task, const std::vector<Snapshot>& known
     Words forget{"forget", "--prune"};
     bool is_prune_due = false;  // It locks out the other nodes, so it runs about once a week.
     for (const auto& snapshot : known) {
-        if (snapshot.value("cluster") != task.worker->cluster) continue;
-        if (!snapshot.value("volume").empty()) continue;
-        if (state->images.erase(snapshot.value("image")) != 0) continue;
+        const bool is_permanent = !snapshot.value("volume").empty();
+        if (snapshot.value("cluster") != task.worker->cluster || is_permanent ||
+            state->images.erase(snapshot.value("image")) != 0) {
+            continue;
+        }
         const auto age = now.ms - snapshot.run().ms;
         if (age > kWeekMs && forget.size() < 10'000) forget.push_back(snapshot.id);
         is_prune_due = is_prune_due || age > 2 * kWeekMs;
