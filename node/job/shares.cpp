@@ -87,6 +87,12 @@ bool has_control_character(std::string_view text) {
     return std::ranges::any_of(text, [](unsigned char c) { return c < ' '; });
 }
 
+bool joins_two_options(const std::string& option) {
+    if (is_password_option(option) || is_fstab_option(option)) return false;
+    return std::ranges::count(option, '=') > 1 ||
+           (option.starts_with("user") && option.find('%') != std::string::npos);
+}
+
 std::string options_fault(const Mount& share) {
     if (share.options.size() > kShareOptionsMax || has_control_character(share.options)) {
         return "the options must be one line of at most 1024 bytes";
@@ -103,13 +109,8 @@ std::string options_fault(const Mount& share) {
                !lists_option(own, name_of(one));
     });
     if (unknown == options.end()) {
-        const bool has_both = std::ranges::any_of(options, [](const std::string& one) {
-            if (is_password_option(one) || is_fstab_option(one)) return false;
-            return std::ranges::count(one, '=') > 1 ||
-                   (one.starts_with("user") && one.find('%') != std::string::npos);
-        });
-        return has_both ? "separate options with commas, as in username=USER,password=PASSWORD"
-                        : "";
+        if (std::ranges::none_of(options, joins_two_options)) return {};
+        return "separate options with commas, as in username=USER,password=PASSWORD";
     }
     // It may be the rest of a password, or a mistyped one.
     if (std::any_of(options.begin(), unknown, is_password_option) || unknown->starts_with("pass")) {

@@ -89,7 +89,7 @@ void Mover::finish(CopyStep& step, GroupRecord& group, const CopyRecord* copy) {
         return;
     }
     if (last_round_ == 0) {
-        if (!SHOAL_MUTANT(SkipLastRound)) ++group.round;
+        group.round += SHOAL_MUTANT(SkipLastRound) ? 0U : 1U;
         last_round_ = group.round;
         stalled_ = {};
         return;

@@ -39,6 +39,26 @@ std::string move_wait_reason(const View& view, const GroupRecord& group, const V
            (view.is_present(target) ? " --force" : "");
 }
 
+// The volume has no present holder, and `copies` is not empty.
+std::string use_wait_reason(const View& view, const VolumeId& volume,
+                            const std::vector<Published<CopyRecord>>& copies) {
+    const auto holder = view.holder(volume);
+    const auto name = to_string(volume);
+    const auto present = std::find_if(copies.begin(), copies.end(),
+                                      [&](const auto& copy) { return view.is_present(copy.node); });
+    const auto& best = present == copies.end() ? copies.front() : *present;
+    const auto node = view.name_of(best.node);
+    auto text = holder ? view.name_of(*holder) + ", which holds volume " + name + " and is away"
+                       : "volume " + name + ", which no node holds";
+    if (!best->takeover_obstacle.empty()) {
+        text += "; there is no automatic takeover because " + best->takeover_obstacle;
+    }
+    text += "; to use the copy on " + node + ", run: shoal volume use " + name + " --node " + node;
+    if (holder) return is_agent_down(view, *holder) ? text + " --force" : text;
+    return text + "; to start empty instead: shoal volume rm " + name + " --node " + node +
+           (copies.size() == 1 ? " --kept" : " --kept, and likewise for its other copies");
+}
+
 }  // namespace
 
 Result<RoundPlan> plan_round(const View& view, const NodeId& peer, HistoryId history,
@@ -96,24 +116,11 @@ std::string copy_wait_reason(const View& view, const VolumeId& volume) {
         if (!is_swapping_at(view, *holder, volume)) return {};
     }
     if (!has_copy(view, volume)) return {};
-    const auto name = to_string(volume);
     const auto copies = usable_copies(view, volume);
     if (copies.empty() || (holder && view.is_present(*holder))) {
-        return "volume " + name + ", which is being replaced by a copy";
+        return "volume " + to_string(volume) + ", which is being replaced by a copy";
     }
-    const auto present = std::find_if(copies.begin(), copies.end(),
-                                      [&](const auto& copy) { return view.is_present(copy.node); });
-    const auto& best = present == copies.end() ? copies.front() : *present;
-    const auto node = view.name_of(best.node);
-    auto text = holder ? view.name_of(*holder) + ", which holds volume " + name + " and is away"
-                       : "volume " + name + ", which no node holds";
-    if (!best->takeover_obstacle.empty()) {
-        text += "; there is no automatic takeover because " + best->takeover_obstacle;
-    }
-    text += "; to use the copy on " + node + ", run: shoal volume use " + name + " --node " + node;
-    if (holder) return is_agent_down(view, *holder) ? text + " --force" : text;
-    return text + "; to start empty instead: shoal volume rm " + name + " --node " + node +
-           (copies.size() == 1 ? " --kept" : " --kept, and likewise for its other copies");
+    return use_wait_reason(view, volume, copies);
 }
 
 Duration round_interval(const job::StandbyOptions& options, std::uint32_t pause_ms) {

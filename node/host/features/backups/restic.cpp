@@ -212,6 +212,15 @@ Result<std::string> run_restic(const Repository& repository, const Words& argume
     return fail(restic_error(repository, arguments.front(), status, errors));
 }
 
+Result<void> check_empty_repository(const Repository& fresh) {
+    for (const auto& [kind, expected] : {std::pair{"keys", 1}, {"snapshots", 0}}) {
+        const auto listed = fresh.run({"list", kind, "--no-lock"});
+        if (!listed) return fail(listed.error());
+        if (std::ranges::count(*listed, '\n') != expected) return fail(lost_config(fresh));
+    }
+    return {};
+}
+
 // The last line of restic's output that is JSON.
 json last_json_line(const std::string& output) {
     json out = json::object();
@@ -275,17 +284,13 @@ Result<void> Repository::create() const {
         if (const auto made = fresh.run({"init"}); !made) return fail(made.error());
         if (is_directory) return {};
     }
-    for (const auto& [kind, expected] : {std::pair{"keys", 1}, {"snapshots", 0}}) {
-        const auto listed = fresh.run({"list", kind, "--no-lock"});
-        if (!listed) return fail(listed.error());
-        if (std::ranges::count(*listed, '\n') != expected) return fail(lost_config(*this));
-    }
+    if (auto empty = check_empty_repository(fresh); !empty) return empty;
     return fresh.run({"key", "passwd"}, target.password + "\n").map([](const auto&) {});
 }
 
 Result<std::string> Repository::id() const {
     const auto output = run({"cat", "config", "--no-lock"});
-    if (!output) return output;
+    if (!output) return fail(output.error());
     const auto config = json::parse(*output, nullptr, false);
     auto found = config.is_object() ? config.value("id", "").substr(0, 32) : "";
     if (!job::is_name(found)) return fail(Errc::Io, "restic has not reported the repository's ID");

@@ -31,6 +31,13 @@ Result<Target> new_target(const Member& member, const Caller& caller, const json
                 "the cluster has a backup target already; shoal backup init --replace changes it");
 }
 
+Words source_clusters(const Member& member, const Task& task) {
+    if (!task.cluster.empty()) return {task.cluster};
+    Words out = task.target.origins;
+    out.insert(out.begin(), to_hex(member.birth().cluster));
+    return out;
+}
+
 void check_names(const Task& task, bool needs_volume, FieldReader& body) {
     const auto is_volume = [](const std::string& text) {
         return job::is_volume_name(text) || parse_volume(text);
@@ -101,9 +108,7 @@ Result<Task> parse_task(const Member& member, const Caller& caller, const std::s
     if (!wrong.empty()) return fail(Errc::Malformed, wrong);
     if (!target) return fail(target.error());
     task.target = std::move(*target);
-    if (task.cluster.empty()) task.sources = task.target.origins;
-    task.sources.insert(task.sources.begin(),
-                        task.cluster.empty() ? to_hex(member.birth().cluster) : task.cluster);
+    task.sources = source_clusters(member, task);
     return task;
 }
 
