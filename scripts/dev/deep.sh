@@ -3,7 +3,7 @@
 
 # A part takes at most ten minutes with all that it compiles beyond the release build. Split one that outgrows that.
 deep_parts=(daemon package host clang1 sim faces threads clang2 stacks containers cli clang3 seeds
-    mutants demo clang4 traces operations soak databases data)
+    mutants demo clang4 traces clang5 operations clang6 soak databases clang7 data clang8)
 asked_parts=(tidy consul compose s3) # never in the gate
 
 # deep [PART..]: without any, all of them.
@@ -82,20 +82,24 @@ deep_threads() {
     run_tests tsan network
 }
 
-# A quarter of all sources under the other compiler, each by itself: for its warnings, and for missing includes.
-clang_quarter() {
+# An eighth of all sources under the other compiler, each by itself: for its warnings, and for missing includes.
+clang_share() {
     local objects
     configure clang-debug
     mapfile -t objects < <(ninja -C "$root/build/clang-debug" -t inputs all shoal-mutants | grep '\.cpp\.o$' |
-        awk -v quarter="$1" 'NR % 4 == quarter - 1')
+        awk -v share="$1" 'NR % 8 == share - 1')
     [ ${#objects[@]} -gt 0 ] || die 'ninja has listed no sources'
     ninja -C "$root/build/clang-debug" -j "$(jobs_count)" -k 0 "${objects[@]}"
 }
 
-deep_clang1() { clang_quarter 1; }
-deep_clang2() { clang_quarter 2; }
-deep_clang3() { clang_quarter 3; }
-deep_clang4() { clang_quarter 4; }
+deep_clang1() { clang_share 1; }
+deep_clang2() { clang_share 2; }
+deep_clang3() { clang_share 3; }
+deep_clang4() { clang_share 4; }
+deep_clang5() { clang_share 5; }
+deep_clang6() { clang_share 6; }
+deep_clang7() { clang_share 7; }
+deep_clang8() { clang_share 8; }
 
 # The other compiler's optimiser must not change the order of anything.
 deep_traces() { same_traces clang; }
