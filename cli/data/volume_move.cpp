@@ -157,6 +157,18 @@ Outcome<bool> is_round_complete(const std::string& wanted, const Json& volume,
                    "shoal volume ls"});
 }
 
+// Nodes that have only just met again refuse a round until they have exchanged their state.
+Outcome<Json> request_round(Context& context, const std::string& wanted, const Json& volume) {
+    const bool may_pass = is_on_present_node(volume) &&
+                          std::ranges::any_of(items_at(volume, "standbys"), is_on_present_node);
+    for (const auto began = context.world.now();;) {
+        auto begun = ask_volume_holder(context, wanted, volume, "sync");
+        const bool repeats = !begun && begun.error().exit == Exit::Unreachable && may_pass &&
+                             context.world.now() - began < kGroupRecordPatience;
+        if (!repeats || !context.world.pause(std::chrono::milliseconds{200})) return begun;
+    }
+}
+
 Outcome<Json> sync_one_volume(Context& context, const Json& volume) {
     const auto name = text_at(volume, "name");
     const auto wanted = "sync volume " + name;
@@ -164,7 +176,7 @@ Outcome<Json> sync_one_volume(Context& context, const Json& volume) {
         return failed({Exit::Conflict, wanted, "its jobs exclude it from standbys",
                        "remove 'standby: false' from the volume"});
     }
-    const auto begun = ask_volume_holder(context, wanted, volume, "sync");
+    const auto begun = request_round(context, wanted, volume);
     if (!begun) return failed(begun.error());
     const auto round = count_at(*begun, "round");
     const auto asked = context.world.now();

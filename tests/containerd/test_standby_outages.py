@@ -37,8 +37,6 @@ class Outages(StandbyTest):
         self.wait(lambda: not copiers(self.standby.agent), "the standby ends the round")
         self.standby.host.heal()
         self.wait(Cluster(self.members).all_alive, "the nodes meet again")
-        self.wait(lambda: self.holder.agent.api("POST", "/v1/volumes/data.0/sync", {})[0] != 503,
-                  "the nodes have exchanged their state")
         self.sync()
 
     def takes_over(self):
