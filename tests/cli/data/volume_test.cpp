@@ -79,6 +79,13 @@ TEST_F(VolumeCommands, SyncWaitsForEveryStandby) {
     EXPECT_EQ(run({"volume", "sync", "data", "--timeout", "10s"}).exit, Exit::TimedOut);
 }
 
+TEST_F(VolumeCommands, SyncWaitsForNodesThatHaveJustMetAgain) {
+    lists(R"({"group": {"id": "g", "round": 5}, "standbys": [{"standing": "alive", "round": 5}]})");
+    node_.refuses("POST /v1/volumes/data.0/sync", 503, "unavailable", "it is not reachable");
+    node_.answers("POST /v1/volumes/data.0/sync", R"({"group": "g", "round": 5})");
+    EXPECT_EQ(run({"volume", "sync", "data"}).exit, Exit::Ok);
+}
+
 TEST_F(VolumeCommands, TheListShowsLateStandbysAndFailingBackups) {
     lists(R"({"standbys": [{"node": "n2", "state": "late", "age_s": 300}],
         "backup": {"age_s": 18000, "error": "no space"}})");
