@@ -157,16 +157,27 @@ Outcome<bool> is_round_complete(const std::string& wanted, const Json& volume,
                    "shoal volume ls"});
 }
 
-// Nodes that have only just met again refuse a round until they have exchanged their state.
+// A holder that is in contact with no other node refuses a round. The command then waits until
+// the nodes have exchanged their state, or until the standbys are known to be down.
 Outcome<Json> request_round(Context& context, const std::string& wanted, const Json& volume) {
-    const bool may_pass = is_on_present_node(volume) &&
-                          std::ranges::any_of(items_at(volume, "standbys"), is_on_present_node);
-    for (const auto began = context.world.now();;) {
-        auto begun = ask_volume_holder(context, wanted, volume, "sync");
-        const bool repeats = !begun && begun.error().exit == Exit::Unreachable && may_pass &&
-                             context.world.now() - began < kGroupRecordPatience;
-        if (!repeats || !context.world.pause(std::chrono::milliseconds{200})) return begun;
-    }
+    auto begun = ask_volume_holder(context, wanted, volume, "sync");
+    const auto asked = context.world.now();
+    const auto is_final = [&] {
+        return begun || begun.error().exit != Exit::Unreachable ||
+               context.world.now() - asked >= kGroupRecordPatience;
+    };
+    if (is_final() || !is_on_present_node(volume)) return begun;
+    const auto waited = await_volume(
+        context, wanted, text_at(volume, "name"), [&](const Json& now) -> Outcome<bool> {
+            const auto next = count_at(member(now, "group"), "round") + 1;
+            if (!items_at(now, "standbys").empty()) {
+                if (auto going = is_round_complete(wanted, now, next); !going) return going;
+            }
+            begun = ask_volume_holder(context, wanted, now, "sync");
+            return is_final();
+        });
+    if (!waited) return failed(waited.error());
+    return begun;
 }
 
 Outcome<Json> sync_one_volume(Context& context, const Json& volume) {

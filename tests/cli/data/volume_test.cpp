@@ -86,6 +86,15 @@ TEST_F(VolumeCommands, SyncWaitsForNodesThatHaveJustMetAgain) {
     EXPECT_EQ(run({"volume", "sync", "data"}).exit, Exit::Ok);
 }
 
+TEST_F(VolumeCommands, SyncNamesAStandbyThatIsFoundDeadAfterTheRefusal) {
+    lists(R"({"standbys": [{"node": "n2", "standing": "alive"}]})");
+    lists(R"({"standbys": [{"node": "n2", "standing": "dead"}]})");
+    node_.refuses("POST /v1/volumes/data.0/sync", 503, "unavailable", "it is not reachable");
+    const auto ran = run({"volume", "sync", "data"});
+    EXPECT_EQ(ran.exit, Exit::Failed);
+    EXPECT_THAT(ran.err, HasSubstr("the standby n2 is dead"));
+}
+
 TEST_F(VolumeCommands, TheListShowsLateStandbysAndFailingBackups) {
     lists(R"({"standbys": [{"node": "n2", "state": "late", "age_s": 300}],
         "backup": {"age_s": 18000, "error": "no space"}})");
