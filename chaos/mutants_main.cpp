@@ -151,6 +151,7 @@ const std::vector<Case>& cases() {
         in_scenario("release-volume", Mutant::BeforeOnNewData, "BeforeOnNewData", {"S83"}),
         in_scenario("release-stop-first", Mutant::AlwaysStartFirst, "AlwaysStartFirst", {"S84"}),
         in_scenario("shares", Mutant::ShareStartsFirst, "ShareStartsFirst", {"D8"}),
+        in_scenario("platforms", Mutant::AnyArchitecture, "AnyArchitecture", {"S47"}),
         in_scenario("release-lost-coordinator", Mutant::NoteDiesWithNode, "NoteDiesWithNode",
                     {"L33"}),
         in_scenario("history", Mutant::KeepSecrets, "KeepSecrets", {"S93"}),

@@ -5,6 +5,7 @@
 #include "placement/executor.h"
 #include "placement/maintenance/cordon.h"
 #include "placement/older_nodes.h"
+#include "placement/platforms.h"
 #include "placement/publishing.h"
 #include "placement/releases/canary.h"
 #include "placement/releases/rules.h"
@@ -85,6 +86,8 @@ std::optional<std::string> attribute_of(const std::string& name, const NodeFacts
 }
 
 bool holds(const Constraint& constraint, const NodeFacts& facts) {
+    if (job::selects_architecture(constraint))
+        return job::allows_architecture(constraint, facts.architecture);
     const auto value = attribute_of(constraint.attribute, facts);
     switch (constraint.op) {
         case Constraint::Op::Equals:
@@ -127,6 +130,12 @@ std::vector<Reason> Executor::reasons_against(Instant now, const BidRequest& req
         if (!holds(constraint, facts_)) {
             out.push_back({Filter::Constraint, 0, 0, "does not match " + to_string(constraint)});
         }
+    }
+    // An older coordinator asks nodes of all architectures.
+    if (const job::Spec* known = view_.spec(request.job); known != nullptr &&
+                                                          known->container.image == request.image &&
+                                                          !has_variant(*known, facts_)) {
+        out.push_back({Filter::Constraint, 0, 0, missing_variant(*known, facts_)});
     }
     const bool permitted =
         facts_.privileged || view_.permits.find(request.job, view_.self) != nullptr;
@@ -289,7 +298,8 @@ std::optional<RefusedSlot> Executor::refusal(const Award& award, const AwardedSl
     // start last.
     if (ledger_.has_waiting(slot)) return because(Refusal::Taken);
     const auto& ports = award.spec.container.ports;
-    if (!ledger_.lacking(reserved(award.spec), ports, 1, instead).empty() ||
+    if (!has_variant(award.spec, facts_) ||
+        !ledger_.lacking(reserved(award.spec), ports, 1, instead).empty() ||
         !against_sharing(facts_, ledger_, slot.job, ports).empty()) {
         return because(Refusal::NoCapacity);
     }

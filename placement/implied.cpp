@@ -81,7 +81,8 @@ bool may_leave_behind(const View& view, const job::Spec& spec, const NodeId& nod
     if (peer != view.peers.end() && peer->second.left_out) return false;
     if (!view.is_present(node)) return implied || spec.on_volume_loss == OnVolumeLoss::Recreate;
     const auto facts = view.facts.find(node);
-    return implied && facts != view.facts.end() && !is_meant(spec, facts->second);
+    // An image that lacks a variant for the node is no reason to start without the data.
+    return implied && facts != view.facts.end() && !holds_all(spec.constraints, facts->second);
 }
 
 }  // namespace shoal::placement

@@ -5,6 +5,7 @@
 #include "placement/executor.h"
 #include "placement/maintenance/cordon.h"
 #include "placement/older_nodes.h"
+#include "placement/platforms.h"
 #include "placement/publishing.h"
 #include "placement/reload/reload_rules.h"
 #include "placement/share_permits.h"
@@ -102,6 +103,9 @@ std::vector<Reason> unfit_by_facts(const View& view, const NodeId& node, const j
     if (facts.draining) out.push_back({Filter::Draining, 0, 0, "is draining"});
     if (is_too_old(view, node, spec.name)) {
         out.push_back({Filter::Constraint, 0, 0, std::string{kNeedsUpgrade}});
+    }
+    if (!has_variant(spec, facts)) {
+        out.push_back({Filter::Constraint, 0, 0, missing_variant(spec, facts)});
     }
     for (const Constraint& constraint : spec.constraints) {
         if (!holds(constraint, facts)) {

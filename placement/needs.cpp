@@ -200,7 +200,7 @@ bool Coordinator::is_to_move(const Holding& holding, Survey& survey) const {
     const auto wrong = out_of_place_at(view_, survey.spec, node, survey.beside[node]++);
     const auto facts = view_.facts.find(node);
     if (wrong.empty() && holding.is_current && !survey.spec.global && view_.is_present(node) &&
-        facts != view_.facts.end() && !is_meant(survey.spec, facts->second)) {
+        facts != view_.facts.end() && !holds_all(survey.spec.constraints, facts->second)) {
         survey.job.staying[index] = " stays on " + view_.name_of(node) +
                                     ", which its constraints exclude: it would run twice";
     }

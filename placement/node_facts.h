@@ -39,13 +39,14 @@ struct NodeFacts {
     Availability availability{};
     bool strict_permits = false;               // see permit.h
     std::vector<std::string> share_servers{};  // whose shares all jobs may mount (--allow-mount)
+    std::string architecture{};                // see node/job/platform.h
     friend bool operator==(const NodeFacts&, const NodeFacts&) = default;
 };
 
 auto fields(Is<NodeFacts> auto& v) {
     return std::tie(v.name, v.zone, v.version, v.labels, v.capacity, v.runtime, v.draining,
                     v.addresses, v.privileged, v.binds, v.level, v.devices_came, v.routes,
-                    v.availability, v.strict_permits, v.share_servers);
+                    v.availability, v.strict_permits, v.share_servers, v.architecture);
 }
 
 [[nodiscard]] Bytes encode_facts(const NodeFacts& facts);

@@ -71,7 +71,9 @@ bool Permits::cover(const job::Spec& spec, const NodeId& node) const {
 
 std::optional<Digest> Permits::digest_of(const job::Template& container) const {
     if (signer_ == nullptr) return std::nullopt;
-    return signer_->digest(job::encode(job::Spec{.container = container}));
+    job::Spec spec{.container = container};
+    spec.container.architectures.clear();  // They follow from the image.
+    return signer_->digest(job::encode(spec));
 }
 
 bool Permits::lists(const std::string& job, const job::Template& container,

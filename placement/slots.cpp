@@ -5,6 +5,7 @@
 #include "placement/executor.h"
 #include "placement/maintenance/cordon.h"
 #include "placement/older_nodes.h"
+#include "placement/platforms.h"
 
 #include <algorithm>
 #include <utility>
@@ -36,9 +37,13 @@ bool ends_where_it_began(const View& view, const job::Spec& spec) {
 
 }  // namespace
 
-bool is_meant(const job::Spec& spec, const NodeFacts& facts) {
-    return std::all_of(spec.constraints.begin(), spec.constraints.end(),
+bool holds_all(const std::vector<Constraint>& constraints, const NodeFacts& facts) {
+    return std::all_of(constraints.begin(), constraints.end(),
                        [&](const Constraint& constraint) { return holds(constraint, facts); });
+}
+
+bool is_meant(const job::Spec& spec, const NodeFacts& facts) {
+    return holds_all(spec.constraints, facts) && has_variant(spec, facts);
 }
 
 bool is_meant(const View& view, const job::Spec& spec, const NodeId& node, const NodeFacts& facts) {

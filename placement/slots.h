@@ -34,7 +34,9 @@ struct WantedSlot {
 // "web.2"; of a global job "logs on b".
 [[nodiscard]] std::string shown(const View& view, const job::Spec& spec, std::uint32_t index);
 
-// True if the node is one of those a job is for: they hold all its constraints.
+[[nodiscard]] bool holds_all(const std::vector<Constraint>& constraints, const NodeFacts& facts);
+
+// True if the node holds all constraints of the job, and the job's image has a variant for it.
 [[nodiscard]] bool is_meant(const job::Spec& spec, const NodeFacts& facts);
 // The same, and none of the job's secrets is limited to other nodes.
 [[nodiscard]] bool is_meant(const View& view, const job::Spec& spec, const NodeId& node,

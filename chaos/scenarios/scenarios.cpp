@@ -26,6 +26,7 @@ const std::vector<NamedScenario>& all_scenarios() {
         {"batches", run_batches, 16},
         {"expiry", run_expiry, 6},
         {"shares", run_shares, 30},
+        {"platforms", run_platforms, 30},
         {"history", run_history, 4},
         {"hooks", run_hooks, 6},
         {"maintenance", run_maintenance, 6},

@@ -1,6 +1,7 @@
 // `shoal build [SERVICE...]`, and what `up` has built.
 #include "cli/deploy/build.h"
 
+#include "cli/deploy/build_platforms.h"
 #include "cli/deploy/build_tool.h"
 #include "cli/frame/commands.h"
 #include "cli/images/image_load.h"
@@ -8,6 +9,7 @@
 #include "node/api/image_name.h"
 #include "node/api/nearest.h"
 #include "node/compose/order.h"
+#include "node/os/architecture.h"
 #include "node/os/process.h"
 
 #include <fmt/format.h>
@@ -51,13 +53,35 @@ std::vector<Service> with_images_of_hooks(const std::vector<Service>& services) 
     return out;
 }
 
+// Whether the service asks for a platform that its built image lacks.
+bool lacks_platform(const Service& service, const KnownImage& image) {
+    if (image.from_registry || image.platforms.empty()) return false;
+    job::Architectures variants;
+    for (const auto& platform : image.platforms) {
+        job::add_architecture(variants, job::architecture_of_platform(platform));
+    }
+    return job::allowed_architectures(service.job.constraints, variants).empty();
+}
+
 bool needs_build(const Service& service, const std::map<std::string, KnownImage>& known,
                  bool build_all) {
     if (!service.build) return false;
     const auto found = known.find(listed_name(service));
     // One from a registry may be on its way.
     const bool there = found != known.end() && (found->second.held || found->second.from_registry);
-    return !there || build_all || service.pull_policy == "build";
+    return !there || lacks_platform(service, found->second) || build_all ||
+           service.pull_policy == "build";
+}
+
+// The tool gets no platform if its default is the right one and the file names none.
+BuildCommands variant_commands(const std::string& tool, const Service& service,
+                               const std::string& architecture, const std::string& folder) {
+    auto build = *service.build;
+    if (architecture != os::architecture() || !build.architectures.empty() ||
+        std::ranges::any_of(service.job.constraints, job::selects_architecture)) {
+        build.platform = job::platform_name(architecture);
+    }
+    return build_commands(tool, listed_name(service), build, folder);
 }
 
 std::string shown_call(const BuildCommands& commands) {
@@ -90,8 +114,54 @@ public:
         const auto name = listed_name(service);
         const auto wanted = "build " + name;
         if (tool_.path.empty()) return failed(no_tool(wanted));
-        const auto commands = build_commands(tool_.name, name, *service.build, file_.folder);
-        if (!done_.insert(commands.build).second) return Json::array();
+        const auto architectures = choose_architectures(service, wanted);
+        if (!architectures) return failed(architectures.error());
+        std::vector<BuildCommands> variants;
+        std::vector<std::string> all_arguments;
+        for (const auto& architecture : *architectures) {
+            const auto& one = variants.emplace_back(
+                variant_commands(tool_.name, service, architecture, file_.folder));
+            all_arguments.insert(all_arguments.end(), one.build.begin(), one.build.end());
+        }
+        Outcome<Json> images = Json::array();
+        if (!done_.insert(all_arguments).second) return images;
+        for (const auto& commands : variants) {
+            const auto other = images->empty() ? std::string{} : text_at(images->front(), "digest");
+            images = build_variant({.file = name, .name = name, .combine_with = other}, commands);
+            if (!images) break;
+        }
+        return images;
+    }
+
+private:
+    Outcome<job::Architectures> choose_architectures(const Service& service,
+                                                     const std::string& wanted) {
+        const auto nodes = architectures_of_nodes(context_);
+        if (!nodes) return nodes;
+        const auto out = architectures_to_build(service, *nodes, os::architecture());
+        if (out.empty()) {
+            return failed({Exit::Conflict, wanted,
+                           "the service's platform excludes all nodes, which run " +
+                               job::show_platforms(*nodes),
+                           "remove 'platform' and constraints on node.platform.arch, or add a node "
+                           "of that platform"});
+        }
+        const auto& listed = service.build->architectures;
+        if (listed.empty()
+                ? out.size() < job::allowed_architectures(service.job.constraints, *nodes).size()
+                : out != listed) {
+            warn(context_,
+                 fmt::format(
+                     "{} is built for {}; the nodes run {}{}", listed_name(service),
+                     job::show_platforms(out), job::show_platforms(*nodes),
+                     listed.empty() ? ", so list both in 'build.platforms' to use them all" : ""));
+        }
+        return out;
+    }
+
+    Outcome<Json> build_variant(const LoadWords& load, const BuildCommands& commands) {
+        const auto& name = load.name;
+        const auto wanted = "build " + name;
         auto& err = context_.world.err;
         for (const auto& sentence : commands.left_out) {
             warn(context_, name + " is built " + sentence);
@@ -110,10 +180,9 @@ public:
                            "fix the error and run the command again; SHOAL_BUILDER=NAME selects "
                            "another build tool"});
         }
-        return hand_over(name, commands);
+        return hand_over(load, commands);
     }
 
-private:
     [[nodiscard]] Failure no_tool(const std::string& wanted) const {
         const bool chosen = !context_.world.variable("SHOAL_BUILDER").empty();
         return {Exit::Failed, wanted,
@@ -124,8 +193,8 @@ private:
     }
 
     // As it is written, so that it needs no room on a disk here.
-    Outcome<Json> hand_over(const std::string& name, const BuildCommands& commands) {
-        const auto wanted = "upload " + name;
+    Outcome<Json> hand_over(const LoadWords& load, const BuildCommands& commands) {
+        const auto wanted = "upload " + load.name;
         auto process =
             start_build_tool(tool_.path, commands.save, context_.world.environment, {}, os::kPipe);
         if (!process) return failed({Exit::Failed, wanted, process.error().detail, {}});
@@ -138,7 +207,7 @@ private:
             return failed(
                 {Exit::Failed, wanted, fmt::format("'{}' {}", shell_line(commands.save), how), {}});
         };
-        return send_archive(context_, {.file = name, .name = name}, archive, is_whole);
+        return send_archive(context_, load, archive, is_whole);
     }
 
     Context& context_;
@@ -260,7 +329,7 @@ Outcome<void> build_images(Context& context, const ComposeFile& file, bool build
         if (!needs_build(*service, *known, build_all)) continue;
         const auto built = building.build(*service);
         if (!built) return failed(built.error());
-        (*known)[listed_name(*service)].held = true;
+        (*known)[listed_name(*service)] = {.held = true};
     }
     return {};
 }
@@ -270,10 +339,12 @@ void tell_what_is_built(Context& context, const ComposeFile& file) {
     for (const auto& service : file.project.services) {
         if (!service.build) continue;
         const auto name = listed_name(service);
-        const auto commands = build_commands(tool.path.empty() ? "docker" : tool.name, name,
-                                             *service.build, file.folder);
-        context.world.err << printable("built if no node has it: " + name + ", with ")
-                          << shown_call(commands) << '\n';
+        for (const auto& architecture : architectures_to_build(service, {}, os::architecture())) {
+            const auto commands = variant_commands(tool.path.empty() ? "docker" : tool.name,
+                                                   service, architecture, file.folder);
+            context.world.err << printable("built if no node has it: " + name + ", with ")
+                              << shown_call(commands) << '\n';
+        }
     }
 }
 

@@ -4,6 +4,7 @@
 #include "cli/text/human.h"
 #include "cli/text/port_text.h"
 #include "cli/text/text.h"
+#include "node/job/platform.h"
 #include "node/job/spec.h"
 
 #include <fmt/format.h>
@@ -23,6 +24,8 @@ std::string attribute_of(const Json& node, std::string_view name) {
     constexpr std::string_view kLabels = "node.labels.";
     if (name == "node.name") return text_at(node, "name");
     if (name == "node.zone") return text_at(node, "zone");
+    if (name == job::kArchitectureAttribute)
+        return job::architecture_of_platform(text_at(node, "platform"));
     if (!name.starts_with(kLabels)) return {};
     return text_at(member(node, "labels"), std::string{name.substr(kLabels.size())}.c_str());
 }
@@ -32,8 +35,11 @@ bool holds(const std::string& constraint, const Json& node) {
     for (const auto* sign : {"==", "!="}) {
         const auto at = constraint.find(sign);
         if (at == std::string::npos) continue;
-        const bool same = attribute_of(node, trimmed(constraint.substr(0, at))) ==
-                          trimmed(constraint.substr(at + 2));
+        const std::string name{trimmed(constraint.substr(0, at))};
+        const std::string value{trimmed(constraint.substr(at + 2))};
+        const bool same =
+            attribute_of(node, name) ==
+            (name == job::kArchitectureAttribute ? job::architecture_name(value) : value);
         return same == (std::string_view{sign} == "==");
     }
     return !attribute_of(node, trimmed(constraint)).empty();

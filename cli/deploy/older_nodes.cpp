@@ -3,6 +3,7 @@
 #include "cli/text/text.h"
 #include "node/base/level.h"
 #include "node/job/newer.h"
+#include "node/job/platform.h"
 #include "node/job/port_range.h"
 #include "node/job/templates.h"
 
@@ -81,6 +82,13 @@ std::vector<std::string> downgrade(job::Spec& spec) {
     if (container.process.apparmor == job::kUnconfined) {
         container.process.apparmor.clear();
         losses.emplace_back("'apparmor=unconfined' is ignored on upgraded nodes");
+    }
+    // Releases accepted what every amd64 node meets.
+    const auto allows_amd64 = [](const job::Constraint& one) {
+        return job::selects_architecture(one) && job::allows_architecture(one, job::kAmd64);
+    };
+    if (std::erase_if(spec.constraints, allows_amd64) != 0) {
+        losses.emplace_back("it runs on every platform for which its image has a variant");
     }
     (void)job::expand_port_ranges(spec);  // If they are too many, they stay and are refused.
     return losses;

@@ -120,7 +120,8 @@ Outcome<Json> prepare_job(Context& context, const RunWords& words) {
     auto job = job_of(words, context.world);
     if (!job) return failed(job.error());
     if (auto text = check_utf8(*job, "run the job"); !text) return failed(text.error());
-    if (auto done = translate_placement(context, *job); !done) return failed(done.error());
+    if (auto done = translate_placement(context, words.platform, *job); !done)
+        return failed(done.error());
     warn_of_unused_names(context, words, *job);
     for (const auto& warning : unshared_ranges(*job)) {
         warn(context, warning);
@@ -201,6 +202,11 @@ void add_options(Command& command, RunWords& words) {
         "idempotency key (32 hex digits); repeating a run with the same ID does not create a "
         "second job",
         "ID");
+    command
+        .add_option("--platform", words.platform,
+                    "run only on nodes of this platform: linux/amd64 or linux/arm64; default: all "
+                    "that the image has")
+        .type_name("PLATFORM");
     command.add_flag("--pull", words.pull, "check the registry for a newer image with this tag");
     command.add_flag("--rm", words.remove,
                      "run the job once: print its output, exit with its exit code and remove it; "

@@ -21,7 +21,8 @@ struct RunWords {
     bool global = false;                     // one on each node instead
     std::vector<std::string> environment{};  // "K=V", or "K" as it is set here
     std::vector<std::string> environment_files{};
-    JobFlags flags{};   // of all other members of a job
+    JobFlags flags{};  // of all other members of a job
+    std::string platform{};
     bool pull = false;  // ask the image's registry, although it is known
     bool detach = false;
     bool remove = false;        // run once, and remove the job afterwards

@@ -3,6 +3,7 @@
 #include "cli/deploy/project_selection.h"
 #include "node/base/ascii.h"
 #include "node/compose/placement.h"
+#include "node/job/platform.h"
 #include "node/job/text.h"
 
 #include <string>
@@ -40,7 +41,17 @@ Outcome<void> translate_constraint(Context& context, const std::string& text, Js
 
 }  // namespace
 
-Outcome<void> translate_placement(Context& context, Json& job) {
+Outcome<void> translate_placement(Context& context, const std::string& platform, Json& job) {
+    if (!platform.empty()) {
+        const auto architecture = job::architecture_of_platform(platform);
+        if (architecture.empty()) {
+            return failed({Exit::Usage,
+                           "run the job",
+                           "--platform: '" + platform + "' is not linux/amd64 or linux/arm64",
+                           {}});
+        }
+        job["constraints"].push_back(job::to_string(compose::platform_constraint(architecture)));
+    }
     if (job.contains("spread")) {
         for (auto& item : job["spread"]) {
             const auto text = item.get<std::string>();

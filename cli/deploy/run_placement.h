@@ -6,7 +6,8 @@
 namespace shoal::cli {
 
 // Rewrites the job's constraints and spreads in the API's attributes: "node.hostname" becomes
-// "node.name". What is not understood stays, and the node refuses it.
-Outcome<void> translate_placement(Context& context, Json& job);
+// "node.name". What is not understood stays, and the node refuses it. A platform becomes a
+// constraint.
+Outcome<void> translate_placement(Context& context, const std::string& platform, Json& job);
 
 }  // namespace shoal::cli

@@ -32,18 +32,22 @@ Outcome<View> image_list(Context& context) {
     auto answer = context.client.call({.wanted = "list the images", .path = "/v1/images"});
     if (!answer) return failed(answer.error());
     const auto& images = answer->body;
-    Table table{{"IMAGE", "DIGEST", "SIZE", "AGE", "NODES", "JOBS"}};
+    std::vector<std::string> header{"IMAGE", "DIGEST", "SIZE", "AGE", "NODES", "JOBS"};
+    if (context.wide()) header.emplace_back("PLATFORMS");
+    Table table{header};
     table.wrap_last_column(context.width());
     for (const auto& image : images) {
         const auto name = text_at(image, "name");
         const auto digest = text_at(image, "digest");
         const auto nodes = texts_at(image, "nodes");
-        table.row({name.empty() ? Cell{"<none>"} : Cell{name},
-                   {context.wide() ? digest : short_image(digest)},
-                   {human_size(count_at(image, "size"))},
-                   {age_of(text_at(image, "at"), context.world.wall())},
-                   nodes.empty() ? Cell{"none", Tone::Bad} : Cell{join(nodes, ",")},
-                   {join(texts_at(image, "jobs"), ",")}});
+        std::vector<Cell> row{name.empty() ? Cell{"<none>"} : Cell{name},
+                              {context.wide() ? digest : short_image(digest)},
+                              {human_size(count_at(image, "size"))},
+                              {age_of(text_at(image, "at"), context.world.wall())},
+                              nodes.empty() ? Cell{"none", Tone::Bad} : Cell{join(nodes, ",")},
+                              {join(texts_at(image, "jobs"), ",")}};
+        if (context.wide()) row.push_back({join(texts_at(image, "platforms"), ",")});
+        table.row(std::move(row));
     }
     return View{images,
                 texts_of(images, "name"),

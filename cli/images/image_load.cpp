@@ -47,6 +47,7 @@ public:
         }
         Json body = Json::object();
         if (!words_.name.empty()) body["name"] = words_.name;
+        if (!words_.combine_with.empty()) body["combine_with"] = words_.combine_with;
         auto asked = ask({.method = "POST", .path = path_ + "/load", .body = std::move(body)});
         if (!asked) return failed(asked.error());
         return wait();

@@ -10,8 +10,9 @@
 namespace shoal::cli {
 
 struct LoadWords {
-    std::string file{};  // "-": standard input
-    std::string name{};  // empty: what the archive calls its images
+    std::string file{};          // "-": standard input
+    std::string name{};          // empty: what the archive calls its images
+    std::string combine_with{};  // the digest of the image's variant for another platform
 };
 
 // Has a node take in the images of an archive, and says which they are: {name, digest, size} each.

@@ -139,7 +139,8 @@ Outcome<std::map<std::string, KnownImage>> known_images(Context& context) {
     std::map<std::string, KnownImage> out;
     for (const auto& image : answer->body) {
         out[text_at(image, "name")] = {text_at(image, "digest"), is_set(image, "from_registry"),
-                                       !items_at(image, "nodes").empty()};
+                                       !items_at(image, "nodes").empty(),
+                                       texts_at(image, "platforms")};
     }
     return out;
 }

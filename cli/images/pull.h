@@ -29,6 +29,7 @@ struct KnownImage {
     std::string digest{};
     bool from_registry = false;  // one out of an archive has none that could be asked again
     bool held = false;           // by some node
+    std::vector<std::string> platforms{};  // empty if the agent is older
 };
 
 Outcome<std::map<std::string, KnownImage>> known_images(Context& context);

@@ -87,6 +87,13 @@ std::vector<api::FieldChange> differences_of(Json wanted, const Json& existing,
                        .before = "outdated",
                        .after = "current"});
     }
+    if (is_set(existing, "platforms_outdated")) {
+        // Submitting the job again stores the variants of its image. No container is replaced.
+        out.push_back({.field = "platforms",
+                       .visibility = api::FieldChange::Visibility::Always,
+                       .before = join(texts_at(existing, "platforms"), ", "),
+                       .after = "all of the image"});
+    }
     // After a rollback, the changes to the running version say all.
     const bool is_told = release_state(existing) == "rolled-back" && !out.empty();
     if (has_failed_release(existing) && !is_told) out.push_back(release_change(existing, out));

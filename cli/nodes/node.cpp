@@ -81,6 +81,11 @@ std::string list(const Context& context, const Json& nodes) {
     if (context.wide()) {
         header.insert(header.end(), {"REPLICAS", "CPUS", "MEMORY", "ID", "LABELS", "INCARNATION"});
     }
+    const bool is_mixed = std::any_of(nodes.begin(), nodes.end(), [&](const Json& node) {
+        const auto platform = text_at(node, "platform");
+        return !platform.empty() && platform != text_at(nodes.front(), "platform");
+    });
+    if (is_mixed) header.emplace_back("PLATFORM");
     header.emplace_back("NOTE");
     Table table{header};
     table.wrap_last_column(context.width());
@@ -102,6 +107,7 @@ std::string list(const Context& context, const Json& nodes) {
             row.push_back({labels_of(node)});
             row.push_back({std::to_string(count_at(node, "incarnation"))});
         }
+        if (is_mixed) row.push_back({text_at(node, "platform")});
         // Each on its own line on a terminal, which is narrow; in a pipe a row is a line.
         const auto note = notes(node, context.width() == 0 ? ", " : "\n");
         row.push_back({note, note.empty() ? Tone::Plain : Tone::Warning});
@@ -134,6 +140,7 @@ std::string detail(const Context& context, const Json& node) {
     table.row({{"zone"}, {text_at(node, "zone")}});
     table.row({{"labels"}, {labels_of(node)}});
     table.row({{"version"}, {text_at(node, "version")}});
+    if (node.contains("platform")) table.row({{"platform"}, {text_at(node, "platform")}});
     table.row({{"incarnation"}, {std::to_string(count_at(node, "incarnation"))}});
     table.row({{"runtime"}, {is_set(node, "runtime") ? "yes" : "none (does not run jobs)"}});
     table.row({{"cpus"}, {part_of(node, "cpus")}});

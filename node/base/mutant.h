@@ -164,6 +164,8 @@ enum class Mutant : std::uint8_t {
     LateTransferWins,      // a move that completes late undoes a takeover
     StaySealed,            // a group stays sealed when the target of its move is lost
     ShareStartsFirst,      // a replica with a writable share overlaps with its replacement
+    // platforms
+    AnyArchitecture,  // a node takes a replica although the image has no variant for it
     // subnets
     OwnSubnetFirst,      // of two claims of a subnet every node prefers its own
     ForgetSubnetRank,    // a node that restarts claims its subnet as a newcomer would

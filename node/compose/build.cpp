@@ -3,6 +3,7 @@
 #include "node/api/quantities.h"
 #include "node/base/ascii.h"
 #include "node/compose/paths.h"
+#include "node/job/platform.h"
 
 #include <algorithm>
 #include <array>
@@ -11,8 +12,6 @@
 
 namespace shoal::compose {
 namespace {
-
-constexpr std::string_view kNodes = "linux/amd64";
 
 class BuildReader {
 public:
@@ -47,9 +46,9 @@ public:
         out_.ssh = settings("ssh", false);
         out_.tags = read_texts(at(from_, "tags"), "tags", problems_);
         out_.cache_from = read_texts(at(from_, "cache_from"), "cache_from", problems_);
-        const auto platforms = read_texts(at(from_, "platforms"), "platforms", problems_);
-        if (std::find(platforms.begin(), platforms.end(), kNodes) != platforms.end()) {
-            out_.platform = kNodes;
+        for (const auto& platform : read_texts(at(from_, "platforms"), "platforms", problems_)) {
+            const auto architecture = job::architecture_of_platform(platform);
+            if (!architecture.empty()) job::add_architecture(out_.architectures, architecture);
         }
         read_hosts();
         read_secrets();

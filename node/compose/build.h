@@ -24,7 +24,8 @@ struct Build {
     std::string text{};         // what would stand in a Dockerfile; instead of one
     std::string target{};
     std::string network{};
-    std::string platform{};
+    std::string platform{};                    // for the build tool; empty: its default
+    std::vector<std::string> architectures{};  // of `platforms`, as in node/job/platform.h
     std::uint64_t shm_bytes = 0;
     bool no_cache = false;
     bool pull = false;

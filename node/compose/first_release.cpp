@@ -1,6 +1,7 @@
 #include "node/compose/first_release.h"
 
 #include "node/compose/process.h"
+#include "node/job/platform.h"
 
 #include <algorithm>
 #include <string>
@@ -134,6 +135,23 @@ void leave_out_apparmor_profiles(Project& project, const std::vector<Path>& igno
             if (!finding) continue;
             project.findings.push_back(std::move(*finding));
             if (apparmor == *profile) apparmor.clear();
+        }
+    }
+}
+
+void leave_out_build_platforms(Project& project, const std::vector<Path>& ignored) {
+    for (Service& service : project.services) {
+        const auto& written = at(at(project.root, "services"), service.name);
+        const auto& platforms = at(at(written, "build"), "platforms").items;
+        for (std::size_t i = 0; service.build && i < platforms.size(); ++i) {
+            const auto architecture = job::architecture_of_platform(platforms[i].text);
+            if (architecture.empty() || platforms[i].text == "linux/amd64") continue;
+            const Path path{"services", service.name, "build", "platforms",
+                            std::string{"["}.append(std::to_string(i)).append("]")};
+            auto finding = left_out_as_before(path, platforms[i].mark, ignored);
+            if (!finding) continue;
+            project.findings.push_back(std::move(*finding));
+            std::erase(service.build->architectures, architecture);
         }
     }
 }

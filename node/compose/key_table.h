@@ -24,6 +24,8 @@ inline constexpr std::string_view kBackoff =
 inline constexpr std::string_view kIpv4Only = "containers have IPv4 addresses only";
 inline constexpr std::string_view kLogFiles = "logs are kept in files on the node";
 inline constexpr std::string_view kMissingFolder = "a missing source is created as a directory";
+inline constexpr std::string_view kPlatforms =
+    "linux|linux/amd64|linux/x86_64|amd64|linux/arm64|linux/arm64/v8|linux/aarch64|arm64";
 inline constexpr std::string_view kExternalOnly = "supported only with 'external: true'";
 
 // clang-format off
@@ -117,7 +119,7 @@ inline constexpr auto kKeyRules = std::to_array<KeyRule>({
     {"services.*.build.no_cache_filter.**", Treatment::Warned, "these stages may come from the cache; 'no_cache: true' rebuilds all of them"},
     {"services.*.build.pull", Treatment::Honoured},
     {"services.*.build.platforms", Treatment::Honoured},
-    {"services.*.build.platforms.[]", Treatment::Warned, "the image is built for linux/amd64 only", "linux/amd64"},
+    {"services.*.build.platforms.[]", Treatment::Warned, "images are built only for linux/amd64 and linux/arm64", kPlatforms},
     {"services.*.build.extra_hosts.**", Treatment::Honoured},
     {"services.*.build.shm_size", Treatment::Honoured},
     {"services.*.build.tags.**", Treatment::Honoured},
@@ -154,7 +156,7 @@ inline constexpr auto kKeyRules = std::to_array<KeyRule>({
     {"services.*.stop_grace_period", Treatment::Honoured},
     {"services.*.tty", Treatment::Honoured},
     {"services.*.stdin_open", Treatment::Honoured},
-    {"services.*.platform", Treatment::Refused, "nodes run only linux/amd64 images", "linux|linux/amd64"},
+    {"services.*.platform", Treatment::Refused, "nodes run only linux/amd64 and linux/arm64 images", kPlatforms},
     {"services.*.runtime", Treatment::Refused, "runc is the only runtime", "runc|io.containerd.runc.v2"},
     {"services.*.pull_policy", Treatment::Honoured},
     {"services.*.pull_refresh_after", Treatment::Warned, "images are not refreshed by age; 'up --pull' checks the registries again"},

@@ -1,6 +1,8 @@
 #include "node/compose/placement.h"
 
 #include "node/base/ascii.h"
+#include "node/compose/first_release.h"
+#include "node/job/platform.h"
 #include "node/job/text.h"
 
 #include <optional>
@@ -17,7 +19,7 @@ constexpr std::uint64_t kPerNodeMax = 10'000;
 std::optional<std::string> node_attribute(const std::string& text) {
     const auto name = lower(text);
     if (name == "node.hostname" || name == "node.name" || name == "node.id") return "node.name";
-    if (name == "node.zone") return "node.zone";
+    if (name == "node.zone" || name == job::kArchitectureAttribute) return name;
     for (const std::string_view prefix : {"node.labels.", "engine.labels."}) {
         if (name.starts_with(prefix) && name.size() > prefix.size()) {
             return "node.labels." + text.substr(prefix.size());
@@ -38,20 +40,35 @@ std::optional<ConstraintVerdict> judge_constraint(const job::Constraint& constra
         return ConstraintVerdict{Treatment::NotYet,
                                  "nodes cannot be selected by address; use node.hostname"};
     }
-    if (name != "node.platform.os" && name != "node.platform.arch") return std::nullopt;
-    const bool is_ours =
-        name == "node.platform.os" ? value == "linux" : value == "x86_64" || value == "amd64";
+    const bool is_architecture = name == job::kArchitectureAttribute;
+    if (is_architecture ? !job::architecture_of_platform(value).empty()
+                        : name != "node.platform.os")
+        return std::nullopt;
+    const bool is_ours = !is_architecture && value == "linux";
     if (is_ours == (constraint.op == job::Constraint::Op::Equals)) {
         return ConstraintVerdict{Treatment::Harmless,
-                                 "every node matches: all nodes are Linux on x86_64"};
+                                 "every node matches: all nodes are Linux on x86_64 or aarch64"};
     }
-    return ConstraintVerdict{Treatment::Refused, "no node matches: all nodes are Linux on x86_64"};
+    return ConstraintVerdict{Treatment::Refused,
+                             "no node matches: all nodes are Linux on x86_64 or aarch64"};
+}
+
+job::Constraint platform_constraint(const std::string& architecture) {
+    return {std::string{job::kArchitectureAttribute}, job::Constraint::Op::Equals, architecture};
 }
 
 namespace {
 
-void read_constraint(const Value& item, std::size_t index, Service& out, Problems& problems,
-                     std::vector<Problem>& remarks) {
+// Both releases refused what excludes amd64, and ignored a constraint that allows it. A path of
+// --allow-ignored that covers such a key still leaves it out.
+bool is_left_out(const Path& path, Mark mark, const Surroundings& around, Service& out) {
+    auto finding = left_out_as_before(path, mark, around.ignored);
+    if (finding) out.findings.push_back(*finding);
+    return finding.has_value();
+}
+
+void read_constraint(const Value& item, std::size_t index, const Surroundings& around, Service& out,
+                     Problems& problems, std::vector<Problem>& remarks) {
     const auto text = read_text(item, "constraints", problems);
     if (!text) return;
     auto constraint = job::parse_constraint(*text);
@@ -59,9 +76,10 @@ void read_constraint(const Value& item, std::size_t index, Service& out, Problem
     if (!constraint && text->starts_with("node.role")) {
         constraint = job::parse_constraint(std::string{*text}.insert(text->find('='), "="));
     }
+    const Path path{"services",    out.name,
+                    "deploy",      "placement",
+                    "constraints", std::string{"["}.append(std::to_string(index)).append("]")};
     if (const auto verdict = constraint ? judge_constraint(*constraint) : std::nullopt) {
-        const Path path{"services",  out.name,      "deploy",
-                        "placement", "constraints", "[" + std::to_string(index) + "]"};
         out.findings.push_back({path, item.mark, verdict->treatment, verdict->why});
         return;
     }
@@ -70,11 +88,13 @@ void read_constraint(const Value& item, std::size_t index, Service& out, Problem
     const auto attribute = is_word ? node_attribute(constraint->attribute) : std::nullopt;
     if (!attribute) {
         problems.unfit(item, "constraints",
-                       "node.hostname, node.name, node.id, node.zone or node.labels.KEY, alone or "
+                       "node.hostname, node.name, node.id, node.zone, node.platform.arch or "
+                       "node.labels.KEY, alone or "
                        "with '== VALUE' or '!= VALUE'");
         return;
     }
     const auto name = lower(constraint->attribute);
+    if (name == job::kArchitectureAttribute && is_left_out(path, item.mark, around, out)) return;
     if (name == "node.id") {
         out.constraints_by_id.push_back(out.job.constraints.size());
         remarks.push_back({item.mark,
@@ -94,7 +114,7 @@ void read_preference(const Value& item, job::Spec& out, Problems& problems) {
     const auto& spread = at(item, "spread");
     const auto& place = is_said(spread) ? spread : item;
     const auto attribute = spread.is_scalar() ? node_attribute(spread.text) : std::nullopt;
-    if (attribute) {
+    if (attribute && *attribute != job::kArchitectureAttribute) {
         out.spread.push_back(*attribute);
     } else {
         problems.unfit(
@@ -105,8 +125,17 @@ void read_preference(const Value& item, job::Spec& out, Problems& problems) {
 
 }  // namespace
 
-void read_placement(const Value& placement, Service& out, Problems& problems,
-                    std::vector<Problem>& remarks) {
+void read_platform(const Value& platform, const Surroundings& around, Service& out) {
+    const auto architecture =
+        platform.is_scalar() ? job::architecture_of_platform(platform.text) : std::string{};
+    if (architecture.empty()) return;  // The table of keys reports other platforms.
+    const Path path{"services", out.name, "platform"};
+    if (platform.text != "linux/amd64" && is_left_out(path, platform.mark, around, out)) return;
+    out.job.constraints.push_back(platform_constraint(architecture));
+}
+
+void read_placement(const Value& placement, const Surroundings& around, Service& out,
+                    Problems& problems, std::vector<Problem>& remarks) {
     const auto& most = at(placement, "max_replicas_per_node");
     if (is_said(most)) {
         const auto number = read_number(most, "max_replicas_per_node", kPerNodeMax, problems);
@@ -119,7 +148,7 @@ void read_placement(const Value& placement, Service& out, Problems& problems,
         problems.unfit(*list, list == &constraints ? "constraints" : "preferences", "a list");
     }
     for (std::size_t i = 0; i < constraints.items.size(); ++i) {
-        read_constraint(constraints.items[i], i, out, problems, remarks);
+        read_constraint(constraints.items[i], i, around, out, problems, remarks);
     }
     for (const auto& item : preferences.items) {
         read_preference(item, out.job, problems);

@@ -23,8 +23,12 @@ struct ConstraintVerdict {
 // Judges a comparison with an attribute that Swarm has and jobs do not. Others have no verdict.
 [[nodiscard]] std::optional<ConstraintVerdict> judge_constraint(const job::Constraint& constraint);
 
+// The constraint that `platform` stands for.
+[[nodiscard]] job::Constraint platform_constraint(const std::string& architecture);
+void read_platform(const Value& platform, const Surroundings& around, Service& out);
+
 // The findings of `out` get the constraints that cannot be applied.
-void read_placement(const Value& placement, Service& out, Problems& problems,
-                    std::vector<Problem>& remarks);
+void read_placement(const Value& placement, const Surroundings& around, Service& out,
+                    Problems& problems, std::vector<Problem>& remarks);
 
 }  // namespace shoal::compose

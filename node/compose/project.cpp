@@ -58,6 +58,7 @@ public:
         check_batches(out_, problems_);
         revert_first_release_keys(out_, as_before_);
         leave_out_apparmor_profiles(out_, source_.ignored);
+        leave_out_build_platforms(out_, source_.ignored);
         if (problems_.empty()) {
             if (auto problem = hold_against_schema(out_.root)) problems_.add(std::move(*problem));
         }

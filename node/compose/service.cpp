@@ -123,7 +123,8 @@ public:
         read_mode();
         read_replicas();
         read_resources(from_, container_, problems_);
-        read_placement(at(at(from_, "deploy"), "placement"), out_, problems_, remarks_);
+        read_placement(at(at(from_, "deploy"), "placement"), around_, out_, problems_, remarks_);
+        read_platform(at(from_, "platform"), around_, out_);
         read_service_labels();
         read_restart();
         read_batch(from_, around_, out_, problems_, remarks_);

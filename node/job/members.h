@@ -217,7 +217,7 @@ void each_member(Is<Mount> auto& mount, auto&& see) {
         see(Member{"copy", "fill a new volume or an empty share with the image's content at the target"}, form::Plain{}, mount.copy);
     }
     if (kRead || mount.kind == MountKind::Share) {
-        see(Member{"fs_type", "shares only: nfs, nfs4 or cifs", "", "", 4}, form::Plain{}, mount.fs_type);
+        see(Member{"fs_type", "shares only: nfs, nfs4, cifs or smb3", "", "", 4}, form::Plain{}, mount.fs_type);
         see(Member{"device", "shares only: :/EXPORT or SERVER:/EXPORT for NFS, //SERVER/SHARE for CIFS", "", "", 4}, form::Plain{}, mount.device);
         see(Member{"options", "shares only: mount options, such as addr=10.0.0.5,nfsvers=4; a password is never shown", "", "", 4}, form::Plain{}, mount.options);
     }

@@ -2,6 +2,7 @@
 
 #include "node/base/trace.h"
 #include "node/job/members.h"
+#include "node/job/platform.h"
 #include "node/job/port_range.h"
 #include "node/job/shares.h"
 #include "node/job/stored_files.h"
@@ -59,6 +60,13 @@ std::vector<std::string> members_above(std::uint32_t level, const Spec& spec) {
     const auto& ports = spec.container.ports;
     if (level < kReservationLevel && std::any_of(ports.begin(), ports.end(), is_range)) {
         out.emplace_back("port range");
+    }
+    if (level < kReservationLevel && std::ranges::any_of(spec.constraints, selects_architecture)) {
+        out.emplace_back("platform");
+    }
+    // Older nodes run on amd64, so they need not know that an image has other variants too.
+    if (level < kReservationLevel && !has_architecture(spec.container.architectures, kAmd64)) {
+        out.emplace_back("an image without a variant for linux/amd64");
     }
     return out;
 }

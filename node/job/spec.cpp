@@ -3,6 +3,7 @@
 #include "node/base/ascii.h"
 #include "node/base/hash.h"
 #include "node/base/trace.h"
+#include "node/job/platform.h"
 #include "node/job/port_range.h"
 #include "node/job/protection_rules.h"
 #include "node/job/templates.h"
@@ -21,7 +22,7 @@ constexpr std::size_t kListMax = 1024;
 std::size_t text_of(const Spec& spec) {
     const Template& container = spec.container;
     std::size_t out = spec.name.size() + container.image.size();
-    for (const auto* list : {&container.entrypoint, &container.command}) {
+    for (const auto* list : {&container.entrypoint, &container.command, &container.architectures}) {
         for (const auto& item : *list) {
             out += item.size();
         }
@@ -156,9 +157,11 @@ Result<void> validate_constraints(const std::vector<Constraint>& constraints) {
         if (name.size() + constraint.value.size() > kConstraintBytesMax) {
             return fail(Errc::TooLarge, "constraints: a constraint is longer than 512 characters");
         }
-        if (name != "node.name" && name != "node.zone" && !name.starts_with("node.labels.")) {
-            return fail(Errc::Malformed, "constraints: '" + name +
-                                             "' is not node.name, node.zone or node.labels.KEY");
+        if (name != "node.name" && name != "node.zone" && name != kArchitectureAttribute &&
+            !name.starts_with("node.labels.")) {
+            return fail(Errc::Malformed,
+                        "constraints: '" + name +
+                            "' is not node.name, node.zone, node.platform.arch or node.labels.KEY");
         }
     }
     return {};
@@ -235,6 +238,7 @@ std::uint64_t template_hash(const Template& container) {
     // What `publish` means for a container is marked on its ports.
     Template shape = container;
     shape.publish = Publish::Usual;
+    shape.architectures.clear();
     TraceHash hash;
     hash.add(shape);
     return hash.value();

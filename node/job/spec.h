@@ -74,7 +74,7 @@ auto fields(Is<PortWish> auto& v) {
     return ip.empty() || ip == "0.0.0.0";
 }
 
-// node.name, node.zone, node.labels.<key>
+// node.name, node.zone, node.platform.arch, node.labels.<key>
 struct Constraint {
     enum class Op : std::uint8_t { Equals = 0, NotEquals = 1, Exists = 2 };
 
@@ -126,6 +126,9 @@ struct Template {
     std::vector<ExecHook> post_start{};
     std::vector<ExecHook> pre_stop{};
     std::vector<SecretMount> secrets{};
+    // Those for which the image has a variant (platform.h). The accepting node sets them. They
+    // follow from the image, so template_hash() ignores them.
+    std::vector<std::string> architectures{};
     Rest rest{};
     friend bool operator==(const Template&, const Template&) = default;
 
@@ -135,7 +138,8 @@ struct Template {
 auto fields(Is<Template> auto& v) {
     return std::tie(v.image, v.entrypoint, v.command, v.environment, v.labels, v.need, v.ports,
                     v.stop_grace_ms, v.init, v.process, v.mounts, v.files, v.health, v.publish,
-                    v.reservation, v.templates, v.post_start, v.pre_stop, v.secrets, v.rest);
+                    v.reservation, v.templates, v.post_start, v.pre_stop, v.secrets,
+                    v.architectures, v.rest);
 }
 
 enum class RestartPolicy : std::uint8_t { Always = 0, OnFailure = 1, Never = 2 };

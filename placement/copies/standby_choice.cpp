@@ -15,16 +15,19 @@ constexpr Duration kStandbyAbsenceMax = std::chrono::hours{1};
 constexpr Duration kEmptyStandbyAbsenceMax = std::chrono::minutes{1};
 constexpr std::size_t kRefusingNodesShown = 8;
 
-// The other members, best first: those with a copy, then those in another zone.
+// The other members, best first: those with a copy, then those of the holder's
+// architecture, because some programs' files depend on it, then those in another zone.
 std::vector<NodeId> rank_copy_nodes(const View& view, const NodeId& holder,
                                     const GroupRecord& group) {
     const auto own = view.facts.find(holder);
     const auto key = to_string(group.volumes.front().id);
-    std::vector<std::tuple<bool, bool, std::uint64_t, NodeId>> ranked;
+    std::vector<std::tuple<bool, bool, bool, std::uint64_t, NodeId>> ranked;
     for (const auto& [node, facts] : view.facts) {
         if (node == holder || has_departed(view, node)) continue;
         const bool shares_zone = own != view.facts.end() && own->second.zone == facts.zone;
-        ranked.emplace_back(!has_ready_copy(view, group, node), shares_zone,
+        const bool is_foreign =
+            own != view.facts.end() && own->second.architecture != facts.architecture;
+        ranked.emplace_back(!has_ready_copy(view, group, node), is_foreign, shares_zone,
                             rendezvous_score(key, node), node);
     }
     std::sort(ranked.begin(), ranked.end());

@@ -44,7 +44,7 @@ TEST(Builds, HaveAllThatIsSaidOfThem) {
     EXPECT_TRUE(build.no_cache);
     EXPECT_TRUE(build.pull);
     EXPECT_EQ(build.shm_bytes, 128U << 20U);
-    EXPECT_EQ(build.platform, "linux/amd64");
+    EXPECT_THAT(build.architectures, ElementsAre("amd64", "arm64"));
     EXPECT_THAT(build.tags, ElementsAre("web:2"));
     EXPECT_THAT(build.labels, ElementsAre("who=ann"));
     EXPECT_THAT(build.cache_from, ElementsAre("web:1"));

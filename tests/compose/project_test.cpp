@@ -199,7 +199,7 @@ TEST(Findings, AreNoneWhereNothingIsAskedFor) {
 }
 
 TEST(Findings, AreOfWhatABuildCannotHave) {
-    EXPECT_EQ(findings("    build: {context: ., platforms: [linux/arm64, linux/amd64]}\n"),
+    EXPECT_EQ(findings("    build: {context: ., platforms: [linux/s390x, linux/amd64]}\n"),
               "warning services.web.build.platforms[0] 4:37\n");
     EXPECT_EQ(findings("    build: {privileged: true}\n"),
               "not yet services.web.build.privileged 4:13\n");

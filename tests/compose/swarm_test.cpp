@@ -174,18 +174,27 @@ TEST(Swarm, ConstraintsAreTakenInAnyCase) {
     EXPECT_EQ(project.services.at(0).job.spread, std::vector<std::string>{"node.name"});
 }
 
-TEST(Swarm, PlatformConstraintsAreMetByAllNodesOrByNone) {
+TEST(Swarm, SomePlatformConstraintsAreMetByAllNodesOrByNone) {
     const auto verdict = [](const std::string& constraint) {
         return verdicts(stack("deploy: {placement: {constraints: ['" + constraint + "']}}"));
     };
-    for (const auto* met : {"node.platform.arch == x86_64", "node.platform.os!=windows"}) {
+    for (const auto* met : {"node.platform.arch != armv7l", "node.platform.os!=windows"}) {
         EXPECT_THAT(verdict(met), HasSubstr("ignored ")) << met;
     }
-    for (const auto* unmet : {"node.platform.arch == aarch64", "node.platform.OS != Linux"}) {
+    for (const auto* unmet : {"node.platform.arch == armv7l", "node.platform.OS != Linux"}) {
         EXPECT_THAT(verdict(unmet), HasSubstr("unsupported ")) << unmet;
     }
     EXPECT_THAT(verdict("node.role = manager"), HasSubstr("warning "));
     EXPECT_THAT(verdict("node.ip == 10.0.0.0/8"), HasSubstr("not yet "));
+}
+
+TEST(Swarm, APlatformSelectsTheArchitectureOfTheNodes) {
+    const auto project = loaded(
+        "services: {web: {image: web, platform: linux/arm64/v8, deploy: {placement: "
+        "{constraints: ['node.Platform.Arch != x86_64']}}}}");
+    EXPECT_TRUE(project.findings.empty());
+    EXPECT_EQ(job_of(project, project.services.at(0), "").at("constraints").dump(),
+              R"(["node.platform.arch != x86_64","node.platform.arch == arm64"])");
 }
 
 TEST(Swarm, GlobalServicesShareTheVolumeOfTheirNode) {

@@ -2,6 +2,7 @@
 
 #include "node/host/containerd/blob_files.h"
 #include "node/host/containerd/image_fetch.h"
+#include "node/host/containerd/image_variants.h"
 #include "node/host/containerd/import.h"
 #include "node/host/containerd/launch.h"
 #include "node/host/sys/contained.h"
@@ -17,11 +18,10 @@
 namespace shoal::host::ctrd {
 namespace {
 
-using Whole = std::map<std::string, WholeImage>;
 using SitePtr = std::shared_ptr<Site>;
 
 // The images here: one for each digest, with all its names.
-Awaitable<Result<std::vector<HeldImage>>> list_all(SitePtr site, std::shared_ptr<Whole> whole) {
+Awaitable<Result<std::vector<HeldImage>>> list_all(SitePtr site) {
     const auto names = co_await site->client.image_names();
     if (!names) co_return fail(names.error());
     std::map<std::string, HeldImage> held;
@@ -30,22 +30,20 @@ Awaitable<Result<std::vector<HeldImage>>> list_all(SitePtr site, std::shared_ptr
         image.names.push_back(one.name);
         image.target = one.target;
     }
+    auto& described = site->described_images;
     std::vector<HeldImage> out;
     for (auto& [digest, image] : held) {
-        if (!whole->contains(digest)) {
-            auto found = co_await whole_image(site->client, digest);
+        if (!described.contains(digest)) {
+            auto found = co_await read_variants(site->client, digest);
             if (!found && may_pass(found.error())) co_return fail(found.error());
-            if (!found) continue;  // Half of one, or not for this kind of machine.
-            (*whole)[digest] = std::move(*found);
+            if (!found) continue;  // It is incomplete, or has no variant that shoal can run.
+            described[digest] = std::move(*found);
         }
-        const auto& known = (*whole)[digest];
-        image.total = known.total;
-        image.blobs = known.blobs;
-        image.exposed = known.exposed;
-        image.volumes = known.volumes;
-        out.push_back(std::move(image));
+        HeldImage& known = out.emplace_back(described[digest]);
+        known.names = std::move(image.names);
+        known.target = image.target;
     }
-    std::erase_if(*whole, [&](const auto& one) { return !held.contains(one.first); });
+    std::erase_if(described, [&](const auto& one) { return !held.contains(one.first); });
     co_return out;
 }
 
@@ -105,25 +103,27 @@ ContainerdImages::~ContainerdImages() {
 }
 
 void ContainerdImages::list(Done<std::vector<HeldImage>> done) {
-    spawn(site_, list_all(site_, whole_), std::move(done));
+    spawn(site_, list_all(site_), std::move(done));
 }
 
 // Reading an archive blocks for as long as it is large.
-void ContainerdImages::load(const std::string& archive, const std::string& name,
+void ContainerdImages::load(const std::string& archive, const LoadOptions& options,
                             Done<std::vector<HeldImage>> done) {
-    const ImportWish wish{site_->settings.socket, site_->settings.name_space, archive, name};
-    asio::post(loader_, [site = site_, whole = whole_, wish, done = std::move(done)]() mutable {
+    const ImportWish wish{site_->settings.socket, site_->settings.name_space, archive, options.name,
+                          options.combine_with};
+    asio::post(loader_, [site = site_, wish, done = std::move(done)]() mutable {
         auto imported = contained("loading an image", [&] { return import_images(wish); });
         asio::post(site->executor,
-                   [site, whole, imported = std::move(imported), done = std::move(done)]() mutable {
+                   [site, imported = std::move(imported), done = std::move(done)]() mutable {
                        if (site->closed) return;
                        if (!imported) return done(fail(imported.error()));
                        std::set<std::string> wanted;
                        for (const auto& one : *imported) {
                            wanted.insert(one.digest);
+                           site->described_images.erase(one.digest);
                        }
                        spawn<std::vector<HeldImage>>(
-                           site, list_all(site, whole),
+                           site, list_all(site),
                            [imported = std::move(*imported), wanted = std::move(wanted),
                             done = std::move(done)](Result<std::vector<HeldImage>> all) {
                                if (!all) return done(fail(all.error()));
@@ -143,10 +143,10 @@ void ContainerdImages::load(const std::string& archive, const std::string& name,
     });
 }
 
-void ContainerdImages::get(const std::string& image, std::function<bool()> wanted,
-                           Done<void> done) {
-    spawn(site_, ensure_image(*site_, image, {.wanted = std::move(wanted), .begins = [] {}}),
-          std::move(done));
+void ContainerdImages::get(const std::string& image, const std::string& architecture,
+                           std::function<bool()> wanted, Done<void> done) {
+    FetchTalk talk{.wanted = std::move(wanted), .begins = [] {}, .architecture = architecture};
+    spawn(site_, ensure_image(*site_, image, std::move(talk)), std::move(done));
 }
 
 void ContainerdImages::get_unpacked(const std::string& image, std::function<bool()> wanted,
@@ -161,7 +161,7 @@ void ContainerdImages::read_blob(const std::string& digest, std::uint64_t offset
 }
 
 void ContainerdImages::remove(const std::string& digest, Done<void> done) {
-    whole_->erase(digest);
+    site_->described_images.erase(digest);
     spawn(site_, forget(site_, digest), std::move(done));
 }
 

@@ -7,7 +7,6 @@
 
 #include <asio/thread_pool.hpp>
 
-#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -21,9 +20,10 @@ public:
     ~ContainerdImages() override;
 
     void list(Done<std::vector<HeldImage>> done) override;
-    void load(const std::string& archive, const std::string& name,
+    void load(const std::string& archive, const LoadOptions& options,
               Done<std::vector<HeldImage>> done) override;
-    void get(const std::string& image, std::function<bool()> wanted, Done<void> done) override;
+    void get(const std::string& image, const std::string& architecture,
+             std::function<bool()> wanted, Done<void> done) override;
     void get_unpacked(const std::string& image, std::function<bool()> wanted,
                       Done<void> done) override;
     void read_blob(const std::string& digest, std::uint64_t offset, std::size_t size,
@@ -33,11 +33,8 @@ public:
     [[nodiscard]] std::string storage() const override { return site_->storage; }
 
 private:
-    using Whole = std::map<std::string, WholeImage>;  // by digest; what is known to be here
-
-    // Parts that outlive this object, for coroutines under way.
+    // It outlives this object, for coroutines under way.
     std::shared_ptr<Site> site_;
-    std::shared_ptr<Whole> whole_ = std::make_shared<Whole>();
     asio::thread_pool loader_{1};
 };
 

@@ -106,6 +106,20 @@ Result<Contents> read_all(const std::string& path) {
     }
 }
 
+// Some tools list the variants of one image in index.json itself. They get an index of their own.
+void join_variants(std::vector<oci::Offer>& offers, ImageArchive& out) {
+    for (auto first = offers.begin(); first != offers.end(); ++first) {
+        const std::string& architecture = first->manifest.architecture;
+        const auto other = std::find_if(first + 1, offers.end(), [&](const oci::Offer& offer) {
+            return offer.name == first->name && !offer.manifest.architecture.empty() &&
+                   offer.manifest.architecture != architecture;
+        });
+        if (architecture.empty() || other == offers.end()) continue;
+        first->manifest = add_index(out, {first->manifest, other->manifest});
+        offers.erase(other);
+    }
+}
+
 Result<void> take_layout(const Contents& contents, ImageArchive& out) {
     for (const auto& [path, file] : contents.files) {
         if (!path.starts_with(kBlobs)) continue;
@@ -116,6 +130,7 @@ Result<void> take_layout(const Contents& contents, ImageArchive& out) {
     }
     auto offers = oci::parse_index(contents.files.at("index.json").text);
     if (!offers) return fail(offers.error());
+    join_variants(*offers, out);
     for (auto& offer : *offers) {
         ArchivedImage image{.target = std::move(offer.manifest)};
         if (!offer.name.empty()) image.names.push_back(std::move(offer.name));
@@ -237,6 +252,15 @@ void join_equal(std::vector<ArchivedImage>& images) {
 
 }  // namespace
 
+oci::Descriptor add_index(ImageArchive& archive, const std::vector<oci::Descriptor>& manifests) {
+    const auto text = oci::make_index(manifests);
+    oci::Descriptor index{oci::media_type_of(text), oci::sha256(text),
+                          static_cast<std::int64_t>(text.size())};
+    archive.documents[index.digest] = text;
+    archive.made.push_back({index, collector_labels(text)});
+    return index;
+}
+
 Result<ImageArchive> survey_archive(const std::string& path) {
     const auto contents = read_all(path);
     if (!contents) return fail(contents.error());
@@ -260,7 +284,7 @@ Result<ImageArchive> survey_archive(const std::string& path) {
     }
     join_equal(out.images);
     if (out.images.empty())
-        return fail(Errc::NotFound, path + ": contains no image for linux/amd64");
+        return fail(Errc::NotFound, path + ": contains no image for linux/amd64 or linux/arm64");
     return out;
 }
 

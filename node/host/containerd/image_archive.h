@@ -29,6 +29,9 @@ struct ImageArchive {
     std::vector<ArchivedImage> images{};
 };
 
+// Adds an index of these manifests to the documents of the archive, and returns it.
+oci::Descriptor add_index(ImageArchive& archive, const std::vector<oci::Descriptor>& manifests);
+
 // Blocks; reads the file once.
 [[nodiscard]] Result<ImageArchive> survey_archive(const std::string& path);
 

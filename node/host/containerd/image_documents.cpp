@@ -11,8 +11,9 @@ using Json = nlohmann::json;
 
 }  // namespace
 
-Awaitable<Result<ImageDocuments>> read_documents(const Client& client, std::string digest) {
-    oci::ManifestSearch search{{.digest = std::move(digest)}};
+Awaitable<Result<ImageDocuments>> read_documents(const Client& client, std::string digest,
+                                                 std::string architecture) {
+    oci::ManifestSearch search{{.digest = std::move(digest)}, architecture};
     std::optional<oci::Manifest> manifest;
     while (!manifest) {
         const auto text = co_await client.read_blob(search.current().digest);
@@ -29,7 +30,9 @@ Awaitable<Result<ImageDocuments>> read_documents(const Client& client, std::stri
         co_return fail(Errc::Malformed,
                        "the image's configuration and manifest differ in their layers");
     }
-    co_return ImageDocuments{search.visited(), std::move(*manifest), std::move(*config)};
+    auto found = search.architecture_of(*config);
+    co_return ImageDocuments{search.visited(), std::move(*manifest), std::move(*config),
+                             std::move(found)};
 }
 
 Labels collector_labels(const std::string& text) {

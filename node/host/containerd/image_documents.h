@@ -3,6 +3,7 @@
 #pragma once
 
 #include "node/host/containerd/client.h"
+#include "node/os/architecture.h"
 
 #include <string>
 #include <vector>
@@ -13,12 +14,13 @@ struct ImageDocuments {
     std::vector<oci::Descriptor> visited{};  // the indexes that were read, and the manifest last
     oci::Manifest manifest{};
     oci::ImageConfig config{};
+    std::string architecture{};  // A single manifest may be for another one than was asked for.
 };
 
-// Reads the documents of an image: of a manifest, or of the one that an index offers for this kind
-// of machine. NotFound: a document is not here, or there is none for linux on amd64.
-[[nodiscard]] Awaitable<Result<ImageDocuments>> read_documents(const Client& client,
-                                                               std::string digest);
+// Reads the documents of an image: of a manifest, or of the one that an index offers for the
+// architecture. NotFound: a document is not here, or the index offers none.
+[[nodiscard]] Awaitable<Result<ImageDocuments>> read_documents(
+    const Client& client, std::string digest, std::string architecture = os::architecture());
 
 // What containerd's collector must know of a document to keep what it names.
 [[nodiscard]] Labels collector_labels(const std::string& text);

@@ -5,6 +5,7 @@
 #include "node/host/containerd/blob_files.h"
 #include "node/host/containerd/guarded.h"
 #include "node/host/containerd/image_documents.h"
+#include "node/host/containerd/image_variants.h"
 #include "node/host/containerd/on_disk.h"
 #include "node/host/sys/files.h"
 
@@ -58,10 +59,11 @@ private:
 
 class Fetch {
 public:
-    Fetch(Site& site, std::string name, std::function<bool()> wanted)
+    Fetch(Site& site, std::string name, std::string architecture, std::function<bool()> wanted)
         : site_(site),
           name_(std::move(name)),
           digest_(api::digest_in(name_)),
+          architecture_(std::move(architecture)),
           wanted_(std::move(wanted)) {}
 
     Awaitable<Result<void>> run() {
@@ -97,7 +99,7 @@ private:
     }
 
     Awaitable<Result<void>> take(const Client& client) {
-        oci::ManifestSearch search{{.digest = digest_}};
+        oci::ManifestSearch search{{.digest = digest_}, architecture_};
         std::optional<oci::Manifest> manifest;
         while (!manifest) {
             const auto text = co_await document(client, search.current());
@@ -126,9 +128,9 @@ private:
                            LogsException{"fetching layers"});
         }
         auto config = co_await document(client, manifest.config);
-        if (config) {
+        if (config && architecture_ == os::architecture()) {
             co_await unpack_arriving(site_, client, digest_, manifest, std::move(*config), arrival);
-        } else if (arrival->done) {
+        } else if (!config && arrival->done) {
             arrival->done = fail(config.error());
         }
         while (arrival->under_way > 0) {
@@ -152,7 +154,8 @@ private:
     }
 
     // Through a file, so that one that is cut short goes on from there.
-    Awaitable<Result<void>> fetch(const oci::Descriptor& blob) {
+    Awaitable<Result<void>> fetch(oci::Descriptor blob) {
+        blob.architecture = architecture_;
         if (!wanted_()) co_return fail(Errc::Unavailable, "cancelled");
         const auto answer = std::make_shared<Result<void>>();
         const auto file = file_of(blob.digest);
@@ -223,19 +226,22 @@ private:
     Site& site_;
     std::string name_;  // pinned
     std::string digest_;
+    std::string architecture_;
     std::function<bool()> wanted_;
 };
 
-Awaitable<Result<bool>> is_here(Site& site, const std::string& digest) {
-    if (site.whole_images.contains(digest)) co_return true;
+Awaitable<Result<bool>> is_here(Site& site, const std::string& digest,
+                                const std::string& architecture) {
+    const bool is_native = architecture == os::architecture();
+    if (is_native && site.whole_images.contains(digest)) co_return true;
     const auto names = co_await site.client.image_names();
     if (!names) co_return fail(names.error());
     for (const auto& one : *names) {
         if (one.target.digest != digest) continue;
-        const auto whole = co_await whole_image(site.client, digest);
+        const auto whole = co_await read_variant(site.client, digest, architecture);
         if (!whole && whole.error().code != Errc::NotFound) co_return fail(whole.error());
         if (!whole) break;
-        site.whole_images.insert(digest);
+        if (is_native) site.whole_images.insert(digest);
         co_return true;
     }
     co_return false;
@@ -259,41 +265,27 @@ private:
 
 }  // namespace
 
-Awaitable<Result<WholeImage>> whole_image(const Client& client, std::string digest) {
-    const auto image = co_await read_documents(client, std::move(digest));
-    if (!image) co_return fail(image.error());
-    auto blobs = image->manifest.layers;
-    blobs.push_back(image->manifest.config);
-    blobs.insert(blobs.end(), image->visited.begin(), image->visited.end());
-    WholeImage out{.exposed = image->config.exposed, .volumes = image->config.volumes};
-    for (const auto& blob : blobs) {
-        const auto size = co_await client.blob_size(blob.digest);
-        if (!size) co_return fail(size.error());
-        if (out.blobs.emplace(blob.digest, *size).second) out.total += *size;
-    }
-    co_return out;
-}
-
 // One image at a time: replicas that start together fetch what they share once.
 Awaitable<Result<void>> ensure_image(Site& site, std::string name, FetchTalk talk) {
     const std::string digest{api::digest_in(name)};
     if (digest.empty() || !site.settings.fetch_blob) co_return Result<void>{};
-    const auto before = co_await is_here(site, digest);
+    const auto before = co_await is_here(site, digest, talk.architecture);
     if (!before) co_return fail(before.error());
     if (*before) co_return Result<void>{};
     std::optional<Waiting> waiting;
     if (talk.runs) waiting.emplace(site.to_run, digest);
     talk.begins();
     const auto place = co_await site.fetches.enter();
-    const auto here = co_await is_here(site, digest);
+    const auto here = co_await is_here(site, digest, talk.architecture);
     if (!here) co_return fail(here.error());
     if (*here) co_return Result<void>{};
-    Fetch fetch{site, name, std::move(talk.wanted)};
+    Fetch fetch{site, name, talk.architecture, std::move(talk.wanted)};
     const auto done = co_await fetch.run();
     if (!done) {
         co_return fail(done.error().code, "image " + name + ": " + done.error().detail);
     }
-    site.whole_images.insert(digest);
+    if (talk.architecture == os::architecture()) site.whole_images.insert(digest);
+    site.described_images.erase(digest);
     co_return Result<void>{};
 }
 

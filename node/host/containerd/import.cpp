@@ -5,6 +5,8 @@
 #include "node/host/containerd/client.h"
 #include "node/host/containerd/image_archive.h"
 #include "node/host/containerd/image_store.h"
+#include "node/host/containerd/image_variants.h"
+#include "node/os/architecture.h"
 
 #include <asio/co_spawn.hpp>
 #include <asio/detached.hpp>
@@ -13,6 +15,7 @@
 
 #include <algorithm>
 #include <cstring>
+#include <map>
 #include <optional>
 #include <set>
 #include <utility>
@@ -79,6 +82,9 @@ Awaitable<Result<std::vector<Imported>>> name_all(const Client& client,
             Imported one{reference->name, image.target.digest};
             if (std::find(out.begin(), out.end(), one) == out.end()) out.push_back(std::move(one));
         }
+        const auto variants = co_await read_variants(client, image.target.digest);
+        if (!variants) co_return fail(variants.error());
+        if (!job::has_architecture(variants->architectures, os::architecture())) continue;
         const auto unpacked = co_await unpack_image(client, image.target.digest);
         if (!unpacked) co_return fail(unpacked.error());
     }
@@ -104,12 +110,37 @@ Result<void> settle_names(ImageArchive& survey, const ImportWish& wish) {
     return {};
 }
 
-Awaitable<Result<std::vector<Imported>>> take_in(const Client& client, std::string path,
-                                                 const ImageArchive& survey) {
-    const auto files = co_await write_files(client, std::move(path), survey);
+// Replaces the one image of the archive by an index of its variants and those of `other`.
+Awaitable<Result<void>> combine(const Client& client, std::string other, ImageArchive& survey) {
+    std::map<std::string, oci::Descriptor> by_architecture;
+    const std::vector<std::string> digests{std::move(other), survey.images.front().target.digest};
+    for (const auto& digest : digests) {
+        const auto image = co_await read_variants(client, digest);
+        if (!image) co_return fail(image.error().code, digest + ": " + image.error().detail);
+        for (const auto& architecture : image->architectures) {
+            by_architecture[architecture] = image->target;
+        }
+    }
+    std::vector<oci::Descriptor> manifests;
+    for (auto& [architecture, manifest] : by_architecture) {
+        manifest.architecture = architecture;
+        manifests.push_back(manifest);
+    }
+    survey.images.front().target = add_index(survey, manifests);
+    const auto written = co_await write_made(client, survey);
+    co_return written;
+}
+
+Awaitable<Result<std::vector<Imported>>> take_in(const Client& client, const ImportWish& wish,
+                                                 ImageArchive& survey) {
+    const auto files = co_await write_files(client, wish.archive, survey);
     if (!files) co_return fail(files.error());
     const auto made = co_await write_made(client, survey);
     if (!made) co_return fail(made.error());
+    if (!wish.combine_with.empty()) {
+        const auto combined = co_await combine(client, wish.combine_with, survey);
+        if (!combined) co_return fail(combined.error());
+    }
     auto named = co_await name_all(client, survey);
     co_return named;
 }
@@ -123,7 +154,7 @@ Awaitable<Result<std::vector<Imported>>> import(Client client, ImportWish wish) 
     const auto lease = co_await client.make_lease("shoal-import", kImportLeaseLife);
     if (!lease) co_return fail(lease.error());
     const auto held = client.with_lease(*lease);
-    auto named = co_await take_in(held, wish.archive, *survey);
+    auto named = co_await take_in(held, wish, *survey);
     (void)co_await client.end_lease(*lease);  // It ends by itself otherwise.
     co_return named;
 }

@@ -11,8 +11,9 @@ namespace shoal::host::ctrd {
 struct ImportWish {
     std::string socket{};
     std::string name_space{};
-    std::string archive{};  // a file
-    std::string name{};     // what to call its one image; empty: what the archive calls them
+    std::string archive{};       // a file
+    std::string name{};          // what to call its one image; empty: what the archive calls them
+    std::string combine_with{};  // see LoadOptions
 };
 
 struct Imported {

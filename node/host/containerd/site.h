@@ -8,6 +8,7 @@
 #include "node/host/containerd/holds.h"
 #include "node/host/oci/spec.h"
 #include "node/host/runtime/container_network.h"
+#include "node/host/runtime/images.h"
 #include "node/host/runtime/runtime.h"
 #include "node/host/sys/disks.h"
 
@@ -15,6 +16,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <map>
 #include <memory>
 #include <set>
 #include <string>
@@ -103,9 +105,10 @@ struct Site {
     Limiter pieces;                      // of blobs, on their way to others
     std::size_t execs = 0;               // commands that people run in containers now
     std::shared_ptr<Disks> disks;        // see on_disk.h
-    std::set<std::string> whole_images;  // digests; what is known to be here
-    std::multiset<std::string> to_run;   // a digest for each replica that waits for its image
-    std::string storage;                 // where containerd keeps snapshots, once one was seen
+    std::set<std::string> whole_images;  // digests whose variant for this node is known to be here
+    std::map<std::string, HeldImage> described_images;  // by digest; caches read_variants()
+    std::multiset<std::string> to_run;  // a digest for each replica that waits for its image
+    std::string storage;                // where containerd keeps snapshots, once one was seen
 };
 
 // It may be well again later: containerd is away, or slower than a call may take.

@@ -3,6 +3,8 @@
 #include "node/base/version.h"
 #include "node/host/core/node.h"
 #include "node/host/runtime/fake_runtime.h"
+#include "node/job/platform.h"
+#include "node/os/architecture.h"
 
 #include <algorithm>
 #include <array>
@@ -48,7 +50,8 @@ placement::NodeFacts Node::facts() const {
             .routes = options_.runtime == RuntimeKind::Containerd &&
                       options_.network == NetworkKind::Bridge,
             .strict_permits = options_.strict_permits,
-            .share_servers = options_.allow_mount};
+            .share_servers = options_.allow_mount,
+            .architecture = os::architecture() == job::kAmd64 ? std::string{} : os::architecture()};
 }
 
 Member::MakeRuntimeFor Node::runtime_maker(const ClusterId& cluster,

@@ -3,10 +3,12 @@
 #include "node/api/image_name.h"
 #include "node/base/rendezvous.h"
 #include "node/host/images/records.h"
+#include "node/os/architecture.h"
 
 #include <algorithm>
-#include <set>
+#include <optional>
 #include <utility>
+#include <vector>
 
 namespace shoal::host::images {
 namespace {
@@ -19,39 +21,60 @@ bool could_have(const placement::View& view, const NodeId& node) {
            !facts->second.draining;
 }
 
-}  // namespace
+struct Spare {
+    NodeId holder{};
+    std::vector<NodeId> nodes{};  // Each of them could make the copy, and run it.
+};
 
-std::map<std::string, NodeId> lone_images(const ClusterView& cluster) {
+// An image needs a spare copy if one node has it. If no registry has it, so does each variant.
+Spare find_spare(const ClusterView& cluster, const std::string& image) {
     const auto& view = cluster.view();
-    const auto able = std::count_if(view.facts.begin(), view.facts.end(),
-                                    [&](const auto& node) { return could_have(view, node.first); });
-    if (able < 2) return {};
-    std::map<std::string, std::set<NodeId>> holders;
-    for (const auto& held : all_held(cluster)) {
-        if (view.is_present(held.node)) holders[held.record.digest].insert(held.node);
-    }
-    std::map<std::string, NodeId> out;
-    for (const auto& image : images_of_jobs(cluster)) {
-        // What nobody has that is there cannot be copied; whoever runs it gets it from its
-        // registry.
-        const auto found = holders.find(std::string{api::digest_in(image)});
-        if (found == holders.end() || found->second.size() != 1) continue;
-        out.emplace(image, *found->second.begin());
+    const std::string digest{api::digest_in(image)};
+    auto holders = holders_of(cluster, digest);
+    std::erase_if(holders, [&](const Holder& one) { return !view.is_present(one.node); });
+    // What nobody has that is there cannot be copied; whoever runs it gets it from its registry.
+    const bool can_pull = is_from_registry(cluster, image);
+    if (holders.empty() || (holders.size() > 1 && can_pull)) return {};
+    Spare out;
+    for (const auto& architecture : job::kArchitectures) {
+        auto sources = holders;
+        std::erase_if(sources, [&](const Holder& one) {
+            return !can_pull && !job::has_architecture(one.record.architectures, architecture);
+        });
+        if (sources.size() != 1) continue;
+        if (can_pull && !job::has_architecture(*architectures_of(cluster, digest), architecture))
+            continue;
+        for (const auto& [node, facts] : view.facts) {
+            if (node == sources.front().node || !could_have(view, node) ||
+                job::architecture_name(facts.architecture) != architecture) {
+                continue;
+            }
+            out.holder = sources.front().node;
+            out.nodes.push_back(node);
+        }
     }
     return out;
 }
 
-std::optional<std::size_t> turn_of_ours(const ClusterView& cluster, const std::string& image,
-                                        const NodeId& holder) {
-    const auto& view = cluster.view();
-    if (cluster.self() == holder || !could_have(view, cluster.self())) return std::nullopt;
+// How many nodes are to make the copy before this one; nothing if this one is not to make it.
+std::optional<std::size_t> turn_of_ours(const ClusterView& cluster, const std::string& image) {
+    const auto nodes = find_spare(cluster, image).nodes;
+    if (std::ranges::count(nodes, cluster.self()) == 0) return std::nullopt;
     const auto digest = api::digest_in(image);
     const auto ours = rendezvous_score(digest, cluster.self());
-    return static_cast<std::size_t>(
-        std::count_if(view.facts.begin(), view.facts.end(), [&](const auto& other) {
-            return other.first != holder && could_have(view, other.first) &&
-                   rendezvous_score(digest, other.first) > ours;
-        }));
+    return static_cast<std::size_t>(std::ranges::count_if(
+        nodes, [&](const NodeId& other) { return rendezvous_score(digest, other) > ours; }));
+}
+
+}  // namespace
+
+std::map<std::string, NodeId> lone_images(const ClusterView& cluster) {
+    std::map<std::string, NodeId> out;
+    for (const auto& image : images_of_jobs(cluster)) {
+        const auto spare = find_spare(cluster, image);
+        if (!spare.nodes.empty()) out.emplace(image, spare.holder);
+    }
+    return out;
 }
 
 Copier::Copier(asio::io_context& loop, const ClusterView& cluster, Images& images,
@@ -81,8 +104,8 @@ void Copier::look() {
     const auto now = steady_clock::now();
     std::map<std::string, Moment> since;
     std::string due;
-    for (const auto& [image, holder] : lone_images(cluster_)) {
-        const auto turn = turn_of_ours(cluster_, image, holder);
+    for (const auto& image : images_of_jobs(cluster_)) {
+        const auto turn = turn_of_ours(cluster_, image);
         if (!turn) continue;
         const auto known = alone_since_.find(image);
         since[image] = known == alone_since_.end() ? now : known->second;
@@ -101,7 +124,8 @@ void Copier::copy(const std::string& image) {
         return !weak.expired() && alone_since_.contains(image);
     };
     images_.get(
-        image, wanted, [this, image, weak = std::weak_ptr{alive_}](const Result<void>& how) {
+        image, os::architecture(), wanted,
+        [this, image, weak = std::weak_ptr{alive_}](const Result<void>& how) {
             if (weak.expired()) return;
             copying_.clear();
             if (!how) {

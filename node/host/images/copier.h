@@ -12,19 +12,13 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <optional>
 #include <string>
 
 namespace shoal::host::images {
 
 // Images that jobs need, pinned, and the one node that is there and has them; nothing where no
-// other node could have them either.
+// other node could run them either.
 [[nodiscard]] std::map<std::string, NodeId> lone_images(const ClusterView& cluster);
-
-// How many nodes are to make the copy before this one; nothing if this one could not have it.
-[[nodiscard]] std::optional<std::size_t> turn_of_ours(const ClusterView& cluster,
-                                                      const std::string& image,
-                                                      const NodeId& holder);
 
 class Copier {
 public:

@@ -39,7 +39,7 @@ public:
     void start(const std::string& path) {
         const auto shared = shared_.lock();
         if (!shared) return;
-        for (const auto& source : shared->world.sources(image_)) {
+        for (const auto& source : shared->world.sources(image_, blob_.architecture)) {
             sources_.push_back(source);
         }
         place_ = path;
@@ -109,6 +109,10 @@ private:
         request.query["offset"] = std::to_string(file_->size());
         request.query["length"] = std::to_string(wanted);
         if (source.pulls) request.query["image"] = image_;
+        // Older nodes refuse the parameter, and its default is amd64.
+        if (source.pulls && job::architecture_name(blob_.architecture) != job::kAmd64) {
+            request.query["architecture"] = blob_.architecture;
+        }
         asked_at_ = steady_clock::now();
         shared->world.ask(
             source.node, request,

@@ -35,7 +35,9 @@ class Fetcher {
 public:
     struct World {
         // The present nodes that have a pinned image, or would get it for this one; the best first.
-        std::function<std::vector<Source>(const std::string& image)> sources{};
+        std::function<std::vector<Source>(const std::string& image,
+                                          const std::string& architecture)>
+            sources{};
         // Bytes a second that the image is worth; 0, or nothing here: all there are.
         std::function<std::uint64_t(const std::string& image)> rate{};
         // Hears who sent each piece; may be empty.

@@ -39,23 +39,25 @@ OnDemand::OnDemand(asio::io_context& loop, Images& images, const Downloads& down
       downloads_(downloads),
       alive_(std::make_shared<OnDemand*>(this)) {}
 
-void OnDemand::read(const std::string& image, const std::string& blob, std::uint64_t offset,
-                    std::size_t size, Images::Done<BlobPiece> done) {
+void OnDemand::read(const std::string& image, const std::string& architecture,
+                    const std::string& blob, std::uint64_t offset, std::size_t size,
+                    Images::Done<BlobPiece> done) {
     look(std::make_shared<Reading>(Reading{.image = image,
                                            .blob = blob,
                                            .offset = offset,
                                            .size = size,
                                            .done = std::move(done),
-                                           .getting = get(image),
+                                           .getting = get(image, architecture),
                                            .until = steady_clock::now() + kPatience}));
 }
 
-std::shared_ptr<OnDemand::Getting> OnDemand::get(const std::string& image) {
+std::shared_ptr<OnDemand::Getting> OnDemand::get(const std::string& image,
+                                                 const std::string& architecture) {
     const auto now = steady_clock::now();
     std::erase_if(all_, [&](const auto& one) {
         return one.second->ended && now - one.second->asked > kFailedFor;
     });
-    auto& getting = all_[image];
+    auto& getting = all_[{image, architecture}];
     if (getting) {
         if (!getting->ended) getting->asked = now;
         return getting;
@@ -63,7 +65,8 @@ std::shared_ptr<OnDemand::Getting> OnDemand::get(const std::string& image) {
     getting = std::make_shared<Getting>();
     getting->asked = now;
     images_.get(
-        image, [getting] { return steady_clock::now() - getting->asked < kWantedFor; },
+        image, architecture,
+        [getting] { return steady_clock::now() - getting->asked < kWantedFor; },
         [getting](const Result<void>& how) {
             getting->ended = true;
             getting->asked = steady_clock::now();

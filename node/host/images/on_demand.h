@@ -14,6 +14,7 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <utility>
 
 namespace shoal::host::images {
 
@@ -22,11 +23,11 @@ public:
     // `images` and `downloads` must outlive it.
     OnDemand(asio::io_context& loop, Images& images, const Downloads& downloads);
 
-    // A piece of a blob of a pinned image, as Images::read_blob has it. Begins to get the image if
-    // need be, and goes on as long as somebody asks. Unavailable: not here yet; the detail changes
-    // while the image comes. NotFound: it cannot be had, and why.
-    void read(const std::string& image, const std::string& blob, std::uint64_t offset,
-              std::size_t size, Images::Done<BlobPiece> done);
+    // A piece of a blob of a variant of a pinned image, as Images::read_blob has it. Begins to get
+    // the image if need be, and goes on as long as somebody asks. Unavailable: not here yet; the
+    // detail changes while the image comes. NotFound: it cannot be had, and why.
+    void read(const std::string& image, const std::string& architecture, const std::string& blob,
+              std::uint64_t offset, std::size_t size, Images::Done<BlobPiece> done);
 
 private:
     using Moment = std::chrono::steady_clock::time_point;
@@ -39,14 +40,15 @@ private:
 
     struct Reading;
 
-    std::shared_ptr<Getting> get(const std::string& image);
+    std::shared_ptr<Getting> get(const std::string& image, const std::string& architecture);
     void look(const std::shared_ptr<Reading>& reading);
     void look_later(const std::shared_ptr<Reading>& reading);
 
     asio::io_context& loop_;
     Images& images_;
     const Downloads& downloads_;
-    std::map<std::string, std::shared_ptr<Getting>> all_;  // by pinned name
+    // By pinned name and architecture.
+    std::map<std::pair<std::string, std::string>, std::shared_ptr<Getting>> all_;
     std::shared_ptr<OnDemand*> alive_;
 };
 

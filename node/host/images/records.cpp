@@ -15,6 +15,7 @@ namespace {
 constexpr std::int64_t kBytesMax = std::int64_t{1} << 50U;
 // Docker builds 127 layers at most. Of an image with more, the sum has to do.
 constexpr std::size_t kPartsMax = 160;
+constexpr std::size_t kArchitecturesMax = 16;
 
 bool is_image_key(std::string_view key) {
     return key.starts_with(agent::kImagePrefix);
@@ -59,7 +60,8 @@ ImageRecord record_of(const HeldImage& image) {
             .total = image.total,
             .exposed = image.exposed,
             .volumes = image.volumes,
-            .parts = parts_of(image)};
+            .parts = parts_of(image),
+            .architectures = image.architectures};
 }
 
 Blob encode_record(const ImageRecord& record) {
@@ -74,7 +76,7 @@ Result<ImageRecord> decode_record(ByteView bytes) {
         record->size <= static_cast<std::int64_t>(oci::kDocumentMax) && record->total >= 0 &&
         record->total <= kBytesMax && record->media_type.size() <= 255 &&
         record->exposed.size() <= job::kPortsMax && record->volumes.size() <= job::kMountsMax &&
-        record->parts.size() <= kPartsMax;
+        record->parts.size() <= kPartsMax && record->architectures.size() <= kArchitecturesMax;
     if (!sane) return fail(Errc::Malformed, "an invalid image record");
     return record;
 }
@@ -211,6 +213,25 @@ std::optional<ImageRecord> told_of(const ClusterView& cluster, std::string_view 
         if (image.record.digest == digest) return std::move(image.record);
     }
     return std::nullopt;
+}
+
+std::optional<job::Architectures> architectures_of(const ClusterView& cluster,
+                                                   std::string_view digest) {
+    job::Architectures out;
+    const auto add = [&](const ImageRecord& record) {
+        if (record.digest != digest) return;
+        for (const auto& architecture : job::or_amd64(record.architectures)) {
+            job::add_architecture(out, architecture);
+        }
+    };
+    for (const auto& holder : holders_of(cluster, std::string{digest})) {
+        add(holder.record);
+    }
+    for (const auto& image : all_named(cluster)) {
+        add(image.record);
+    }
+    if (out.empty()) return std::nullopt;
+    return out;
 }
 
 std::vector<std::string> jobs_using(const ClusterView& cluster, std::string_view digest) {

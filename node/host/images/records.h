@@ -44,12 +44,15 @@ struct ImageRecord {
     bool pulled = false;             // as its registry said, which may say something else by now
     std::vector<ImagePart> parts{};  // of one that a node holds, by id
     std::vector<std::string> projects{};  // of the deploy token that loaded it under this name
+    // Under a name: the variants that its registry lists, or that its archive had. In a log: those
+    // that the node holds. Releases 0.1.0 and 0.2.0 leave it empty.
+    job::Architectures architectures{};
     friend bool operator==(const ImageRecord&, const ImageRecord&) = default;
 };
 
 auto fields(Is<ImageRecord> auto& v) {
     return std::tie(v.digest, v.media_type, v.size, v.total, v.exposed, v.volumes, v.pulled,
-                    v.parts, v.projects);
+                    v.parts, v.projects, v.architectures);
 }
 
 // The record of an image that the runtime holds.
@@ -95,6 +98,10 @@ struct Holder {
 // What is known of an image, from a node that holds it or from its name.
 [[nodiscard]] std::optional<ImageRecord> told_of(const ClusterView& cluster,
                                                  std::string_view digest);
+
+// The variants of an image that some node holds or can pull; nothing if the image is unknown.
+[[nodiscard]] std::optional<job::Architectures> architectures_of(const ClusterView& cluster,
+                                                                 std::string_view digest);
 
 // Bytes of all images that each node holds; what several of them share counts once.
 [[nodiscard]] std::map<NodeId, std::int64_t> disk_use(const ClusterView& cluster);

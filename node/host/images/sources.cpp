@@ -13,14 +13,23 @@ namespace {
 // costs time.
 constexpr std::size_t kPullersMax = 2;
 
+// A job of an earlier release runs a single manifest on amd64, whatever its configuration says.
+bool holds_variant(const ImageRecord& record, const std::string& architecture) {
+    const bool is_manifest = record.media_type.ends_with("manifest.v1+json") ||
+                             record.media_type.ends_with("manifest.v2+json");
+    return is_manifest || job::has_architecture(record.architectures, architecture);
+}
+
 }  // namespace
 
-std::vector<NodeId> pullers_of(const ClusterView& cluster, const std::string& image) {
+std::vector<NodeId> pullers_of(const ClusterView& cluster, const std::string& image,
+                               const std::string& architecture) {
     if (!is_from_registry(cluster, image)) return {};
     const auto& view = cluster.view();
     std::vector<NodeId> out;
     for (const auto& [node, facts] : view.facts) {
-        if (facts.runtime && view.is_present(node)) out.push_back(node);
+        const bool can_pull = facts.level >= kReservationLevel || architecture == job::kAmd64;
+        if (facts.runtime && can_pull && view.is_present(node)) out.push_back(node);
     }
     const auto named_by = author_of(cluster, image);
     const auto with_login = logged_in(cluster, api::place_of(image).host);
@@ -35,11 +44,13 @@ std::vector<NodeId> pullers_of(const ClusterView& cluster, const std::string& im
 }
 
 std::vector<Source> sources_of(const ClusterView& cluster, const std::string& image,
+                               const std::string& architecture,
                                const std::function<void(std::vector<NodeId>&)>& shuffle) {
     std::vector<NodeId> holders;
     for (const auto& holder : holders_of(cluster, std::string{api::digest_in(image)})) {
         const bool other = holder.node != cluster.self();
-        if (other && cluster.view().is_present(holder.node)) {
+        if (other && cluster.view().is_present(holder.node) &&
+            holds_variant(holder.record, architecture)) {
             holders.push_back(holder.node);
         }
     }
@@ -48,7 +59,7 @@ std::vector<Source> sources_of(const ClusterView& cluster, const std::string& im
     for (const auto& node : holders) {
         out.push_back({.node = node});
     }
-    auto pullers = pullers_of(cluster, image);
+    auto pullers = pullers_of(cluster, image, architecture);
     pullers.erase(std::find(pullers.begin(), pullers.end(), cluster.self()), pullers.end());
     if (pullers.size() > kPullersMax) pullers.resize(kPullersMax);
     for (const auto& node : pullers) {

@@ -27,13 +27,15 @@ void Supply::begin(Images& images, const Copier::World& copies, Waiting::Tell te
 
 Fetcher::World Supply::fetch_world() {
     return {.sources =
-                [this](const std::string& image) {
-                    return sources_of(world_.cluster(), image, [](std::vector<NodeId>& holders) {
-                        // So that many who fetch at once do not all ask the same one.
-                        for (std::size_t i = holders.size(); i > 1; --i) {
-                            std::swap(holders[i - 1], holders[random_u64() % i]);
-                        }
-                    });
+                [this](const std::string& image, const std::string& architecture) {
+                    return sources_of(world_.cluster(), image, architecture,
+                                      [](std::vector<NodeId>& holders) {
+                                          // So that many who fetch at once do not all ask the same
+                                          // one.
+                                          for (std::size_t i = holders.size(); i > 1; --i) {
+                                              std::swap(holders[i - 1], holders[random_u64() % i]);
+                                          }
+                                      });
                 },
             .rate = [this](const std::string& image) { return copier_ ? copier_->rate(image) : 0; },
             .came_from =

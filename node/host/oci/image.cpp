@@ -67,10 +67,14 @@ Result<Descriptor> descriptor(const Json& json) {
     return out;
 }
 
-bool runs_here(const Json& manifest) {
-    const Json& platform = at(manifest, "platform");
-    if (platform.empty()) return true;
-    return text(platform, "os") == "linux" && text(platform, "architecture") == "amd64";
+// Of a configuration, or of the platform in an index; see ImageConfig::architecture.
+std::string architecture_in(const Json& json) {
+    constexpr std::size_t kNameMax = 24;
+    const auto architecture = text(json, "architecture").substr(0, kNameMax);
+    const auto system = text(json, "os").substr(0, kNameMax);
+    if (architecture.empty()) return {};
+    if (!system.empty() && system != "linux") return system + "/" + architecture;
+    return job::architecture_name(architecture);
 }
 
 // Signatures and attestations are listed beside the images that they describe. The artifactType of
@@ -82,6 +86,19 @@ bool is_about_another(const Json& manifest) {
     const Json& annotations = at(manifest, "annotations");
     return !is_image || at(annotations, "io.containerd.manifest.subject").is_string() ||
            text(annotations, "vnd.docker.reference.type") == "attestation-manifest";
+}
+
+// ", only for linux/s390x and windows/amd64", or nothing if the index names no platform.
+std::string other_platforms(std::string_view index) {
+    constexpr std::size_t kShownMax = 12;
+    const auto json = Json::parse(index, nullptr, false);
+    job::Architectures names;
+    for (const Json& manifest : at(json, "manifests")) {
+        const auto name = architecture_in(at(manifest, "platform"));
+        if (name.empty() || is_about_another(manifest) || names.size() == kShownMax) continue;
+        job::add_architecture(names, name);
+    }
+    return names.empty() ? std::string{} : ", only for " + job::show_platforms(names);
 }
 
 // The ports of EXPOSE. Entries that are no ports are passed over, for other engines take such
@@ -166,17 +183,20 @@ Result<ImageConfig> parse_config(std::string_view document) {
     }
     auto check = parse_image_check(at(config, "Healthcheck"));
     if (!check) return fail(Errc::Malformed, "image configuration: " + check.error().detail);
-    return ImageConfig{.entrypoint = std::move(*entrypoint),
-                       .command = std::move(*command),
-                       .environment = std::move(*environment),
-                       .user = text(config, "User"),
-                       .working_directory = text(config, "WorkingDir"),
-                       .diff_ids = std::move(*diff_ids),
-                       .stop_signal = job::signal_number(text(config, "StopSignal")),
-                       .exposed = exposed_in(at(config, "ExposedPorts")),
-                       .check = std::move(*check),
-                       .volumes = volumes_in(at(config, "Volumes")),
-                       .shell = std::move(*shell)};
+    const auto architecture = architecture_in(*json);
+    return ImageConfig{
+        .entrypoint = std::move(*entrypoint),
+        .command = std::move(*command),
+        .environment = std::move(*environment),
+        .user = text(config, "User"),
+        .working_directory = text(config, "WorkingDir"),
+        .diff_ids = std::move(*diff_ids),
+        .stop_signal = job::signal_number(text(config, "StopSignal")),
+        .exposed = exposed_in(at(config, "ExposedPorts")),
+        .check = std::move(*check),
+        .volumes = volumes_in(at(config, "Volumes")),
+        .shell = std::move(*shell),
+        .architecture = architecture == "386" ? std::string{job::kAmd64} : architecture};
 }
 
 Result<std::vector<Offer>> parse_index(std::string_view document) {
@@ -188,17 +208,30 @@ Result<std::vector<Offer>> parse_index(std::string_view document) {
     }
     std::vector<Offer> out;
     for (const Json& manifest : manifests) {
-        if (!runs_here(manifest) || is_about_another(manifest)) continue;
+        const Json& platform = at(manifest, "platform");
+        auto architecture = job::architecture_of_platform(architecture_in(platform));
+        if ((!platform.empty() && architecture.empty()) || is_about_another(manifest)) continue;
         auto one = descriptor(manifest);
         if (!one) return fail(one.error());
+        one->architecture = std::move(architecture);
         const Json& annotations = at(manifest, "annotations");
         auto name = text(annotations, "io.containerd.image.name");
         if (name.empty()) name = text(annotations, "org.opencontainers.image.ref.name");
-        const Json& platform = at(manifest, "platform");
-        out.push_back(
-            {std::move(*one), std::move(name), text(platform, "variant"), !platform.empty()});
+        out.push_back({std::move(*one), std::move(name), text(platform, "variant")});
     }
     return out;
+}
+
+std::string make_index(const std::vector<Descriptor>& manifests) {
+    Json index = {{"schemaVersion", 2}, {"mediaType", "application/vnd.oci.image.index.v1+json"}};
+    for (const Descriptor& one : manifests) {
+        index["manifests"].push_back(
+            {{"mediaType", one.media_type},
+             {"digest", one.digest},
+             {"size", one.size},
+             {"platform", {{"os", "linux"}, {"architecture", one.architecture}}}});
+    }
+    return index.dump();
 }
 
 Result<std::optional<Manifest>> ManifestSearch::take(std::string_view document) {
@@ -215,12 +248,21 @@ Result<std::optional<Manifest>> ManifestSearch::take(std::string_view document) 
     }
     auto offers = parse_index(document);
     if (!offers) return fail(offers.error());
+    std::erase_if(*offers, [&](const Offer& offer) {
+        return !offer.manifest.architecture.empty() && offer.manifest.architecture != architecture_;
+    });
     if (offers->empty() && pending_.size() == 1) {
-        return fail(Errc::NotFound, "the image has no variant for linux/amd64");
+        return fail(Errc::NotFound, "the image has no variant for " +
+                                        job::platform_name(architecture_) +
+                                        other_platforms(document));
     }
     std::stable_sort(offers->begin(), offers->end(), [](const Offer& a, const Offer& b) {
-        return std::tie(b.names_platform, a.variant) < std::tie(a.names_platform, b.variant);
+        return std::tie(b.manifest.architecture, a.variant) <
+               std::tie(a.manifest.architecture, b.variant);
     });
+    for (Offer& offer : *offers) {
+        if (is_listed()) offer.manifest.architecture = architecture_;
+    }
     pending_.pop_back();
     std::transform(offers->rbegin(), offers->rend(), std::back_inserter(pending_),
                    [](const Offer& offer) { return offer.manifest; });

@@ -20,6 +20,14 @@ struct HeldImage {
     std::map<std::string, std::int64_t> blobs{};  // their sizes by digest
     std::vector<job::PlainPort> exposed{};
     std::vector<std::string> volumes{};  // folders it says hold what should last
+    job::Architectures architectures{};  // of the variants that are complete here
+};
+
+struct LoadOptions {
+    std::string name{};  // for the one image of the archive; empty: what the archive calls them
+    // The digest of an image on this node. Its variants for other architectures become part of the
+    // loaded image.
+    std::string combine_with{};
 };
 
 // Gets one blob of an image, named and pinned, from wherever it is, into a file: goes on where the
@@ -41,15 +49,16 @@ public:
 
     virtual ~Images() = default;
 
-    // Whole ones only: every blob is here.
+    // Only those of which at least one variant is complete, for any architecture.
     virtual void list(Done<std::vector<HeldImage>> done) = 0;
-    // Takes the images of an archive (an OCI layout, or of `docker save`). `name`: what to call the
-    // one in it; empty: what the archive calls them.
-    virtual void load(const std::string& archive, const std::string& name,
+    // Takes the images of an archive (an OCI layout, or of `docker save`).
+    virtual void load(const std::string& archive, const LoadOptions& options,
                       Done<std::vector<HeldImage>> done) = 0;
-    // Sees to it that a pinned image is here, whole. Unavailable once it is not `wanted` any more.
-    virtual void get(const std::string& image, std::function<bool()> wanted, Done<void> done) = 0;
-    // Like get(), and also unpacks the image, so that its first container starts sooner.
+    // Sees to it that one variant of a pinned image is here, whole. Unavailable once it is not
+    // `wanted` any more.
+    virtual void get(const std::string& image, const std::string& architecture,
+                     std::function<bool()> wanted, Done<void> done) = 0;
+    // Gets and unpacks this node's variant, so that its first container starts sooner.
     virtual void get_unpacked(const std::string& image, std::function<bool()> wanted,
                               Done<void> done) = 0;
     // A piece of a blob; less than `size` bytes at its end, none behind it.

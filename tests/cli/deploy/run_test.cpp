@@ -56,9 +56,15 @@ TEST_F(Runs, ConstraintsTakeTheAttributesOfAComposeFile) {
     EXPECT_EQ(job["spread"], json::array({"node.name"}));
     EXPECT_THAT(run({"run", "-d", "--constraint", "node.role==manager", "web"}).err,
                 HasSubstr("warning: --constraint 'node.role==manager': nodes have no roles"));
-    const auto ran = run({"run", "-d", "--constraint", "node.platform.arch==aarch64", "web"});
+    const auto ran = run({"run", "-d", "--constraint", "node.platform.arch==armv7l", "web"});
     EXPECT_EQ(ran.exit, Exit::Failed);
     EXPECT_THAT(ran.err, HasSubstr("no node matches"));
+}
+
+TEST_F(Runs, APlatformIsAConstraint) {
+    EXPECT_EQ(sent({"--platform", "linux/aarch64", "web"})["constraints"],
+              json::array({"node.platform.arch == arm64"}));
+    EXPECT_EQ(run({"run", "-d", "--platform", "linux/arm/v7", "web"}).exit, Exit::Usage);
 }
 
 TEST_F(Runs, ReservationsHaveTheFlagsOfDockerAndOfSwarm) {

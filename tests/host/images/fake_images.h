@@ -35,19 +35,20 @@ class FakeImages : public Images {
 public:
     void list(Done<std::vector<HeldImage>> done) override { done(held); }
 
-    void load(const std::string& /*archive*/, const std::string& /*name*/,
+    void load(const std::string& /*archive*/, const LoadOptions& /*options*/,
               Done<std::vector<HeldImage>> done) override {
         done(held);
     }
 
-    void get(const std::string& image, std::function<bool()> /*wanted*/, Done<void> done) override {
+    void get(const std::string& image, const std::string& /*architecture*/,
+             std::function<bool()> /*wanted*/, Done<void> done) override {
         asked.push_back(image);
         done({});
     }
 
     void get_unpacked(const std::string& image, std::function<bool()> wanted,
                       Done<void> done) override {
-        get(image, std::move(wanted), std::move(done));
+        get(image, {}, std::move(wanted), std::move(done));
     }
 
     void read_blob(const std::string& /*digest*/, std::uint64_t /*offset*/, std::size_t /*size*/,

@@ -46,7 +46,7 @@ protected:
     };
 
     FetcherTest() {
-        world_.sources = [this](const std::string&) {
+        world_.sources = [this](const std::string&, const std::string&) {
             std::vector<Source> out;
             for (const auto& [node, holder] : holders_) {
                 out.push_back({.node = node, .pulls = !holder.on_its_way.empty()});

@@ -66,16 +66,17 @@ TEST(Image, ConfigurationMayLeaveEverythingOutAndNothingWrong) {
     EXPECT_FALSE(parse_config(R"({"rootfs": {"diff_ids": ["../../etc/passwd"]}})"));
 }
 
-TEST(Image, IndexOffersWhatRunsHere) {
+TEST(Image, IndexOffersTheSupportedArchitectures) {
     const auto one = [](const std::string& architecture) {
         return R"({"digest": ")" + kDigest +
                R"(", "size": 1, "platform": {"os": "linux", "architecture": ")" + architecture +
                R"("}})";
     };
-    const auto offers =
-        parse_index(R"({"manifests": [)" + one("arm64") + "," + one("amd64") + "]}");
+    const auto offers = parse_index(R"({"manifests": [)" + one("arm64") + "," + one("s390x") + "," +
+                                    one("amd64") + "]}");
     ASSERT_TRUE(offers) << offers.error().detail;
-    EXPECT_EQ(offers->size(), 1U);
+    ASSERT_EQ(offers->size(), 2U);
+    EXPECT_EQ(offers->front().manifest.architecture, "arm64");
     EXPECT_TRUE(is_index(R"({"manifests": []})"));
     EXPECT_FALSE(is_index(R"({"layers": []})"));
 }
@@ -99,8 +100,9 @@ const std::string kEmptyManifest =
     R"({"config": {"digest": ")" + kDigest + R"(", "size": 1}, "layers": []})";
 
 // The manifest below the first of `documents`, or the error.
-std::string search_in(const std::vector<std::string>& documents) {
-    ManifestSearch search{{.digest = sha256(documents.front())}};
+std::string search_in(const std::vector<std::string>& documents,
+                      const std::string& architecture = "amd64") {
+    ManifestSearch search{{.digest = sha256(documents.front())}, architecture};
     for (;;) {
         const auto next = std::find_if(documents.begin(), documents.end(), [&](const auto& one) {
             return sha256(one) == search.current().digest;
@@ -120,6 +122,26 @@ TEST(Image, WhatRunsOnMostProcessorsIsTakenOutOfAnIndex) {
     EXPECT_EQ(search_in({index, kEmptyManifest}), kEmptyManifest);
 }
 
+TEST(Image, EachArchitectureFindsItsOwnVariant) {
+    const auto index = index_of({{"amd", on_platform("amd64")},
+                                 {"arm", on_platform("arm", "v7")},
+                                 {kEmptyManifest, on_platform("arm64", "v8")}});
+    EXPECT_EQ(search_in({index, kEmptyManifest}, "arm64"), kEmptyManifest);
+    const auto made =
+        make_index({{"type", kDigest, 1, "amd64"}, {"type", sha256(kEmptyManifest), 1, "arm64"}});
+    EXPECT_EQ(search_in({made, kEmptyManifest}, "arm64"), kEmptyManifest);
+}
+
+TEST(Image, TheConfigurationTellsTheArchitectureOfASingleManifest) {
+    const auto architecture = [](const std::string& config) {
+        return ManifestSearch{{.digest = kDigest}, "amd64"}.architecture_of(*parse_config(config));
+    };
+    EXPECT_EQ(architecture(R"({"os": "linux", "architecture": "aarch64"})"), "arm64");
+    EXPECT_EQ(architecture(R"({"os": "linux", "architecture": "386"})"), "amd64");
+    EXPECT_EQ(architecture(R"({"os": "windows", "architecture": "amd64"})"), "windows/amd64");
+    EXPECT_EQ(architecture("{}"), "amd64");
+}
+
 TEST(Image, MayHaveTheTypeOfItsConfigurationAsArtifactType) {
     for (const std::string type : {"application/vnd.oci.image.config.v1+json",
                                    "application/vnd.docker.container.image.v1+json"}) {
@@ -135,7 +157,8 @@ TEST(Image, IsFoundInNestedIndexes) {
     const auto amd = index_of({{kEmptyManifest, on_platform("amd64")}});
     EXPECT_EQ(search_in({index_of({{arm, ""}, {amd, ""}}), arm, amd, kEmptyManifest}),
               kEmptyManifest);
-    EXPECT_EQ(search_in({index_of({{arm, ""}}), arm}), "the image has no variant for linux/amd64");
+    EXPECT_EQ(search_in({index_of({{arm, ""}}), arm}),
+              "the image has no variant for linux/amd64, only for linux/arm64");
     std::vector<std::string> chain{kEmptyManifest};
     while (chain.size() < 18) {
         EXPECT_EQ(search_in(chain), kEmptyManifest);

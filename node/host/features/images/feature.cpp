@@ -13,8 +13,8 @@ namespace {
 // clang-format off
 
 constexpr auto kImageShapes = std::to_array<Shape>({
-    {"Image", "name:text digest:text size:number nodes:[text] jobs:[text] at?:text from_registry?:flag"},
-    {"LoadedImage", "name:text digest:text size:number"},
+    {"Image", "name:text digest:text size:number nodes:[text] jobs:[text] platforms:[text] at?:text from_registry?:flag"},
+    {"LoadedImage", "name:text digest:text size:number platforms:[text]"},
     {"DiskUse", "node:text bytes:number"},
     {"Login", "user?:text password?:text identity_token?:text"},
 });
@@ -30,10 +30,10 @@ constexpr auto kImageRoutes = std::to_array<Route>({
     {"DELETE", "/v1/logins/{registry}", Who::Member, "copy!:number", "", "host:text nodes?:[text] left?:[text]", "removes a registry login", log_out},
     {"POST", "/v1/uploads", Who::Holder, "", "", "id:text", "starts the upload of an image archive", begin_upload},
     {"PUT", "/v1/uploads/{id}", Who::Holder, "offset:number", "bytes", "size:number", "appends a chunk to an upload", take_upload},
-    {"POST", "/v1/uploads/{id}/load", Who::Holder, "", "name?:text", "state:text", "loads the images of an uploaded archive", load_upload},
+    {"POST", "/v1/uploads/{id}/load", Who::Holder, "", "name?:text combine_with?:text", "state:text", "loads the images of an uploaded archive", load_upload},
     {"GET", "/v1/uploads/{id}", Who::Holder, "", "", "state:text size?:number images?:[LoadedImage]", "returns the progress of an upload", show_upload},
     {"DELETE", "/v1/uploads/{id}", Who::Holder, "", "", "{}", "cancels an upload", drop_upload},
-    {"GET", "/v1/blobs/{digest}", Who::Holder, "offset:number length:number image!:text", "", "bytes", "returns a part of an image blob, for transfers between nodes", show_blob},
+    {"GET", "/v1/blobs/{digest}", Who::Holder, "offset:number length:number image!:text architecture!:text", "", "bytes", "returns a part of an image blob, for transfers between nodes", show_blob},
 });
 
 // clang-format on

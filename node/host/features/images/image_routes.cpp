@@ -29,13 +29,18 @@ json view_image(const ClusterView& cluster, const std::string& name,
                 const images::ImageRecord& record) {
     json nodes = json::array();
     auto total = record.total;
+    auto architectures = job::or_amd64(record.architectures);
     for (const auto& holder : images::holders_of(cluster, record.digest)) {
         nodes.push_back(display_name(cluster, holder.node));
         total = std::max(total, holder.record.total);
+        for (const auto& architecture : job::or_amd64(holder.record.architectures)) {
+            job::add_architecture(architectures, architecture);
+        }
     }
     return {{"name", name},
             {"digest", record.digest},
             {"size", total},
+            {"platforms", job::platform_names(architectures)},
             {"nodes", std::move(nodes)},
             {"jobs", images::jobs_using(cluster, record.digest)}};
 }
@@ -186,8 +191,14 @@ void show_blob(const Call& call) {
         return member.images().store()->read_blob(digest, *offset, *length, send);
     }
     if (const auto refused = refuse_to_pull(member, image->second)) return call.respond(*refused);
+    const auto wanted = call.request.query.find("architecture");
+    const auto architecture = wanted == call.request.query.end()
+                                  ? std::string{job::kAmd64}
+                                  : job::architecture_of_platform(wanted->second);
+    if (architecture.empty())
+        return call.respond(error(Errc::Malformed, "architecture: expected amd64 or arm64"));
     member.images().supply().on_demand()->read(
-        image->second, digest, *offset, *length,
+        image->second, architecture, digest, *offset, *length,
         [send, respond = call.respond](Result<BlobPiece> piece) {
             const bool comes = !piece && piece.error().code == Errc::Unavailable;
             if (!comes) return send(std::move(piece));

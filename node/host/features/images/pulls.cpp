@@ -7,6 +7,8 @@
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
 #include "node/host/sys/secret.h"
+#include "node/os/architecture.h"
+#include "placement/platforms.h"
 
 #include <spdlog/spdlog.h>
 
@@ -88,13 +90,24 @@ Result<std::string> without_registry(const Member& member, const std::string& wr
     return fail(unknown_here(*image, why));
 }
 
-// This node is the first to have it, so that others need no registry.
-void fetch_here(Member& member, const std::string& pinned,
+// An image that no node can run gets no name, and is not downloaded.
+Result<void> check_pulled(const Member& member, const std::string& name,
+                          const images::ImageRecord& record) {
+    job::Spec spec;
+    spec.container.image = name;
+    spec.container.architectures = record.architectures;
+    return placement::check_platform(member.cluster().view(), spec);
+}
+
+// This node is the first to have it, so that others need no registry. If the image has no variant
+// for this node, it gets one for the others.
+void fetch_here(Member& member, const std::string& pinned, const job::Architectures& variants,
                 const std::function<void(Result<void>)>& done) {
     auto* images = member.images().store();
     if (images == nullptr) return done({});
+    const bool is_native = job::has_architecture(variants, os::architecture());
     images->get(
-        pinned, [] { return true; },
+        pinned, is_native ? os::architecture() : variants.front(), [] { return true; },
         [&member, done](Result<void> here) {
             if (!here) return done(std::move(here));
             member.images().keeper()->look([done] { done({}); });
@@ -114,15 +127,19 @@ void find_image(Member& member, const images::PullWish& wish, WallTime wall,
         const auto name_it = [&member, wish, wall, done](Result<images::ImageRecord> found) {
             if (!found) return done(without_registry(member, wish.image, found.error()));
             const auto image = api::parse_image_name(wish.image);
+            if (auto fits = check_pulled(member, image->name, *found); !fits)
+                return done(fail(fits.error()));
             auto pinned = api::pinned(image->name, found->digest);
+            auto variants = found->architectures;
             write_names(member, wall, {{kept_name(*image), std::move(*found)}},
-                        [&member, done, pinned](const Result<void>& written) {
+                        [&member, done, pinned, variants](const Result<void>& written) {
                             if (!written) return done(fail(written.error()));
                             done(pinned);
-                            fetch_here(member, pinned, [pinned](const Result<void>& here) {
-                                if (here) return;
-                                spdlog::warn("image {}: {}", pinned, here.error().detail);
-                            });
+                            fetch_here(
+                                member, pinned, variants, [pinned](const Result<void>& here) {
+                                    if (here) return;
+                                    spdlog::warn("image {}: {}", pinned, here.error().detail);
+                                });
                         });
         };
         member.images().supply().puller().look_up(for_unknown_image(wish), {}, name_it);
@@ -168,6 +185,7 @@ void Pulls::looked_up(Member& member, const std::string& id, Result<images::Imag
         const auto image = api::parse_image_name(pull.name);
         return end(id, fail(pull.known ? found.error() : unknown_here(*image, found.error())));
     }
+    if (auto fits = check_pulled(member, pull.name, *found); !fits) return end(id, fits);
     pull.record = std::move(*found);
     if (pull.before == pull.record) return named(member, id, {});
     write_names(member, clock_.wall(), {{pull.name, pull.record}},
@@ -179,7 +197,7 @@ void Pulls::named(Member& member, const std::string& id, const Result<void>& wri
     auto& pull = all_[id];
     pull.named = true;
     const auto name = pull.name.substr(0, pull.name.find('@'));
-    fetch_here(member, api::pinned(name, pull.record.digest),
+    fetch_here(member, api::pinned(name, pull.record.digest), pull.record.architectures,
                [this, id](const Result<void>& here) { end(id, here); });
 }
 

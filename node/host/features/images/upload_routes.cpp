@@ -36,6 +36,17 @@ Result<std::string> name_in(const json& body) {
     return reference->name;
 }
 
+Result<LoadOptions> load_options_in(const json& body) {
+    auto name = name_in(body);
+    if (!name) return fail(name.error());
+    const auto other = body.find("combine_with");
+    if (other == body.end()) return LoadOptions{std::move(*name)};
+    if (!other->is_string() || !api::is_digest(other->get<std::string>()) || name->empty()) {
+        return fail(Errc::Malformed, "combine_with: expected the digest of an image, and a name");
+    }
+    return LoadOptions{std::move(*name), other->get<std::string>()};
+}
+
 images::Uploads& uploads_of(const Call& call) {
     return call.features.get<ImagesFeature>().uploads();
 }
@@ -48,7 +59,10 @@ void name_loaded(Member& member, images::Uploads& uploads, const std::string& id
         auto record = images::record_of(image);
         record.projects = projects;
         for (const auto& name : image.names) {
-            loaded.push_back({{"name", name}, {"digest", record.digest}, {"size", record.total}});
+            loaded.push_back({{"name", name},
+                              {"digest", record.digest},
+                              {"size", record.total},
+                              {"platforms", job::platform_names(record.architectures)}});
             names.push_back({name, record});
         }
     }
@@ -109,9 +123,9 @@ void take_upload(const Call& call) {
 
 void load_upload(const Call& call) {
     const auto& id = call.name;
-    const auto name = name_in(call.body);
-    if (!name) return call.respond(error(name.error()));
-    if (const auto allowed = check_load(call, *name); !allowed) {
+    const auto options = load_options_in(call.body);
+    if (!options) return call.respond(error(options.error()));
+    if (const auto allowed = check_load(call, options->name); !allowed) {
         return call.respond(error(allowed.error()));
     }
     Member& member = call.member();
@@ -127,8 +141,8 @@ void load_upload(const Call& call) {
     found->state = State::Loading;
     // Told from the loop, and only while the member lives.
     member.images().store()->load(
-        found->path, *name,
-        [&member, &uploads, id, audit = auditing_load(call, *name),
+        found->path, *options,
+        [&member, &uploads, id, audit = auditing_load(call, options->name),
          projects = call.caller.grant.projects](const LoadResult& loaded) {
             audit(loaded);
             if (loaded) return name_loaded(member, uploads, id, *loaded, projects);

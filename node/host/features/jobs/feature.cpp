@@ -46,7 +46,7 @@ constexpr auto kJobShapes = std::to_array<Shape>({
 constexpr auto kJobRoutes = std::to_array<Route>({
     {"GET", "/v1/jobs", Who::Member, "", "", "[JobLine]", "lists the jobs", list_jobs},
     {"GET", "/v1/jobs/{name}/explain", Who::Member, "", "", "name:text coordinator:text wanted:number healthy:number pending:[Pending] nodes:[Bid] remark?:text release?:ReleaseLine", "explains why replicas of a job are not placed", explain_job},
-    {"GET", "/v1/jobs/{name}", Who::Member, "", "", "Job generation:number conflict:flag losing:[Losing] healthy:number release:Release before?:Before slots:[Slot] expires?:text expired?:flag trigger?:text suspended?:flag next_run?:text last_run?:JobRun requested_run?:RequestedRun runs?:[JobRun] timezone_outdated:flag", "returns a job and its replicas", show_job},
+    {"GET", "/v1/jobs/{name}", Who::Member, "", "", "Job generation:number conflict:flag losing:[Losing] healthy:number release:Release before?:Before slots:[Slot] expires?:text expired?:flag trigger?:text suspended?:flag next_run?:text last_run?:JobRun requested_run?:RequestedRun runs?:[JobRun] timezone_outdated:flag platforms:[text] platforms_outdated:flag", "returns a job and its replicas", show_job},
     {"PUT", "/v1/jobs/{name}", Who::Member, "acks:number submission:text if_absent:number release:text user:text message:text", "NewJob", "Written name:text unkept:[text] volumes?:[text] release?:number", "creates or updates a job", put_job},
     {"DELETE", "/v1/jobs/{name}", Who::Member, kOfWrite, "", "Written name:text", "removes a job", delete_job},
     {"POST", "/v1/jobs/{name}/scale", Who::Member, kOfNewWrite, "replicas:number", "Written name:text", "sets the number of replicas of a job", scale_job},

@@ -7,6 +7,7 @@
 #include "node/base/ascii.h"
 #include "node/host/features/images/pulls.h"
 #include "node/host/features/jobs/job_ownership.h"
+#include "node/host/features/jobs/job_platforms.h"
 #include "node/host/features/jobs/meant_job.h"
 #include "node/host/features/jobs/newer_job.h"
 #include "node/host/features/jobs/time_zones.h"
@@ -129,6 +130,8 @@ void submit_pinned(Member& member, agent::ClientJob job, bool trusted, const Sub
     if (before != nullptr && before->ttl_ms == 0 && spec.ttl_ms != 0) {
         return done(reject(no_ttl_error(spec.name)), {});
     }
+    if (auto refused = store_platforms(member.sight(), spec))
+        return done(reject(std::move(*refused)), {});
     job::set_ttl(spec, spec.ttl_ms, member.clock().wall());
     if (before != nullptr) job::keep_port_notation(spec, *before);
     if (image) job::imply_ports(spec, image->exposed);

@@ -6,6 +6,7 @@
 #include "node/host/core/node_names.h"
 #include "node/host/features/jobs/batch_views.h"
 #include "node/host/features/jobs/job_json.h"
+#include "node/host/features/jobs/job_platforms.h"
 #include "node/host/features/jobs/release_view.h"
 #include "node/host/features/jobs/run_routes.h"
 #include "node/host/features/jobs/slot_views.h"
@@ -13,6 +14,7 @@
 #include "node/host/features/jobs/volume_remarks.h"
 #include "node/host/images/copier.h"
 #include "node/host/sys/clock.h"
+#include "node/job/platform.h"
 #include "node/job/text.h"
 #include "placement/executor.h"
 #include "placement/older_nodes.h"
@@ -138,6 +140,8 @@ std::optional<json> view_job(const ClusterView& agent, const std::string& name, 
     add_runs(agent, *spec, out);
     add_trigger(*spec, now, out);
     out["timezone_outdated"] = has_outdated_time_zone(*spec, now);
+    out["platforms"] = job::platform_names(spec->container.architectures);
+    out["platforms_outdated"] = has_outdated_platforms(agent, *spec);
     add_release_details(agent, *spec, out);
     return out;
 }

@@ -29,7 +29,7 @@ constexpr auto kNodeShapes = std::to_array<Shape>({
     {"Maintenance", "mode:text drain_deadline:text|null applied:flag shutdown:text"},
     {"RemainingReplica", "job:text index:number epoch:number state:text detail:text canary:flag"},
     {"Move", "job:text index:number epoch:number from:text to:text"},
-    {"Node", "Link Maintenance name:text id:text self:flag address:text zone:text labels:{text} version:text level:number counts_for_level:flag incarnation:number draining:flag capacity:Resources committed:Resources replicas:number runtime:flag routes:flag privileged:flag binds:[text] share_servers:[text] detail:text verdict:Verdict|null exclusion?:text"},
+    {"Node", "Link Maintenance name:text id:text self:flag address:text zone:text labels:{text} version:text platform:text level:number counts_for_level:flag incarnation:number draining:flag capacity:Resources committed:Resources replicas:number runtime:flag routes:flag privileged:flag binds:[text] share_servers:[text] detail:text verdict:Verdict|null exclusion?:text"},
     {"NodeSlot", "job:text index:number state:text epoch:number restarts:number detail:text canary:flag"},
 });
 

@@ -6,6 +6,7 @@
 #include "node/host/features/jobs/newer_job.h"
 #include "node/host/features/nodes/link_views.h"
 #include "node/host/features/nodes/maintenance_views.h"
+#include "node/job/platform.h"
 #include "placement/level.h"
 
 #include <algorithm>
@@ -44,6 +45,7 @@ json outline(const Sight& sight, const membership::Member& member) {
     out["zone"] = facts.zone;
     out["labels"] = facts.labels;
     out["version"] = version_of(facts);
+    out["platform"] = all.contains(node) ? job::platform_name(facts.architecture) : "";
     out["level"] = facts.level;
     out["counts_for_level"] =
         all.contains(node) && placement::is_counted_on(cluster.view(), node, sight.now);

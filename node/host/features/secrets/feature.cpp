@@ -166,12 +166,11 @@ OperationResult<void> check_new_secret(const Call& call) {
 // reboots.
 std::map<NodeId, PublicKey> secret_readers(const Sight& sight, const SecretRecord& record) {
     const auto& view = sight.cluster.view();
-    const job::Spec limits{.constraints = record.constraints};
     std::map<NodeId, PublicKey> out;
     for (const auto& [node, facts] : view.facts) {
         const bool can_read = !view.has_left(node) && facts.level >= placement::kSecretLevel;
         if (sight.cluster.trust().list().exclusion_of(node) != Exclusion::None) continue;
-        if (!can_read || !placement::is_meant(limits, facts)) continue;
+        if (!can_read || !placement::holds_all(record.constraints, facts)) continue;
         const auto* log = sight.cluster.store().log(node);
         if (node == view.self) {
             out.emplace(node, sight.signer.public_key());

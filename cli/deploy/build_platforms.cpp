@@ -1,0 +1,31 @@
+#include "cli/deploy/build_platforms.h"
+
+#include <algorithm>
+
+namespace shoal::cli {
+
+Outcome<job::Architectures> architectures_of_nodes(Context& context) {
+    const auto nodes = context.client.call({.wanted = "list the nodes", .path = "/v1/nodes"});
+    if (!nodes) return failed(nodes.error());
+    job::Architectures out;
+    for (const auto& node : nodes->body) {
+        if (!is_set(node, "runtime") || text_at(node, "standing") == "left") continue;
+        job::add_architecture(out, job::architecture_of_platform(text_at(node, "platform")));
+    }
+    return out;
+}
+
+job::Architectures architectures_to_build(const compose::Service& service,
+                                          const job::Architectures& nodes, const std::string& own) {
+    const job::Architectures all{job::kArchitectures.begin(), job::kArchitectures.end()};
+    auto out = job::allowed_architectures(service.job.constraints, nodes.empty() ? all : nodes);
+    const auto& listed = service.build->architectures;
+    auto wanted = out;
+    std::erase_if(wanted, [&](const auto& one) { return std::ranges::count(listed, one) == 0; });
+    if (!wanted.empty()) return wanted;
+    if (std::ranges::count(out, own) != 0) return {own};
+    if (out.size() > 1) out.resize(1);
+    return out;
+}
+
+}  // namespace shoal::cli
