@@ -108,6 +108,9 @@ class Registry:
         self._call("PUT", f"/v2/{repository}/manifests/{tag}", manifest, MANIFEST)
         return [digest(manifest), *blobs]
 
+    def push_index(self, index, repository, tag="1"):
+        self._call("PUT", f"/v2/{repository}/manifests/{tag}", index, INDEX)
+
     def gets(self, what):
         """How often somebody was given what has this in its address."""
         with open(self.log, encoding="utf-8") as log:
