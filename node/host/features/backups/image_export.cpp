@@ -4,6 +4,7 @@
 #include "node/host/features/backups/cluster_export.h"
 #include "node/host/images/records.h"
 #include "node/host/sys/files.h"
+#include "node/os/architecture.h"
 
 #include <fmt/format.h>
 
@@ -83,15 +84,29 @@ Result<void> write_archive(Worker& worker, const HeldImage& image, const std::st
     return {};
 }
 
+// Brings every variant of the image to this node, so that a restore can use either architecture.
+Result<void> get_variants(Worker& worker, const std::string& image) {
+    const auto variants = worker.on_loop<job::Architectures>([&](Member& member) {
+        return images::architectures_of(member.cluster(), api::digest_in(image))
+            .value_or(job::Architectures{os::architecture()});
+    });
+    if (!variants) return fail(variants.error());
+    const auto deadline = std::chrono::steady_clock::now() + std::chrono::minutes{30};
+    const auto is_wanted = [deadline] { return std::chrono::steady_clock::now() < deadline; };
+    for (const auto& architecture : *variants) {
+        auto done = with_images<void>(worker, [&](Images& store, const auto& reply) {
+            store.get(image, architecture, is_wanted, reply);
+        });
+        if (!done) return done;
+    }
+    return {};
+}
+
 }  // namespace
 
 Result<void> export_image(const Task& task, const std::string& image) {
     Worker& worker = *task.worker;
-    const auto deadline = std::chrono::steady_clock::now() + std::chrono::minutes{30};
-    auto done = with_images<void>(worker, [&](Images& store, const auto& reply) {
-        store.get(
-            image, [deadline] { return std::chrono::steady_clock::now() < deadline; }, reply);
-    });
+    auto done = get_variants(worker, image);
     if (!done) return done;
     const auto all = with_images<std::vector<HeldImage>>(
         worker, [](Images& store, const auto& reply) { store.list(reply); });
@@ -125,7 +140,7 @@ Result<void> import_image(const Task& task, const std::string& image,
     if (auto done = task.exports().restore(snapshot->id, path); !done) return done;
     const auto loaded =
         with_images<std::vector<HeldImage>>(*task.worker, [&](Images& store, const auto& reply) {
-            store.load(path, image.substr(0, image.find('@')), reply);
+            store.load(path, {.name = image.substr(0, image.find('@'))}, reply);
         });
     if (!loaded) return fail(loaded.error());
     return task.worker->await<void>([](Member& member, const Reply<void>& reply) {
