@@ -8,8 +8,9 @@ if(SHOAL_CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
     set(CMAKE_CXX_COMPILER_LAUNCHER ${SHOAL_CCACHE})
 endif()
 
+# On arm64 only the GNU linker works around erratum 843419 of the Cortex-A53, which many small boards have.
 find_program(SHOAL_MOLD mold)
-if(SHOAL_MOLD)
+if(SHOAL_MOLD AND NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")
     # g++ 12 and clang 14 both know the name.
     add_link_options(-fuse-ld=mold)
 endif()
@@ -24,3 +25,11 @@ target_compile_options(shoal_flags INTERFACE -Wall -Wextra -Wpedantic -Wshadow -
     # g++ 12 cries wolf about std::variant and std::string at -O2 (GCC bug 105329 and its kin).
     $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized -Wno-restrict -Wno-stringop-overflow
     -Wno-array-bounds -Wno-stringop-overread>)
+
+# arm64 computes as amd64 does, so that the nodes of a mixed cluster agree and a seed gives the same trace. By default
+# its `char` is unsigned, and it rounds a multiplication and an addition once instead of twice.
+if(CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")
+    target_compile_options(shoal_flags INTERFACE -fsigned-char -ffp-contract=off
+        # These notes are about code that older versions of g++ have compiled.
+        $<$<CXX_COMPILER_ID:GNU>:-Wno-psabi>)
+endif()

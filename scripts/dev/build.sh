@@ -39,9 +39,10 @@ build() {
     }
     case $preset in
         release) need build ;;
+        arm64) need arm64 ;;
         *) need test ;;
     esac
-    if [ $# -eq 0 ] && [ "$preset" = release ]; then set -- shoal; fi
+    if [ $# -eq 0 ] && [[ $preset =~ ^(release|arm64)$ ]]; then set -- shoal; fi
     compile "$preset" "$@"
     local program
     for program in "$root/build/$preset/cli/shoal" "$root/build/$preset/chaos/shoal-sim"; do
@@ -82,7 +83,7 @@ sources() {
 # format_sources OPTION..
 format_sources() {
     local folder=$kept/formatter/usr
-    sources | LD_LIBRARY_PATH=$folder/lib/x86_64-linux-gnu PATH=$folder/bin:$PATH \
+    sources | LD_LIBRARY_PATH=$folder/lib/$(uname -m)-linux-gnu PATH=$folder/bin:$PATH \
         xargs -0 -n 16 -P "$(jobs_count)" clang-format-14 "$@"
 }
 

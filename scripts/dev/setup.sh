@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154  # root comes from ./dev
-# Five sets of packages, each fetched only by the verb that needs it. Nothing is ever removed, no
+# Seven sets of packages, each fetched only by the verb that needs it. Nothing is ever removed, no
 # service started, Docker never touched.
 
 build_packages=(g++ cmake ninja-build pkg-config ccache mold git
@@ -15,8 +15,13 @@ test_packages=(libgtest-dev libgmock-dev librapidcheck-dev python3 valgrind
 bench_packages=(iproute2 python3)
 # Making and judging the Debian package; the root it is tried in.
 package_packages=(dpkg-dev file lintian mmdebstrap python3)
+# The cross compiler, and the emulator that runs what it builds. The libraries are unpacked (arm64.sh).
+arm64_packages=(g++-aarch64-linux-gnu qemu-user debian-archive-keyring)
 # A machine to install it on.
 vm_packages=(qemu-system-x86 qemu-utils seabios openssh-client e2fsprogs iproute2 busybox-static)
+arm64_vm_packages=(qemu-system-arm qemu-utils openssh-client e2fsprogs iproute2)
+# What makes the disk of an arm64 machine. It is only unpacked: installed, it would run every arm64 program of this machine.
+emulator_packages=(qemu-user-static)
 # Never installed (their dependencies are a hundred packages of Go), only unpacked for their protos.
 proto_packages=(golang-github-containerd-containerd-dev golang-github-containerd-cgroups-dev)
 
@@ -39,13 +44,13 @@ client_packages=(prometheus victoria-metrics python3-consul
     haproxy liblua5.3-0 libopentracing1 libopentracing-c-wrapper0
     python3-requests python3-six python3-urllib3 python3-certifi python3-chardet python3-idna)
 
-is_supported() { [[ "$(distribution) $(uname -m)" =~ ^debian\ (12|13)\ x86_64$ ]]; }
+is_supported() { [[ "$(distribution) $(uname -m)" =~ ^debian\ (12|13)\ (x86_64|aarch64)$ ]]; }
 
 has_apt() { command -v apt-get >/dev/null && command -v dpkg-query >/dev/null; }
 
 # warn_of_distribution SET
 warn_of_distribution() {
-    say "warning: this is $(distribution) on $(uname -m); shoal is built and tested on Debian 12 and 13 on x86_64."
+    say "warning: this is $(distribution) on $(uname -m); shoal is built on Debian 12 and 13, on amd64 or arm64."
     say "The set '$1' needs what these packages of Debian contain:"
     packages_of "$1" | xargs | fold -s -w 100 | sed 's/^/  /'
     say "The build also needs the sources of containerd 1.7 and its cgroups 3.0, for their .proto files, in"
@@ -57,9 +62,11 @@ packages_of() {
         build) printf '%s\n' "${build_packages[@]}" ;;
         test) printf '%s\n' "${build_packages[@]}" "${test_packages[@]}" ;;
         package) printf '%s\n' "${build_packages[@]}" "${package_packages[@]}" ;;
+        arm64) printf '%s\n' "${build_packages[@]}" "${package_packages[@]}" "${arm64_packages[@]}" ;;
         vm) printf '%s\n' "${build_packages[@]}" "${package_packages[@]}" "${vm_packages[@]}" ;;
+        vm-arm64) packages_of arm64 && printf '%s\n' "${arm64_vm_packages[@]}" ;;
         bench) printf '%s\n' "${build_packages[@]}" "${bench_packages[@]}" ;;
-        *) usage "no set '$1'; there are build, test, package, vm and bench" ;;
+        *) usage "no set '$1'; there are build, test, package, arm64, vm, vm-arm64 and bench" ;;
     esac
 }
 
@@ -137,6 +144,11 @@ unpacked_for() {
     has_apt || return 0
     protos
     case $1 in
+        arm64) arm64_sysroot ;;
+        vm-arm64)
+            arm64_sysroot
+            [ -x "$static_emulator" ] || unpack "$kept/emulator" "${emulator_packages[@]}"
+            ;;
         bench) peers ;;
         test)
             formatter_program

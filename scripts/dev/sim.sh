@@ -84,7 +84,7 @@ bench_registry() {
     need bench
     compile release shoal >&2
     as_root 'measuring in a network of its own' env ETCD="$found/bin/etcd" WRK="$found/bin/wrk" \
-        DNSPERF="$found/bin/dnsperf" UNBOUND="$found/sbin/unbound" LD_LIBRARY_PATH="$found/lib/x86_64-linux-gnu" \
+        DNSPERF="$found/bin/dnsperf" UNBOUND="$found/sbin/unbound" LD_LIBRARY_PATH="$found/lib/$(uname -m)-linux-gnu" \
         tests/bench/alone.py registry_rounds.py "$@"
 }
 

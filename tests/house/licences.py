@@ -5,7 +5,7 @@ import re
 import subprocess
 
 # Part of the system, and the page the kernel brings; as `stem` leaves them.
-SYSTEM = ("linux-vdso", "ld-linux-x86", "libc", "libm", "libpthread", "libresolv", "librt", "libdl")
+SYSTEM = ("linux-vdso", "ld-linux-x86", "ld-linux-aarch64", "libc", "libm", "libpthread", "libresolv", "librt", "libdl")
 
 # How a licence shows itself in a copyright file.
 EVIDENCE = {

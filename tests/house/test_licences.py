@@ -14,7 +14,7 @@ HEADERS = ("libasio-dev", "libmsgpack-cxx-dev", "libexpected-dev", "libcli11-dev
 ARCHIVES = {os.path.basename(path).removesuffix(".a"): path for path in os.environ["SHOAL_ARCHIVES"].split(os.pathsep)}
 # What Debian 12, Debian 13 and Ubuntu 24.04 all have.
 EVERYWHERE = {"libc.so.6", "libm.so.6", "ld-linux-x86-64.so.2", "libstdc++.so.6", "libgcc_s.so.1", "libcurl.so.4",
-              "libcrypto.so.3", "libssl.so.3", "libz.so.1"}
+              "libcrypto.so.3", "libssl.so.3", "libz.so.1", "ld-linux-aarch64.so.1"}
 
 
 class Programs(unittest.TestCase):

@@ -35,15 +35,33 @@ nlohmann::json allow_if(std::string_view name, std::uint64_t value, std::string_
             {"args", {{{"index", 0}, {"value", value}, {"op", operation}}}}};
 }
 
+std::vector<std::string_view> always_allowed(Processor processor) {
+    std::vector<std::string_view> out{kAllowed.begin(), kAllowed.end()};
+    if (processor == Processor::Arm64) {
+        out.insert(out.end(), kAllowedOnArm64.begin(), kAllowedOnArm64.end());
+    } else {
+        out.insert(out.end(), kAllowedOnAmd64.begin(), kAllowedOnAmd64.end());
+    }
+    std::sort(out.begin(), out.end());
+    return out;
+}
+
+// The kernel kills a program that calls it by a convention which is not listed.
+nlohmann::json calling_conventions(Processor processor) {
+    return processor == Processor::Arm64
+               ? nlohmann::json::array({"SCMP_ARCH_AARCH64", "SCMP_ARCH_ARM"})
+               : nlohmann::json::array({"SCMP_ARCH_X86_64", "SCMP_ARCH_X86", "SCMP_ARCH_X32"});
+}
+
 }  // namespace
 
-nlohmann::json seccomp_for(const std::vector<std::string>& capabilities) {
+nlohmann::json seccomp_for(const std::vector<std::string>& capabilities, Processor processor) {
     const auto has = [&](std::string_view capability) {
         return std::find(capabilities.begin(), capabilities.end(), capability) !=
                capabilities.end();
     };
     auto rules = nlohmann::json::array();
-    rules.push_back({{"names", kAllowed}, {"action", "SCMP_ACT_ALLOW"}});
+    rules.push_back({{"names", always_allowed(processor)}, {"action", "SCMP_ACT_ALLOW"}});
     for (const auto value : kPersonalities) {
         rules.push_back(allow_if("personality", value, "SCMP_CMP_EQ"));
     }
@@ -63,7 +81,7 @@ nlohmann::json seccomp_for(const std::vector<std::string>& capabilities) {
             {{"names", {"clone3"}}, {"action", "SCMP_ACT_ERRNO"}, {"errnoRet", kNoSuchCall}});
     }
     return {{"defaultAction", "SCMP_ACT_ERRNO"},
-            {"architectures", {"SCMP_ARCH_X86_64", "SCMP_ARCH_X86", "SCMP_ARCH_X32"}},
+            {"architectures", calling_conventions(processor)},
             {"syscalls", std::move(rules)}};
 }
 

@@ -7,12 +7,13 @@
 
 namespace shoal::host::oci {
 
-// As containerd's default profile has it for the default capabilities on amd64, 32-bit programs
+// As containerd's default profile has it for the default capabilities, 32-bit programs
 // included; without io_uring, which its successors no longer allow either, and with what they allow
 // since: reading another process one may trace, and probes of those who trace from outside.
+// A name that an architecture does not have is ignored there.
 // clang-format off
 inline constexpr auto kAllowed = std::to_array<std::string_view>({
-    "_llseek", "_newselect", "accept", "accept4", "access", "adjtimex", "alarm", "arch_prctl",
+    "_llseek", "_newselect", "accept", "accept4", "access", "adjtimex", "alarm",
     "bind", "brk", "capget", "capset", "chdir", "chmod", "chown", "chown32", "chroot",
     "clock_adjtime", "clock_adjtime64", "clock_getres", "clock_getres_time64", "clock_gettime",
     "clock_gettime64", "clock_nanosleep", "clock_nanosleep_time64", "close", "close_range",
@@ -35,7 +36,7 @@ inline constexpr auto kAllowed = std::to_array<std::string_view>({
     "lchown32", "lgetxattr", "link", "linkat", "listen", "listxattr", "llistxattr", "lremovexattr",
     "lseek", "lsetxattr", "lstat", "lstat64", "madvise", "membarrier", "memfd_create",
     "memfd_secret", "mincore", "mkdir", "mkdirat", "mknod", "mknodat", "mlock", "mlock2",
-    "mlockall", "mmap", "mmap2", "modify_ldt", "mprotect", "mq_getsetattr", "mq_notify", "mq_open",
+    "mlockall", "mmap", "mmap2", "mprotect", "mq_getsetattr", "mq_notify", "mq_open",
     "mq_timedreceive", "mq_timedreceive_time64", "mq_timedsend", "mq_timedsend_time64", "mq_unlink",
     "mremap", "msgctl", "msgget", "msgrcv", "msgsnd", "msync", "munlock", "munlockall", "munmap",
     "name_to_handle_at", "nanosleep", "newfstatat", "open", "openat", "openat2", "pause",
@@ -67,6 +68,14 @@ inline constexpr auto kAllowed = std::to_array<std::string_view>({
 });
 
 // clang-format on
+
+inline constexpr auto kAllowedOnAmd64 =
+    std::to_array<std::string_view>({"arch_prctl", "modify_ldt"});
+
+// Only 32-bit ARM programs make these calls. None of them can start without set_tls.
+inline constexpr auto kAllowedOnArm64 =
+    std::to_array<std::string_view>({"arm_fadvise64_64", "arm_sync_file_range", "breakpoint",
+                                     "cacheflush", "set_tls", "sync_file_range2"});
 
 struct Opened {
     std::string_view capability{};
