@@ -188,7 +188,7 @@ private:
         return {Exit::Failed, wanted,
                 chosen ? "SHOAL_BUILDER names '" + tool_.name + "', and there is no such program"
                        : "none of " + tool_.name + " is installed here",
-                "apt-get install buildah; or build the image elsewhere and import it with 'shoal "
+                "install buildah; or build the image elsewhere and import it with 'shoal "
                 "image load'"};
     }
 

@@ -157,6 +157,22 @@ std::string containerd_version() {
     return version;
 }
 
+std::set<std::string> missing_programs() {
+    std::set<std::string> out;
+    for (const auto* name : {"runc", "wg", "ip", "restic"}) {
+        if (program_at(name).empty()) out.insert(name);
+    }
+    if (::access("/usr/share/zoneinfo/Etc/UTC", F_OK) != 0) out.insert("tzdata");
+    return out;
+}
+
+std::string package_manager() {
+    for (const auto* name : {"apt", "zypper", "dnf", "pacman"}) {
+        if (!program_at(name).empty()) return name;
+    }
+    return {};
+}
+
 }  // namespace
 
 MachineFacts examine(const MachineQuestion& question) {
@@ -176,6 +192,9 @@ MachineFacts examine(const MachineQuestion& question) {
     if (const auto text = trimmed(contents("/proc/sys/net/ipv4/ip_forward")); !text.empty()) {
         out.ip_forward = text != "0";
     }
+    out.missing = missing_programs();
+    out.package_manager = package_manager();
+    out.selinux_enforcing = trimmed(contents("/sys/fs/selinux/enforce")) == "1";
     out.docker_settings = contents("/etc/docker/daemon.json");
     std::error_code error;
     for (std::filesystem::directory_iterator at{"/etc/containerd/certs.d", error}, end;

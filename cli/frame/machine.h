@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -46,6 +47,9 @@ struct MachineFacts {
     std::string filesystems{};         // /proc/filesystems
     std::string nft{};                 // where that program is; empty: nowhere
     std::optional<bool> ip_forward{};
+    std::set<std::string> missing{};  // of runc, wg, ip, restic and tzdata
+    std::string package_manager{};    // "apt", "dnf", "pacman" or "zypper"; empty for any other
+    bool selinux_enforcing = false;
     std::string docker_settings{};  // /etc/docker/daemon.json
     std::string registry_hosts{};   // all /etc/containerd/certs.d/*/hosts.toml, joined
 };

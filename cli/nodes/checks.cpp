@@ -1,5 +1,6 @@
 #include "cli/nodes/checks.h"
 
+#include "cli/nodes/programs.h"
 #include "cli/text/human.h"
 #include "cli/text/text.h"
 #include "node/api/containerd_version.h"
@@ -129,7 +130,8 @@ Check data_dir(const Patient& patient) {
 
 Check clock(const Patient& patient) {
     const auto& facts = patient.facts.clock;
-    const std::string fix = "sudo timedatectl set-ntp true, or: sudo apt install chrony";
+    const std::string fix =
+        "sudo timedatectl set-ntp true, or: " + install_advice(patient.facts, "chrony");
     if (!facts.monotonic) {
         return bad("clock", "the monotonic clock was seen to run backwards",
                    "select another clock source in /sys/devices/system/clocksource/clocksource0");
@@ -206,14 +208,14 @@ Check containerd(const Patient& patient) {
     }
     if (facts.containerd.error != 0) {
         const bool installed = !facts.containerd_version.empty();
-        return complain(
-            installed ? path + ": containerd is not running" : "it is not installed",
-            installed ? "sudo systemctl enable --now containerd" : "sudo apt install containerd");
+        return complain(installed ? path + ": containerd is not running" : "it is not installed",
+                        installed ? "sudo systemctl enable --now containerd"
+                                  : install_advice(facts, "containerd"));
     }
     const auto& version = facts.containerd_version;
     if (version.empty()) return ok("containerd", path + " answers; its version is not known");
     const auto verdict = api::judge_containerd(version);
-    if (!verdict.usable) return complain(verdict.remark, "sudo apt install containerd");
+    if (!verdict.usable) return complain(verdict.remark, install_advice(facts, "containerd"));
     if (!verdict.remark.empty()) return ok("containerd", path + ": " + verdict.remark);
     return ok("containerd", path + ", version " + version);
 }
@@ -250,12 +252,12 @@ Check network(const Patient& patient) {
     const auto complaints = warnings_with(patient.status, {"no container can be started here"});
     if (!complaints.empty()) {
         return bad("network", join(complaints, "\n"),
-                   facts.nft.empty() ? "sudo apt install nftables"
+                   facts.nft.empty() ? install_advice(facts, "nftables")
                                      : "run the agent as root, on a kernel with nf_tables");
     }
     if (facts.nft.empty()) {
         return warning("network", "nft is not installed; published ports need it",
-                       "sudo apt install nftables");
+                       install_advice(facts, "nftables"));
     }
     if (!facts.ip_forward.value_or(false)) {
         return ok("network", facts.nft + "; IP forwarding is off until a container needs it");

@@ -3,6 +3,7 @@
 #include "cli/nodes/checks.h"
 #include "cli/nodes/docker_settings.h"
 #include "cli/nodes/network_words.h"
+#include "cli/nodes/programs.h"
 #include "cli/text/human.h"
 #include "cli/text/text.h"
 
@@ -119,6 +120,8 @@ Outcome<Exit> doctor(Context& context, const DoctorArguments& arguments) {
     patient.question = question_for(context, arguments, patient.status);
     patient.facts = context.world.examine(patient.question);
     auto checks = checks_of(patient);
+    const auto programs = program_checks(patient);
+    checks.insert(checks.end(), programs.begin(), programs.end());
     const auto ports = published_checks(patient.status);
     checks.insert(checks.end(), ports.begin(), ports.end());
     const auto docker = docker_settings_checks(patient.facts);

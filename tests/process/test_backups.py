@@ -204,7 +204,7 @@ class Backups(BackupTest):
     def test_wrong_requests_are_refused(self):
         a = self.node("a").start(env={"PATH": self.root})  # It has no restic, so nothing is contacted.
         self.assertEqual(a.cli("init").code, 0)
-        self.refused(a, ["init", self.target], "apt install restic")
+        self.refused(a, ["init", self.target], "install the package restic")
         self.refused(a, ["init", self.target], "ignore the password above")
         self.refused(a, ["now"], "shoal backup init")
         self.refused(a, ["init", "relative"], "expected /PATH")

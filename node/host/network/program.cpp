@@ -15,7 +15,8 @@ namespace {
 constexpr std::chrono::seconds kProgramTimeout{30};
 
 std::string where_is(const std::string& name) {
-    for (const char* folder : {"/usr/sbin/", "/sbin/", "/usr/bin/", "/bin/", "/usr/local/sbin/"}) {
+    for (const char* folder :
+         {"/usr/sbin/", "/sbin/", "/usr/bin/", "/bin/", "/usr/local/sbin/", "/usr/local/bin/"}) {
         std::string path = folder + name;
         if (::access(path.c_str(), X_OK) == 0) return path;
     }

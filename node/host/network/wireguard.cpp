@@ -14,7 +14,7 @@ Result<void> run_of_package(const std::string& package, const std::vector<std::s
     if (!ran) {
         const bool missing = ran.error().code == Errc::NotFound;
         return fail(ran.error().code,
-                    ran.error().detail + (missing ? ": apt install " + package : ""));
+                    ran.error().detail + (missing ? ": install the package " + package : ""));
     }
     if (ran->status == 0) return {};
     std::string said = ran->out.empty() ? ran->err : ran->out;

@@ -172,7 +172,7 @@ TEST_F(Builds, NeedATool) {
     auto ran = up("{build: .}\n");
     EXPECT_EQ(ran.exit, Exit::Failed);
     EXPECT_THAT(ran.err, AllOf(HasSubstr("none of docker, buildah, podman is installed here"),
-                               HasSubstr("try: apt-get install buildah")));
+                               HasSubstr("try: install buildah")));
     environment_["SHOAL_BUILDER"] = "kaniko";
     EXPECT_THAT(up("{build: .}\n").err, HasSubstr("SHOAL_BUILDER names 'kaniko'"));
     EXPECT_THAT(writes(), IsEmpty());

@@ -32,6 +32,7 @@ MachineFacts fit_machine() {
     out.filesystems = "nodev\tproc\nnodev\toverlay\n\text4\n";
     out.nft = "/usr/sbin/nft";
     out.ip_forward = true;
+    out.package_manager = "apt";
     return out;
 }
 
@@ -111,6 +112,41 @@ TEST_F(Doctor, NamesRegistrySettingsThatOnlyDockerHas) {
               "shoal does not use insecure-registries of /etc/docker/daemon.json: a.example:5000");
     facts_.docker_settings = "[";
     EXPECT_EQ(json::parse(run({"doctor", "-o", "json"}).out).size(), 10U);
+}
+
+TEST_F(Doctor, NamesEachMissingProgramWithThisDistributionsCommand) {
+    node_.answers("GET /v1/status", good_status().dump());
+    facts_.missing = {"ip", "restic", "tzdata", "wg"};
+    const auto advice = [&](const std::string& manager) {
+        facts_.package_manager = manager;
+        const auto ran = run({"doctor"});
+        EXPECT_EQ(ran.exit, Exit::Ok) << "containers run without these";
+        EXPECT_THAT(ran.out, HasSubstr("14 checks: 0 failed, 4 warnings\n"));
+        return ran.out;
+    };
+    EXPECT_THAT(advice("apt"), HasSubstr("fix: sudo apt install wireguard-tools\n"));
+    EXPECT_THAT(advice("dnf"), HasSubstr("fix: sudo dnf install iproute\n"));
+    EXPECT_THAT(advice("pacman"), HasSubstr("fix: sudo pacman -S iproute2\n"));
+    EXPECT_THAT(advice("zypper"), HasSubstr("fix: sudo zypper install timezone\n"));
+    EXPECT_THAT(advice(""), HasSubstr("fix: install the package restic\n"));
+    facts_.missing = {"runc"};
+    EXPECT_EQ(run({"doctor"}).exit, Exit::Failed);
+}
+
+TEST_F(Doctor, NeverAdvisesAptOnAHostWithoutIt) {
+    Patient bare{};
+    bare.facts.containerd.error = ENOENT;
+    for (const auto& check : checks_of(bare)) {
+        EXPECT_THAT(check.fix, Not(HasSubstr("apt"))) << check.name;
+    }
+}
+
+TEST_F(Doctor, WarnsThatSELinuxLabelsAreNotSet) {
+    node_.answers("GET /v1/status", good_status().dump());
+    facts_.selinux_enforcing = true;
+    const auto checks = json::parse(run({"doctor", "-o", "json"}).out);
+    EXPECT_EQ(checks.back()["check"], "selinux");
+    EXPECT_EQ(checks.back()["state"], "warning");
 }
 
 TEST_F(Doctor, WorksWithoutAnAgentAndFailsForIt) {

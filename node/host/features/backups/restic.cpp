@@ -64,7 +64,7 @@ Error restic_error(const Repository& repository, const std::string& verb,
                    const os::ExitStatus& status, const std::string& text) {
     constexpr int kSourceUnreadable = 3;
     if (status.code == os::kNotExecuted) {
-        return {Errc::Io, "restic cannot be started on the node; apt install restic"};
+        return {Errc::Io, "restic cannot be started on the node; install the package restic"};
     }
     const auto shown = redact(text, repository.target).substr(0, 1000);
     const auto failure =
