@@ -10,6 +10,14 @@ set(CPACK_DEBIAN_PACKAGE_RELEASE 1)
 # The version is known only at build time (version.cmake).
 set(CPACK_PROJECT_CONFIG_FILE ${made}/version.cmake)
 file(WRITE ${CPACK_PROJECT_CONFIG_FILE} "file(STRINGS ${PROJECT_BINARY_DIR}/version.txt CPACK_PACKAGE_VERSION)\n")
+# In a cross build, dpkg-shlibdeps finds the libraries and their packages in the sysroot (scripts/dev/arm64.sh).
+if(CMAKE_CROSSCOMPILING)
+    set(CPACK_DEBIAN_PACKAGE_ARCHITECTURE arm64)
+    set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS_PRIVATE_DIRS ${CMAKE_SYSROOT}/usr/lib/${CMAKE_LIBRARY_ARCHITECTURE}
+        ${CMAKE_SYSROOT}/lib/${CMAKE_LIBRARY_ARCHITECTURE})
+    file(APPEND ${CPACK_PROJECT_CONFIG_FILE}
+        "set(ENV{DEB_HOST_ARCH} arm64)\nset(ENV{DPKG_ADMINDIR} ${CMAKE_SYSROOT}/var/lib/dpkg)\n")
+endif()
 
 # "librocksdb: Apache-2.0 OR GPL-2", for every row of the tables of licences.md.
 file(STRINGS ${PROJECT_SOURCE_DIR}/docs/decisions/licences.md rows REGEX "^\\| (lib|nlohmann)")
@@ -28,7 +36,8 @@ add_custom_command(OUTPUT ${made}/changelog
 get_property(archives GLOBAL PROPERTY SHOAL_STATIC_LIBRARIES)
 list(REMOVE_DUPLICATES archives)
 add_custom_command(OUTPUT ${made}/third-party-notices
-    COMMAND ${parts}/notices ${PROJECT_SOURCE_DIR}/docs/decisions/licences.md ${archives} > ${made}/third-party-notices
+    COMMAND ${CMAKE_COMMAND} -E env SYSROOT=${CMAKE_SYSROOT}
+        ${parts}/notices ${PROJECT_SOURCE_DIR}/docs/decisions/licences.md ${archives} > ${made}/third-party-notices
     DEPENDS ${parts}/notices ${PROJECT_SOURCE_DIR}/docs/decisions/licences.md ${archives} VERBATIM)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/docs/decisions/licences.md)
 
@@ -63,6 +72,20 @@ endforeach()
 add_custom_target(package_files DEPENDS ${words} shoal)
 
 target_link_options(shoal PRIVATE -Wl,-z,relro,-z,now)
+
+# Debian's libcurl has versioned symbols, and Fedora's has not. There, a program that asks for the versions prints a
+# warning at every start. So the program is linked with a stub that has the same name and functions, without versions.
+execute_process(COMMAND ${CMAKE_NM} --dynamic --defined-only ${CURL_LIBRARIES} OUTPUT_VARIABLE symbols)
+string(REGEX MATCHALL " T curl_[a-z_]+" functions "${symbols}")
+list(TRANSFORM functions REPLACE " T (.*)" "extern \"C\" void \\1() {}\n")
+list(JOIN functions "" stub)
+file(CONFIGURE OUTPUT ${made}/curl_stub.cpp CONTENT "${stub}")
+add_library(curl_stub SHARED ${made}/curl_stub.cpp)
+set_target_properties(curl_stub PROPERTIES NO_SONAME ON LINK_OPTIONS LINKER:-soname,libcurl.so.4
+    LIBRARY_OUTPUT_DIRECTORY ${made} CXX_CLANG_TIDY "" EXPORT_COMPILE_COMMANDS OFF)
+add_dependencies(shoal curl_stub)
+target_link_options(shoal PRIVATE LINKER:--push-state,--no-as-needed,$<TARGET_FILE:curl_stub>,--pop-state)
+
 install(TARGETS shoal RUNTIME DESTINATION /usr/bin)
 install(FILES ${parts}/shoal.service ${parts}/shoal-containers.service ${parts}/shoal-drain.service
     DESTINATION /usr/lib/systemd/system)

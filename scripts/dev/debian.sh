@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154  # root comes from ./dev
+# shellcheck shell=bash disable=SC2154  # root comes from ./dev, cross_arch from arm64.sh
 # Debian's releases, whichever this machine runs: new roots of them, and packages of Debian 12.
 
 debian_releases=(12 13)
@@ -34,7 +34,8 @@ new_debian_root() {
     suite=$(suite_of "$1") || exit
     proxies=$(apt-config dump Acquire::http::Proxy Acquire::https::Proxy)
     as_root 'a new Debian root' rm -rf --one-file-system "$2"
-    as_root 'a new Debian root' mmdebstrap --quiet --variant=minbase --include="ca-certificates${3:+,$3}" \
+    as_root_for_target 'a new Debian root' mmdebstrap --quiet --variant=minbase --include="ca-certificates${3:+,$3}" \
+        ${cross_arch:+--architectures="$cross_arch" --skip=check/qemu} \
         --dpkgopt=force-unsafe-io --skip=cleanup/apt ${proxies:+--aptopt="$proxies"} \
         "$suite" "$2" "deb $(debian_mirror) $suite main" || die "could not make a Debian $1 in $2"
     printf '#!/bin/sh\nexit 101\n' | as_root 'a new Debian root' install /dev/stdin "$2/usr/sbin/policy-rc.d"

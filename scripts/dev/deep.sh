@@ -4,7 +4,7 @@
 # A part takes at most ten minutes with all that it compiles beyond the release build. Split one that outgrows that.
 deep_parts=(daemon package host clang1 sim faces threads clang2 stacks containers cli clang3 seeds
     mutants demo clang4 traces clang5 operations clang6 soak databases clang7 data clang8)
-asked_parts=(tidy consul compose s3) # never in the gate
+asked_parts=(tidy consul compose s3 arm64) # never in the gate
 
 # deep [PART..]: without any, all of them.
 deep() {
@@ -140,12 +140,13 @@ small_clusters() {
 
 deep_mutants() { mutants 2 1; }
 
-# One package in a new root of each Debian, without a running systemd; ./dev vm has one that runs.
+# One package and its tarball in a new root of each Debian, without a running systemd; ./dev vm has one that runs.
 deep_package() {
     local release
     package
     for release in $(releases_for_package); do
-        try_package "$release" "$(package_file)"
+        try_package "$release" package
+        try_package "$release" tarball
     done
 }
 

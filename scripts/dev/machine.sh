@@ -2,7 +2,7 @@
 # A Debian to install the package on: a folder for each release, made once and kept for every clone of the same
 # user, that `./dev test deep package` copies and `./dev vm` makes a disk of.
 
-machine_packages=systemd-sysv,dbus,udev,kmod,iproute2,openssh-server,linux-image-cloud-amd64,initramfs-tools
+machine_packages=systemd-sysv,dbus,udev,kmod,iproute2,openssh-server,linux-image-cloud-$(native_arch),initramfs-tools
 # What the demo needs beyond the package and its dependencies.
 demo_packages='python3 busybox-static wireguard-go'
 # The machine for shares has a root of its own, so that these hide no missing dependency of the package.
@@ -29,7 +29,7 @@ machine_root() {
         # Its own may be from another network, or was emptied by what ran in it.
         as_root 'downloading into the root' cp --remove-destination /etc/resolv.conf "$home/root/etc/resolv.conf"
         # shellcheck disable=SC2016,SC2086
-        as_root 'downloading into the root' chroot "$home/root" sh -c \
+        as_root_for_target 'downloading into the root' chroot "$home/root" sh -c \
             'apt-get update && apt-get install -y --download-only --no-install-recommends "$@"' \
             download $depends >"$home/download.log" 2>&1 || {
             tail -n 20 "$home/download.log" >&2
@@ -51,9 +51,13 @@ new_machine_root() {
     echo "$machine_packages" >"$2/packages"
 }
 
-# vm [RELEASE] [tunnel|shares]
+# vm [--arch ARCH] [RELEASE] [tunnel|shares]
 vm() {
     local release=12
+    if [ "${1:-}" = --arch ]; then
+        choose_arch "${2:-}"
+        shift 2
+    fi
     if [[ ${1:-} =~ ^[0-9]+$ ]]; then
         release=$1
         shift
@@ -61,6 +65,12 @@ vm() {
     suite_of "$release" >/dev/null
     [[ $* =~ ^(tunnel|shares)?$ ]] || usage "vm takes an optional Debian release, then 'tunnel', 'shares' or nothing"
     have_root || die 'the machine and its disk need root: sudo ./dev vm'
+    [ "$(native_arch)" = amd64 ] || die 'the virtual machines need an amd64 host; here, run: ./dev test deep package'
+    if [ -n "$cross_arch" ]; then
+        [ $# = 0 ] || usage "the arm64 machine has no step '$*'"
+        vm_arm64 "$release"
+        return
+    fi
     need vm
     package
     if [ "$*" != shares ]; then run_machine "$release" "$@"; fi
@@ -71,7 +81,23 @@ vm() {
     fi
 }
 
-# run_machine RELEASE [STEP]
+# vm_arm64 RELEASE: every instruction is emulated, so this only installs the package and runs one container.
+vm_arm64() {
+    use_arm64_machine
+    package
+    machine_root "$1" "$(package_file)"
+    as_root_for_target 'the disk of a virtual machine' scripts/machine/disk.py "$(machine_folder "$1")"
+    run_machine "$1" arm64 "$(tarball_file)"
+}
+
+use_arm64_machine() {
+    need vm-arm64
+    machine_suffix=-arm64
+    machine_packages=${machine_packages/cloud-amd64/cloud-arm64}
+    demo_packages=busybox-static
+}
+
+# run_machine RELEASE [STEP..]
 run_machine() {
     machine_root "$1" "$(package_file)"
     as_root 'a virtual machine' scripts/machine/vm.py "$(machine_folder "$1")" "$(package_file)" "${@:2}"

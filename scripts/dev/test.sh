@@ -119,7 +119,10 @@ mutants() {
         "$root/build/release/chaos/shoal-mutants --share $(($2 + 1))/$1"
 }
 
-stage_package() { package; }
+stage_package() {
+    package
+    check_tarball
+}
 
 stage_demo() { demo; }
 

@@ -1,3 +1,4 @@
+#!/usr/bin/env python3
 """The disk of a virtual machine, out of a folder with a Debian in it; made once and only ever copied from."""
 import fcntl
 import os
@@ -76,3 +77,7 @@ def _run(*words: str) -> None:
     ran = subprocess.run(words, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
     if ran.returncode != 0:
         sys.exit(f"vm: {' '.join(words)} ended with {ran.returncode}: {ran.stdout}")
+
+
+if __name__ == "__main__":
+    Disk(sys.argv[1]).make()

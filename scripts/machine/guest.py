@@ -1,4 +1,5 @@
 """A virtual machine under KVM, told and asked over ssh; its ports are ports of this network's loopback."""
+import base64
 import os
 import subprocess
 import time
@@ -18,12 +19,15 @@ def hardware_helps() -> bool:
     return bool(flags & {"vmx", "svm"}) and os.access("/dev/kvm", os.R_OK | os.W_OK)
 
 
+# vm.py sets this. The arm64 machine is always emulated.
+ARM64 = os.environ.get("SHOAL_VM_ARCH") == "arm64"
 # Emulated instead of run by the processor, everything takes about ten times as long, and more where others
 # compile beside it. Its systemd needs that patience too, or gives up on its own journal before it has started.
-PATIENCE = 1 if hardware_helps() else 10
-BOOT = "root=/dev/vda rw console=ttyS0 panic=-1 quiet"
+PATIENCE = 1 if hardware_helps() and not ARM64 else 10
+BOOT = f"root=/dev/vda rw console={'ttyAMA0' if ARM64 else 'ttyS0'} panic=-1 quiet"
 if PATIENCE != 1:
     BOOT += " systemd.default_timeout_start_sec=900 systemd.service_watchdogs=0"
+if PATIENCE != 1 and not ARM64:
     # Its two processors take the time from different ones of this machine, and it jumped by hours.
     BOOT += " notsc clocksource=hpet"
 
@@ -47,9 +51,10 @@ class Guest:
         forwards = ",".join(f"hostfwd=tcp:127.0.0.1:{here}-:{there}"
                             for here, there in [(SSH, 22), *((port, port) for port in ports)])
         accelerated = (["-accel", "kvm", "-cpu", "host"] if PATIENCE == 1 else
-                       ["-accel", "tcg,thread=multi", "-cpu", "Nehalem"])
+                       ["-accel", "tcg,thread=multi", "-cpu", "cortex-a53" if ARM64 else "Nehalem"])
+        qemu = ["qemu-system-aarch64", "-machine", "virt"] if ARM64 else ["qemu-system-x86_64"]
         self.process = subprocess.Popen(
-            ["setpriv", "--pdeathsig", "KILL", "qemu-system-x86_64", *accelerated, "-smp", "2", "-m", str(MEMORY_MIB),
+            ["setpriv", "--pdeathsig", "KILL", *qemu, *accelerated, "-smp", "2", "-m", str(MEMORY_MIB),
              "-nodefaults", "-no-user-config", "-display", "none", "-serial", f"file:{self.console}",
              "-kernel", kernel, "-initrd", initrd, "-append", BOOT,
              "-drive", f"file={own},if=virtio,format=qcow2,cache=unsafe",
@@ -76,6 +81,10 @@ class Guest:
     def put(self, source: str, path: str) -> None:
         with open(source, "rb") as file:
             self.run(f"cat > {path}", stdin=file.read())
+
+    def get(self, path: str, target: str) -> None:
+        with open(target, "wb") as file:
+            file.write(base64.b64decode(self.run(f"base64 {path}")))
 
     def _answering_boot(self) -> str | None:
         try:

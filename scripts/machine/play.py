@@ -1,6 +1,6 @@
 """What happens on the virtual machine, act after act; an act that does not come true ends it.
 
-    play.py FOLDER DEB [tunnel|shares]
+    play.py FOLDER DEB [tunnel|shares|arm64 TARBALL]
 """
 import json
 import os
@@ -12,6 +12,7 @@ from collections.abc import Callable
 from typing import Any
 
 import apparmor
+import arm64
 import backups
 import cgroups
 import database
@@ -21,7 +22,7 @@ import shares
 import shutdown
 import tunnel
 from disk import Disk
-from guest import PATIENCE, Failed, Guest, wait
+from guest import ARM64, PATIENCE, Failed, Guest, wait
 
 PAGES = {"front": 8080, "back": 8081}
 SERVICES = len(PAGES) + 2
@@ -244,6 +245,28 @@ def one_node(play: Play) -> str:
             "nftables restarted, upgraded untouched, purged")
 
 
+def on_arm64(play: Play, tarball: str) -> str:
+    guest = play.guest
+    image = arm64.image_writer(guest)
+    play.install()
+    play.found(image)
+    say(arm64.check_filter(guest))
+    play.remove()
+    arm64.install_tarball(guest, tarball)
+    say("installed from the tarball: the node has its data, and the container serves again")
+    wait("both containers run", lambda: len(play.pids()) == 2)
+    before, agent = play.pids(), play.agent()
+    guest.run("/root/tarball/install")
+    say(arm64.check_filter(guest))
+    if play.agent() in (0, agent) or play.pids() != before:
+        raise Failed(f"upgraded: the agent {agent} is {play.agent()}, and containers {before} are {play.pids()}")
+    say("upgraded from the tarball: a new agent has the same containers")
+    guest.run("/usr/lib/shoal/uninstall --purge")
+    if play.gone():
+        raise Failed(f"uninstalling left {play.gone()}")
+    return "on arm64, the package and the tarball ran containers under the seccomp filter, and left nothing running"
+
+
 def main() -> None:
     if PATIENCE != 1:
         say("no KVM that this processor carries: the machine is emulated, which takes many minutes")
@@ -253,6 +276,9 @@ def main() -> None:
     try:
         play = Play(guest, sys.argv[2])
         play.boot()
+        if ARM64:
+            print(f"vm: {on_arm64(play, sys.argv[4])}")
+            return
         if sys.argv[3:] == ["shares"]:
             play.install()
             shares.prepare(guest)

@@ -34,10 +34,10 @@ def layer(fill):
     return buffer.getvalue()
 
 
-def programs(tar):
+def programs(tar, busybox="/bin/busybox"):
     for folder in ("bin", "etc", "proc", "sys", "dev", "run", "tmp"):
         add(tar, folder, mode=0o755, kind=tarfile.DIRTYPE)
-    with open("/bin/busybox", "rb") as file:
+    with open(busybox, "rb") as file:
         add(tar, "bin/busybox", file.read(), 0o755)
     for applet in APPLETS:
         add(tar, f"bin/{applet}", kind=tarfile.SYMTYPE, link="busybox")
