@@ -83,6 +83,7 @@ protected:
         node_.answers("GET /v1/uploads/u1", R"({"state": "done", "images": [
             {"name": "shop-web:latest", "digest": "sha256:1", "size": 5}]})");
         node_.answers("GET /v1/jobs", "[]");
+        node_.answers("GET /v1/nodes", "[]");
         node_.answers("PUT /v1/jobs/shop%2Fweb", answer_for("shop/web"));
     }
 
@@ -125,7 +126,7 @@ TEST_F(Builds, AreMadeWhereNoNodeHasTheImage) {
     EXPECT_THAT(ran.err, HasSubstr("docker build -t shop-web:latest " + folder() + "\n"));
     EXPECT_THAT(writes(), ElementsAre("POST /v1/uploads", "PUT /v1/uploads/u1",
                                       "POST /v1/uploads/u1/load", "PUT /v1/jobs/shop%2Fweb"));
-    EXPECT_EQ(node_.asked()[3].body, "archive\n");
+    EXPECT_EQ(node_.asked().at(4).body, "archive\n");
 }
 
 TEST_F(Builds, AreNotRepeatedUnlessAskedFor) {
