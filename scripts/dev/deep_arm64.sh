@@ -32,5 +32,10 @@ arm64_unit_tests() {
     local programs
     mapfile -t programs < <(ctest --test-dir "$root/build/release" -N -L unit | sed -n 's/.*: \(.*\)\.unit$/\1_tests/p' | grep -vx os_tests)
     compile arm64 "${programs[@]}" >&2
-    run_tests arm64 unit
+    # qemu-user 7.2 has no openat2, and its posix_spawn cannot report that a program is missing.
+    local unsupported=(CopyFiles.AnInstallationKeepsDataThatIsInItsWayAndCanBeRepeated
+        CopyFiles.TheCopyOfAHostFileBecomesAVolume Process.ReportsAMissingProgram
+        DockerLogin.GoesWithoutAHelperThatIsOfNoUseAndSaysSo)
+    say "not run, because the emulator lacks their system calls: ${unsupported[*]}"
+    GTEST_FILTER=-$(IFS=: && echo "${unsupported[*]}") run_tests arm64 unit
 }
