@@ -83,9 +83,23 @@ Pause::~Pause() {
     if (timer_.valid()) (void)attempt([&] { end(); });
 }
 
-// Version 1 can miss a process that forks, so the request is repeated.
+// In version 1, a process that calls execve() waits for its other threads to exit, which they
+// cannot do once they are frozen. Only a thaw helps. The attempts get longer, so that a process in
+// a slow system call is frozen eventually.
 void Pause::freeze() {
-    for (;; std::this_thread::sleep_for(std::chrono::milliseconds{1})) {
+    for (std::chrono::milliseconds limit{50}; !try_to_freeze(limit); limit *= 2) {
+        {
+            const std::lock_guard lock{freezer_lock};
+            if (const auto thawed = thaw_all(); !thawed) throw Failure{thawed.error().detail};
+        }
+        std::this_thread::sleep_for(std::chrono::milliseconds{10});
+    }
+}
+
+// Version 1 can miss a process that forks, so the request is repeated.
+bool Pause::try_to_freeze(std::chrono::milliseconds limit) {
+    for (const auto end = Steady::now() + limit; Steady::now() < end;
+         std::this_thread::sleep_for(std::chrono::milliseconds{1})) {
         progress();
         const std::lock_guard lock{freezer_lock};
         if (over_) throw Failure{"the containers did not freeze within max_pause"};
@@ -93,8 +107,9 @@ void Pause::freeze() {
         for (const auto& cgroup : cgroups_) {
             set_frozen(cgroup, true);
         }
-        if (holds()) return;
+        if (holds()) return true;
     }
+    return false;
 }
 
 bool Pause::holds() const {

@@ -36,6 +36,8 @@ public:
     std::uint32_t end();
 
 private:
+    bool try_to_freeze(std::chrono::milliseconds limit);
+
     std::vector<std::string> cgroups_;
     Steady::time_point start_ = Steady::now();
     std::atomic<bool> over_ = false;

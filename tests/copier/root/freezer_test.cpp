@@ -1,8 +1,11 @@
 // A writer in a cgroup of the test's own, for each version of the freezer that the machine has.
+#include "node/host/copier/freezer.h"
+
 #include "tests/copier/rig.h"
 
 #include <csignal>
 #include <fcntl.h>
+#include <sys/wait.h>
 
 namespace shoal::host::copier {
 namespace {
@@ -121,6 +124,35 @@ TEST_P(Freezer, AThawByAnotherProgramFailsTheRound) {
         file = {};
     };
     EXPECT_THAT(round().receiver.error, HasSubstr("something else thawed"));
+}
+
+// Starts programs for ever from processes that have several threads, as runc does.
+[[noreturn]] void execute_with_threads(const std::string& cgroup) {
+    std::ofstream{cgroup + "/cgroup.procs"} << ::getpid();
+    for (;;) {
+        if (::fork() == 0) {
+            for (int i = 0; i < 8; ++i)
+                std::thread{::pause}.detach();
+            ::execl("/bin/true", "true", nullptr);
+            ::_exit(1);
+        }
+        ::wait(nullptr);
+    }
+}
+
+TEST_P(Freezer, AProcessThatWaitsForItsFrozenThreadsDoesNotPreventThePause) {
+    const pid_t child = ::fork();
+    if (child == 0) execute_with_threads(cgroups[0]);
+    const auto paused = attempt([&] {
+        for (int i = 0; i < 20; ++i) {
+            Pause{cgroups, std::chrono::seconds{30}, [] {}}.freeze();
+            const auto before = count("src/b.0");
+            await_condition([&] { return count("src/b.0") != before; });
+        }
+    });
+    ::kill(child, SIGKILL);
+    ::waitpid(child, nullptr, 0);
+    EXPECT_TRUE(paused);
 }
 
 INSTANTIATE_TEST_SUITE_P(Mounted, Freezer, ::testing::ValuesIn(freezer_hierarchies()));
