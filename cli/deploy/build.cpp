@@ -136,7 +136,7 @@ public:
 private:
     Outcome<job::Architectures> choose_architectures(const Service& service,
                                                      const std::string& wanted) {
-        const auto nodes = architectures_of_nodes(context_);
+        auto nodes = architectures_of_nodes(context_);
         if (!nodes) return nodes;
         const auto out = architectures_to_build(service, *nodes, os::architecture());
         if (out.empty()) {

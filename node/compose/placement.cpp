@@ -67,8 +67,14 @@ bool is_left_out(const Path& path, Mark mark, const Surroundings& around, Servic
     return finding.has_value();
 }
 
-void read_constraint(const Value& item, std::size_t index, const Surroundings& around, Service& out,
+struct ConstraintItem {
+    const Value& value;
+    std::size_t index;
+};
+
+void read_constraint(const ConstraintItem& listed, const Surroundings& around, Service& out,
                      Problems& problems, std::vector<Problem>& remarks) {
+    const auto& [item, index] = listed;
     const auto text = read_text(item, "constraints", problems);
     if (!text) return;
     auto constraint = job::parse_constraint(*text);
@@ -148,7 +154,7 @@ void read_placement(const Value& placement, const Surroundings& around, Service&
         problems.unfit(*list, list == &constraints ? "constraints" : "preferences", "a list");
     }
     for (std::size_t i = 0; i < constraints.items.size(); ++i) {
-        read_constraint(constraints.items[i], i, around, out, problems, remarks);
+        read_constraint({constraints.items[i], i}, around, out, problems, remarks);
     }
     for (const auto& item : preferences.items) {
         read_preference(item, out.job, problems);

@@ -12,7 +12,7 @@
 #include <asio/post.hpp>
 
 #include <algorithm>
-#include <set>
+#include <map>
 #include <utility>
 
 namespace shoal::host::ctrd {
@@ -45,6 +45,23 @@ Awaitable<Result<std::vector<HeldImage>>> list_all(SitePtr site) {
     }
     std::erase_if(described, [&](const auto& one) { return !held.contains(one.first); });
     co_return out;
+}
+
+// The images that an archive brought, with the names that it gave them.
+Awaitable<Result<std::vector<HeldImage>>> list_imported(SitePtr site,
+                                                        std::vector<Imported> imported) {
+    std::map<std::string, std::vector<std::string>> names;
+    for (const auto& one : imported) {
+        names[one.digest].push_back(one.name);
+        site->described_images.erase(one.digest);
+    }
+    auto all = co_await list_all(site);
+    if (!all) co_return all;
+    std::erase_if(*all,
+                  [&](const HeldImage& image) { return !names.contains(image.target.digest); });
+    for (auto& image : *all)
+        image.names = names[image.target.digest];
+    co_return all;
 }
 
 Awaitable<Result<void>> forget(SitePtr site, std::string digest) {
@@ -117,28 +134,7 @@ void ContainerdImages::load(const std::string& archive, const LoadOptions& optio
                    [site, imported = std::move(imported), done = std::move(done)]() mutable {
                        if (site->closed) return;
                        if (!imported) return done(fail(imported.error()));
-                       std::set<std::string> wanted;
-                       for (const auto& one : *imported) {
-                           wanted.insert(one.digest);
-                           site->described_images.erase(one.digest);
-                       }
-                       spawn<std::vector<HeldImage>>(
-                           site, list_all(site),
-                           [imported = std::move(*imported), wanted = std::move(wanted),
-                            done = std::move(done)](Result<std::vector<HeldImage>> all) {
-                               if (!all) return done(fail(all.error()));
-                               std::erase_if(*all, [&](const HeldImage& image) {
-                                   return !wanted.contains(image.target.digest);
-                               });
-                               for (auto& image : *all) {
-                                   image.names.clear();
-                                   for (const auto& one : imported) {
-                                       if (one.digest == image.target.digest)
-                                           image.names.push_back(one.name);
-                                   }
-                               }
-                               done(std::move(all));
-                           });
+                       spawn(site, list_imported(site, std::move(*imported)), std::move(done));
                    });
     });
 }

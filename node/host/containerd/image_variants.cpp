@@ -7,6 +7,16 @@
 #include <utility>
 
 namespace shoal::host::ctrd {
+namespace {
+
+void add_held_variant(const HeldImage& variant, HeldImage& image) {
+    job::add_architecture(image.architectures, variant.architectures.front());
+    for (const auto& blob : variant.blobs) {
+        if (image.blobs.insert(blob).second) image.total += blob.second;
+    }
+}
+
+}  // namespace
 
 Awaitable<Result<HeldImage>> read_variant(const Client& client, std::string digest,
                                           std::string architecture) {
@@ -39,10 +49,7 @@ Awaitable<Result<HeldImage>> read_variants(const Client& client, std::string dig
         } else if (!out) {
             out = std::move(*variant);
         } else {
-            job::add_architecture(out->architectures, variant->architectures.front());
-            for (const auto& blob : variant->blobs) {
-                if (out->blobs.insert(blob).second) out->total += blob.second;
-            }
+            add_held_variant(*variant, *out);
         }
     }
     if (!out) co_return fail(*missing);

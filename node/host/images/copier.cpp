@@ -21,6 +21,18 @@ bool could_have(const placement::View& view, const NodeId& node) {
            !facts->second.draining;
 }
 
+bool could_run(const placement::View& view, const NodeId& node, std::string_view architecture) {
+    return could_have(view, node) &&
+           job::architecture_name(view.facts.at(node).architecture) == architecture;
+}
+
+std::vector<Holder> with_variant(std::vector<Holder> holders, std::string_view architecture) {
+    std::erase_if(holders, [&](const Holder& one) {
+        return !job::has_architecture(one.record.architectures, architecture);
+    });
+    return holders;
+}
+
 struct Spare {
     NodeId holder{};
     std::vector<NodeId> nodes{};  // Each of them could make the copy, and run it.
@@ -37,18 +49,12 @@ Spare find_spare(const ClusterView& cluster, const std::string& image) {
     if (holders.empty() || (holders.size() > 1 && can_pull)) return {};
     Spare out;
     for (const auto& architecture : job::kArchitectures) {
-        auto sources = holders;
-        std::erase_if(sources, [&](const Holder& one) {
-            return !can_pull && !job::has_architecture(one.record.architectures, architecture);
-        });
+        const auto sources = can_pull ? holders : with_variant(holders, architecture);
         if (sources.size() != 1) continue;
         if (can_pull && !job::has_architecture(*architectures_of(cluster, digest), architecture))
             continue;
         for (const auto& [node, facts] : view.facts) {
-            if (node == sources.front().node || !could_have(view, node) ||
-                job::architecture_name(facts.architecture) != architecture) {
-                continue;
-            }
+            if (node == sources.front().node || !could_run(view, node, architecture)) continue;
             out.holder = sources.front().node;
             out.nodes.push_back(node);
         }

@@ -39,13 +39,12 @@ OnDemand::OnDemand(asio::io_context& loop, Images& images, const Downloads& down
       downloads_(downloads),
       alive_(std::make_shared<OnDemand*>(this)) {}
 
-void OnDemand::read(const std::string& image, const std::string& architecture,
-                    const std::string& blob, std::uint64_t offset, std::size_t size,
+void OnDemand::read(const std::string& image, const std::string& architecture, Piece piece,
                     Images::Done<BlobPiece> done) {
     look(std::make_shared<Reading>(Reading{.image = image,
-                                           .blob = blob,
-                                           .offset = offset,
-                                           .size = size,
+                                           .blob = std::move(piece.blob),
+                                           .offset = piece.offset,
+                                           .size = piece.size,
                                            .done = std::move(done),
                                            .getting = get(image, architecture),
                                            .until = steady_clock::now() + kPatience}));

@@ -23,11 +23,17 @@ public:
     // `images` and `downloads` must outlive it.
     OnDemand(asio::io_context& loop, Images& images, const Downloads& downloads);
 
+    struct Piece {
+        std::string blob{};
+        std::uint64_t offset = 0;
+        std::size_t size = 0;
+    };
+
     // A piece of a blob of a variant of a pinned image, as Images::read_blob has it. Begins to get
     // the image if need be, and goes on as long as somebody asks. Unavailable: not here yet; the
     // detail changes while the image comes. NotFound: it cannot be had, and why.
-    void read(const std::string& image, const std::string& architecture, const std::string& blob,
-              std::uint64_t offset, std::size_t size, Images::Done<BlobPiece> done);
+    void read(const std::string& image, const std::string& architecture, Piece piece,
+              Images::Done<BlobPiece> done);
 
 private:
     using Moment = std::chrono::steady_clock::time_point;

@@ -198,7 +198,7 @@ void show_blob(const Call& call) {
     if (architecture.empty())
         return call.respond(error(Errc::Malformed, "architecture: expected amd64 or arm64"));
     member.images().supply().on_demand()->read(
-        image->second, architecture, digest, *offset, *length,
+        image->second, architecture, {digest, *offset, *length},
         [send, respond = call.respond](Result<BlobPiece> piece) {
             const bool comes = !piece && piece.error().code == Errc::Unavailable;
             if (!comes) return send(std::move(piece));
