@@ -38,6 +38,15 @@ struct Spare {
     std::vector<NodeId> nodes{};  // Each of them could make the copy, and run it.
 };
 
+void add_spare_nodes(const placement::View& view, const NodeId& holder,
+                     std::string_view architecture, Spare& out) {
+    for (const auto& [node, facts] : view.facts) {
+        if (node == holder || !could_run(view, node, architecture)) continue;
+        out.holder = holder;
+        out.nodes.push_back(node);
+    }
+}
+
 // An image needs a spare copy if one node has it. If no registry has it, so does each variant.
 Spare find_spare(const ClusterView& cluster, const std::string& image) {
     const auto& view = cluster.view();
@@ -53,11 +62,7 @@ Spare find_spare(const ClusterView& cluster, const std::string& image) {
         if (sources.size() != 1) continue;
         if (can_pull && !job::has_architecture(*architectures_of(cluster, digest), architecture))
             continue;
-        for (const auto& [node, facts] : view.facts) {
-            if (node == sources.front().node || !could_run(view, node, architecture)) continue;
-            out.holder = sources.front().node;
-            out.nodes.push_back(node);
-        }
+        add_spare_nodes(view, sources.front().node, architecture, out);
     }
     return out;
 }
