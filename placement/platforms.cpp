@@ -66,7 +66,8 @@ Result<void> check_platform(const View& view, const job::Spec& spec) {
             (usable == nodes ? ", and the nodes run " : ", and the job asks for ") +
             job::show_platforms(usable) + "; build it with '--platform " +
             job::platform_name(usable.front()) + "', use an image that has this variant, or " +
-            (usable == nodes ? "add a node of its platform" : "remove 'platform'"));
+            (usable == nodes ? "add a node of its platform"
+                             : "remove 'platform' and constraints on node.platform.arch"));
 }
 
 }  // namespace shoal::placement

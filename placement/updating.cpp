@@ -5,6 +5,7 @@
 #include "placement/implied.h"
 #include "placement/maintenance/cordon.h"
 #include "placement/older_nodes.h"
+#include "placement/platforms.h"
 #include "placement/publishing.h"
 #include "placement/slots.h"
 
@@ -71,7 +72,10 @@ bool Coordinator::has_failed(const job::Spec& spec, std::uint32_t index) const {
 
 std::string Coordinator::only_there(Instant now, const job::Spec& spec, const Need& need) const {
     if (need.stop_first && need.only) {
-        return "its replica on " + view_.name_of(*need.only) + " is replaced in place";
+        const auto facts = view_.facts.find(*need.only);
+        const bool can_run = facts == view_.facts.end() || has_variant(spec, facts->second);
+        return "its replica on " + view_.name_of(*need.only) + " is replaced in place" +
+               (can_run ? "" : " until 'shoal volume mv' moves its volume");
     }
     const auto why = pins_.of(now, spec, need.index).why;
     return why.empty() && need.only ? "the replica moves to " + view_.name_of(*need.only) : why;

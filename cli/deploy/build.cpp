@@ -128,8 +128,10 @@ public:
         for (const auto& commands : variants) {
             const auto other = images->empty() ? std::string{} : text_at(images->front(), "digest");
             images = build_variant({.file = name, .name = name, .combine_with = other}, commands);
-            if (!images) break;
+            if (!images) return images;
         }
+        if (auto good = check_built_platforms(*images, *architectures, wanted); !good)
+            return failed(good.error());
         return images;
     }
 
@@ -151,10 +153,11 @@ private:
                 ? out.size() < job::allowed_architectures(service.job.constraints, *nodes).size()
                 : out != listed) {
             warn(context_,
-                 fmt::format(
-                     "{} is built for {}; the nodes run {}{}", listed_name(service),
-                     job::show_platforms(out), job::show_platforms(*nodes),
-                     listed.empty() ? ", so list both in 'build.platforms' to use them all" : ""));
+                 fmt::format("{} is built for {}; the nodes run {}{}", listed_name(service),
+                             job::show_platforms(out), job::show_platforms(*nodes),
+                             listed.empty() ? ", so list both in 'build.platforms' and run 'shoal "
+                                              "up --build' to use them all"
+                                            : ""));
         }
         return out;
     }

@@ -19,4 +19,8 @@ Outcome<job::Architectures> architectures_of_nodes(Context& context);
                                                         const job::Architectures& nodes,
                                                         const std::string& own);
 
+// Fails if a build tool has ignored the platform that it was given.
+Outcome<void> check_built_platforms(const Json& images, const job::Architectures& architectures,
+                                    const std::string& wanted);
+
 }  // namespace shoal::cli

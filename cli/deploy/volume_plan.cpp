@@ -109,7 +109,7 @@ void add_held_replicas(const Step& step, const Json& mount, const Json& nodes, c
         out.push_back(fmt::format(
             "{0}.{1} stays on {2} because its volume {3} is there, although {2} does not satisfy "
             "'{4}'; it cannot be started or updated until the constraint allows {2} or the volume "
-            "is removed",
+            "is moved with 'shoal volume mv'",
             step.name, index, held->second, held->first, unmet));
     }
 }

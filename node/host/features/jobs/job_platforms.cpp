@@ -20,7 +20,7 @@ job::Architectures current_architectures(const ClusterView& cluster, const job::
 std::optional<OperationError> store_platforms(const Sight& sight, job::Spec& spec) {
     spec.container.architectures = current_architectures(sight.cluster, spec);
     if (const auto fits = placement::check_platform(sight.cluster.view(), spec); !fits) {
-        return OperationError{fits.error().code, fits.error().detail, {}};
+        return OperationError{fits.error().code, fits.error().detail, "shoal image ls -o wide"};
     }
     if (job::has_architecture(spec.container.architectures, job::kAmd64)) return std::nullopt;
     return refuse_newer(sight, spec);
