@@ -116,7 +116,7 @@ set(CPACK_DEBIAN_PACKAGE_DEPENDS "adduser, nftables, netbase, iproute2, wireguar
 containerd (>= 1.6) | containerd.io (>= 1.6), runc | containerd.io")
 # The agent loads its AppArmor profile with apparmor_parser. It is no dependency, because installing it also
 # enables the profiles of other packages.
-set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "apparmor, restic, openssh-client")
+set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "apparmor, haproxy, restic, openssh-client")
 # For kernels without WireGuard. Debian's have it.
 set(CPACK_DEBIAN_PACKAGE_SUGGESTS wireguard-go)
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)

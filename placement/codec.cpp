@@ -1,6 +1,7 @@
 #include "placement/codec.h"
 
 #include "node/base/wire.h"
+#include "placement/alerts/certificate.h"
 #include "placement/ledger.h"
 #include "placement/maintenance/settings.h"
 #include "placement/types.h"
@@ -55,6 +56,14 @@ Bytes encode_webhook(const Webhook& webhook) {
 
 Result<Webhook> decode_webhook(ByteView bytes) {
     return wire::decode<Webhook>(bytes);
+}
+
+Bytes encode_certificate_status(const CertificateStatus& status) {
+    return wire::encode(status);
+}
+
+Result<CertificateStatus> decode_certificate_status(ByteView bytes) {
+    return wire::decode<CertificateStatus>(bytes);
 }
 
 Bytes encode_secret(const SecretRecord& record) {

@@ -7,6 +7,7 @@
 #include "node/base/journal.h"
 #include "node/base/standing.h"
 #include "node/base/time.h"
+#include "placement/alerts/certificate.h"
 #include "placement/alerts/webhook.h"
 #include "placement/claim.h"
 #include "placement/container.h"
@@ -278,12 +279,11 @@ auto fields(Is<Forget> auto& v) {
     return std::tie(v.jobs, v.peers);
 }
 
-using Input =
-    Choice<std::variant<Start, RuntimeListed, RuntimeReported, JobChanged, ClaimsSeen, FactsSeen,
-                        PeerChanged, SyncedWith, Receive, Drain, Persisted, PersistFailed, Tick,
-                        DiskSpace, RuntimeTroubled, VolumeSeen, SetVolume, CheckReport, ImageSeen,
-                        LocalHealth, ClaimRefused, ImageWeighed, Forget, PermitSeen, HostDevices,
-                        OwnFacts, NoteSeen, WebhookChanged, DrainChanged, AlertSent, SelfExcluded,
-                        SecretChanged, CopyFactSeen, CopyRequest, CopyTaskDone>>;
+using Input = Choice<std::variant<
+    Start, RuntimeListed, RuntimeReported, JobChanged, ClaimsSeen, FactsSeen, PeerChanged,
+    SyncedWith, Receive, Drain, Persisted, PersistFailed, Tick, DiskSpace, RuntimeTroubled,
+    VolumeSeen, SetVolume, CheckReport, ImageSeen, LocalHealth, ClaimRefused, ImageWeighed, Forget,
+    PermitSeen, HostDevices, OwnFacts, NoteSeen, WebhookChanged, DrainChanged, AlertSent,
+    SelfExcluded, SecretChanged, CopyFactSeen, CopyRequest, CopyTaskDone, CertificateChanged>>;
 
 }  // namespace shoal::placement

@@ -57,6 +57,13 @@ Effects Placement::step(Instant now, const Input& input) {
                        changes_.webhooks = true;
                        changes_.jobs.insert(webhook_note(changed.name));
                    },
+                   [&](const CertificateChanged& changed) {
+                       view_.certificates.erase(changed.host);
+                       if (changed.status)
+                           view_.certificates.emplace(changed.host, *changed.status);
+                       if (!view_.webhooks.empty())
+                           changes_.jobs.insert(view_.routed.begin(), view_.routed.end());
+                   },
                    [&](const DrainChanged& changed) {
                        view_.drained.erase(changed.node);
                        if (changed.drained) view_.drained.insert(changed.node);

@@ -79,7 +79,7 @@ std::vector<ServedPort> served_ports(const Promise& promise) {
     const bool has_siblings = !job::project_of(promise.slot.job).empty();
     const auto& wishes = promise.spec.container.ports;
     for (std::size_t i = 0; i < std::min(wishes.size(), promise.host_ports.size()); ++i) {
-        if (!has_siblings && !wishes[i].shared) continue;
+        if (!has_siblings && !wishes[i].shared && promise.spec.routes.empty()) continue;
         const auto host = promise.host_ports[i];
         if (host == 0 || !job::is_any_address(wishes[i].host_ip)) continue;
         out.push_back({{wishes[i].container_port, wishes[i].protocol},

@@ -119,7 +119,7 @@ std::string out_of_place_at(const View& view, const job::Spec& spec, const NodeI
 
 bool says_it_serves(const job::Spec& spec) {
     const auto& ports = spec.container.ports;
-    return spec.replicas > 1 || asks(spec.container.health) ||
+    return spec.replicas > 1 || asks(spec.container.health) || !spec.routes.empty() ||
            std::any_of(ports.begin(), ports.end(),
                        [](const PortWish& port) { return port.reach != PortReach::Implied; });
 }

@@ -6,6 +6,7 @@
 #include "node/base/standing.h"
 #include "node/base/time.h"
 #include "node/job/plain_name.h"
+#include "placement/alerts/certificate.h"
 #include "placement/changed_jobs.h"
 #include "placement/releases/in_force.h"
 #include "placement/secrets/secret_index.h"
@@ -85,6 +86,8 @@ struct View {
     const CopyIndex* copies = nullptr;  // see copy_index() in copies/copy_index.h
     // No replica of this node may use these volumes, because they are being moved or replaced.
     std::set<VolumeId> locked_volumes{};
+    std::set<std::string> routed{};                           // the jobs that have routes
+    std::map<std::string, CertificateStatus> certificates{};  // by host
 
     void see(const JobChanged& job) {
         changed_jobs.note(job.job);
@@ -105,7 +108,9 @@ struct View {
             }
         }
         known = {job.gen, std::nullopt, job.sealed_at};
+        routed.erase(job.job);
         if (!job.spec) return;
+        if (!job.spec->routes.empty()) routed.insert(job.job);
         InForce current = in_force(*job.spec, notes.joined(job.job));
         if (current.spec != *job.spec) known.wish = std::make_shared<const job::Spec>(*job.spec);
         known.spec = std::move(current.spec);

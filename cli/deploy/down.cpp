@@ -3,6 +3,7 @@
 #include "cli/deploy/project_volumes.h"
 #include "cli/deploy/project_writes.h"
 #include "cli/frame/commands.h"
+#include "cli/gateway/deployed_routes.h"
 #include "cli/jobs/compose_file.h"
 #include "cli/jobs/compose_place.h"
 #include "cli/jobs/ending.h"
@@ -63,6 +64,7 @@ Outcome<Exit> take_down(Context& context, const std::string& project, bool detac
     if (!sure) return failed(sure.error());
     const auto done = steps.empty() ? Outcome<Done>{} : carry_out(context, steps);
     if (!done) return failed(done.error());
+    remove_unused_route_secrets(context, project, steps);
     View view{Json(done->answers), {}, done->text, {}};
     for (const auto& step : steps) {
         view.names.push_back(step.name);

@@ -4,10 +4,12 @@
 #include "cli/text/files.h"
 #include "cli/text/text.h"
 #include "node/api/content.h"
+#include "node/api/job_json.h"
 #include "node/api/quantities.h"
 #include "node/api/values.h"
 #include "node/base/ascii.h"
 #include "node/job/members.h"
+#include "node/job/route_rules.h"
 #include "node/job/text.h"
 
 #include <algorithm>
@@ -198,6 +200,20 @@ Taken taken(form::Plain /*as it is*/, const std::vector<job::SecretMount>& /*fie
                     auto mount = secret_mount(word);
                     if (!mount) return mount;
                     out.push_back(std::move(*mount));
+                }
+                return out;
+            },
+            true};
+}
+
+Taken taken(form::Plain /*as it is*/, const std::vector<job::Route>& /*field*/) {
+    return {[](const Texts& words) -> Result<Json> {
+                Json out = Json::array();
+                for (const auto& word : words) {
+                    const auto route = job::parse_route(word);
+                    if (!route)
+                        return fail(Errc::Malformed, "'" + word + "': " + route.error().detail);
+                    out.push_back(api::to_json(*route));
                 }
                 return out;
             },

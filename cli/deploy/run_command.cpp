@@ -12,6 +12,8 @@
 #include "cli/deploy/stale_folders.h"
 #include "cli/frame/commands.h"
 #include "cli/frame/write.h"
+#include "cli/gateway/deployed_routes.h"
+#include "cli/gateway/route_wait.h"
 #include "cli/images/pull.h"
 #include "cli/jobs/job.h"
 #include "cli/jobs/wait.h"
@@ -120,6 +122,9 @@ Outcome<Json> prepare_job(Context& context, const RunWords& words) {
     auto job = job_of(words, context.world);
     if (!job) return failed(job.error());
     if (auto text = check_utf8(*job, "run the job"); !text) return failed(text.error());
+    if (words.routes_from_labels) {
+        if (auto done = add_routes_from_labels(*job); !done) return failed(done.error());
+    }
     if (auto done = translate_placement(context, words.platform, *job); !done)
         return failed(done.error());
     warn_of_unused_names(context, words, *job);
@@ -140,7 +145,8 @@ Outcome<Json> prepare_job(Context& context, const RunWords& words) {
 }
 
 // Says that the job was accepted, and waits for it unless it is detached.
-Outcome<Exit> report_accepted(Context& context, const RunWords& words, const Made& made) {
+Outcome<Exit> report_accepted(Context& context, const RunWords& words, const Made& made,
+                              bool has_routes) {
     if (!words.remove) {  // Nobody expects anything to be left of that.
         warn_of_unkept(context, made.answer, "use -v NAME:PATH to keep the data");
     }
@@ -156,8 +162,10 @@ Outcome<Exit> report_accepted(Context& context, const RunWords& words, const Mad
     if (context.talkative()) {
         context.world.err << sentence << ": " << written(made.answer) << std::endl;
     }
-    return wait_until_settled(context, {{made.name, count_at(made.answer, "generation")}},
-                              Ending::One);
+    auto settled = wait_until_settled(context, {{made.name, count_at(made.answer, "generation")}},
+                                      Ending::One);
+    if (!settled || *settled != Exit::Ok || !has_routes) return settled;
+    return wait_for_routes(context, {made.name});
 }
 
 Outcome<Exit> run_job(Context& context, const RunWords& words) {
@@ -175,7 +183,7 @@ Outcome<Exit> run_job(Context& context, const RunWords& words) {
     warn_of_shared_ports(context, made->name, *job);
     warn_if_nothing_is_protected(context, *job, made->answer);
     if (waits_for_end) return run_to_its_end(context, made->name, attached);
-    return report_accepted(context, words, *made);
+    return report_accepted(context, words, *made, job->contains("routes"));
 }
 
 void add_options(Command& command, RunWords& words) {
@@ -207,6 +215,8 @@ void add_options(Command& command, RunWords& words) {
                     "run only on nodes of this platform: linux/amd64 or linux/arm64; default: all "
                     "that the image has")
         .type_name("PLATFORM");
+    command.add_flag("--routes-from-labels", words.routes_from_labels,
+                     "turn labels of Traefik or Caddy, and variables of nginx-proxy, into routes");
     command.add_flag("--pull", words.pull, "check the registry for a newer image with this tag");
     command.add_flag("--rm", words.remove,
                      "run the job once: print its output, exit with its exit code and remove it; "

@@ -121,8 +121,9 @@ Outcome<void> check_memory(const JobFlags& flags, const std::string& name,
 
 std::string_view default_restart(const RunWords& words) {
     if (words.remove) return "never";
-    const bool serves =
-        !words.replicas.empty() || words.global || !words.flags.given("ports").empty();
+    const bool serves = !words.replicas.empty() || words.global ||
+                        !words.flags.given("ports").empty() ||
+                        !words.flags.given("routes").empty() || words.routes_from_labels;
     return serves ? "always" : "on-failure";
 }
 

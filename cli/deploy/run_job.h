@@ -17,7 +17,8 @@ struct RunWords {
     std::vector<std::string> command{};
     std::string name{};
     std::string submission{};
-    std::string replicas{};                  // empty: not said, so 1
+    std::string replicas{};  // empty: not said, so 1
+    bool routes_from_labels = false;
     bool global = false;                     // one on each node instead
     std::vector<std::string> environment{};  // "K=V", or "K" as it is set here
     std::vector<std::string> environment_files{};

@@ -20,6 +20,8 @@
 #include "cli/deploy/up_plan.h"
 #include "cli/deploy/up_summary.h"
 #include "cli/frame/commands.h"
+#include "cli/gateway/deployed_routes.h"
+#include "cli/gateway/route_wait.h"
 #include "cli/jobs/compose_file.h"
 #include "cli/jobs/compose_place.h"
 #include "cli/jobs/project_plan.h"
@@ -87,6 +89,7 @@ Outcome<ComposeFile> load_for_up(Context& context, const UpArguments& arguments)
     if (done) done = resolve_node_ids(context, file->project);
     if (done) done = adapt_to_older_nodes(context, *file);
     if (done) done = check_time_zones(context, *file);
+    if (done) done = check_gateway_ports(context, file->project);
     if (!done) return failed(done.error());
     warn_of_ignored_keys(context, *file);
     warn_of_project(context, file->project);
@@ -113,6 +116,8 @@ Outcome<Exit> conclude_up(Context& context, const ComposeFile& file, const UpArg
     }
     if (context.talkative()) context.world.err << done.text << std::flush;
     auto settled = wait_until_settled(context, done.awaited, Ending::Project);
+    if (settled && *settled == Exit::Ok)
+        settled = wait_for_routes(context, routed_jobs(file.project, done.names));
     if (settled && *settled == Exit::Ok && context.talkative() && !done.names.empty()) {
         tell_where_it_is(context, file, arguments.words, done.names);
     }
@@ -133,6 +138,7 @@ Outcome<Exit> release_project(Context& context, const ComposeFile& file,
                               const std::string& release_id) {
     const auto done = carry_out(context, steps, {release_id, arguments.message});
     if (!done) return failed(done.error());
+    remove_unused_route_secrets(context, file.project.name, steps);
     warn_of_unrecorded_message(context, arguments, done->answers);
     report_protection(context, file.project, steps, done->answers);
     return conclude_up(context, file, arguments, *done);
@@ -178,6 +184,25 @@ Outcome<Exit> dry_run_up(Context& context, const ComposeFile& file, const UpArgu
                          {arguments.pull, arguments.build, arguments.show_values, planned->ttl.ms});
 }
 
+// No job changes, but the secrets of routes may, and the gateway may have failed before.
+Outcome<Exit> keep_project(Context& context, const ComposeFile& file, const UpArguments& arguments,
+                           const UpPlan& planned) {
+    warn_of_plan(context, planned.steps);
+    const auto renewed = renew_project(context, file.project.name, planned.ttl, planned.steps);
+    if (!renewed) return failed(renewed.error());
+    const auto stored = store_route_secrets(context, file.project);
+    if (!stored) return failed(stored.error());
+    warn_of_unrecorded_message(context, arguments, {});
+    const auto exit =
+        tell_nothing_to_do(context, file, planned.steps, arguments.words, !arguments.detach);
+    if (arguments.detach) return exit;
+    std::vector<std::string> names;
+    for (const auto& step : planned.steps) {
+        names.push_back(step.name);
+    }
+    return wait_for_routes(context, routed_jobs(file.project, names));
+}
+
 Outcome<Exit> up(Context& context, UpArguments arguments) {
     arguments.words = with_service_arguments(std::move(arguments.words));
     const auto file = load_for_up(context, arguments);
@@ -198,11 +223,7 @@ Outcome<Exit> up(Context& context, UpArguments arguments) {
     const bool changes =
         changes_anything(steps) || std::ranges::any_of(planned->folders, &HostFolder::is_new);
     if (!changes && (arguments.detach || is_done(context, steps))) {
-        warn_of_plan(context, steps);
-        const auto renewed = renew_project(context, file->project.name, planned->ttl, steps);
-        if (!renewed) return failed(renewed.error());
-        warn_of_unrecorded_message(context, arguments, {});
-        return tell_nothing_to_do(context, *file, steps, arguments.words, !arguments.detach);
+        return keep_project(context, *file, arguments, *planned);
     }
     if (context.talkative()) show_plan(context, *file, *planned, *reaching, arguments.show_values);
     warn_of_plan(context, steps);
@@ -214,6 +235,8 @@ Outcome<Exit> up(Context& context, UpArguments arguments) {
     if (!renewed) return failed(renewed.error());
     const auto given = give_folders(context, planned->folders);
     if (!given) return failed(given.error());
+    const auto stored = store_route_secrets(context, file->project);
+    if (!stored) return failed(stored.error());
     if (arguments.rollback) return release_or_roll_back(context, *file, arguments, steps);
     return release_project(context, *file, arguments, steps, context.world.draw_id());
 }

@@ -42,6 +42,8 @@ void add_events_command(Program& program);
 void add_audit_command(Program& program);
 void add_context_commands(Program& program);
 void add_notify_commands(Program& program);
+void add_route_commands(Program& program);
+void add_gateway_commands(Program& program);  // gateway, cert, block, unblock
 void add_access_commands(Program& program);
 void add_doctor_command(Program& program);
 void add_version_command(Program& program);

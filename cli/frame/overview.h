@@ -19,6 +19,7 @@ Run and manage jobs
   pause, resume, promote           hold or continue the release of a new version
   history, diff, rollback          list, compare or undo releases
   exec, cp                         run a command in a container; copy files
+  route, cert, block, unblock      manage host names, HTTPS and blocked clients
 Monitor
   ls, ps, logs, stats              show jobs, replicas, logs and resource usage
   service                          list and register service endpoints
@@ -30,8 +31,7 @@ Images and data
 Cluster
   init, token, join, leave, reset  create, join or leave a cluster
   node, cluster, rebalance, agent  manage nodes and members; run the agent
-Other commands: doctor (check this host), context, access, version, completion
-
+Also: doctor (check this host), context, access, gateway, version, completion
 Run 'shoal help COMMAND' for one command, or 'man shoal' for the full reference.
 Global flags: -o table|wide|json|yaml|name, -q (names only), -y (do not prompt),
 --timeout 3s, --node NAME (query that node). Some commands take -w (watch) or

@@ -98,7 +98,8 @@ Outcome<compose::Source> source_of(Context& context, const ComposeWords& words,
         .overrides = {std::make_move_iterator(texts.begin() + 1),
                       std::make_move_iterator(texts.end())},
         .services = words.services,
-        .ignored = std::move(ignored)};
+        .ignored = std::move(ignored),
+        .routes_from_labels = words.routes_from_labels};
 }
 
 Failure wrong(const ComposePlace& place, const std::vector<compose::Problem>& problems) {
@@ -140,6 +141,8 @@ void add_key_options(Command& command, ComposeWords& words) {
     add("--allow-ignored", words.allowed,
         "ignore an unsupported key, such as services.web.volumes or services.*.expose; repeatable",
         "PATH");
+    command.add_flag("--routes-from-labels", words.routes_from_labels,
+                     "turn labels of Traefik or Caddy, and variables of nginx-proxy, into routes");
     command.add_flag("--strict", words.strict,
                      "treat ignored keys as unsupported, and fail on them");
 }

@@ -22,6 +22,7 @@ struct ComposeWords {
     bool strict = false;                  // refuse what is harmless too
     std::vector<std::string> services{};  // those that the command is about; none: all
     std::vector<std::string> env_kv{};    // prefixes in the key-value store
+    bool routes_from_labels = false;
 };
 
 struct ComposeFile {

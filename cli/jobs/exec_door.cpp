@@ -110,21 +110,25 @@ private:
     std::string heard_;
 };
 
-std::string text_of(const Request& request, const Address& address, const std::string& bearer) {
+enum class BodyPlace : std::uint8_t { Body, Header };
+
+std::string text_of(const Request& request, const Address& address, const std::string& bearer,
+                    BodyPlace place) {
     std::string target = request.path;
     char separator = '?';
     for (const auto& [key, value] : request.query) {
         target += separator + key + "=" + url_escaped(value);
         separator = '&';
     }
-    const auto body = dump(*request.body);
+    const auto body = request.body->dump(-1, ' ', true, Json::error_handler_t::replace);
     const auto* http = std::get_if<HttpAddress>(&address);
     auto out = fmt::format(
         "POST {} HTTP/1.1\r\nHost: {}\r\nConnection: Upgrade\r\nUpgrade: {}\r\n"
-        "Content-Type: application/json\r\nContent-Length: {}\r\n",
-        target, http != nullptr ? http->authority : "localhost", api::kExecProtocol, body.size());
+        "Content-Type: application/json\r\n",
+        target, http != nullptr ? http->authority : "localhost", api::kExecProtocol);
     if (!bearer.empty()) out += "Authorization: Bearer " + bearer + "\r\n";
-    return out + "\r\n" + body;
+    if (place == BodyPlace::Header) return out + "Shoal-Body: " + body + "\r\n\r\n";
+    return out + fmt::format("Content-Length: {}\r\n\r\n{}", body.size(), body);
 }
 
 Failure refusal(const Request& request, const Address& address, const RawAnswer& answer) {
@@ -145,9 +149,20 @@ Failure refusal(const Request& request, const Address& address, const RawAnswer&
             text_at(error, "hint")};
 }
 
-}  // namespace
+Failure missing_answer(const Request& request, const Address& address, bool has_timed_out) {
+    if (!has_timed_out) return exec_connection_broke();
+    return {Exit::Unreachable, request.wanted,
+            to_string(address) + ": no answer in time; the command may have started",
+            "run the command again with a longer --timeout, if it can safely run twice"};
+}
 
-Outcome<ExecLine> open_exec_line(const Client::Settings& settings, const Request& request) {
+// HAProxy removes the Upgrade header from a request that has a body.
+bool needs_body_in_header(const Address& address, const RawAnswer& answer, BodyPlace place) {
+    return answer.status == 426 && place == BodyPlace::Body && uses_tls(address);
+}
+
+Outcome<ExecLine> open_line(const Client::Settings& settings, const Request& request,
+                            BodyPlace place) {
     std::vector<std::string> refusals;
     std::string hint;
     for (const auto& address : settings.addresses) {
@@ -159,20 +174,23 @@ Outcome<ExecLine> open_exec_line(const Client::Settings& settings, const Request
             continue;
         }
         Asking asking{*socket, settings.timeout};
-        auto answer = asking.send(text_of(request, address, settings.bearer_for(address)))
+        auto answer = asking.send(text_of(request, address, settings.bearer_for(address), place))
                           ? asking.answer()
                           : std::optional<RawAnswer>{};
-        if (!answer && asking.has_timed_out()) {
-            return failed(
-                {Exit::Unreachable, request.wanted,
-                 to_string(address) + ": no answer in time; the command may have started",
-                 "run the command again with a longer --timeout, if it can safely run twice"});
+        if (!answer) return failed(missing_answer(request, address, asking.has_timed_out()));
+        if (needs_body_in_header(address, *answer, place)) {
+            return open_line(settings, request, BodyPlace::Header);
         }
-        if (!answer) return failed(exec_connection_broke());
         if (answer->status != 101) return failed(refusal(request, address, *answer));
         return ExecLine{std::move(connection), *socket, std::move(answer->body)};
     }
     return failed({Exit::Unreachable, request.wanted, join(refusals, "\n"), hint});
+}
+
+}  // namespace
+
+Outcome<ExecLine> open_exec_line(const Client::Settings& settings, const Request& request) {
+    return open_line(settings, request, BodyPlace::Body);
 }
 
 }  // namespace shoal::cli

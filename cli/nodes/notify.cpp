@@ -97,7 +97,7 @@ Cell webhook_status_cell(const Json& webhook) {
 }
 
 Outcome<View> webhook_list(Context& context) {
-    constexpr std::size_t kAlertKinds = 14;
+    constexpr std::size_t kAlertKinds = 16;
     const auto answer = context.client.call({.wanted = "list the webhooks", .path = "/v1/notify"});
     if (!answer) return failed(naming_older_agent(answer.error()));
     Table table{{"NAME", "FORMAT", "PROJECT", "ON", "HEARTBEAT", "STATUS"}};
@@ -161,7 +161,7 @@ void add_notify_commands(Program& program) {
                    "kinds to send, separated by commas: job.down, job.up, release.failed, "
                    "release.rolled-back, run.failed, run.missed, node.down, node.up, "
                    "standby.late, standby.ready, copy.kept, copy.cleared, backup.failed, "
-                   "backup.ok, heartbeat (default: all)")
+                   "backup.ok, certificate.expiring, certificate.ok, heartbeat (default: all)")
         .type_name("KINDS")
         .one_value()
         .keep_all();

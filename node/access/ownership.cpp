@@ -2,6 +2,7 @@
 
 #include "node/job/plain_name.h"
 #include "node/job/port_range.h"
+#include "node/job/route_rules.h"
 #include "node/job/shares.h"
 #include "placement/copies/copy_index.h"
 
@@ -167,12 +168,50 @@ bool may_mount_secret(const placement::View& view, const std::string& secret,
 Result<void> check_mounted_secrets(const Grant& grant, const placement::View& view,
                                    const job::Spec& spec) {
     const std::string project{job::project_of(spec.name)};
+    auto secrets = job::route_secrets(spec);
     for (const auto& mount : spec.container.secrets) {
-        if (may_mount_secret(view, mount.source, project)) continue;
+        secrets.insert(mount.source);
+    }
+    for (const auto& secret : secrets) {
+        if (may_mount_secret(view, secret, project)) continue;
         std::string action = "use the secret '";
-        action.append(mount.source).append("', which the project does not have; store one with ");
+        action.append(secret).append("', which the project does not have; store one with ");
         return deny(grant,
                     action.append("'shoal secret put NAME --project ").append(project) + "'");
+    }
+    return {};
+}
+
+bool routes_host(const job::Spec* spec, const std::string& host) {
+    return spec != nullptr && std::ranges::any_of(spec->routes, [&](const job::Route& route) {
+               return route.host == host;
+           });
+}
+
+// Pages of one host share its cookies, so a host stays with the projects that have it.
+Result<void> check_route_host(const Grant& grant, const placement::View& view,
+                              const job::Spec& spec, const std::string& host) {
+    if (host.empty() || routes_host(view.spec(spec.name), host)) return {};
+    if (host.starts_with('*')) return deny(grant, "add a route for the wildcard '" + host + "'");
+    const auto wildcard = "*." + host.substr(host.find('.') + 1);
+    for (const auto& name : view.routed) {
+        if (grant.covers_job(name)) continue;
+        if (routes_host(view.spec(name), host) || routes_host(view.spec(name), wildcard)) {
+            return deny_shared_name(grant, "host", host);
+        }
+    }
+    return {};
+}
+
+Result<void> check_routes(const Grant& grant, const placement::View& view, const job::Spec& spec) {
+    const job::Spec* stored = view.spec(spec.name);
+    for (const job::Route& route : spec.routes) {
+        if (auto good = check_route_host(grant, view, spec, route.host); !good) return good;
+        const auto& asked = route.auth.forward_job;
+        const auto asks_it = [&](const job::Route& old) { return old.auth.forward_job == asked; };
+        if (asked.empty() || grant.covers_job(asked)) continue;
+        if (stored != nullptr && std::ranges::any_of(stored->routes, asks_it)) continue;
+        return deny_shared_name(grant, "authentication service", asked);
     }
     return {};
 }
@@ -215,6 +254,7 @@ Result<void> check_job(const Grant& grant, const Inventory& inventory, const job
     if (checked) checked = check_mounted_secrets(grant, view, spec);
     if (checked) checked = check_awaited_jobs(grant, view, spec);
     if (checked) checked = check_published_ports(grant, view, spec);
+    if (checked) checked = check_routes(grant, view, spec);
     if (!checked) return checked;
     for (const auto& mount : spec.container.mounts) {
         if (mount.kind == job::MountKind::Volume && !may_mount(grant, inventory, mount.source)) {

@@ -83,6 +83,13 @@ std::optional<placement::Input> alert_input_of(const store::EntryChanged& change
         if (webhook && !changed.winner.tombstone) input.webhook = std::move(*webhook);
         return placement::Input{std::move(input)};
     }
+    if (key.starts_with(placement::kCertificatePrefix)) {
+        placement::CertificateChanged input{
+            changed.key.substr(placement::kCertificatePrefix.size())};
+        auto status = placement::decode_certificate_status(changed.winner.body.view());
+        if (status && !changed.winner.tombstone) input.status = std::move(*status);
+        return placement::Input{std::move(input)};
+    }
     if (!key.starts_with(kNodePrefix)) return std::nullopt;
     const auto node = parse_id<NodeTag>(key.substr(kNodePrefix.size()));
     if (!node) return std::nullopt;

@@ -5,6 +5,7 @@
 #include "node/api/stopped.h"
 #include "node/base/ascii.h"
 #include "node/job/members.h"
+#include "node/job/route_rules.h"
 #include "node/job/shares.h"
 
 #include <algorithm>
@@ -46,6 +47,11 @@ const json& entry_or_null(const json& object, std::string_view name) {
     static const json kAbsent;
     const auto found = object.find(name);
     return found == object.end() ? kAbsent : *found;
+}
+
+std::string text_or_empty(const json& object, std::string_view name) {
+    const auto& value = entry_or_null(object, name);
+    return value.is_string() ? value.get<std::string>() : std::string{};
 }
 
 // Variables, labels, files and commands can contain passwords. So can any list or object that is
@@ -90,8 +96,21 @@ FieldChange change_between(const ComparedField& field, const json& before, const
     return out;
 }
 
+json routes_by_label(const json& routes) {
+    auto out = json::object();
+    for (const auto& route : routes) {
+        if (!route.is_object()) continue;
+        out[job::route_label({.host = text_or_empty(route, "host"),
+                              .path = route.contains("path") ? text_or_empty(route, "path") : "/",
+                              .exact = entry_or_null(route, "exact") == true,
+                              .prefix = entry_or_null(route, "prefix") == true})] = route;
+    }
+    return out;
+}
+
 // The entries of a field by name, if they have names. A file is named by its target.
 json named_entries(const std::string& field, const json& value) {
+    if (field == "routes") return routes_by_label(value);
     if (field != "files") return value.is_object() ? value : json::object();
     auto out = json::object();
     for (const auto& file : value) {
@@ -126,11 +145,6 @@ void add_field_changes(const ComparedField& field, const json& before, const jso
     };
     out.push_back(field.name == "files" ? change_between(field, order_of(before), order_of(after))
                                         : change_between(field, before, after));
-}
-
-std::string text_or_empty(const json& object, std::string_view name) {
-    const auto& value = entry_or_null(object, name);
-    return value.is_string() ? value.get<std::string>() : std::string{};
 }
 
 json mounts_without_passwords(json mounts) {

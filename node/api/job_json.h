@@ -20,4 +20,7 @@ using TellContent = std::function<void(const job::File&, nlohmann::ordered_json&
 [[nodiscard]] nlohmann::ordered_json to_json(const job::Spec& spec,
                                              const TellContent& tell_content);
 
+// The members that differ from their defaults.
+[[nodiscard]] nlohmann::ordered_json to_json(const job::Route& route);
+
 }  // namespace shoal::api

@@ -128,12 +128,9 @@ public:
         return out;
     }
 
-private:
-    json show_member(const auto& how, const auto& field) const { return show(how, field); }
-
     // What differs from the default.
     template <class T>
-    json show_member(form::Sparse /*how*/, const T& value) const {
+    [[nodiscard]] json sparse_object(const T& value) const {
         static const T kUsual{};
         const json usual = object(kUsual);
         json out = object(value);
@@ -141,6 +138,14 @@ private:
             member = *member == usual[member.key()] ? out.erase(member) : std::next(member);
         }
         return out;
+    }
+
+private:
+    json show_member(const auto& how, const auto& field) const { return show(how, field); }
+
+    template <class T>
+    json show_member(form::Sparse /*how*/, const T& value) const {
+        return sparse_object(value);
     }
 
     template <class Item>
@@ -153,6 +158,14 @@ private:
         json out = json::array();
         for (const auto& item : items) {
             if (is_said(item)) out.push_back(object(item));
+        }
+        return out;
+    }
+
+    json show_member(form::Plain /*how*/, const std::vector<job::Route>& routes) const {
+        json out = json::array();
+        for (const auto& route : routes) {
+            out.push_back(sparse_object(route));
         }
         return out;
     }
@@ -179,6 +192,11 @@ private:
 
 json to_json(const job::Spec& spec, const TellContent& tell_content) {
     return Writer{tell_content}.object(spec);
+}
+
+json to_json(const job::Route& route) {
+    const TellContent no_files;
+    return Writer{no_files}.sparse_object(route);
 }
 
 }  // namespace shoal::api

@@ -55,13 +55,13 @@ public:
     // The external ones among the items that files() has read.
     [[nodiscard]] const std::vector<job::SecretMount>& external() const { return external_; }
 
-private:
     std::optional<File> short_form(const Value& item) {
         const auto name = read_text(item, word(), problems_);
         if (!name) return std::nullopt;
         return filled({.target = place(*name), .secret = secret_}, *name, item);
     }
 
+private:
     std::optional<File> long_form(const Value& item) {
         const auto name = read_text(at(item, "source"), "source", problems_);
         if (!name) return std::nullopt;
@@ -222,6 +222,24 @@ ServiceFiles read_files(const Value& service, const Surroundings& around, Proble
         out.external.insert(out.external.end(), group.external().begin(), group.external().end());
     }
     return out;
+}
+
+DeclaredFile read_declared_file(const Value& name, const Surroundings& around, Problems& problems) {
+    const bool secret = at(around.root, "secrets").find(name.text) != nullptr;
+    const Value& declared = at(around.root, secret ? "secrets" : "configs");
+    if (declared.find(name.text) == nullptr) {
+        problems.add(name.mark, "the secret " + shown(name.text) +
+                                    " is not defined; add it to the top-level 'secrets', with "
+                                    "'file', 'environment' or 'external: true'");
+        return {};
+    }
+    Group group{declared, secret, around, problems};
+    if (const auto file = group.short_form(name)) return {to_text(file->content.view())};
+    if (!group.external().empty()) return {.stored_as = group.external().front().source};
+    // An `external` that is left out on request has no content, and must not remove a guard.
+    if (problems.empty())
+        problems.add(name.mark, "the secret " + shown(name.text) + " has no content");
+    return {};
 }
 
 void judge_external_files(const Value& root, const std::vector<Path>& ignored,

@@ -32,6 +32,16 @@ struct Surroundings;
 [[nodiscard]] ServiceFiles read_files(const Value& service, const Surroundings& around,
                                       Problems& problems);
 
+// The content of a secret or a config, or the name under which the cluster stores it.
+struct DeclaredFile {
+    std::optional<std::string> content{};
+    std::string stored_as{};
+};
+
+// Reads the top-level secret, or else the config, that `name` refers to.
+[[nodiscard]] DeclaredFile read_declared_file(const Value& name, const Surroundings& around,
+                                              Problems& problems);
+
 // Reports each `external` that is left out on request. The `name` of any other external secret or
 // config takes effect, so its finding is removed.
 void judge_external_files(const Value& root, const std::vector<Path>& ignored,

@@ -57,6 +57,7 @@ void mark_as_hook(Service& hook, job::HookKind kind, const Service& service) {
     hook.job.hooks = {.kind = kind, .revision = service.job.hooks.revision};
     hook.job.naming.aliases.clear();
     hook.job.hold = {};
+    hook.job.routes.clear();
     hook.job.on_change = {};
 }
 

@@ -87,6 +87,7 @@ constexpr auto kMergeRules = std::to_array<MergeRule>({
     {"services.*.entrypoint", Merging::Later},
     {"services.*.x-shoal.on_change.check", Merging::Later},
     {"services.*.healthcheck.test", Merging::Later},
+    {"services.*.x-shoal.routes", Merging::Later},
     {"services.*.x-shoal.schedule", Merging::Later},
     {"jobs.*.triggers.schedule", Merging::Later},
 

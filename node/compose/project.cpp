@@ -6,6 +6,7 @@
 #include "node/compose/first_release.h"
 #include "node/compose/model.h"
 #include "node/compose/project_services.h"
+#include "node/compose/proxy_labels.h"
 #include "node/compose/remarks.h"
 #include "node/compose/restart.h"
 #include "node/compose/schema.h"
@@ -54,6 +55,7 @@ public:
         out_.findings.insert(out_.findings.end(), unhonoured.begin(), unhonoured.end());
         judge_external_files(out_.root, source_.ignored, out_.findings);
         job_entries_ = move_jobs_to_services(out_.root, problems_);
+        translate_proxy_labels(source_, variables_, out_, problems_);
         read_services({source_, variables_, own_variables_, as_before_}, out_, problems_);
         check_batches(out_, problems_);
         revert_first_release_keys(out_, as_before_);

@@ -29,6 +29,7 @@ struct Source {
     std::vector<NamedText> overrides{};   // merged into it, one after another
     std::vector<std::string> services{};  // named on the command line: their profiles are enabled
     std::vector<Path> ignored{};          // the paths of --allow-ignored
+    bool routes_from_labels = false;      // as `x-shoal: {routes: labels}` at the top level
 };
 
 // What named the project: a person (-p or COMPOSE_PROJECT_NAME), the file's `name`, or its folder.

@@ -48,6 +48,8 @@ public:
 
     [[nodiscard]] bool empty() const { return list_.empty(); }
 
+    [[nodiscard]] std::size_t size() const { return list_.size(); }
+
     [[nodiscard]] bool is_full() const;  // nobody reads more at once
 
     // All problems in the order of the file. What two services found at one place is in it once.

@@ -109,7 +109,7 @@ struct ServiceRemarks {
 };
 
 // One remark for the whole project, at the first service with a label that has this prefix.
-void remark_on_labels(Project& project, std::string_view prefix, const char* text) {
+void remark_on_labels(Project& project, std::string_view prefix, const std::string& text) {
     const auto has_prefix = [&](const auto& labels) {
         return std::any_of(labels.begin(), labels.end(),
                            [&](const auto& label) { return label.first.starts_with(prefix); });
@@ -134,9 +134,16 @@ void add_remarks(Project& project) {
         remarks.on_mounts();
         remarks.on_pull_policy();
     }
-    remark_on_labels(project, "traefik.",
-                     "labels: there is no Docker socket; Traefik finds these through the "
-                     "Consul-compatible API: docs/guides/consul.md");
+    const auto has_routes = [](const Service& service) { return !service.job.routes.empty(); };
+    if (std::ranges::none_of(project.services, has_routes)) {
+        const std::string advice =
+            "labels: to turn these into routes, add 'x-shoal: {routes: labels}' to the file";
+        remark_on_labels(project, "caddy", advice);
+        remark_on_labels(project, "traefik.",
+                         advice +
+                             "; Traefik itself finds them only through the Consul-compatible API: "
+                             "docs/guides/consul.md");
+    }
     remark_on_labels(project, "com.centurylinklabs.watchtower",
                      "labels: there is no Docker socket, so Watchtower updates nothing; 'shoal up "
                      "--pull' updates the images");

@@ -16,6 +16,7 @@
 #include "node/compose/process.h"
 #include "node/compose/protection.h"
 #include "node/compose/resources.h"
+#include "node/compose/routes.h"
 #include "node/compose/templates.h"
 #include "node/compose/update_config.h"
 #include "node/job/shares.h"
@@ -298,6 +299,7 @@ private:
             out_.job.reconcile, problems_);
         read_word(at(ours, "publish"), "publish", kPublish, container_.publish, problems_);
         out_.job.on_change = read_on_change(at(ours, "on_change"), problems_);
+        read_routes(at(ours, "routes"), around_, out_, problems_);
     }
 
     void read_what_is_mounted() {

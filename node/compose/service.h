@@ -46,6 +46,7 @@ struct Service {
     std::vector<Finding> findings{};  // by what a key says
     std::vector<job::Mount>
         travelling{};  // mounts of files and directories that are copied into the job
+    std::map<std::string, std::string> route_secrets{};  // the contents, by their stored names
     std::vector<PreStartHook> pre_start{};
     std::string verify{};        // the service that `x-shoal.verify` names
     bool only_verifies = false;  // it runs only as the verify job of other services

@@ -16,6 +16,7 @@ target_compile_definitions(shoal_adapters PUBLIC ASIO_STANDALONE ASIO_NO_DEPRECA
 shoal_sanitized_objects(adapters)
 
 shoal_library(host TOGETHER FOLDERS runtime view images copies core router features faces daemon
-    DEPENDS shoal::adapters shoal::access shoal::rocks shoal::registry shoal::copier external::timezone
+    DEPENDS shoal::adapters shoal::access shoal::rocks shoal::registry shoal::copier shoal::gateway
+    external::timezone OpenSSL::SSL
     PRECOMPILE ${precompiled})
 shoal_sanitized_objects(host)

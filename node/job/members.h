@@ -244,6 +244,54 @@ void each_member(Is<SecretMount> auto& secret, auto&& see) {
     see(Member{"mode", "permissions, such as \"0444\""}, form::Octal{}, secret.mode);
 }
 
+void each_member(Is<RouteAuth> auto& auth, auto&& see) {
+    see(Member{"basic", "secret with the users, in the format of htpasswd"}, form::Plain{}, auth.basic);
+    see(Member{"bearer", "secret with the accepted tokens, one on each line"}, form::Plain{}, auth.bearer);
+    see(Member{"jwt_keys", "secret with public keys (PEM or a key set), or the https URL of a key set"}, form::Plain{}, auth.jwt_keys);
+    see(Member{"jwt_issuer", "required value of the claim iss"}, form::Plain{}, auth.jwt_issuer);
+    see(Member{"jwt_audience", "required value of the claim aud"}, form::Plain{}, auth.jwt_audience);
+    see(Member{"forward_job", "job that decides about each request; any status 2xx admits it"}, form::Plain{}, auth.forward_job);
+    see(Member{"forward_port", "container port of that job; default: its only port"}, form::Plain{}, auth.forward_port);
+    see(Member{"forward_path", "path that is requested from that job; default /"}, form::Plain{}, auth.forward_path);
+    see(Member{"forward_headers", "headers that are copied from its response into the request"}, form::Plain{}, auth.forward_headers);
+}
+
+void each_member(Is<FixedResponse> auto& response, auto&& see) {
+    see(Member{"status", "status code, from 200 to 599"}, form::Plain{}, response.status);
+    see(Member{"type", "content type; default text/plain"}, form::Plain{}, response.type);
+    see(Member{"body", "at most 12000 bytes"}, form::Plain{}, response.body);
+}
+
+void each_member(Is<Route> auto& route, auto&& see) {
+    constexpr form::Plain kPlain;
+    see(Member{"host", "host name, *.NAME, or * for any host; default: SERVICE.PROJECT.shoal.internal"}, kPlain, route.host);
+    see(Member{"path", "path, which includes all paths below it; default /"}, kPlain, route.path);
+    see(Member{"exact", "match only the path itself"}, kPlain, route.exact);
+    see(Member{"prefix", "match every path that begins with the same characters"}, kPlain, route.prefix);
+    see(Member{"strip_path", "remove the path from each request"}, kPlain, route.strip_path);
+    see(Member{"port", "container port; default: the job's only port"}, kPlain, route.port);
+    see(Member{"protocol", "http, or h2c for gRPC"}, form::words<RouteProtocol>({{"http", RouteProtocol::Http}, {"h2c", RouteProtocol::H2c}}), route.protocol);
+    see(Member{"tls", "auto, internal for the cluster's CA, off, or custom with cert and key"}, form::words<RouteTls>({{"auto", RouteTls::Auto}, {"internal", RouteTls::Internal}, {"off", RouteTls::Off}, {"custom", RouteTls::Custom}}), route.tls);
+    see(Member{"cert", "secret with the certificate chain, as PEM"}, kPlain, route.cert);
+    see(Member{"key", "secret with the private key, as PEM"}, kPlain, route.key);
+    see(Member{"replica_hosts", "serve the replica of slot N at N.HOST"}, kPlain, route.replica_hosts);
+    see(Member{"weight", "share of the requests, if several jobs of the project have this route; default 100"}, kPlain, route.weight);
+    see(Member{"sticky", "keep each client at one slot with a cookie"}, kPlain, route.sticky);
+    see(Member{"shard", "send equal keys to one slot: header:NAME, cookie:NAME, query:NAME, client or path"}, kPlain, route.shard);
+    see(Member{"auth", "authentication, see below"}, form::Sparse{}, route.auth);
+    see(Member{"allow", "address ranges of the only clients that are admitted"}, kPlain, route.allow);
+    see(Member{"rate", "requests of one client at one node, such as 20/s, 100/m or 1000/h"}, kPlain, route.rate);
+    see(Member{"concurrent", "maximum number of requests in progress at one node"}, kPlain, route.concurrent);
+    see(Member{"max_body", "maximum size of a request body"}, form::Size{}, route.max_body);
+    see(Member{"breaker", "avoid a replica for about 2 seconds after five consecutive errors"}, kPlain, route.breaker);
+    see(Member{"cache_ms", "time for which responses without a Cache-Control header are cached"}, form::Span{}, route.cache_ms);
+    see(Member{"timeout_ms", "time for which a replica may be silent; default 5m, or 1h with h2c"}, form::Span{}, route.timeout_ms);
+    see(Member{"request_headers", "headers to set in each request; an empty value removes one"}, kPlain, route.request_headers);
+    see(Member{"response_headers", "headers to set in each response; an empty value removes one"}, kPlain, route.response_headers);
+    see(Member{"respond", "response that the gateway sends itself, see below"}, form::Sparse{}, route.respond);
+    see(Member{"redirect", "URL to which requests are redirected, with their path and query"}, kPlain, route.redirect);
+}
+
 void each_member(Is<Spec> auto& spec, auto&& see) {
     constexpr form::Plain kPlain;
     auto& container = spec.container;
@@ -262,6 +310,7 @@ void each_member(Is<Spec> auto& spec, auto&& see) {
     see(Member{"ports", "publish a container port on the host, or a range such as 5000-5099:5000-5099; without HOST, each node chooses a port (see 'shoal ps')", "-p,--publish", "[[IP:]HOST:]CONTAINER[/udp]"}, form::Published{}, container.ports);
     see(Member{"publish", "where a HOST port is published. host: on the node of each replica; ingress: also on the other nodes, at their advertised address; all: at every address of every node; default: ingress if all nodes support it, host for a global job", "--publish-on", "WHERE", 3}, form::words<Publish>({{"default", Publish::Usual}, {"host", Publish::Host}, {"ingress", Publish::Ingress}, {"all", Publish::All}}), container.publish);
     see(Member{"expose", "declare a port, or a range such as 5000-5099, for services of the same project; without the tunnel, other nodes reach only declared ports", "--expose", "PORT[/udp]"}, form::Exposed{}, container.ports);
+    see(Member{"routes", "serve the job through the gateway at this host, with HTTPS; PORT is the container's port", "--route", "HOST[:PORT][/PATH]", 4}, kPlain, spec.routes);
     see(Member{"aliases", "additional name by which services of the same project reach the job", "--network-alias", "NAME"}, kPlain, spec.naming.aliases);
     see(Member{"links", "name under which the job reaches another job", "--link", "NAME=JOB"}, kPlain, spec.naming.links);
     see(Member{"networks", "networks that the job shares with jobs of other projects", "", "", 2}, kPlain, spec.naming.networks);

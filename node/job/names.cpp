@@ -64,7 +64,7 @@ Result<void> validate(const Naming& naming) {
 void imply_ports(Spec& spec, const std::vector<PlainPort>& image) {
     auto& ports = spec.container.ports;
     std::erase_if(ports, [](const PortWish& wish) { return wish.reach == PortReach::Implied; });
-    if (project_of(spec.name).empty()) return;
+    if (project_of(spec.name).empty() && spec.routes.empty()) return;
     std::vector<PortSpan> wanted;
     wanted.reserve(image.size() + ports.size());
     for (const PlainPort& port : image) {
@@ -72,6 +72,10 @@ void imply_ports(Spec& spec, const std::vector<PlainPort>& image) {
     }
     for (const PortWish& wish : ports) {
         if (!is_large_range(wish)) wanted.push_back(span_at(wish.container_port, wish));
+    }
+    for (const Route& route : spec.routes) {
+        if (!spec.container.process.host_network)
+            wanted.push_back(span_of(Protocol::Tcp, route.port));
     }
     for (const PortSpan& span : wanted) {
         const bool known = std::any_of(ports.begin(), ports.end(), [&](const PortWish& wish) {

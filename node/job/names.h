@@ -79,7 +79,8 @@ inline constexpr std::size_t kAliasesMax = 64;
 
 [[nodiscard]] Result<void> validate(const Naming& naming);
 
-// Replaces the job's implied ports. `image`: the ports its image exposes.
+// Replaces the job's implied ports. `image`: the ports its image exposes. The ports of its routes
+// are implied too.
 void imply_ports(Spec& spec, const std::vector<PlainPort>& image);
 
 }  // namespace shoal::job

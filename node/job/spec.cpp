@@ -6,6 +6,7 @@
 #include "node/job/platform.h"
 #include "node/job/port_range.h"
 #include "node/job/protection_rules.h"
+#include "node/job/route_rules.h"
 #include "node/job/templates.h"
 
 #include <algorithm>
@@ -56,6 +57,9 @@ std::size_t text_of(const Spec& spec) {
     out += text_size(container.post_start) + text_size(container.pre_stop);
     for (const auto& word : spec.on_change.check.test) {
         out += word.size();
+    }
+    for (const Route& route : spec.routes) {
+        out += text_size(route);
     }
     return out + text_of(container.process) + text_size(container.mounts) +
            text_size(container.files) + text_size(container.secrets) + unknown_bytes(spec);

@@ -18,6 +18,7 @@
 #include "node/job/on_change.h"
 #include "node/job/process.h"
 #include "node/job/release.h"
+#include "node/job/route.h"
 #include "node/job/run.h"
 #include "node/job/secrets.h"
 
@@ -220,6 +221,8 @@ struct Spec {
     LatestRun run{};
     StandbyOptions standby{};
     BackupOptions backup{};
+    std::vector<Route> routes{};
+    RouteState route_state{};
     Rest rest{};
     friend bool operator==(const Spec&, const Spec&) = default;
 
@@ -232,7 +235,7 @@ auto fields(Is<Spec> auto& v) {
                     v.on_volume_loss, v.after, v.global, v.template_hash, v.remove_after_ms,
                     v.ttl_ms, v.expires, v.schedule, v.manual, v.batch, v.update, v.rollback,
                     v.hold, v.before, v.release, v.hooks, v.on_change, v.trigger, v.run, v.standby,
-                    v.backup, v.rest);
+                    v.backup, v.routes, v.route_state, v.rest);
 }
 
 // Starts the job's time to live at `now`. A `ttl_ms` of 0 makes the job permanent.

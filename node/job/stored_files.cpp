@@ -2,6 +2,7 @@
 
 #include "node/base/ascii.h"
 #include "node/job/protection_rules.h"
+#include "node/job/route_rules.h"
 #include "node/job/sealed.h"
 
 #include <algorithm>
@@ -59,6 +60,7 @@ Result<void> validate_submitted(const Spec& spec) {
                     "reloaded; add a file, or remove the setting");
     }
     if (auto good = validate_protection_applies(spec); !good) return good;
+    if (auto good = validate_routes(spec); !good) return good;
     Spec without_content = spec;
     for (File& file : without_content.container.files) {
         file.content = {};

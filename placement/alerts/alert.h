@@ -39,10 +39,13 @@ enum class AlertKind : std::uint8_t {
     CopyCleared = 13,
     BackupFailed = 14,
     BackupOk = 15,
+    // These concern the routes of a job.
+    CertificateExpiring = 16,
+    CertificateOk = 17,
 };
 
 [[nodiscard]] constexpr bool valid(AlertKind kind) {
-    return kind <= AlertKind::BackupOk;
+    return kind <= AlertKind::CertificateOk;
 }
 
 // No webhook subscribes to tests, so this node does not send the kinds of newer nodes.
@@ -59,7 +62,7 @@ enum class AlertKind : std::uint8_t {
 [[nodiscard]] constexpr bool is_outage(AlertKind kind) {
     return kind == AlertKind::JobDown || kind == AlertKind::NodeDown ||
            kind == AlertKind::StandbyLate || kind == AlertKind::CopyKept ||
-           kind == AlertKind::BackupFailed;
+           kind == AlertKind::BackupFailed || kind == AlertKind::CertificateExpiring;
 }
 
 [[nodiscard]] constexpr AlertKind recovery_of(AlertKind outage) {

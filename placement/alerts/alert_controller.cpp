@@ -63,7 +63,18 @@ AlertController::Readings AlertController::read(const std::string& note, Watch& 
     watch.damper.apply(reading, last, now);
     watch.next = reading.changes_at;
     if (spec != nullptr) read_volumes(*spec, watch, now, out);
+    if (spec != nullptr) read_certificates(*spec, watch, now, out);
     return out;
+}
+
+void AlertController::read_certificates(const job::Spec& spec, Watch& watch, Instant now,
+                                        Readings& out) const {
+    constexpr AlertKind kKind = AlertKind::CertificateExpiring;
+    const Alert* last = newest_alert(view_.notes.joined(spec.name).alerts, kKind);
+    if (spec.routes.empty() && last == nullptr) return;
+    out[kKind] = watch.certificates.monitor.check_certificates(view_, spec, wall_, now);
+    watch.certificates.damper.apply(out[kKind], last, now);
+    watch.next = std::min(watch.next, out[kKind].changes_at);
 }
 
 void AlertController::read_volumes(const job::Spec& spec, Watch& watch, Instant now,

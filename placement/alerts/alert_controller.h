@@ -47,7 +47,8 @@ private:
         OutageMonitor monitor{};
         DisputeDamper damper{};
         std::map<AlertKind, VolumeWatch> volumes{};  // only those that have had a problem
-        std::optional<Instant> repeated{};           // the last heartbeat or renewal by this node
+        VolumeWatch certificates{};
+        std::optional<Instant> repeated{};  // the last heartbeat or renewal by this node
         Instant next = kNever;
 
         [[nodiscard]] Instant due() const { return next; }
@@ -57,6 +58,7 @@ private:
     void check(const std::string& note, Instant now, Effects& out);
     [[nodiscard]] Readings read(const std::string& note, Watch& watch, Instant now) const;
     void read_volumes(const job::Spec& spec, Watch& watch, Instant now, Readings& out) const;
+    void read_certificates(const job::Spec& spec, Watch& watch, Instant now, Readings& out) const;
     [[nodiscard]] Duration repeat_interval(const std::string& note, bool is_down) const;
     void raise_outage(const std::string& note, AlertKind kind, const OutageReading& reading,
                       Effects& out);

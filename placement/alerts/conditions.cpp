@@ -193,6 +193,24 @@ OutageReading OutageMonitor::check_volumes(const View& view, const job::Spec& sp
     return out;
 }
 
+OutageReading OutageMonitor::check_certificates(const View& view, const job::Spec& spec,
+                                                WallTime wall, Instant now) {
+    std::string problem;
+    for (const job::Route& route : spec.routes) {
+        const auto status = view.certificates.find(route.host);
+        const bool is_tracked =
+            route.tls == job::RouteTls::Auto || route.tls == job::RouteTls::Custom;
+        if (!problem.empty() || !is_tracked || status == view.certificates.end()) continue;
+        problem = certificate_problem(route.host, status->second, wall);
+    }
+    auto out = read(view, !problem.empty(), kVolumeAlertAfter, now);
+    out.message = spec.name + ": " +
+                  (problem.empty() ? "no certificate is missing or expiring any more" : problem);
+    // A certificate expires without any change of the view.
+    out.changes_at = std::min(out.changes_at, now + std::chrono::hours{1});
+    return out;
+}
+
 void DisputeDamper::apply(OutageReading& reading, const Alert* last, Instant now) {
     constexpr Duration kPauseMax = std::chrono::minutes{5};
     if (last == nullptr) return;

@@ -46,6 +46,8 @@ public:
                                               AlertKind kind,
                                               const std::optional<VolumeProblem>& problem,
                                               Instant now);
+    [[nodiscard]] OutageReading check_certificates(const View& view, const job::Spec& spec,
+                                                   WallTime wall, Instant now);
 
 private:
     [[nodiscard]] OutageReading read(const View& view, bool failing, Duration down_after,

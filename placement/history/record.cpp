@@ -50,6 +50,7 @@ job::Spec release_settings(job::Spec spec) {
     spec.on_change.min_generation = 0;
     spec.trigger = {};
     spec.run = {};
+    spec.route_state = {};
     job::detach_hooks(spec);
     for (job::Schedule& schedule : spec.schedule) {
         schedule.offsets = {};

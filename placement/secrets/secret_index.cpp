@@ -1,6 +1,7 @@
 #include "placement/secrets/secret_index.h"
 
 #include "node/base/mutant.h"
+#include "node/job/route_rules.h"
 
 #include <algorithm>
 #include <utility>
@@ -29,6 +30,9 @@ void SecretIndex::see_job(const std::string& name, const std::optional<job::Spec
     if (spec->before) {
         const auto& earlier = spec->before->container.secrets;
         mounts.insert(mounts.end(), earlier.begin(), earlier.end());
+    }
+    for (const auto& secret : job::route_secrets(*spec)) {
+        mounts.push_back({.source = secret});
     }
     if (mounts.empty()) return;
     auto secrets = job::secret_names(mounts);

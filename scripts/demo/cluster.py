@@ -71,9 +71,9 @@ class Member:
         return out
 
     def tree(self) -> list[int]:
-        """Every process of this node: shims, what runs in its containers, the agent, its tunnel."""
+        """Every process of this node: shims, what runs in its containers, the agent, its tunnel and its gateway."""
         out = [self.agent.process.pid] if self.agent.process else []
-        out += self.tunnel_programs()
+        out += [*self.tunnel_programs(), *self.agent.gateway_pids()]
         for path in glob.glob("/proc/[0-9]*"):
             try:
                 with open(path + "/cmdline", "rb") as file:

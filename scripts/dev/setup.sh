@@ -43,6 +43,8 @@ builder_packages=(buildah golang-github-containers-common libgpgme11 libassuan0 
 client_packages=(prometheus victoria-metrics python3-consul
     haproxy liblua5.3-0 libopentracing1 libopentracing-c-wrapper0
     python3-requests python3-six python3-urllib3 python3-certifi python3-chardet python3-idna)
+# The proxy of the gateway, and an ACME server for its tests; likewise.
+gateway_packages=(haproxy liblua5.3-0 libopentracing1 libopentracing-c-wrapper0 pebble)
 
 is_supported() { [[ "$(distribution) $(uname -m)" =~ ^debian\ (12|13)\ (x86_64|aarch64)$ ]]; }
 
@@ -149,7 +151,10 @@ unpacked_for() {
             arm64_sysroot
             [ -x "$static_emulator" ] || unpack "$kept/emulator" "${emulator_packages[@]}"
             ;;
-        bench) peers ;;
+        bench)
+            peers
+            gateway_programs
+            ;;
         test)
             formatter_program
             released_libraries
@@ -157,6 +162,7 @@ unpacked_for() {
             sftp_server
             image_builder
             service_clients
+            gateway_programs
             ;;
     esac
 }
@@ -206,6 +212,17 @@ sftp_server() {
 service_clients() {
     node_clients
     [ -x "$kept/clients/usr/sbin/haproxy" ] || unpack "$kept/clients" "${client_packages[@]}"
+}
+
+# The agents of tests and of the playground find this HAProxy in their PATH.
+gateway_programs() {
+    local target=$kept/gateway
+    [ ! -x "$target/bin/haproxy" ] || return 0
+    unpack "$target" "${gateway_packages[@]}"
+    mkdir "$target/bin"
+    printf '#!/bin/sh\nLD_LIBRARY_PATH=%q exec %q "$@"\n' "$target/usr/lib/$(uname -m)-linux-gnu" \
+        "$target/usr/sbin/haproxy" >"$target/bin/haproxy"
+    chmod +x "$target/bin/haproxy"
 }
 
 # From the npm registry, with the exact versions of everything below them: tests/process/npm.

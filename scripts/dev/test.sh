@@ -7,7 +7,7 @@ test_minutes_max=85
 tidy_seconds_max=${DEV_TIDY_SECONDS:-480}
 
 # What only computes: everything the simulator runs.
-pure_libraries=(base job membership store placement trust agent catalog access)
+pure_libraries=(base job membership store placement trust agent catalog gateway access)
 
 test_all() {
     local stages stage action remark began result table='' failed=''

@@ -25,6 +25,8 @@ def start(count: int, folder: str, run_id: str) -> list[Member]:
     hosts = lab.make(run_id, [f"n{number}" for number in range(1, count + 1)])
     members = [Member(host, containerd, folder, run_id) for host in hosts]
     Cluster(members).boot()
+    # A playground never asks a public CA. This is where the ACME server pebble listens by default.
+    members[0].shoal("gateway", "set", "acme-directory=https://localhost:14000/dir")
     archive = os.path.join(folder, "busybox.tar")
     make_image.save_oci(archive)
     members[0].load(archive)

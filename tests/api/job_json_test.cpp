@@ -64,7 +64,9 @@ TEST(JobJson, ComesBackAsItWent) {
         "name": "shop/web", "image": "web:1", "mode": "replicated", "replicas": 4,
         "entrypoint": "", "command": ["serve", "x y"], "environment": {"K": "v"}, "labels": {"a": ""},
         "cpus": 0.5, "memory": 67108864, "ports": ["8080:80", "127.0.0.1:9000:90/udp", "[::1]:1:2", "7"],
-        "publish": "all", "expose": ["53/udp"], "aliases": ["front"], "links": {"database": "shop/db"},
+        "publish": "all", "expose": ["53/udp"],
+        "routes": [{"host": "shop.test", "tls": "off", "auth": {"basic": "users"}, "cache_ms": 1000}],
+        "aliases": ["front"], "links": {"database": "shop/db"},
         "networks": ["proxy"], "isolated": true, "internal": true, "endpoint_mode": "dnsrr",
         "cpu_reservation": 0.25, "memory_reservation": 33554432, "templates": true,
         "constraints": ["node.labels.disk == ssd", "node.zone != west", "node.labels.gpu"],
@@ -261,13 +263,16 @@ std::string table_of() {
 TEST(Manual, HasTheMembersOfAJob) {
     std::ifstream file{std::filesystem::path{SHOAL_SOURCE_DIR} / "docs/reference/api.md"};
     const std::string manual{std::istreambuf_iterator<char>{file}, {}};
-    for (const auto& table :
-         {table_of<job::Spec>(), table_of<job::ProcessWish>(), table_of<job::Mount>(),
-          table_of<job::File>(), table_of<job::OnChange>(), table_of<job::HealthCheck>(),
-          table_of<job::After>(), table_of<job::ExecHook>(), table_of<job::ReleaseHooks>(),
-          table_of<job::Schedule>(), table_of<job::BatchOptions>(), table_of<job::UpdatePolicy>(),
-          table_of<job::RollbackPolicy>(), table_of<job::Hold>(), table_of<job::SecretMount>(),
-          table_of<job::StandbyOptions>(), table_of<job::BackupOptions>()}) {
+    for (const auto& table : {table_of<job::Spec>(),           table_of<job::ProcessWish>(),
+                              table_of<job::Mount>(),          table_of<job::File>(),
+                              table_of<job::OnChange>(),       table_of<job::HealthCheck>(),
+                              table_of<job::After>(),          table_of<job::ExecHook>(),
+                              table_of<job::ReleaseHooks>(),   table_of<job::Schedule>(),
+                              table_of<job::BatchOptions>(),   table_of<job::UpdatePolicy>(),
+                              table_of<job::RollbackPolicy>(), table_of<job::Hold>(),
+                              table_of<job::SecretMount>(),    table_of<job::StandbyOptions>(),
+                              table_of<job::BackupOptions>(),  table_of<job::Route>(),
+                              table_of<job::RouteAuth>(),      table_of<job::FixedResponse>()}) {
         EXPECT_THAT(manual, HasSubstr(table)) << "docs/reference/api.md lacks this table:\n"
                                               << table;
     }

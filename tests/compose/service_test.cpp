@@ -369,7 +369,7 @@ TEST(Job, HasEveryMemberInTheFormOfTheApi) {
             R"("environment":{},"labels":{"shoal.project":"shop","shoal.project.folder":"a:/srv/shop",)"
             R"("shoal.service":"Web.App","tier":"front"},"cpus":0.5,"memory":0,)"
             R"("cpu_reservation":0.0,"memory_reservation":0,"ports":["8080:80"],)"
-            R"("publish":"default","expose":[],"aliases":["Web.App"],"links":{},"networks":[],)"
+            R"("publish":"default","expose":[],"routes":[],"aliases":["Web.App"],"links":{},"networks":[],)"
             R"("isolated":false,"internal":false,"endpoint_mode":"vip",)"
             R"("constraints":[],"max_replicas_per_node":0,"restart":"on-failure","remove_after_ms":0,)"
             R"("ttl_ms":0,"schedule":[],"manual":"allowed","batch":{},)"

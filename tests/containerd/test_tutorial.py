@@ -139,6 +139,8 @@ class Tutorial(unittest.TestCase):
         n1.agent.start()
         self.cluster.wait("n1 has rejoined", self.cluster.all_alive)
         self.follow("Start the machine again")
+        self.cluster.all_go_by("tunnel")
+        self.follow("Serve it over HTTPS")
 
         self.follow("Remove the project")
         self.cluster.wait("no container is left", lambda: not any(member.containers() for member in self.members))

@@ -16,6 +16,7 @@ LAYERS = {
     "trust/": ("trust/", "node/base/"),
     "node/agent/": ("node/agent/", "membership/", "store/", "placement/", "trust/", "node/job/", "node/base/"),
     "node/catalog/": ("node/catalog/", "placement/", "node/job/", "node/base/"),
+    "node/gateway/": ("node/gateway/", "node/catalog/", "placement/", "node/job/", "node/base/"),
     "node/access/": ("node/access/", "placement/", "node/job/", "node/base/"),
     "node/api/": ("node/api/", "node/job/", "node/base/"),
     "node/compose/": ("node/compose/", "node/api/", "node/job/", "node/base/"),
@@ -32,7 +33,7 @@ LAYERS = {
 
 # The machines: no clock, no socket, no thread, no chance. What is not listed is not allowed.
 PURE = ("node/base/", "node/job/", "membership/", "store/", "placement/", "trust/", "node/agent/", "node/catalog/",
-        "node/access/")
+        "node/gateway/", "node/access/")
 PURE_HEADERS = set("""algorithm array bit bitset cctype charconv chrono cinttypes cmath compare concepts
     cstddef cstdint cstdio cstdlib cstring deque functional initializer_list iterator limits list map
     memory numeric optional queue set span stdexcept string string_view tuple type_traits utility
@@ -68,10 +69,10 @@ HOST_ADAPTERS = ("copier sys", "dns http identity logs net network oci volumes",
                  "containerd copies images")
 FLOORS = {
     "node/host/": HOST_ADAPTERS + ("core", "router", "features/*", "faces", "faces/*", "daemon"),
-    "cli/": ("text", "client", "frame", "data", "jobs", "images", "nodes", "deploy", ""),
+    "cli/": ("text", "client", "frame", "data", "jobs", "images", "nodes", "gateway", "deploy", ""),
 }
 # The only includes within a floor: each of these may include those before it.
-FEATURE_ORDER = ("features/images", "features/jobs", "features/nodes", "features/backups")
+FEATURE_ORDER = ("features/gateway", "features/images", "features/jobs", "features/nodes", "features/backups")
 
 # The host reads the agent through ClusterView, so a private change in these headers recompiles only two sources.
 AGENT_HEADERS = ("node/agent/agent.h", "placement/placement.h", "placement/coordinator.h")

@@ -4,6 +4,7 @@ Every test owns a folder, loopback addresses and ports of its own and kills what
 can run beside each other and after one that was killed. Waiting is always for a condition, with a
 deadline that only bounds a failure.
 """
+import contextlib
 import http.client
 import json
 import os
@@ -20,6 +21,7 @@ import unittest
 SHOAL = os.environ["SHOAL"]
 # The deep tests run the agents under sanitizers, and the commands as they ship.
 AGENT = os.environ.get("SHOAL_TEST_AGENT", SHOAL)
+GATEWAY_PROGRAMS = os.path.join(os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache"), "shoal/gateway")
 DEADLINE = float(os.environ.get("SHOAL_TEST_DEADLINE", "60"))
 
 
@@ -91,6 +93,7 @@ class Node:
         """`inside`: the words of a command that runs the agent in some surroundings."""
         self.program = program
         self.name = name
+        self.ip = "127.0.0.1"
         self.inside = list(inside)
         self.dir = os.path.join(root, name)
         os.makedirs(self.dir, exist_ok=True)
@@ -103,7 +106,7 @@ class Node:
 
     @property
     def address(self):
-        return f"127.0.0.1:{self.port}"
+        return f"{self.ip}:{self.port}"
 
     def command(self, *extra):
         return [*self.inside, self.program, "agent", "--name", self.name, "--bind", "127.0.0.1",
@@ -113,6 +116,7 @@ class Node:
     def start(self, *extra, env=None, wait=True, limits=None):
         """`limits`: {resource.RLIMIT_X: (soft, hard)}, set in the new process."""
         environment = {k: v for k, v in os.environ.items() if not k.startswith("SHOAL_")}
+        environment["PATH"] = f"{GATEWAY_PROGRAMS}/bin:{environment.get('PATH', os.defpath)}"
         environment.update(env or {})
         self.log = open(self.log_path, "ab")
         self.process = subprocess.Popen(self.command(*extra), stdin=subprocess.DEVNULL, stdout=self.log,
@@ -171,6 +175,15 @@ class Node:
             self.process.wait()
             self.log.close()
             self.process = None
+
+    def gateway_pids(self):
+        """The processes of its HAProxy, which outlives the agent."""
+        out = []
+        for pid in filter(str.isdigit, os.listdir("/proc")):
+            with contextlib.suppress(OSError):
+                if os.readlink(f"/proc/{pid}/cwd").startswith(os.path.join(self.dir, "gateway")):
+                    out.append(int(pid))
+        return out
 
     def terminate(self):
         self.process.terminate()

@@ -1,6 +1,7 @@
 #include "node/host/core/service_watch.h"
 
 #include "node/agent/facts.h"
+#include "node/catalog/answers.h"
 
 #include <chrono>
 #include <utility>
@@ -13,7 +14,15 @@ constexpr std::chrono::milliseconds kLookSoon{20};
 // and changed their rules, in a fifth of that; busy nodes need longer.
 constexpr std::chrono::milliseconds kParting{1000};
 
-ServiceSources sources_of(const ClusterView& cluster) {
+// Whether gateways send requests to the replica, and have another one to send them to.
+bool has_route_successors(const placement::View& view, const placement::ContainerId& id) {
+    return view.routed.contains(id.slot.job) &&
+           catalog::candidates_for(view, id.slot.job).size() > 1;
+}
+
+}  // namespace
+
+ServiceSources service_sources(const ClusterView& cluster) {
     ServiceSources out{.view = cluster.view(), .ledger = cluster.ledger()};
     for (const auto& member : cluster.membership().members()) {
         const auto& node = member.claim.about;
@@ -30,14 +39,14 @@ ServiceSources sources_of(const ClusterView& cluster) {
     return out;
 }
 
-}  // namespace
-
 void ServiceWatch::part(const agent::StopContainer& what, std::function<void()> stop) {
     // If the whole job ends, no other replica takes over, and a container that is to be killed at
     // once does not wait.
     const bool whole = what.reason == placement::StopReason::JobDeleted ||
                        what.reason == placement::StopReason::Expired;
-    const bool missed = !whole && what.grace_ms > 0 && index_.has_successors(what.id);
+    const bool missed =
+        !whole && what.grace_ms > 0 &&
+        (index_.has_successors(what.id) || has_route_successors(cluster_.view(), what.id));
     if (!missed) return stop();
     parting_.emplace_back(std::chrono::steady_clock::now() + kParting, std::move(stop));
     if (parting_.size() == 1) await_partings();
@@ -72,7 +81,7 @@ void ServiceWatch::changed(const std::string& key) {
 
 void ServiceWatch::look() {
     if (!begun_) return;
-    if (index_.update(sources_of(cluster_), std::exchange(readdressed_, {}))) told_ = false;
+    if (index_.update(service_sources(cluster_), std::exchange(readdressed_, {}))) told_ = false;
     if (told_) return;
     tell_(index_.table());
     told_ = true;

@@ -17,6 +17,9 @@
 
 namespace shoal::host {
 
+// The result refers to `cluster`, and is valid until the loop turns.
+[[nodiscard]] ServiceSources service_sources(const ClusterView& cluster);
+
 class ServiceWatch {
 public:
     using Tell = std::function<void(const ServiceTable&)>;

@@ -11,6 +11,7 @@
 #include "node/host/daemon/option_table.h"
 #include "node/host/daemon/ready.h"
 #include "node/host/features/audit/feature.h"
+#include "node/host/features/gateway/feature.h"
 #include "node/host/features/members/feature.h"
 #include "node/host/http/server.h"
 #include "node/host/identity/token.h"
@@ -68,19 +69,8 @@ public:
         features_ = make_features(loop_, *node_);
         const auto audit = features_->get<AuditFeature>().log();
         routes_ = std::make_unique<Routes>(loop_, *node_, *features_, audit);
-        const http::HttpLimits limits{
-            .message = {.large_prefix = "/v1/jobs/", .large_body_max = api::kJobBodyMax}};
-        server_ = std::make_unique<http::HttpServer>(
-            loop_, limits, [this](const http::Request& request, const Respond& respond) {
-                const auto which = request.method + " " + request.path;
-                const Turn turn{"a request", which};
-                routes_->handle(request, respond);
-                if (which == "POST /v1/reset") renew_api_token();
-            });
-        server_->accept_access_tokens([this](std::string_view token) {
-            return verify_access_token(*node_, token).has_value();
-        });
-        server_->on_refusal(auditing_refusals(audit, {}));
+        server_ = make_server();
+        features_->get<GatewayFeature>().serve_api_with([this] { return make_server(); });
         if (const auto entered = enter(); !entered) return entered;
         if (const auto open = server_->listen_unix(options_.socket); !open) return open;
         if (const auto open = listen_tcp(); !open) return open;
@@ -110,6 +100,23 @@ public:
     }
 
 private:
+    std::unique_ptr<http::HttpServer> make_server() {
+        const http::HttpLimits limits{
+            .message = {.large_prefix = "/v1/jobs/", .large_body_max = api::kJobBodyMax}};
+        auto server = std::make_unique<http::HttpServer>(
+            loop_, limits, [this](const http::Request& request, const Respond& respond) {
+                const auto which = request.method + " " + request.path;
+                const Turn turn{"a request", which};
+                routes_->handle(request, respond);
+                if (which == "POST /v1/reset") renew_api_token();
+            });
+        server->accept_access_tokens([this](std::string_view token) {
+            return verify_access_token(*node_, token).has_value();
+        });
+        server->on_refusal(auditing_refusals(features_->get<AuditFeature>().log(), {}));
+        return server;
+    }
+
     void turn() {
         LimitedLog log{[](const std::string& line) { spdlog::warn("{}", line); }};
         const TurnWatch watch{{.say = [&](auto, const auto& work, const auto& line) {

@@ -9,6 +9,7 @@
 #include "node/host/features/alerts/feature.h"
 #include "node/host/features/audit/feature.h"
 #include "node/host/features/backups/feature.h"
+#include "node/host/features/gateway/feature.h"
 #include "node/host/features/images/feature.h"
 #include "node/host/features/jobs/feature.h"
 #include "node/host/features/members/feature.h"
@@ -38,6 +39,7 @@ std::unique_ptr<Features> make_features(asio::io_context& loop, Node& node) {
     all.push_back(std::make_unique<SecretsFeature>());
     all.push_back(std::make_unique<ValuesFeature>());
     all.push_back(std::make_unique<BackupsFeature>(loop, node));
+    all.push_back(std::make_unique<GatewayFeature>(loop, node));
     all.push_back(std::make_unique<VolumesFeature>());
     all.push_back(std::make_unique<RoundsFeature>());
     for (const Face* face : all_faces()) {

@@ -5,6 +5,7 @@
 #include "node/base/ascii.h"
 #include "node/base/utf8.h"
 #include "node/host/daemon/faces.h"
+#include "node/job/cidr.h"
 #include "node/job/shares.h"
 #include "node/job/words.h"
 
@@ -84,6 +85,15 @@ Result<void> apply_domain(AgentOptions& options, const std::string& value) {
     if (!job::is_host_name(value))
         return bad("domain", value, "a domain name such as shoal.internal");
     options.domain = value;
+    return {};
+}
+
+Result<void> apply_gateway(AgentOptions& options, const std::string& value) {
+    const auto is_on = parse_bool(value);
+    const bool is_address = value.find('/') == std::string::npos && job::parse_cidr(value);
+    if (!is_on && !is_address)
+        return bad("gateway", value, "on, off, or an IP address of this host");
+    options.gateway = is_address ? value : *is_on ? "on" : "off";
     return {};
 }
 
@@ -269,6 +279,9 @@ const std::vector<Entry>& entries() {
               "',kv=PREFIX' limits the keys; repeatable",
           true},
          apply_face},
+        {{"gateway", "on|off|ADDRESS",
+          "serve the cluster's routes at all addresses (default), not at all, or at one address"},
+         apply_gateway},
         {{"domain", "NAME", "DNS domain of service names, for --face dns"}, apply_domain},
         {{"restrict-dns-forwarding", "",
           "with --face dns, forward queries only for clients with private addresses"},
@@ -407,6 +420,7 @@ std::string print_config(const AgentOptions& options) {
         faces.push_back(face.text);
     }
     list("face", faces);
+    if (options.gateway != "on") line("gateway", options.gateway);
     line("domain", options.domain);
     const auto drain_ms = options.drain_on_shutdown_ms;
     line("drain-on-shutdown", drain_ms % 1000 == 0 ? std::to_string(drain_ms / 1000) + "s"

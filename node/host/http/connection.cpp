@@ -151,7 +151,7 @@ void Connection::on_head() {
     head_only_ = parser_.request().method == "HEAD";
     if (const auto refusal = check_head()) {
         auto head = parser_.request();
-        head.peer = door_.peer;
+        head.peer = door_.peer_of(head);
         if (server_->on_refusal) server_->on_refusal(head, refusal->status);
         return refuse(*refusal);
     }
@@ -174,8 +174,12 @@ void Connection::hand_over() {
     state_ = State::Answering;
     keep_alive_ = parser_.keep_alive();
     auto request = parser_.take();
-    request.peer = door_.peer;
+    request.peer = door_.peer_of(request);
     take_credentials(request, server_->api_token.get(), server_->limits.message.lenient);
+    // HAProxy does not upgrade a request that has a body, so a header can stand in for it.
+    if (request.body.empty() && request.headers.contains("upgrade")) {
+        if (auto header = request.headers.extract("shoal-body")) request.body = header.mapped();
+    }
     body_ = request.body.size();
     account();
     set_deadline(server_->limits.answer_timeout);

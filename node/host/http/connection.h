@@ -42,6 +42,12 @@ struct ServerContext {
 struct Door {
     Peer peer{};
     std::optional<TcpDoor> tcp{};  // what is asked of strangers; the others are known by the kernel
+    bool is_proxied = false;
+
+    [[nodiscard]] Peer peer_of(const Request& head) const {
+        const auto client = head.headers.find("x-real-ip");
+        return is_proxied && client != head.headers.end() ? TcpPeer{{client->second}} : peer;
+    }
 };
 
 class Connection : public std::enable_shared_from_this<Connection> {

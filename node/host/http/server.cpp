@@ -61,6 +61,7 @@ public:
     }
 
     Result<void> listen_unix(const std::string& path);
+    Result<void> listen_proxied(const std::string& path);
     Result<Endpoint> listen_tcp(const Endpoint& at, std::shared_ptr<const Secret> token);
     void open(std::shared_ptr<Pipe> pipe, Door door);
 
@@ -116,6 +117,17 @@ Result<void> HttpServer::Impl::listen_unix(const std::string& path) {
     if (!listener) return fail(listener.error());
     unix_.push_back(accept_from<UnixListener>(std::move(*listener),
                                               [this](auto socket) { on_unix(std::move(socket)); }));
+    return {};
+}
+
+Result<void> HttpServer::Impl::listen_proxied(const std::string& path) {
+    auto listener = listen_unix_socket(context->loop, path, kGroup);
+    if (!listener) return fail(listener.error());
+    unix_.push_back(accept_from<UnixListener>(std::move(*listener), [this](auto socket) {
+        const TcpDoor checks{std::make_shared<Secret>(), {}, context->is_access_token};
+        open(std::make_shared<SocketPipe>(context->loop, std::move(socket)),
+             Door{TcpPeer{}, checks, true});
+    }));
     return {};
 }
 
@@ -202,6 +214,10 @@ HttpServer::~HttpServer() = default;
 
 Result<void> HttpServer::listen_unix(const std::string& path) {
     return impl_->listen_unix(path);
+}
+
+Result<void> HttpServer::listen_proxied(const std::string& path) {
+    return impl_->listen_proxied(path);
 }
 
 Result<Endpoint> HttpServer::listen_tcp(const Endpoint& at, std::string_view bearer_token) {

@@ -33,6 +33,10 @@ public:
     // Mode 0660, group `shoal` if there is one. Conflict: another process listens there.
     [[nodiscard]] Result<void> listen_unix(const std::string& path);
 
+    // For the gateway, which names each client in the header X-Real-IP. Only access tokens are
+    // accepted here.
+    [[nodiscard]] Result<void> listen_proxied(const std::string& path);
+
     // Returns where it listens, with the real port. Refused: an empty token; Malformed: an address
     // that is not a literal one; Conflict: the port is in use.
     [[nodiscard]] Result<Endpoint> listen_tcp(const Endpoint& at, std::string_view bearer_token);

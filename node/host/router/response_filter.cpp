@@ -45,10 +45,14 @@ bool shows_volume(const FilterScope& scope, const json& item) {
     return access::covers_volume(scope.grant, scope.inventory, item_field(item, "volume"));
 }
 
-// A warning about a volume begins with "volume NAME.INDEX: ".
+// A warning about a volume begins with "volume NAME.INDEX: ", and one about a route with "a route
+// of JOB: ".
 bool shows_warning(const FilterScope& scope, const json& item) {
     constexpr std::string_view kAboutVolume = "volume ";
     auto text = item.is_string() ? item.get<std::string>() : std::string{};
+    if (constexpr std::string_view kAboutRoute = "a route of "; text.starts_with(kAboutRoute)) {
+        return scope.grant.covers_job(text.substr(0, text.find(':')).substr(kAboutRoute.size()));
+    }
     if (!text.starts_with(kAboutVolume)) return true;
     text.erase(0, kAboutVolume.size());
     return access::covers_volume(scope.grant, scope.inventory,
@@ -110,6 +114,9 @@ constexpr auto kListFilters = std::to_array<ListFilter>({
     {"/v1/volumes", "replicas/", shows_volume_replica},
     {"/v1/kv", "", shows_key},
     {"/v1/secrets", "", shows_project},
+    {"/v1/routes", "", shows_job},
+    {"/v1/routes/logs", "requests/", shows_job},
+    {"/v1/certificates", "", shows_job},
     {"/v1/watch", "changed/", shows_entry},
     {"/v1/events", "events/", shows_event},
 });
@@ -133,7 +140,8 @@ void filter_list(const FilterScope& scope, const ListFilter& filter, std::string
 // These fields of a job or a replica can contain a password, or let the reader guess one.
 bool is_confidential_field(std::string_view field) {
     return field == "environment" || field == "command" || field == "entrypoint" ||
-           field == "test" || field == "check" || field == "check_output" || field == "digest";
+           field == "test" || field == "check" || field == "check_output" || field == "digest" ||
+           field == "request_headers";
 }
 
 void hide_confidential(json& value, bool is_confidential) {
@@ -211,7 +219,7 @@ http::Response filter_response(const access::Grant& grant, const ClusterView& cl
         }
     } else if (route == "/v1/services") {
         redact_services(scope, body["services"]);
-    } else if (route != "/v1/kv" && route != "/v1/watch") {
+    } else if (route != "/v1/kv" && route != "/v1/watch" && route != "/v1/routes/logs") {
         hide_command_output(body);
     }
     response.body = answer(body).body;

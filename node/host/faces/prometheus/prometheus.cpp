@@ -3,6 +3,7 @@
 #include "node/base/ascii.h"
 #include "node/host/core/node_names.h"
 #include "node/host/faces/prometheus/metrics.h"
+#include "node/host/features/gateway/feature.h"
 #include "node/host/features/nodes/maintenance_views.h"
 #include "node/host/features/services/known_services.h"
 #include "node/host/router/answers.h"
@@ -102,7 +103,8 @@ void answer_prometheus(const FaceCall& call) {
     }
     if (path == "/metrics") {
         return call.respond({.content_type = "text/plain; version=0.0.4; charset=utf-8",
-                             .body = metrics_of(*call.node.member(), call.node.clock().wall())});
+                             .body = metrics_of(*call.node.member(), call.node.clock().wall()) +
+                                     call.features.get<GatewayFeature>().metrics()});
     }
     if (path == "/v1/ready") return call.respond(answer_ready(call.node));
     if (path == "/targets")

@@ -62,11 +62,24 @@ std::int64_t alertmanager_lifetime_ms(const placement::SendAlert& send) {
 // A recovery has the labels of its outage, so it resolves that alert.
 json alertmanager_body(const placement::SendAlert& send, const std::string& cluster, WallTime now) {
     // In the order of AlertKind.
-    constexpr std::array kAlertNames{
-        "ShoalJobDown",   "ShoalJobDown",   "ShoalReleaseFailed", "ShoalReleaseRolledBack",
-        "ShoalRunFailed", "ShoalRunMissed", "ShoalNodeDown",      "ShoalNodeDown",
-        "ShoalHeartbeat", "ShoalTest",      "ShoalStandbyLate",   "ShoalStandbyLate",
-        "ShoalCopyKept",  "ShoalCopyKept",  "ShoalBackupFailed",  "ShoalBackupFailed"};
+    constexpr std::array kAlertNames{"ShoalJobDown",
+                                     "ShoalJobDown",
+                                     "ShoalReleaseFailed",
+                                     "ShoalReleaseRolledBack",
+                                     "ShoalRunFailed",
+                                     "ShoalRunMissed",
+                                     "ShoalNodeDown",
+                                     "ShoalNodeDown",
+                                     "ShoalHeartbeat",
+                                     "ShoalTest",
+                                     "ShoalStandbyLate",
+                                     "ShoalStandbyLate",
+                                     "ShoalCopyKept",
+                                     "ShoalCopyKept",
+                                     "ShoalBackupFailed",
+                                     "ShoalBackupFailed",
+                                     "ShoalCertificateExpiring",
+                                     "ShoalCertificateExpiring"};
     const AlertKind kind = placement::series_of(send.alert.kind);
     const bool is_down = kind == AlertKind::JobDown || kind == AlertKind::NodeDown;
     json labels{{"alertname", kAlertNames.at(static_cast<std::size_t>(kind))},

@@ -71,7 +71,8 @@ void read_alert_kinds(FieldReader& body, Webhook& webhook) {
                 "on", fmt::format("'{}' is not a kind of alert; expected job.down, job.up, "
                                   "release.failed, release.rolled-back, run.failed, run.missed, "
                                   "node.down, node.up, standby.late, standby.ready, copy.kept, "
-                                  "copy.cleared, backup.failed, backup.ok or heartbeat",
+                                  "copy.cleared, backup.failed, backup.ok, certificate.expiring, "
+                                  "certificate.ok or heartbeat",
                                   text.substr(0, 64)));
         }
         if (!is_listed(*kind)) webhook.kinds.push_back(*kind);

@@ -5,6 +5,7 @@
 #include "node/api/image_name.h"
 #include "node/api/stopped.h"
 #include "node/host/core/member_images.h"
+#include "node/host/features/gateway/stored.h"
 #include "node/host/images/records.h"
 #include "node/host/router/field_reader.h"
 #include "node/job/stored_files.h"
@@ -24,7 +25,7 @@ bool is_exported_key(const std::string& key) {
     if (key == agent::secret_key(kTargetSecret)) return false;
     return key.starts_with(agent::kKvPrefix) || key.starts_with(placement::kSecretPrefix) ||
            key.starts_with(job::kPiecePrefix) || key.starts_with(agent::kImagePrefix) ||
-           key.starts_with(volume_owner_key(""));
+           key.starts_with(volume_owner_key("")) || key.starts_with(gateway::kStatePrefix);
 }
 
 // Such a job must not run again on restored data, unless another job waits for it.

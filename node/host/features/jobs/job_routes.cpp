@@ -11,6 +11,7 @@
 #include "node/host/features/jobs/views.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
+#include "node/job/route_rules.h"
 
 #include <cstdint>
 #include <optional>
@@ -129,6 +130,26 @@ void put_job(const Call& call) {
 
 void scale_job(const Call& call) {
     change_job(call, jobs::Action::Scale, replicas_in(call.body));
+}
+
+void weigh_job(const Call& call) {
+    const auto options = write_options_of(call.request);
+    if (!options) return call.respond(error(options.error()));
+    jobs::ChangeRequest request{.name = call.name, .action = jobs::Action::Weigh};
+    const auto weights = call.body.value("weights", json{});
+    bool is_valid = call.body.size() == 1 && weights.is_object();
+    for (const auto& [slot, weight] : weights.items()) {
+        const bool is_weight = weight.is_number_unsigned() && weight <= job::kRouteWeightMax;
+        is_valid = is_valid && (is_weight || weight.is_null());
+        auto& wanted = request.weights[slot == "job" ? "" : slot];
+        if (is_weight) wanted = weight.get<std::uint32_t>();
+    }
+    if (!is_valid) {
+        return call.respond(error(
+            Errc::Malformed,
+            R"(expected {"weights": {"job": N, "SLOT": N}}, with N from 0 to 10000, or null)"));
+    }
+    jobs::change(call.member(), call.caller, request, *options, answering(call, "name", call.name));
 }
 
 void stop_job(const Call& call) {

@@ -5,6 +5,7 @@
 #include "node/api/quantities.h"
 #include "node/api/stopped.h"
 #include "node/base/ascii.h"
+#include "node/host/features/gateway/stored.h"
 #include "node/host/features/images/pulls.h"
 #include "node/host/features/jobs/job_ownership.h"
 #include "node/host/features/jobs/job_platforms.h"
@@ -14,6 +15,7 @@
 #include "node/host/images/records.h"
 #include "node/host/images/unkept.h"
 #include "node/job/port_range.h"
+#include "node/job/route_rules.h"
 #include "placement/hooks/hook_jobs.h"
 #include "placement/implied.h"
 #include "placement/level.h"
@@ -101,6 +103,10 @@ std::optional<OperationError> refuse_canary(const placement::View& view, const j
 void write_job(Member& member, agent::ClientJob job, bool trusted, const WriteCallback& done) {
     auto& spec = job.spec;
     const auto& view = member.cluster().view();
+    if (const auto good = gateway::admit_job(member, spec); !good) {
+        return done(reject(good.error().code, good.error().detail, "shoal route ls"));
+    }
+    job::carry_route_state(spec, view.spec(spec.name), job.wall);
     // The digest of its image or an implied volume may have made the job too large.
     if (job.pieces.empty()) job.pieces = job::store_files(spec, member.sight().signer);
     if (!placement::stored_form(view, spec)) make_room_for_seal(job, member.sight().signer);
@@ -135,6 +141,7 @@ void submit_pinned(Member& member, agent::ClientJob job, bool trusted, const Sub
     job::set_ttl(spec, spec.ttl_ms, member.clock().wall());
     if (before != nullptr) job::keep_port_notation(spec, *before);
     if (image) job::imply_ports(spec, image->exposed);
+    if (!image && !spec.routes.empty()) job::imply_ports(spec, {});
     placement::imply(spec, {.before = before,
                             .folders = images::folders_to_keep(image, before, spec.container),
                             .submission = job.submission});
@@ -165,6 +172,8 @@ const char* path_suffix_of(Action action) {
             return "/promote";
         case Action::Run:
             return "/run";
+        case Action::Weigh:
+            return "/weights";
         case Action::Restart:
             break;
     }
@@ -180,6 +189,22 @@ std::uint32_t replicas_before_stop(const job::Spec& spec) {
 
 bool changes_replica_count(const job::Spec& spec, Action action) {
     return action == Action::Scale || (action == Action::Stop && !job::has_trigger(spec));
+}
+
+OperationResult<job::Spec> with_weights(job::Spec spec, const RouteWeights& weights) {
+    if (spec.routes.empty()) return reject(Errc::Conflict, "job '" + spec.name + "' has no routes");
+    for (const auto& [slot, weight] : weights) {
+        const auto index = parse_number<std::uint32_t>(slot);
+        const bool is_slot = index && std::to_string(*index) == slot && *index < spec.replicas;
+        if (weight && !slot.empty() && (!is_slot || spec.global)) {
+            return reject(Errc::NotFound,
+                          "job '" + spec.name + "' has no slot " + slot.substr(0, 16));
+        }
+        spec.route_state.weights.erase(slot);
+        if (weight) spec.route_state.weights.emplace(slot, *weight);
+    }
+    if (spec.route_state.weights.size() <= job::kRoutesMax) return spec;
+    return reject(Errc::TooLarge, "at most 256 replicas of a job can have a weight");
 }
 
 OperationResult<job::Spec> changed_spec(job::Spec spec, const ChangeRequest& request,
@@ -222,6 +247,8 @@ OperationResult<job::Spec> changed_spec(job::Spec spec, const ChangeRequest& req
             spec.trigger.request = request.run;
             spec.trigger.request.time_ms = now.ms;
             break;
+        case Action::Weigh:
+            return with_weights(std::move(spec), request.weights);
         case Action::Renew:
             if (spec.ttl_ms == 0) return reject(no_ttl_error(spec.name));
             job::set_ttl(spec, request.ttl_ms.value_or(spec.ttl_ms), now);
@@ -251,13 +278,14 @@ OperationResult<job::Spec> runnable_spec(const placement::View& view, const job:
 }
 
 // Returns the job that a change starts from: the one in force, or after a failure the one that
-// `resume` tries again. A renewal starts from the job as it was written, and so keeps its release.
+// `resume` tries again. A renewal or a weight starts from the job as it was written, and so keeps
+// its release.
 OperationResult<job::Spec> spec_to_change(const Sight& sight, const job::Spec& in_force,
                                           Action action) {
     using placement::ReleaseState;
     const auto& view = sight.cluster.view();
     const auto& name = in_force.name;
-    if (action == Action::Renew) return *view.wish(name);
+    if (action == Action::Renew || action == Action::Weigh) return *view.wish(name);
     if (action == Action::Run) return runnable_spec(view, in_force);
     if (action == Action::Promote && !placement::report_release(view, in_force).canary) {
         return reject(Errc::Conflict, "job '" + name + "' has no canaries to promote");

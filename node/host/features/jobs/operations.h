@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -40,8 +41,12 @@ enum class Action : std::uint8_t {
     Pause,
     Resume,
     Promote,
-    Run
+    Run,
+    Weigh
 };
+
+// By the number of a slot, or "" for the job. A missing weight removes the override.
+using RouteWeights = std::map<std::string, std::optional<std::uint32_t>>;
 
 struct ChangeRequest {
     std::string name{};
@@ -49,6 +54,7 @@ struct ChangeRequest {
     std::optional<std::uint32_t> replicas{};  // required by Action::Scale
     std::optional<std::uint32_t> ttl_ms{};    // for Action::Renew; default: the job's
     job::RunRequest run{};                    // for Action::Run; its time is set here
+    RouteWeights weights{};                   // for Action::Weigh
 };
 
 // Writes the job that is in force again with one change. NotFound: there is no such job. Conflict:

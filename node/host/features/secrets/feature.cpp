@@ -9,6 +9,7 @@
 #include "node/host/router/answers.h"
 #include "node/host/router/field_reader.h"
 #include "node/host/router/requests.h"
+#include "node/job/route_rules.h"
 #include "node/job/text.h"
 #include "placement/level.h"
 #include "placement/slots.h"
@@ -40,6 +41,7 @@ std::vector<std::string> secret_constraints(const SecretRecord& record) {
 bool may_need_secret(const placement::View& view, const std::string& user,
                      const std::string& name) {
     if (view.release(user).phase != placement::ReleasePhase::Proven) return true;
+    if (job::route_secrets(*view.wish(user)).contains(name)) return true;
     const auto& mounts = view.wish(user)->container.secrets;
     return std::any_of(mounts.begin(), mounts.end(),
                        [&](const job::SecretMount& mount) { return mount.source == name; });

@@ -1,0 +1,151 @@
+#include "cli/gateway/route_wait.h"
+
+#include "cli/text/text.h"
+#include "node/base/ascii.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+namespace shoal::cli {
+namespace {
+
+// In a larger cluster, these stand for the others.
+constexpr std::size_t kGatewaysAsked = 10;
+constexpr std::chrono::seconds kRouteTimeout{30};
+constexpr std::chrono::milliseconds kRoutePollInterval{100};
+
+struct NodeRoutes {
+    std::vector<Json> routes{};
+    std::string error{};  // why the node does not serve them
+    bool is_pending = false;
+    bool is_off = false;
+};
+
+std::vector<std::string> jobs_of_route(const Json& route) {
+    auto out = texts_of(items_at(route, "services"), "job");
+    if (out.empty()) out.push_back(text_at(route, "job"));
+    return out;
+}
+
+NodeRoutes routes_at(Context& context, const std::string& node,
+                     const std::vector<std::string>& jobs) {
+    const auto answer =
+        context.client.call_at(node, {.wanted = "list the routes", .path = "/v1/routes"});
+    if (!answer) return {.error = answer.error().happened};
+    NodeRoutes out;
+    std::set<std::string> missing{jobs.begin(), jobs.end()};
+    for (const auto& route : answer->body) {
+        const auto owners = jobs_of_route(route);
+        if (std::ranges::find_first_of(owners, jobs) == owners.end()) continue;
+        for (const auto& owner : owners) {
+            missing.erase(owner);
+        }
+        const auto state = text_at(route, "state");
+        out.is_pending = out.is_pending || state == "pending";
+        out.is_off = out.is_off || state == "off";
+        if (state == "failed") {
+            out.error =
+                "route " + text_at(route, "route") + ": " + join(texts_at(route, "problems"), "; ");
+        }
+        out.routes.push_back(route);
+    }
+    out.is_pending = out.is_pending || !missing.empty();
+    return out;
+}
+
+// A failure counts only if it lasts, because the gateway tries again every two seconds.
+NodeRoutes settled_routes_at(Context& context, const std::string& node,
+                             const std::vector<std::string>& jobs,
+                             std::chrono::milliseconds start) {
+    for (;;) {
+        auto out = routes_at(context, node, jobs);
+        const auto waited = context.world.now() - start;
+        const bool may_recover =
+            !out.routes.empty() && !out.error.empty() && waited < std::chrono::seconds{5};
+        if (!out.is_pending && !may_recover) return out;
+        if (waited < kRouteTimeout && context.world.pause(kRoutePollInterval)) continue;
+        if (out.error.empty()) out.error = "its gateway has not taken the routes yet";
+        return out;
+    }
+}
+
+std::vector<std::string> error_lines(
+    const std::map<std::string, std::vector<std::string>>& nodes_by_error) {
+    std::vector<std::string> out;
+    out.reserve(nodes_by_error.size());
+    for (const auto& [error, names] : nodes_by_error) {
+        out.push_back(fmt::format("on {}: {}", join(names, ", "), error));
+    }
+    return out;
+}
+
+Failure unserved_failure(const std::vector<std::string>& errors) {
+    return {Exit::Failed, "serve the routes",
+            errors.empty() ? "all agents run with --gateway off" : join(errors, "\n"),
+            "the jobs are running, and their routes are served once this is fixed"};
+}
+
+Outcome<Exit> report_routes(Context& context, const std::vector<Json>& routes) {
+    std::vector<std::string> rejected;
+    for (const auto& route : routes) {
+        const auto subject = "route " + text_at(route, "route") + ": ";
+        if (text_at(route, "state") == "rejected") {
+            rejected.push_back(fmt::format("{}: {}{}", text_at(route, "job"), subject,
+                                           join(texts_at(route, "problems"), "; ")));
+            continue;
+        }
+        for (const auto& problem : texts_at(route, "problems")) {
+            warn(context, printable(subject + problem));
+        }
+        if (!context.talkative()) continue;
+        for (const auto& note : texts_at(route, "notes")) {
+            context.world.err << printable(subject + note) << '\n';
+        }
+        context.world.out << printable(join(jobs_of_route(route), ",") + "  " +
+                                       text_at(route, "url"))
+                          << '\n';
+    }
+    if (rejected.empty()) return Exit::Ok;
+    return failed({Exit::Conflict, "serve the routes", join(rejected, "\n"), "shoal route ls"});
+}
+
+}  // namespace
+
+Outcome<std::vector<std::string>> living_nodes(Context& context) {
+    const auto nodes = context.client.call({.wanted = "list the nodes", .path = "/v1/nodes"});
+    if (!nodes) return failed(nodes.error());
+    std::vector<std::string> out;
+    for (const auto& node : nodes->body) {
+        if (text_at(node, "standing") != "alive") continue;
+        out.insert(is_set(node, "self") ? out.begin() : out.end(), text_at(node, "name"));
+    }
+    return out;
+}
+
+Outcome<Exit> wait_for_routes(Context& context, const std::vector<std::string>& jobs) {
+    if (jobs.empty()) return Exit::Ok;
+    const auto nodes = living_nodes(context);
+    if (!nodes) return failed(nodes.error());
+    const auto start = context.world.now();
+    std::vector<Json> served;
+    std::map<std::string, std::vector<std::string>> nodes_by_error;
+    std::size_t asked = 0;
+    for (const auto& node : *nodes) {
+        auto state = settled_routes_at(context, node, jobs, start);
+        if (state.is_off) continue;
+        if (!state.error.empty()) nodes_by_error[state.error].push_back(node);
+        if (served.empty() && state.error.empty()) served = std::move(state.routes);
+        if (++asked == kGatewaysAsked) break;
+    }
+    const auto errors = error_lines(nodes_by_error);
+    if (served.empty()) {
+        return failed(unserved_failure(errors));
+    }
+    if (!errors.empty()) warn(context, printable(join(errors, "; ")));
+    return report_routes(context, served);
+}
+
+}  // namespace shoal::cli

@@ -1,0 +1,15 @@
+// Refuses jobs and settings that conflict with the routes or the ports of the gateway.
+#pragma once
+
+#include "node/gateway/table.h"
+
+namespace shoal::gateway {
+
+// Checks a job that is about to be written. Conflict: another job has one of its routes, or the
+// job and the gateway need the same port. Malformed: a route cannot be served.
+[[nodiscard]] Result<void> admit_job(const Cluster& cluster, const job::Spec& spec);
+
+// Checks settings that are about to be written, and are those of `cluster`.
+[[nodiscard]] Result<void> admit_settings(const Cluster& cluster);
+
+}  // namespace shoal::gateway

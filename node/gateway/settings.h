@@ -1,0 +1,39 @@
+// The settings of the gateway, which all nodes share: `shoal gateway set`.
+#pragma once
+
+#include "node/base/result.h"
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace shoal::gateway {
+
+struct Settings {
+    std::uint16_t http_port = 80;
+    std::uint16_t https_port = 443;
+    std::vector<std::string> trusted{};  // the proxies whose X-Forwarded headers count
+    std::string acme_directory = "https://acme-v02.api.letsencrypt.org/directory";
+    std::string acme_ca{};  // PEM; empty: the authorities of the system
+    std::string acme_email{};
+    std::vector<std::string> ca_names{};  // suffixes in addition to the private ones
+    std::string ui{};                     // the host of the API
+    friend bool operator==(const Settings&, const Settings&) = default;
+};
+
+using SettingTexts = std::map<std::string, std::string>;
+
+// An empty value restores the default.
+[[nodiscard]] Result<void> apply_setting(Settings& settings, std::string_view name,
+                                         const std::string& value);
+
+// Returns every setting in the form that apply_setting() reads.
+[[nodiscard]] SettingTexts setting_texts(const Settings& settings);
+
+// The suffixes for which the cluster's CA can issue certificates.
+[[nodiscard]] std::vector<std::string> ca_suffixes(const Settings& settings);
+[[nodiscard]] bool is_private_host(const Settings& settings, std::string_view host);
+
+}  // namespace shoal::gateway

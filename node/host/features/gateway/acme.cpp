@@ -1,0 +1,229 @@
+#include "node/host/features/gateway/acme.h"
+
+#include "node/host/features/gateway/credentials.h"
+#include "node/host/features/gateway/x509.h"
+#include "node/host/registry/transfer.h"
+
+#include <chrono>
+#include <thread>
+
+namespace shoal::host::gateway {
+namespace {
+
+using nlohmann::json;
+using registry::Answer;
+using registry::Question;
+
+constexpr std::chrono::seconds kConnectTimeout{10};
+constexpr std::chrono::seconds kOrderTimeout{120};
+
+const json& json_field(const json& object, const char* name) {
+    static const json kMissing;
+    const auto found = object.find(name);
+    return found == object.end() ? kMissing : *found;
+}
+
+std::string json_text(const json& object, const char* name) {
+    const json& value = json_field(object, name);
+    return value.is_string() ? value.get<std::string>() : std::string{};
+}
+
+json json_body(const Answer& answer) {
+    return json::parse(answer.body, nullptr, false);
+}
+
+// The CA's own words, from a problem document (RFC 7807).
+Error ca_error(const json& problem, const std::string& otherwise) {
+    const auto detail = json_text(problem, "detail");
+    return {Errc::Refused,
+            "the CA reports: " + (detail.empty() ? otherwise : registry::presentable(detail))};
+}
+
+Result<Answer> https_request(registry::Transfer& transfer, Question question, const std::string& ca,
+                             const StillWanted& wanted) {
+    if (!question.url.starts_with("https://")) {
+        return fail(Errc::Malformed, "the server has not named an https URL for the next step");
+    }
+    question.identity.authorities_text = ca;
+    question.connect_in = kConnectTimeout;
+    question.stalled_after = kConnectTimeout;
+    auto answer = transfer.ask(question, wanted);
+    if (answer) return std::move(*answer);
+    if (answer.error().why != registry::Why::Untrusted) {
+        return fail(Errc::Unavailable, answer.error().detail);
+    }
+    return fail(Errc::Refused,
+                "the certificate of " + registry::presentable(question.url) +
+                    " is not trusted; for a private CA: shoal gateway set acme-ca=FILE");
+}
+
+class AcmeClient {
+public:
+    AcmeClient(const shoal::gateway::Settings& settings, Key key, const StillWanted& wanted)
+        : settings_(settings), key_(std::move(key)), wanted_(wanted) {}
+
+    Result<void> log_in() {
+        const auto directory = send({.url = settings_.acme_directory});
+        if (!directory) return fail(directory.error());
+        directory_ = json_body(*directory);
+        if (json_text(directory_, "newAccount").empty()) {
+            return fail(Errc::Malformed, settings_.acme_directory + " is not an ACME directory");
+        }
+        json account{{"termsOfServiceAgreed", true}};
+        if (!settings_.acme_email.empty())
+            account["contact"].push_back("mailto:" + settings_.acme_email);
+        const auto answer = post(json_text(directory_, "newAccount"), account);
+        if (!answer) return fail(answer.error());
+        account_url_ = answer->headers.get("location");
+        // An account that exists is returned unchanged.
+        if (answer->status != 200 || settings_.acme_email.empty()) return {};
+        return post(account_url_, {{"contact", account["contact"]}}).map([](const auto&) {});
+    }
+
+    Result<std::string> order(const std::string& host) {
+        const json identifier{{"type", "dns"}, {"value", host}};
+        const auto created =
+            post(json_text(directory_, "newOrder"), {{"identifiers", json::array({identifier})}});
+        if (!created) return fail(created.error());
+        const std::string url{created->headers.get("location")};
+        const json order = json_body(*created);
+        for (const auto& authorization : json_field(order, "authorizations")) {
+            const auto done =
+                authorize(authorization.is_string() ? authorization.get<std::string>() : "");
+            if (!done) return fail(done.error());
+        }
+        if (const auto ready = await(url, "ready"); !ready) return fail(ready.error());
+        const auto key = generate_key();
+        auto request = signing_request(key, host);
+        if (!request) return request;
+        const auto sent = post(json_text(order, "finalize"), {{"csr", to_base64url(*request)}});
+        if (!sent) return fail(sent.error());
+        const auto valid = await(url, "valid");
+        if (!valid) return fail(valid.error());
+        const auto chain = post(json_text(*valid, "certificate"), nullptr);
+        if (!chain) return fail(chain.error());
+        return chain->body + "\n" + private_pem(key);
+    }
+
+private:
+    Result<Answer> send(Question question) {
+        auto answer = https_request(transfer_, std::move(question), settings_.acme_ca, [this] {
+            return wanted_() && std::chrono::steady_clock::now() < deadline_;
+        });
+        if (answer) nonce_ = answer->headers.get("replay-nonce");
+        return answer;
+    }
+
+    // A null payload makes a "POST-as-GET".
+    [[nodiscard]] std::string signed_body(const std::string& url, const json& payload) const {
+        constexpr auto kReplace = json::error_handler_t::replace;
+        json header{{"alg", "ES256"}, {"nonce", nonce_}, {"url", url}};
+        header[account_url_.empty() ? "jwk" : "kid"] =
+            account_url_.empty() ? public_jwk(key_) : json(account_url_);
+        const auto head = to_base64url(header.dump(-1, ' ', false, kReplace));
+        const auto body = payload.is_null() ? std::string{} : to_base64url(payload.dump());
+        return json{{"protected", head},
+                    {"payload", body},
+                    {"signature", to_base64url(sign_es256(key_, head + "." + body))}}
+            .dump();
+    }
+
+    // A CA may refuse any nonce, and then sends a new one.
+    Result<Answer> post(const std::string& url, const json& payload) {
+        for (int attempts_left = 10;; --attempts_left) {
+            if (nonce_.empty()) {
+                auto fresh = send(
+                    {.method = Question::Method::Head, .url = json_text(directory_, "newNonce")});
+                if (!fresh) return fresh;
+            }
+            auto answer = send({.method = Question::Method::Post,
+                                .url = url,
+                                .headers = {"Content-Type: application/jose+json", "Expect:"},
+                                .form = signed_body(url, payload)});
+            if (!answer || answer->status / 100 == 2) return answer;
+            const json problem = json_body(*answer);
+            if (attempts_left > 0 && json_text(problem, "type").ends_with(":badNonce")) continue;
+            return fail(ca_error(problem, "HTTP " + std::to_string(answer->status)));
+        }
+    }
+
+    Result<void> authorize(const std::string& url) {
+        const auto answer = post(url, nullptr);
+        if (!answer) return fail(answer.error());
+        const json authorization = json_body(*answer);
+        if (json_text(authorization, "status") == "valid") return {};
+        for (const auto& challenge : json_field(authorization, "challenges")) {
+            if (json_text(challenge, "type") != "http-01") continue;
+            const auto started = post(json_text(challenge, "url"), json::object());
+            if (!started) return fail(started.error());
+            return await(url, "valid").map([](const auto&) {});
+        }
+        return fail(Errc::Refused, "the CA offers no HTTP-01 challenge");
+    }
+
+    // Polls an order or an authorization until it has that status.
+    Result<json> await(const std::string& url, const std::string& wanted) {
+        for (std::chrono::milliseconds pause{100};;
+             pause = std::min(2 * pause, std::chrono::milliseconds{2000})) {
+            const auto answer = post(url, nullptr);
+            if (!answer) return fail(answer.error());
+            json object = json_body(*answer);
+            const auto status = json_text(object, "status");
+            if (status == wanted) return object;
+            if (status != "pending" && status != "processing") return fail(failure_of(object));
+            if (std::chrono::steady_clock::now() + pause >= deadline_) {
+                return fail(Errc::TimedOut, "the CA has not decided within two minutes");
+            }
+            std::this_thread::sleep_for(pause);
+        }
+    }
+
+    static Error failure_of(const json& object) {
+        const auto status =
+            "the status is '" + registry::presentable(json_text(object, "status")) + "'";
+        for (const auto& challenge : json_field(object, "challenges")) {
+            if (challenge.contains("error")) return ca_error(challenge["error"], status);
+        }
+        return ca_error(json_field(object, "error"), status);
+    }
+
+    const shoal::gateway::Settings& settings_;
+    Key key_;
+    const StillWanted& wanted_;
+    std::chrono::steady_clock::time_point deadline_ =
+        std::chrono::steady_clock::now() + kOrderTimeout;
+    registry::Transfer transfer_;
+    json directory_;
+    std::string nonce_;
+    std::string account_url_;
+};
+
+}  // namespace
+
+Result<std::string> order_certificate(const shoal::gateway::Settings& settings,
+                                      const std::string& account_key, const std::string& host,
+                                      const StillWanted& wanted) {
+    auto key = read_private_key(account_key);
+    if (!key) return fail(Errc::Malformed, "the key of the ACME account is damaged");
+    AcmeClient client{settings, std::move(key), wanted};
+    if (const auto done = client.log_in(); !done) return fail(done.error());
+    return client.order(host);
+}
+
+Result<std::string> fetch_key_set(const std::string& url, const std::string& ca,
+                                  const StillWanted& wanted) {
+    registry::Transfer transfer;
+    const auto deadline = std::chrono::steady_clock::now() + 2 * kConnectTimeout;
+    auto answer = https_request(transfer, {.url = url, .body_max = 32'768}, ca, [&] {
+        return wanted() && std::chrono::steady_clock::now() < deadline;
+    });
+    if (!answer) return fail(answer.error());
+    if (answer->status != 200)
+        return fail(Errc::Unavailable, "HTTP " + std::to_string(answer->status));
+    if (auto keys = read_jwt_keys(answer->body); !keys.error.empty()) {
+        return fail(Errc::Malformed, std::move(keys.error));
+    }
+    return std::move(answer->body);
+}
+
+}  // namespace shoal::host::gateway

@@ -1,0 +1,212 @@
+#include "node/host/features/gateway/issuer.h"
+
+#include "node/agent/secret_content.h"
+#include "node/gateway/text.h"
+#include "node/host/features/gateway/acme.h"
+#include "node/job/route_rules.h"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+
+namespace shoal::host::gateway {
+namespace {
+
+using placement::CertificateStatus;
+
+// A write has reached this node's snapshot long before this.
+constexpr std::chrono::seconds kWritePause{3};
+// After this time, all gateways answer the challenges for a new host or account.
+constexpr std::chrono::seconds kChallengeDelay{2};
+constexpr std::chrono::seconds kKeySetInterval{600};
+
+bool has_source(const Snapshot& snapshot, job::RouteTls source) {
+    return std::ranges::any_of(snapshot.certificates,
+                               [&](const auto& item) { return item.second.source == source; });
+}
+
+CertificateStatus stored_status(const placement::View& view, const std::string& host) {
+    const auto found = view.certificates.find(host);
+    return found == view.certificates.end() ? CertificateStatus{} : found->second;
+}
+
+// Returns the status with the dates of the certificate that the host has.
+CertificateStatus actual_status(CertificateStatus status, const Derived& derived,
+                                const std::string& host, bool is_custom) {
+    const auto found = derived.certificates.find(host);
+    const bool is_known = found != derived.certificates.end();
+    if (is_custom)
+        status = {.error = is_known && !found->second ? found->second.error().detail : ""};
+    const Certificate certificate =
+        is_known ? found->second.value_or(Certificate{}) : Certificate{};
+    status.not_before = certificate.not_before;
+    status.not_after = certificate.not_after;
+    return status;
+}
+
+}  // namespace
+
+void Issuer::check(const Snapshot& snapshot, const Derived& derived) {
+    const auto now = member_.clock().now();
+    std::erase_if(next_turns_, [&](const auto& turn) { return turn.second <= now; });
+    std::erase_if(due_since_,
+                  [&](const auto& host) { return !snapshot.pems.contains(host.first); });
+    if (has_source(snapshot, job::RouteTls::Internal)) {
+        const auto suffixes = ca_suffixes(snapshot.wanted.settings);
+        (void)ensure_secret(kCaSecret, join(suffixes, ","),
+                            [suffixes, wall = snapshot.now] { return make_ca(suffixes, wall); });
+    }
+    if (has_source(snapshot, job::RouteTls::Auto) &&
+        !ensure_secret(kAccountSecret, "", [] { return private_pem(generate_key()); })) {
+        return due_since_.clear();
+    }
+    for (const auto& [key, entry] : snapshot.wanted.table.entries) {
+        if (job::is_key_url(entry.route.auth.jwt_keys))
+            check_key_set(entry.route.auth.jwt_keys, snapshot);
+    }
+    for (const auto& [host, pem] : snapshot.pems) {
+        check_host(host, snapshot, derived);
+    }
+    delete_expired(snapshot);
+}
+
+// A revoked node knows all keys, so a revocation outdates them.
+std::string Issuer::tag_of(const std::string& settings) const {
+    const auto revoked = member_.cluster().trust().list().revoked().size();
+    return shoal::gateway::hash_text(settings) + "-" + std::to_string(revoked);
+}
+
+bool Issuer::takes_turn(const std::string& subject, std::chrono::seconds interval) {
+    return !is_busy_ && !next_turns_.contains(subject) &&
+           shoal::gateway::is_responsible(member_.cluster().view(), subject) &&
+           next_turns_.emplace(subject, member_.clock().now() + interval).second;
+}
+
+void Issuer::run(Work work, Done done) {
+    is_busy_ = true;
+    member_.birth().disks->run(
+        {.place = "gateway certificates", .what = "getting a certificate"}, std::move(work),
+        [weak = weak_from_this(), done = std::move(done)](const Result<std::string>& result) {
+            const auto self = weak.lock();
+            if (!self) return;
+            self->is_busy_ = false;
+            done(result);
+        });
+}
+
+void Issuer::write_secret(const std::string& name, const OwnSecret& secret) {
+    write_entry(
+        member_, agent::secret_key(name),
+        Blob{placement::encode_secret({.project = secret.tag, .value = to_blob(secret.value)})});
+}
+
+void Issuer::write_status(const std::string& host, const CertificateStatus& status) {
+    write_entry(member_, std::string{placement::kCertificatePrefix} + host,
+                Blob{placement::encode_certificate_status(status)});
+}
+
+// Returns true if the secret exists and is current.
+bool Issuer::ensure_secret(const std::string& name, const std::string& settings, Work make) {
+    const auto tag = tag_of(settings);
+    if (read_own_secret(member_.cluster(), name).tag == tag) return true;
+    if (!takes_turn(name, kWritePause)) return false;
+    run(std::move(make), [this, name, tag](const Result<std::string>& made) {
+        if (made) return write_secret(name, {*made, tag});
+        spdlog::warn("gateway: {}", made.error().detail);
+    });
+    return false;
+}
+
+void Issuer::check_host(const std::string& host, const Snapshot& snapshot, const Derived& derived) {
+    const auto& settings = snapshot.wanted.settings;
+    const bool is_custom = snapshot.certificates.at(host).source == job::RouteTls::Custom;
+    const auto stored = stored_status(member_.cluster().view(), host);
+    const auto status = actual_status(stored, derived, host, is_custom);
+    if (status != stored) {
+        if (takes_turn(host, kWritePause)) write_status(host, status);
+        return;
+    }
+    if (is_custom) return;
+    const shoal::gateway::RenewalFacts facts{
+        .is_outdated = read_own_secret(member_.cluster(), kCertificateSecretPrefix + host).tag !=
+                       tag_of(settings.acme_directory),
+        .attempt_tag = tag_of(to_text(encode_settings(settings).view()))};
+    const auto now = member_.clock().now();
+    if (!is_order_due(status, facts, member_.clock().wall())) {
+        due_since_.erase(host);
+    } else if (now - due_since_.try_emplace(host, now).first->second >= kChallengeDelay &&
+               takes_turn(host, kWritePause)) {
+        order(host, snapshot, facts.attempt_tag);
+    }
+}
+
+void Issuer::order(const std::string& host, const Snapshot& snapshot,
+                   const std::string& attempt_tag) {
+    const auto& settings = snapshot.wanted.settings;
+    const auto issued = std::make_shared<CertificateStatus>();
+    auto work = [settings, account = snapshot.account_key, host, issued,
+                 is_wanted = is_wanted_]() -> Result<std::string> {
+        const auto certificate =
+            order_certificate(settings, account, host, [&] {
+                return is_wanted->load();
+            }).and_then([&](const std::string& pem) { return read_certificate(pem, host); });
+        if (!certificate) return fail(certificate.error());
+        *issued = {certificate->not_before, certificate->not_after};
+        return certificate->pem;
+    };
+    run(std::move(work), [this, host, issued, attempt_tag,
+                          tag = tag_of(settings.acme_directory)](const Result<std::string>& pem) {
+        const auto wall = member_.clock().wall();
+        next_turns_[host] = member_.clock().now() + kWritePause;
+        due_since_.erase(host);
+        if (!pem) {
+            spdlog::warn("gateway: no certificate for {}: {}", host, pem.error().detail);
+            const auto before = stored_status(member_.cluster().view(), host);
+            return write_status(
+                host, shoal::gateway::after_failure(before, pem.error().detail, attempt_tag, wall));
+        }
+        spdlog::info("gateway: the certificate of {} is valid until {}", host,
+                     show_time(issued->not_after));
+        write_secret(kCertificateSecretPrefix + host, {*pem, tag});
+        // A wrong clock or a full store must not use up the CA's rate limit.
+        const auto pause =
+            std::min<std::int64_t>((issued->not_after.ms - issued->not_before.ms) / 2, 3'600'000);
+        issued->retry_at = {wall.ms + pause};
+        issued->attempt_tag = attempt_tag;
+        write_status(host, *issued);
+    });
+}
+
+void Issuer::check_key_set(const std::string& url, const Snapshot& snapshot) {
+    if (!takes_turn(url, kKeySetInterval)) return;
+    auto work = [url, ca = snapshot.ca, other = snapshot.wanted.settings.acme_ca,
+                 is_wanted = is_wanted_] {
+        return fetch_key_set(url, chain_of(ca) + other, [&] { return is_wanted->load(); });
+    };
+    run(std::move(work), [this, url](const Result<std::string>& body) {
+        const auto before = read_key_set(member_.cluster(), url);
+        const auto after = body ? KeySet{*body} : KeySet{before.body, body.error().detail};
+        if (!body) next_turns_[url] = member_.clock().now() + std::chrono::seconds{5};
+        if (after != before) write_entry(member_, key_set_key(url), encode_key_set(after));
+    });
+}
+
+// The certificate of a removed route stays until it expires, because CAs limit new ones.
+void Issuer::delete_expired(const Snapshot& snapshot) {
+    for (const auto& [host, status] : member_.cluster().view().certificates) {
+        if (snapshot.pems.contains(host) ||
+            std::max(status.not_after, status.retry_at) > snapshot.now ||
+            !takes_turn(host, kWritePause)) {
+            continue;
+        }
+        const auto name = host;  // The writes may change the view.
+        const auto secret = kCertificateSecretPrefix + name;
+        if (!read_own_secret(member_.cluster(), secret).value.empty()) {
+            write_entry(member_, agent::secret_key(secret), std::nullopt);
+        }
+        return write_entry(member_, std::string{placement::kCertificatePrefix} + name,
+                           std::nullopt);
+    }
+}
+
+}  // namespace shoal::host::gateway

@@ -1,0 +1,117 @@
+#include "node/host/features/gateway/stored.h"
+
+#include "node/agent/secret_content.h"
+#include "node/gateway/admission.h"
+#include "node/gateway/text.h"
+#include "node/host/features/gateway/keys.h"
+#include "node/job/cidr.h"
+
+#include <nlohmann/json.hpp>
+
+namespace shoal::host::gateway {
+namespace {
+
+// Returns the strings of the JSON object that is stored under the key.
+std::map<std::string, std::string> stored_texts(const ClusterView& cluster,
+                                                const std::string& key) {
+    const auto* version = cluster.store().find(key);
+    if (version == nullptr || version->tombstone) return {};
+    const auto object = nlohmann::json::parse(to_text(version->body.view()), nullptr, false);
+    std::map<std::string, std::string> out;
+    for (const auto& [name, value] : object.items()) {
+        if (value.is_string()) out[name] = value.get<std::string>();
+    }
+    return out;
+}
+
+Blob encode_texts(const std::map<std::string, std::string>& texts) {
+    return to_blob(
+        nlohmann::json(texts).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));
+}
+
+}  // namespace
+
+Settings read_settings(const ClusterView& cluster) {
+    Settings out;
+    for (const auto& [name, value] : stored_texts(cluster, kSettingsKey)) {
+        (void)shoal::gateway::apply_setting(out, name, value);  // It may be a newer node's.
+    }
+    return out;
+}
+
+Blob encode_settings(const Settings& settings) {
+    auto texts = shoal::gateway::setting_texts(settings);
+    const auto defaults = shoal::gateway::setting_texts({});
+    std::erase_if(texts, [&](const auto& item) { return defaults.at(item.first) == item.second; });
+    return encode_texts(texts);
+}
+
+std::map<std::string, std::string> read_entries(const ClusterView& cluster,
+                                                const std::string& prefix) {
+    std::map<std::string, std::string> out;
+    const auto& all = cluster.store().map().all();
+    for (auto at = all.lower_bound(prefix); at != all.end() && at->first.starts_with(prefix);
+         ++at) {
+        const auto* version = cluster.store().find(at->first);
+        if (version == nullptr || version->tombstone) continue;
+        out[at->first.substr(prefix.size())] = to_text(version->body.view());
+    }
+    return out;
+}
+
+std::map<std::string, WallTime> read_blocks(const ClusterView& cluster) {
+    std::map<std::string, WallTime> out;
+    for (const auto& [range, end] : read_entries(cluster, kBlockPrefix)) {
+        if (job::parse_cidr(range) == range)
+            out[range] = {parse_number<std::int64_t>(end).value_or(0)};
+    }
+    return out;
+}
+
+std::string key_set_key(const std::string& url) {
+    return kKeySetPrefix + hex_encode(shoal::gateway::bytes_of(sha256_of(url)));
+}
+
+KeySet read_key_set(const ClusterView& cluster, const std::string& url) {
+    auto texts = stored_texts(cluster, key_set_key(url));
+    return {texts["body"], texts["error"]};
+}
+
+Blob encode_key_set(const KeySet& set) {
+    return encode_texts({{"body", set.body}, {"error", set.error}});
+}
+
+Result<std::string> read_route_secret(const ClusterView& cluster, const std::string& job,
+                                      const std::string& name) {
+    const auto record = agent::find_secret(cluster.store(), name);
+    const auto subject = "the secret '" + name + "' ";
+    if (!record) return fail(Errc::NotFound, subject + "is missing; shoal secret put " + name);
+    if (!placement::scope_of(*record).allows_job(job)) {
+        return fail(Errc::Denied, subject + "belongs to another project");
+    }
+    if (record->boxes.empty()) return to_text(record->value.view());
+    return fail(Errc::Denied, subject + "is limited to some nodes; store it with --all-nodes");
+}
+
+OwnSecret read_own_secret(const ClusterView& cluster, const std::string& name) {
+    const auto record = agent::find_secret(cluster.store(), name);
+    return record ? OwnSecret{to_text(record->value.view()), record->project} : OwnSecret{};
+}
+
+void write_entry(Member& member, const std::string& key, std::optional<Blob> body,
+                 std::function<void()> done) {
+    member.write({.key = key,
+                  .body = std::move(body),
+                  .submission = {random_u64(), random_u64()},
+                  .wall = member.clock().wall()},
+                 [done = std::move(done)](const store::WriteDone& /*result*/) {
+                     if (done) done();
+                 });
+}
+
+Result<void> admit_job(const Member& member, const job::Spec& spec) {
+    const auto settings = read_settings(member.cluster());
+    return shoal::gateway::admit_job({member.cluster().view(), settings}, spec);
+}
+
+}  // namespace shoal::host::gateway

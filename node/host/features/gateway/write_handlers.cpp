@@ -1,0 +1,174 @@
+#include "node/gateway/admission.h"
+#include "node/host/core/node_names.h"
+#include "node/host/features/gateway/handlers.h"
+#include "node/host/features/gateway/snapshot.h"
+#include "node/host/features/gateway/stored.h"
+#include "node/host/router/answers.h"
+#include "node/host/router/field_reader.h"
+#include "node/host/router/requests.h"
+#include "node/job/cidr.h"
+#include "node/job/route_rules.h"
+#include "placement/level.h"
+
+namespace shoal::host::gateway {
+namespace {
+
+constexpr std::size_t kBlocksMax = 5000;
+constexpr std::uint32_t kGatewayLevel = 4;
+
+// Writes or deletes the entry, and responds. `label` names the subject in the response.
+void write_for_call(const Call& call, const std::string& key, std::optional<Blob> body,
+                    const std::string& label, const std::string& subject) {
+    const auto options = write_options_of(call.request);
+    if (!options) return call.respond(error(options.error()));
+    const ClusterView& cluster = call.member().cluster();
+    const auto* known = cluster.store().find(key);
+    if (!body && (known == nullptr || known->tombstone) &&
+        !was_written(cluster, key, options->submission)) {
+        return call.respond(
+            not_found(subject + (label == "range" ? " is not blocked" : " is not in maintenance"),
+                      label == "range" ? "shoal block ls" : "shoal route ls"));
+    }
+    call.member().write(
+        {.key = key,
+         .body = std::move(body),
+         .submission = options->submission,
+         .wall = call.clock().wall(),
+         .acks = options->acks},
+        completing(cluster, options->submission, subject, answering(call, label, subject)));
+}
+
+// Maintenance affects all routes of the host, so the caller must be allowed to manage all their
+// jobs.
+OperationResult<void> check_host_owner(const Call& call, const std::string& host, bool must_exist) {
+    const ClusterView& cluster = call.member().cluster();
+    const auto settings = read_settings(cluster);
+    const auto& grant = call.caller.grant;
+    bool exists = false;
+    for (const auto& [key, entry] :
+         shoal::gateway::make_table({cluster.view(), settings}).entries) {
+        if (entry.route.host != host) continue;
+        exists = true;
+        if (entry.job.empty() && must_exist) {
+            return reject(Errc::Conflict, "the host of shoal's API cannot be put into maintenance");
+        }
+        if (const auto good = access::check_job_name(grant, cluster.view(), entry.job); !good)
+            return reject(good.error());
+    }
+    if (exists || (!must_exist && grant.is_admin())) return {};
+    return reject(Errc::NotFound, "no route has the host '" + host.substr(0, 255) + "'",
+                  "shoal route ls");
+}
+
+http::Response bad_range(const std::string& text) {
+    return error(Errc::Malformed, "'" + text.substr(0, 64) +
+                                      "' is not an address or a range, such as 203.0.113.0/24");
+}
+
+}  // namespace
+
+void set_maintenance(const Call& call) {
+    const auto host = job::normalized_host(call.name);
+    std::string wrong;
+    FieldReader body{call.body, wrong};
+    const auto page = body.text("page");
+    if (page.size() > job::kFixedBodyMax) body.refuse("page", "expected at most 12000 bytes");
+    body.refuse_unread();
+    if (!wrong.empty()) return call.respond(error(Errc::Malformed, wrong));
+    if (const auto good = check_host_owner(call, host, true); !good)
+        return call.respond(error(good.error()));
+    write_for_call(call, kMaintenancePrefix + host, to_blob(page), "host", host);
+}
+
+void end_maintenance(const Call& call) {
+    const auto host = job::normalized_host(call.name);
+    if (const auto good = check_host_owner(call, host, false); !good)
+        return call.respond(error(good.error()));
+    write_for_call(call, kMaintenancePrefix + host, std::nullopt, "host", host);
+}
+
+void put_block(const Call& call) {
+    const auto range = job::parse_cidr(call.name);
+    if (!range) return call.respond(bad_range(call.name));
+    std::string wrong;
+    FieldReader body{call.body, wrong};
+    const auto duration = body.milliseconds("for_ms");
+    if (duration == 0 && !body.value("for_ms").is_null())
+        body.refuse("for_ms", "expected more than 0");
+    body.refuse_unread();
+    if (!wrong.empty()) return call.respond(error(Errc::Malformed, wrong));
+    const auto now = call.clock().wall();
+    std::size_t others = 0;
+    for (const auto& [other, end] : read_blocks(call.member().cluster())) {
+        if (other == *range) continue;
+        if (is_in_force(end, now)) {
+            ++others;
+        } else {
+            write_entry(call.member(), kBlockPrefix + other, std::nullopt);
+        }
+    }
+    if (others >= kBlocksMax) {
+        return call.respond(
+            error(Errc::Conflict, "a cluster has at most 5000 blocks", "block larger ranges"));
+    }
+    write_for_call(call, kBlockPrefix + *range,
+                   to_blob(std::to_string(duration == 0 ? 0 : now.ms + duration)), "range", *range);
+}
+
+void delete_block(const Call& call) {
+    const auto range = job::parse_cidr(call.name);
+    if (!range) return call.respond(bad_range(call.name));
+    write_for_call(call, kBlockPrefix + *range, std::nullopt, "range", *range);
+}
+
+void renew_certificate(const Call& call) {
+    const auto host = job::normalized_host(call.name);
+    const auto certificates = take_snapshot(call.member()).certificates;
+    const auto wanted = certificates.find(host);
+    if (wanted == certificates.end()) {
+        return call.respond(not_found(
+            "no route with TLS has the host '" + host.substr(0, 255) + "'", "shoal cert ls"));
+    }
+    if (wanted->second.source != job::RouteTls::Auto) {
+        return call.respond(
+            error(Errc::Conflict, "the certificate of " + host + " does not come from ACME",
+                  wanted->second.source == job::RouteTls::Custom
+                      ? "replace the secrets of its route"
+                      : "each node renews its certificates from the cluster's CA by itself"));
+    }
+    const auto& known = call.member().cluster().view().certificates;
+    auto status = known.contains(host) ? known.at(host) : placement::CertificateStatus{};
+    status = {
+        .not_before = status.not_before, .not_after = status.not_after, .renewal_requested = true};
+    write_for_call(call, std::string{placement::kCertificatePrefix} + host,
+                   Blob{placement::encode_certificate_status(status)}, "host", host);
+}
+
+void put_settings(const Call& call) {
+    const ClusterView& cluster = call.member().cluster();
+    auto settings = read_settings(cluster);
+    const auto changes = call.body.value("settings", nlohmann::json{});
+    if (call.body.size() != 1 || !changes.is_object()) {
+        return call.respond(error(Errc::Malformed, R"(expected {"settings": {NAME: VALUE}})"));
+    }
+    for (const auto& [name, value] : changes.items()) {
+        const auto done = value.is_string()
+                              ? apply_setting(settings, name, value.get<std::string>())
+                              : fail(Errc::Malformed, name.substr(0, 64) + ": expected a string");
+        if (!done) return call.respond(error(done.error()));
+    }
+    if (const auto good = shoal::gateway::admit_settings({cluster.view(), settings}); !good) {
+        return call.respond(error(good.error()));
+    }
+    // An older node would store the keys of the certificates without encryption.
+    const auto common = placement::common_level(cluster.view(), call.clock().now());
+    if (!settings.ui.empty() && common.held_by && common.level < kGatewayLevel) {
+        const auto name = display_name(cluster, *common.held_by);
+        return call.respond(error(Errc::Conflict,
+                                  "node " + name + " runs an older shoal, which has no gateway",
+                                  "upgrade " + name + " first"));
+    }
+    write_for_call(call, kSettingsKey, encode_settings(settings), "name", "settings");
+}
+
+}  // namespace shoal::host::gateway

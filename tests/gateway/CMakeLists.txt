@@ -1,0 +1,1 @@
+shoal_tests(gateway DEPENDS shoal::gateway)

@@ -1,0 +1,78 @@
+// What a change of the cluster does to a running HAProxy.
+#include "tests/gateway/cluster_fixture.h"
+
+namespace shoal::gateway {
+namespace {
+
+using placement::ClaimState;
+using testing::ElementsAre;
+using testing::EndsWith;
+using testing::SizeIs;
+using testing::StartsWith;
+
+class Changes : public GatewayTest {
+protected:
+    [[nodiscard]] Servers servers() const { return wanted().servers.begin()->second.replicas; }
+
+    // The commands that bring a worker from `running` to the present state.
+    [[nodiscard]] std::vector<std::string> commands_since(const Config& running) {
+        std::vector<std::string> out;
+        for (auto& command : commands_for(running, without_reload(running, config()), retired_)) {
+            out.push_back(std::move(command.text));
+        }
+        return out;
+    }
+
+    std::set<std::string> retired_;
+};
+
+TEST_F(Changes, ASuccessorIsAddedBeforeItsPredecessorIsDisabled) {
+    submit("web", {{.host = "a.test", .port = 80}});
+    run("web", 0);
+    const auto running = config();
+    run("web", 0, 1, ClaimState::Draining);
+    run("web", 0, 2);
+    EXPECT_EQ(without_reload(running, config()), config());
+    EXPECT_THAT(commands_since(running),
+                ElementsAre(StartsWith("add server"), StartsWith("enable server"),
+                            EndsWith("state maint")));
+    EXPECT_THAT(retired_, SizeIs(1));
+}
+
+TEST_F(Changes, NoReplicaIsAddedBehindOutdatedGuards) {
+    submit("web", {{.host = "a.test", .port = 80}});
+    const auto running = config();
+    submit("web", {{.host = "a.test", .port = 80, .allow = {"10.0.0.0/8"}}});
+    run("web", 0);
+    EXPECT_THAT(commands_since(running), SizeIs(0));
+}
+
+TEST_F(Changes, StartingReplicasServeOnlyIfNoneIsHealthy) {
+    submit("web", {{.host = "a.test", .port = 80}});
+    run("web", 0, 1, ClaimState::Starting);
+    run("web", 1);
+    ASSERT_THAT(servers(), SizeIs(1));
+    EXPECT_EQ(servers().begin()->second.slot, 1U);
+}
+
+TEST_F(Changes, AFourthSlotTakesItsShareOfTheShardsAndNothingElseMoves) {
+    submit("web", {{.host = "a.test", .port = 80, .shard = "client"}});
+    for (const std::uint32_t slot : {0U, 1U, 2U}) {
+        run("web", slot);
+    }
+    const auto before = shard_picks(servers());
+    run("web", 1, 1, ClaimState::Draining);
+    run("web", 1, 2);
+    run("web", 3);
+    const auto now = servers();
+    int moved = 0;
+    for (const auto& [bucket, server] : shard_picks(now)) {
+        if (slot_key(server) == slot_key(before.at(bucket))) continue;
+        EXPECT_EQ(now.at(server).slot, 3U);
+        ++moved;
+    }
+    EXPECT_NEAR(moved, 64, 20);
+}
+
+}  // namespace
+}  // namespace shoal::gateway
