@@ -22,7 +22,7 @@ sim() {
 # How much a simulated node costs; --long adds the large cluster, which takes many minutes.
 bench() {
     case ${1:-} in
-        data | first-light | membership | images | network | registry | schedules)
+        data | first-light | gateway | membership | images | network | registry | schedules)
             "bench_${1/-/_}" "${@:2}"
             return
             ;;
@@ -51,6 +51,20 @@ bench_first_light() {
     need test
     compile release shoal bare_start containerd_test_image >&2
     as_root 'measuring with real containers' tests/bench/first_light.py "$@"
+}
+
+# The gateway beside other proxies. Traefik and Caddy come from conda-forge, if micromamba is there.
+bench_gateway() {
+    local found=$kept/peers/usr programs=$kept/proxies
+    have_root || die 'this creates its own network, and needs root: sudo ./dev bench gateway'
+    need bench
+    if [ ! -x "$programs/bin/traefik" ] && command -v micromamba >/dev/null; then
+        micromamba create -y -q -p "$programs" --override-channels -c conda-forge traefik caddy
+    fi
+    compile release shoal >&2
+    as_root 'measuring in a network of its own' env WRK="$found/bin/wrk" PROXIES="$programs/bin" \
+        LD_LIBRARY_PATH="$found/lib/$(uname -m)-linux-gnu" PYTHONPATH="$root/tests/process" \
+        tests/bench/alone.py gateway_rounds.py "$@"
 }
 
 # Images out of a registry, to one node and to many, beside as many pulls by containerd's own client.
