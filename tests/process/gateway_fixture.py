@@ -8,9 +8,7 @@ import contextlib
 import http.client
 import http.server
 import json
-import os
 import random
-import signal
 import socket
 import ssl
 import subprocess
@@ -119,14 +117,6 @@ class GatewayTest(ProcessTest):
         self.first = self.joined(*self.nodes)[0]
         self.shoal("gateway", "set", f"ports={self.http_port},{self.https_port}",
                    f"acme-directory=https://127.0.0.1:{free_port()}/dir")
-
-    def tearDown(self):
-        for node in self.nodes:
-            node.kill()
-            for pid in node.gateway_pids():
-                with contextlib.suppress(ProcessLookupError):
-                    os.kill(pid, signal.SIGKILL)
-        super().tearDown()
 
     def serve(self, node, port, name=None):
         server = EchoServer(name or node.name, (node.ip, port))

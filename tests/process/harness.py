@@ -185,6 +185,11 @@ class Node:
                     out.append(int(pid))
         return out
 
+    def kill_gateway(self):
+        for pid in self.gateway_pids():
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(pid, signal.SIGKILL)
+
     def terminate(self):
         self.process.terminate()
         code = self.process.wait(DEADLINE)
@@ -222,6 +227,7 @@ class ProcessTest(unittest.TestCase):
     def tearDown(self):
         for node in self.nodes:
             node.kill()
+            node.kill_gateway()
         shutil.rmtree(self.root, ignore_errors=True)
 
     def refuses(self, node, *extra, **options):

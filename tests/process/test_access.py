@@ -17,9 +17,9 @@ from webhook_receiver import Receiver
 ROLES = {"admin": [], "deploy": ["--project", "shop", "--kv", "shop/"], "read": [], "service": ["--kv", "app/"]}
 # The routes of the roles other than admin. A route that is not named here must be refused for them.
 STATUS = re.compile(r"GET /v1/(openapi.json|version|status|ready|events|watch|links|nodes.*|jobs.*|releases/.*|slots"
-                    r"|stats|services|backup|volumes|images.*|timezones/.*)")
+                    r"|stats|services|backup|volumes|images.*|timezones/.*|routes|blocks|certificates.*|gateway)")
 DEPLOY = re.compile(r"\w+ /v1/(jobs.*|diffs/.*|rollbacks/.*|logs/.*|slots/.*|kv.*|history/.*|pulls.*|uploads.*"
-                    r"|secrets.*)|DELETE /v1/volumes/.*")
+                    r"|secrets.*|routes/.*)|DELETE /v1/volumes/.*")
 # These routes admit and revoke nodes, which no token may do.
 SOCKET_ONLY = re.compile(r"\w+ /v1/(token.*|cluster/.*)")
 # An administrator's request would end the test's cluster.
@@ -33,7 +33,9 @@ def secret_job(project):
     return {"name": f"{project}/web", "image": "example/web", "environment": {"PASSWORD": f"{project}-variable"},
             "command": ["serve", f"{project}-argument"], "health": {"test": ["CMD", "check", f"{project}-check"]},
             "files": [{"target": "/run/secrets/key", "content": "content-of-a-secret", "secret": True}],
-            "mounts": [{"type": "volume", "source": f"{project}_data", "target": "/data"}]}
+            "mounts": [{"type": "volume", "source": f"{project}_data", "target": "/data"}],
+            "routes": [{"host": f"{project}.test", "port": 80, "tls": "off",
+                        "request_headers": {"key": f"{project}-variable"}}]}
 
 
 def spellings(secret):
@@ -58,7 +60,7 @@ class Access(FacesTest):
             node.flags += ["--face", f"consul=127.0.0.1:{node.consul},token,write",
                            "--face", f"eureka=127.0.0.1:{node.eureka},write,token",
                            "--face", f"prometheus=127.0.0.1:{node.prometheus},token",
-                           "--http", f"127.0.0.1:{node.http}"]
+                           "--http", f"127.0.0.1:{node.http}", "--gateway", "off"]
         return self.joined(*nodes)
 
     def populate(self, node):

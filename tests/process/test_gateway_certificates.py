@@ -1,10 +1,8 @@
 """Certificates from the cluster's CA, from the user, and from the ACME server pebble."""
-import contextlib
 import http.server
 import json
 import os
 import shutil
-import signal
 import ssl
 import subprocess
 import threading
@@ -82,9 +80,7 @@ class Certificates(GatewayTest):
 
         for node in self.nodes:
             node.kill()
-        for pid in self.first.gateway_pids():
-            with contextlib.suppress(ProcessLookupError):
-                os.kill(pid, signal.SIGKILL)
+        self.first.kill_gateway()
         shutil.rmtree(os.path.join(self.first.dir, "gateway"))
         self.first.start()
         self.until(lambda: self.get(hosts[1], ca=root).certificate, "a node that starts alone has the certificate")

@@ -3,10 +3,11 @@ import glob
 import json
 import os
 import re
+import urllib.request
 
 from debian import PASSWORD, PASSWORDS, Registry
 from documents import Image
-from harness import UnixConnection, main, until
+from harness import UnixConnection, free_port, main, until
 from route_list import IN_A_CLUSTER, WITH_CONTAINERS, RouteTest
 from webhook_receiver import Receiver
 
@@ -135,6 +136,7 @@ class Routes(RouteTest):
         self.access_tokens(a)
         self.secrets(a)
         self.services(a)
+        self.gateway()
         self.images()
         self.member_list()
         self.maintenance(a, b, c)
@@ -329,6 +331,28 @@ class Routes(RouteTest):
         self.settles(a, "GET /v1/services", lambda known: any(one["registered"] for one in known["services"]))
         self.ask(a, "DELETE /v1/services/{id}", "billing-1")
         self.ask(a, "GET /v1/watch")
+
+    def gateway(self):
+        node, = self.joined(self.node("proxy", flags=["--gateway", "127.0.0.1", "--allow-privileged"]))
+        port = free_port()
+        settings = {"ports": f"{port},{free_port()}", "acme-directory": f"https://127.0.0.1:{free_port()}"}
+        self.ask(node, "PUT /v1/gateway", body={"settings": settings})
+        routes = [{"host": "a.test", "port": 80}, {"host": "a.example.com", "port": 80},
+                  {"host": "*", "tls": "off", "respond": {"status": 200}}]
+        self.apply(node, name="web", image="x", process={"network": "host"}, routes=routes)
+        self.settles(node, "GET /v1/routes",
+                     lambda found: [one["state"] for one in found if one["replicas"]] == ["serving"] * 2)
+        urllib.request.urlopen(f"http://127.0.0.1:{port}").close()
+        self.settles(node, "GET /v1/routes/logs", lambda log: log["requests"])
+        self.ask(node, "POST /v1/jobs/{name}/weights", "web", body={"weights": {"job": 5}})
+        self.ask(node, "POST /v1/certificates/{host}/renew", "a.example.com", body={})
+        self.ask(node, "PUT /v1/routes/{host}/maintenance", "a.test", body={})
+        self.ask(node, "PUT /v1/blocks/{range}", "192.0.2.0/24", body={"for_ms": "1h"})
+        for path in ("blocks", "certificates", "certificates/ca", "gateway"):
+            self.ask(node, f"GET /v1/{path}")
+        self.ask(node, "DELETE /v1/routes/{host}/maintenance", "a.test")
+        self.ask(node, "DELETE /v1/blocks/{range}", "192.0.2.0/24")
+        node.kill()
 
     def images(self):
         """On a node that knows what names mean, and holds nothing."""
