@@ -61,8 +61,12 @@ class Gateway(Wired):
     def await_replicas(self, members):
         """Waits until the gateways of these members use three replicas, all on these members."""
         names = {member.name for member in members}
-        self.until(lambda: all(len(nodes := [one["node"] for one in member.ask("route", "ls")[0]["replicas"]]) == 3
-                               and set(nodes) <= names for member in self.members if member.agent.process),
+
+        def is_ready(member):
+            route, = (one for one in member.ask("route", "ls") if one["host"] == "shop.test")
+            return len(route["replicas"]) == 3 and {one["node"] for one in route["replicas"]} <= names
+
+        self.until(lambda: all(is_ready(member) for member in self.members if member.agent.process),
                    f"three replicas serve on {names}")
 
     def check_exec_over_https(self, member):
