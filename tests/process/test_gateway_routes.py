@@ -1,5 +1,6 @@
 """Routes by host and path, the choice of a replica, and the commands that show and change them."""
 import os
+import pathlib
 import signal
 import socket
 
@@ -166,6 +167,18 @@ class Routes(GatewayTest):
             self.shows(self.first, ["status"], f"port {taken} is in use by", "previous configuration is still served")
         self.http_port = taken
         self.everywhere(200, "shop.test")
+
+    def test_a_rejected_configuration_leaves_the_old_one_serving(self):
+        self.route({"host": "shop.test"})
+        damaged = pathlib.Path(self.first.dir, "gateway/trusted.acl")
+        damaged.write_text("nonsense\n", encoding="ascii")
+        with self.without_loss("shop.test"):
+            ran = self.route({"host": "shop.test"}, {"host": "new.test"})
+            self.assertIn("previous configuration is still served", " ".join(ran.err.split()))
+            self.shows(self.first, ["status"], "HAProxy reports", "nonsense")
+            self.assertEqual(self.status("new.test"), 404)
+            damaged.write_text("\n", encoding="ascii")
+            self.everywhere(200, "new.test")
 
     def test_a_deploy_token_gets_no_host_of_another_project(self):
         self.route({"host": "shop.test"}, {"host": "*.wild.test"})
