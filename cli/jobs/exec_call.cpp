@@ -6,6 +6,7 @@
 #include "cli/jobs/replicas.h"
 #include "cli/jobs/settling.h"
 #include "cli/text/text.h"
+#include "node/api/exec_frame.h"
 
 #include <fmt/format.h>
 
@@ -92,7 +93,10 @@ Outcome<ExecLine> call_in(Context& context, const Json& replica, const std::stri
                           .path = "/v1/slots/" + url_escaped(slot) + "/exec",
                           .query = {{"node", node}},
                           .body = std::move(body)};
-    auto line = open_exec_line(context.client.verified_settings(), request);
+    auto upgrading = request;
+    upgrading.method = "POST";
+    upgrading.upgrade = api::kExecProtocol;
+    auto line = open_exec_line(context.client.verified_settings(), upgrading);
     if (!line && is_broken_relay(line.error(), node)) return failed(exec_connection_broke());
     if (line || !is_unknown_path(line.error())) return line;
     auto failure = line.error();

@@ -1,6 +1,7 @@
 #include "node/host/features/replicas/stats_route.h"
 
 #include "node/host/core/node_names.h"
+#include "node/host/features/replicas/all_nodes.h"
 #include "node/host/router/answers.h"
 
 #include <chrono>
@@ -11,6 +12,7 @@ namespace shoal::host {
 using nlohmann::json;
 
 void show_stats(const Call& call) {
+    if (serve_stats_of_all_nodes(call)) return;
     Member& member = call.member();
     Runtime* runtime = member.runtime();
     const auto& query = call.request.query;
