@@ -1,6 +1,7 @@
 """Backups with the real restic, to a directory and to OpenSSH, on agents with the fake runtime."""
 import json
 import os
+import shutil
 import subprocess
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -146,7 +147,6 @@ class Backups(BackupTest):
         server = SftpServer(self)
         keys = ["--password-file", "-", "--ssh-key", server.key, "--known-hosts", server.known_hosts]
         old, = self.joined(self.node("old", flags=["--label", "disk=ssd"]))
-        self.refused(old, ["init", server.url, *keys[:-1], server.wrong_known_hosts], "host key")
         self.backup(old, "init", server.url, *keys)
         old.api("PUT", "/v1/kv/colour", {"value": "green"})
         old.api("PUT", "/v1/kv/Colour", {"value": "red"})
@@ -182,6 +182,16 @@ class Backups(BackupTest):
         for file in filter(Path.is_file, Path(self.root).rglob("*")):
             for secret in (PASSWORD, "the-secret-value", server.key.read_text().split("\n")[3]):
                 self.assertFalse(secret.encode() in file.read_bytes(), file)
+
+    def test_a_wrong_host_key_is_named_although_restic_loses_the_message(self):
+        server = SftpServer(self)
+        quiet_ssh = Path(self.root, "ssh")
+        quiet_ssh.write_text(f'#!/bin/sh\nexec {shutil.which("ssh")} "$@" 2>/dev/null\n', encoding="ascii")
+        quiet_ssh.chmod(0o755)
+        a = self.node("a").start(env={"PATH": f"{self.root}:{os.environ['PATH']}"})
+        self.assertEqual(a.cli("init").code, 0)
+        self.refused(a, ["init", server.url, "--password-file", "-", "--ssh-key", server.key,
+                         "--known-hosts", server.wrong_known_hosts], "host key")
 
     def test_restic_ends_with_the_agent(self):
         a, = self.cluster("a")

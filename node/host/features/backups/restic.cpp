@@ -21,7 +21,7 @@ namespace {
 constexpr std::size_t kShortId = 8;
 
 struct ResticFiles {
-    os::MemoryFile input, output, errors, key, hosts, pid;
+    os::MemoryFile input, output, errors, key, hosts, ssh_log, pid;
 };
 
 struct KnownFailure {
@@ -91,14 +91,16 @@ Error restic_error(const Repository& repository, const std::string& verb,
                         failure, shoal::join(cures, "; "))};
 }
 
-// ssh closes the descriptors that it inherits, so it opens those of the agent.
+// ssh closes the descriptors that it inherits, so it opens those of the agent. It logs to a file
+// of its own, because restic may exit before it has passed on what ssh has printed.
 std::string sftp_option(const SshServer& server, const ResticFiles& files) {
     return fmt::format(
         "--option=sftp.command=ssh -F /dev/null -oBatchMode=yes -oIdentitiesOnly=yes "
         "-oStrictHostKeyChecking=yes -oUpdateHostKeys=no -oGlobalKnownHostsFile=/dev/null "
         "-oUserKnownHostsFile=/proc/{0}/fd/{1} -i /proc/{0}/fd/{2} -oConnectTimeout=30 "
-        "-oServerAliveInterval=30 -p {3} -s -- {4} sftp",
-        ::getpid(), files.hosts.get(), files.key.get(), server.port, server.login);
+        "-oServerAliveInterval=30 -E /proc/{0}/fd/{3} -p {4} -s -- {5} sftp",
+        ::getpid(), files.hosts.get(), files.key.get(), files.ssh_log.get(), server.port,
+        server.login);
 }
 
 Words restic_environment(const Repository& repository, const Scratch& scratch) {
@@ -153,6 +155,7 @@ std::optional<std::uint64_t> restic_progress(const ResticFiles& files) {
 // Returns why restic has to be killed, or an empty string once it has exited.
 std::string supervise(Worker& worker, const os::Process& process, const ResticFiles& files) {
     constexpr off_t kOutputMax = off_t{512} << 20U;
+    constexpr off_t kSshLogMax = off_t{1} << 20U;
     std::optional<std::uint64_t> progress;
     auto progressed = std::chrono::steady_clock::now();
     while (!process.exits_within(std::chrono::milliseconds{200})) {
@@ -163,6 +166,7 @@ std::string supervise(Worker& worker, const os::Process& process, const ResticFi
             return "restic was stopped, because it made no progress";
         }
         if (::lseek(files.output.get(), 0, SEEK_CUR) > kOutputMax) return "restic prints too much";
+        if (::lseek(files.ssh_log.get(), 0, SEEK_END) > kSshLogMax) return "ssh prints too much";
         if (!worker.sleep({})) return "the agent is stopping";
     }
     return {};
@@ -207,7 +211,7 @@ Result<std::string> run_restic(const Repository& repository, const Words& argume
     }
     const auto status = process->wait();
     if (!status.failed() && status.wait_error == 0) return files.output.content();
-    auto errors = files.errors.content();
+    auto errors = files.ssh_log.content() + files.errors.content();
     std::erase(errors, '\0');
     return fail(restic_error(repository, arguments.front(), status, errors));
 }
