@@ -11,6 +11,14 @@ from harness import free_port, main
 HOSTILE = '" %key [env(HOME)] ${HOME} %[src] # \\ ;show info'
 
 
+def start_time(pid):
+    """Process IDs wrap around, so the highest one need not be the newest. A process that has ended counts as old."""
+    try:
+        return int(pathlib.Path(f"/proc/{pid}/stat").read_text(encoding="ascii").split()[21])
+    except OSError:
+        return 0
+
+
 class Routes(GatewayTest):
     def test_hosts_and_paths(self):
         self.assertEqual([node.gateway_pids() for node in self.nodes], [[], [], []])
@@ -111,7 +119,7 @@ class Routes(GatewayTest):
         self.assertEqual(stream.recv(1), b"?")
 
         workers = self.first.gateway_pids()
-        os.kill(max(workers), signal.SIGKILL)
+        os.kill(max(workers, key=start_time), signal.SIGKILL)
         self.until(lambda: set(self.first.gateway_pids()) - set(workers) and self.status("last.test") == 200,
                    "the agent has started HAProxy again")
 
