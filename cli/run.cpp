@@ -46,6 +46,7 @@ void add_commands(Program& program) {
     add_notify_commands(program);
     add_route_commands(program);
     add_gateway_commands(program);
+    add_ui_command(program);
     add_access_commands(program);
     add_doctor_command(program);
     add_version_command(program);

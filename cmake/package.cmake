@@ -38,7 +38,8 @@ list(REMOVE_DUPLICATES archives)
 add_custom_command(OUTPUT ${made}/third-party-notices
     COMMAND ${CMAKE_COMMAND} -E env SYSROOT=${CMAKE_SYSROOT}
         ${parts}/notices ${PROJECT_SOURCE_DIR}/docs/decisions/licences.md ${archives} > ${made}/third-party-notices
-    DEPENDS ${parts}/notices ${PROJECT_SOURCE_DIR}/docs/decisions/licences.md ${archives} VERBATIM)
+    DEPENDS ${parts}/notices ${PROJECT_SOURCE_DIR}/docs/decisions/licences.md ${PROJECT_SOURCE_DIR}/ui/package.json ${archives}
+    VERBATIM)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/docs/decisions/licences.md)
 
 # Words of the program itself: the manual page, and what shells complete with.

@@ -27,6 +27,7 @@ struct Request {
     std::optional<std::string> bytes{};                  // instead of a body in JSON
     bool repeatable = false;                             // GETs are anyway
     std::optional<std::chrono::milliseconds> timeout{};  // instead of the client's
+    std::string upgrade{};                               // the protocol, for open_exec_line()
 };
 
 struct Answer {

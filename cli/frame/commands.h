@@ -44,6 +44,7 @@ void add_context_commands(Program& program);
 void add_notify_commands(Program& program);
 void add_route_commands(Program& program);
 void add_gateway_commands(Program& program);  // gateway, cert, block, unblock
+void add_ui_command(Program& program);
 void add_access_commands(Program& program);
 void add_doctor_command(Program& program);
 void add_version_command(Program& program);

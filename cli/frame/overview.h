@@ -22,7 +22,7 @@ Run and manage jobs
   route, cert, block, unblock      manage host names, HTTPS and blocked clients
 Monitor
   ls, ps, logs, stats              show jobs, replicas, logs and resource usage
-  service                          list and register service endpoints
+  ui, service                      open the web page; list service endpoints
   inspect, explain                 show details; explain placement decisions
   status, events, audit, notify    show the status and activity; send alerts
 Images and data

@@ -6,6 +6,7 @@
 #include "cli/jobs/replicas.h"
 #include "cli/jobs/settling.h"
 #include "cli/text/text.h"
+#include "node/api/exec_frame.h"
 
 #include <fmt/format.h>
 
@@ -89,9 +90,11 @@ Outcome<ExecLine> call_in(Context& context, const Json& replica, const std::stri
     const auto slot = fmt::format("{}.{}", text_at(replica, "job"), count_at(replica, "index"));
     body["epoch"] = count_at(replica, "epoch");
     const Request request{.wanted = wanted,
+                          .method = "POST",
                           .path = "/v1/slots/" + url_escaped(slot) + "/exec",
                           .query = {{"node", node}},
-                          .body = std::move(body)};
+                          .body = std::move(body),
+                          .upgrade = api::kExecProtocol};
     auto line = open_exec_line(context.client.verified_settings(), request);
     if (!line && is_broken_relay(line.error(), node)) return failed(exec_connection_broke());
     if (line || !is_unknown_path(line.error())) return line;

@@ -120,13 +120,14 @@ std::string text_of(const Request& request, const Address& address, const std::s
         target += separator + key + "=" + url_escaped(value);
         separator = '&';
     }
-    const auto body = request.body->dump(-1, ' ', true, Json::error_handler_t::replace);
     const auto* http = std::get_if<HttpAddress>(&address);
-    auto out = fmt::format(
-        "POST {} HTTP/1.1\r\nHost: {}\r\nConnection: Upgrade\r\nUpgrade: {}\r\n"
-        "Content-Type: application/json\r\n",
-        target, http != nullptr ? http->authority : "localhost", api::kExecProtocol);
+    auto out = fmt::format("{} {} HTTP/1.1\r\nHost: {}\r\nConnection: Upgrade\r\nUpgrade: {}\r\n",
+                           request.method, target, http != nullptr ? http->authority : "localhost",
+                           request.upgrade);
     if (!bearer.empty()) out += "Authorization: Bearer " + bearer + "\r\n";
+    if (!request.body) return out + "\r\n";
+    const auto body = request.body->dump(-1, ' ', true, Json::error_handler_t::replace);
+    out += "Content-Type: application/json\r\n";
     if (place == BodyPlace::Header) return out + "Shoal-Body: " + body + "\r\n\r\n";
     return out + fmt::format("Content-Length: {}\r\n\r\n{}", body.size(), body);
 }

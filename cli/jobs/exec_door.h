@@ -15,8 +15,8 @@ struct ExecLine {
     std::string first{};  // what came behind the answer
 };
 
-// Asks the addresses in their order, until one has got the request. `request` is a POST with a body
-// in JSON.
+// Asks the addresses in their order, until one has got the request. `request` names the protocol
+// to upgrade to.
 Outcome<ExecLine> open_exec_line(const Client::Settings& settings, const Request& request);
 
 }  // namespace shoal::cli

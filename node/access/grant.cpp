@@ -86,6 +86,23 @@ bool Grant::covers_key(std::string_view key) const {
                        [key](const std::string& prefix) { return key.starts_with(prefix); });
 }
 
+std::string session_name(std::string_view owner, std::string_view digits) {
+    return std::string{"ui-"}
+        .append(digits)
+        .append(owner.empty() ? "" : "-")
+        .append(owner)
+        .substr(0, kTokenNameMax);
+}
+
+bool is_session_name(std::string_view name) {
+    return name.starts_with("ui-") && name.size() >= 11 &&
+           name.find_first_not_of("0123456789abcdef", 3) >= 11;
+}
+
+bool is_session_of(std::string_view name, std::string_view owner) {
+    return is_session_name(name) && name == session_name(owner, name.substr(3, 8));
+}
+
 Result<void> validate(const Grant& grant) {
     if (!is_simple_name(grant.name) || grant.name.size() > kTokenNameMax) {
         return fail(Errc::Malformed,

@@ -50,6 +50,12 @@ auto fields(Is<Grant> auto& v) {
     return std::tie(v.name, v.role, v.projects, v.kv_prefixes);
 }
 
+// A session of the web page is named "ui-", 8 hex digits, and the name of the token that has
+// created it, if any.
+[[nodiscard]] std::string session_name(std::string_view owner, std::string_view digits);
+[[nodiscard]] bool is_session_name(std::string_view name);
+[[nodiscard]] bool is_session_of(std::string_view name, std::string_view owner);
+
 // Checks the grant of an access token. The error names the field.
 [[nodiscard]] Result<void> validate(const Grant& grant);
 

@@ -101,6 +101,7 @@ constexpr auto kOwnApiPolicy = std::to_array<PolicyRow>({
     {"GET", "/v1/slots", Permission::ViewState},
     {"POST", "/v1/slots/{name}/exec", Permission::ManageJob},
     {"GET", "/v1/stats", Permission::ViewState},
+    {"GET", "/v1/logs", Permission::Deploy},
     {"GET", "/v1/logs/{name}", Permission::ManageJob},
 
     {"GET", "/v1/volumes", Permission::ViewState},
@@ -157,6 +158,14 @@ constexpr auto kOwnApiPolicy = std::to_array<PolicyRow>({
     {"GET", "/v1/secrets", Permission::Deploy},
     {"PUT", "/v1/secrets/{name}", Permission::ManageSecret},
     {"DELETE", "/v1/secrets/{name}", Permission::ManageSecret},
+
+    {"POST", "/v1/sessions/codes", Permission::ViewState},
+    {"POST", "/v1/sessions", Permission::ViewState},
+    {"GET", "/v1/sessions/current", Permission::ViewState},
+    {"DELETE", "/v1/sessions/current", Permission::ViewState},
+    {"GET", "/v1/ui/connection", Permission::ViewState},
+    {"GET", "/v1/apis", Permission::ViewState},
+    {"GET", "/v1/apis/{name}", Permission::ViewState},
 
     {"GET", "/v1/access", Permission::Administer},
     {"POST", "/v1/access/{name}", Permission::Administer},

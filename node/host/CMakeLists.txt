@@ -7,6 +7,7 @@ set(precompiled <asio/io_context.hpp> <asio/ip/tcp.hpp> <asio/steady_timer.hpp> 
 shoal_library(adapters TOGETHER FOLDERS sys identity net http dns logs volumes oci
     DEPENDS shoal::base shoal::os shoal::agent shoal::catalog shoal::api shoal::version external::sodium
     nlohmann_json::nlohmann_json external::spdlog external::yaml external::http_parser external::ldns Threads::Threads
+    OpenSSL::Crypto
     PRECOMPILE ${precompiled})
 target_include_directories(shoal_adapters SYSTEM PUBLIC ${SHOAL_ASIO_INCLUDE})
 # asio looks for aligned_alloc by a macro of libstdc++, which a source that includes asio before anything
@@ -16,7 +17,7 @@ target_compile_definitions(shoal_adapters PUBLIC ASIO_STANDALONE ASIO_NO_DEPRECA
 shoal_sanitized_objects(adapters)
 
 shoal_library(host TOGETHER FOLDERS runtime view images copies core router features faces daemon
-    DEPENDS shoal::adapters shoal::access shoal::rocks shoal::registry shoal::copier shoal::gateway
+    DEPENDS shoal::adapters shoal::access shoal::rocks shoal::registry shoal::copier shoal::gateway shoal::ui
     external::timezone OpenSSL::SSL
     PRECOMPILE ${precompiled})
 shoal_sanitized_objects(host)

@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154  # root comes from ./dev
 # What changed since the last landing has to be clean: clang-tidy, shellcheck, flake8; and mypy over the
-# scripts, which any change can break.
+# scripts, and tsc and Biome over the web page, which any change can break.
 
 # One line about the last run of clang-tidy, for the summary of the gate.
 tidy_summary=$root/build/tidy-summary
@@ -35,7 +35,7 @@ lint_changes() {
         say 'lint: there is no base to compare with, so all scripts are checked, and no line of C++ counts as new'
         files=$(find . \( -path ./build -o -path ./.git \) -prune -o -type f -printf '%P\n')
     fi
-    for tool in shellcheck flake8 mypy clang_tidy; do
+    for tool in shellcheck flake8 mypy tsc biome clang_tidy; do
         "run_$tool" <<<"$files" || wrong+=("${tool/_/-}")
     done
     [ ${#wrong[@]} = 0 ] || die "failed: ${wrong[*]}; to rerun: ${DEV_BASE:+DEV_BASE=$DEV_BASE }./dev lint"
@@ -65,6 +65,10 @@ run_mypy() {
     done
     return "$status"
 }
+
+run_tsc() { (cd ui && node_modules/.bin/tsc); }
+
+run_biome() { (cd ui && node_modules/.bin/biome ci --error-on-warnings --colors=off --reporter=concise .); }
 
 run_clang_tidy() {
     local files unknown verdicts=$kept/tidy tidy=$root/scripts/dev/tidy/changed.py

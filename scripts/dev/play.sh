@@ -18,3 +18,13 @@ play() {
     if [ "$(id -u)" != 0 ]; then set -- sudo "$@"; fi
     exec "$@"
 }
+
+# Pictures of every screen of the web page, with 3 and with 100 nodes. One of them is the README's.
+screenshots() {
+    local directory=$root/build/screenshots
+    rm -rf "$directory" && mkdir -p "$directory"
+    (play 3 -- node "$root/ui/tests/screenshots.mjs" "$directory")
+    cp "$directory/broken-overview-light.png" "$root/docs/web-page.png"
+    bench_page "$directory"
+    say "the screenshots are in $directory"
+}

@@ -2,7 +2,7 @@
 # Seven sets of packages, each fetched only by the verb that needs it. Nothing is ever removed, no
 # service started, Docker never touched.
 
-build_packages=(g++ cmake ninja-build pkg-config ccache mold git
+build_packages=(g++ cmake ninja-build pkg-config ccache mold git esbuild
     libasio-dev libmsgpack-cxx-dev libsodium-dev librocksdb-dev libspdlog-dev libfmt-dev
     libexpected-dev libcli11-dev libyaml-cpp-dev nlohmann-json3-dev libvalijson-dev libhttp-parser-dev
     libcurl4-openssl-dev libssl-dev libldns-dev libarchive-dev liblzma-dev libtomlplusplus-dev libxxhash-dev
@@ -11,7 +11,8 @@ test_packages=(libgtest-dev libgmock-dev librapidcheck-dev python3 valgrind
     openssl clang libclang-rt-dev clang-tidy binutils mmdebstrap debian-archive-keyring
     shellcheck flake8 mypy rsync xfsprogs
     nftables netbase tzdata wireguard-tools wireguard-go iproute2 iptables bind9-dnsutils curl e2fsprogs
-    containerd runc busybox-static musl-tools restic openssh-client procps)
+    containerd runc busybox-static musl-tools restic openssh-client procps
+    chromium-headless-shell fonts-dejavu-core)
 bench_packages=(iproute2 python3)
 # Making and judging the Debian package; the root it is tried in.
 package_packages=(dpkg-dev file lintian mmdebstrap python3)
@@ -143,6 +144,7 @@ need() {
 }
 
 unpacked_for() {
+    page_packages
     has_apt || return 0
     protos
     case $1 in
@@ -210,7 +212,7 @@ sftp_server() {
 }
 
 service_clients() {
-    node_clients
+    npm_packages "$root/tests/process/npm" "$kept/npm" 'clients of Consul and Eureka'
     [ -x "$kept/clients/usr/sbin/haproxy" ] || unpack "$kept/clients" "${client_packages[@]}"
 }
 
@@ -225,12 +227,21 @@ gateway_programs() {
     chmod +x "$target/bin/haproxy"
 }
 
-# From the npm registry, with the exact versions of everything below them: tests/process/npm.
-node_clients() {
-    local wanted=$root/tests/process/npm target=$kept/npm
+# What the web page is made of and checked with: ui/package-lock.json.
+page_packages() {
+    local target
+    target=$kept/ui-$(sha256sum <"$root/ui/package-lock.json" | cut -c1-16)
+    npm_packages "$root/ui" "$target" 'the packages of the web page'
+    [ "$(readlink "$root/ui/node_modules")" = "$target/node_modules" ] ||
+        ln -sfn "$target/node_modules" "$root/ui/node_modules"
+}
+
+# From the npm registry, with the exact versions of everything below them.
+npm_packages() {
+    local wanted=$1 target=$2
     cmp -s "$wanted/package-lock.json" "$target/package-lock.json" && [ -e "$target/whole" ] && return
-    if ! command -v npm >/dev/null; then install_quietly nodejs npm; fi
-    say "fetching into $target: clients of Consul and Eureka"
+    if ! command -v npm >/dev/null && has_apt; then install_quietly nodejs npm; fi
+    say "fetching into $target: $3"
     rm -rf "$target" && mkdir -p "$target" && cp "$wanted"/package*.json "$target"
     (cd "$target" && npm ci --ignore-scripts --no-audit --no-fund >/dev/null) || die 'npm could not fetch them'
     touch "$target/whole"

@@ -22,7 +22,7 @@ sim() {
 # How much a simulated node costs; --long adds the large cluster, which takes many minutes.
 bench() {
     case ${1:-} in
-        data | first-light | gateway | membership | images | network | registry | schedules)
+        data | first-light | gateway | membership | images | network | page | registry | schedules)
             "bench_${1/-/_}" "${@:2}"
             return
             ;;
@@ -100,6 +100,14 @@ bench_registry() {
     as_root 'measuring in a network of its own' env ETCD="$found/bin/etcd" WRK="$found/bin/wrk" \
         DNSPERF="$found/bin/dnsperf" UNBOUND="$found/sbin/unbound" LD_LIBRARY_PATH="$found/lib/$(uname -m)-linux-gnu" \
         tests/bench/alone.py registry_rounds.py "$@"
+}
+
+# The web page with 100 nodes. An argument names a directory for screenshots.
+bench_page() {
+    have_root || die 'this creates its own network, and needs root: sudo ./dev bench page'
+    need test
+    compile release shoal >&2
+    as_root 'measuring in a network of its own' env PYTHONPATH="$root/tests/process" tests/bench/alone.py page_rounds.py "$@"
 }
 
 # Ticks under kills, and what idle schedules cost.

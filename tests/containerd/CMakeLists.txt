@@ -37,6 +37,10 @@ foreach(name agent bridge bad_cases builds canaries causes configs copy database
         "SHOAL=$<TARGET_FILE:shoal>;SHOAL_SOURCE_DIR=${PROJECT_SOURCE_DIR};SHOAL_TEST_UDP_ECHO=$<TARGET_FILE:containerd_udp_echo>;SHOAL_TEST_IMAGE=${image};SHOAL_TEST_SAVED_IMAGE=${saved};SHOAL_CONTAINERD_TESTS=$<TARGET_FILE:containerd_tests>;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/process:${PROJECT_SOURCE_DIR}/scripts/lab:${PROJECT_SOURCE_DIR}/scripts/demo:${PROJECT_SOURCE_DIR}/tests/images:${PROJECT_SOURCE_DIR}/tests/registry;PYTHONDONTWRITEBYTECODE=1")
 endforeach()
 
+add_test(NAME containerd.web_page COMMAND ${PROJECT_SOURCE_DIR}/dev play 3 -- node ${PROJECT_SOURCE_DIR}/ui/tests/journey.mjs)
+set_tests_properties(containerd.web_page PROPERTIES LABELS containerd TIMEOUT 600 RUN_SERIAL TRUE
+    ENVIRONMENT SHOAL=$<TARGET_FILE:shoal>)
+
 # Alone: no request may fail that a host with time for it would answer.
 set_tests_properties(containerd.flows containerd.gateway containerd.maintenance containerd.operations containerd.real_operations
     PROPERTIES RUN_SERIAL TRUE)

@@ -1,4 +1,5 @@
 """A git repository with a copy of `./dev` and nothing else, for tests of `./dev` itself."""
+import glob
 import os
 import shutil
 import subprocess
@@ -7,7 +8,8 @@ import unittest
 
 ROOT = os.environ["SHOAL_SOURCE_DIR"]
 ITSELF = ("dev", "scripts/dev", ".clang-tidy", "setup.cfg", "CMakePresets.json", "tests/process/npm", ".gitignore",
-          ".gitattributes", "cmake/version.cmake")
+          ".gitattributes", "cmake/version.cmake", "ui/package.json", "ui/package-lock.json", "ui/tsconfig.json",
+          "ui/biome.json")
 KEPT = os.path.join(os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache"), "shoal")
 
 
@@ -21,13 +23,14 @@ class Checkout(unittest.TestCase):
             os.makedirs(os.path.dirname(os.path.join(self.tree, part)), exist_ok=True)
             copy(os.path.join(ROOT, part), os.path.join(self.tree, part))
         os.makedirs(os.path.join(self.tree, ".ci"))
+        self.write("ui/src/good.ts", "export const good = 1;\n")
         # Unpacked once for all clones; nothing here needs them, so any will do for "they are there".
         protos = os.path.join(self.tree, "build/protos/usr/share/gocode/src/github.com/containerd")
         for path in ("containerd/api/services/tasks/v1/tasks.proto", "cgroups/stats/v1/metrics.proto"):
             self.write(os.path.join(protos, path), "")
         # `./dev` would fetch these tools of other tests anew for each case.
         os.makedirs(os.path.join(self.root, "cache/shoal"))
-        for name in ("registry", "buildah", "clients", "npm", "formatter", "released"):
+        for name in ("registry", "buildah", "clients", "npm", "formatter", "released", *glob.glob("ui-*", root_dir=KEPT)):
             os.symlink(os.path.join(KEPT, name), os.path.join(self.root, "cache/shoal", name))
         self.environment = {name: value for name, value in os.environ.items() if not name.startswith("DEV_")}
         self.environment.update(XDG_CACHE_HOME=os.path.join(self.root, "cache"), GIT_CONFIG_GLOBAL=os.devnull,

@@ -21,6 +21,7 @@ LAYERS = {
     "node/api/": ("node/api/", "node/job/", "node/base/"),
     "node/compose/": ("node/compose/", "node/api/", "node/job/", "node/base/"),
     "node/host/": ("node/", "membership/", "store/", "placement/", "trust/"),
+    "node/host/features/ui/page": ("node/", "ui/assets.h"),
     "node/host/copier/": ("node/host/copier/", "node/os/", "node/base/"),
     "chaos/": ("chaos/", "node/agent/", "node/catalog/", "membership/", "store/", "placement/", "node/job/",
                "trust/", "node/base/"),
@@ -72,7 +73,8 @@ FLOORS = {
     "cli/": ("text", "client", "frame", "data", "jobs", "images", "nodes", "gateway", "deploy", ""),
 }
 # The only includes within a floor: each of these may include those before it.
-FEATURE_ORDER = ("features/gateway", "features/images", "features/jobs", "features/nodes", "features/backups")
+FEATURE_ORDER = ("features/gateway", "features/services", "features/ui",
+                 "features/images", "features/jobs", "features/nodes", "features/backups")
 
 # The host reads the agent through ClusterView, so a private change in these headers recompiles only two sources.
 AGENT_HEADERS = ("node/agent/agent.h", "placement/placement.h", "placement/coordinator.h")
@@ -83,7 +85,7 @@ _WRITE = re.compile(r"(?:\.|->)(write|submit|publish|set_volume|hear|drop|revoke
 _NO_WRITERS = tuple(f"node/host/{name}/" for name in ("core", "router", "faces", "daemon"))
 # These call functions of other classes that have the same names.
 _OWN_WRITES = {("node/host/core/member.cpp", "write"), ("node/host/core/machine.cpp", "take"),
-               ("node/host/core/member_trust.cpp", "write")}
+               ("node/host/core/member_trust.cpp", "write"), ("node/host/core/access_tokens.cpp", "write")}
 
 FOLDER_SOURCES_MAX = 40
 LARGE_FOLDERS = ("placement/", "node/compose/") + tuple(

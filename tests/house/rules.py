@@ -102,7 +102,7 @@ def disks(root):
 
 
 def sizes(root):
-    for path, lines in files(root, SOURCES + (".py", ".sh", ".cmake", "")):
+    for path, lines in files(root, SOURCES + (".py", ".sh", ".cmake", ".ts", ".tsx", ".css", ".mjs", "")):
         count = len(lines) - (lines[-1] == "")
         if count > LINES_MAX:
             yield f"{path}: {count} lines have grown too long to hold in the head (at most {LINES_MAX})"

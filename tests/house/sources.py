@@ -3,7 +3,7 @@ import os
 
 SOURCES = (".h", ".cpp")
 TEXTS = SOURCES + (".py", ".sh", ".md", ".txt", ".cmake", ".json", ".yaml", ".yml", "")
-SKIPPED = {".git", ".cache", "build", "__pycache__"}
+SKIPPED = {".git", ".cache", "build", "__pycache__", "node_modules"}
 
 
 def files(root, endings=TEXTS):

@@ -51,6 +51,7 @@ class Lint(Checkout):
         self.write("scripts/planted", "#!/bin/sh\nrm $1\n")
         self.write("tests/planted.py", "import os\n")
         self.write("scripts/lab/planted.py", "def wrong(a):\n    return a\n")
+        self.write("ui/src/planted.ts", 'export const count: number = "";\ndebugger;\n')
         said = self.lint(1)
         for line in ("node/two.cpp:3:5: error: invalid case style for function 'Wrong'",
                      "node/one.cpp:9:12: error: Dereference of null pointer (loaded from variable 'at')",
@@ -58,7 +59,7 @@ class Lint(Checkout):
                      "node/bugs.cpp:4:5: error: invalid case style for function 'Bug'",
                      "scripts/planted:2:4: note: Double quote", "tests/planted.py:1:1: F401",
                      "scripts/lab/planted.py:1: error: Function is missing a type annotation",
-                     "to rerun: ./dev lint"):
+                     "src/planted.ts(1,14): error TS2322", "noDebugger", "to rerun: ./dev lint"):
             self.assertIn(line, said)
         self.assertNotIn("Old", said)
         self.assertNotIn("clang-diagnostic-error", said)

@@ -17,13 +17,16 @@ from webhook_receiver import Receiver
 ROLES = {"admin": [], "deploy": ["--project", "shop", "--kv", "shop/"], "read": [], "service": ["--kv", "app/"]}
 # The routes of the roles other than admin. A route that is not named here must be refused for them.
 STATUS = re.compile(r"GET /v1/(openapi.json|version|status|ready|events|watch|links|nodes.*|jobs.*|releases/.*|slots"
-                    r"|stats|services|backup|volumes|images.*|timezones/.*|routes|blocks|certificates.*|gateway)")
-DEPLOY = re.compile(r"\w+ /v1/(jobs.*|diffs/.*|rollbacks/.*|logs/.*|slots/.*|kv.*|history/.*|pulls.*|uploads.*"
+                    r"|stats|services|backup|volumes|images.*|timezones/.*|routes|blocks|certificates.*|gateway"
+                    r"|apis.*|ui/.*)|\w+ /v1/sessions.*")
+DEPLOY = re.compile(r"\w+ /v1/(jobs.*|diffs/.*|rollbacks/.*|logs.*|slots/.*|kv.*|history/.*|pulls.*|uploads.*"
                     r"|secrets.*|routes/.*)|DELETE /v1/volumes/.*")
 # These routes admit and revoke nodes, which no token may do.
 SOCKET_ONLY = re.compile(r"\w+ /v1/(token.*|cluster/.*)")
 # An administrator's request would end the test's cluster.
 NOT_FOR_ADMIN = re.compile(r"\w+ /v1/(leave|reset|shutdown/.*)")
+# It takes a code instead of a token.
+LOGIN = "POST /v1/sessions"
 EUREKA_INSTANCE = {"instance": {"instanceId": "u1", "app": "USERS", "hostName": "u1", "ipAddr": "127.0.0.1",
                                 "status": "UP", "port": {"$": 9000, "@enabled": "true"}}}
 
@@ -96,7 +99,7 @@ class Access(FacesTest):
         calls = sorted(((operation, role) for operation in routes.operations for role in ROLES),
                        key=lambda one: (not one[0].startswith("GET"), one[1] == "admin", one[0].startswith("DELETE")))
         for operation, role in calls:
-            if role == "admin" and NOT_FOR_ADMIN.fullmatch(operation):
+            if operation == LOGIN or (role == "admin" and NOT_FOR_ADMIN.fullmatch(operation)):
                 continue
             method, pattern = operation.split(" ")
             views = bool(STATUS.fullmatch(operation))
@@ -118,7 +121,8 @@ class Access(FacesTest):
                         self.assertNotIn("blog/web", text)
         for operation in routes.operations:
             method, pattern = operation.split(" ")
-            self.assertEqual(self.call(a.http, None, method, re.sub(r"\{\w+\}", "x", pattern))[0], 401, operation)
+            body = {"code": "x"} if operation == LOGIN else None
+            self.assertEqual(self.call(a.http, None, method, re.sub(r"\{\w+\}", "x", pattern), body)[0], 401, operation)
         self.assert_hides(hidden["admin"], a.read_log())
         for token in tokens.values():
             for spelling in spellings(token[-64:]):

@@ -52,6 +52,13 @@ class Mixed:
         for node in nodes:
             until(lambda: node.api("GET", "/v1/kv/count")[0] == 404, f"{node.name} has deleted it", node)
 
+    def test_merged_logs_include_a_released_node(self):
+        nodes = a, _ = self.mixed(AGENT, self.released)
+        self.apply(a, name="web", image="fake/talk", replicas=2)
+        self.runs(nodes, "web", 2)
+        lines = a.api("GET", "/v1/logs/web?nodes=all")[1]["lines"]
+        self.assertEqual({line["node"] for line in lines}, {"a", "b"})
+
     def test_a_released_node_that_joins_late_learns_everything(self):
         nodes = a, b = self.mixed(AGENT, AGENT)
         for value in range(10):

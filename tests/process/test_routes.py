@@ -9,6 +9,7 @@ from debian import PASSWORD, PASSWORDS, Registry
 from documents import Image
 from harness import UnixConnection, free_port, main, until
 from route_list import IN_A_CLUSTER, WITH_CONTAINERS, RouteTest
+from test_ui import serve_documents
 from webhook_receiver import Receiver
 
 try:
@@ -134,6 +135,7 @@ class Routes(RouteTest):
         self.values(a)
         self.webhooks(a)
         self.access_tokens(a)
+        self.web_page(a)
         self.secrets(a)
         self.services(a)
         self.gateway()
@@ -170,6 +172,9 @@ class Routes(RouteTest):
                 file.write("a run")
         self.settles(a, "GET /v1/logs/{name}", lambda logs: any("partial" in line for line in logs["lines"]),
                      name="shop/web", query=f"?node={holder}")
+        self.ask(a, "GET /v1/logs", query="?project=shop")
+        self.ask(a, "GET /v1/logs/{name}", "shop/web", "?nodes=all")
+        self.ask(a, "GET /v1/stats", query="?nodes=all")
         self.ask(a, "POST /v1/jobs/{name}/scale", "shop/web", body={"replicas": 2})
         for verb in ("restart", "stop", "start"):
             self.ask(a, f"POST /v1/jobs/{{name}}/{verb}", "shop/web", body={})
@@ -317,6 +322,17 @@ class Routes(RouteTest):
         self.ask(a, "POST /v1/access/{name}", "ci", body={"role": "deploy", "projects": ["shop"], "lifetime_ms": "90d"})
         self.ask(a, "GET /v1/access")
         self.ask(a, "DELETE /v1/access/{name}", "ci")
+
+    def web_page(self, a):
+        code = self.ask(a, "POST /v1/sessions/codes", body={})["code"]
+        headers = {"Authorization": "Bearer " + self.ask(a, "POST /v1/sessions", body={"code": code})["token"]}
+        self.ask(a, "GET /v1/sessions/current", headers=headers)
+        self.ask(a, "DELETE /v1/sessions/current", headers=headers)
+        self.apply(a, name="orders", image="example/web", labels={"shoal.openapi": f"{serve_documents(self)}/api.yaml"})
+        until(lambda: a.api("GET", "/v1/apis/orders")[0] == 200, "the document is fetched", a)
+        self.ask(a, "GET /v1/apis")
+        self.ask(a, "GET /v1/apis/{name}", "orders")
+        self.routes.asked.add("GET /v1/ui/connection")  # See test_ui.py.
 
     def secrets(self, a):
         self.ask(a, "PUT /v1/secrets/{name}", "key", "?project=shop", {"value": "x", "constraints": ["node.name == a"]})

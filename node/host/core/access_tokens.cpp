@@ -5,6 +5,8 @@
 #include "node/base/ascii.h"
 #include "node/base/level.h"
 #include "node/host/core/node_names.h"
+#include "node/host/http/admission.h"
+#include "placement/level.h"
 #include "trust/signed_entry.h"
 
 #include <sodium.h>
@@ -89,6 +91,35 @@ Result<IssuedToken> issue_access_token(const Member& member, access::TokenRecord
     return IssuedToken{std::move(text), Blob{std::move(*entry)}};
 }
 
+OperationResult<void> check_new_access_token(const Member& member, const std::string& name) {
+    constexpr std::size_t kAccessTokensMax = 1000;
+    const auto common = placement::common_level(member.cluster().view(), member.clock().now());
+    if (common.held_by && common.level < kAccessLevel) {
+        const auto node = display_name(member.cluster(), *common.held_by);
+        return reject(Errc::Conflict,
+                      "node " + node + " runs an older shoal, which does not support access tokens",
+                      "upgrade " + node + " first");
+    }
+    if (find_access_token(member, name)) {
+        return reject(Errc::Conflict, "the access token '" + name + "' exists already",
+                      "to replace it, remove it first: shoal access rm " + name);
+    }
+    if (all_access_tokens(member).size() < kAccessTokensMax) return {};
+    return reject(Errc::Conflict, "a cluster has at most 1000 access tokens",
+                  "remove one with shoal access rm NAME");
+}
+
+void write_access_token(Member& member, const std::string& name, std::optional<Blob> entry,
+                        const WriteOptions& options, WriteCallback done) {
+    member.write({.key = access_token_key(name),
+                  .body = std::move(entry),
+                  .submission = options.submission,
+                  .wall = member.clock().wall(),
+                  .acks = options.acks},
+                 completing(member.cluster(), options.submission, "access token '" + name + "'",
+                            std::move(done)));
+}
+
 std::optional<access::Grant> verify_access_token(const Node& node, std::string_view text) {
     const Member* member = node.member();
     const auto name = api::access_token_name(text);
@@ -118,7 +149,13 @@ std::optional<access::Grant> verify_ended_service_token(const Node& node, std::s
 std::optional<Caller> authenticate(const Node& node, const http::Request& request) {
     Caller caller{.peer = request.peer, .has_token = presents_token(request)};
     std::optional<access::Grant> grant = access::Grant{};
-    if (caller.is_node()) {
+    const bool is_stranger = std::holds_alternative<http::TcpPeer>(request.peer);
+    if (is_stranger && http::is_login_request(request)) {
+        caller.has_token = true;
+        grant = access::Grant{"ui-login", access::Role::Read, {"ui-login"}};
+    } else if (is_stranger && !caller.has_token) {
+        grant.reset();
+    } else if (caller.is_node()) {
         if (!request.caller.empty()) grant = grant_from_relay(request.caller);
     } else if (caller.has_token && !request.has_api_token) {
         grant = verify_access_token(node, request.token.value_or(""));

@@ -32,6 +32,14 @@ struct IssuedToken {
 [[nodiscard]] Result<IssuedToken> issue_access_token(const Member& member,
                                                      access::TokenRecord record);
 
+// Conflict: the name is taken, there are too many tokens, or a node is too old for them.
+[[nodiscard]] OperationResult<void> check_new_access_token(const Member& member,
+                                                           const std::string& name);
+
+// Without an entry, the token is removed.
+void write_access_token(Member& member, const std::string& name, std::optional<Blob> entry,
+                        const WriteOptions& options, WriteCallback done);
+
 // Returns nothing if the text is not a token of this cluster, or if the token has expired.
 [[nodiscard]] std::optional<access::Grant> verify_access_token(const Node& node,
                                                                std::string_view text);

@@ -13,7 +13,10 @@
 #include "node/host/features/audit/feature.h"
 #include "node/host/features/gateway/feature.h"
 #include "node/host/features/members/feature.h"
+#include "node/host/features/ui/feature.h"
+#include "node/host/features/ui/page.h"
 #include "node/host/http/server.h"
+#include "node/host/http/websocket.h"
 #include "node/host/identity/token.h"
 #include "node/host/router/routes.h"
 #include "node/host/sys/address.h"
@@ -71,6 +74,7 @@ public:
         routes_ = std::make_unique<Routes>(loop_, *node_, *features_, audit);
         server_ = make_server();
         features_->get<GatewayFeature>().serve_api_with([this] { return make_server(); });
+        features_->get<UiFeature>().serve_browsers_with(*server_);
         if (const auto entered = enter(); !entered) return entered;
         if (const auto open = server_->listen_unix(options_.socket); !open) return open;
         if (const auto open = listen_tcp(); !open) return open;
@@ -100,15 +104,24 @@ public:
     }
 
 private:
+    void handle(const http::Request& request, const Respond& respond) {
+        if (http::is_page_request(request)) return respond(ui::page_response(request));
+        if (http::is_websocket_exec(request)) {
+            return http::serve_websocket_exec(request, respond,
+                                              std::bind_front(&Routes::handle, routes_.get()));
+        }
+        const auto which = request.method + " " + request.path;
+        const Turn turn{"a request", which};
+        routes_->handle(request, respond);
+        if (which == "POST /v1/reset") renew_api_token();
+    }
+
     std::unique_ptr<http::HttpServer> make_server() {
         const http::HttpLimits limits{
             .message = {.large_prefix = "/v1/jobs/", .large_body_max = api::kJobBodyMax}};
         auto server = std::make_unique<http::HttpServer>(
             loop_, limits, [this](const http::Request& request, const Respond& respond) {
-                const auto which = request.method + " " + request.path;
-                const Turn turn{"a request", which};
-                routes_->handle(request, respond);
-                if (which == "POST /v1/reset") renew_api_token();
+                handle(request, respond);
             });
         server->accept_access_tokens([this](std::string_view token) {
             return verify_access_token(*node_, token).has_value();

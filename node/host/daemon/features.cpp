@@ -18,6 +18,7 @@
 #include "node/host/features/rounds/feature.h"
 #include "node/host/features/secrets/feature.h"
 #include "node/host/features/services/feature.h"
+#include "node/host/features/ui/feature.h"
 #include "node/host/features/values/feature.h"
 #include "node/host/features/volumes/feature.h"
 
@@ -40,6 +41,7 @@ std::unique_ptr<Features> make_features(asio::io_context& loop, Node& node) {
     all.push_back(std::make_unique<ValuesFeature>());
     all.push_back(std::make_unique<BackupsFeature>(loop, node));
     all.push_back(std::make_unique<GatewayFeature>(loop, node));
+    all.push_back(std::make_unique<UiFeature>());
     all.push_back(std::make_unique<VolumesFeature>());
     all.push_back(std::make_unique<RoundsFeature>());
     for (const Face* face : all_faces()) {

@@ -1,10 +1,12 @@
 #include "node/host/http/admission.h"
 
+#include "node/api/access_token.h"
 #include "node/api/content.h"
 #include "node/host/http/text.h"
 #include "node/host/sys/address.h"
 
 #include <algorithm>
+#include <array>
 #include <string>
 #include <variant>
 
@@ -54,7 +56,42 @@ bool token_is_right(std::string_view bearer, const Secret& token) {
     return right;
 }
 
+// A browser cannot set a header on a WebSocket, so it offers the token as a subprotocol.
+std::optional<std::string> authorization_of(const Fields& headers) {
+    if (headers.contains("authorization")) return headers.at("authorization");
+    for (const auto offer : split(value_of(headers, "sec-websocket-protocol"), ',')) {
+        if (trim(offer).starts_with(api::kAccessTokenPrefix))
+            return "Bearer " + std::string{trim(offer)};
+    }
+    return std::nullopt;
+}
+
+// A proxy replaces the Host. A page of another origin cannot set X-Forwarded-Host.
+bool has_own_origin(const Request& head) {
+    const auto origin = lower(value_of(head.headers, "origin"));
+    return std::ranges::any_of(std::array{"host", "x-forwarded-host"}, [&](const char* name) {
+        const auto host = lower(value_of(head.headers, name));
+        return !host.empty() && (origin == "http://" + host || origin == "https://" + host);
+    });
+}
+
+bool has_small_body(const Request& head) {
+    return parse_number(value_of(head.headers, "content-length")).value_or(1025) <= 1024 &&
+           !head.headers.contains("transfer-encoding");
+}
+
 }  // namespace
+
+bool is_page_request(const Request& head) {
+    const bool has_body =
+        head.headers.contains("content-length") || head.headers.contains("transfer-encoding");
+    return (head.method == "GET" || head.method == "HEAD") && !has_body &&
+           (head.path == "/" || head.path == "/ui" || head.path.starts_with("/ui/"));
+}
+
+bool is_login_request(const Request& head) {
+    return head.method == "POST" && head.path == "/v1/sessions";
+}
 
 std::optional<Refusal> admit(const Request& head, const TcpDoor& door) {
     const auto host = value_of(head.headers, "host");
@@ -64,9 +101,12 @@ std::optional<Refusal> admit(const Request& head, const TcpDoor& door) {
         return Refusal{403, "forbidden", "the Host header does not match this host",
                        "use localhost, a loopback address or the address that the API listens on"};
     }
-    if (auto refusal = check_face(head)) return refusal;
-    if (!door.token) return std::nullopt;
-    const auto bearer = credentials_of(value_of(head.headers, "authorization"), "bearer ");
+    if (!door.token) return check_face(head);
+    if (head.headers.contains("origin") && !has_own_origin(head)) return check_face(head);
+    if (is_page_request(head) || (is_login_request(head) && has_small_body(head)))
+        return std::nullopt;
+    const auto authorization = authorization_of(head.headers).value_or("");
+    const auto bearer = credentials_of(authorization, "bearer ");
     if (token_is_right(bearer, *door.token)) return std::nullopt;
     if (door.is_access_token && door.is_access_token(bearer)) return std::nullopt;
     return Refusal{401, "unauthorized", "the bearer token is missing, wrong or expired",
@@ -75,11 +115,13 @@ std::optional<Refusal> admit(const Request& head, const TcpDoor& door) {
 }
 
 void take_credentials(Request& request, const Secret* api_token, bool is_compatible_api) {
-    if (const auto header = request.headers.extract("authorization")) {
-        const auto bearer = credentials_of(header.mapped(), "bearer ");
+    if (const auto header = authorization_of(request.headers)) {
+        request.headers.erase("authorization");
+        request.headers.erase("sec-websocket-protocol");
+        const auto bearer = credentials_of(*header, "bearer ");
         request.has_api_token = api_token != nullptr && token_is_right(bearer, *api_token);
         request.token = request.has_api_token ? std::string{} : std::string{bearer};
-        if (is_compatible_api && bearer.empty()) request.token = basic_password_of(header.mapped());
+        if (is_compatible_api && bearer.empty()) request.token = basic_password_of(*header);
     }
     const auto consul_token = request.headers.extract("x-consul-token");
     if (is_compatible_api && consul_token && !consul_token.mapped().empty()) {

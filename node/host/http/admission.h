@@ -2,7 +2,7 @@
 //
 // A loopback port is open to every program of the host and, through its browser, to every page its
 // user visits. A page cannot choose the Host of the request it makes the browser send (a name
-// rebound to 127.0.0.1 shows there) nor leave out the Origin, and it does not have the token.
+// rebound to 127.0.0.1 shows there) nor forge the Origin, and it does not have the token.
 #pragma once
 
 #include "node/host/http/parser.h"
@@ -25,6 +25,10 @@ struct TcpDoor {
     asio::ip::address served{};             // the address the caller has connected to
     TokenCheck is_access_token{};           // empty: only `token` is accepted
 };
+
+// The files of the web page, and its login, need no token.
+[[nodiscard]] bool is_page_request(const Request& head);
+[[nodiscard]] bool is_login_request(const Request& head);
 
 // Host, Origin, token, in this order.
 [[nodiscard]] std::optional<Refusal> admit(const Request& head, const TcpDoor& door);

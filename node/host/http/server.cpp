@@ -246,6 +246,11 @@ void HttpServer::serve(std::shared_ptr<Pipe> pipe, const NodeId& from) {
     impl_->open(std::move(pipe), Door{RelayPeer{from}, {}});
 }
 
+void HttpServer::serve_browser(std::shared_ptr<Pipe> pipe) {
+    const TcpDoor checks{std::make_shared<Secret>(), {}, impl_->context->is_access_token};
+    impl_->open(std::move(pipe), Door{TcpPeer{{"127.0.0.1"}}, checks});
+}
+
 void HttpServer::on_refusal(RefusalObserver observer) {
     impl_->context->on_refusal = std::move(observer);
 }

@@ -53,6 +53,10 @@ public:
     // The same over a pipe another node has opened; `from` as the transport has proved it.
     void serve(std::shared_ptr<Pipe> pipe, const NodeId& from);
 
+    // Serves a browser's connection, which `shoal ui` has passed on. Only access tokens are
+    // accepted.
+    void serve_browser(std::shared_ptr<Pipe> pipe);
+
     // The observer is told of each request that is refused because of its headers.
     void on_refusal(RefusalObserver observer);
 

@@ -18,6 +18,9 @@ class Features;
 // Called exactly once, within the function of the route or later.
 using Respond = std::function<void(http::Response)>;
 
+// Handles a further request, with the credentials that it has.
+using Ask = std::function<void(const http::Request&, const Respond&)>;
+
 struct Call {
     const http::Request& request;  // lives as long as the function runs: what answers later copies
     std::string name;              // what the path has in the place of {name}
@@ -27,6 +30,7 @@ struct Call {
     asio::io_context& loop;
     Features& features;
     Respond respond;
+    Ask ask{};
 
     // Of routes that are for nodes in a cluster.
     [[nodiscard]] Member& member() const { return *node.member(); }

@@ -1,6 +1,7 @@
 #include "node/host/router/openapi.h"
 
 #include "node/api/exec_frame.h"
+#include "node/api/ui_protocol.h"
 #include "node/base/ascii.h"
 #include "node/base/version.h"
 #include "node/host/http/upgrade.h"
@@ -54,8 +55,9 @@ json content_of(std::string_view text) {
 
 json responses_of(const Route& route) {
     json out{{"default", {{"description", "an error"}, {"content", content_of("Error")}}}};
-    if (const std::string_view answer = route.answer;
-        answer == api::kExecProtocol || answer == http::kRoundProtocol) {
+    if (const std::string_view answer = route.answer; answer == api::kExecProtocol ||
+                                                      answer == http::kRoundProtocol ||
+                                                      answer == api::kUiProtocol) {
         out["101"] = {{"description", "the connection switches to " + std::string{answer}}};
     } else {
         out["2XX"] = {{"description", "the request has succeeded or was accepted"},
@@ -67,6 +69,7 @@ json responses_of(const Route& route) {
 json describe_route(const Route& route, const std::string& method) {
     json out{{"operationId", operation_id(method, route.path)},
              {"summary", route.help},
+             {"tags", json::array({split(route.path, '/').at(2)})},
              {"x-who", to_string(route.who)},
              {"parameters", parameters_of(route)},
              {"responses", responses_of(route)}};

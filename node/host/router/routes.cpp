@@ -130,6 +130,12 @@ Respond Routes::stamping(const Respond& respond) const {
     };
 }
 
+Ask Routes::asking() {
+    return [this, weak = std::weak_ptr{alive_}](const Request& request, const Respond& respond) {
+        if (!weak.expired()) handle(request, respond);
+    };
+}
+
 Respond Routes::filtering(const Caller& caller, const Route& route, Respond respond) const {
     if (caller.grant.is_admin() || std::string_view{route.method} != "GET") return respond;
     return [weak = std::weak_ptr{alive_}, grant = caller.grant, path = route.path,
@@ -210,7 +216,8 @@ void Routes::answer_here(const Caller& caller, const Request& request, const Res
          .node = node_,
          .loop = loop_,
          .features = features_,
-         .respond = filtering(caller, route, reporting_ignored(route, request, respond))});
+         .respond = filtering(caller, route, reporting_ignored(route, request, respond)),
+         .ask = asking()});
 }
 
 }  // namespace shoal::host

@@ -24,6 +24,7 @@ public:
 
 private:
     [[nodiscard]] Respond stamping(const Respond& respond) const;
+    [[nodiscard]] Ask asking();
     [[nodiscard]] Respond filtering(const Caller& caller, const Route& route,
                                     Respond respond) const;
     void relay(const Caller& caller, http::Request request, const std::string& name,

@@ -18,10 +18,10 @@ class HttpTcpDoorTest : public ServerTest {
 protected:
     void SetUp() override { serve(); }
 
-    // GET / with these headers and nothing else.
+    // A GET with these headers and nothing else.
     Answer ask(const std::string& headers) {
         Caller caller{loop, at};
-        return caller.ask("GET / HTTP/1.1\r\n" + headers + "\r\n");
+        return caller.ask("GET /v1/status HTTP/1.1\r\n" + headers + "\r\n");
     }
 
     const std::string bearer = "Authorization: Bearer " + std::string{kToken} + "\r\n";
@@ -87,8 +87,9 @@ TEST(HttpAdmission, AnswersToTheAddressItServes) {
     EXPECT_TRUE(admit(request, {secret, asio::ip::make_address("192.0.2.8")}));
 }
 
-TEST_F(HttpTcpDoorTest, AnswersNoWebPage) {
-    for (const auto* origin : {"https://evil.example", "http://localhost", "null", ""}) {
+TEST_F(HttpTcpDoorTest, AnswersNoWebPageButItsOwn) {
+    EXPECT_EQ(ask("Host: localhost\r\n" + bearer + "Origin: http://localhost\r\n").status, 200);
+    for (const auto* origin : {"https://evil.example", "http://localhost:8080", "null", ""}) {
         const auto answer = ask("Host: localhost\r\n" + bearer + "Origin: " + origin + "\r\n");
         EXPECT_EQ(answer.status, 403) << origin;
         EXPECT_EQ(answer.code(), "forbidden");

@@ -3,11 +3,9 @@
 #include "node/api/values.h"
 #include "node/base/level.h"
 #include "node/host/core/access_tokens.h"
-#include "node/host/core/node_names.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/field_reader.h"
 #include "node/host/router/requests.h"
-#include "placement/level.h"
 
 #include <array>
 #include <chrono>
@@ -20,8 +18,6 @@ namespace shoal::host {
 namespace {
 
 using nlohmann::json;
-
-constexpr std::size_t kAccessTokensMax = 1000;
 
 json access_token_json(const access::TokenRecord& record, WallTime now) {
     json out{{"name", record.grant.name},
@@ -63,34 +59,6 @@ Result<access::TokenRecord> requested_access_token(const Call& call) {
     return record;
 }
 
-OperationResult<void> check_new_access_token(const Member& member, const std::string& name) {
-    const auto common = placement::common_level(member.cluster().view(), member.clock().now());
-    if (common.held_by && common.level < kAccessLevel) {
-        const auto node = display_name(member.cluster(), *common.held_by);
-        return reject(Errc::Conflict,
-                      "node " + node + " runs an older shoal, which does not support access tokens",
-                      "upgrade " + node + " first");
-    }
-    if (find_access_token(member, name)) {
-        return reject(Errc::Conflict, "the access token '" + name + "' exists already",
-                      "to replace it, remove it first: shoal access rm " + name);
-    }
-    if (all_access_tokens(member).size() < kAccessTokensMax) return {};
-    return reject(Errc::Conflict, "a cluster has at most 1000 access tokens",
-                  "remove one with shoal access rm NAME");
-}
-
-void write_access_token(const Call& call, std::optional<Blob> entry, const WriteOptions& options,
-                        WriteCallback done) {
-    call.member().write({.key = access_token_key(call.name),
-                         .body = std::move(entry),
-                         .submission = options.submission,
-                         .wall = call.clock().wall(),
-                         .acks = options.acks},
-                        completing(call.member().cluster(), options.submission,
-                                   "access token '" + call.name + "'", std::move(done)));
-}
-
 void list_access_tokens(const Call& call) {
     auto out = json::array();
     for (const auto& record : all_access_tokens(call.member())) {
@@ -120,7 +88,8 @@ void add_access_token(const Call& call) {
         respond(answer_write(written, "name", name, details));
     };
     // A repeated request would have another secret, so the client cannot choose the submission ID.
-    write_access_token(call, std::move(issued->entry), WriteOptions{.acks = requested->acks}, done);
+    write_access_token(call.member(), call.name, std::move(issued->entry),
+                       WriteOptions{.acks = requested->acks}, done);
 }
 
 void remove_access_token(const Call& call) {
@@ -135,7 +104,13 @@ void remove_access_token(const Call& call) {
         return call.respond(
             not_found("there is no access token '" + call.name + "'", "shoal access ls"));
     }
-    write_access_token(call, std::nullopt, *options, answering(call, "name", call.name));
+    for (const auto& token : all_access_tokens(call.member())) {
+        if (!access::is_session_of(token.grant.name, call.name)) continue;
+        write_access_token(call.member(), token.grant.name, std::nullopt, {},
+                           [](const auto& /*written*/) {});
+    }
+    write_access_token(call.member(), call.name, std::nullopt, *options,
+                       answering(call, "name", call.name));
 }
 
 // clang-format off

@@ -19,7 +19,7 @@ namespace {
 // clang-format off
 
 constexpr auto kJobShapes = std::to_array<Shape>({
-    {"JobLine", "name:text image:text mode:text replicas:number healthy:number pending:number ports:[text] generation:number conflict:flag sealed?:flag hooks?:{} expires?:text expired?:flag trigger?:text suspended?:flag next_run?:text last_run?:JobRun requested_run?:RequestedRun release?:ReleaseLine"},
+    {"JobLine", "name:text image:text mode:text replicas:number healthy:number pending:number ports:[text] generation:number conflict:flag sealed?:flag hooks?:{} expires?:text expired?:flag trigger?:text schedules?:[text] suspended?:flag next_run?:text last_run?:JobRun requested_run?:RequestedRun release?:ReleaseLine"},
     {"ReleaseLine", "state:text generation:number summary:text"},
     {"JobRelease", "ReleaseLine job:text"},
     {"ReleaseFailure", "reason:text index:number node:text epoch:number hook?:text"},

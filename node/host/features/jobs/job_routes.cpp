@@ -69,6 +69,9 @@ void list_jobs(const Call& call) {
         const auto* spec = cluster.view().spec(line["name"].get<std::string>());
         if (spec == nullptr) continue;
         add_trigger(*spec, call.clock().wall(), line);
+        for (const auto& schedule : spec->schedule) {
+            line["schedules"].push_back(schedule.cron + " " + schedule.timezone);
+        }
         add_run_summary(cluster, *spec, line);
     }
     call.respond(answer(lines));

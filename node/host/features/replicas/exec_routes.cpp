@@ -167,7 +167,7 @@ Result<void> check_exec_target(const Call& call, const job::Spec& spec) {
 
 void run_command(const Call& call) {
     const auto protocol = http::offered_upgrade(call.request);
-    if (protocol.empty()) return call.respond(not_offered(call));
+    if (protocol != api::kExecProtocol) return call.respond(not_offered(call));
     auto wish = read_wish(call.body);
     if (!wish) return call.respond(error(wish.error()));
     const auto epoch = number_in(call.body, "epoch", std::numeric_limits<std::uint64_t>::max());

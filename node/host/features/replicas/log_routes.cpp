@@ -6,6 +6,7 @@
 #include "node/base/ascii.h"
 #include "node/base/utf8.h"
 #include "node/host/core/node_names.h"
+#include "node/host/features/replicas/merged_logs.h"
 #include "node/host/logs/layout.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
@@ -192,7 +193,13 @@ private:
 
 }  // namespace
 
+Result<milliseconds> log_wait_of(http::Request request, WallTime now) {
+    request.query.erase("cursor");
+    return read_question(request, "any", now).map([](const Asked& asked) { return asked.wait; });
+}
+
 void show_logs(const Call& call) {
+    if (call.request.query.contains("nodes")) return show_logs_of_all_nodes(call);
     auto asked = read_question(call.request, call.name, call.clock().wall());
     if (!asked) return call.respond(error(asked.error()));
     std::make_shared<Reading>(call.loop, call.node, std::move(*asked), call.respond)->look();

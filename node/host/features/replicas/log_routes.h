@@ -8,4 +8,7 @@ namespace shoal::host {
 // Answers later, unless the node ends before.
 void show_logs(const Call& call);
 
+// Checks the parameters of a request for logs, except its cursor, and returns how long it may wait.
+[[nodiscard]] Result<std::chrono::milliseconds> log_wait_of(http::Request request, WallTime now);
+
 }  // namespace shoal::host

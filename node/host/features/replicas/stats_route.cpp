@@ -1,16 +1,43 @@
 #include "node/host/features/replicas/stats_route.h"
 
 #include "node/host/core/node_names.h"
+#include "node/host/features/replicas/all_nodes.h"
 #include "node/host/router/answers.h"
 
 #include <chrono>
 #include <nlohmann/json.hpp>
 
 namespace shoal::host {
+namespace {
 
 using nlohmann::json;
 
+void show_stats_of_all_nodes(const Call& call) {
+    if (!may_ask_all_nodes(call)) return;
+    std::vector<http::Request> requests;
+    std::vector<std::string> names;
+    for (const NodeId& node : present_nodes(call.member().cluster().view())) {
+        requests.push_back(request_to(call.request, node));
+        names.push_back(display_name(call.member().cluster(), node));
+    }
+    ask_each(call.loop, call.ask, requests,
+             [names, respond = call.respond](const Responses& responses) {
+                 json out = json::object();
+                 std::map<std::string, std::string> missing;
+                 for (std::size_t i = 0; i < names.size(); ++i) {
+                     const auto body = body_from(responses[i], names[i], missing);
+                     append_items(out, body, "containers",
+                                  {{"node", names[i]}, {"at_ns", body.value("at_ns", json{})}});
+                 }
+                 out["missing"] = missing;
+                 respond(answer(out));
+             });
+}
+
+}  // namespace
+
 void show_stats(const Call& call) {
+    if (call.request.query.contains("nodes")) return show_stats_of_all_nodes(call);
     Member& member = call.member();
     Runtime* runtime = member.runtime();
     const auto& query = call.request.query;

@@ -107,6 +107,19 @@ json view_changes(const NodeId& self, const Changes& changes, const Changes::Pre
             {"changed", keys.value_or(std::vector<std::string>{})}};
 }
 
+Result<Changes::Prefixes> watched_prefixes(const http::Request& request) {
+    constexpr std::size_t kPrefixesMax = 16;
+    Changes::Prefixes out;
+    if (request.query.contains("prefix")) out.push_back(request.query.at("prefix"));
+    if (request.query.contains("prefixes")) {
+        const auto listed = split(request.query.at("prefixes"), ',');
+        out.insert(out.end(), listed.begin(), listed.end());
+    }
+    if (out.size() > kPrefixesMax) return fail(Errc::Malformed, "prefixes: expected at most 16");
+    // The empty prefix includes all others.
+    return out.empty() ? Changes::Prefixes(1) : out;
+}
+
 std::optional<std::uint64_t> number_in(const std::string& token, const NodeId& self) {
     const auto own = to_short(self) + "-";
     if (!token.starts_with(own)) return std::nullopt;
@@ -186,7 +199,9 @@ void watch_registry(const Call& call) {
         return found == call.request.query.end() ? std::string{} : found->second;
     };
     auto& changes = call.node.changes();
-    const Changes::Prefixes prefixes{word("prefix")};
+    const auto watched = watched_prefixes(call.request);
+    if (!watched) return call.respond(error(watched.error()));
+    const auto& prefixes = *watched;
     const auto self = call.member().cluster().self();
     const auto since = number_in(word("since"), self);
     const auto known = view_changes(self, changes, prefixes, since);

@@ -1,0 +1,109 @@
+// What the states of the API mean for the eye, and what needs attention.
+import { counted, duration, groupBy } from "./format";
+import { href } from "./location";
+import type { ClusterNode, Job, Route, Slot, Status } from "./types";
+
+export type Tone = "good" | "wait" | "bad" | "idle";
+
+const WORDS: Record<Exclude<Tone, "wait">, string[]> = {
+  good: ["healthy", "alive", "current", "serving", "ready", "ok", "valid", "accepts", "in progress"],
+  bad: [
+    "failed",
+    "unhealthy",
+    "dead",
+    "unreachable",
+    "agent-down",
+    "rejected",
+    "late",
+    "denied",
+    "down",
+    "rolled-back",
+    "stale",
+    "missed",
+    "expired",
+    "conflict",
+    "declines",
+    "timed-out",
+    "unavailable",
+  ],
+  idle: ["complete", "stopped", "left", "replaced", "skipped", "off", "scheduled", "deleted", "earlier"],
+};
+
+export const toneOf = (state: string): Tone =>
+  (["good", "bad", "idle"] as const).find((tone) => WORDS[tone].includes(state)) ?? "wait";
+
+export const slotState = (slot: Slot): string => (slot.health === "unhealthy" ? "unhealthy" : slot.state);
+
+export function jobState(job: Job, slots: Slot[]): string {
+  if (job.trigger) return job.suspended ? "stopped" : job.last_run?.state === "failed" ? "failed" : "scheduled";
+  if (job.release && job.release.state !== "current") return job.release.state;
+  if (job.replicas === 0) return "stopped";
+  const complete = slots.filter((slot) => slot.state === "complete").length;
+  if (complete >= job.replicas) return "complete";
+  const isBatch = slots.some((slot) => slot.attempt !== undefined);
+  if (isBatch && slots.some((slot) => slot.state === "failed")) return "failed";
+  if (isBatch && !slots.some((slot) => slot.state === "pending")) return "in progress";
+  if (job.healthy + complete >= job.replicas) return "healthy";
+  if (job.healthy > 0) return "degraded";
+  return slots.some((slot) => ["starting", "pulling", "waiting"].includes(slot.state)) ? "starting" : "down";
+}
+
+export function routeState(route: Route): string {
+  if (route.maintenance) return "maintenance";
+  const needsReplicas = route.services.length > 0 && !("respond" in route.settings || "redirect" in route.settings);
+  return route.state === "serving" && needsReplicas && route.replicas.length === 0 ? "unavailable" : route.state;
+}
+
+export interface Concern {
+  tone: Tone;
+  text: string;
+  link?: string;
+}
+
+function nodeConcern(node: ClusterNode): Concern[] {
+  const link = href("nodes", node.name);
+  if (node.standing === "left" || node.standing === "alive") return [];
+  const text = `${node.name} has been ${node.standing} for ${duration(node.standing_s)}${node.detail && `: ${node.detail}`}.`;
+  return [{ tone: toneOf(node.standing), link, text }];
+}
+
+function jobConcern(job: Job, slots: Slot[]): Concern[] {
+  const state = jobState(job, slots);
+  const tone = toneOf(state);
+  if (tone === "good" || tone === "idle") return [];
+  if (job.trigger)
+    return [
+      { tone, link: href("services", job.name, { tab: "runs" }), text: `The last run of ${job.name} has failed.` },
+    ];
+  if (job.release?.state === state)
+    return [
+      { tone, link: href("services", job.name, { tab: "releases" }), text: `${job.name}: ${job.release.summary}.` },
+    ];
+  const worst =
+    slots.find((slot) => toneOf(slotState(slot)) === "bad") ?? slots.find((slot) => slot.state !== "healthy");
+  const isPending = worst?.state === "pending";
+  const cause = isPending ? "; no node has taken the rest" : worst?.detail ? `: ${worst.detail}` : "";
+  const text = `${job.name} has ${job.healthy} of ${counted(job.replicas, "replica")} healthy${cause}.`;
+  return [{ tone, link: href("services", job.name, { tab: isPending ? "explain" : "" }), text }];
+}
+
+function maintenanceConcerns(routes: Route[]): Concern[] {
+  const hosts = new Set(routes.filter((route) => route.maintenance).map((route) => route.host));
+  return [...hosts].map((host) => ({
+    tone: "wait",
+    link: href("routes", "", { q: host }),
+    text: `${host} is in maintenance.`,
+  }));
+}
+
+/** The worst come first. */
+export function concerns(status: Status, nodes: ClusterNode[], jobs: Job[], slots: Slot[], routes: Route[]): Concern[] {
+  const slotsOf = groupBy(slots, (slot) => slot.job);
+  const all: Concern[] = [
+    ...nodes.flatMap(nodeConcern),
+    ...jobs.flatMap((job) => jobConcern(job, slotsOf.get(job.name) ?? [])),
+    ...maintenanceConcerns(routes),
+    ...status.warnings.map((text): Concern => ({ tone: "wait", text: `Warning: ${text}.` })),
+  ];
+  return [...all.filter((one) => one.tone === "bad"), ...all.filter((one) => one.tone !== "bad")];
+}

@@ -1,0 +1,146 @@
+// Each change is confirmed in one dialog, which also shows it as a command.
+import type { ComponentChildren } from "preact";
+import { useEffect, useRef, useState } from "preact/hooks";
+import { type ApiError, can, type Request, request } from "../core/api";
+import { contextName } from "../core/format";
+import { refresh } from "../core/live";
+import { Store, useStore } from "../core/store";
+import type { Role } from "../core/types";
+import { Problem } from "./basics";
+
+export interface Field {
+  label: string;
+  value: string;
+  kind?: "number" | "lines" | "optional";
+}
+
+export interface Action {
+  label: string;
+  subject: string;
+  role: Role;
+  effect: ComponentChildren;
+  fields?: Field[];
+  isDangerous?: boolean;
+  /** It runs before the request, and fails if the dialog is out of date. */
+  check?: () => Promise<void>;
+  /** It gets the values of the fields. */
+  plan: (...values: string[]) => Request & { command: string };
+}
+
+const pending = new Store<Action | undefined>(undefined);
+addEventListener("hashchange", () => pending.set(undefined));
+const lastResult = new Store("");
+
+export function ActionButton({ action }: { action: Action }) {
+  return can(action.role) ? (
+    <button type="button" onClick={() => pending.set(action)}>
+      {action.label}
+    </button>
+  ) : null;
+}
+
+function FieldInput({ field, value, onInput }: { field: Field; value: string; onInput: (value: string) => void }) {
+  const id = `field-${field.label.replaceAll(" ", "-")}`;
+  return (
+    <div class="field">
+      <label for={id}>{field.label}</label>
+      {field.kind === "lines" ? (
+        <textarea id={id} class="mono" rows={8} value={value} onInput={(event) => onInput(event.currentTarget.value)} />
+      ) : (
+        <input
+          id={id}
+          type="text"
+          inputMode={field.kind === "number" ? "numeric" : "text"}
+          pattern={field.kind === "number" ? "[0-9]+" : undefined}
+          onFocus={(event) => event.currentTarget.select()}
+          required={field.kind !== "optional"}
+          value={value}
+          onInput={(event) => onInput(event.currentTarget.value)}
+        />
+      )}
+    </div>
+  );
+}
+
+function Confirmation({ action }: { action: Action }) {
+  const dialog = useRef<HTMLDialogElement>(null);
+  const [values, setValues] = useState(action.fields?.map((field) => field.value) ?? []);
+  const [progress, setProgress] = useState<"sending" | "copied" | ApiError>();
+  useEffect(() => dialog.current?.showModal(), []);
+  const plan = action.plan(...values);
+  const submit = async (event: Event) => {
+    event.preventDefault();
+    setProgress("sending");
+    try {
+      await action.check?.();
+      const { warnings = [], missing = [] } = await request<{ warnings?: string[]; missing?: string[] }>({
+        method: "POST",
+        ...plan,
+      });
+      if (missing.length > 0) warnings.push(`${missing.join(", ")} may not have the change yet`);
+      lastResult.set([`Accepted: ${plan.command}`, ...warnings].join("; "));
+      refresh();
+      dialog.current?.close();
+    } catch (error) {
+      setProgress(error as ApiError);
+    }
+  };
+  // Without HTTPS there is no clipboard API, except on loopback.
+  const copy = () => {
+    getSelection()?.selectAllChildren(dialog.current?.querySelector(".command code") as Node);
+    if (document.execCommand("copy")) setProgress("copied");
+  };
+  return (
+    <dialog ref={dialog} aria-labelledby="action-title" onClose={() => pending.set(undefined)}>
+      <form onSubmit={submit}>
+        <h2 id="action-title">
+          {action.label} <span class="mono">{action.subject}</span>
+          {contextName() && ` in ${contextName()}`}
+        </h2>
+        <div class="effect">{action.effect}</div>
+        {action.fields?.map((field, index) => (
+          <FieldInput
+            key={field.label}
+            field={field}
+            value={values[index] ?? ""}
+            onInput={(value) => setValues(values.with(index, value))}
+          />
+        ))}
+        <div class="command">
+          <code>{plan.command}</code>
+          <button type="button" onClick={copy}>
+            {progress === "copied" ? "Copied" : "Copy as command"}
+          </button>
+        </div>
+        {typeof progress === "object" && <Problem error={progress} />}
+        <div class="tools">
+          <button type="button" onClick={() => dialog.current?.close()}>
+            Cancel
+          </button>
+          <button
+            type="submit"
+            class={action.isDangerous ? "primary danger" : "primary"}
+            disabled={progress === "sending"}
+          >
+            {action.label}
+          </button>
+        </div>
+      </form>
+    </dialog>
+  );
+}
+
+export function ActionDialog() {
+  const action = useStore(pending);
+  const result = useStore(lastResult);
+  useEffect(() => {
+    const timer = setTimeout(() => lastResult.set(""), result ? 8000 : 0);
+    return () => clearTimeout(timer);
+  }, [result]);
+  return (
+    <>
+      {action && <Confirmation action={action} />}
+      <output class="result mono">{result}</output>
+    </>
+  );
+}

@@ -1,0 +1,140 @@
+// The cluster: a row for each node, and a square for each replica.
+import { useLayoutEffect, useRef } from "preact/hooks";
+import { byName, counted, groupBy, replicaName } from "../core/format";
+import { slotState, toneOf } from "../core/health";
+import { href } from "../core/location";
+import type { ClusterNode, Resources, Slot } from "../core/types";
+import { useUsage } from "../core/usage";
+import { Name, Panel, State } from "../parts/basics";
+import { Meter } from "../parts/meters";
+
+const ROWS_MAX = 50;
+const SLIDE_MS = 300;
+
+const placeOf = (slot: Slot): string => slot.node || slot.last_node || "";
+
+/** Makes the square of a replica slide from its former node to its new one. */
+function useSlides(slots: Slot[]): void {
+  const places = useRef(new Map<string, string>());
+  const square = (name: string) => document.getElementById(`replica-${name}`);
+  const moved = slots
+    .filter((slot) => (places.current.get(replicaName(slot)) ?? placeOf(slot)) !== placeOf(slot))
+    .slice(0, 100);
+  const origins = moved.map((slot) => [replicaName(slot), square(replicaName(slot))?.getBoundingClientRect()] as const);
+  useLayoutEffect(() => {
+    places.current = new Map(slots.map((slot) => [replicaName(slot), placeOf(slot)]));
+    if (matchMedia("(prefers-reduced-motion)").matches) return;
+    const ends = origins.map(([name]) => square(name)?.getBoundingClientRect());
+    origins.forEach(([name, from], index) => {
+      const to = ends[index];
+      if (from && to)
+        square(name)?.animate(
+          { translate: [`${from.x - to.x}px ${from.y - to.y}px`, "0 0"] },
+          { duration: SLIDE_MS, easing: "ease-out" },
+        );
+    });
+  });
+}
+
+// The keyboard reaches the replicas through their node, and not square by square.
+function Squares({ slots, isSilent }: { slots: Slot[]; isSilent: boolean }) {
+  return (
+    <span class="squares">
+      {slots.map((slot) => {
+        const name = replicaName(slot);
+        const label = `${name}: ${isSilent ? "its node is silent" : slotState(slot)}`;
+        return (
+          // biome-ignore lint/a11y/useAnchorContent: The label is its content.
+          <a
+            key={name}
+            id={`replica-${name}`}
+            class={`mark ${isSilent ? "silent" : toneOf(slotState(slot))}`}
+            href={href("services", slot.job)}
+            title={label}
+            aria-label={label}
+            tabIndex={-1}
+          />
+        );
+      })}
+    </span>
+  );
+}
+
+function NodeRow({ node, slots, used }: { node: ClusterNode; slots: Slot[]; used?: Resources }) {
+  return (
+    <li class={`node ${toneOf(node.standing)}`} data-node={node.name}>
+      <Name screen="nodes" name={node.name} />
+      <State is={node.standing === "alive" && node.mode !== "open" ? node.mode : node.standing} />
+      <Meter node={node} kind="cpus" used={used} />
+      <Meter node={node} kind="memory" used={used} />
+      <Squares slots={slots} isSilent={node.standing !== "alive"} />
+    </li>
+  );
+}
+
+function Legend() {
+  const marks = { good: "healthy", wait: "starting", bad: "failed", silent: "silent node" };
+  return (
+    <span class="legend faint wide">
+      {Object.entries(marks).map(([tone, word]) => (
+        <span key={tone}>
+          <i class={`mark ${tone}`} />
+          {word}
+        </span>
+      ))}
+      <span>
+        <span class="meter">
+          <i class="reserved" />
+        </span>
+        reserved
+      </span>
+      <span>
+        <span class="meter">
+          <i class="used" />
+        </span>
+        used
+      </span>
+    </span>
+  );
+}
+
+export function ClusterMap({ nodes, slots }: { nodes: ClusterNode[]; slots: Slot[] }) {
+  const members = nodes
+    .filter((node) => node.standing !== "left")
+    .sort((a, b) => byName(a.zone, b.zone) || byName(a.name, b.name));
+  const running = slots.filter((slot) => slot.state !== "complete");
+  const slotsOn = groupBy(running, placeOf);
+  const unplaced = slotsOn.get("") ?? [];
+  const { byNode } = useUsage();
+  useSlides(running);
+  const hasTiles = members.length > ROWS_MAX;
+  return (
+    <Panel title={`${counted(members.length, "node")}, ${counted(running.length, "replica")}`} tools={<Legend />}>
+      {!hasTiles && (
+        <div class="node titles" aria-hidden="true">
+          <span>Node</span>
+          <span>Status</span>
+          <span>CPU</span>
+          <span>Memory</span>
+          <span class="wide">Replicas</span>
+        </div>
+      )}
+      {[...groupBy(members, (node) => node.zone)].map(([zone, group]) => (
+        <div key={zone}>
+          {zone && <h3 class="zone">Zone {zone}</h3>}
+          <ul class={hasTiles ? "map tiles" : "map"}>
+            {group.map((node) => (
+              <NodeRow key={node.id} node={node} slots={slotsOn.get(node.name) ?? []} used={byNode.get(node.name)} />
+            ))}
+          </ul>
+        </div>
+      ))}
+      {unplaced.length > 0 && (
+        <div class="node unplaced">
+          <span class="faint">Not placed</span>
+          <Squares slots={unplaced} isSilent={false} />
+        </div>
+      )}
+    </Panel>
+  );
+}

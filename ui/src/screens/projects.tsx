@@ -1,0 +1,144 @@
+import { can, path } from "../core/api";
+import { byName, groupBy, matches, projectOf, shortImage } from "../core/format";
+import { jobState } from "../core/health";
+import { useApi } from "../core/live";
+import { href, useFilter } from "../core/location";
+import type { Job, Route, Slot } from "../core/types";
+import { Await, Empty, Filter, Heading, Name, Panel, State, Tabs, Time } from "../parts/basics";
+import { jobLogs, LogsButton } from "../parts/dock";
+import { Logs } from "../parts/logs";
+import { Table } from "../parts/table";
+import { Releases } from "./releases";
+import { RouteLinks } from "./routes";
+
+const projectLogs = (project: string): string => path`/v1/logs?project=${project}`;
+
+function useJobStates(): (job: Job) => string {
+  const slotsOf = groupBy(useApi<Slot[]>("/v1/slots").data ?? [], (slot) => slot.job);
+  return (job) => jobState(job, slotsOf.get(job.name) ?? []);
+}
+
+function ServiceTable({ jobs, stateOf }: { jobs: Job[]; stateOf: (job: Job) => string }) {
+  const routes = useApi<Route[]>("/v1/routes").data ?? [];
+  return (
+    <div class="services">
+      <Table
+        rows={jobs.toSorted((a, b) => byName(a.name, b.name))}
+        keyOf={(job) => job.name}
+        empty={<Empty text="There are no services. Deploy a Compose file with" command="shoal up" />}
+        columns={[
+          {
+            title: "Service",
+            cell: (job) => (
+              <Name screen="services" name={job.name}>
+                {job.name.slice(job.name.indexOf("/") + 1)}
+              </Name>
+            ),
+          },
+          {
+            title: "State",
+            cell: (job) => (
+              <>
+                <State is={stateOf(job)} />{" "}
+                {job.expires && (
+                  <span class="faint">
+                    expires <Time at={job.expires} />
+                  </span>
+                )}
+              </>
+            ),
+          },
+          { title: "Healthy", kind: "number", cell: (job) => !job.trigger && `${job.healthy} of ${job.replicas}` },
+          {
+            title: "Image",
+            kind: "wide",
+            cell: (job) => (
+              <span class="mono" title={job.image}>
+                {shortImage(job.image)}
+              </span>
+            ),
+          },
+          { title: "Routes", kind: "wide text", cell: (job) => <RouteLinks routes={routes} job={job.name} /> },
+          can("deploy") && {
+            title: "Actions",
+            kind: "actions",
+            cell: (job) => <LogsButton title={job.name} source={jobLogs(job.name)} />,
+          },
+        ]}
+      />
+    </div>
+  );
+}
+
+export function Projects() {
+  const [filter] = useFilter("q");
+  const stateOf = useJobStates();
+  return (
+    <>
+      <Heading title="Projects">
+        <Filter />
+      </Heading>
+      <Await value={useApi<Job[]>("/v1/jobs")}>
+        {(all) => {
+          const projects = groupBy(
+            all.filter((job) => matches(filter, job.name, job.image, stateOf(job))),
+            (job) => projectOf(job.name),
+          );
+          if (projects.size === 0)
+            return (
+              <Panel>
+                <ServiceTable jobs={[]} stateOf={stateOf} />
+              </Panel>
+            );
+          return [...projects]
+            .sort(([a], [b]) => Number(!a) - Number(!b))
+            .map(([name, jobs]) => (
+              <Panel
+                key={name}
+                title={name || "Without a project"}
+                tools={
+                  name && (
+                    <>
+                      <a href={href("projects", name, { tab: "releases" })}>Releases</a>
+                      <LogsButton title={name} source={projectLogs(name)} />
+                    </>
+                  )
+                }
+              >
+                <ServiceTable jobs={jobs} stateOf={stateOf} />
+              </Panel>
+            ));
+        }}
+      </Await>
+    </>
+  );
+}
+
+export function Project({ name }: { name: string }) {
+  const jobs = useApi<Job[]>("/v1/jobs");
+  const stateOf = useJobStates();
+  return (
+    <>
+      <Heading
+        title={
+          <>
+            <a href="#/projects">Projects</a> / {name}
+          </>
+        }
+      />
+      <Tabs
+        tabs={{
+          Services: () => (
+            <Panel>
+              <Await value={jobs}>
+                {(all) => <ServiceTable jobs={all.filter((job) => projectOf(job.name) === name)} stateOf={stateOf} />}
+              </Await>
+            </Panel>
+          ),
+          Releases: () => <Releases subject={`${name}/`} />,
+          Logs: can("deploy") && (() => <Logs source={projectLogs(name)} />),
+        }}
+      />
+    </>
+  );
+}

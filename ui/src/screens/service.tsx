@@ -1,0 +1,131 @@
+import { useState } from "preact/hooks";
+import { can, path } from "../core/api";
+import { projectOf, shortImage } from "../core/format";
+import { jobState } from "../core/health";
+import { useApi } from "../core/live";
+import { href } from "../core/location";
+import type { JobDetails, Route, Slot } from "../core/types";
+import { useUsage } from "../core/usage";
+import { ActionButton } from "../parts/action";
+import { jobActions } from "../parts/actions";
+import { Await, Facts, Heading, Panel, State, Tabs, Time } from "../parts/basics";
+import { jobLogs } from "../parts/dock";
+import { Logs } from "../parts/logs";
+import { Trend } from "../parts/meters";
+import { RunTable } from "./cron";
+import { Explain } from "./explain";
+import { Releases } from "./releases";
+import { ReplicaTable, withSuccessors } from "./replicas";
+import { RouteLinks } from "./routes";
+
+type JobWithSlots = JobDetails & { slots: Omit<Slot, "job">[] };
+
+const NOT_OF_THE_SPEC = ["slots", "release", "healthy", "runs", "last_run", "next_run", "before", "losing"];
+
+function Spec({ job }: { job: JobDetails }) {
+  const [showsVariables, setShowsVariables] = useState(false);
+  const replace = (key: string, value: unknown) => {
+    const isEmpty =
+      value === null ||
+      value === "" ||
+      value === false ||
+      (typeof value === "object" && Object.keys(value).length === 0);
+    if (key !== "environment" || isEmpty) return isEmpty && Number.isNaN(Number(key)) ? undefined : value;
+    const entries = Object.entries(value as object).map(([name, text]) => [
+      name,
+      showsVariables ? text || "(empty)" : "(hidden)",
+    ]);
+    return Array.isArray(value) ? entries.map(([, text]) => text) : Object.fromEntries(entries);
+  };
+  const spec = Object.fromEntries(Object.entries(job).filter(([key]) => !NOT_OF_THE_SPEC.includes(key)));
+  const toggle = can("deploy") && (
+    <button type="button" aria-pressed={showsVariables} onClick={() => setShowsVariables(!showsVariables)}>
+      Show variables
+    </button>
+  );
+  return (
+    <Panel title="Settings that are not empty" tools={toggle}>
+      <pre>{JSON.stringify(spec, replace, 2)}</pre>
+    </Panel>
+  );
+}
+
+function Details({ job }: { job: JobWithSlots }) {
+  const { name } = job;
+  const project = projectOf(name);
+  const slots = job.slots.map((slot) => ({ ...slot, job: name }));
+  const usage = useUsage({ job: name });
+  const routes = (useApi<Route[]>("/v1/routes").data ?? []).filter((route) =>
+    route.services.some((one) => one.job === name),
+  );
+  const parent = <a href={href("projects", project)}>{project || "Projects"}</a>;
+  return (
+    <>
+      <Heading
+        title={
+          <>
+            {parent} / {name.slice(name.indexOf("/") + 1)}
+          </>
+        }
+        beside={<State is={jobState(job, slots)} />}
+      >
+        {jobActions(job).map((action) => (
+          <ActionButton key={action.label} action={action} />
+        ))}
+      </Heading>
+      <Facts
+        facts={{
+          Healthy: !job.trigger && `${job.healthy} of ${job.replicas}`,
+          Complete: !job.trigger && slots.filter((slot) => slot.state === "complete").length,
+          Expires: job.expires && <Time at={job.expires} />,
+          Ports: [...new Set(slots.flatMap((slot) => slot.ports))].slice(0, 12).join(", "),
+          Schedule: job.trigger && (
+            <span class="mono">
+              {job.schedule?.map((one) => `${one.cron} ${one.timezone}`).join("; ") || job.trigger}
+            </span>
+          ),
+          "Next run": job.next_run && <Time at={job.next_run} />,
+          Image: (
+            <span class="mono" title={job.image}>
+              {shortImage(job.image)}
+            </span>
+          ),
+          Release: job.release?.summary,
+          Routes: routes.length > 0 && <RouteLinks routes={routes} job={name} />,
+          CPU: usage.history.length > 0 && <Trend history={usage.history} kind="cpus" />,
+          Memory: usage.history.length > 0 && <Trend history={usage.history} kind="memory" />,
+        }}
+      />
+      <Tabs
+        tabs={{
+          Runs:
+            !!job.trigger &&
+            (() => (
+              <Panel>
+                <RunTable runs={job.runs ?? []} job={name} />
+              </Panel>
+            )),
+          Replicas: () => (
+            <Panel>
+              <ReplicaTable slots={withSuccessors(slots)} usage={usage} of="service" />
+            </Panel>
+          ),
+          Explain: () => <Explain job={name} />,
+          Releases: () => <Releases subject={name} />,
+          Logs: can("deploy") && (() => <Logs source={jobLogs(name)} />),
+          Spec: () => <Spec job={job} />,
+        }}
+      />
+    </>
+  );
+}
+
+export function Service({ name }: { name: string }) {
+  const job = useApi<JobWithSlots>(path`/v1/jobs/${name}`);
+  return (
+    <>
+      {!job.data && <Heading title={name} />}
+      <Await value={job}>{(data) => <Details job={data} />}</Await>
+    </>
+  );
+}
