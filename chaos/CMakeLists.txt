@@ -1,8 +1,11 @@
-shoal_library(chaos DEPENDS shoal::agent shoal::catalog EXCLUDE main.cpp mutants_main.cpp FOLDERS scenarios
+shoal_library(chaos DEPENDS shoal::agent shoal::catalog EXCLUDE main.cpp mutants_main.cpp scale_main.cpp FOLDERS scale scenarios
     PRECOMPILE <node/agent/agent.h>)
 
 add_executable(shoal-sim main.cpp)
 target_link_libraries(shoal-sim PRIVATE shoal::chaos)
+
+add_executable(shoal-scale scale_main.cpp)
+target_link_libraries(shoal-scale PRIVATE shoal::chaos)
 
 # The same simulator with the seeded bugs of node/base/mutant.h compiled in. Only the sources that have one
 # are compiled again: found here first, they keep their twins in the libraries from being linked.

@@ -29,6 +29,8 @@ struct ClusterOptions {
     bool hostile = false;  // corrupted packets reach the decoder instead of being dropped as forged
     bool hash = true;      // keep the trace hash
     bool narrate = false;  // tell the run on standard output
+    // False saves memory: rows that nobody waits for are lost, as if the node crashed at once.
+    bool keeps_unsynced_rows = true;
     Duration sync_min = std::chrono::microseconds{200};
     Duration sync_max = std::chrono::milliseconds{4};
     job::Resources capacity{4000, 8ULL << 30U};

@@ -12,6 +12,7 @@ constexpr Duration kBacklogRetry = std::chrono::seconds{1};
 
 void Cluster::persist(Machine& m, const agent::Persist& effect) {
     if (!effect.sync) {
+        if (!options_.keeps_unsynced_rows) return;
         const bool owed = m.disk.owes();
         m.disk.write_or_owe(effect.batch);
         if (m.disk.owes() && !owed) write_backlog_later(m.host, m.instance);

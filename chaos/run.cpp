@@ -42,6 +42,9 @@ agent::Config config_for(const RunOptions& options) {
     if (options.seed % 3 == 0) config.store.own.tombstone_bytes = 500;
     // In every fourth cluster a node that lacks much gets it in many pieces.
     if (options.seed % 4 == 0) config.store.answer_bytes = 16'000;
+    // In every third cluster changes travel down a tree, however small it is, and sketches are
+    // tiny.
+    if (options.seed % 3 == 2) config.store.tree_above = config.store.sketch_cells = 1;
     // In every fifth cluster the registry is soon full. Everyday use needs room for its jobs.
     if (options.seed % 5 == 0 && !options.everyday) config.store.bytes_max = 1000;
     // Every other cluster waits less for unreachable nodes, because a run is short.

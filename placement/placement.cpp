@@ -130,6 +130,13 @@ Instant Placement::wakeup() const {
     return next;
 }
 
+std::optional<NodeId> Placement::awaited_peer(Instant now) const {
+    const Instant until = notes_.synced_at();
+    const auto waits = [&](const auto& controller) { return controller->wakeup() == until; };
+    return until > now && std::ranges::any_of(controllers_, waits) ? view_.unsynced.latest()
+                                                                   : copies_->awaited_peer();
+}
+
 void Placement::on(Instant now, const Start& start, Effects& out) {
     copies_->start(out);
     executor_.start(start.facts, start.volumes, out);
@@ -266,7 +273,7 @@ void Placement::on(Instant now, const PeerChanged& changed, Effects& out) {
     if (was_left_out && !changed.left_out) view_.peers.at(changed.peer).since = now;
     if (was_here && present(changed.standing)) return;  // Alive or suspect: no slot moves.
     view_.unsynced.erase(changed.peer);
-    if (present(changed.standing)) view_.unsynced[changed.peer] = now;
+    if (present(changed.standing)) view_.unsynced.add(changed.peer, now);
     executor_.roster_changed(now, out);
     restart_alone(now, out);
     coordinator_.wake_all();
@@ -274,7 +281,7 @@ void Placement::on(Instant now, const PeerChanged& changed, Effects& out) {
 }
 
 void Placement::on(Instant now, const SyncedWith& synced, Effects& out) {
-    if (view_.unsynced.erase(synced.peer) != 0) changes_.nodes = true;
+    if (view_.unsynced.erase(synced.peer)) changes_.nodes = true;
     settle(now, out);
 }
 

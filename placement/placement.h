@@ -52,6 +52,9 @@ public:
 
     [[nodiscard]] Instant wakeup() const;
 
+    // A member with which this node has to synchronize before it can decide something.
+    [[nodiscard]] std::optional<NodeId> awaited_peer(Instant now) const;
+
     [[nodiscard]] const View& view() const { return view_; }
 
     [[nodiscard]] const Ledger& ledger() const { return executor_.ledger(); }

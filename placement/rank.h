@@ -24,7 +24,10 @@ public:
 
     [[nodiscard]] bool is_first_or_stand_in() const { return above_.size() <= kStandIns; }
 
-    // The nodes that come before this one.
+    // All nodes that come before this one. It looks at every member.
+    [[nodiscard]] static std::vector<NodeId> all_above(const View& view, const std::string& job);
+
+    // The same. Behind the stand-ins, it may hold only as many as prove that position.
     [[nodiscard]] const std::vector<NodeId>& above() const { return above_; }
 
 private:

@@ -11,6 +11,7 @@
 #include "placement/releases/in_force.h"
 #include "placement/secrets/secret_index.h"
 #include "placement/types.h"
+#include "placement/unsynced.h"
 
 #include <algorithm>
 #include <cstddef>
@@ -71,8 +72,7 @@ struct View {
     std::size_t staying = 0;                                     // how many of them have not left
     std::map<NodeId, NodeFacts> facts{};
     std::map<NodeId, std::uint32_t> older{};  // the levels of other nodes that are below kLevel
-    // The present members that this node has not synchronized with since they came, and since when.
-    std::map<NodeId, Instant> unsynced{};
+    Unsynced unsynced{};
     std::map<std::string, WallTime> expired{};  // job -> the `expires` that has run out here
     Permits permits{};
     std::optional<HostDevices> devices{};  // of this node, once its host has told

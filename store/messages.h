@@ -125,7 +125,91 @@ auto fields(Is<DigestDone> auto& v) {
     return std::tie(v.round, v.more);
 }
 
-using Message = Choice<
-    std::variant<Delta, DeltaRequest, Entry, EntryAck, Fingerprint, VectorDigest, DigestDone>>;
+// ---- The messages of large clusters, which only nodes of level 4 read. See overlay.h and
+// sketch.h.
+
+using News = std::variant<Delta, Entry>;
+
+// The receiver takes the change, and passes it on to the members between itself and `until`.
+struct Relay {
+    NodeId until{};
+    News news{};
+    friend bool operator==(const Relay&, const Relay&) = default;
+};
+
+auto fields(Is<Relay> auto& v) {
+    return std::tie(v.until, v.news);
+}
+
+struct KeyVersion {
+    std::string key{};
+    VersionId version = 0;
+    friend bool operator==(const KeyVersion&, const KeyVersion&) = default;
+};
+
+auto fields(Is<KeyVersion> auto& v) {
+    return std::tie(v.key, v.version);
+}
+
+// The changes that the sender has received lately.
+struct Announcement {
+    std::vector<LogPosition> logs{};
+    std::vector<KeyVersion> versions{};
+    friend bool operator==(const Announcement&, const Announcement&) = default;
+};
+
+auto fields(Is<Announcement> auto& v) {
+    return std::tie(v.logs, v.versions);
+}
+
+// Asks for the winning version of a key.
+struct EntryRequest {
+    std::string key{};
+    friend bool operator==(const EntryRequest&, const EntryRequest&) = default;
+};
+
+auto fields(Is<EntryRequest> auto& v) {
+    return std::tie(v.key);
+}
+
+// The XOR of some positions. That of a key has no epoch.
+struct SketchCell {
+    std::uint64_t name = 0;
+    std::uint64_t epoch = 0;
+    std::uint64_t version = 0;
+    std::uint64_t checksum = 0;
+    friend bool operator==(const SketchCell&, const SketchCell&) = default;
+};
+
+auto fields(Is<SketchCell> auto& v) {
+    return std::tie(v.name, v.epoch, v.version, v.checksum);
+}
+
+// It is sent instead of a VectorDigest.
+struct Sketch {
+    std::uint64_t round = 0;
+    bool answer = false;
+    std::vector<SketchCell> cells{};
+    friend bool operator==(const Sketch&, const Sketch&) = default;
+};
+
+auto fields(Is<Sketch> auto& v) {
+    return std::tie(v.round, v.answer, v.cells);
+}
+
+// A sketch was too small. The receiver sends one with that many cells, or its whole digest.
+struct DigestRequest {
+    std::uint64_t round = 0;
+    bool answer = false;
+    std::uint64_t cells = 0;
+    friend bool operator==(const DigestRequest&, const DigestRequest&) = default;
+};
+
+auto fields(Is<DigestRequest> auto& v) {
+    return std::tie(v.round, v.answer, v.cells);
+}
+
+using Message = Choice<std::variant<Delta, DeltaRequest, Entry, EntryAck, Fingerprint, VectorDigest,
+                                    DigestDone, Relay, Announcement, EntryRequest, Sketch, DigestRequest>>;
 
 }  // namespace shoal::store

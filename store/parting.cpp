@@ -36,10 +36,7 @@ void Store::hand_over(Instant now, Effects& out) {
     }
     if (from != 0) return;
     from = round_ + 1;
-    std::vector<NodeId> here;
-    for (const auto& [peer, standing] : peers_) {
-        if (present(standing)) here.push_back(peer);
-    }
+    std::vector<NodeId> here = overlay_.present();
     random_.shuffle(std::span{here});
     if (here.size() > kAskedMax) here.resize(kAskedMax);
     for (const NodeId& peer : here) {

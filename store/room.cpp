@@ -17,6 +17,18 @@ bool is_latest_only(const Config& config, const std::string& key) {
     return config.latest_only_of && key.starts_with(*config.latest_only_of);
 }
 
+Row row_of(const SharedMap& map, const std::string& key, VersionId id) {
+    return version_row(key, id, map.held(key)->versions.at(id));
+}
+
+// Erases the row before writing it again without the value: an erasure makes the journal remove the
+// old row from its files, too.
+void erase_body(const SharedMap& map, const std::string& key, VersionId id, Batch& rows) {
+    if (SHOAL_MUTANT(KeepDeletedBodies)) return;
+    rows.push_back(erased_version_row(key, id));
+    rows.push_back(row_of(map, key, id));
+}
+
 }  // namespace
 
 // How many deleted keys have to be forgotten before there is room for this one. Writes that are
@@ -103,30 +115,18 @@ void Store::shed(const std::string& key, Batch& rows) {
     const bool keeps_replaced = !is_latest_only(config_, key) || SHOAL_MUTANT(KeepReplacedSecret);
     for (const auto& gone : map_.shed(key, keeps_replaced)) {
         if (!is_remembered) {
-            erase_body(key, gone.id, rows);
+            erase_body(map_, key, gone.id, rows);
             continue;
         }
         const Version& version = map_.held(key)->versions.at(gone.id);
         for (const auto& [whose, id] : history_.add(key, gone.id, version, gone.bytes)) {
-            rows.push_back(row_of(whose, id));
+            rows.push_back(row_of(map_, whose, id));
         }
     }
     if (!is_deleted) return;
     for (const VersionId id : history_.take(key)) {
-        erase_body(key, id, rows);
+        erase_body(map_, key, id, rows);
     }
-}
-
-// Erases the row before writing it again without the value: an erasure makes the journal remove the
-// old row from its files, too.
-void Store::erase_body(const std::string& key, VersionId id, Batch& rows) const {
-    if (SHOAL_MUTANT(KeepDeletedBodies)) return;
-    rows.push_back(erased_version_row(key, id));
-    rows.push_back(row_of(key, id));
-}
-
-Row Store::row_of(const std::string& key, VersionId id) const {
-    return version_row(key, id, map_.held(key)->versions.at(id));
 }
 
 }  // namespace shoal::store

@@ -3,6 +3,7 @@
 #include "node/base/check.h"
 #include "node/base/hash.h"
 #include "node/base/mutant.h"
+#include "node/base/overloaded.h"
 #include "store/codec.h"
 
 #include <algorithm>
@@ -29,7 +30,9 @@ Store::Store(NodeId self, const Config& config, Random random, const Signer& sig
       random_(random),
       signer_(signer),
       own_(self, signer, config.own),
-      history_(config.history) {
+      history_(config.history),
+      overlay_(self, config.tree_above),
+      schedule_(self, config.anti_entropy) {
     std::map<NodeId, Head> heads;
     std::map<NodeId, std::map<std::string, OriginLog::Stored>> records;
     std::vector<Boot> boots;
@@ -86,7 +89,10 @@ Effects Store::step(Instant now, const Input& input) {
     SHOAL_CHECK(now >= last_step_);
     last_step_ = now;
     Effects out;
-    std::visit([&](const auto& event) { on(now, event, out); }, input);
+    std::visit(
+        Overloaded{[&](const PeerVersion& told) { overlay_.set_older(told.peer, told.is_older); },
+                   [&](const auto& event) { on(now, event, out); }},
+        input);
     if (started_ && own_.ready()) stage_facts(now, out);
     if (started_ && !writes_ && !write_queue_.empty()) stage_writes(now, out);
     answer_finished(now, out);
@@ -95,11 +101,8 @@ Effects Store::step(Instant now, const Input& input) {
 }
 
 Instant Store::wakeup() const {
-    Instant next = std::min({round_at_, facts_retry_at_, acks_.wakeup(), own_.next_sweep()});
-    for (const auto& [peer, at] : soon_) {
-        next = std::min(next, at);
-    }
-    return next;
+    return std::min({schedule_.wakeup(), overlay_.wakeup(), facts_retry_at_, acks_.wakeup(),
+                     own_.next_sweep()});
 }
 
 const OriginLog* Store::log(const NodeId& origin) const {
@@ -138,8 +141,13 @@ void Store::on(Instant now, const Start& start, Effects& out) {
 void Store::on(Instant now, const Receive& receive, Effects& out) {
     if (!started_ || receive.from == self_) return;
     calls_in_vain_.erase(receive.from);
-    std::visit([&](const auto& message) { hear(now, receive.from, message, out); },
-               receive.message);
+    const auto before = std::pair{foreign_fingerprint_, map_fingerprint()};
+    std::visit(
+        Overloaded{[&](const DigestRequest& wanted) { send_digest(receive.from, wanted, out); },
+                   [&](const auto& message) { hear(now, receive.from, message, out); }},
+        receive.message);
+    if (before != std::pair{foreign_fingerprint_, map_fingerprint()})
+        overlay_.note(now, receive.message);
 }
 
 void Store::on(Instant now, const PeerChanged& changed, Effects& /*out*/) {
@@ -152,14 +160,20 @@ void Store::on(Instant now, const PeerChanged& changed, Effects& /*out*/) {
     } else if (peers_.size() < config_.origins_max || known != peers_.end()) {
         peers_.insert_or_assign(changed.peer, changed.standing);
     }
+    overlay_.set_present(changed.peer, present(changed.standing) && peers_.contains(changed.peer));
     if (!present(changed.standing)) {
-        soon_.erase(changed.peer);
+        schedule_.cancel(changed.peer);
         rounds_.erase(changed.peer);
         calls_in_vain_.erase(changed.peer);
         return;
     }
-    if (!was_present) sync_soon(now, changed.peer);
-    if (round_at_ == kNever) round_at_ = next_round(now);
+    // In a tree, only its parents greet a member that has come.
+    const auto is_child = [&] {
+        return std::ranges::count(overlay_.children(), changed.peer) != 0;
+    };
+    if (!was_present && (!overlay_.is_tree() || !ever_synced_ || is_child()))
+        schedule_.add_soon(now, changed.peer, random_);
+    schedule_.start_rounds(now, random_);
 }
 
 void Store::on(Instant now, const PeerReset& reset, Effects& /*out*/) {
@@ -168,7 +182,8 @@ void Store::on(Instant now, const PeerReset& reset, Effects& /*out*/) {
     const bool in_vain = rounds_.erase(reset.peer) > 0;
     if (in_vain && ++calls_in_vain_[reset.peer] > kCallsInVainMax) return;
     const auto known = peers_.find(reset.peer);
-    if (known != peers_.end() && present(known->second)) sync_soon(now, reset.peer);
+    if (known != peers_.end() && present(known->second))
+        schedule_.add_soon(now, reset.peer, random_);
 }
 
 void Store::on(Instant now, const Persisted& persisted, Effects& out) {
@@ -207,21 +222,10 @@ void Store::on(Instant now, const Tick& /*tick*/, Effects& out) {
         out.push_back(Persist{facts_token_, true, own_.staged_rows()});
     }
     if (own_.next_sweep() <= now) own_.sweep(now);
-    std::vector<NodeId> due;
-    for (const auto& [peer, at] : soon_) {
-        if (at <= now) due.push_back(peer);
-    }
-    for (const NodeId& peer : due) {
-        soon_.erase(peer);
+    overlay_.announce(now, out);
+    for (const NodeId& peer : schedule_.take_due(now, overlay_, random_)) {
         sync_with(now, peer, out);
     }
-    if (round_at_ > now) return;
-    std::vector<NodeId> here;
-    for (const auto& [peer, standing] : peers_) {
-        if (present(standing)) here.push_back(peer);
-    }
-    round_at_ = here.empty() ? kNever : next_round(now);
-    if (!here.empty()) sync_with(now, here[random_.below(here.size())], out);
 }
 
 // ---- own facts
@@ -241,7 +245,7 @@ void Store::commit_facts(Effects& out) {
     facts_token_ = 0;
     const auto committed = own_.commit();
     show(self_, own_.log(), committed.changes, out);
-    broadcast(committed.delta, out);
+    overlay_.broadcast(committed.delta, out);
 }
 
 // Another node sends a head of this node's own log. If this node does not remember signing it, its
@@ -268,12 +272,6 @@ void Store::show(const NodeId& origin, const OriginLog& log,
             if (!stored->second.record.tombstone) fact.value = stored->second.record.value;
         }
         out.push_back(std::move(fact));
-    }
-}
-
-void Store::broadcast(const Message& message, Effects& out) const {
-    for (const auto& [peer, standing] : peers_) {
-        if (present(standing)) out.push_back(Send{peer, message});
     }
 }
 

@@ -16,7 +16,9 @@
 #include "store/acks.h"
 #include "store/history.h"
 #include "store/origin_log.h"
+#include "store/overlay.h"
 #include "store/own_log.h"
+#include "store/schedule.h"
 #include "store/shared_map.h"
 #include "store/types.h"
 
@@ -37,6 +39,8 @@ struct Config {
     // The most that one digest is answered with, apart from the last log or key. The answer waits
     // in memory until it is sent.
     std::size_t answer_bytes = 8 * 1024 * 1024;
+    std::size_t tree_above = 64;    // members; see overlay.h
+    std::size_t sketch_cells = 24;  // of the first sketch of an exchange
     std::size_t origins_max = 20'000;
     std::size_t keys_max = 40'000;  // all their positions fit one frame
     // In a full registry a deleted key makes room for a new one only when every member has heard of
@@ -120,6 +124,7 @@ private:
     void on(Instant now, const Tick& tick, Effects& out);
     void on(Instant now, const Bury& bury, Effects& out);
     void on(Instant now, const HandOver& hand_over, Effects& out);
+    void on(Instant now, const SyncWith& wanted, Effects& out);
 
     void hear(Instant now, NodeId from, const Delta& delta, Effects& out);
     void hear(Instant now, NodeId from, const DeltaRequest& request, Effects& out);
@@ -128,6 +133,10 @@ private:
     void hear(Instant now, NodeId from, const Fingerprint& theirs, Effects& out);
     void hear(Instant now, NodeId from, const VectorDigest& theirs, Effects& out);
     void hear(Instant now, NodeId from, const DigestDone& done, Effects& out);
+    void hear(Instant now, NodeId from, const Relay& relay, Effects& out);
+    void hear(Instant now, NodeId from, const Announcement& announcement, Effects& out);
+    void hear(Instant now, NodeId from, const EntryRequest& request, Effects& out) const;
+    void hear(Instant now, NodeId from, const Sketch& sketch, Effects& out);
 
     void lose(std::map<NodeId, OriginLog>::iterator log, Effects& out);
     void clear_remains(const OriginLog& log, Effects& out);
@@ -150,7 +159,6 @@ private:
     std::optional<Version> plan(const Write& write, Planned& planned, Effects& out);
     void await_acks(Instant now, const Write& write, VersionId version, std::uint64_t gen);
     void answer_finished(Instant now, Effects& out);
-    [[nodiscard]] std::uint32_t members() const;
 
     // leaving
     [[nodiscard]] bool is_writing() const;
@@ -158,7 +166,6 @@ private:
 
     // anti-entropy
     void sync_with(Instant now, NodeId peer, Effects& out);
-    void sync_soon(Instant now, NodeId peer);
     // False if not everything fitted into this answer: the rest follows with the answer to the next
     // digest.
     [[nodiscard]] bool push_what_is_lacking(NodeId to, const VectorDigest& theirs, Effects& out);
@@ -167,17 +174,14 @@ private:
     [[nodiscard]] bool push_keys(const VectorDigest& theirs, Push& push) const;
     [[nodiscard]] Fingerprint our_fingerprint(std::uint64_t round) const;
     [[nodiscard]] VectorDigest our_digest(std::uint64_t round, bool answer) const;
-    [[nodiscard]] Instant next_round(Instant now);
+    void send_digest(NodeId to, const DigestRequest& wanted, Effects& out) const;
 
     // True if the version is kept. `rows`: further changes to the disk that follow from it.
     bool merge(const std::string& key, const Version& version, Batch& rows, Effects& out);
     void shed(const std::string& key, Batch& rows);
-    void erase_body(const std::string& key, VersionId id, Batch& rows) const;
-    [[nodiscard]] Row row_of(const std::string& key, VersionId id) const;
     void forget_surplus(Batch& rows);
     void show(const NodeId& origin, const OriginLog& log,
               const std::vector<OriginLog::Change>& changes, Effects& out);
-    void broadcast(const Message& message, Effects& out) const;
     void persist_lazily(Batch rows, Effects& out);
 
     struct HandingOver {
@@ -230,12 +234,12 @@ private:
     std::optional<WritesInFlight> writes_;
     std::map<Token, OwedAck> owed_;
 
-    Instant round_at_ = kNever;
+    Overlay overlay_;
+    Schedule schedule_;
     std::uint64_t round_ = 0;
     std::map<NodeId, std::uint64_t> rounds_;         // the exchange we began with each peer
     std::map<NodeId, std::uint32_t> calls_in_vain_;  // exchanges that broke since it last spoke
     std::map<std::pair<NodeId, bool>, Halt> halts_;  // by peer, and whether we began the exchange
-    std::map<NodeId, Instant> soon_;                 // exchanges due before the next round
     bool ever_synced_ = false;
     std::optional<HandingOver> handing_over_;
 };

@@ -5,6 +5,8 @@
 //   we -> peer  VectorDigest          peer sends what we lack, then
 //   peer -> we  DigestDone            the stream keeps order: we now hold all the peer held
 //
+// In a large cluster, a Sketch stands for each VectorDigest (large_clusters.cpp).
+//
 // A peer that lacks much gets it piece by piece: the answer to a digest stops after some MiB, and
 // goes on when the next digest shows that all of it has arrived.
 #include "node/base/mutant.h"
@@ -17,28 +19,11 @@
 namespace shoal::store {
 namespace {
 
-using std::chrono::milliseconds;
-
-constexpr std::size_t kSoonMax = 4;             // immediate exchanges after a change of the roster
-constexpr std::uint64_t kSoonSpread = 200'000;  // microseconds
-
 // At most this many acks are owed at once. Entries beyond that are kept without an ack, and the
 // writer names this node as missing.
 constexpr std::size_t kOwedMax = 4096;
 
 }  // namespace
-
-Instant Store::next_round(Instant now) {
-    const auto base = static_cast<std::uint64_t>(config_.anti_entropy.count());
-    const auto wait = base * 4 / 5 + random_.below(base * 2 / 5 + 1);
-    return now + Duration{static_cast<Duration::rep>(wait)};
-}
-
-void Store::sync_soon(Instant now, NodeId peer) {
-    if (soon_.size() >= kSoonMax && !soon_.contains(peer)) return;
-    const auto jitter = random_.below(kSoonSpread);
-    soon_.try_emplace(peer, now + Duration{static_cast<Duration::rep>(jitter)});
-}
 
 Fingerprint Store::our_fingerprint(std::uint64_t round) const {
     return {round, logs_fingerprint(), map_fingerprint()};
@@ -68,7 +53,7 @@ void Store::hear(Instant now, NodeId from, const Fingerprint& theirs, Effects& o
         if (peers_.contains(from)) in_step_.insert_or_assign(from, now);
         out.push_back(Send{from, DigestDone{theirs.round}});
     } else {
-        out.push_back(Send{from, our_digest(theirs.round, true)});
+        send_digest(from, {theirs.round, true}, out);
     }
 }
 
@@ -81,7 +66,7 @@ void Store::hear(Instant /*now*/, NodeId from, const VectorDigest& theirs, Effec
     if (!theirs.answer) {
         out.push_back(Send{from, DigestDone{theirs.round, !all}});
     } else if (all) {
-        out.push_back(Send{from, our_digest(theirs.round, false)});
+        send_digest(from, {theirs.round, false}, out);
     } else {
         out.push_back(Send{from, our_fingerprint(theirs.round)});
     }
@@ -91,7 +76,7 @@ void Store::hear(Instant now, NodeId from, const DigestDone& done, Effects& out)
     const auto begun = rounds_.find(from);
     if (begun == rounds_.end() || begun->second != done.round) return;
     if (done.more) {
-        out.push_back(Send{from, our_digest(done.round, false)});
+        send_digest(from, {done.round, false}, out);
         return;
     }
     rounds_.erase(begun);

@@ -11,6 +11,15 @@ namespace {
 
 constexpr std::size_t kMiB = std::size_t{1024} * 1024;
 
+// Counts the members that are neither dead nor have left, this node included, up to `limit`.
+std::uint32_t count_members(const Peers& peers, std::uint32_t limit) {
+    std::uint32_t count = 1;
+    for (auto peer = peers.begin(); peer != peers.end() && count < limit; ++peer) {
+        if (peer->second != Standing::Left && peer->second != Standing::Dead) ++count;
+    }
+    return count;
+}
+
 }  // namespace
 
 void Store::on(Instant now, const Write& write, Effects& out) {
@@ -123,18 +132,15 @@ void Store::commit_writes(Instant now, Effects& out) {
         // The write may be a retry whose version was replaced long ago. Then nodes that hold the
         // present winner count as having it.
         const Version& told = version.bare ? *map_.find(write.key) : version;
-        broadcast(Entry{write.key, told, true}, out);
+        // In a tree, only this node's children acknowledge the write.
+        if (write.acks > config_.ack_copies) {
+            overlay_.send_to_all(Entry{write.key, told, true}, out);
+        } else {
+            overlay_.broadcast(Entry{write.key, told, true}, out);
+        }
         await_acks(now, write, version_id(write.key, told), version.gen);
     }
     persist_lazily(std::move(rows), out);
-}
-
-std::uint32_t Store::members() const {
-    std::uint32_t count = 1;
-    for (const auto& [peer, standing] : peers_) {
-        if (standing != Standing::Left && standing != Standing::Dead) ++count;
-    }
-    return count;
 }
 
 void Store::await_acks(Instant now, const Write& write, VersionId version, std::uint64_t gen) {
@@ -142,7 +148,7 @@ void Store::await_acks(Instant now, const Write& write, VersionId version, std::
                 .key = write.key,
                 .version = version,
                 .gen = gen,
-                .wanted = write.acks != 0 ? write.acks : std::min(config_.ack_copies, members()),
+                .wanted = write.acks != 0 ? write.acks : count_members(peers_, config_.ack_copies),
                 .demanded = write.acks != 0,
                 .deadline = now + config_.ack_deadline});
 }

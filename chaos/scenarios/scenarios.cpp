@@ -48,6 +48,7 @@ const std::vector<NamedScenario>& all_scenarios() {
         {"schedule-partitions", run_schedule_story<ScheduleStory::Partitions>, 3},
         {"schedule-keep", run_schedule_story<ScheduleStory::KeptPartitions>, 3},
         {"schedule-clock-change", run_schedule_story<ScheduleStory::ClocksGoBack>, 1},
+        {"tree", run_tree, 1},
         {"trust-absence", run_trust_absence, 4},
         {"trust-recovery", run_trust_recovery, 4},
         {"trust-thief", run_trust_thief, 4},

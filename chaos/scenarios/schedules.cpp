@@ -113,10 +113,9 @@ private:
         if (story_ != ScheduleStory::KeptPartitions || !decided.sentence.ends_with(": running")) {
             return;
         }
-        for (const auto& [peer, since] : machine.agent->placement().view().unsynced) {
-            if (cluster_.now() - since >= placement::NoteKeeper::kSyncWaitMax) continue;
+        const auto& unsynced = machine.agent->placement().view().unsynced;
+        if (cluster_.now() < unsynced.all_present_for(placement::NoteKeeper::kSyncWaitMax))
             oracles_.fail("S89", machine.facts.name + " starts a run before it has synced");
-        }
     }
 
     // Whether both replicas of the step have started for that run, and none of them runs any more.

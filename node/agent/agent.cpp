@@ -91,6 +91,10 @@ Effects Agent::step(Instant now, const Input& input) {
         }
         run_errands(now, out);
     }
+    if (const auto peer = placement_.awaited_peer(now)) {
+        errands_.push_back(store::Input{store::SyncWith{*peer}});
+        run_errands(now, out);
+    }
     // A step of leaving may be done as soon as it begins: a node alone has nothing to hand over.
     while (tells_time && leaving_.next_by <= now) {
         follow_leave(now, out);
@@ -187,7 +191,9 @@ void Agent::on(Instant now, const Receive& receive, Effects& /*out*/) {
                     membership::Input{membership::Receive{receive.from, receive.source, m}});
             },
             [&](const store::Message& m) {
-                const auto* entry = std::get_if<store::Entry>(&m);
+                const auto* relay = std::get_if<store::Relay>(&m);
+                const auto* entry = relay == nullptr ? std::get_if<store::Entry>(&m)
+                                                     : std::get_if<store::Entry>(&relay->news);
                 const bool is_lie = entry != nullptr && is_made_up(entry->version, wall_at(now));
                 if (is_lie && !SHOAL_MUTANT(BelieveGenerations)) return;
                 auto instead =

@@ -332,6 +332,8 @@ void Agent::tell_placement(const store::FactChanged& changed) {
             if (!is_utf8(facts->name)) facts->name.clear();  // Such a name cannot be shown.
             seen.facts = std::move(*facts);
         }
+        const bool is_older = seen.facts && seen.facts->level < kTreeLevel;
+        errands_.push_back(store::Input{store::PeerVersion{seen.node, is_older}});
         errands_.push_back(placement::Input{std::move(seen)});
         return;
     }

@@ -23,6 +23,8 @@ inline constexpr std::uint32_t kAccessLevel = 4;
 inline constexpr std::uint32_t kAuditLevel = 4;
 // Its nodes support a signed member list.
 inline constexpr std::uint32_t kMemberListLevel = 4;
+// Its nodes pass changes down a tree, and compare their stores by sketches.
+inline constexpr std::uint32_t kTreeLevel = 4;
 inline constexpr std::uint32_t kLevel = kReservationLevel;
 
 }  // namespace shoal

@@ -37,6 +37,10 @@ enum class Mutant : std::uint8_t {
     LowerVersionWins,       // merge of the shared map prefers the smaller version
     ReuseSeqAfterRollback,  // a lost journal does not raise log_epoch
     NeverSync,              // what was not sent at once is never sent
+    SendToAll,              // an author sends its changes to all members of a large cluster
+    NeverForward,           // a node does not pass changes down the tree
+    NeverAnnounce,          // a branch of the tree that is cut off waits for anti-entropy
+    TrustPartialSketch,     // the part of a difference that a sketch reveals is taken for all of it
     AcceptUnsignedHead,     // a head is applied without checking its signature
     KeepBuriedLogs,         // what a forgotten node had published stays
     ForgetRefusedRows,      // what a full disk refused and nobody waits for is never written

@@ -37,6 +37,17 @@ CopyMachine::CopyMachine(View& view, Executor& executor, Random random, const Sn
     view.copies = &index_;
 }
 
+std::optional<NodeId> CopyMachine::awaited_peer() const {
+    for (const auto& [id, copy] : ledger_.copies()) {
+        if (copy.state != CopyState::Standby) continue;
+        for (const GroupVolume& volume : copy.volumes) {
+            const auto holder = view_.holder(volume.id);
+            if (holder && view_.unsynced.since(*holder)) return holder;
+        }
+    }
+    return std::nullopt;
+}
+
 bool CopyMachine::is_active() const {
     return !ledger_.groups().empty() || !ledger_.copies().empty() || !requests_.empty() ||
            !invitations_.empty() || !outranked_.empty() ||

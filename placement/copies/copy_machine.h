@@ -34,6 +34,10 @@ public:
 
     [[nodiscard]] Instant wakeup() const { return due_; }
 
+    // A holder with which this node has to synchronize before it can tell whether a copy has
+    // diverged.
+    [[nodiscard]] std::optional<NodeId> awaited_peer() const;
+
 private:
     [[nodiscard]] bool is_active() const;
     void wake(Instant now);

@@ -59,7 +59,7 @@ namespace shoal::placement {
 }
 
 [[nodiscard]] inline bool is_in_sync_with(const View& view, const NodeId& node) {
-    return view.is_present(node) && !view.unsynced.contains(node);
+    return view.is_present(node) && !view.unsynced.since(node);
 }
 
 [[nodiscard]] inline bool has_departed(const View& view, const NodeId& node) {

@@ -48,9 +48,8 @@ std::optional<Duration> holder_patience(const View& view, const GroupRecord& gro
 // Why this node may have missed another takeover; empty if it reaches most nodes.
 std::string doubt_about_view(const View& view, Instant now) {
     const auto others = std::count_if(view.peers.begin(), view.peers.end(), [&](const auto& peer) {
-        const auto unsynced = view.unsynced.find(peer.first);
-        return view.is_present(peer.first) &&
-               (unsynced == view.unsynced.end() || now - unsynced->second >= kReturnedPeerCounts);
+        const auto since = view.unsynced.since(peer.first);
+        return view.is_present(peer.first) && (!since || now - *since >= kReturnedPeerCounts);
     });
     const bool sees_most = 2 * static_cast<std::size_t>(others + 1) > view.members();
     return sees_most || SHOAL_MUTANT(TakeOverInMinority) ? ""

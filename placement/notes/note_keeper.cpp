@@ -8,11 +8,7 @@
 namespace shoal::placement {
 
 Instant NoteKeeper::synced_at() const {
-    Instant out{};
-    for (const auto& [peer, since] : view_.unsynced) {
-        out = std::max(out, since + kSyncWaitMax);
-    }
-    return out;
+    return view_.unsynced.all_present_for(kSyncWaitMax);
 }
 
 bool NoteKeeper::is_author(const std::string& job, Rank& rank) const {
@@ -68,7 +64,7 @@ Note NoteKeeper::wanted_copy(const std::string& job, Entry& entry) const {
     }
     if (entry.own == Note{}) return {};
     // A former coordinator or stand-in keeps its copy until its successors have theirs.
-    const auto& above = entry.rank.above();
+    const auto above = Rank::all_above(view_, job);
     const auto holders = std::count_if(above.begin(), above.end(), [&](const NodeId& node) {
         return view_.notes.copy(job, node) == all;
     });

@@ -43,15 +43,11 @@ Instant job_ends_at(const View& view, const Delays& delays, const job::Spec& spe
 }  // namespace
 
 Instant deletion_allowed_at(const View& view) {
-    Instant out{};
-    if (SHOAL_MUTANT(RemoveInACut)) return out;
+    if (SHOAL_MUTANT(RemoveInACut)) return {};
     for (const auto& [node, peer] : view.peers) {
         if (peer.standing != Standing::Left && !present(peer.standing)) return kNever;
     }
-    for (const auto& [node, since] : view.unsynced) {
-        out = std::max(out, since + kChangesSpreadWithin);
-    }
-    return out;
+    return view.unsynced.all_present_for(kChangesSpreadWithin);
 }
 
 void RemovalController::step(Instant now, WallTime /*wall*/, const ViewChanges& changes,

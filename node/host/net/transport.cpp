@@ -137,14 +137,16 @@ void Transport::Impl::require_protocol_2(std::chrono::milliseconds grace) {
 void Transport::Impl::sweep() {
     using std::chrono::milliseconds;
     const auto idle = config_.limits.idle;
-    sweeper_.expires_after(std::clamp(idle / 2, milliseconds{10}, milliseconds{10000}));
+    sweeper_.expires_after(std::clamp(std::min(idle / 2, config_.limits.surplus_idle), milliseconds{10}, milliseconds{10000}));
     sweeper_.async_wait([weak = weak_from_this(), idle](const std::error_code& error) {
         const auto self = weak.lock();
         if (error || !self || self->stopped_) return;
         const auto now = Clock::now();
         const auto own = self->outgoing_;  // A goodbye changes the original.
         for (const auto& [key, serial] : own) {
-            if (now - self->streams_.at(serial)->last_used() > idle) self->retire(key);
+            const bool are_many = self->outgoing_.size() > self->config_.limits.outgoing_kept;
+            const auto limit = are_many ? self->config_.limits.surplus_idle : idle;
+            if (now - self->streams_.at(serial)->last_used() > limit) self->retire(key);
         }
         // Theirs to close; only one that forgot is closed from here.
         for (const auto& [serial, who] : self->incoming_) {

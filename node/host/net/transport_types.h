@@ -81,6 +81,9 @@ struct TransportLimits {
     std::chrono::milliseconds probe_timeout{1000};
     std::chrono::milliseconds peer_timeout{10000};  // unacknowledged data: the kernel gives up
     std::chrono::milliseconds idle{300000};         // an own stream unused so long is closed
+    // Above that many own streams, a shorter time applies.
+    std::size_t outgoing_kept = 64;
+    std::chrono::milliseconds surplus_idle{10000};
     std::chrono::milliseconds heard_for{2000};      // "heard your datagrams" looks back so far
     // Waiting for one peer; above: closed. An empty node is told all that it lacks at once; one
     // that takes nothing is given up by peer_timeout.

@@ -185,6 +185,20 @@ TEST_F(TransportTest, ClosesAnIdleStreamWithoutAnAlarm) {
     EXPECT_TRUE(b.broken.empty());
 }
 
+TEST_F(TransportTest, ClosesIdleStreamsSoonerAboveALimit) {
+    NodeOptions options{};
+    options.limits.outgoing_kept = 1;
+    options.limits.surplus_idle = std::chrono::milliseconds{20};
+    auto& a = node(options);
+    auto& b = node(second());
+    auto& c = node({.seed = 3});
+    a.transport->send_stream(b.id(), b.at, to_bytes("one"));
+    a.transport->send_stream(c.id(), c.at, to_bytes("two"));
+    ASSERT_TRUE(until([&] { return b.messages.size() == 1 && c.messages.size() == 1; }));
+    ASSERT_TRUE(until([&] { return a.counters().streams_finished == 1; }));
+    EXPECT_TRUE(a.broken.empty());
+}
+
 TEST_F(TransportTest, ReportsAMessageThatCouldNotBeDelivered) {
     auto& a = node();
     auto& b = node(second());

@@ -100,6 +100,16 @@ TEST_F(CopyRequests, OnlyAStandbyGetsARoundAndOnlyOneThatWasOffered) {
     EXPECT_TRUE(plan_round(world[0].view(), world.id(1), copy.history, copy.round + 1));
 }
 
+TEST_F(CopyRequests, AStandbyAsksForAnExchangeWithAHolderThatHasReturned) {
+    (void)standby();
+    world.sees(1, PeerChanged{world.id(0), Standing::Unreachable});
+    EXPECT_EQ(world[1].awaited_peer(kNever), std::nullopt);
+    world.sees(1, PeerChanged{world.id(0), Standing::Alive});
+    EXPECT_EQ(world[1].awaited_peer(kNever), world.id(0));
+    world.sees(1, SyncedWith{world.id(0)});
+    EXPECT_EQ(world[1].awaited_peer(kNever), std::nullopt);
+}
+
 struct CopyGroups : testing::Test {
     CopyGroups() {
         view.copies = &index;

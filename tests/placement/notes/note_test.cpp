@@ -104,7 +104,7 @@ TEST_F(NoteKeeping, AnAdditionReachesTheViewOnlyThroughTheStore) {
 
 TEST_F(NoteKeeping, WaitsForASyncWithAMemberThatHasReturned) {
     ranks(0);
-    view.unsynced[kAnn] = kMorning;
+    view.unsynced.add(kAnn, kMorning);
     EXPECT_EQ(keeper.synced_at(), kMorning + NoteKeeper::kSyncWaitMax);
     view.unsynced.erase(kAnn);
     EXPECT_LE(keeper.synced_at(), kMorning);

@@ -1,0 +1,36 @@
+#include "chaos/scale/scale.h"
+
+#include <algorithm>
+
+namespace shoal::chaos {
+
+ClusterOptions large_cluster_options(std::uint32_t nodes) {
+    return {.nodes = nodes, .wire = false, .hash = false, .keeps_unsynced_rows = false};
+}
+
+bool form_cluster(Cluster& cluster) {
+    const auto& all = cluster.machines();
+    for (const auto& machine : all) {
+        cluster.boot(machine->host);
+        cluster.run_for(std::chrono::milliseconds{20});
+    }
+    const auto is_ready = [&](const auto& machine) {
+        const auto& placement = machine->agent->placement();
+        return placement.settled() && placement.view().facts.size() == all.size() &&
+               placement.view().members() == all.size();
+    };
+    return cluster.run_until([&] { return std::ranges::all_of(all, is_ready); },
+                             std::chrono::minutes{2});
+}
+
+void submit_anywhere(Cluster& cluster, job::Spec spec) {
+    Random& random = cluster.random();
+    const auto host = static_cast<Host>(random.below(cluster.machines().size()));
+    spec.container.image = "web";
+    cluster.feed(host, agent::ClientJob{.request = random.next(),
+                                        .spec = std::move(spec),
+                                        .submission = {random.next(), random.next()},
+                                        .wall = cluster.wall(cluster.machine(host))});
+}
+
+}  // namespace shoal::chaos

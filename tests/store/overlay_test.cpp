@@ -1,0 +1,84 @@
+// To whom the changes of the store are sent.
+#include "store/overlay.h"
+
+#include "node/base/random.h"
+#include "tests/store/cluster.h"
+
+#include <gtest/gtest.h>
+
+namespace shoal::store {
+namespace {
+
+std::vector<NodeId> random_ids(std::size_t count) {
+    Random random{count};
+    std::vector<NodeId> out(count);
+    std::ranges::generate(out, [&] { return NodeId{random.next(), random.next()}; });
+    std::ranges::sort(out);
+    return out;
+}
+
+Overlay overlay_of(const NodeId& self, const std::vector<NodeId>& members) {
+    Overlay out{self, Config{}.tree_above};
+    for (const NodeId& member : members) {
+        out.set_present(member, member != self);
+    }
+    return out;
+}
+
+std::size_t plain_entries(const Overlay& overlay) {
+    Effects effects;
+    overlay.broadcast(Entry{}, effects);
+    return static_cast<std::size_t>(std::ranges::count_if(effects, [](const Effect& effect) {
+        return std::holds_alternative<Entry>(std::get<Send>(effect).message);
+    }));
+}
+
+TEST(Overlay, GivesEveryMemberOneCopyThroughFewChildren) {
+    const auto members = random_ids(500);
+    Effects sent;
+    overlay_of(members[123], members).broadcast(Entry{}, sent);
+    std::set<NodeId> reached{members[123]};
+    while (!sent.empty()) {
+        const auto send = std::get<Send>(sent.back());
+        sent.pop_back();
+        ASSERT_TRUE(reached.insert(send.to).second);
+        const auto overlay = overlay_of(send.to, members);
+        EXPECT_LE(overlay.children().size(), 14U);
+        overlay.forward(std::get<Relay>(send.message), sent);
+    }
+    EXPECT_EQ(reached.size(), members.size());
+}
+
+TEST(Overlay, SendsToAllInASmallCluster) {
+    const auto members = random_ids(65);
+    auto overlay = overlay_of(members[0], members);
+    EXPECT_EQ(plain_entries(overlay), 0U);
+    overlay.set_present(members[1], false);
+    EXPECT_EQ(plain_entries(overlay), 63U);
+}
+
+TEST(Overlay, SendsToAllWhileAnOlderMemberIsPresent) {
+    const auto members = random_ids(100);
+    auto overlay = overlay_of(members[0], members);
+    overlay.set_older(members[7], true);
+    EXPECT_EQ(plain_entries(overlay), 99U);
+    overlay.set_present(members[7], false);
+    EXPECT_EQ(plain_entries(overlay), 0U);
+    overlay.set_present(members[7], true);
+    overlay.set_older(members[7], false);
+    EXPECT_EQ(plain_entries(overlay), 0U);
+}
+
+TEST(Overlay, CostsOneMessageForEachMemberAndAcknowledgementsOfTheChildren) {
+    Cluster cluster{40, 1, {.tree_above = 8}};
+    cluster.runs(std::chrono::seconds{30});
+    const auto before = cluster.sent();
+    cluster.writes(0, "kv/a", "1");
+    cluster.runs(Duration{});
+    EXPECT_TRUE(cluster.agree());
+    EXPECT_GE(cluster.sent() - before, 39U + 3);
+    EXPECT_LE(cluster.sent() - before, 39U + 10);
+}
+
+}  // namespace
+}  // namespace shoal::store
