@@ -83,9 +83,10 @@ Outcome<Exit> run_ui(Context& context, const UiArguments& arguments) {
     if (!session) return failed(session.error());
     print_ui_link(context, *session, origin);
     int input = context.world.in_is_terminal ? STDIN_FILENO : -1;
-    if (input >= 0)
+    if (input >= 0) {
         context.world.err << "The link works once, within a minute. Press Enter for another one, "
                              "or Ctrl-C to stop.\n";
+    }
     for (;;) {
         if (!relay_until_enter(context, *relay, input)) continue;
         session = create_ui_session(context, arguments);

@@ -180,16 +180,23 @@ bool is_listed(const job::Spec& spec, const Service& service) {
 
 std::vector<Service> services(const Sources& sources) {
     std::vector<Service> out;
-    auto own = self_registered(sources);
     for (const auto& [name, job] : sources.view.jobs) {
         if (!job.spec) continue;
         auto service = service_of(sources, *job.spec);
-        if (auto found = own.extract(name)) service.self_registered = std::move(found.mapped());
         if (is_listed(*job.spec, service)) out.push_back(std::move(service));
     }
-    auto more = registered(sources);
-    std::move(more.begin(), more.end(), std::back_inserter(out));
+    add_registered(sources, out);
     return out;
+}
+
+void add_registered(const Sources& sources, std::vector<Service>& services) {
+    auto own = self_registered(sources);
+    for (Service& service : services) {
+        if (auto found = own.extract(service.name))
+            service.self_registered = std::move(found.mapped());
+    }
+    auto more = registered(sources);
+    std::move(more.begin(), more.end(), std::back_inserter(services));
 }
 
 }  // namespace shoal::catalog

@@ -81,6 +81,9 @@ using SelfRegistered = std::map<std::string, std::vector<Instance>>;
 // was registered, by name; never under the name of a job.
 [[nodiscard]] std::vector<Service> services(const Sources& sources);
 
+// Completes a list that services() has made without leases. It reads no claim and no job's content.
+void add_registered(const Sources& sources, std::vector<Service>& services);
+
 [[nodiscard]] std::string_view to_string(Health health);
 
 }  // namespace shoal::catalog

@@ -4,7 +4,10 @@ interface Swagger {
 }
 declare function SwaggerUIBundle(options: object): Swagger;
 
-document.documentElement.classList.toggle("dark-mode", matchMedia("(prefers-color-scheme: dark)").matches);
+const dark = matchMedia("(prefers-color-scheme: dark)");
+const followTheme = () => document.documentElement.classList.toggle("dark-mode", dark.matches);
+followTheme();
+dark.addEventListener("change", followTheme);
 const swagger = SwaggerUIBundle({
   dom_id: "#document",
   spec: {},

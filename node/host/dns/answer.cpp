@@ -97,6 +97,8 @@ public:
         }
     }
 
+    [[nodiscard]] bool has_drawn() const { return !host_.empty() || records_.size() > 1; }
+
 private:
     struct One {
         std::string address{};
@@ -233,11 +235,14 @@ Packet question_in(const Asked& asked) {
 
 }  // namespace
 
-std::optional<Bytes> answer(const Known& known, const Asked& asked) {
+std::optional<Bytes> answer(const Known& known, const Asked& asked, bool* is_constant) {
     const auto question = question_in(asked);
     if (!question) return std::nullopt;
     Reply reply{known, asked, question.get()};
-    return reply.is_ours() && !reply.lacks_addresses() ? reply.bytes() : Bytes{};
+    if (!reply.is_ours() || reply.lacks_addresses()) return Bytes{};
+    auto out = reply.bytes();
+    if (is_constant != nullptr) *is_constant = !out.empty() && !reply.has_drawn();
+    return out;
 }
 
 Forward forward_of(const Known& known, const Asked& asked) {

@@ -26,8 +26,9 @@ struct Asked {
 };
 
 // Nothing: it is no question, and gets no answer. An answer without bytes: others know more of
-// that name.
-[[nodiscard]] std::optional<Bytes> answer(const Known& known, const Asked& asked);
+// that name. `is_constant` is set for an answer with bytes that does not depend on the draw.
+[[nodiscard]] std::optional<Bytes> answer(const Known& known, const Asked& asked,
+                                          bool* is_constant = nullptr);
 
 // What the upstream servers are asked then.
 struct Forward {

@@ -112,7 +112,7 @@ void Door::close() {
 void Door::answer(ByteView question, bool by_tcp, const asio::ip::address& client,
                   const Done& done) {
     const Asked asked{question, by_tcp, ++desk_.draw, near_.get()};
-    auto out = dns::answer(desk_.known, asked);
+    auto out = desk_.cache.answer(desk_.known, asked);
     if (!out) return done({});
     if (!out->empty()) return done(std::move(*out));
     const auto forward = forward_of(desk_.known, asked);

@@ -2,7 +2,7 @@
 // container. Used on the server's thread alone.
 #pragma once
 
-#include "node/host/dns/answer.h"
+#include "node/host/dns/answer_cache.h"
 #include "node/host/dns/relay.h"
 
 #include <asio/io_context.hpp>
@@ -22,6 +22,7 @@ namespace shoal::host::dns {
 struct Desk {
     Known known{};
     std::uint64_t draw = 0;
+    AnswerCache cache{};
 };
 
 class Door : public std::enable_shared_from_this<Door> {

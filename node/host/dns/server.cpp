@@ -89,6 +89,7 @@ public:
             if (found == doors_.end()) return;
             found->second->close();
             doors_.erase(found);
+            desk_.cache.clear();
         });
     }
 
@@ -96,12 +97,15 @@ public:
         asio::post(loop_, [this, name, near = std::move(near)]() mutable {
             const auto found = doors_.find(name);
             if (found != doors_.end()) found->second->know(std::move(near));
+            desk_.cache.clear();
         });
     }
 
     void show(Known known) {
-        asio::post(loop_,
-                   [this, known = std::move(known)]() mutable { desk_.known = std::move(known); });
+        asio::post(loop_, [this, known = std::move(known)]() mutable {
+            desk_.known = std::move(known);
+            desk_.cache.clear();
+        });
     }
 
     void change(Parts parts) {
@@ -109,6 +113,7 @@ public:
             for (auto& [key, part] : parts) {
                 desk_.known.zone.replace(key, std::move(part));
             }
+            desk_.cache.clear();
         });
     }
 
@@ -122,6 +127,7 @@ private:
             auto& place = doors_[name];
             if (place) place->close();
             place = door;
+            desk_.cache.clear();
             door->open();
         });
     }

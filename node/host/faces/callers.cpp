@@ -42,7 +42,7 @@ bool is_local_caller(const FaceCall& call) {
 
 void attribute_to_job(const FaceCall& call, catalog::Registration& wish) {
     const auto& view = call.cluster().view();
-    for (const auto& name : jobs_named(call.cluster(), wish.name)) {
+    for (const auto& name : jobs_named(call.cluster().view(), wish.name)) {
         for (const auto& replica : catalog::candidates_for(view, name)) {
             if (comes_from(call, *view.spec(name), replica)) wish.job = name;
         }

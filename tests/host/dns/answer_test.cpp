@@ -1,6 +1,7 @@
 // Questions as resolvers ask them, and what they get.
 #include "node/host/dns/answer.h"
 
+#include "node/host/dns/answer_cache.h"
 #include "node/host/dns/server.h"
 
 #include <asio/io_context.hpp>
@@ -8,6 +9,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <set>
 #include <string_view>
 
 namespace shoal::host::dns {
@@ -224,6 +226,45 @@ TEST_F(Answers, AskNobodyElseForAHostOfTheirOwnZone) {
     EXPECT_EQ(counts(ask("users.shoal.internal", kA)), (Counts{0, 2, 0, false}));
     set("users.shoal.internal", {.hosts = {"users.shoal.internal"}});
     EXPECT_EQ(counts(ask("users.shoal.internal", kA)), (Counts{0, 1, 0, false}));
+}
+
+TEST_F(Answers, AreCachedForEachAskerUnlessTheirOrderChanges) {
+    AnswerCache cache;
+    const Near near{.hosts = "10.9.0.7 web.shop.shoal.internal\n"};
+    auto query = question("web.shop.shoal.internal", kA);
+    auto expected = cache.answer(known_, {query}).value();
+    set("web.shop.shoal.internal", {.addresses = {"192.0.2.1", "192.0.2.2"}});
+    expected[1] = ++query[1];
+    EXPECT_EQ(cache.answer(known_, {query}), expected);
+    EXPECT_TRUE(
+        ends_with(cache.answer(known_, {.bytes = query, .near = &near}).value(), {10, 9, 0, 7}));
+    cache.clear();
+    std::set<Bytes> orders;
+    for (std::uint64_t draw = 0; draw < 20; ++draw) {
+        orders.insert(cache.answer(known_, {.bytes = query, .draw = draw}).value());
+    }
+    EXPECT_THAT(orders, SizeIs(2));
+}
+
+TEST_F(Answers, AreNotCachedBeyondAChangeOfTheZone) {
+    Server server;
+    const auto at = server.listen({"127.0.0.1", 0}, {}, false).value();
+    const std::string name = "web.shop.shoal.internal";
+    // The server answers some dozen queries in a row before it takes a change.
+    const auto becomes = [&](const Bytes& address) {
+        for (int attempt = 0; attempt < 1000; ++attempt) {
+            if (ends_with(ask_by_udp(at, question(name, kA)), address)) return true;
+        }
+        return false;
+    };
+    server.show(std::move(known_));
+    EXPECT_TRUE(becomes({192, 0, 2, 1}));
+    server.change({{name, {{name, {.addresses = {"192.0.2.2"}}}}}});
+    EXPECT_TRUE(becomes({192, 0, 2, 2}));
+    Known other{.domain = "shoal.internal"};
+    other.zone.replace(name, {{name, {.addresses = {"192.0.2.3"}}}});
+    server.show(std::move(other));
+    EXPECT_TRUE(becomes({192, 0, 2, 3}));
 }
 
 TEST_F(Answers, AreCutWhereTheyDoNotFit) {

@@ -22,7 +22,7 @@ export function Table<Row>({ rows, columns, keyOf, empty }: TableProps<Row>) {
   const [limit, setLimit] = useState(PAGE_ROWS);
   const [filter] = useFilter("q");
   const shown = columns.filter((column) => column !== false);
-  if (rows.length === 0) return filter ? <p class="empty">Nothing matches the filter.</p> : <>{empty}</>;
+  if (rows.length === 0) return filter ? <p class="empty">Nothing matches the filter.</p> : empty;
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: The keyboard must be able to scroll a wide table.
     <div class={rows.length > 15 ? "table long" : "table"} tabIndex={0}>

@@ -140,21 +140,21 @@ bool has_tags(const json& tags, const std::vector<std::string>& wanted) {
 // The nodes that a selection allows, each made once.
 class SelectedNodes {
 public:
-    SelectedNodes(const ClusterView& cluster, const Selection& selection)
-        : cluster_(cluster), selection_(selection) {}
+    SelectedNodes(const Listing& listing, const Selection& selection)
+        : listing_(listing), selection_(selection) {}
 
     // Null: the node is not selected.
     const json& of(const NodeId& id) {
         const auto [at, is_new] = known_.try_emplace(id);
         if (is_new) {
-            auto node = node_of(cluster_, id);
+            auto node = node_of(listing_, id);
             if (is_selected(node, selection_)) at->second = std::move(node);
         }
         return at->second;
     }
 
 private:
-    const ClusterView& cluster_;
+    const Listing& listing_;
     const Selection& selection_;
     std::map<NodeId, json> known_;
 };
@@ -177,12 +177,11 @@ bool is_selected(const json& node, const Selection& selection) {
     });
 }
 
-std::vector<Entry> entries_of(const ClusterView& cluster, const Services& services,
-                              const Selection& selection) {
-    SelectedNodes nodes{cluster, selection};
+std::vector<Entry> entries_of(const Listing& listing, const Selection& selection) {
+    SelectedNodes nodes{listing, selection};
     const auto name = lower(selection.service);
     std::vector<Entry> out;
-    for (const auto& service : services) {
+    for (const auto& service : listing.services()) {
         if (!name.empty() && lower(plain_name(service)) != name) continue;
         const auto tags = tags_of(service);
         for (const auto* instance : listed_instances(service)) {
@@ -203,10 +202,10 @@ std::vector<Entry> entries_of(const ClusterView& cluster, const Services& servic
     return out;
 }
 
-json names_of(const ClusterView& cluster, const Services& services, const Selection& selection) {
-    SelectedNodes nodes{cluster, selection};
+json names_of(const Listing& listing, const Selection& selection) {
+    SelectedNodes nodes{listing, selection};
     std::map<std::string, std::set<std::string>> out;
-    for (const auto& service : services) {
+    for (const auto& service : listing.services()) {
         const auto name = plain_name(service);
         const auto of_job = tags_of(service).get<std::vector<std::string>>();
         for (const auto* instance : listed_instances(service)) {

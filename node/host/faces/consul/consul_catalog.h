@@ -1,8 +1,7 @@
 // Services and checks of the cluster in the shapes that clients of Consul read.
 #pragma once
 
-#include "node/host/features/services/known_services.h"
-#include "node/host/view/cluster_view.h"
+#include "node/host/features/services/directory.h"
 
 #include <nlohmann/json.hpp>
 #include <string>
@@ -33,12 +32,10 @@ struct Selection {
 [[nodiscard]] bool is_selected(const nlohmann::json& node, const Selection& selection);
 
 // By the name of the service, and then always in the same order.
-[[nodiscard]] std::vector<Entry> entries_of(const ClusterView& cluster, const Services& services,
-                                            const Selection& selection);
+[[nodiscard]] std::vector<Entry> entries_of(const Listing& listing, const Selection& selection);
 
 // The names of all services on the selected nodes, with the tags that any instance has.
-[[nodiscard]] nlohmann::json names_of(const ClusterView& cluster, const Services& services,
-                                      const Selection& selection);
+[[nodiscard]] nlohmann::json names_of(const Listing& listing, const Selection& selection);
 
 // As /v1/catalog/service has it: all in one object.
 [[nodiscard]] nlohmann::json flat(const Entry& entry);

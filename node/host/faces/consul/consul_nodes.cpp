@@ -23,16 +23,6 @@ std::string uuid_of(const NodeId& id) {
     return out;
 }
 
-// The node's labels, and its zone.
-json meta_of(const ClusterView& cluster, const NodeId& id) {
-    const auto& facts = cluster.view().facts;
-    const auto known = facts.find(id);
-    if (known == facts.end()) return json::object();
-    json out = known->second.labels;
-    if (!known->second.zone.empty()) out["zone"] = known->second.zone;
-    return out;
-}
-
 // As serf numbers them.
 int status_of(Standing standing) {
     constexpr int kAlive = 1;
@@ -68,7 +58,7 @@ json self_of(const ClusterView& cluster) {
           {"Version", kConsulVersion}}},
         {"Member", member_json(name, self ? self->claim.endpoint : Endpoint{}, Standing::Alive)},
         {"Stats", {{"build", {{"version", kConsulVersion}, {"revision", revision}}}}},
-        {"Meta", meta_of(cluster, cluster.self())}};
+        {"Meta", listed_node(cluster, cluster.self()).labels}};
 }
 
 json version_json() {
@@ -84,23 +74,22 @@ json members_of(const ClusterView& cluster) {
     return out;
 }
 
-json node_of(const ClusterView& cluster, const NodeId& id) {
-    const auto member = cluster.membership().find(id);
-    const auto address = member ? member->claim.endpoint.ip : std::string{};
+json node_of(const Listing& listing, const NodeId& id) {
+    const ListedNode& node = listing.nodes().at(id);
     return {{"ID", uuid_of(id)},
-            {"Node", display_name(cluster, id)},
-            {"Address", address},
+            {"Node", node.name},
+            {"Address", node.address},
             {"Datacenter", kDatacenter},
-            {"TaggedAddresses", {{"lan", address}, {"wan", address}}},
-            {"Meta", meta_of(cluster, id)},
+            {"TaggedAddresses", {{"lan", node.address}, {"wan", node.address}}},
+            {"Meta", node.labels},
             {"CreateIndex", 1},
             {"ModifyIndex", 1}};
 }
 
-json nodes_of(const ClusterView& cluster) {
+json nodes_of(const Listing& listing) {
     json out = json::array();
-    for (const auto& member : cluster.membership().members()) {
-        if (present(member.standing)) out.push_back(node_of(cluster, member.claim.about));
+    for (const auto& [id, node] : listing.nodes()) {
+        if (node.is_present) out.push_back(node_of(listing, id));
     }
     return out;
 }

@@ -20,24 +20,23 @@ using nlohmann::json;
 
 // What an answer is made of.
 struct Query {
-    const ClusterView& cluster;
-    const Services& services;
+    const Listing& listing;
     std::string name{};  // of a service, a node or a state, by the path
     Selection selection{};
 
-    [[nodiscard]] std::string self() const { return display_name(cluster, cluster.self()); }
+    [[nodiscard]] std::string self() const { return listing.nodes().at(listing.self()).name; }
 
     [[nodiscard]] std::vector<Entry> entries(const std::string& service,
                                              const std::string& node = "") const {
         auto narrowed = selection;
         narrowed.service = service;
         narrowed.node = node;
-        return entries_of(cluster, services, narrowed);
+        return entries_of(listing, narrowed);
     }
 };
 
 json list_services(const Query& query) {
-    return names_of(query.cluster, query.services, query.selection);
+    return names_of(query.listing, query.selection);
 }
 
 json show_service(const Query& query) {
@@ -89,7 +88,7 @@ json node_checks(const Query& query) {
 
 json list_nodes(const Query& query) {
     json out = json::array();
-    for (auto& node : nodes_of(query.cluster)) {
+    for (auto& node : nodes_of(query.listing)) {
         if (!is_selected(node, query.selection)) continue;
         const auto place = is_named(node, query.selection.near) ? out.begin() : out.end();
         out.insert(place, std::move(node));
@@ -106,7 +105,7 @@ json services_on(const Query& query, const std::string& node) {
 }
 
 json show_node(const Query& query) {
-    for (const auto& node : nodes_of(query.cluster)) {
+    for (const auto& node : nodes_of(query.listing)) {
         if (!is_named(node, query.name)) continue;
         return {{"Node", node}, {"Services", services_on(query, query.name)}};
     }
@@ -143,22 +142,23 @@ json own_checks(const Query& query) {
 
 // Nobody leads; clients ask whether there is anybody.
 json show_leader(const Query& query) {
-    const auto self = query.cluster.membership().find(query.cluster.self());
-    return to_string(Endpoint{self ? self->claim.endpoint.ip : "127.0.0.1", 8300});
+    const auto& address = query.listing.nodes().at(query.listing.self()).address;
+    return to_string(Endpoint{address.empty() ? "127.0.0.1" : address, 8300});
 }
 
 struct Read {
     std::string_view path;  // a name follows where it ends in '/'
     std::string_view parameters;
     json (*make)(const Query& query);
+    json (*of_cluster)(const ClusterView& cluster) = nullptr;  // It is set instead of `make`.
 };
 
 constexpr std::string_view kOfInstances = "tag passing near node-meta";
 
 constexpr std::array kReads{
-    Read{"/v1/agent/self", "", [](const Query& query) { return self_of(query.cluster); }},
+    Read{"/v1/agent/self", "", nullptr, self_of},
     Read{"/v1/agent/version", "", [](const Query& /*query*/) { return version_json(); }},
-    Read{"/v1/agent/members", "wan", [](const Query& query) { return members_of(query.cluster); }},
+    Read{"/v1/agent/members", "wan", nullptr, members_of},
     Read{"/v1/agent/services", "", own_services},
     Read{"/v1/agent/service/", "", own_service},
     Read{"/v1/agent/checks", "", own_checks},
@@ -201,18 +201,17 @@ void answer_with(const FaceCall& call, const Read& read, const std::string& name
         {read.path, name, selection.passing, selection.tags, selection.node_meta, selection.near});
     if (selection.near == "_agent")
         selection.near = display_name(call.cluster(), call.cluster().self());
-    answer_when_new(
-        call, service_prefixes(),
-        [&node = call.node, &directory = call.directory(), make = read.make, name, selection,
-         key]() -> http::Response {
-            const auto& text = directory.text(key, [&] {
-                const auto services = directory.services();
-                const auto found = make({node.member()->cluster(), *services, name, selection});
-                return found.is_discarded() ? std::string{} : text_of(found);
-            });
-            if (text.empty()) return plain(404, "unknown service ID: " + name);
-            return {.body = text};
-        });
+    const auto render = [make = read.make, name, selection](const Listing& listing) {
+        const auto found = make({listing, name, selection});
+        return found.is_discarded() ? plain(404, "unknown service ID: " + name)
+                                    : to_response(found);
+    };
+    answer_when_new(call, service_prefixes(),
+                    [&node = call.node, &directory = call.directory(), of_cluster = read.of_cluster,
+                     key, render](const Directory::Respond& respond) {
+                        if (of_cluster == nullptr) return directory.answer(key, render, respond);
+                        respond(to_response(of_cluster(node.member()->cluster())));
+                    });
 }
 
 http::Response health_response(const FaceCall& call, const std::string& health, const json& body) {
@@ -227,8 +226,8 @@ http::Response health_response(const FaceCall& call, const std::string& health, 
 
 // For load balancers: the status code tells the worst health of the service on this node.
 http::Response local_health(const FaceCall& call, const std::string& name, bool by_id) {
-    const auto services = call.directory().services();
-    const Query query{call.cluster(), *services};
+    const auto listing = call.directory().current();
+    const Query query{*listing};
     json all = json::array();
     std::string worst = "passing";
     for (auto& entry : query.entries(by_id ? "" : name, query.self())) {

@@ -118,7 +118,9 @@ void read(const FaceCall& call, const std::string& sent) {
     };
     std::uint64_t newest = 0;
     if (call.has("index")) values_of(call.cluster(), key, all, &newest);
-    answer_when_new(call, {std::string{agent::kKvPrefix} + key}, make, newest);
+    answer_when_new(
+        call, {std::string{agent::kKvPrefix} + key},
+        [make](const Directory::Respond& respond) { respond(make()); }, newest);
 }
 
 // Returns a callback for `count` writes. It answers after the last one, with an error if any

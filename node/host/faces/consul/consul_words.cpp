@@ -24,18 +24,19 @@ Contact contact_at(const Node& node) {
     return all_answer ? Contact{} : contact_of(cluster.membership().members(), node.clock().now());
 }
 
-http::Response read_now(const Node& node, const std::function<http::Response()>& make,
-                        std::uint64_t index, bool consistent) {
+void read_now(const Node& node, const MakeResponse& make, std::uint64_t index, bool consistent,
+              const Directory::Respond& respond) {
     const auto contact = contact_at(node);
-    auto out = consistent && !contact.reaches_half
-                   ? plain(500,
-                           "No cluster leader: this node reaches fewer than half of the members, "
-                           "so its data may be old; ask another node, or omit ?consistent")
-                   : make();
-    out.headers["X-Consul-Index"] = std::to_string(index);
-    out.headers["X-Consul-KnownLeader"] = contact.reaches_half ? "true" : "false";
-    out.headers["X-Consul-LastContact"] = std::to_string(contact.last.count());
-    return out;
+    const auto with_headers = [contact, index, respond](http::Response out) {
+        out.headers["X-Consul-Index"] = std::to_string(index);
+        out.headers["X-Consul-KnownLeader"] = contact.reaches_half ? "true" : "false";
+        out.headers["X-Consul-LastContact"] = std::to_string(contact.last.count());
+        respond(std::move(out));
+    };
+    if (!consistent || contact.reaches_half) return make(with_headers);
+    with_headers(plain(500,
+                       "No cluster leader: this node reaches fewer than half of the members, "
+                       "so its data may be old; ask another node, or omit ?consistent"));
 }
 
 }  // namespace
@@ -78,8 +79,8 @@ bool is_default_scope(const std::string& name) {
     return name.empty() || name == "default";
 }
 
-void answer_when_new(const FaceCall& call, Changes::Prefixes prefixes,
-                     std::function<http::Response()> make, std::uint64_t modify_index) {
+void answer_when_new(const FaceCall& call, const Changes::Prefixes& prefixes, MakeResponse make,
+                     std::uint64_t modify_index) {
     auto& changes = call.node.changes();
     const auto now = changes.last(prefixes);
     const auto seen = parse_number<std::uint64_t>(call.word("index")).value_or(0);
@@ -90,14 +91,14 @@ void answer_when_new(const FaceCall& call, Changes::Prefixes prefixes,
     const bool consistent = is_on(call, "consistent");
     // A number of another node says nothing here: the client hears at once which is ours.
     if (seen == 0 || (seen != now && seen != modify_index)) {
-        return call.respond(read_now(call.node, make, now, consistent));
+        return read_now(call.node, make, now, consistent, call.respond);
     }
     const auto wait = asked->count() == 0 ? kWaitMost : std::min(*asked, kWaitMost);
     changes.await(prefixes, now, wait,
                   [&changes, &node = call.node, prefixes, make = std::move(make), consistent,
                    respond = call.respond] {
                       if (node.member() == nullptr) return;  // It has left its cluster.
-                      respond(read_now(node, make, changes.last(prefixes), consistent));
+                      read_now(node, make, changes.last(prefixes), consistent, respond);
                   });
 }
 

@@ -17,11 +17,13 @@ inline constexpr const char* kDatacenter = "dc1";
 // The parameters that answer_when_new() obeys.
 inline constexpr const char* kReadParameters = "index wait stale consistent cached ";
 
+using MakeResponse = std::function<void(const Directory::Respond& respond)>;
+
 // Answers what `make` gives: at once, or, if the client names the number of what it has seen
 // (`index`), as soon as something below the prefixes has changed since. `modify_index` is a second
 // number that stands for the present state; 0: there is none.
-void answer_when_new(const FaceCall& call, Changes::Prefixes prefixes,
-                     std::function<http::Response()> make, std::uint64_t modify_index = 0);
+void answer_when_new(const FaceCall& call, const Changes::Prefixes& prefixes, MakeResponse make,
+                     std::uint64_t modify_index = 0);
 
 // The value of a boolean parameter; an empty one is true. Nothing: it is none.
 [[nodiscard]] std::optional<bool> parse_switch(const std::string& text);

@@ -132,7 +132,7 @@ catalog::Zone Names::read_registrations(const ClusterView& cluster, std::set<std
         jobs.insert(job);
     }
     auto services = catalog::registered(sources);
-    drop_hidden_by_jobs(cluster, services);
+    drop_hidden_by_jobs(cluster.view(), services);
     return catalog::zone_of_services(options_, services);
 }
 

@@ -25,24 +25,9 @@ bool wants_json(const FaceCall& call) {
     return accept != call.request.headers.end() && accept->second.find("json") != std::string::npos;
 }
 
-http::Response in_wanted_type(const FaceCall& call, std::string body) {
-    if (wants_json(call)) return {.body = std::move(body)};
-    return {.content_type = "application/xml", .body = std::move(body)};
-}
-
-http::Response shown(const FaceCall& call, const json& document) {
-    return in_wanted_type(call, wants_json(call)
-                                    ? document.dump(-1, ' ', false, json::error_handler_t::replace)
-                                    : eureka::to_xml(document));
-}
-
-// Every client reads all applications twice a minute.
-http::Response all_shown(const FaceCall& call, const Services& services) {
-    const auto make = [&] {
-        return shown(call, eureka::applications_json(eureka::applications_of(services))).body;
-    };
-    return in_wanted_type(call,
-                          call.directory().text(wants_json(call) ? "apps.json" : "apps.xml", make));
+http::Response shown(bool as_json, const json& document) {
+    if (as_json) return {.body = document.dump(-1, ' ', false, json::error_handler_t::replace)};
+    return {.content_type = "application/xml", .body = eureka::to_xml(document)};
 }
 
 // Removes the first segment from the path, and returns it.
@@ -63,48 +48,55 @@ bool has_vip(const json& instance, const char* field, const std::string& vip) {
     return list.find(wanted) != std::string::npos;
 }
 
-http::Response by_vip(const FaceCall& call, const Services& services, const char* field,
-                      const std::string& vip) {
-    const auto make = [&] {
-        auto all = eureka::applications_of(services);
-        for (auto& application : all) {
-            std::erase_if(application.second,
-                          [&](const json& instance) { return !has_vip(instance, field, vip); });
-        }
-        return shown(call, eureka::applications_json(std::move(all))).body;
-    };
-    const auto key = std::string{field} + (wants_json(call) ? ".json " : ".xml ") + vip;
-    return in_wanted_type(call, call.directory().text(key, make));
+json by_vip(const Services& services, const char* field, const std::string& vip) {
+    auto all = eureka::applications_of(services);
+    for (auto& application : all) {
+        std::erase_if(application.second,
+                      [&](const json& instance) { return !has_vip(instance, field, vip); });
+    }
+    return eureka::applications_json(std::move(all));
 }
 
 // In any application, if `app` is empty.
-http::Response by_id(const FaceCall& call, const Services& services, const std::string& app,
-                     const std::string& id) {
+json by_id(const Services& services, const std::string& app, const std::string& id) {
     for (const auto& service : services) {
         if (!app.empty() && lower(plain_name(service)) != lower(app)) continue;
         for (const auto* instance : listed_instances(service)) {
             if (listed_id(service, *instance) != id) continue;
-            return shown(call, {{"instance", eureka::instance_json(service, *instance)}});
+            return {{"instance", eureka::instance_json(service, *instance)}};
         }
     }
-    return {.status = 404};
+    return nullptr;
 }
 
-http::Response read_eureka(const FaceCall& call, const std::string& root, std::string_view rest) {
-    const auto known = call.directory().services();
-    if (rest.empty())
-        return root == "apps" ? all_shown(call, *known) : http::Response{.status = 404};
-    if (root == "instances") return by_id(call, *known, "", std::string{rest});
-    if (root == "vips") return by_vip(call, *known, "vipAddress", std::string{rest});
-    if (root == "svips") return by_vip(call, *known, "secureVipAddress", std::string{rest});
+// Returns null if there is no such document.
+json eureka_document(const Services& services, const std::string& root, std::string_view rest) {
+    if (rest.empty() && root != "apps") return nullptr;
+    if (rest.empty()) return eureka::applications_json(eureka::applications_of(services));
+    if (root == "instances") return by_id(services, "", std::string{rest});
+    if (root == "vips") return by_vip(services, "vipAddress", std::string{rest});
+    if (root == "svips") return by_vip(services, "secureVipAddress", std::string{rest});
     // A client that gets no list of changes takes the whole.
-    if (rest == "delta") return {.status = 404};
+    if (rest == "delta") return nullptr;
     const auto app = next_segment(rest);
-    if (!rest.empty()) return by_id(call, *known, app, std::string{rest});
-    const auto found = eureka::applications_of(*known, app);
-    if (found.empty()) return {.status = 404};
+    if (!rest.empty()) return by_id(services, app, std::string{rest});
+    const auto found = eureka::applications_of(services, app);
+    if (found.empty()) return nullptr;
     const auto& [name, instances] = *found.begin();
-    return shown(call, {{"application", {{"name", name}, {"instance", instances}}}});
+    return {{"application", {{"name", name}, {"instance", instances}}}};
+}
+
+void read_eureka(const FaceCall& call, const std::string& root, const std::string& rest) {
+    const bool as_json = wants_json(call);
+    call.directory().answer(
+        (as_json ? "eureka.json " : "eureka.xml ") + root + "/" + rest,
+        [as_json, root, rest](const Listing& listing) {
+            const auto document = eureka_document(listing.services(), root, rest);
+            return document.is_null() ? http::Response{.status = 404} : shown(as_json, document);
+        },
+        [ignored = unknown_parameters(call, ""), respond = call.respond](http::Response response) {
+            respond(with_ignored(std::move(response), ignored));
+        });
 }
 
 Face::Variables eureka_variables(const std::string& address) {
@@ -159,8 +151,7 @@ void answer_eureka(const FaceCall& call) {
         return call.respond({.status = 404});
     }
     if (call.request.method == "GET" || call.request.method == "HEAD") {
-        return call.respond(
-            with_ignored(read_eureka(call, root, rest), unknown_parameters(call, "")));
+        return read_eureka(call, root, std::string{rest});
     }
     if (call.caller.read_only) {
         return call.respond(http::json_error(403, "forbidden", "this API is read-only",

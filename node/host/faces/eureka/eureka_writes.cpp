@@ -135,7 +135,7 @@ void change_instance(const FaceCall& call, const std::string& app, const std::st
     if (!lease) {
         const auto name = lower(app);
         const bool is_replica = change.kind != "heartbeat" && id.starts_with(name + "-") &&
-                                !jobs_named(call.cluster(), name).empty();
+                                !jobs_named(call.cluster().view(), name).empty();
         if (!is_replica) return call.respond({.status = 404});
         return call.respond(error(Errc::Conflict, app + " is a job; change it with shoal itself"));
     }

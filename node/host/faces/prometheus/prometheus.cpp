@@ -107,10 +107,12 @@ void answer_prometheus(const FaceCall& call) {
                                      call.features.get<GatewayFeature>().metrics()});
     }
     if (path == "/v1/ready") return call.respond(answer_ready(call.node));
-    if (path == "/targets")
-        return call.respond(answer(service_targets(*call.directory().services(), false)));
-    if (path == "/targets/all")
-        return call.respond(answer(service_targets(*call.directory().services(), true)));
+    if (path == "/targets" || path == "/targets/all") {
+        const auto render = [all = path != "/targets"](const Listing& listing) {
+            return answer(service_targets(listing.services(), all));
+        };
+        return call.directory().answer("prometheus " + path, render, call.respond);
+    }
     if (path == "/targets/nodes") {
         return call.respond(answer(node_targets(call.cluster(), own_port(call.node))));
     }

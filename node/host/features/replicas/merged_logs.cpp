@@ -190,9 +190,10 @@ void merge_logs(const Call& call, const std::string& subject) {
     if (const auto cursor = call.request.query.find("cursor"); cursor != call.request.query.end()) {
         const auto* known =
             call.features.get<ReplicasFeature>().log_cursors()->find(cursor->second);
-        if (known == nullptr)
+        if (known == nullptr) {
             return call.respond(error(Errc::Conflict, "cursor: this node does not know it",
                                       "begin again with since"));
+        }
         positions = *known;
     }
     std::make_shared<LogMerge>(call, subject, std::move(positions), *wait)->begin_round();

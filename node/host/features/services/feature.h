@@ -1,7 +1,7 @@
 // The service registry: the services of jobs, and those that clients register.
 #pragma once
 
-#include "node/host/features/services/known_services.h"
+#include "node/host/features/services/directory.h"
 #include "node/host/features/services/leases.h"
 #include "node/host/router/feature.h"
 

@@ -14,22 +14,6 @@
 
 namespace shoal::host {
 
-namespace {
-
-Services services_at(const ClusterView& cluster) {
-    catalog::Sources sources{.view = cluster.view()};
-    for (const auto& member : cluster.membership().members()) {
-        if (member.standing == Standing::Left) continue;
-        sources.addresses[member.claim.about] = member.claim.endpoint.ip;
-    }
-    sources.leases = leases_in_force(cluster);
-    auto out = catalog::services(sources);
-    drop_hidden_by_jobs(cluster, out);
-    return out;
-}
-
-}  // namespace
-
 std::vector<catalog::Lease> leases_in(const ClusterView& cluster, const std::string& id) {
     return catalog::leases_in(agent::facts_below(cluster.store(), cluster.self(),
                                                  std::string{agent::kServicePrefix} + id));
@@ -41,14 +25,13 @@ std::vector<catalog::Lease> leases_in_force(const ClusterView& cluster) {
         agent::facts_below(cluster.store(), cluster.self(), std::string{agent::kServicePrefix}));
 }
 
-void drop_hidden_by_jobs(const ClusterView& cluster, Services& services) {
+void drop_hidden_by_jobs(const placement::View& view, Services& services) {
     std::erase_if(services, [&](const catalog::Service& service) {
-        return service.registered && !jobs_named(cluster, service.name).empty();
+        return service.registered && !jobs_named(view, service.name).empty();
     });
 }
 
-std::set<std::string> jobs_named(const ClusterView& cluster, const std::string& name) {
-    const auto& view = cluster.view();
+std::set<std::string> jobs_named(const placement::View& view, const std::string& name) {
     std::set<std::string> out;
     for (const auto& spelling : {name, lower(name)}) {
         if (view.spec(spelling) != nullptr) out.insert(spelling);
@@ -56,31 +39,6 @@ std::set<std::string> jobs_named(const ClusterView& cluster, const std::string& 
         if (found != view.plain_names.end()) out.insert(found->second.begin(), found->second.end());
     }
     return out;
-}
-
-std::shared_ptr<const Services> Directory::services() {
-    const auto number = node_.changes().last(service_prefixes());
-    if (!known_ || number != number_) {
-        known_ = std::make_shared<const Services>(services_at(node_.member()->cluster()));
-        number_ = number;
-        texts_.clear();
-        texts_bytes_ = 0;
-    }
-    return known_;
-}
-
-const std::string& Directory::text(const std::string& question,
-                                   const std::function<std::string()>& make) {
-    const auto services = this->services();
-    const auto known = texts_.find(question);
-    if (known != texts_.end()) return known->second;
-    auto fresh = make();
-    texts_bytes_ += question.size() + fresh.size();
-    if (texts_bytes_ > kTextsMost) {
-        texts_.clear();
-        texts_bytes_ = question.size() + fresh.size();
-    }
-    return texts_[question] = std::move(fresh);
 }
 
 std::vector<std::string> service_prefixes() {

@@ -4,11 +4,6 @@
 #include "node/catalog/services.h"
 #include "node/host/core/node.h"
 
-#include <cstddef>
-#include <cstdint>
-#include <functional>
-#include <map>
-#include <memory>
 #include <set>
 #include <string>
 #include <string_view>
@@ -17,32 +12,6 @@
 namespace shoal::host {
 
 using Services = std::vector<catalog::Service>;
-
-// Put together once for each change, however many ask.
-class Directory {
-public:
-    // `node` must outlive it.
-    explicit Directory(Node& node) : node_(node) {}
-
-    // Of a node in a cluster; what is held stays as it was.
-    [[nodiscard]] std::shared_ptr<const Services> services();
-
-    // An answer that follows from them, made once until they change, however many ask.
-    [[nodiscard]] const std::string& text(const std::string& question,
-                                          const std::function<std::string()>& make);
-
-    // Forgets the services of a cluster that the node has left.
-    void clear() { known_.reset(); }
-
-private:
-    static constexpr std::size_t kTextsMost = std::size_t{16} * 1024 * 1024;
-
-    Node& node_;
-    std::uint64_t number_ = 0;  // of the change that the services are as of
-    std::shared_ptr<const Services> known_;
-    std::map<std::string, std::string> texts_{};  // of these; question -> answer
-    std::size_t texts_bytes_ = 0;
-};
 
 // Below these, a change may be one of services.
 [[nodiscard]] std::vector<std::string> service_prefixes();
@@ -55,10 +24,11 @@ private:
 [[nodiscard]] std::vector<catalog::Lease> leases_in_force(const ClusterView& cluster);
 
 // Removes the registered services that have the name of a job.
-void drop_hidden_by_jobs(const ClusterView& cluster, Services& services);
+void drop_hidden_by_jobs(const placement::View& view, Services& services);
 
 // The jobs that are called so, here or by clients that know no projects.
-[[nodiscard]] std::set<std::string> jobs_named(const ClusterView& cluster, const std::string& name);
+[[nodiscard]] std::set<std::string> jobs_named(const placement::View& view,
+                                               const std::string& name);
 
 // What clients that know no projects call a service: "shop-web" for "shop/web", or what its label
 // `shoal.name` says.

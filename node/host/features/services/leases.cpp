@@ -74,7 +74,7 @@ Result<std::string> Leases::take(catalog::Registration wish) {
     if (const auto good = validate(wish); !good) return fail(good.error());
     if (const auto good = validate_targets(wish); !good) return fail(good.error());
     const auto& agent = node_.member()->cluster();
-    const auto jobs = jobs_named(agent, wish.name);
+    const auto jobs = jobs_named(agent.view(), wish.name);
     if (!jobs.empty() && !jobs.contains(wish.job)) {
         return fail(Errc::Conflict, "a job has the name '" + wish.name + "'; choose another");
     }

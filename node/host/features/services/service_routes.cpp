@@ -143,16 +143,25 @@ void confirm_service(const Call& call, const std::string& id) {
 }
 
 void list_services(const Call& call) {
-    json services = json::array();
-    const auto known = call.features.get<ServicesFeature>().directory().services();
-    for (const auto& service : *known) {
-        services.push_back(view_service(service));
-        if (service.self_registered.empty()) continue;
-        services.push_back(view_service({.name = plain_name(service),
-                                         .registered = true,
-                                         .instances = service.self_registered}));
-    }
-    call.respond(answer(dated(call.node, {{"services", std::move(services)}})));
+    const auto render = [](const Listing& listing) {
+        json services = json::array();
+        for (const auto& service : listing.services()) {
+            services.push_back(view_service(service));
+            if (service.self_registered.empty()) continue;
+            services.push_back(view_service({.name = plain_name(service),
+                                             .registered = true,
+                                             .instances = service.self_registered}));
+        }
+        return answer({{"services", std::move(services)}});
+    };
+    // The members of the two objects are joined as text, so that the list is not parsed again.
+    auto date = answer(dated(call.node, json::object())).body;
+    date.replace(date.rfind('}'), std::string::npos, ",");
+    call.features.get<ServicesFeature>().directory().answer(
+        "services", render, [date, respond = call.respond](http::Response response) {
+            if (response.status == 200) response.body.replace(0, 1, date);
+            respond(std::move(response));
+        });
 }
 
 void register_service(const Call& call) {

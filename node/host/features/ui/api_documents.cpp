@@ -38,9 +38,10 @@ Result<Endpoint> endpoint_of(const Member& member, const catalog::Service& servi
                              const catalog::Instance& instance, std::uint16_t port) {
     if (service.registered) {
         const auto* door = catalog::main_door(instance);
-        if (!why_forbidden(instance.address, true).empty())
+        if (!why_forbidden(instance.address, true).empty()) {
             return fail(Errc::Denied,
                         "documents are not fetched from loopback or link-local addresses");
+        }
         return Endpoint{instance.address, port != 0 || door == nullptr ? port : door->at};
     }
     const job::Spec* spec = member.cluster().view().spec(service.name);
@@ -115,8 +116,8 @@ void fetch_from_instance(const Call& call, const catalog::Service& service,
 
 void list_apis(const Call& call) {
     json out = json::array();
-    const auto services = call.features.get<ServicesFeature>().directory().services();
-    for (const auto& service : *services) {
+    const auto listing = call.features.get<ServicesFeature>().directory().current();
+    for (const auto& service : listing->services()) {
         if (shows_api(call, service))
             out.push_back({{"name", service.name}, {"location", declared_location(service)}});
     }
@@ -124,9 +125,10 @@ void list_apis(const Call& call) {
 }
 
 void fetch_api(const Call& call) {
-    const auto services = call.features.get<ServicesFeature>().directory().services();
-    const auto service = std::ranges::find(*services, call.name, &catalog::Service::name);
-    if (service == services->end() || !shows_api(call, *service)) {
+    const auto listing = call.features.get<ServicesFeature>().directory().current();
+    const auto& services = listing->services();
+    const auto service = std::ranges::find(services, call.name, &catalog::Service::name);
+    if (service == services.end() || !shows_api(call, *service)) {
         return call.respond(not_found("'" + call.name + "' has no label shoal.openapi"));
     }
     const auto rank = [self = call.member().cluster().self()](const catalog::Instance& one) {

@@ -62,9 +62,10 @@ Result<TokenRecord> requested_session(const Call& call) {
     if (role == Role::Deploy) out.grant.kv_prefixes = owner.kv_prefixes;
     if (role == Role::Deploy && owner.is_admin())
         out.grant.projects = all_projects(call.member().cluster().view());
-    if (role == Role::Deploy && out.grant.projects.empty())
+    if (role == Role::Deploy && out.grant.projects.empty()) {
         return fail(Errc::Conflict,
                     "the role deploy is for projects, and the cluster has no project yet");
+    }
     const auto token = find_access_token(call.member(), owner.name);
     if (token && token->expires.ms != 0) out.expires = std::min(out.expires, token->expires);
     return access::validate(out.grant).map([&] { return out; });
@@ -123,9 +124,10 @@ void create_session(const Call& call) {
         return call.respond(error(good.error()));
     const auto code = call.features.get<UiFeature>().codes().add(
         call.member().cluster().self(), {*record, owner}, call.clock().now());
-    if (!code)
+    if (!code) {
         return call.respond(http::json_error(429, "overloaded",
                                              "too many links are unused; try again in a minute"));
+    }
     call.respond(answer({{"code", *code},
                          {"name", record->grant.name},
                          {"role", std::string{access::role_name(record->grant.role)}},

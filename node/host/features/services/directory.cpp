@@ -1,0 +1,143 @@
+#include "node/host/features/services/directory.h"
+
+#include "node/agent/all_logs.h"
+#include "node/agent/facts.h"
+#include "node/catalog/revocations.h"
+#include "node/host/core/node_names.h"
+#include "node/host/router/answers.h"
+
+#include <utility>
+
+namespace shoal::host {
+namespace {
+
+constexpr std::size_t kLargeListing = 200;  // instances, which take about 10 ms to render
+constexpr std::size_t kResponseBytesMax = std::size_t{16} * 1024 * 1024;
+
+}  // namespace
+
+ListedNode listed_node(const ClusterView& cluster, const NodeId& id) {
+    ListedNode out{.name = display_name(cluster, id)};
+    if (const auto member = cluster.membership().find(id)) {
+        out.address = member->claim.endpoint.ip;
+        out.is_present = present(member->standing);
+    }
+    const auto facts = cluster.view().facts.find(id);
+    if (facts == cluster.view().facts.end()) return out;
+    out.labels = facts->second.labels;
+    if (!facts->second.zone.empty()) out.labels["zone"] = facts->second.zone;
+    return out;
+}
+
+Listing::Listing(const ClusterView& cluster)
+    : registrations_(
+          agent::facts_below(cluster.store(), cluster.self(), std::string{agent::kServicePrefix})) {
+    const auto& view = cluster.view();
+    view_.self = view.self;
+    view_.peers = view.peers;
+    view_.facts = view.facts;
+    view_.plain_names = view.plain_names;
+    for (const auto& [name, job] : view.jobs) {
+        if (job.spec && !registrations_.empty()) view_.jobs[name].spec.emplace();
+    }
+    catalog::Sources sources{.view = view};
+    for (const auto& member : cluster.membership().members()) {
+        const NodeId& id = member.claim.about;
+        nodes_[id] = listed_node(cluster, id);
+        if (member.standing != Standing::Left) sources.addresses[id] = member.claim.endpoint.ip;
+    }
+    nodes_.try_emplace(self(), listed_node(cluster, self()));
+    for (const auto& [node, value] : registrations_) {
+        if (!nodes_.contains(node)) nodes_[node] = listed_node(cluster, node);
+    }
+    services_ = catalog::services(sources);
+    is_large_ = registrations_.size() + view.claims.size() > kLargeListing;
+}
+
+const Services& Listing::services() const {
+    std::call_once(decoded_, [this] {
+        catalog::add_registered(
+            {.view = view_, .leases = catalog::leases_in_force(view_, registrations_)}, services_);
+        drop_hidden_by_jobs(view_, services_);
+    });
+    return services_;
+}
+
+std::shared_ptr<const Listing> Directory::current() {
+    const auto change = node_.changes().last(service_prefixes());
+    if (!listing_ || change != change_) {
+        listing_ = std::make_shared<const Listing>(node_.member()->cluster());
+        change_ = change;
+        responses_.clear();
+        response_bytes_ = 0;
+    }
+    return listing_;
+}
+
+void Directory::answer(const std::string& key, Render render, Respond respond) {
+    const auto listing = current();
+    if (const auto known = responses_.find(key); known != responses_.end()) {
+        return respond(known->second);
+    }
+    if (!listing->is_large()) {
+        auto response = render(*listing);
+        remember(key, response);
+        return respond(std::move(response));
+    }
+    Request& request = waiting_[key];
+    request.render = std::move(render);
+    request.clients.push_back(std::move(respond));
+    render_waiting();
+}
+
+void Directory::remember(const std::string& key, const http::Response& response) {
+    const auto bytes = key.size() + sizeof response + response.body.size();
+    if (response_bytes_ + bytes > kResponseBytesMax) {
+        responses_.clear();
+        response_bytes_ = 0;
+    }
+    if (responses_.try_emplace(key, response).second) response_bytes_ += bytes;
+}
+
+void Directory::render_waiting() {
+    if (is_rendering_ || waiting_.empty()) return;
+    is_rendering_ = true;
+    std::map<std::string, Render> renders;
+    for (auto& [key, request] : waiting_) {
+        renders[key] = std::move(request.render);
+    }
+    const auto listing = current();
+    node_.member()->birth().disks->run(
+        {.place = "services", .what = "listing the services"},
+        [listing, renders = std::move(renders)]() -> Result<Responses> {
+            Responses out;
+            for (const auto& [key, render] : renders) {
+                out[key] = render(*listing);
+            }
+            return out;
+        },
+        [alive = std::weak_ptr{alive_}, listing,
+         requests = std::exchange(waiting_, {})](const Result<Responses>& made) {
+            if (const auto self = alive.lock()) (*self)->finish(*listing, requests, made);
+        });
+}
+
+void Directory::finish(const Listing& listing, const Requests& requests,
+                       const Result<Responses>& made) {
+    for (const auto& [key, request] : requests) {
+        if (made && &listing == listing_.get()) remember(key, made->at(key));
+        for (const Respond& respond : request.clients) {
+            respond(made ? made->at(key) : error(made.error()));
+        }
+    }
+    // Those who have asked meanwhile may want what has just been made.
+    for (auto& [key, request] : std::exchange(waiting_, {})) {
+        for (Respond& respond : request.clients) {
+            if (node_.member() != nullptr) answer(key, request.render, std::move(respond));
+        }
+    }
+    is_rendering_ = false;
+    render_waiting();
+}
+
+}  // namespace shoal::host

@@ -1,0 +1,92 @@
+// The lists of services that the APIs return. Each is made once for each change, however many
+// clients ask, and on a thread if the cluster has many instances.
+#pragma once
+
+#include "node/host/features/services/known_services.h"
+#include "node/host/http/message.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <vector>
+
+namespace shoal::host {
+
+struct ListedNode {
+    std::string name{};
+    std::string address{};
+    std::map<std::string, std::string> labels{};  // with its zone
+    bool is_present = false;
+};
+
+[[nodiscard]] ListedNode listed_node(const ClusterView& cluster, const NodeId& id);
+
+// The services and nodes at one moment. It does not refer to the cluster, so any thread may read
+// it.
+class Listing {
+public:
+    explicit Listing(const ClusterView& cluster);
+
+    // The first call decodes the registrations.
+    [[nodiscard]] const Services& services() const;
+
+    [[nodiscard]] const std::map<NodeId, ListedNode>& nodes() const { return nodes_; }
+
+    [[nodiscard]] const NodeId& self() const { return view_.self; }
+
+    [[nodiscard]] bool is_large() const { return is_large_; }
+
+private:
+    placement::View view_;  // only the nodes, and the names of the jobs
+    std::vector<std::pair<NodeId, Blob>> registrations_;
+    std::map<NodeId, ListedNode> nodes_;
+    bool is_large_ = false;
+    mutable std::once_flag decoded_;
+    mutable Services services_;
+};
+
+class Directory {
+public:
+    using Render = std::function<http::Response(const Listing&)>;  // It owns all that it uses.
+    using Respond = std::function<void(http::Response)>;
+
+    // `node` must outlive it.
+    explicit Directory(Node& node) : node_(node) {}
+
+    // The node must be in a cluster.
+    [[nodiscard]] std::shared_ptr<const Listing> current();
+
+    // Responds with a state that is no older than the call. Equal keys must mean equal renderings.
+    void answer(const std::string& key, Render render, Respond respond);
+
+    // Forgets the services of a cluster that the node has left.
+    void clear() { listing_.reset(); }
+
+private:
+    struct Request {
+        Render render{};
+        std::vector<Respond> clients{};
+    };
+
+    using Requests = std::map<std::string, Request>;
+    using Responses = std::map<std::string, http::Response>;
+
+    void remember(const std::string& key, const http::Response& response);
+    void render_waiting();
+    void finish(const Listing& listing, const Requests& requests, const Result<Responses>& made);
+
+    Node& node_;
+    std::uint64_t change_ = 0;  // the last one that the listing has
+    std::shared_ptr<const Listing> listing_;
+    Responses responses_;  // of that listing
+    std::size_t response_bytes_ = 0;
+    Requests waiting_;  // for the thread, which takes all of them at once
+    bool is_rendering_ = false;
+    std::shared_ptr<Directory*> alive_ = std::make_shared<Directory*>(this);
+};
+
+}  // namespace shoal::host
