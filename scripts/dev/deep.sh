@@ -3,7 +3,7 @@
 
 # A part takes at most ten minutes with all that it compiles beyond the release build. Split one that outgrows that.
 deep_parts=(daemon package host clang1 sim faces threads clang2 stacks containers cli clang3 seeds
-    mutants demo clang4 traces clang5 operations clang6 soak databases clang7 data clang8)
+    mutants demo clang4 traces clang5 operations clang6 soak databases clang7 data clang8 scale)
 asked_parts=(tidy consul compose s3 arm64) # never in the gate
 
 # deep [PART..]: without any, all of them.
@@ -107,6 +107,12 @@ deep_traces() { same_traces clang; }
 deep_sim() {
     sweep 20 100
     both 'sim --scenario all --keep-going --seeds 10' 'sim --scenario all --keep-going --first-seed 11 --seeds 10'
+}
+
+# Large clusters: how fast changes spread, idle traffic, the loss of a tenth of the nodes, and packing.
+deep_scale() {
+    compile release shoal-scale >&2
+    both 'sim scale 100 300' 'sim scale --packing 40 100'
 }
 
 # Small clusters, which most people have: 3,000 short runs of seeds that nobody has tried. All of them are

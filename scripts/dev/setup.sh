@@ -34,6 +34,8 @@ released_packages=(librocksdb7.8 libfmt9 libspdlog1.10 libyaml-cpp0.7 libabsl202
     libgrpc29 libgrpc++1.51 libprotobuf32)
 # What shoal is measured beside. Installed, it would listen from the machine's next start on.
 peer_packages=(serf etcd-server wrk libluajit-5.1-2 dnsperf unbound libunbound8 libevent-2.1-7 libhiredis0.14 libnghttp2-14)
+# The engine under Swarm and Nomad, which shoal is measured beside; likewise.
+engine_packages=(docker.io libdevmapper1.02.1)
 # What images are pulled from in tests; likewise.
 registry_packages=(docker-registry)
 # The SFTP server for the tests of backups; likewise.
@@ -193,6 +195,10 @@ serf=$kept/peers/usr/bin/serf
 
 peers() {
     if [ ! -x "$serf" ] || [ ! -x "$kept/peers/usr/bin/etcd" ]; then unpack "$kept/peers" "${peer_packages[@]}"; fi
+}
+
+docker_engine() {
+    [ -x "$kept/engine/usr/sbin/dockerd" ] || unpack "$kept/engine" "${engine_packages[@]}"
 }
 
 formatter_program() {

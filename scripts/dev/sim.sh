@@ -15,6 +15,12 @@ sim() {
         "$root/build/release/chaos/crowd/shoal-crowd" "$@"
         return
     fi
+    if [ "${1:-}" = scale ]; then
+        shift
+        compile release shoal-scale >&2
+        "$root/build/release/chaos/shoal-scale" "$@"
+        return
+    fi
     compile release shoal-sim >&2
     "$root/build/release/chaos/shoal-sim" "$@"
 }
@@ -22,7 +28,7 @@ sim() {
 # How much a simulated node costs; --long adds the large cluster, which takes many minutes.
 bench() {
     case ${1:-} in
-        data | first-light | gateway | membership | images | network | page | registry | schedules)
+        data | first-light | gateway | membership | images | large | network | page | registry | schedulers | schedules)
             "bench_${1/-/_}" "${@:2}"
             return
             ;;
@@ -75,6 +81,14 @@ bench_images() {
     as_root 'measuring with real containers' tests/bench/images.py "$@"
 }
 
+# 200 real agents, of which some are killed.
+bench_large() {
+    have_root || die 'this creates its own network, and needs root: sudo ./dev bench large'
+    need build
+    compile release shoal >&2
+    as_root 'measuring in a network of its own' env PYTHONPATH="$root/tests/process" tests/bench/alone.py large_rounds.py "$@"
+}
+
 # The ways to a container, beside a plain veth and HAProxy.
 bench_network() {
     have_root || die 'this creates real containers and networks, and needs root: sudo ./dev bench network'
@@ -108,6 +122,22 @@ bench_page() {
     need test
     compile release shoal >&2
     as_root 'measuring in a network of its own' env PYTHONPATH="$root/tests/process" tests/bench/alone.py page_rounds.py "$@"
+}
+
+# Starts and replacement, beside Docker Swarm and Nomad. Nomad comes from conda-forge, if micromamba is there; 1.6 is
+# its last series under an open-source licence. The measurement reports a peer that could not be fetched.
+bench_schedulers() {
+    have_root || die 'this creates real containers and networks, and needs root: sudo ./dev bench schedulers'
+    need test
+    (docker_engine) || say 'warning: could not fetch docker.io' >&2
+    if [ ! -x "$kept/nomad/bin/nomad" ] && command -v micromamba >/dev/null; then
+        micromamba create -y -q -p "$kept/nomad" --override-channels -c conda-forge 'nomad=1.6' ||
+            say 'warning: could not fetch Nomad' >&2
+    fi
+    compile release shoal >&2
+    as_root 'measuring with real containers' env DOCKER_ENGINE="$kept/engine" NOMAD="$kept/nomad/bin/nomad" \
+        PYTHONPATH="$root/scripts/lab:$root/scripts/demo:$root/tests/process:$root/tests/containerd" \
+        tests/bench/alone.py scheduler_rounds.py "$@"
 }
 
 # Ticks under kills, and what idle schedules cost.

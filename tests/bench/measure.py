@@ -117,16 +117,18 @@ class Bench:
             cuts.append(self.replaced(first, first.host.cut))
             first.host.heal()
             self.cluster.wait("the host is back", self.settled)
-        third.shoal("rm", JOB, "-y")
-        self.quiet()
         say(row("process tree killed -> all replaced", trees, "s"))
         say(row("host cut -> all replaced", cuts, "s"))
 
     def rest(self):
+        """Each agent has two containers."""
+        self.spread(self.cluster.members[0])
         pids = [member.agent.process.pid for member in self.cluster.members]
         say(row("agent, PSS", [usage.memory_mib(pid, "Pss") for pid in pids], "MiB"))
         say(row("agent, RSS", [usage.memory_mib(pid, "Rss") for pid in pids], "MiB"))
         say(row(f"agent, idle for {IDLE_SECONDS} s, of a core", usage.idle_percent(pids, IDLE_SECONDS), "%"))
+        self.cluster.members[2].shoal("rm", JOB, "-y")
+        self.quiet()
 
 
 def main():

@@ -79,6 +79,7 @@ class Registry:
 class Shoal(Registry):
     name = "shoal"
     port = 7380
+    faces = {"dns": 5353}
 
     def start(self):
         self.headers = {"Authorization": "Bearer open-sesame"}
@@ -89,9 +90,10 @@ class Shoal(Registry):
             with open(os.open(os.path.join(data, "api-token"), os.O_WRONLY | os.O_CREAT, 0o600), "wb") as file:
                 file.write(b"open-sesame\n")
             enter = ["--join", self.addresses[0], "--token-file", token] if number else ["--init"]
+            faces = [f"--face={name}={address}:{port}" for name, port in self.faces.items()]
             self.launch(number, [os.environ["SHOAL"], "agent", "--runtime", "none", "--name", f"n{number}", "--bind",
                                  address, "--advertise", address, "--data-dir", data, "--socket", door, "--http",
-                                 f"{address}:{self.port}", "--face", f"dns={address}:5353", *enter])
+                                 f"{address}:{self.port}", *faces, *enter])
             if not number:
                 self.let_others_in(door, token)
         self.until_all_write()

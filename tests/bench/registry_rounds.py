@@ -20,6 +20,7 @@ import threading
 import time
 
 from agents import Failed, _end_with_parent
+from listing import longest_waits
 from registries import NODES, Etcd, Registry, Shoal
 
 KEYS = 1000
@@ -197,6 +198,8 @@ def main():
                     samples["change -> known on ten nodes, p99, ms"][kind.name].append(took * 1000)
             for who, value in names(folder, told.seconds):
                 samples["names/s"][who].append(value)
+        for api, seconds in longest_waits(tempfile.mkdtemp(dir=folder), random.randint(1, 254), 3 * told.rounds):
+            samples[f"longest wait beside a {api} list, ms"]["shoal"].append(seconds * 1000)
     print(f"medians; {os.cpu_count()} cores for all nodes and their callers together\n")
     for row, values in samples.items():
         medians = {who: statistics.median(value) for who, value in values.items()}

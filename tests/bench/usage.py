@@ -1,5 +1,4 @@
 """What an agent takes of its machine."""
-import os
 import re
 import time
 
@@ -10,9 +9,8 @@ def memory_mib(pid, field):
 
 
 def cpu_seconds(pid):
-    with open(f"/proc/{pid}/stat", encoding="ascii") as file:
-        fields = file.read().rpartition(")")[2].split()
-    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+    """It reads the clock of clock_getcpuclockid(3). The ticks of /proc/PID/stat are too coarse for an idle agent."""
+    return time.clock_gettime(~pid << 3 | 2)
 
 
 def idle_percent(pids, seconds):
