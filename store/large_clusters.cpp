@@ -23,12 +23,14 @@ void Store::hear(Instant /*now*/, NodeId from, const Announcement& announcement,
     }
     for (const auto& [key, version] : announcement.versions) {
         const auto* held = map_.held(key);
-        if (held == nullptr || !held->versions.contains(version)) out.push_back(Send{from, EntryRequest{key}});
+        if (held == nullptr || !held->versions.contains(version))
+            out.push_back(Send{from, EntryRequest{key}});
     }
 }
 
 void Store::hear(Instant /*now*/, NodeId from, const EntryRequest& request, Effects& out) const {
-    if (const Version* winner = find(request.key)) out.push_back(Send{from, Entry{request.key, *winner}});
+    if (const Version* winner = find(request.key))
+        out.push_back(Send{from, Entry{request.key, *winner}});
 }
 
 void Store::on(Instant now, const SyncWith& wanted, Effects& /*out*/) {

@@ -209,7 +209,8 @@ auto fields(Is<DigestRequest> auto& v) {
     return std::tie(v.round, v.answer, v.cells);
 }
 
-using Message = Choice<std::variant<Delta, DeltaRequest, Entry, EntryAck, Fingerprint, VectorDigest,
-                                    DigestDone, Relay, Announcement, EntryRequest, Sketch, DigestRequest>>;
+using Message =
+    Choice<std::variant<Delta, DeltaRequest, Entry, EntryAck, Fingerprint, VectorDigest, DigestDone,
+                        Relay, Announcement, EntryRequest, Sketch, DigestRequest>>;
 
 }  // namespace shoal::store

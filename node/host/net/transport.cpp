@@ -137,7 +137,8 @@ void Transport::Impl::require_protocol_2(std::chrono::milliseconds grace) {
 void Transport::Impl::sweep() {
     using std::chrono::milliseconds;
     const auto idle = config_.limits.idle;
-    sweeper_.expires_after(std::clamp(std::min(idle / 2, config_.limits.surplus_idle), milliseconds{10}, milliseconds{10000}));
+    sweeper_.expires_after(std::clamp(std::min(idle / 2, config_.limits.surplus_idle),
+                                      milliseconds{10}, milliseconds{10000}));
     sweeper_.async_wait([weak = weak_from_this(), idle](const std::error_code& error) {
         const auto self = weak.lock();
         if (error || !self || self->stopped_) return;

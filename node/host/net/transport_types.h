@@ -84,7 +84,7 @@ struct TransportLimits {
     // Above that many own streams, a shorter time applies.
     std::size_t outgoing_kept = 64;
     std::chrono::milliseconds surplus_idle{10000};
-    std::chrono::milliseconds heard_for{2000};      // "heard your datagrams" looks back so far
+    std::chrono::milliseconds heard_for{2000};  // "heard your datagrams" looks back so far
     // Waiting for one peer; above: closed. An empty node is told all that it lacks at once; one
     // that takes nothing is given up by peer_timeout.
     std::size_t queue_bytes = 64U << 20U;
