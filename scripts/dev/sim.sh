@@ -129,7 +129,7 @@ bench_page() {
 bench_schedulers() {
     have_root || die 'this creates real containers and networks, and needs root: sudo ./dev bench schedulers'
     need test
-    (docker_engine) || say 'warning: could not fetch docker.io' >&2
+    (docker_engine) || say 'warning: could not fetch Docker' >&2
     if [ ! -x "$kept/nomad/bin/nomad" ] && command -v micromamba >/dev/null; then
         micromamba create -y -q -p "$kept/nomad" --override-channels -c conda-forge 'nomad=1.6' ||
             say 'warning: could not fetch Nomad' >&2
