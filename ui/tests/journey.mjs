@@ -91,7 +91,8 @@ describe("the web page", () => {
     await page.keyboard.type("shop");
     await page.getByRole("option", { name: "project" }).waitFor();
     await page.keyboard.press("Enter");
-    await page.getByRole("link", { name: "Logs" }).press("Enter");
+    // The previous screen has such a link too, and is shown until the project has loaded.
+    await page.locator('a[href*="projects/shop"]', { hasText: "Logs" }).press("Enter");
     for (const source of ["web.0", "web.5", "api.1"])
       await page.locator(".source", { hasText: source }).first().waitFor();
     await page.getByRole("searchbox").fill("done");
