@@ -25,7 +25,7 @@ export function Values() {
                 can("admin") ? (
                   <Empty text="There are no values. Write one with" command="shoal kv put KEY VALUE" />
                 ) : (
-                  <Empty text="There are no values that this session may read." />
+                  <Empty text="There are no values that you may read." />
                 )
               }
               columns={[
