@@ -3,10 +3,10 @@
 
 #include "node/base/fields.h"
 #include "placement/claim.h"
-#include "placement/health_watch.h"
 #include "placement/job_words.h"
 
 #include <compare>
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -20,11 +20,19 @@ namespace shoal::placement {
 struct ContainerId {
     SlotId slot{};
     Epoch epoch = 0;
+    std::string name{};  // of an additional container of a pod; empty: the main container
     friend auto operator<=>(const ContainerId&, const ContainerId&) = default;
+
+    static constexpr std::size_t kReleasedFields = 2;  // see fields_in_use()
 };
 
 auto fields(Is<ContainerId> auto& v) {
-    return std::tie(v.slot, v.epoch);
+    return std::tie(v.slot, v.epoch, v.name);
+}
+
+// Returns the ID of the main container, which also identifies the replica.
+[[nodiscard]] inline ContainerId replica_id(const ContainerId& id) {
+    return {id.slot, id.epoch};
 }
 
 enum class ContainerState : std::uint8_t {
@@ -52,6 +60,16 @@ auto fields(Is<ContainerReport> auto& v) {
     return std::tie(v.id, v.state, v.exit_code, v.detail, v.image_check);
 }
 
+enum class CheckOutcome : std::uint8_t {
+    Passed = 0,
+    Failed = 1,   // also: took too long, or is no program
+    Unknown = 2,  // could not be asked
+};
+
+[[nodiscard]] constexpr bool valid(CheckOutcome outcome) {
+    return outcome <= CheckOutcome::Unknown;
+}
+
 // The answer to one CheckContainer or ReloadContainer.
 struct CheckReport {
     ContainerId id{};
@@ -69,13 +87,15 @@ auto fields(Is<CheckReport> auto& v) {
 
 struct StartContainer {
     ContainerId id{};
-    Template container{};
+    Template container{};  // in a pod: from job::container_template()
     std::vector<std::uint16_t> host_ports{};
+    // It uses the network of replica_id(id), which remains when the container exits.
+    bool in_pod = false;
     friend bool operator==(const StartContainer&, const StartContainer&) = default;
 };
 
 auto fields(Is<StartContainer> auto& v) {
-    return std::tie(v.id, v.container, v.host_ports);
+    return std::tie(v.id, v.container, v.host_ports, v.in_pod);
 }
 
 // The evidence a container is stopped on. There is no other reason to stop one; silence is none.
@@ -108,11 +128,12 @@ struct StopContainer {
     ContainerId id{};
     StopReason reason = StopReason::JobDeleted;
     std::uint32_t grace_ms = 10'000;
+    bool keeps_network = false;  // other containers of its pod run, or will run
     friend bool operator==(const StopContainer&, const StopContainer&) = default;
 };
 
 auto fields(Is<StopContainer> auto& v) {
-    return std::tie(v.id, v.reason, v.grace_ms);
+    return std::tie(v.id, v.reason, v.grace_ms, v.keeps_network);
 }
 
 // Overwrite the files of a running container, run the check, and send the signal if it passes. It

@@ -12,6 +12,7 @@
 #include "node/base/random.h"
 #include "node/base/time.h"
 #include "placement/agenda.h"
+#include "placement/health_watch.h"
 #include "placement/hooks/hook_runner.h"
 #include "placement/image_shelf.h"
 #include "placement/ledger.h"

@@ -11,22 +11,13 @@
 #pragma once
 
 #include "node/base/time.h"
+#include "placement/container.h"
 #include "placement/job_words.h"
 
 #include <cstdint>
 #include <string>
 
 namespace shoal::placement {
-
-enum class CheckOutcome : std::uint8_t {
-    Passed = 0,
-    Failed = 1,   // also: took too long, or is no program
-    Unknown = 2,  // could not be asked
-};
-
-[[nodiscard]] constexpr bool valid(CheckOutcome outcome) {
-    return outcome <= CheckOutcome::Unknown;
-}
 
 class HealthWatch {
 public:

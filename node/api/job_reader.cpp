@@ -258,12 +258,13 @@ Result<void> read(form::CheckTest /*its first word says how*/, const Said& said,
     std::vector<std::string> words;
     const auto read_them = read(form::Plain{}, said, words);
     const std::string first = words.empty() ? "" : words.front();
-    out.kind = first == "NONE"        ? Kind::Off
-               : first == "CMD"       ? Kind::Program
-               : first == "CMD-SHELL" ? Kind::Shell
-                                      : Kind::Image;
+    out.kind = Kind::Image;
+    for (const auto& [word, kind] : form::CheckTest::kKinds) {
+        if (first == word) out.kind = kind;
+    }
     if (!read_them || out.kind == Kind::Image) {
-        return expected(said, R"(["NONE"], ["CMD", PROGRAM, ARG...] or ["CMD-SHELL", COMMAND])");
+        return expected(said, R"(["NONE"], ["CMD", PROGRAM, ARG...] or ["CMD-SHELL", COMMAND])"
+                              "; a probe may also begin with HTTP, HTTPS, TCP or GRPC");
     }
     out.test.assign(words.begin() + 1, words.end());
     return {};

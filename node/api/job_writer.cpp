@@ -97,9 +97,10 @@ json show(form::NewPrivileges /*or not said*/, const job::ProcessWish& wish) {
 json show(form::CheckTest /*its first word says how*/, const job::HealthCheck& check) {
     using Kind = job::HealthCheck::Kind;
     if (check.kind == Kind::Image) return nullptr;
-    json out = json::array({check.kind == Kind::Off       ? "NONE"
-                            : check.kind == Kind::Program ? "CMD"
-                                                          : "CMD-SHELL"});
+    json out = json::array();
+    for (const auto& [word, kind] : form::CheckTest::kKinds) {
+        if (kind == check.kind) out.push_back(word);
+    }
     for (const auto& word : check.test) {
         out.push_back(word);
     }

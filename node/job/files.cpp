@@ -3,19 +3,20 @@
 #include "node/job/mounts.h"
 
 #include <set>
+#include <utility>
 
 namespace shoal::job {
 
 std::string fault_of(const std::vector<File>& files) {
     if (files.size() > kFilesMax) return "files: more than 64 entries";
-    std::set<std::string> targets;
+    std::set<std::pair<std::string, std::string>> targets;
     for (const File& file : files) {
         const auto where = "files: '" + file.target.substr(0, 64) + "': ";
         if (!is_plain_path(file.target) || file.target.ends_with('/')) {
             return where + "the target must be an absolute file path, without '.' and '..'";
         }
         if (file.mode > 0777) return where + "the mode must be 0 to 0777, in octal";
-        if (!targets.insert(file.target).second) return where + "is listed twice";
+        if (!targets.emplace(file.container, file.target).second) return where + "is listed twice";
     }
     return size_fault_of(files);
 }

@@ -32,8 +32,9 @@ struct File {
     std::uint32_t uid = 0;
     std::uint32_t gid = 0;
     std::uint32_t mode = 0444;
-    bool secret = false;     // nobody is shown what is in it
-    StoredContent stored{};  // instead of `content`; set by the accepting node
+    bool secret = false;      // nobody is shown what is in it
+    StoredContent stored{};   // instead of `content`; set by the accepting node
+    std::string container{};  // of a pod; empty: the main container
     Rest rest{};
     friend bool operator==(const File&, const File&) = default;
 
@@ -45,7 +46,8 @@ struct File {
 };
 
 auto fields(Is<File> auto& v) {
-    return std::tie(v.target, v.content, v.uid, v.gid, v.mode, v.secret, v.stored, v.rest);
+    return std::tie(v.target, v.content, v.uid, v.gid, v.mode, v.secret, v.stored, v.container,
+                    v.rest);
 }
 
 inline constexpr std::size_t kFilesMax = 64;

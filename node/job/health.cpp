@@ -42,6 +42,9 @@ Result<void> validate(const HealthCheck& check) {
         return fail(Errc::Malformed,
                     "health.test: CMD-SHELL must be followed by exactly one command string");
     }
+    if (uses_network(check)) {
+        return fail(Errc::Malformed, "health.test: HTTP, HTTPS, TCP and GRPC require 'probes'");
+    }
     if (!asks(check) && !check.test.empty()) {
         return fail(Errc::Malformed, "health.test: arguments require CMD or CMD-SHELL");
     }

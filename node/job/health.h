@@ -22,6 +22,11 @@ struct HealthCheck {
         Off = 1,      // none: whatever runs is well
         Program = 2,  // `test` is a program and its arguments
         Shell = 3,    // `test` is one line for /bin/sh
+        // The agent makes these requests itself, and only for probes (probes.h).
+        Http = 4,
+        Https = 5,
+        Tcp = 6,
+        Grpc = 7,
     };
 
     Kind kind = Kind::Image;
@@ -34,7 +39,7 @@ struct HealthCheck {
     Rest rest{};
     friend bool operator==(const HealthCheck&, const HealthCheck&) = default;
 
-    [[nodiscard]] friend constexpr bool valid(Kind which) { return which <= Kind::Shell; }
+    [[nodiscard]] friend constexpr bool valid(Kind which) { return which <= Kind::Grpc; }
 };
 
 auto fields(Is<HealthCheck> auto& v) {
@@ -51,6 +56,10 @@ inline constexpr std::size_t kCheckOutputMax = 512;  // bytes kept of what a che
     return check.kind == HealthCheck::Kind::Program || check.kind == HealthCheck::Kind::Shell;
 }
 
+[[nodiscard]] constexpr bool uses_network(const HealthCheck& check) {
+    return check.kind >= HealthCheck::Kind::Http;
+}
+
 [[nodiscard]] Result<void> validate(const HealthCheck& check);
 
 // The check that is run: the job's wish, completed from the image and by the defaults. Off: none.
@@ -62,10 +71,11 @@ enum class Health : std::uint8_t {
     Starting = 1,  // runs; the check has not passed yet
     Healthy = 2,
     Unhealthy = 3,  // the check failed `retries` times in a row
+    NotReady = 4,   // a readiness probe fails after it has passed; nothing is restarted
 };
 
 [[nodiscard]] constexpr bool valid(Health health) {
-    return health <= Health::Unhealthy;
+    return health <= Health::NotReady;
 }
 
 // What only newer nodes know.

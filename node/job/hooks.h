@@ -28,12 +28,14 @@ struct ExecHook {
     std::string working_dir{};
     std::map<std::string, std::string> environment{};
     std::uint32_t timeout_ms = kDefaultHookTimeoutMs;
+    std::string container{};  // of a pod; empty: the main container
     Rest rest{};
     friend bool operator==(const ExecHook&, const ExecHook&) = default;
 };
 
 auto fields(Is<ExecHook> auto& v) {
-    return std::tie(v.command, v.user, v.working_dir, v.environment, v.timeout_ms, v.rest);
+    return std::tie(v.command, v.user, v.working_dir, v.environment, v.timeout_ms, v.container,
+                    v.rest);
 }
 
 enum class HookKind : std::uint8_t { None = 0, PreStart = 1, Verify = 2 };

@@ -52,7 +52,17 @@ struct Ratio {};  // 0.25
 
 struct Content {};  // of a file: text or base64
 
-struct CheckTest {};  // ["CMD", PROGRAM, WORD...]
+struct CheckTest {  // ["CMD", PROGRAM, WORD...]
+    static constexpr auto kKinds = std::to_array<std::pair<const char*, HealthCheck::Kind>>({
+        {"NONE", HealthCheck::Kind::Off},
+        {"CMD", HealthCheck::Kind::Program},
+        {"CMD-SHELL", HealthCheck::Kind::Shell},
+        {"HTTP", HealthCheck::Kind::Http},
+        {"HTTPS", HealthCheck::Kind::Https},
+        {"TCP", HealthCheck::Kind::Tcp},
+        {"GRPC", HealthCheck::Kind::Grpc},
+    });
+};
 
 struct NewPrivileges {};  // true or false, or not said
 
@@ -74,10 +84,17 @@ constexpr Words<T, N> words(const std::pair<const char*, T> (&all)[N]) {
 // `see(Member, form, field)` for each member, in the order of the documents.
 // clang-format off
 
+// An item of a list names its container only in a pod, so other jobs look as in older releases.
+void see_container(auto& item, auto&& see) {
+    if (std::is_const_v<std::remove_reference_t<decltype(item)>> && item.container.empty()) return;
+    see(Member{"container", "name of an entry of the job's containers; default: the main container", "", "", 4}, form::Plain{}, item.container);
+}
+
 void each_member(Is<ProcessWish> auto& wish, auto&& see) {
     constexpr form::Plain kPlain;
     see(Member{"user", "user to run as: USER or USER:GROUP, names or numbers; default: the image's user", "-u,--user", "USER"}, kPlain, wish.user);
     see(Member{"group_add", "additional group, by name or number", "--group-add", "GROUP"}, kPlain, wish.groups);
+    see(Member{"fs_group", "ID of an additional group, which owns the container's volumes and may write to them", "--fs-group", "GID", 4}, kPlain, wish.fs_group);
     see(Member{"working_dir", "working directory, created if it is missing; default: the image's", "-w,--workdir", "PATH"}, kPlain, wish.working_dir);
     see(Member{"hostname", "host name of all replicas; default: derived from the job name", "--hostname", "NAME"}, kPlain, wish.hostname);
     see(Member{"domainname", "domain name of the container", "--domainname", "NAME"}, kPlain, wish.domainname);
@@ -116,6 +133,45 @@ void each_member(Is<HealthCheck> auto& check, auto&& see) {
     see(Member{"start_interval_ms", "time between checks while a replica is starting; default 5s", "--health-start-interval", "TIME"}, form::Span{}, check.start_interval_ms);
 }
 
+void each_member(Is<Probe> auto& probe, auto&& see) {
+    see(Member{"type", "readiness decides whether the replica gets traffic, liveness whether the container is restarted, and startup delays both until it passes"}, form::words<ProbeType>({{"readiness", ProbeType::Readiness}, {"liveness", ProbeType::Liveness}, {"startup", ProbeType::Startup}}), probe.type);
+    see(Member{"test", "HTTP or HTTPS with PORT[/PATH] and any headers as NAME: VALUE; TCP with a port; GRPC with a port and an optional service; CMD or CMD-SHELL as in a health check"}, form::CheckTest{}, probe.check);
+    see(Member{"delay_ms", "time from the container's start to the first check; default 0s"}, form::Span{}, probe.delay_ms);
+    see(Member{"interval_ms", "time between checks; default 10s"}, form::Span{}, probe.check.interval_ms);
+    see(Member{"timeout_ms", "time after which a check counts as failed; default 1s"}, form::Span{}, probe.check.timeout_ms);
+    see(Member{"retries", "consecutive failures after which the probe has failed; default 3"}, form::Plain{}, probe.check.retries);
+    see(Member{"successes", "readiness only: consecutive passes after which the container is ready; default 1"}, form::Plain{}, probe.successes);
+    see_container(probe, see);
+}
+
+void each_member(Is<PodContainer> auto& container, auto&& see) {
+    see(Member{"name", "lower-case letters, digits, '-' and '_'"}, form::Plain{}, container.name);
+    see(Member{"role", "companion (default) starts after the main container; sidecar starts before it and stops after it; init must succeed before the next container starts"}, form::words<ContainerRole>({{"companion", ContainerRole::Companion}, {"sidecar", ContainerRole::Sidecar}, {"init", ContainerRole::Init}}), container.role);
+    see(Member{"image", "image to run"}, form::Plain{}, container.image);
+    see(Member{"entrypoint", "override the image's entrypoint; \"\" clears it"}, form::ProgramWords{}, container.entrypoint);
+    see(Member{"command", "override the image's command; \"\" clears it"}, form::ProgramWords{}, container.command);
+    see(Member{"environment", "environment variables"}, form::Plain{}, container.environment);
+    see(Member{"cpus", "CPU limit"}, form::Cores{}, container.need.cpu_milli);
+    see(Member{"memory", "memory limit"}, form::Size{}, container.need.memory_bytes);
+    see(Member{"cpu_reservation", "CPUs that the node reserves; default: the limit"}, form::Cores{}, container.reservation.cpu_milli);
+    see(Member{"memory_reservation", "memory that the node reserves; default: the limit"}, form::Size{}, container.reservation.memory_bytes);
+    see(Member{"init", "run an init process as PID 1"}, form::Plain{}, container.init);
+    see(Member{"process", "as the job's process, without host name, network and DNS settings"}, form::Sparse{}, container.process);
+}
+
+void each_member(Is<ServicePort> auto& port, auto&& see) {
+    see(Member{"port", "port that clients connect to"}, form::Plain{}, port.port);
+    see(Member{"target", "port of the replica"}, form::Plain{}, port.target);
+    see(Member{"protocol", "tcp (default) or udp"}, form::words<Protocol>({{"tcp", Protocol::Tcp}, {"udp", Protocol::Udp}}), port.protocol);
+}
+
+void each_member(Is<ServiceName> auto& service, auto&& see) {
+    see(Member{"name", "host name for the ready replicas of all jobs of the project that list it"}, form::Plain{}, service.name);
+    see(Member{"ports", "ports that lead to another port of the replica, see below"}, form::Plain{}, service.ports);
+    see(Member{"headless", "resolve the name to the address of each replica, and HOSTNAME.NAME to that of one"}, form::Plain{}, service.headless);
+    see(Member{"publish_not_ready", "include replicas that are not ready"}, form::Plain{}, service.publish_not_ready);
+}
+
 void each_member(Is<UpdatePolicy> auto& policy, auto&& see) {
     see(Member{"parallelism", "number of replicas that are replaced at a time, or 0 for all; default: a quarter", "--update-parallelism", "N", 4}, form::Plain{}, policy.parallelism);
     see(Member{"order", "start-first, or stop-first to stop a replica before its replacement starts; default start-first, or stop-first with a writable share", "--update-order", "ORDER", 4}, form::words<UpdateOrder>({{"default", UpdateOrder::Default}, {"start-first", UpdateOrder::StartFirst}, {"stop-first", UpdateOrder::StopFirst}}), policy.order);
@@ -146,6 +202,7 @@ void each_member(Is<ExecHook> auto& hook, auto&& see) {
     see(Member{"working_dir", "working directory; default: the container's"}, form::Plain{}, hook.working_dir);
     see(Member{"environment", "environment variables in addition to the container's"}, form::Plain{}, hook.environment);
     see(Member{"timeout_ms", "time after which the hook is killed and counts as failed; default 30s"}, form::Span{}, hook.timeout_ms);
+    see_container(hook, see);
 }
 
 void each_member(Is<ReleaseHooks> auto& hooks, auto&& see) {
@@ -203,7 +260,7 @@ void each_member(Is<BackupOptions> auto& backup, auto&& see) {
 // Of a mount that is told, the members of its kind alone; all may be read.
 void each_member(Is<Mount> auto& mount, auto&& see) {
     constexpr bool kRead = !std::is_const_v<std::remove_reference_t<decltype(mount)>>;
-    see(Member{"type", "volume, bind, tmpfs, or share for NFS and CIFS"}, form::words<MountKind>({{"volume", MountKind::Volume}, {"bind", MountKind::Bind}, {"tmpfs", MountKind::Tmpfs}, {"share", MountKind::Share}}), mount.kind);
+    see(Member{"type", "volume, bind, tmpfs, share for NFS and CIFS, or scratch for a volume that is deleted with its replica"}, form::words<MountKind>({{"volume", MountKind::Volume}, {"bind", MountKind::Bind}, {"tmpfs", MountKind::Tmpfs}, {"share", MountKind::Share}, {"scratch", MountKind::Scratch}}), mount.kind);
     if (kRead || mount.kind != MountKind::Tmpfs) {
         see(Member{"source", "name of a volume, or a path on the node"}, form::Plain{}, mount.source);
     }
@@ -221,10 +278,19 @@ void each_member(Is<Mount> auto& mount, auto&& see) {
         see(Member{"device", "shares only: :/EXPORT or SERVER:/EXPORT for NFS, //SERVER/SHARE for CIFS", "", "", 4}, form::Plain{}, mount.device);
         see(Member{"options", "shares only: mount options, such as addr=10.0.0.5,nfsvers=4; a password is never shown", "", "", 4}, form::Plain{}, mount.options);
     }
+    if (kRead || mount.kind == MountKind::Scratch) {
+        see(Member{"in_memory", "scratch volumes only: keep the files in memory", "", "", 4}, form::Plain{}, mount.in_memory);
+    }
+    if (kRead || mount.kind == MountKind::Tmpfs || mount.in_memory) {
+        see(Member{"size", "tmpfs and in_memory only: maximum size in bytes; 0 means half of the node's memory"}, form::Plain{}, mount.size_bytes);
+    }
     if (kRead || mount.kind == MountKind::Tmpfs) {
-        see(Member{"size", "tmpfs only: maximum size in bytes; 0 means half of the node's memory"}, form::Plain{}, mount.size_bytes);
         see(Member{"mode", "tmpfs only: permissions of the directory, such as \"0700\""}, form::Octal{}, mount.mode);
     }
+    if (kRead || !mount.subpath.empty()) {
+        see(Member{"subpath", "mount this relative path of the source instead of all of it", "", "", 4}, form::Plain{}, mount.subpath);
+    }
+    see_container(mount, see);
 }
 
 void each_member(Is<File> auto& file, auto&& see) {
@@ -234,6 +300,7 @@ void each_member(Is<File> auto& file, auto&& see) {
     see(Member{"gid", "group ID of the file"}, form::Plain{}, file.gid);
     see(Member{"mode", "permissions, such as \"0444\""}, form::Octal{}, file.mode);
     see(Member{"secret", "treat the file as a secret, whose content is never shown"}, form::Plain{}, file.secret);
+    see_container(file, see);
 }
 
 void each_member(Is<SecretMount> auto& secret, auto&& see) {
@@ -242,6 +309,7 @@ void each_member(Is<SecretMount> auto& secret, auto&& see) {
     see(Member{"uid", "user ID of the file's owner"}, form::Plain{}, secret.uid);
     see(Member{"gid", "group ID of the file"}, form::Plain{}, secret.gid);
     see(Member{"mode", "permissions, such as \"0444\""}, form::Octal{}, secret.mode);
+    see_container(secret, see);
 }
 
 void each_member(Is<RouteAuth> auto& auth, auto&& see) {
@@ -312,6 +380,8 @@ void each_member(Is<Spec> auto& spec, auto&& see) {
     see(Member{"expose", "declare a port, or a range such as 5000-5099, for services of the same project; without the tunnel, other nodes reach only declared ports", "--expose", "PORT[/udp]"}, form::Exposed{}, container.ports);
     see(Member{"routes", "serve the job through the gateway at this host, with HTTPS; PORT is the container's port", "--route", "HOST[:PORT][/PATH]", 4}, kPlain, spec.routes);
     see(Member{"aliases", "additional name by which services of the same project reach the job", "--network-alias", "NAME"}, kPlain, spec.naming.aliases);
+    see(Member{"services", "names with their own ports, which several jobs of a project can share, see below", "", "", 4}, kPlain, spec.naming.services);
+    see(Member{"namespace", "also resolve each of the services as NAME.NAMESPACE, NAME.NAMESPACE.svc and NAME.NAMESPACE.svc.cluster.local", "--namespace", "NAME", 4}, kPlain, spec.naming.name_space);
     see(Member{"links", "name under which the job reaches another job", "--link", "NAME=JOB"}, kPlain, spec.naming.links);
     see(Member{"networks", "networks that the job shares with jobs of other projects", "", "", 2}, kPlain, spec.naming.networks);
     see(Member{"isolated", "connect the job only to its networks, not to all services of its project", "", "", 3}, kPlain, spec.naming.isolated);
@@ -340,10 +410,14 @@ void each_member(Is<Spec> auto& spec, auto&& see) {
     see(Member{"standby", "standby copies of the volumes, see below"}, form::Sparse{}, spec.standby);
     see(Member{"backup", "backups of the volumes, see below"}, form::Sparse{}, spec.backup);
     see(Member{"health", "health check of the replicas; default: the image's"}, form::Sparse{}, container.health);
+    see(Member{"probes", "readiness, liveness and startup probes, see below", "", "", 4}, kPlain, container.probes);
+    see(Member{"container_name", "name of the main container, if the replicas have several", "", "", 4}, kPlain, container.container_name);
+    see(Member{"containers", "additional containers of each replica, which share its node, network and volumes, see below", "", "", 4}, kPlain, container.containers);
     see(Member{"post_start", "command to run in each container after it has started", "--post-start", "LINE", 4}, kPlain, container.post_start);
     see(Member{"pre_stop", "command to run in each container before its stop signal", "--pre-stop", "LINE", 4}, kPlain, container.pre_stop);
     see(Member{"hooks", "how a service and its hook jobs belong together, see below"}, form::Sparse{}, spec.hooks);
     see(Member{"after", "jobs to wait for before this job is first placed"}, kPlain, spec.after);
+    see(Member{"ordered_start", "start a new replica only when those with lower numbers are healthy", "--ordered-start", "", 4}, kPlain, spec.ordered_start);
     see(Member{"update", "how replicas are replaced when the containers change, see below"}, form::Sparse{}, spec.update);
     see(Member{"rollback", "how replicas return to the last good version, see below"}, form::Sparse{}, spec.rollback);
     see(Member{"hold", "whether the release that is under way is paused or has canaries, see below"}, form::Sparse{}, spec.hold);

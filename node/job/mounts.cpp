@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 namespace shoal::job {
 namespace {
@@ -33,6 +34,7 @@ std::string fault_of(const Mount& mount) {
     if (auto fault = misplaced_field(mount); !fault.empty()) return where + fault;
     switch (mount.kind) {
         case MountKind::Volume:
+        case MountKind::Scratch:
             if (is_volume_name(mount.source)) return {};
             return where +
                    "the source of a volume must be its name: 1 to 128 letters, digits, '_', " +
@@ -76,11 +78,11 @@ bool is_plain_path(std::string_view path) {
 
 std::string fault_of(const std::vector<Mount>& mounts) {
     if (mounts.size() > kMountsMax) return "mounts: more than 64 entries";
-    std::set<std::string> targets;
+    std::set<std::pair<std::string, std::string>> targets;
     for (const Mount& mount : mounts) {
         auto fault = fault_of(mount);
         if (!fault.empty()) return fault;
-        if (!targets.insert(mount.target).second) {
+        if (!targets.emplace(mount.container, mount.target).second) {
             return "mounts: '" + mount.target + "' is the target of two mounts";
         }
     }

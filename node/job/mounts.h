@@ -24,10 +24,12 @@
 
 namespace shoal::job {
 
-enum class MountKind : std::uint8_t { Volume = 0, Bind = 1, Tmpfs = 2, Share = 3 };
+// A scratch volume is empty for each new replica, is shared by its containers, outlasts their
+// restarts, and is deleted with the replica.
+enum class MountKind : std::uint8_t { Volume = 0, Bind = 1, Tmpfs = 2, Share = 3, Scratch = 4 };
 
 [[nodiscard]] constexpr bool valid(MountKind kind) {
-    return kind <= MountKind::Share;
+    return kind <= MountKind::Scratch;
 }
 
 struct Mount {
@@ -44,6 +46,9 @@ struct Mount {
     std::string fs_type{};         // a share: "nfs", "nfs4" or "cifs"
     std::string device{};          // a share: ":/export" or "//server/share"
     std::string options{};         // a share: Docker's `o`, which may contain a password
+    std::string subpath{};         // a relative path in the source, which is mounted in its place
+    bool in_memory = false;        // a scratch volume: it is a tmpfs of `size_bytes`
+    std::string container{};       // of a pod; empty: the main container
     Rest rest{};
     friend bool operator==(const Mount&, const Mount&) = default;
 
@@ -52,7 +57,8 @@ struct Mount {
 
 auto fields(Is<Mount> auto& v) {
     return std::tie(v.kind, v.source, v.target, v.read_only, v.shared, v.external, v.copy,
-                    v.size_bytes, v.mode, v.implied, v.fs_type, v.device, v.options, v.rest);
+                    v.size_bytes, v.mode, v.implied, v.fs_type, v.device, v.options, v.subpath,
+                    v.in_memory, v.container, v.rest);
 }
 
 inline constexpr std::size_t kMountsMax = 64;

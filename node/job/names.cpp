@@ -33,6 +33,15 @@ std::string_view service_of(std::string_view job) {
     return slash == std::string_view::npos ? job : job.substr(slash + 1);
 }
 
+std::size_t text_size(const std::vector<ServiceName>& services) {
+    constexpr std::size_t kPortBytes = 8;
+    std::size_t out = 0;
+    for (const ServiceName& service : services) {
+        out += service.name.size() + kPortBytes * service.ports.size();
+    }
+    return out;
+}
+
 Result<void> validate(const Naming& naming) {
     if (naming.aliases.size() > kAliasesMax || naming.links.size() > kAliasesMax ||
         naming.networks.size() > kAliasesMax) {

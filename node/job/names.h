@@ -6,6 +6,7 @@
 #include "node/base/rest.h"
 #include "node/base/result.h"
 
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <string>
@@ -50,6 +51,37 @@ auto fields(Is<PlainPort> auto& v) {
 // "80/tcp"
 [[nodiscard]] std::string to_string(const PlainPort& port);
 
+// Connections to `port` of a service name lead to `target` of a replica.
+struct ServicePort {
+    std::uint16_t port = 0;
+    std::uint16_t target = 0;
+    Protocol protocol = Protocol::Tcp;
+    Rest rest{};
+    friend bool operator==(const ServicePort&, const ServicePort&) = default;
+};
+
+auto fields(Is<ServicePort> auto& v) {
+    return std::tie(v.port, v.target, v.protocol, v.rest);
+}
+
+// A name for the ready replicas of all jobs of a project that list it, as a Service of Kubernetes.
+// It takes precedence over the name of a job.
+struct ServiceName {
+    std::string name{};
+    std::vector<ServicePort> ports{};  // any other port leads to the same port of a replica
+    // The name resolves to the addresses of the replicas, and HOSTNAME.NAME to that of one replica.
+    bool headless = false;
+    bool publish_not_ready = false;  // replicas count as soon as they have an address
+    Rest rest{};
+    friend bool operator==(const ServiceName&, const ServiceName&) = default;
+};
+
+auto fields(Is<ServiceName> auto& v) {
+    return std::tie(v.name, v.ports, v.headless, v.publish_not_ready, v.rest);
+}
+
+[[nodiscard]] std::size_t text_size(const std::vector<ServiceName>& services);
+
 // Further names of the job, and the names it has for others. A change restarts nothing.
 struct Naming {
     std::vector<std::string> aliases{};          // for all siblings
@@ -60,6 +92,10 @@ struct Naming {
     bool isolated = false;     // it is in `networks` alone, and not with all its siblings
     bool internal = false;     // its containers reach nothing but the containers of its networks
     bool round_robin = false;  // its names resolve to its replicas, not to one virtual address
+    std::vector<ServiceName> services{};
+    // Each of `services` is also NAME.NAMESPACE, NAME.NAMESPACE.svc and
+    // NAME.NAMESPACE.svc.cluster.local.
+    std::string name_space{};
     Rest rest{};
     friend bool operator==(const Naming&, const Naming&) = default;
 
@@ -67,7 +103,8 @@ struct Naming {
 };
 
 auto fields(Is<Naming> auto& v) {
-    return std::tie(v.aliases, v.links, v.networks, v.isolated, v.internal, v.round_robin, v.rest);
+    return std::tie(v.aliases, v.links, v.networks, v.isolated, v.internal, v.round_robin,
+                    v.services, v.name_space, v.rest);
 }
 
 inline constexpr std::size_t kAliasesMax = 64;

@@ -74,6 +74,7 @@ struct ProcessWish {
     bool host_network = false;           // that of its node, with all ports and addresses
     std::vector<std::string> devices{};  // of the host; see device.h
     std::string apparmor{};              // a profile, or kUnconfined; empty: the node's default
+    std::uint32_t fs_group = 0;          // an additional group, which owns the volumes; 0: none
     Rest rest{};
     friend bool operator==(const ProcessWish&, const ProcessWish&) = default;
 
@@ -86,7 +87,7 @@ auto fields(Is<ProcessWish> auto& v) {
                     v.cap_drop, v.sysctls, v.ulimits, v.pids_limit, v.cpu_shares, v.memswap_limit,
                     v.shm_size, v.oom_score_adj, v.tmpfs, v.extra_hosts, v.dns, v.dns_search,
                     v.dns_opt, v.new_privileges, v.unfiltered, v.host_network, v.devices,
-                    v.apparmor, v.rest);
+                    v.apparmor, v.fs_group, v.rest);
 }
 
 inline constexpr std::uint64_t kPidsLimitMax = 4'194'304;  // as many as the kernel counts

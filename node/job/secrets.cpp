@@ -3,6 +3,7 @@
 #include "node/job/mounts.h"
 
 #include <set>
+#include <utility>
 
 namespace shoal::job {
 
@@ -24,9 +25,9 @@ std::string secret_target(const std::string& target) {
 std::string fault_of(const std::vector<SecretMount>& secrets, const std::vector<File>& files) {
     if (secrets.empty()) return {};
     if (secrets.size() > kSecretMountsMax) return "secrets: more than 64 entries";
-    std::set<std::string> targets;
+    std::set<std::pair<std::string, std::string>> targets;
     for (const File& file : files) {
-        targets.insert(file.target);
+        targets.emplace(file.container, file.target);
     }
     for (const SecretMount& secret : secrets) {
         if (const auto why = secret_name_error(secret.source); !why.empty()) {
@@ -37,7 +38,8 @@ std::string fault_of(const std::vector<SecretMount>& secrets, const std::vector<
             return where + "the target must be an absolute file path, without '.' and '..'";
         }
         if (secret.mode > 0777) return where + "the mode must be 0 to 0777, in octal";
-        if (!targets.insert(secret.target).second) return where + "is listed twice";
+        if (!targets.emplace(secret.container, secret.target).second)
+            return where + "is listed twice";
     }
     return {};
 }

@@ -21,12 +21,13 @@ struct SecretMount {
     std::uint32_t uid = 0;
     std::uint32_t gid = 0;
     std::uint32_t mode = 0444;
+    std::string container{};  // of a pod; empty: the main container
     Rest rest{};
     friend bool operator==(const SecretMount&, const SecretMount&) = default;
 };
 
 auto fields(Is<SecretMount> auto& v) {
-    return std::tie(v.source, v.target, v.uid, v.gid, v.mode, v.rest);
+    return std::tie(v.source, v.target, v.uid, v.gid, v.mode, v.container, v.rest);
 }
 
 inline constexpr std::size_t kSecretBytesMax = std::size_t{64} * 1024;

@@ -4,6 +4,7 @@
 #include "node/base/hash.h"
 #include "node/base/trace.h"
 #include "node/job/platform.h"
+#include "node/job/pod.h"
 #include "node/job/port_range.h"
 #include "node/job/protection_rules.h"
 #include "node/job/route_rules.h"
@@ -61,6 +62,10 @@ std::size_t text_of(const Spec& spec) {
     for (const Route& route : spec.routes) {
         out += text_size(route);
     }
+    for (const PodContainer& other : container.containers) {
+        out += text_size(other);
+    }
+    out += text_size(container.probes) + text_size(spec.naming.services);
     return out + text_of(container.process) + text_size(container.mounts) +
            text_size(container.files) + text_size(container.secrets) + unknown_bytes(spec);
 }
@@ -233,6 +238,8 @@ Result<void> validate(const Spec& spec) {
     if (auto good = validate_resources(container); !good) return good;
     if (auto good = validate_constraints(spec.constraints); !good) return good;
     if (auto good = validate(container.health); !good) return good;
+    if (auto good = validate(container.probes); !good) return good;
+    if (auto good = validate_pod(spec); !good) return good;
     if (auto good = validate_batch(spec); !good) return good;
     if (auto good = validate_release(spec); !good) return good;
     return validate_after(spec);

@@ -16,6 +16,7 @@
 #include "node/job/mounts.h"
 #include "node/job/names.h"
 #include "node/job/on_change.h"
+#include "node/job/probes.h"
 #include "node/job/process.h"
 #include "node/job/release.h"
 #include "node/job/route.h"
@@ -106,7 +107,40 @@ enum class Publish : std::uint8_t {
     return where <= Publish::All;
 }
 
-// All that shapes one container: its hash says whether a change restarts anything.
+// When an additional container of a pod runs. Init containers and sidecars start in the order of
+// their list.
+enum class ContainerRole : std::uint8_t {
+    Companion = 0,  // It starts after the main container, and stops before it.
+    Sidecar = 1,    // It starts before the main container, and stops after it.
+    Init = 2,       // It must succeed before the next container starts.
+};
+
+[[nodiscard]] constexpr bool valid(ContainerRole role) {
+    return role <= ContainerRole::Init;
+}
+
+// An additional container of each replica (pod.h).
+struct PodContainer {
+    std::string name{};
+    ContainerRole role = ContainerRole::Companion;
+    std::string image{};
+    std::vector<std::string> entrypoint{};
+    std::vector<std::string> command{};
+    std::map<std::string, std::string> environment{};
+    Resources need{};
+    Resources reservation{};
+    bool init = false;
+    ProcessWish process{};
+    Rest rest{};
+    friend bool operator==(const PodContainer&, const PodContainer&) = default;
+};
+
+auto fields(Is<PodContainer> auto& v) {
+    return std::tie(v.name, v.role, v.image, v.entrypoint, v.command, v.environment, v.need,
+                    v.reservation, v.init, v.process, v.rest);
+}
+
+// All that shapes one replica: its hash says whether a change restarts anything.
 struct Template {
     std::string image{};
     std::vector<std::string> entrypoint{};
@@ -130,6 +164,9 @@ struct Template {
     // Those for which the image has a variant (platform.h). The accepting node sets them. They
     // follow from the image, so template_hash() ignores them.
     std::vector<std::string> architectures{};
+    std::vector<Probe> probes{};
+    std::string container_name{};  // of the main container; it may be empty
+    std::vector<PodContainer> containers{};
     Rest rest{};
     friend bool operator==(const Template&, const Template&) = default;
 
@@ -140,7 +177,7 @@ auto fields(Is<Template> auto& v) {
     return std::tie(v.image, v.entrypoint, v.command, v.environment, v.labels, v.need, v.ports,
                     v.stop_grace_ms, v.init, v.process, v.mounts, v.files, v.health, v.publish,
                     v.reservation, v.templates, v.post_start, v.pre_stop, v.secrets,
-                    v.architectures, v.rest);
+                    v.architectures, v.probes, v.container_name, v.containers, v.rest);
 }
 
 enum class RestartPolicy : std::uint8_t { Always = 0, OnFailure = 1, Never = 2 };
@@ -223,6 +260,7 @@ struct Spec {
     BackupOptions backup{};
     std::vector<Route> routes{};
     RouteState route_state{};
+    bool ordered_start = false;  // a slot is first placed when all lower slots are healthy
     Rest rest{};
     friend bool operator==(const Spec&, const Spec&) = default;
 
@@ -235,7 +273,7 @@ auto fields(Is<Spec> auto& v) {
                     v.on_volume_loss, v.after, v.global, v.template_hash, v.remove_after_ms,
                     v.ttl_ms, v.expires, v.schedule, v.manual, v.batch, v.update, v.rollback,
                     v.hold, v.before, v.release, v.hooks, v.on_change, v.trigger, v.run, v.standby,
-                    v.backup, v.routes, v.route_state, v.rest);
+                    v.backup, v.routes, v.route_state, v.ordered_start, v.rest);
 }
 
 // Starts the job's time to live at `now`. A `ttl_ms` of 0 makes the job permanent.

@@ -55,7 +55,7 @@ std::optional<Identity> read_labels(const Labels& labels) {
 }
 
 std::string containerd_id(const Identity& identity) {
-    const auto& [slot, epoch] = identity.id;
+    const auto& [slot, epoch, name] = identity.id;
     const auto numbers = std::to_string(slot.index) + "-" + std::to_string(epoch);
     const auto all = to_hex(identity.node) + " " + slot.job + " " + numbers;
     return dashed(slot.job, kNameInIdMax) + "." + numbers + "-" + oci::sha256(all).substr(7, 8);

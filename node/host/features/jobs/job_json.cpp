@@ -72,6 +72,8 @@ const char* to_word(job::Health health) {
             return "healthy";
         case job::Health::Unhealthy:
             return "unhealthy";
+        case job::Health::NotReady:
+            return "not_ready";
     }
     return "none";
 }

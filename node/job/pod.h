@@ -1,0 +1,35 @@
+// Pods: replicas with several containers, which share one node, one network and their volumes.
+//
+// The template describes the main container, and lists the others in `containers`. Mounts, files,
+// secrets, hooks and probes stay in the template's lists, where each names its container. So code
+// that asks what a replica needs of its node reads these lists as for any other job.
+#pragma once
+
+#include "node/base/result.h"
+#include "node/job/spec.h"
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+
+namespace shoal::job {
+
+inline constexpr std::size_t kPodContainersMax = 16;
+
+[[nodiscard]] inline bool is_pod(const Template& pod) {
+    return !pod.containers.empty();
+}
+
+// Returns null for the main container, and for a name that the pod does not have.
+[[nodiscard]] const PodContainer* find_container(const Template& pod, std::string_view name);
+
+// Returns the template of one container, or of the main one if `name` is empty. It has only that
+// container's items of each list, without their container names, and all ports of the pod.
+[[nodiscard]] Template container_template(const Template& pod, const std::string& name);
+
+// Validates each additional container as a job of its own, and the names that refer to them.
+[[nodiscard]] Result<void> validate_pod(const Spec& spec);
+
+[[nodiscard]] std::size_t text_size(const PodContainer& container);
+
+}  // namespace shoal::job
