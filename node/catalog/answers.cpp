@@ -48,13 +48,23 @@ Trust trust_in(const View& view, const NodeId& node) {
     return Trust::None;
 }
 
-std::vector<Candidate> candidates_for(const View& view, const std::string& job) {
+bool needs_readiness(const View& view, const std::string& job) {
+    const job::Spec* spec = view.spec(job);
+    if (spec == nullptr) return false;
+    const auto decides = [](const job::Probe& one) { return one.type != job::ProbeType::Liveness; };
+    const auto is_init = [](const auto& one) { return one.role == job::ContainerRole::Init; };
+    return std::ranges::any_of(spec->container.probes, decides) ||
+           std::ranges::any_of(spec->container.containers, is_init);
+}
+
+std::vector<Candidate> candidates_for(const View& view, const std::string& job, Stage stage) {
     std::vector<Candidate> out;
     for (auto at = view.claims.lower_bound({job, 0});
          at != view.claims.end() && at->first.job == job; ++at) {
         for (const auto& [owner, claim] : at->second) {
             const Trust trust = trust_in(view, owner.first);
-            if (trust == Trust::None || !may_run(claim.state)) continue;
+            const bool waits = stage == Stage::Live && is_live(claim.state);
+            if (trust == Trust::None || !(waits || may_run(claim.state))) continue;
             if (trust != Trust::Full && is_taken_over(view, at->second, owner)) continue;
             out.push_back({&owner.first, &claim, trust});
         }

@@ -56,6 +56,7 @@ void mark_as_hook(Service& hook, job::HookKind kind, const Service& service) {
     hook.job.batch.enabled = true;
     hook.job.hooks = {.kind = kind, .revision = service.job.hooks.revision};
     hook.job.naming.aliases.clear();
+    hook.job.naming.services.clear();
     hook.job.hold = {};
     hook.job.routes.clear();
     hook.job.on_change = {};

@@ -27,7 +27,10 @@ auto serving_rank(const catalog::Candidate& one) {
 Servers servers_of_target(const placement::View& view, const Target& target,
                           const AddressOf& address_of) {
     auto all = catalog::candidates_for(view, target.job);
-    std::erase_if(all, [&](const auto& one) { return address_of(one, target.port).empty(); });
+    const bool needs_readiness = catalog::needs_readiness(view, target.job);
+    std::erase_if(all, [&](const auto& one) {
+        return (needs_readiness && !one.is_healthy()) || address_of(one, target.port).empty();
+    });
     if (all.empty()) return {};
     const auto best = serving_rank(*std::ranges::min_element(all, {}, serving_rank));
     Servers out;

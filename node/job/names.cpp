@@ -5,6 +5,7 @@
 #include "node/job/words.h"
 
 #include <algorithm>
+#include <set>
 
 namespace shoal::job {
 namespace {
@@ -15,6 +16,64 @@ constexpr std::size_t kShownMax = 64;  // of what is wrong
 bool is_for_nodes(const PortWish& wish) {
     if (is_large_range(wish)) return false;
     return wish.reach != PortReach::Published || is_any_address(wish.host_ip);
+}
+
+constexpr std::size_t kServicePortsMax = 256;  // of all services of a job
+
+Result<void> require_dns_label(const std::string& member, const std::string& text) {
+    constexpr std::size_t kLabelMax = 63;
+    const bool is_label =
+        !text.empty() && text.size() <= kLabelMax && text.front() != '-' && text.back() != '-' &&
+        text.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-") == std::string::npos;
+    if (is_label) return {};
+    return fail(Errc::Malformed, member + ": '" + text.substr(0, kShownMax) +
+                                     "' is not a valid DNS label; expected 1 to 63 lower-case "
+                                     "letters, digits and '-', without '-' at either end");
+}
+
+// Returns what is wrong with the service, apart from the spelling of its name; empty if nothing is.
+std::string fault_of_service(const ServiceName& service) {
+    if (service.name == "localhost") return "names the container itself; choose another name";
+    std::set<PlainPort> seen;
+    for (const ServicePort& one : service.ports) {
+        const PlainPort port{one.port, one.protocol};
+        if (one.port == 0 || one.target == 0) {
+            return "needs a port and a target from 1 to 65535 in each item of its ports";
+        }
+        if (!seen.insert(port).second) return "lists port " + to_string(port) + " twice";
+        if (service.headless && one.port != one.target) {
+            return "is headless, so port " + to_string(port) +
+                   " cannot lead to another port; make port and target equal, or remove 'headless'";
+        }
+    }
+    return {};
+}
+
+Result<void> validate_service_names(const std::vector<ServiceName>& services) {
+    std::set<std::string_view> seen;
+    std::size_t ports = 0;
+    for (const ServiceName& service : services) {
+        if (auto good = require_dns_label("services", service.name); !good) return good;
+        const std::string fault =
+            seen.insert(service.name).second ? fault_of_service(service) : "is listed twice";
+        if (!fault.empty()) {
+            return fail(Errc::Malformed, ("services: '" + service.name).append("' ").append(fault));
+        }
+        ports += service.ports.size();
+    }
+    if (seen.size() <= kAliasesMax && ports <= kServicePortsMax) return {};
+    return fail(Errc::TooLarge, "services: more than 64 names, or more than 256 ports in all");
+}
+
+// They are sorted, so that the order of the services does not change the template.
+std::set<PlainPort> service_targets(const Naming& naming) {
+    std::set<PlainPort> out;
+    for (const ServiceName& service : naming.services) {
+        for (const ServicePort& port : service.ports) {
+            out.insert({port.target, port.protocol});
+        }
+    }
+    return out;
 }
 
 }  // namespace
@@ -67,7 +126,9 @@ Result<void> validate(const Naming& naming) {
                         "links: '" + job.substr(0, kShownMax) + "' is not a valid job name");
         }
     }
-    return {};
+    if (auto good = validate_service_names(naming.services); !good) return good;
+    if (naming.name_space.empty()) return {};
+    return require_dns_label("namespace", naming.name_space);
 }
 
 void imply_ports(Spec& spec, const std::vector<PlainPort>& image) {
@@ -85,6 +146,9 @@ void imply_ports(Spec& spec, const std::vector<PlainPort>& image) {
     for (const Route& route : spec.routes) {
         if (!spec.container.process.host_network)
             wanted.push_back(span_of(Protocol::Tcp, route.port));
+    }
+    for (const PlainPort& port : service_targets(spec.naming)) {
+        wanted.push_back(span_of(port.protocol, port.number));
     }
     for (const PortSpan& span : wanted) {
         const bool known = std::any_of(ports.begin(), ports.end(), [&](const PortWish& wish) {

@@ -26,6 +26,8 @@ Spec outline_of(const Spec& spec) {
     out.template_gen = spec.template_gen;
     out.template_hash = spec.template_hash;
     out.naming = spec.naming;
+    out.naming.services.clear();  // Older nodes do not serve these names.
+    out.naming.name_space.clear();
     out.after = spec.after;
     out.container.image = spec.container.image;
     out.container.labels = spec.container.labels;

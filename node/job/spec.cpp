@@ -147,6 +147,17 @@ Result<void> validate_release(const Spec& spec) {
     return validate(with_template(spec, *spec.before));
 }
 
+Result<void> validate_names(const Spec& spec) {
+    const Naming& naming = spec.naming;
+    if (!project_of(spec.name).empty() || (naming.services.empty() && naming.name_space.empty())) {
+        return validate(naming);
+    }
+    return fail(Errc::Malformed, std::string{naming.services.empty() ? "namespace" : "services"} +
+                                     ": only a job in a project can have this; name the job "
+                                     "PROJECT/" +
+                                     spec.name);
+}
+
 }  // namespace
 
 bool is_name(const std::string& name) {
@@ -215,7 +226,7 @@ Result<void> validate(const Spec& spec) {
     }
     if (auto good = validate_process(spec); !good) return good;
     if (auto good = validate_spread(spec); !good) return good;
-    if (auto named = validate(spec.naming); !named) return named;
+    if (auto named = validate_names(spec); !named) return named;
     if (auto fault = fault_of(container.mounts); !fault.empty()) {
         return fail(Errc::Malformed, std::move(fault));
     }

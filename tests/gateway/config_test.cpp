@@ -74,5 +74,15 @@ TEST_F(Changes, AFourthSlotTakesItsShareOfTheShardsAndNothingElseMoves) {
     EXPECT_NEAR(moved, 64, 20);
 }
 
+TEST_F(Changes, AReplicaThatIsNotReadyNeverServes) {
+    submit({.name = "web",
+            .container = {.probes = {{job::ProbeType::Readiness}}},
+            .routes = {{.host = "a.test", .port = 80}}});
+    run("web", 0, 1, ClaimState::Starting);
+    EXPECT_THAT(servers(), SizeIs(0));
+    run("web", 0);
+    EXPECT_THAT(servers(), SizeIs(1));
+}
+
 }  // namespace
 }  // namespace shoal::gateway

@@ -39,6 +39,15 @@ TEST(Sealed, AnOlderNodeSeesAValidJobWithItsNamesAndPorts) {
     EXPECT_TRUE(seen.spec.container.files.at(0).secret);
 }
 
+TEST(Sealed, OnlyNodesOfItsLevelSeeItsServices) {
+    auto spec = job_to_seal();
+    spec.naming.services = {{"web", {{80, 8000}}}};
+    spec.naming.name_space = "default";
+    const auto sealed = seal(spec, kLevel).value();
+    EXPECT_EQ(sealed.naming, job_to_seal().naming);
+    EXPECT_EQ(decode(encode(sealed)).value(), spec);
+}
+
 TEST(Sealed, AClientCannotSubmitASealedJob) {
     EXPECT_TRUE(validate_submitted(job_to_seal()));
     EXPECT_FALSE(validate_submitted(seal(job_to_seal(), kSealLevel).value()));

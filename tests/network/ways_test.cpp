@@ -88,6 +88,38 @@ TEST(Ways, ASilentReplicaIsPassedOverAtAllItsPorts) {
     EXPECT_THAT(one.any, ElementsAre(Target{kOurs.at(2), 0}));
 }
 
+TEST(Ways, AListedPortLeadsToTheTargetOfEachReplica) {
+    constexpr Port kDns{Protocol::Udp, 5353};
+    Replica there = kThere;
+    there.targets = {{kOutside, 80}, {kDns, 53}};
+    const Service web{"web", {there, {.container = "near", .targets = {{kOutside, 3000}}}}};
+    const auto direct = translation_of(web, kByTunnel);
+    const Target near{kOurs.at(2), 3000};
+    EXPECT_THAT(direct.ports.at(kOutside), ElementsAre(Target{kTheirs.at(2), 80}, near));
+    EXPECT_THAT(direct.ports.at(kDns), ElementsAre(Target{kTheirs.at(2), 53}));
+    EXPECT_THAT(direct.any, ElementsAre(Target{kTheirs.at(2), 0}, Target{kOurs.at(2), 0}));
+    auto detour = translation_of(web, {kByTunnel.here});
+    EXPECT_THAT(detour.ports.at(kOutside), ElementsAre(Target{kTheirHost, 20001}, near));
+    EXPECT_THAT(detour.ports.at(kDns), ElementsAre(Target{kTheirHost, 20002}));
+    pass_over({{kTheirHost, 20001}}, detour);
+    EXPECT_THAT(detour.ports.at(kOutside), ElementsAre(near));
+    EXPECT_THAT(translation_of(web, {.tunnel_only = true}).ports, IsEmpty());
+
+    const Flow flow{.answerer = {Protocol::Tcp, near}, .answered = true};
+    EXPECT_TRUE((Change{{direct}, {translation_of({"web", {there}}, kByTunnel)}}.ends(flow)));
+    const auto stays = translation_of({"web", {there}, {web.replicas.back()}}, kByTunnel);
+    EXPECT_FALSE((Change{{direct}, {stays}}.ends(flow)));
+}
+
+TEST(Ways, AListedPortIsNotTheSamePortOfAReplicaUnlessThatListsNone) {
+    constexpr Port kHttp{Protocol::Tcp, 80};
+    Replica there = kThere;
+    there.targets = {{kHttp, 8080}};
+    EXPECT_FALSE(translation_of(Service{"web", {there}}, {}).ports.contains(kHttp));
+    EXPECT_THAT(translation_of(Service{"web", {there, {"near"}}}, kByTunnel).ports.at(kHttp),
+                ElementsAre(Target{kTheirs.at(2), 8080}, Target{kOurs.at(2), 80}));
+}
+
 TEST(Soundings, OneAnswerOpensTheWayAndOnlyLongSilenceClosesIt) {
     Soundings soundings;
     soundings.watch({kTheirs}, {});

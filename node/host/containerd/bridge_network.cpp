@@ -282,6 +282,7 @@ private:
                     news.addresses[id] = has->address.value;
             }
             if (news == told_) return;
+            if (news.detours != told_.detours) refresh_names();  // Headless names depend on them.
             told_ = news;
             asio::post(loop_, [tell = on_news_, news = std::move(news)] { tell(news); });
         });

@@ -1,6 +1,7 @@
 #include "node/host/containerd/host_names.h"
 
 #include "node/base/ascii.h"
+#include "node/host/containerd/declared_names.h"
 #include "node/host/containerd/service_names.h"
 #include "node/host/runtime/host_name.h"
 #include "node/job/words.h"
@@ -44,6 +45,14 @@ public:
         for (const auto& [alias, name] : links->second) {
             const auto service = std::ranges::find(project.services, name, &NamedService::name);
             if (service != project.services.end()) add(alias, project, *service);
+        }
+    }
+
+    // The names in `services` of those jobs whose own names begin with `prefix`.
+    void add_declared(const NamedProject& project, const std::string& prefix) {
+        DeclaredNames names{{asker_, addresses_, project.name}, taken_, out_};
+        for (const auto& [service, parts] : parts_by_name(project)) {
+            if (parts.front()->service.name.starts_with(prefix)) names.add(service, parts);
         }
     }
 
@@ -138,7 +147,7 @@ private:
     void add_tasks(const std::string& name, const NamedService& service) {
         auto& list = out_.tasks["tasks." + lower(name)].addresses;
         add_addresses(service.replicas, list);
-        add_addresses(service.staying, list);
+        if (!service.needs_readiness) add_addresses(service.staying, list);
     }
 
     void add_addresses(const std::vector<ServedReplica>& replicas,
@@ -170,7 +179,13 @@ HostNames host_names(const ServiceTable& table, const placement::ContainerId& as
     // Siblings come first: a name of theirs is never somebody else's.
     const auto siblings = std::string{job::project_of(asker.slot.job)} + "/";
     for (const auto* project : projects) {
+        names.add_declared(*project, project->name.starts_with('~') ? siblings : "");
+    }
+    for (const auto* project : projects) {
         names.add_services(*project, project->name.starts_with('~') ? siblings : "");
+    }
+    for (const auto* project : projects) {
+        if (project->name.starts_with('~')) names.add_declared(*project, "");
     }
     for (const auto* project : projects) {
         names.add_services(*project, "");

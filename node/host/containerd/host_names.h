@@ -7,6 +7,7 @@
 
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -18,18 +19,22 @@ struct LocalAddresses {
                                                const std::string& service)>
         of_service{};
     std::function<std::optional<network::Ipv4>(const placement::ContainerId&)> of_container{};
+    std::vector<network::Subnet> detoured{};  // of other nodes that the tunnel does not reach
 };
 
 struct HostNames {
-    // For /etc/hosts: the container's links, then its siblings by their own names, then by their
-    // aliases, then their slots. A name stands once, for the first that has it. The names of its
-    // own slot, and of a service that has no other, are its own address: programs listen there.
+    // For /etc/hosts: the container's links, then what its siblings list in `services`, then its
+    // siblings by their own names, then by their aliases, then their slots. A name stands once, for
+    // the first that has it. The names of its own slot, and of a service that has no other, are its
+    // own address: programs listen there.
     std::vector<network::HostName> services{};
     // For DNS alone: "tasks.NAME" has the address of each replica that runs, and the name of
-    // a service with `endpoint_mode: dnsrr` that of each one that takes connections.
+    // a service that is headless or has `endpoint_mode: dnsrr` that of each one that takes
+    // connections.
     catalog::Zone tasks{};
     // The latter names with their virtual addresses: for /etc/hosts while there is no name server.
     std::vector<network::HostName> round_robin{};
+    std::set<std::string> reserved{};  // see dns::Near
 };
 
 [[nodiscard]] HostNames host_names(const ServiceTable& table, const placement::ContainerId& asker,

@@ -32,7 +32,11 @@ HostNames names_for(const placement::ContainerId& id, const NameFiles::Known& kn
         const auto attached = known.network.find(known.name_of(other));
         return attached ? std::optional{attached->address} : std::nullopt;
     };
-    return host_names(known.services, id, {of_service, of_container});
+    LocalAddresses addresses{of_service, of_container};
+    for (const auto& [subnet, why] : known.network.tunnel().detours) {
+        if (!why.empty()) addresses.detoured.push_back(subnet);
+    }
+    return host_names(known.services, id, addresses);
 }
 
 // A server on loopback is the container itself, which the agent cannot ask from the host.
@@ -117,7 +121,8 @@ void NameFiles::refresh(const placement::ContainerId& id, const Known& known) {
                 {.hosts = hosts ? *hosts : network::with_services({}, names.services, callers),
                  .zone = std::move(names.tasks),
                  .project = lower(job::project_of(id.slot.job)),
-                 .walled_in = std::ranges::count(known.services.internal, id) > 0});
+                 .walled_in = std::ranges::count(known.services.internal, id) > 0,
+                 .reserved = std::move(names.reserved)});
 }
 
 bool NameFiles::asks_name_server(const std::string& container) const {

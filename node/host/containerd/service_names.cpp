@@ -47,13 +47,17 @@ network::Service in_network_words(const NamedService& service, const NameContain
             replicas_of(service.staying, name_of)};
 }
 
+bool has_healthy_replica(const NamedService& service) {
+    return !service.is_unhealthy && !service.replicas.empty();
+}
+
 // Adds a service for each alias that several have. It leads to healthy replicas if any has one.
 void add_shared_aliases(const NamedProject& project, const NameContainer& name_of,
                         std::vector<network::Service>& out) {
     for (const auto& [name, services] : services_by_alias(project)) {
         if (services.size() == 1) continue;
         const bool has_healthy = std::ranges::any_of(
-            services, [](const auto* one) { return !one->is_unhealthy && !one->replicas.empty(); });
+            services, [](const auto* one) { return has_healthy_replica(*one); });
         NamedService all{.name = name};
         for (const auto* one : services) {
             auto& list = has_healthy && one->is_unhealthy ? all.staying : all.replicas;
@@ -64,7 +68,43 @@ void add_shared_aliases(const NamedProject& project, const NameContainer& name_o
     }
 }
 
+void add_part(const ServicePart& part, bool is_chosen, const NameContainer& name_of,
+              network::Service& out) {
+    auto service = in_network_words(part.service, name_of);
+    for (network::Replica& replica : service.replicas) {
+        for (const job::ServicePort& port : part.declared.ports) {
+            replica.targets[port_of({port.port, port.protocol})] = port.target;
+        }
+        (is_chosen ? out.replicas : out.staying).push_back(std::move(replica));
+    }
+    out.staying.insert(out.staying.end(), service.staying.begin(), service.staying.end());
+}
+
+void add_declared_services(const NamedProject& project, const NameContainer& name_of,
+                           std::vector<network::Service>& out) {
+    for (const auto& [name, parts] : parts_by_name(project)) {
+        out.push_back({name});
+        for (const ServicePart* part : parts) {
+            add_part(*part, takes_connections(*part, parts), name_of, out.back());
+        }
+    }
+}
+
 }  // namespace
+
+std::map<std::string, ServiceParts> parts_by_name(const NamedProject& project) {
+    std::map<std::string, ServiceParts> out;
+    for (const ServicePart& part : project.parts) {
+        std::string name{job::project_of(part.service.name)};
+        out[name.append("#").append(part.declared.name)].push_back(&part);
+    }
+    return out;
+}
+
+bool takes_connections(const ServicePart& part, const ServiceParts& all) {
+    const auto is_healthy = [](const auto* one) { return has_healthy_replica(one->service); };
+    return !part.service.is_unhealthy || std::ranges::none_of(all, is_healthy);
+}
 
 std::string shared_alias_name(const std::string& service, const std::string& alias) {
     return std::string{job::project_of(service)} + "@" + lower(alias);
@@ -93,6 +133,7 @@ std::vector<network::Project> projects_of(const ServiceTable& table, const NameC
             }
         }
         add_shared_aliases(project, name_of, one.services);
+        add_declared_services(project, name_of, one.services);
         for (const auto address : project.addresses) {
             one.addresses.push_back({address});
         }

@@ -22,6 +22,13 @@ using NameContainer = std::function<std::string(const placement::ContainerId&)>;
 [[nodiscard]] std::map<std::string, std::set<const NamedService*>> services_by_alias(
     const NamedProject& project);
 
+// The parts of each name that jobs list in `services`, by the name of the network's service for it.
+using ServiceParts = std::vector<const ServicePart*>;
+[[nodiscard]] std::map<std::string, ServiceParts> parts_by_name(const NamedProject& project);
+
+// Whether the part's replicas get new connections. Unhealthy ones do not if `all` has healthy ones.
+[[nodiscard]] bool takes_connections(const ServicePart& part, const ServiceParts& all);
+
 // Replicas on nodes whose address is not IPv4 are reached by the tunnel alone.
 [[nodiscard]] std::vector<network::Project> projects_of(const ServiceTable& table,
                                                         const NameContainer& name_of);

@@ -13,6 +13,7 @@
 namespace shoal::host {
 namespace {
 
+constexpr std::chrono::milliseconds kVariablesAgain{250};
 constexpr std::chrono::seconds kRuntimeAgain{5};
 constexpr std::chrono::milliseconds kPublishSoon{200};
 constexpr std::chrono::seconds kPublishAgain{10};
@@ -37,6 +38,7 @@ Containers::Containers(asio::io_context& loop, World world)
     : loop_(loop),
       world_(std::move(world)),
       again_(loop),
+      variables_(loop),
       publishing_(loop),
       alive_(std::make_shared<Containers*>(this)) {}
 
@@ -124,6 +126,11 @@ void Containers::try_again(const std::string& why) {
 
 void Containers::start(const agent::StartContainer& what) {
     if (!runtime_) return;
+    if (world_.wall &&
+        catalog::awaits_variables(cluster_->view(), what.id.slot.job, world_.wall())) {
+        awaiting_files_.insert_or_assign(what.id, what);
+        return variables_.set_in(kVariablesAgain, [this] { files_changed(); });
+    }
     if (services_) services_->look();
     auto whole = what;
     if (whole.container.templates) {

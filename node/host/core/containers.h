@@ -35,6 +35,7 @@ public:
         std::map<std::string, std::string> environment{};  // of containers that do not set it
         std::string node_name{};
         agent::DecryptSecret decrypt_secret{};
+        std::function<WallTime()> wall{};
     };
 
     Containers(asio::io_context& loop, World world);
@@ -78,6 +79,7 @@ private:
     std::vector<agent::StopContainer> unstopped_;  // until there is one
     std::map<placement::ContainerId, agent::StartContainer> awaiting_files_;
     Alarm again_;
+    Alarm variables_;  // retries the containers that wait for the other jobs of their release
     std::optional<NetworkNews> network_;
     Alarm publishing_;
     std::unique_ptr<ServiceWatch> services_;

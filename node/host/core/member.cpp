@@ -137,6 +137,7 @@ void Member::make_parts(const Secret& key, std::uint64_t boot) {
                             .disks = birth_.disks,
                             .environment = birth_.environment,
                             .node_name = birth_.facts.name};
+    world.wall = [this] { return clock().wall(); };
     world.decrypt_secret = [this](const std::string& name, const placement::SecretRecord& record) {
         return decrypt_secret(dependencies_.signer, name, record);
     };

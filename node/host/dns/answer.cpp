@@ -57,7 +57,7 @@ public:
     // itself, which would ask again.
     [[nodiscard]] bool is_ours() const {
         return is_there() || is_below(name_, known_.domain) || has_newer_edns() ||
-               (is_unlikely() && asked_.near == nullptr);
+               (asked_.near == nullptr ? is_unlikely() : asked_.near->reserves(name_));
     }
 
     // C libraries do not follow an alias themselves: its addresses have to come with it.
@@ -132,8 +132,8 @@ private:
         const auto& own = near_ ? *near_ : *known_here_;
         const auto* addressed = host_.empty() ? &own : known_.zone.find(host_);
         if (addressed != nullptr) add_addresses(addressed->addresses);
-        if (wants(LDNS_RR_TYPE_SRV) && known_here_ != nullptr) {
-            for (const auto& place : known_here_->places) {
+        if (wants(LDNS_RR_TYPE_SRV)) {
+            for (const auto& place : (known_here_ != nullptr ? *known_here_ : own).places) {
                 records_.push_back({.place = &place});
             }
         }

@@ -66,4 +66,12 @@ std::optional<catalog::Records> Near::find(const std::string& name,
     return is_slot ? without("." + domain) : std::nullopt;
 }
 
+bool Near::reserves(const std::string& name) const {
+    if (reserved.empty()) return false;
+    for (std::size_t at = 0; at != std::string::npos; at = name.find('.', at + 1)) {
+        if (reserved.contains(name.substr(at))) return true;
+    }
+    return false;
+}
+
 }  // namespace shoal::host::dns

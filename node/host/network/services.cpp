@@ -28,6 +28,39 @@ void let_stay(const Replica& replica, const Ways& ways, std::set<Answerer>& stay
     }
 }
 
+// Returns where a port leads that some replica lists in its `targets`.
+std::vector<Target> targets_of_listed(const Port& port, const Service& service, const Ways& ways) {
+    std::vector<Target> out;
+    for (const Replica& replica : service.replicas) {
+        const auto listed = replica.targets.find(port);
+        if (listed == replica.targets.end() && !replica.targets.empty()) continue;
+        const std::uint16_t number = replica.targets.empty() ? port.second : listed->second;
+        const auto far = std::ranges::find_if(replica.ports, [&](const FarPort& one) {
+            return one.protocol == port.first && one.container_port == number;
+        });
+        if (const auto own = own_address(replica, ways)) {
+            out.push_back({*own, number, replica.canary_weight});
+        } else if (replica.container.empty() && !ways.tunnel_only && far != replica.ports.end()) {
+            out.push_back({replica.node, far->host_port, replica.canary_weight});
+        }
+    }
+    return out;
+}
+
+void map_listed_ports(const Service& service, const Ways& ways, Translation& translation) {
+    std::set<Port> listed;
+    for (const Replica& replica : service.replicas) {
+        for (const auto& [port, target] : replica.targets) {
+            listed.insert(port);
+        }
+    }
+    for (const Port& port : listed) {
+        translation.ports.erase(port);
+        auto targets = targets_of_listed(port, service, ways);
+        if (!targets.empty()) translation.ports.emplace(port, std::move(targets));
+    }
+}
+
 // Takes targets out, unless no other would be left. They keep the flows they have.
 template <class Unwanted>
 void set_aside(std::vector<Target>& targets, Protocol protocol, std::set<Answerer>& staying,
@@ -60,6 +93,7 @@ Translation translation_of(const Service& service, const Ways& ways) {
             targets.push_back({direct.address, port.second, direct.canary_weight});
         }
     }
+    map_listed_ports(service, ways, out);
     for (const Replica& replica : service.staying) {
         let_stay(replica, ways, out.staying);
     }

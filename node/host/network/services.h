@@ -25,12 +25,17 @@ struct FarPort {
     friend auto operator<=>(const FarPort&, const FarPort&) = default;
 };
 
+using Port = std::pair<Protocol, std::uint16_t>;
+
 struct Replica {
     std::string container{};       // of this node: any port is reached; empty: elsewhere
     Ipv4 node{};                   // elsewhere: its address,
     std::vector<FarPort> ports{};  // and all that is reached there
     Ipv4 address{};  // elsewhere: its own, where the tunnel reaches any port; any: it has none
     std::uint32_t canary_weight = 0;  // see Target
+    // The port of the replica for each port of the service that its job lists. A port that any
+    // replica lists leads only to those that list it, and to those that list none.
+    std::map<Port, std::uint16_t> targets{};
 
     friend bool operator==(const Replica&, const Replica&) = default;
 };
@@ -51,8 +56,6 @@ struct Project {
 
     friend bool operator==(const Project&, const Project&) = default;
 };
-
-using Port = std::pair<Protocol, std::uint16_t>;
 
 // A port of this host that all replicas of a job share, wherever they run.
 struct Entrance {

@@ -106,12 +106,14 @@ NamedProject JobServices::part_of(const std::string& project,
     if (!members.contains(job_)) return out;
     NamedService service{.name = name_of(job_), .aliases = spec_->naming.aliases};
     if (is_network) service.aliases.emplace(service.aliases.begin(), job::service_of(job_));
+    service.needs_readiness = catalog::needs_readiness(from_.view, job_);
     const auto candidates = replicas_.candidates(job_);
     replicas_.add(candidates, service);
     const auto is_here = [&](const auto& one) { return *one.node == from_.view.self; };
     service.is_single =
         spec_->global ? std::ranges::all_of(candidates, is_here) : spec_->replicas == 1;
     service.round_robin = spec_->naming.round_robin;
+    replicas_.add_parts(*spec_, service, out.parts);
     out.services.push_back(std::move(service));
     replicas_.add_slots(*spec_, out.slots);
     replicas_.add_addresses(job_, out.addresses);

@@ -1,10 +1,13 @@
 #include "node/host/runtime/served_replicas.h"
 
+#include "node/base/ascii.h"
 #include "node/host/runtime/host_name.h"
 #include "node/job/templates.h"
+#include "node/job/words.h"
 #include "placement/releases/canary.h"
 
 #include <algorithm>
+#include <map>
 #include <tuple>
 #include <utility>
 
@@ -53,6 +56,23 @@ auto order_in_slot(const catalog::Candidate& one) {
                       *one.node};
 }
 
+// "0.db.shop"
+std::string slot_service_name(const std::string& job, std::uint32_t index) {
+    return std::to_string(index)
+        .append(".")
+        .append(job::service_of(job))
+        .append(".")
+        .append(job::project_of(job));
+}
+
+NamedHost host_of_slot(const job::Spec& spec, std::uint32_t index) {
+    const placement::SlotId slot{spec.name, index};
+    auto name = job::templated_slot_name(spec, index);
+    if (name.empty()) name = spec.container.process.hostname;
+    if (!job::is_host_name(name)) name = hostname_of(slot);
+    return {lower(name), slot, slot_service_name(spec.name, index)};
+}
+
 }  // namespace
 
 ServedReplicas::ServedReplicas(const ServiceSources& from)
@@ -68,8 +88,9 @@ std::uint32_t ServedReplicas::address_of(const NodeId& node, const placement::Cl
     return subnet->second.contains(address) ? address : 0;
 }
 
-std::vector<catalog::Candidate> ServedReplicas::candidates(const std::string& job) const {
-    auto all = catalog::candidates_for(from_.view, job);
+std::vector<catalog::Candidate> ServedReplicas::candidates(const std::string& job,
+                                                           catalog::Stage stage) const {
+    auto all = catalog::candidates_for(from_.view, job, stage);
     std::erase_if(all, [&](const catalog::Candidate& one) {
         if (*one.node == from_.view.self) return false;
         return !from_.addresses.contains(*one.node) ||
@@ -97,7 +118,7 @@ void ServedReplicas::add(const std::vector<catalog::Candidate>& all, NamedServic
     const auto best = rank_of(*std::ranges::min_element(all, {}, rank_of));
     service.is_unhealthy = std::ranges::none_of(all, &catalog::Candidate::is_healthy);
     for (const auto& one : all) {
-        if (rank_of(one) == best) {
+        if (rank_of(one) == best && (one.is_healthy() || !service.needs_readiness)) {
             service.replicas.push_back(replica_of(one));
         } else if (one.is_healthy() && one.trust == catalog::Trust::Less) {
             service.staying.push_back(replica_of(one));
@@ -112,12 +133,8 @@ void ServedReplicas::add_slots(const job::Spec& spec, std::vector<NamedService>&
     const auto first = slots.size();
     const auto count = std::min(spec.replicas, kNamedSlotsMax);
     for (std::uint32_t index = 0; index < count; ++index) {
-        std::string name = std::to_string(index);
-        name.append(".")
-            .append(job::service_of(spec.name))
-            .append(".")
-            .append(job::project_of(spec.name));
-        slots.push_back({.name = std::move(name), .aliases = aliases_of_slot(spec, index)});
+        slots.push_back(
+            {.name = slot_service_name(spec.name, index), .aliases = aliases_of_slot(spec, index)});
     }
     auto all = candidates(spec.name);
     std::sort(all.begin(), all.end(),
@@ -130,6 +147,68 @@ void ServedReplicas::add_slots(const job::Spec& spec, std::vector<NamedService>&
         } else {
             let_stay(replica_of(one), slot);
         }
+    }
+}
+
+// The network of this node knows better than any claim which containers have an address here.
+std::vector<catalog::Candidate> ServedReplicas::with_address(const std::string& job) const {
+    using enum placement::ClaimState;
+    auto all = candidates(job, catalog::Stage::Live);
+    std::erase_if(all, [&](const catalog::Candidate& one) {
+        const auto state = one.claim->state;
+        const bool waits = state == Awarded || state == Pulling || state == Backoff;
+        return waits && *one.node != from_.view.self && address_of(*one.node, *one.claim) == 0;
+    });
+    return all;
+}
+
+void ServedReplicas::add_regardless_of_health(const std::vector<catalog::Candidate>& all,
+                                              NamedService& service) const {
+    if (all.empty()) return;
+    const auto best = std::ranges::min_element(all, {}, &catalog::Candidate::trust)->trust;
+    for (const auto& one : all) {
+        if (one.trust == best) {
+            service.replicas.push_back(replica_of(one));
+        } else {
+            let_stay(replica_of(one), service);
+        }
+    }
+}
+
+std::vector<NamedHost> ServedReplicas::hosts_of(const job::Spec& spec,
+                                                std::vector<catalog::Candidate> all,
+                                                bool only_healthy) const {
+    std::sort(all.begin(), all.end(),
+              [](const auto& a, const auto& b) { return order_in_slot(a) < order_in_slot(b); });
+    std::map<std::uint32_t, std::optional<ServedReplica>> by_slot;
+    for (const auto& one : all) {
+        auto& replica = by_slot[one.claim->slot.index];
+        if (!replica && (one.is_healthy() || !only_healthy)) replica = replica_of(one);
+    }
+    for (std::uint32_t index = 0; !spec.global && index < spec.replicas; ++index) {
+        by_slot.try_emplace(index);
+    }
+    std::vector<NamedHost> out;
+    for (auto& [index, replica] : by_slot) {
+        out.emplace_back(host_of_slot(spec, index)).replica = std::move(replica);
+    }
+    return out;
+}
+
+void ServedReplicas::add_parts(const job::Spec& spec, const NamedService& own,
+                               std::vector<ServicePart>& parts) const {
+    for (const job::ServiceName& declared : spec.naming.services) {
+        ServicePart part{declared, spec.naming.name_space, {.name = own.name}};
+        const bool takes_all = declared.publish_not_ready;
+        const auto all = takes_all ? with_address(spec.name) : candidates(spec.name);
+        if (takes_all) {
+            add_regardless_of_health(all, part.service);
+        } else {
+            part.service.needs_readiness = own.needs_readiness;
+            add(all, part.service);
+        }
+        if (declared.headless) part.hosts = hosts_of(spec, all, part.service.needs_readiness);
+        parts.push_back(std::move(part));
     }
 }
 

@@ -23,7 +23,8 @@ public:
     [[nodiscard]] const std::set<NodeId>& owners() const { return owners_; }
 
     // Those of the catalog that can be reached in some way.
-    [[nodiscard]] std::vector<catalog::Candidate> candidates(const std::string& job) const;
+    [[nodiscard]] std::vector<catalog::Candidate> candidates(
+        const std::string& job, catalog::Stage stage = catalog::Stage::Running) const;
 
     // Of one of candidates().
     [[nodiscard]] ServedReplica replica_of(const catalog::Candidate& from) const;
@@ -35,11 +36,21 @@ public:
     // one another before any of them is.
     void add_slots(const job::Spec& spec, std::vector<NamedService>& slots) const;
 
+    // Adds a part for each of the job's `services`. `own` is the service of the job itself.
+    void add_parts(const job::Spec& spec, const NamedService& own,
+                   std::vector<ServicePart>& parts) const;
+
     // Of all containers of the job, also of those that are about to start.
     void add_addresses(const std::string& job, std::vector<std::uint32_t>& addresses) const;
 
 private:
     [[nodiscard]] std::uint32_t address_of(const NodeId& node, const placement::Claim& claim) const;
+    [[nodiscard]] std::vector<catalog::Candidate> with_address(const std::string& job) const;
+    void add_regardless_of_health(const std::vector<catalog::Candidate>& all,
+                                  NamedService& service) const;
+    [[nodiscard]] std::vector<NamedHost> hosts_of(const job::Spec& spec,
+                                                  std::vector<catalog::Candidate> all,
+                                                  bool only_healthy) const;
 
     const ServiceSources& from_;
     std::set<NodeId> owners_;

@@ -29,6 +29,14 @@ void add_ports_within(const std::vector<job::PortSpan>& spans,
     }
 }
 
+// Whether another job has a replica for the same service name.
+bool is_served_by_others(const ServicePart& part, const NamedProject& project) {
+    return std::ranges::any_of(project.parts, [&](const ServicePart& other) {
+        return &other != &part && other.declared.name == part.declared.name &&
+               !other.service.replicas.empty();
+    });
+}
+
 template <class Value>
 bool assign_if_other(Value& value, Value fresh) {
     return std::exchange(value, fresh) != fresh;
@@ -177,6 +185,7 @@ bool ServiceIndex::replace_part(const std::string& project, const std::string& j
     changed |= runs.services.replace(whole.services, job, std::move(part.services));
     changed |= runs.slots.replace(whole.slots, job, std::move(part.slots));
     changed |= runs.addresses.replace(whole.addresses, job, std::move(part.addresses));
+    changed |= runs.parts.replace(whole.parts, job, std::move(part.parts));
     decltype(whole.links) before;
     before.insert(whole.links.extract(job));
     changed |= before != part.links;
@@ -219,8 +228,12 @@ bool ServiceIndex::has_successors(const placement::ContainerId& id) const {
     return std::ranges::any_of(roles->second.serves, [&](const std::string& project) {
         const auto runs = projects_.find(project);
         if (runs == projects_.end()) return false;
-        const auto& all = place_of_project(table_.projects, project)->services;
-        return std::ranges::any_of(runs->second.services.of(all, id.slot.job), serves);
+        const NamedProject& whole = *place_of_project(table_.projects, project);
+        const auto shares_name = [&](const ServicePart& part) {
+            return is_among(part.service.replicas) && is_served_by_others(part, whole);
+        };
+        return std::ranges::any_of(runs->second.services.of(whole.services, id.slot.job), serves) ||
+               std::ranges::any_of(runs->second.parts.of(whole.parts, id.slot.job), shares_name);
     });
 }
 

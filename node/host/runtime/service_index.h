@@ -37,7 +37,7 @@ private:
 
     // Which job each item in the lists of a NamedProject comes from.
     struct ProjectRuns {
-        Runs<std::string> containers{}, services{}, slots{}, addresses{};
+        Runs<std::string> containers{}, services{}, slots{}, addresses{}, parts{};
     };
 
     // The jobs by each member of their JobRoles.

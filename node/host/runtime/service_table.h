@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -32,10 +33,29 @@ struct NamedService {
     // Replicas that get no new connections and keep those they have: nothing proves that they have
     // ended.
     std::vector<ServedReplica> staying{};
-    bool is_single = false;     // the job wants no replica but one, or none on another node
-    bool is_unhealthy = false;  // no replica is healthy, and `replicas` are those that run
-    bool round_robin = false;   // its names resolve to `replicas`, not to its virtual address
+    bool is_single = false;        // the job wants no replica but one, or none on another node
+    bool is_unhealthy = false;     // no replica is healthy, and `replicas` are those that run
+    bool round_robin = false;      // its names resolve to `replicas`, not to its virtual address
+    bool needs_readiness = false;  // no name lists a replica that is not among `replicas`
     friend bool operator==(const NamedService&, const NamedService&) = default;
+};
+
+// A slot below a headless name, as HOSTNAME.NAME.
+struct NamedHost {
+    std::string name{};  // in lower case
+    placement::SlotId slot{};
+    std::string slot_service{};  // its name in NamedProject::slots, if it is listed there
+    std::optional<ServedReplica> replica{};  // none: only the slot's own replica finds the name
+    friend bool operator==(const NamedHost&, const NamedHost&) = default;
+};
+
+// What one job contributes to a name that it lists in `services`.
+struct ServicePart {
+    job::ServiceName declared{};
+    std::string name_space{};
+    NamedService service{};          // named as in NamedProject::services
+    std::vector<NamedHost> hosts{};  // of a headless name
+    friend bool operator==(const ServicePart&, const ServicePart&) = default;
 };
 
 // The services that find one another: of a project, or of all projects that name one network.
@@ -48,6 +68,7 @@ struct NamedProject {
     // Each leads to one slot of a service: "0.db.shop".
     std::vector<NamedService> slots{};
     std::vector<std::uint32_t> addresses{};  // of its containers, as their nodes tell
+    std::vector<ServicePart> parts{};
     friend bool operator==(const NamedProject&, const NamedProject&) = default;
 };
 
@@ -82,8 +103,8 @@ struct NetworkPeer {
 
 // Replicas are those that are healthy on nodes nobody suspects; only where a service has none,
 // those on suspects, and only where it has none of these either, those last heard healthy on nodes
-// that do not answer. Without any healthy replica they are those that run. A certified death ends
-// them all. ServiceIndex makes the table.
+// that do not answer. Without any healthy replica they are those that run, unless the job needs
+// readiness. A certified death ends them all. ServiceIndex makes the table.
 struct ServiceTable {
     std::vector<NamedProject> projects{};            // those with containers here
     std::vector<std::string> members{};              // addresses of the other nodes, sorted

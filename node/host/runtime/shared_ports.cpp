@@ -15,7 +15,7 @@ namespace {
 constexpr job::PlainPort kSsh{22, job::Protocol::Tcp};
 
 // New connections go to the replicas of least doubt. So where none is healthy, the port leads to
-// whatever runs, as a port of the host does.
+// whatever runs, as a port of the host does, unless the job needs readiness.
 enum class Doubt : std::uint8_t {
     None,
     OnTrial,  // Without a check it is healthy before it listens.
@@ -144,8 +144,11 @@ private:
             });
             if (!known) by_doubt[Doubt::Unclaimed].push_back({.here = true, .container = id});
         }
+        const bool needs_readiness = catalog::needs_readiness(from_.view, service.name);
         for (const auto& [doubt, some] : by_doubt) {
-            auto& into = service.replicas.empty() ? service.replicas : service.staying;
+            const bool is_eligible = !needs_readiness || doubt < Doubt::Unwell;
+            auto& into =
+                is_eligible && service.replicas.empty() ? service.replicas : service.staying;
             into.insert(into.end(), some.begin(), some.end());
         }
     }

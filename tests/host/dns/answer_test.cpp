@@ -152,6 +152,20 @@ TEST_F(Answers, OfAContainerComeFromTheHostForShortNamesAndConsul) {
     }
 }
 
+TEST_F(Answers, ForReservedNamesNeverComeFromOtherServers) {
+    const Near near{.hosts = "10.9.0.7 db-0.db\n",
+                    .zone = {{"db", {.addresses = {"10.9.0.7"}, .places = {{5, 1, "db-0.db", 5}}}}},
+                    .reserved = {"db.dev", ".cluster.local"}};
+    near_ = &near;
+    for (const auto* name : {"DB.dev", "a.b.svc.cluster.local"}) {
+        EXPECT_EQ(counts(ask(name, kA)).status, 3U) << name;
+    }
+    for (const auto* name : {"www.db.dev", "go.dev", "mycluster.local"}) {
+        EXPECT_THAT(ask(name, kA), IsEmpty()) << name;
+    }
+    EXPECT_TRUE(contains(ask("db", kSrv), {0, 1, 0, 5, 4, 'd', 'b', '-', '0'}));
+}
+
 TEST_F(Answers, HaveTheRecordsOfBothZones) {
     set("shoal.internal", {});
     set("consul", {});

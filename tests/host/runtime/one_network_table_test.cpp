@@ -153,5 +153,55 @@ TEST_F(OneNetworkTable, ASuccessorGetsThePortWhenItStands) {
     EXPECT_EQ(table().shared.at(0).service.staying.at(0).own_address, kFarBase + 5);
 }
 
+TEST_F(OneNetworkTable, AJobThatNeedsReadinessHasNoFallback) {
+    job::Spec spec{.name = "shop/db", .naming = {.services = {{"sql"}}}};
+    spec.container.ports = {{.host_port = 8080, .container_port = 80, .shared = true}};
+    const auto counts = [&] {
+        submit(spec);
+        const auto all = table();
+        const NamedProject& shop = all.projects.at(0);
+        return std::vector{shop.services.at(0).replicas.size(),
+                           shop.parts.at(0).service.replicas.size(),
+                           all.shared.at(0).service.replicas.size()};
+    };
+    submit(spec);
+    promise("shop/db");
+    runs_there("shop/db", 5, ClaimState::Starting);
+    spec.container.probes = {{job::ProbeType::Liveness}};
+    EXPECT_THAT(counts(), ElementsAre(1, 1, 1));
+    for (const auto type : {job::ProbeType::Readiness, job::ProbeType::Startup}) {
+        spec.container.probes = {{type}};
+        EXPECT_THAT(counts(), ElementsAre(0, 0, 0));
+    }
+    spec.container.probes.clear();
+    spec.container.containers = {{"prepare", job::ContainerRole::Init}};
+    EXPECT_THAT(counts(), ElementsAre(0, 0, 0));
+    EXPECT_THAT(table().projects.at(0).parts.at(0).service.staying, SizeIs(1));
+    runs_there("shop/db", 5, ClaimState::Healthy);
+    EXPECT_THAT(counts(), ElementsAre(1, 1, 1));
+}
+
+TEST_F(OneNetworkTable, AHeadlessNameHasAHostForEachSlot) {
+    job::Spec spec{.name = "shop/db", .replicas = 2};
+    spec.container.templates = true;
+    spec.container.process.hostname = "DB-{{.Task.Slot}}";
+    spec.container.probes = {{job::ProbeType::Readiness}};
+    spec.naming.services = {{.name = "db", .headless = true},
+                            {.name = "peers", .headless = true, .publish_not_ready = true}};
+    submit(spec);
+    promise("shop/db");
+    runs_there("shop/db", 5, ClaimState::Backoff);
+    auto parts = table().projects.at(0).parts;
+    ASSERT_THAT(parts.at(0).hosts, SizeIs(2));
+    EXPECT_EQ(parts[0].hosts[1], (NamedHost{"db-2", {"shop/db", 1}, "1.db.shop"}));
+    EXPECT_FALSE(parts[0].hosts[0].replica);
+    EXPECT_EQ(parts.at(1).hosts.at(0).replica.value().own_address, kFarBase + 5);
+    EXPECT_THAT(parts[1].service.replicas, SizeIs(1));
+    runs_there("shop/db", 5, ClaimState::Healthy);
+    EXPECT_TRUE(table().projects.at(0).parts.at(0).hosts.at(0).replica);
+    runs_there("shop/db", 999, ClaimState::Awarded);
+    EXPECT_THAT(table().projects.at(0).parts.at(1).service.replicas, SizeIs(1)) << "no address";
+}
+
 }  // namespace
 }  // namespace shoal::host

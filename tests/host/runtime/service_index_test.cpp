@@ -85,6 +85,8 @@ private:
         job::Spec out{.name = name, .replicas = below(3)};
         out.naming = {.isolated = below(6) == 0, .internal = below(10) == 0};
         if (below(3) == 0) out.naming.aliases = {"alias"};
+        if (below(3) == 0) out.naming.services = {{"name", {}, below(2) == 0, below(2) == 0}};
+        if (below(4) == 0) out.container.probes = {{job::ProbeType::Readiness}};
         if (below(3) == 0) out.naming.links["link"] = any(kJobs);
         while (below(3) == 0) {
             out.naming.networks.emplace_back(any(kNetworks));

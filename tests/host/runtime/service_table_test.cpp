@@ -249,5 +249,15 @@ TEST_F(Table, TellsAliasesToAllAndLinksToTheirOwn) {
     EXPECT_THAT(shop.links.at("shop/web"), ElementsAre(testing::Pair("database", "api")));
 }
 
+TEST_F(Table, AReplicaOfAnotherJobSucceedsAtASharedServiceName) {
+    const placement::ContainerId web{{"shop/web", 0}, 1};
+    submit("shop/web", {.services = {{"front"}}});
+    claims(kSelf, "shop/web", ClaimState::Healthy);
+    claims(kAnn, "shop/api", ClaimState::Healthy);
+    EXPECT_FALSE(index({web}).has_successors(web));
+    submit("shop/api", {.services = {{"front"}}});
+    EXPECT_TRUE(index({web}).has_successors(web));
+}
+
 }  // namespace
 }  // namespace shoal::host

@@ -141,7 +141,8 @@ void submit_pinned(Member& member, agent::ClientJob job, bool trusted, const Sub
     job::set_ttl(spec, spec.ttl_ms, member.clock().wall());
     if (before != nullptr) job::keep_port_notation(spec, *before);
     if (image) job::imply_ports(spec, image->exposed);
-    if (!image && !spec.routes.empty()) job::imply_ports(spec, {});
+    const bool names_ports = !spec.routes.empty() || !spec.naming.services.empty();
+    if (!image && names_ports) job::imply_ports(spec, {});
     placement::imply(spec, {.before = before,
                             .folders = images::folders_to_keep(image, before, spec.container),
                             .submission = job.submission});
