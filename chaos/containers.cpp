@@ -32,6 +32,14 @@ bool is_outdated_in_batch(const Machine& m, const ContainerId& id) {
             promise->spec.template_hash != spec->template_hash);
 }
 
+// The main container of the pod has ended for good, and the others follow it.
+bool is_rest_of_pod(const Machine& m, const agent::StopContainer& stop) {
+    const auto* promise = m.agent->placement().ledger().find(replica_id(stop.id));
+    return stop.reason == placement::StopReason::RunEnded && promise != nullptr &&
+           !promise->spec.container.containers.empty() &&
+           !m.containers.contains(replica_id(stop.id));
+}
+
 }  // namespace
 
 // S40: a container reaches no further than somebody on the node let its job. S41: no node takes a
@@ -96,7 +104,7 @@ void Oracles::effect(const Machine& m, const agent::StopContainer& e) {
         }
         return;
     }
-    if (!disk_of(m).stopped.insert(e.id).second) return;
+    if (!disk_of(m).stopped.insert(replica_id(e.id)).second || is_rest_of_pod(m, e)) return;
     const auto& view = m.agent->placement().view();
     const auto job = view.jobs.find(e.id.slot.job);
     const bool known = job != view.jobs.end();

@@ -183,7 +183,9 @@ void Cluster::checked(const Checked& event) {
     const bool asked = m.runtime_trouble.empty() && random_.below(50) != 0;
     if (found != m.containers.end() && asked) {
         Container& container = found->second;
-        const bool well = !container.sick && container.up_at <= now_;
+        const bool is_unready =
+            container.unready && event.request.check.test.at(0) == kReadinessTest;
+        const bool well = !container.sick && !is_unready && container.up_at <= now_;
         report.outcome = well ? CheckOutcome::Passed : CheckOutcome::Failed;
         container.passed = container.passed || well;
         if (well && observer_ != nullptr) observer_->check_passed(now_, m, event.request.id);

@@ -23,12 +23,15 @@ enum class Power : std::uint8_t {
     HostDown,   // nothing answers, nothing runs
 };
 
+inline constexpr const char* kReadinessTest = "ready";
+
 struct Container {
     job::Resources need{};
     std::string image{};
     std::vector<job::VolumeId> volumes{};
     job::HealthCheck check{};  // resolved
     bool sick = false;         // its check fails from now on
+    bool unready = false;      // its check kReadinessTest fails
     Instant up_at{};           // its check fails before
     bool passed = false;       // its check has, since it started
     bool deaf = false;         // ends when it is killed, not when it is asked to

@@ -4,6 +4,7 @@
 #include "placement/copies/copy_index.h"
 #include "placement/executor.h"
 #include "placement/maintenance/cordon.h"
+#include "placement/pods/pod.h"
 #include "placement/runs/run_rules.h"
 
 #include <algorithm>
@@ -33,7 +34,9 @@ bool may_be_taken_over(const View& view, const job::Spec& spec, std::uint32_t in
 
 void Executor::listed(Instant now, const std::vector<ContainerReport>& containers, Effects& out) {
     listed_ = true;
+    adopt_pods(now, containers, out);
     for (const ContainerReport& report : containers) {
+        if (!report.id.name.empty()) continue;
         if (runs_.find(report.id) == nullptr) {
             if (report.state == ContainerState::Running) adopt_orphan(now, report, out);
             continue;
@@ -50,22 +53,27 @@ void Executor::listed(Instant now, const std::vector<ContainerReport>& container
         // Its claim may be the same as before the restart, and then no change prompts this.
         reconsider(now, report.id, out);
     }
+    for (const ContainerReport& report : containers) {
+        if (!report.id.name.empty()) review_pod_orphan(report.id, out);
+    }
     std::vector<ContainerId> over;
     for (const auto& [id, run] : runs_.all()) {
         if (run.stopping && !run.running) over.push_back(id);
     }
     for (const ContainerId& id : over) {
-        release(id, out);  // Its successor starts with the other idle promises.
+        release(now, id, out);  // Its successor starts with the other idle promises.
     }
     for (const ContainerId& id : idle()) {
         // The last agent stopped the container, and did not hear the answer.
         const bool timed_out = ledger_.find(id)->attempts.phase == AttemptPhase::TimedOut;
+        const Pod* pod = runs_.find(id)->pod.get();
+        if (pod != nullptr && pod->runs_init_container()) continue;  // Its work has not begun.
         if (timed_out) {
             exited(now, id, {.id = id, .state = ContainerState::Gone}, out);
         } else if (was_interrupted(view_, *ledger_.find(id))) {
             runs_.change(id).exit_code = kInterruptedExitCode;
             runs_.change(id).detail = "was interrupted by a restart of its node";
-            give_up(id, ClaimState::Failed, true, out);
+            give_up(now, id, ClaimState::Failed, true, out);
         }
     }
     move_displaced_ports(out);
@@ -80,6 +88,19 @@ void Executor::listed(Instant now, const std::vector<ContainerReport>& container
     }
 }
 
+void Executor::adopt_pods(Instant now, const std::vector<ContainerReport>& containers,
+                          Effects& out) {
+    std::set<ContainerId> running;
+    for (const ContainerReport& report : containers) {
+        if (report.state != ContainerState::Running) continue;
+        running.insert(report.id);
+        if (!report.id.name.empty()) orphans_[report.id] = report;
+    }
+    for (const auto& [id, run] : runs_.all()) {
+        if (run.synced) adopt_pod(now, id, running.contains(id), out);
+    }
+}
+
 // A container ended while no agent was there. If its job wants it started again, that waits until
 // another node was heard. If it ran to its end, that is recorded now, or it would run twice.
 void Executor::ended_unseen(Instant now, const ContainerReport& report, Effects& out) {
@@ -91,6 +112,7 @@ void Executor::ended_unseen(Instant now, const ContainerReport& report, Effects&
     // Its check had failed, so the agent had stopped it to start it again.
     const Claim* told = told_before(id);
     const bool was_unwell = told != nullptr && told->state == ClaimState::Unhealthy &&
+                            told->health != Health::NotReady &&
                             spec.restart != RestartPolicy::Never;
     if (starts_again(report) || was_unwell) return;
     run.exit_code = report.exit_code;
@@ -110,6 +132,10 @@ std::vector<ContainerId> Executor::idle() const {
 // With its job known it is written back; with its job's tombstone known it is stopped; otherwise it
 // runs on and waits.
 void Executor::adopt_orphan(Instant now, const ContainerReport& report, Effects& out) {
+    if (!report.id.name.empty()) {
+        orphans_[report.id] = report;
+        return review_pod_orphan(report.id, out);
+    }
     const auto job = view_.jobs.find(report.id.slot.job);
     if (job == view_.jobs.end() || SHOAL_MUTANT(ForgetLedgerOnBoot)) {
         orphans_[report.id] = report;
@@ -117,6 +143,8 @@ void Executor::adopt_orphan(Instant now, const ContainerReport& report, Effects&
     }
     orphans_.erase(report.id);
     if (!job->second.spec) {
+        // In a pod, orphan_ended() stops the main container after the others.
+        if (!orphans_of_pod(report.id).empty()) return;
         out.push_back(StopContainer{report.id, StopReason::JobDeleted});
         return;
     }
@@ -150,6 +178,7 @@ void Executor::adopt_orphan(Instant now, const ContainerReport& report, Effects&
     out.push_back(Persist{++last_token_, std::move(rows)});
     publish_volumes(promise, out);
     use_volumes(report.id, out);
+    adopt_pod(now, report.id, true, out);
     runs_now(now, report, "adopted; the node had no record of it", out);
     reconsider(now, report.id, out);
 }
@@ -183,7 +212,7 @@ void Executor::may_restart(Instant now, Effects& out) {
             is_run_taken_over(view_, *ledger_.find(id))) {
             set_state(now, id, ClaimState::Lost, done ? "has already completed" : "runs elsewhere",
                       out);
-            release(id, out);
+            release(now, id, out);
         } else {
             launch(now, id, out);
             reconsider(now, id, out);

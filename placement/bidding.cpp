@@ -1,6 +1,7 @@
 // The executor's answers to a coordinator: bids with prices, refusals with every reason, awards
 // taken into the ledger before anything starts.
 #include "node/base/mutant.h"
+#include "node/job/pod.h"
 #include "node/job/text.h"
 #include "placement/executor.h"
 #include "placement/maintenance/cordon.h"
@@ -281,7 +282,7 @@ std::optional<RefusedSlot> Executor::refusal(const Award& award, const AwardedSl
         const bool outlived = moves && !view_.is_present(held.node);
         if (!gone && !outlived) return because(Refusal::Taken);
     }
-    if (needs_privilege(award.spec.container.process) && !facts_.privileged &&
+    if (needs_privilege(award.spec.container) && !facts_.privileged &&
         !view_.permits.cover(award.spec, view_.self)) {
         return because(Refusal::Privilege);
     }

@@ -12,7 +12,9 @@ namespace {
 // A container that ran on while the agent was away counts as healthy if it was healthy before,
 // until its check says otherwise.
 bool was_well_before(const Claim* told) {
-    return told != nullptr && told->state == ClaimState::Healthy && told->health == Health::Healthy;
+    if (told == nullptr) return false;
+    return told->health == Health::NotReady ||
+           (told->state == ClaimState::Healthy && told->health == Health::Healthy);
 }
 
 }  // namespace
@@ -22,8 +24,11 @@ bool was_well_before(const Claim* told) {
 // trial.
 void Executor::got_well(Instant now, const ContainerId& id, const std::string& detail,
                         Effects& out) {
+    if (is_held_back(now, id, out)) return;
     Run& run = runs_.change(id);
-    run.well_since = now;
+    // A time without readiness does not make a later exit count as an early one.
+    if (run.readiness != Health::NotReady || run.well_since == Instant{}) run.well_since = now;
+    if (run.readiness != Health::None) run.readiness = Health::Healthy;
     const job::Spec& spec = ledger_.find(id)->spec;
     Duration trial = trial_length(view_, spec);
     if (!run.watch.active()) {
@@ -51,6 +56,7 @@ void Executor::runs_now(Instant now, const ContainerReport& report, const std::s
         set_state(now, id, ClaimState::Starting, "running its post_start hooks", out);
         return;
     }
+    begin_probes(now, id, adopted);
     const auto check = resolve(ledger_.find(id)->spec.container.health, report.image_check);
     if (!asks(check) || SHOAL_MUTANT(HealthyOnStart)) {
         got_well(now, id, detail, out);
@@ -70,13 +76,16 @@ void Executor::ask_if_well(Instant now, const ContainerId& id, Effects& out) {
     Run& run = runs_.change(id);
     if (!run.running || run.stopping || run.restarting) return;
     run.hooks.step(now, id, last_check_, grace_max_ms_, out);
+    run.probes.step(now, id, last_check_, out);
     if (!run.watch.ask(now, last_check_ + 1)) return;
     out.push_back(CheckContainer{id, ++last_check_, run.watch.check()});
 }
 
 void Executor::checked(Instant now, const CheckReport& report, Effects& out) {
-    if (runs_.find(report.id) == nullptr) return;
-    if (runs_.find(report.id)->hooks.awaits(report)) return hook_ended(now, report, out);
+    const Run* run = runs_.find(replica_id(report.id));
+    if (run == nullptr) return;
+    if (run->hooks.awaits(report)) return hook_ended(now, report, out);
+    if (probed(now, report, out) || !report.id.name.empty()) return;
     HealthWatch& watch = runs_.change(report.id).watch;
     const Health before = watch.health();
     const auto failures = watch.failures();
@@ -91,7 +100,7 @@ void Executor::checked(Instant now, const CheckReport& report, Effects& out) {
 }
 
 void Executor::hook_ended(Instant now, const CheckReport& report, Effects& out) {
-    const ContainerId& id = report.id;
+    const ContainerId id = replica_id(report.id);
     Run& run = runs_.change(id);
     run.hooks.finish(now, report);
     const std::string failure = run.hooks.failure();
@@ -140,8 +149,8 @@ void Executor::restart_unwell(Instant now, const ContainerId& id, Effects& out) 
     run.restarting = true;
     run.watch.rest();
     run.act_at = now + config_.stop_retry;
-    const auto grace = ledger_.find(id)->spec.container.stop_grace_ms;
-    out.push_back(StopContainer{id, StopReason::Unhealthy, grace});
+    run.probes.suspend();
+    stop_main(now, id, StopReason::Unhealthy, out);
 }
 
 }  // namespace shoal::placement

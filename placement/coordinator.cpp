@@ -3,6 +3,7 @@
 #include "node/base/mutant.h"
 #include "placement/executor.h"
 #include "placement/older_nodes.h"
+#include "placement/ordered_start.h"
 #include "placement/reload/reload_rules.h"
 #include "placement/slots.h"
 #include "placement/waiting.h"
@@ -169,6 +170,7 @@ bool Coordinator::may_begin(const job::Spec& spec, Job& job, Effects& out) const
 void Coordinator::consider(Instant now, const std::string& name, Job& job, Effects& out) {
     const job::Spec& spec = *view_.spec(name);
     job.look_at = kNever;
+    job.placed_slots = count_placed_slots(view_, spec, job.placed_slots);
     if (job.round) return;
     // Enough nodes rank higher than this one, so one of them will act; any change of the roster
     // wakes the job again. The exception: if this node coordinated the job before and said that

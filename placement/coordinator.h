@@ -101,7 +101,8 @@ private:
         std::optional<Instant> takeover{};
         Instant again = kNever;  // when time alone changes something
         RolloutRules rules{};
-        std::vector<Need> canaries{};  // to be placed beside the replicas above
+        std::vector<Need> canaries{};                  // to be placed beside the replicas above
+        std::optional<std::uint32_t> first_unready{};  // see ordered_start.h
 
         // The job as a new replica of that slot gets it.
         [[nodiscard]] const job::Spec& spec_for(const View& view, std::uint32_t index) const {
@@ -168,6 +169,7 @@ private:
         std::map<std::uint32_t, std::string> waiting{};  // slots, and for what
         std::map<std::uint32_t, std::string> staying{};  // slots, and why they stay as they are
         bool waits = false;                              // for other jobs
+        std::uint32_t placed_slots = 0;                  // see ordered_start.h
         Rank rank{};
         std::optional<Rest> rest{};
         Request status_request = 0;

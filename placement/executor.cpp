@@ -2,8 +2,10 @@
 
 #include "node/base/check.h"
 #include "node/base/mutant.h"
+#include "node/job/pod.h"
 #include "placement/batch/batch.h"
 #include "placement/copies/queries.h"
+#include "placement/pods/pod.h"
 #include "placement/publishing.h"
 #include "placement/releases/canary.h"
 #include "placement/reload/reload_rules.h"
@@ -27,13 +29,12 @@ Executor::Executor(const View& view, const ExecutorConfig& config, Random random
     ledger_.restore(rows);
     volumes_.restore(rows);
     for (const auto& [id, promise] : ledger_.all()) {
-        Run run;
+        Run& run = runs_.change(id);
         run.synced = true;
         run.stopping = promise.draining;
         if (SHOAL_MUTANT(ForgetAttempts)) ledger_.find(id)->attempts = {};
         run.restarts = promise.attempts.failed;
         if (promise.draining) run.state = ClaimState::Draining;
-        runs_.change(id) = run;
     }
 }
 
@@ -45,7 +46,8 @@ bool Executor::is_synced(const ContainerId& id) const {
 }
 
 Instant Executor::Run::due() const {
-    return std::min({act_at, trial_ends, watch.due(), monitor.due(), hooks.due(),
+    return std::min({act_at, trial_ends, watch.due(), monitor.due(), hooks.due(), probes.due(),
+                     pod ? pod->due() : kNever,
                      stopping ? kNever : std::min(yields_at, times_out)});
 }
 
@@ -71,7 +73,7 @@ Claim Executor::claim_of(const Promise& promise, const Run& run) const {
             .exit_code = run.exit_code,
             .detail = run.detail,
             .serves = served_ports(promise),
-            .health = run.watch.health(),
+            .health = run.health(promise.spec.container),
             .check_failures = run.watch.failures(),
             .check_output = run.watch.output(),
             .on_trial = run.trial_ends != kNever || run.watch.awaits_confirmation() ||
@@ -89,6 +91,7 @@ Claim Executor::claim_of(const Promise& promise, const Run& run) const {
 void Executor::say(const ContainerId& id, Effects& out) const {
     const auto promise = ledger_.all().find(id);
     if (promise == ledger_.all().end()) return;
+    if (promise->second.draining && given_up_.contains(id)) return;  // See winds_down_pod().
     out.push_back(PublishClaim{id.slot, id.epoch, claim_of(promise->second, *runs_.find(id))});
 }
 
@@ -168,6 +171,16 @@ void Executor::own_claim_seen(const ClaimSeen& seen, Effects& out) {
 
 // ---- containers
 
+std::string Executor::start_obstacle(const Promise& promise) const {
+    const job::Spec& spec = promise.spec;
+    if (needs_privilege(spec.container) && !facts_.privileged &&
+        !view_.permits.cover(spec, view_.self)) {
+        return std::string{kNoPrivilege};
+    }
+    if (auto why = share_obstacle(view_, spec, view_.self, facts_); !why.empty()) return why;
+    return std::string{lacks_strict_permit(view_, spec, view_.self) ? kNoStrictPermit : ""};
+}
+
 void Executor::launch(Instant now, const ContainerId& id, Effects& out) {
     Promise* promise = ledger_.find(id);
     Run& run = runs_.change(id);
@@ -176,23 +189,12 @@ void Executor::launch(Instant now, const ContainerId& id, Effects& out) {
     // Promised before this node was told otherwise.
     if (!facts_.runtime) {
         run.detail = kNoRuntime;
-        give_up(id, ClaimState::Failed, true, out);
+        give_up(now, id, ClaimState::Failed, true, out);
         return;
     }
-    if (needs_privilege(promise->spec.container.process) && !facts_.privileged &&
-        !view_.permits.cover(promise->spec, view_.self)) {
-        run.detail = kNoPrivilege;
-        give_up(id, ClaimState::Failed, false, out);
-        return;
-    }
-    if (auto why = share_obstacle(view_, promise->spec, view_.self, facts_); !why.empty()) {
+    if (auto why = start_obstacle(*promise); !why.empty()) {
         run.detail = std::move(why);
-        give_up(id, ClaimState::Failed, false, out);
-        return;
-    }
-    if (lacks_strict_permit(view_, promise->spec, view_.self)) {
-        run.detail = kNoStrictPermit;
-        give_up(id, ClaimState::Failed, false, out);
+        give_up(now, id, ClaimState::Failed, false, out);
         return;
     }
     if (mounts_locked_volume(view_, promise->spec, id.slot.index))
@@ -200,25 +202,42 @@ void Executor::launch(Instant now, const ContainerId& id, Effects& out) {
     if (waits_for_another(now, id, out)) return;
     set_state(now, id, ClaimState::Starting, "", out);
     const bool had_hooks = std::exchange(promise->post_start_passed, 0U) != 0;
-    if (begin_attempt(*promise) || had_hooks) {
+    const bool is_pod = run.pod || job::is_pod(promise->spec.container);
+    const bool is_new_attempt = begin_attempt(*promise);
+    // The timeout of a batch includes its init containers.
+    const auto left = is_pod ? time_attempt(*promise, wall_) : std::nullopt;
+    if (left) run.times_out = now + *left;
+    if (is_new_attempt || had_hooks || left) {
         out.push_back(Persist{++last_token_, {ledger_.row(*promise)}});
     }
+    if (is_pod) return step_pod(now, id, out, [](Pod& pod, PodStep& /*step*/) { pod.start(); });
     out.push_back(StartContainer{id, container_to_start(*promise), promise->host_ports});
 }
 
 void Executor::reported(Instant now, const ContainerReport& report, Effects& out) {
-    if (runs_.find(report.id) == nullptr) {
+    const ContainerId id = replica_id(report.id);
+    const Run* run = runs_.find(id);
+    if (run == nullptr) {
         if (report.state == ContainerState::Running) {
             adopt_orphan(now, report, out);
         } else if (report.state != ContainerState::Pulling) {
-            orphans_.erase(report.id);
+            orphan_ended(report.id, out);
         }
         return;
     }
-    Run& run = runs_.change(report.id);
     // Nothing of ours runs for a promise that is still being written. What does is from before this
     // disk; the start that follows the sync takes it over.
-    if (!run.synced) return;
+    if (!run->synced) return;
+    if (!run->pod && report.id == id) return replica_reported(now, report, out);
+    orphans_.erase(report.id);
+    if (report.state == ContainerState::Running || report.state == ContainerState::Exited) {
+        use_volumes(id, out);
+    }
+    step_pod(now, id, out, [&](Pod& pod, PodStep& step) { pod.reported(report, step); });
+}
+
+void Executor::replica_reported(Instant now, const ContainerReport& report, Effects& out) {
+    Run& run = runs_.change(report.id);
     if (report.state == ContainerState::Running) {
         use_volumes(report.id, out);
         if (run.running && !report.detail.empty() && !run.stopping) {  // News of one that runs on.
@@ -226,7 +245,8 @@ void Executor::reported(Instant now, const ContainerReport& report, Effects& out
             say(report.id, out);
             return;
         }
-        if (run.running && run.watch.active()) return;  // Said twice.
+        if (run.running && (run.watch.active() || run.readiness != Health::None))
+            return;  // Said twice.
         runs_now(now, report, "", out);
         return;
     }
@@ -236,21 +256,24 @@ void Executor::reported(Instant now, const ContainerReport& report, Effects& out
     }
     run.running = false;
     run.watch.end();
-    const HookRunner hooks = std::exchange(run.hooks, HookRunner{});
+    std::string failure = std::exchange(run.hooks, HookRunner{}).failure();
+    if (!run.probes.failure().empty()) failure = "its " + run.probes.failure();
+    run.probes = {};
+    run.readiness = Health::None;
     run.exit_code = report.exit_code;
     if (report.state == ContainerState::Exited) use_volumes(report.id, out);
     if (run.stopping) {
-        release(report.id, out);
+        release(now, report.id, out);
         start_successor(now, report.id, out);
         report_drained(out);
         return;
     }
-    if (!hooks.failure().empty()) {
+    if (!failure.empty()) {
         // The replica has failed, even if its program answered the stop signal with status 0.
         run.restarting = false;
         run.act_at = kNever;
         run.exit_code = 1;
-        exited(now, report.id, {report.id, ContainerState::Exited, 1, hooks.failure()}, out);
+        exited(now, report.id, {report.id, ContainerState::Exited, 1, failure}, out);
     } else if (run.restarting) {
         run.restarting = false;
         try_again(now, report.id, false, out);
@@ -287,7 +310,8 @@ void Executor::exited(Instant now, const ContainerId& id, const ContainerReport&
         run.times_out = kNever;
         run.exit_code = result->exit_code;
         run.detail = result->detail;
-        if (result->state != ClaimState::Backoff) return give_up(id, result->state, false, out);
+        if (result->state != ClaimState::Backoff)
+            return give_up(now, id, result->state, false, out);
         out.push_back(Persist{++last_token_, {ledger_.row(promise)}});
         // After a start of the agent, the retry waits until another node was heard.
         if (run.state != ClaimState::Awarded) try_again(now, id, false, out);
@@ -295,7 +319,7 @@ void Executor::exited(Instant now, const ContainerId& id, const ContainerReport&
     }
     run.detail = report.detail;
     if (!starts_again(report)) {
-        give_up(id, is_clean(report) ? ClaimState::Complete : ClaimState::Failed, false, out);
+        give_up(now, id, is_clean(report) ? ClaimState::Complete : ClaimState::Failed, false, out);
         return;
     }
     // While the runtime is in trouble nothing starts on this node; other nodes may be well.
@@ -310,7 +334,7 @@ void Executor::try_again(Instant now, const ContainerId& id, bool hopeless, Effe
     run.well_since = Instant{};
     const bool has_own_limit = job::is_batch(ledger_.find(id)->spec);
     if (hopeless || (run.fast_failures > config_.fast_failures_max && !has_own_limit)) {
-        give_up(id, ClaimState::Failed, hopeless, out);
+        give_up(now, id, ClaimState::Failed, hopeless, out);
         return;
     }
     if (trouble_.empty()) run.monitor.fail(view_, ledger_.find(id)->spec, run.detail, false);
@@ -327,7 +351,8 @@ void Executor::try_again(Instant now, const ContainerId& id, bool hopeless, Effe
 }
 
 // The slot goes back to the coordinator; the claim stays in the log as the record of what happened.
-void Executor::give_up(const ContainerId& id, ClaimState state, bool of_node, Effects& out) {
+void Executor::give_up(Instant now, const ContainerId& id, ClaimState state, bool of_node,
+                       Effects& out) {
     Run& run = runs_.change(id);
     run.state = state;
     run.since = wall_;
@@ -346,6 +371,7 @@ void Executor::give_up(const ContainerId& id, ClaimState state, bool of_node, Ef
     if (view_.is_deleted(promise.spec) || view_.is_obsolete(*claim)) claim.reset();
     if (claim) keep_record(id, *claim, out);
     out.push_back(PublishClaim{id.slot, id.epoch, std::move(claim)});
+    if (winds_down_pod(now, id, out)) return;
     end_promise(id, out);
     runs_.erase(id);
     report_drained(out);
@@ -371,9 +397,11 @@ void Executor::forget(const std::string& job, Effects& out) {
     if (!rows.empty()) out.push_back(Persist{++last_token_, std::move(rows)});
 }
 
-void Executor::release(const ContainerId& id, Effects& out) {
+void Executor::release(Instant now, const ContainerId& id, Effects& out) {
+    if (winds_down_pod(now, id, out)) return;
     end_promise(id, out);
-    out.push_back(PublishClaim{id.slot, id.epoch, std::nullopt});
+    if (!runs_.find(id)->pod || !given_up_.contains(id))
+        out.push_back(PublishClaim{id.slot, id.epoch, std::nullopt});
     runs_.erase(id);
 }
 

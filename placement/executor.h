@@ -16,6 +16,7 @@
 #include "placement/hooks/hook_runner.h"
 #include "placement/image_shelf.h"
 #include "placement/ledger.h"
+#include "placement/pods/probe_watch.h"
 #include "placement/releases/replica_monitor.h"
 #include "placement/types.h"
 #include "placement/view.h"
@@ -23,7 +24,9 @@
 
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -31,6 +34,9 @@
 #include <vector>
 
 namespace shoal::placement {
+
+class Pod;
+struct PodStep;
 
 struct ExecutorConfig {
     Duration ticket_life = std::chrono::seconds{5};
@@ -129,8 +135,13 @@ public:
 private:
     // How a promise is doing.
     struct Run {
+        Run();
+        ~Run();
+
         // When the promise needs attention next, should nothing change before.
         [[nodiscard]] Instant due() const;
+        // What its health check and its probes amount to.
+        [[nodiscard]] Health health(const Template& container) const;
 
         ClaimState state = ClaimState::Awarded;
         bool synced = false;
@@ -153,6 +164,9 @@ private:
         bool waits_for_stop = false;   // see Claim
         bool waits_for_claim = false;  // see awaits_own_claim()
         HookRunner hooks{};
+        ProbeWatch probes{};              // of the main container
+        Health readiness = Health::None;  // of a running replica that has probes or is a pod
+        std::unique_ptr<Pod> pod;
     };
 
     struct PendingAward {
@@ -172,6 +186,9 @@ private:
     void set_state(Instant now, const ContainerId& id, ClaimState state, std::string detail,
                    Effects& out);
     void launch(Instant now, const ContainerId& id, Effects& out);
+    // Why this node may not start containers of the promise; empty if it may.
+    [[nodiscard]] std::string start_obstacle(const Promise& promise) const;
+    void replica_reported(Instant now, const ContainerReport& report, Effects& out);
     void runs_now(Instant now, const ContainerReport& report, const std::string& detail,
                   Effects& out);
     void ask_if_well(Instant now, const ContainerId& id, Effects& out);
@@ -184,8 +201,8 @@ private:
     void exited(Instant now, const ContainerId& id, const ContainerReport& report, Effects& out);
     void pulls(Instant now, const ContainerReport& report, Effects& out);
     void try_again(Instant now, const ContainerId& id, bool hopeless, Effects& out);
-    void give_up(const ContainerId& id, ClaimState state, bool of_node, Effects& out);
-    void release(const ContainerId& id, Effects& out);
+    void give_up(Instant now, const ContainerId& id, ClaimState state, bool of_node, Effects& out);
+    void release(Instant now, const ContainerId& id, Effects& out);
     void start_successor(Instant now, const ContainerId& over, Effects& out);
     bool waits_for_another(Instant now, const ContainerId& id, Effects& out);
     void move_displaced_ports(Effects& out);
@@ -199,13 +216,14 @@ private:
     [[nodiscard]] Epoch predecessor(const Award& award, const AwardedSlot& wanted) const;
     void end_promise(const ContainerId& id, Effects& out);
     void stop(Instant now, const ContainerId& id, StopReason reason, Effects& out);
-    void ask_to_stop(const ContainerId& id, Effects& out) const;
+    void ask_to_stop(Instant now, const ContainerId& id, Effects& out);
     void reconsider(Instant now, const ContainerId& id, Effects& out);
     std::optional<StopReason> evidence(Instant now, const ContainerId& id, Run& run) const;
     [[nodiscard]] bool is_done(const SlotId& slot, const job::Spec& spec) const;
     std::optional<StopReason> outdone(Instant now, const Promise& promise, const job::Spec& spec,
                                       Run& run) const;
     void adopt_orphan(Instant now, const ContainerReport& report, Effects& out);
+    void adopt_pods(Instant now, const std::vector<ContainerReport>& containers, Effects& out);
     void ended_unseen(Instant now, const ContainerReport& report, Effects& out);
     // True if the restart policy wants the replica started again after this end.
     [[nodiscard]] bool starts_again(const ContainerReport& report) const;
@@ -220,6 +238,24 @@ private:
     [[nodiscard]] const Promise* instead_of(const BidRequest& request) const;
     [[nodiscard]] Claim claim_of(const Promise& promise, const Run& run) const;
     [[nodiscard]] bool is_done_better(const Claim& failed) const;
+
+    // These are in pods/executor_pods.cpp.
+    void step_pod(Instant now, const ContainerId& id, Effects& out,
+                  const std::function<void(Pod&, PodStep&)>& event = {});
+    void adopt_pod(Instant now, const ContainerId& id, bool main_runs, Effects& out);
+    bool winds_down_pod(Instant now, const ContainerId& id, Effects& out);
+    [[nodiscard]] HookRunner pre_stop_hooks(const ContainerId& id, Instant at) const;
+    void stop_main(Instant now, const ContainerId& id, StopReason reason, Effects& out);
+    [[nodiscard]] std::vector<std::string> orphans_of_pod(const ContainerId& id) const;
+    void review_pod_orphan(const ContainerId& id, Effects& out);
+    void orphan_ended(const ContainerId& id, Effects& out);
+    [[nodiscard]] Health health_before_adoption(const ContainerId& id) const;
+    void begin_probes(Instant now, const ContainerId& id, bool adopted);
+    bool is_held_back(Instant now, const ContainerId& id, Effects& out);
+    void review_readiness(Instant now, const ContainerId& id, Effects& out);
+    void show_state(Instant now, const ContainerId& id, ClaimState state, std::string detail,
+                    Effects& out);
+    bool probed(Instant now, const CheckReport& report, Effects& out);
 
     const View& view_;
     ExecutorConfig config_;

@@ -17,16 +17,21 @@ bool is_implied(const Mount& mount) {
     return mount.implied;
 }
 
+void resolve_new_privileges(ProcessWish& process) {
+    if (process.new_privileges != NewPrivileges::AsBefore) return;
+    process.new_privileges =
+        process.no_new_privileges ? NewPrivileges::Usual : NewPrivileges::Asked;
+}
+
 // The container as the job's author wrote it, without implied volumes and marks on its ports.
 Template as_said(Template container) {
     std::erase_if(container.mounts, is_implied);
     for (PortWish& wish : container.ports) {
         wish.shared = false;
     }
-    auto& privileges = container.process.new_privileges;
-    if (privileges == NewPrivileges::AsBefore) {
-        privileges =
-            container.process.no_new_privileges ? NewPrivileges::Usual : NewPrivileges::Asked;
+    resolve_new_privileges(container.process);
+    for (job::PodContainer& other : container.containers) {
+        resolve_new_privileges(other.process);
     }
     return container;
 }

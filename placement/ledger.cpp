@@ -37,18 +37,44 @@ Resources beyond(Resources need, const Promise* partner) {
             need.memory_bytes - std::min(need.memory_bytes, held.memory_bytes)};
 }
 
-}  // namespace
-
-Resources reserved(const job::Spec& spec) {
-    Resources need = spec.container.reservation;
-    if (need.cpu_milli == 0) need.cpu_milli = spec.container.need.cpu_milli;
-    if (need.memory_bytes == 0) need.memory_bytes = spec.container.need.memory_bytes;
+Resources reserved_for(const auto& container) {
+    Resources need = container.reservation;
+    if (need.cpu_milli == 0) need.cpu_milli = container.need.cpu_milli;
+    if (need.memory_bytes == 0) need.memory_bytes = container.need.memory_bytes;
     if (need.cpu_milli == 0) need.cpu_milli = job::kDefaultNeed.cpu_milli;
     if (need.memory_bytes == 0) need.memory_bytes = job::kDefaultNeed.memory_bytes;
     // A damaged disk, or a job that was never validated, may name any number: sums must not wrap.
     need.cpu_milli = std::min(need.cpu_milli, job::kNeedMax.cpu_milli);
     need.memory_bytes = std::min(need.memory_bytes, job::kNeedMax.memory_bytes);
     return need;
+}
+
+Resources bounded_sum(Resources a, Resources b) {
+    return {std::min(a.cpu_milli + b.cpu_milli, job::kNeedMax.cpu_milli),
+            std::min(a.memory_bytes + b.memory_bytes, job::kNeedMax.memory_bytes)};
+}
+
+Resources larger_of(Resources a, Resources b) {
+    return {std::max(a.cpu_milli, b.cpu_milli), std::max(a.memory_bytes, b.memory_bytes)};
+}
+
+}  // namespace
+
+// An init container of a pod runs beside the sidecars before it, and beside nothing else.
+Resources reserved(const job::Spec& spec) {
+    Resources all = reserved_for(spec.container);
+    Resources sidecars;
+    Resources during_init;
+    for (const job::PodContainer& container : spec.container.containers) {
+        const Resources own = reserved_for(container);
+        if (container.role == job::ContainerRole::Init) {
+            during_init = larger_of(during_init, bounded_sum(sidecars, own));
+            continue;
+        }
+        all = bounded_sum(all, own);
+        if (container.role == job::ContainerRole::Sidecar) sidecars = bounded_sum(sidecars, own);
+    }
+    return larger_of(all, during_init);
 }
 
 void Ledger::restore(const Snapshot& rows) {

@@ -1,5 +1,6 @@
 // The coordinator's market: whom to ask, what to take, what to do with the answers.
 #include "node/base/rendezvous.h"
+#include "node/job/pod.h"
 #include "node/job/text.h"
 #include "placement/coordinator.h"
 #include "placement/executor.h"
@@ -116,8 +117,7 @@ std::vector<Reason> unfit_by_facts(const View& view, const NodeId& node, const j
          view.secrets.obstacles(spec.name, job::secret_names(spec.container.secrets), node)) {
         out.push_back({Filter::Constraint, 0, 0, std::move(why)});
     }
-    if (needs_privilege(spec.container.process) && !facts.privileged &&
-        !view.permits.cover(spec, node)) {
+    if (needs_privilege(spec.container) && !facts.privileged && !view.permits.cover(spec, node)) {
         out.push_back({Filter::Privilege, 0, 0, std::string{kNoPrivilege}});
     } else if (lacks_strict_permit(view, spec, node)) {
         out.push_back({Filter::Privilege, 0, 0, std::string{kNoStrictPermit}});
@@ -241,10 +241,10 @@ void Coordinator::solicit(Instant now, const job::Spec& spec, Job& job,
                              .ports = spec.container.ports,
                              .constraints = spec.constraints,
                              .per_node_max = spec.per_node_max,
-                             .privileged = needs_privilege(spec.container.process),
+                             .privileged = needs_privilege(spec.container),
                              .instead = round.instead,
                              .image = spec.container.image,
-                             .devices = spec.container.process.devices,
+                             .devices = job::devices_of(spec.container),
                              .secrets = job::secret_names(spec.container.secrets)};
     for (const NodeId& node : fit) {
         round.asked.insert(node);

@@ -6,6 +6,7 @@
 #include "placement/coordinator.h"
 #include "placement/maintenance/cordon.h"
 #include "placement/older_nodes.h"
+#include "placement/ordered_start.h"
 #include "placement/releases/canary.h"
 #include "placement/reload/reload_rules.h"
 #include "placement/runs/run_rules.h"
@@ -170,6 +171,12 @@ void Coordinator::miss(const WantedSlot& slot, const Holding& holding, Survey& s
         ++survey.starting;
         return;
     }
+    if (const auto lower = survey.first_unready;
+        lower && *lower < slot.index && slot.index >= survey.job.placed_slots) {
+        survey.job.waiting[slot.index] =
+            shown(view_, spec, *lower) + " to be healthy (ordered start)";
+        return;
+    }
     if (holding.claim == nullptr && waits_for_takeover(survey)) return;
     auto pin = pins_.of(now, spec, slot.index);
     if (waits_for_volume(slot.index, pin, survey)) {
@@ -296,8 +303,12 @@ std::vector<Need> Coordinator::needs(Instant now, const job::Spec& spec, Job& jo
     const auto wanted = wanted_slots(view_, spec);
     const auto admitted = admitted_slots(view_, spec, wanted);
     const auto needs_under = [&](const RolloutRules& rules) {
-        Survey survey{
-            .now = now, .spec = spec, .job = job, .starting = open.size(), .rules = rules};
+        Survey survey{.now = now,
+                      .spec = spec,
+                      .job = job,
+                      .starting = open.size(),
+                      .rules = rules,
+                      .first_unready = first_unready_slot(view_, spec)};
         job.waiting.clear();
         job.staying.clear();
         for (const WantedSlot& slot : admitted) {

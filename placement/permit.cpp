@@ -2,6 +2,7 @@
 
 #include "node/base/mutant.h"
 #include "node/base/wire.h"
+#include "node/job/pod.h"
 #include "node/job/process.h"
 #include "placement/share_permits.h"
 #include "placement/view.h"
@@ -63,7 +64,7 @@ bool Permits::cover(const job::Spec& spec, const NodeId& node) const {
     const Permit* permit = find(spec.name, node);
     if (permit == nullptr) return false;
     if (SHOAL_MUTANT(PermitAnything)) return true;
-    const auto reach = job::reach_of(spec.container.process);
+    const auto reach = job::reach_of(spec.container);
     return std::all_of(reach.begin(), reach.end(), [permit](const std::string& one) {
         return std::find(permit->reach.begin(), permit->reach.end(), one) != permit->reach.end();
     });
@@ -88,7 +89,7 @@ bool Permits::lists(const std::string& job, const job::Template& container,
 bool needs_strict_permit(const View& view, const job::Spec& spec, const NodeId& node) {
     const auto facts = view.facts.find(node);
     if (facts == view.facts.end() || !facts->second.strict_permits) return false;
-    if (job::needs_privilege(spec.container.process) && !facts->second.privileged) return true;
+    if (job::needs_privilege(spec.container) && !facts->second.privileged) return true;
     const auto& mounts = spec.container.mounts;
     return std::any_of(mounts.begin(), mounts.end(), [&](const job::Mount& mount) {
         return is_restricted_directory(view, mount, node) ||
@@ -115,7 +116,7 @@ void pin_templates(const View& view, const job::Spec& spec, Permit& permit) {
     if (written != nullptr && written->before &&
         view.permits.lists(spec.name, written->before->container, view.self)) {
         pin(written->before->container);
-        for (const auto& one : job::reach_of(written->before->container.process)) {
+        for (const auto& one : job::reach_of(written->before->container)) {
             auto& reach = permit.reach;
             if (std::find(reach.begin(), reach.end(), one) == reach.end()) reach.push_back(one);
         }

@@ -3,6 +3,7 @@
 #include "placement/copies/queries.h"
 #include "placement/executor.h"
 #include "placement/maintenance/cordon.h"
+#include "placement/pods/pod.h"
 #include "placement/releases/canary.h"
 #include "placement/releases/rules.h"
 #include "placement/runs/run_rules.h"
@@ -22,13 +23,13 @@ void Executor::stop(Instant now, const ContainerId& id, StopReason reason, Effec
     const bool hands_over = run.state == ClaimState::Healthy && reason != StopReason::Draining &&
                             (reason != StopReason::VolumeMoved || promise->spec.replicas > 1) &&
                             can_hand_over_traffic(view_, *promise);
-    const bool runs_hooks = run.running && !run.restarting;
-    run.hooks = runs_hooks
-                    ? HookRunner::pre_stop(*promise, hands_over ? now + config_.handover : now)
-                    : HookRunner{};
+    run.hooks = pre_stop_hooks(id, hands_over ? now + config_.handover : now);
     run.stopping = true;
     run.restarting = false;
     run.watch.end();
+    run.probes = {};
+    run.readiness = Health::None;
+    if (run.pod) run.pod->halt();
     run.yields_at = kNever;
     run.act_at = now + (hands_over ? config_.handover : config_.stop_retry);
     promise->draining = true;
@@ -37,12 +38,18 @@ void Executor::stop(Instant now, const ContainerId& id, StopReason reason, Effec
     const std::string why{to_string(reason)};
     set_state(now, id, ClaimState::Draining, why, out);
     tell(id, "stops", why, out);
-    if (!hands_over && !run.hooks.is_active()) ask_to_stop(id, out);
+    if (!hands_over && !run.hooks.is_active()) ask_to_stop(now, id, out);
 }
 
-void Executor::ask_to_stop(const ContainerId& id, Effects& out) const {
+void Executor::ask_to_stop(Instant now, const ContainerId& id, Effects& out) {
     const Promise& promise = ledger_.all().at(id);
     const auto grace_ms = std::min(promise.spec.container.stop_grace_ms, grace_max_ms_);
+    if (runs_.find(id)->pod) {
+        const auto stop_all = [&](Pod& pod, PodStep& step) {
+            pod.stop(promise.reason, grace_ms, step);
+        };
+        return step_pod(now, id, out, stop_all);
+    }
     out.push_back(StopContainer{id, promise.reason, grace_ms});
 }
 
@@ -168,7 +175,7 @@ void Executor::job_changed(Instant now, const std::string& job, Effects& out) {
         if (id.slot.job == job) waiting.push_back(report);
     }
     for (const ContainerReport& report : waiting) {
-        adopt_orphan(now, report, out);
+        if (orphans_.contains(report.id)) adopt_orphan(now, report, out);
     }
 }
 
@@ -269,7 +276,7 @@ void Executor::tick(Instant now, Effects& out) {
             run.act_at = kNever;
             if (run.hooks.is_active()) continue;
             run.act_at = now + config_.stop_retry;
-            ask_to_stop(id, out);
+            ask_to_stop(now, id, out);
             continue;
         }
         const bool has_passed_trial = run.trial_ends <= now;
@@ -280,9 +287,10 @@ void Executor::tick(Instant now, Effects& out) {
             promise.attempts.phase = AttemptPhase::TimedOut;
             run.times_out = now + config_.stop_retry;
             out.push_back(Persist{++last_token_, {ledger_.row(promise)}});
-            out.push_back(
-                StopContainer{id, StopReason::TimedOut, promise.spec.container.stop_grace_ms});
+            stop_main(now, id, StopReason::TimedOut, out);
         }
+        if (run.pod) step_pod(now, id, out);
+        if (run.stopping) continue;
         ask_if_well(now, id, out);
         if (run.restarting && run.act_at <= now) {
             restart_unwell(now, id, out);

@@ -1,6 +1,7 @@
 #include "node/access/ownership.h"
 
 #include "node/job/plain_name.h"
+#include "node/job/pod.h"
 #include "node/job/port_range.h"
 #include "node/job/route_rules.h"
 #include "node/job/shares.h"
@@ -57,10 +58,14 @@ bool has_foreign_prefix(const Grant& grant, const placement::View& view, const s
 
 // Returns an empty string if the container stays isolated from its host.
 std::string host_access_of(const placement::View& view, const job::Template& container) {
-    const auto reach = job::reach_of(container.process);
+    const auto reach = job::reach_of(container);
     if (!reach.empty()) return reach.front();
     const auto& profile = container.process.apparmor;
     if (!profile.empty()) return "the AppArmor profile " + profile;
+    for (const job::PodContainer& other : container.containers) {
+        const auto& own = other.process.apparmor;
+        if (!own.empty()) return "the AppArmor profile " + own;
+    }
     const auto bind = job::forbidden_bind(container.mounts, {});
     if (!bind.empty()) return "the host directory " + bind;
     for (const auto& mount : container.mounts) {

@@ -10,6 +10,7 @@
 #include "node/base/check.h"
 #include "node/base/mutant.h"
 #include "node/base/overloaded.h"
+#include "node/job/pod.h"
 #include "node/job/sealed.h"
 #include "placement/copies/records.h"
 #include "placement/older_nodes.h"
@@ -48,6 +49,15 @@ void queue_writes(auto& errands, std::vector<store::Write> writes) {
     for (auto& write : writes) {
         errands.push_back(store::Input{std::move(write)});
     }
+}
+
+bool completes_devices_of_pod(const placement::View& view, const placement::HostDevices& now) {
+    return view.devices && std::ranges::any_of(view.jobs, [&](const auto& item) {
+               const auto& spec = item.second.spec;
+               if (!spec || !job::is_pod(spec->container)) return false;
+               const auto devices = job::devices_of(spec->container);
+               return !lacking(*view.devices, devices).empty() && lacking(now, devices).empty();
+           });
 }
 
 }  // namespace
@@ -433,7 +443,8 @@ void Agent::on(Instant /*now*/, const HostFacts& told, Effects& /*out*/) {
     });
     if (!publish.facts.empty()) errands_.push_back(store::Input{std::move(publish)});
     if (!told.devices) return;
-    if (placement_.view().is_helped_by(*told.devices)) {
+    if (placement_.view().is_helped_by(*told.devices) ||
+        completes_devices_of_pod(placement_.view(), *told.devices)) {
         ++facts_.devices_came;
         publish_facts();
     }

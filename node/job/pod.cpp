@@ -69,7 +69,33 @@ std::string pod_container_fault(const Spec& spec, const PodContainer& container)
     return good ? std::string{} : good.error().detail;
 }
 
+void append_new_items(std::vector<std::string>& list, const std::vector<std::string>& items) {
+    for (const std::string& item : items) {
+        if (std::ranges::find(list, item) == list.end()) list.push_back(item);
+    }
+}
+
 }  // namespace
+
+std::vector<std::string> reach_of(const Template& pod) {
+    auto out = reach_of(pod.process);
+    for (const PodContainer& container : pod.containers) {
+        append_new_items(out, reach_of(container.process));
+    }
+    return out;
+}
+
+bool needs_privilege(const Template& pod) {
+    return !reach_of(pod).empty();
+}
+
+std::vector<std::string> devices_of(const Template& pod) {
+    auto out = pod.process.devices;
+    for (const PodContainer& container : pod.containers) {
+        append_new_items(out, container.process.devices);
+    }
+    return out;
+}
 
 const PodContainer* find_container(const Template& pod, std::string_view name) {
     const auto found = std::ranges::find(pod.containers, name, &PodContainer::name);
@@ -125,6 +151,10 @@ Result<void> validate_pod(const Spec& spec) {
         if (const auto fault = pod_container_fault(spec, container); !fault.empty()) {
             return fail(Errc::Malformed, where + fault);
         }
+    }
+    if (is_pod(pod) && devices_of(pod).size() > kProcessListMax) {
+        return fail(Errc::TooLarge,
+                    "containers: more than " + std::to_string(kProcessListMax) + " devices in all");
     }
     return validate_container_references(pod);
 }

@@ -11,6 +11,7 @@
 #include <cstddef>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace shoal::job {
 
@@ -26,6 +27,11 @@ inline constexpr std::size_t kPodContainersMax = 16;
 // Returns the template of one container, or of the main one if `name` is empty. It has only that
 // container's items of each list, without their container names, and all ports of the pod.
 [[nodiscard]] Template container_template(const Template& pod, const std::string& name);
+
+// These count all containers of the template, and list each item once.
+[[nodiscard]] std::vector<std::string> reach_of(const Template& pod);
+[[nodiscard]] bool needs_privilege(const Template& pod);
+[[nodiscard]] std::vector<std::string> devices_of(const Template& pod);
 
 // Validates each additional container as a job of its own, and the names that refer to them.
 [[nodiscard]] Result<void> validate_pod(const Spec& spec);

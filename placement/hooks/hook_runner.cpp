@@ -13,18 +13,21 @@ constexpr Duration kHookRetry = std::chrono::seconds{1};
 }  // namespace
 
 HookRunner HookRunner::post_start(const Promise& promise, Instant at,
-                                  const HealthCheck& image_check) {
+                                  const HealthCheck& image_check, const std::string& container) {
     HookRunner out;
     out.hooks_ = promise.spec.container.post_start;
-    out.next_ = promise.post_start_passed;
+    std::erase_if(out.hooks_, [&](const auto& hook) { return hook.container != container; });
+    if (container.empty()) out.next_ = promise.post_start_passed;
     out.image_check_ = image_check;
     if (out.next_ < out.hooks_.size()) out.due_ = at;
     return out;
 }
 
-HookRunner HookRunner::pre_stop(const Promise& promise, Instant at) {
+HookRunner HookRunner::pre_stop(const Promise& promise, Instant at,
+                                const std::function<bool(const std::string&)>& runs) {
     HookRunner out;
     out.hooks_ = promise.spec.container.pre_stop;
+    std::erase_if(out.hooks_, [&](const auto& hook) { return !runs(hook.container); });
     out.is_pre_stop_ = true;
     if (!out.hooks_.empty()) out.due_ = at;
     return out;
@@ -46,7 +49,8 @@ void HookRunner::step(Instant now, const ContainerId& id, std::uint64_t& last_nu
     due_ = now + std::chrono::milliseconds{hook.timeout_ms} + kHookAnswerTime;
     const HealthCheck program{
         .kind = HealthCheck::Kind::Program, .test = hook.command, .timeout_ms = hook.timeout_ms};
-    out.push_back(CheckContainer{id, awaited_, program, std::move(hook)});
+    const ContainerId target{id.slot, id.epoch, hook.container};
+    out.push_back(CheckContainer{target, awaited_, program, std::move(hook)});
 }
 
 void HookRunner::finish(Instant now, const CheckReport& report) {

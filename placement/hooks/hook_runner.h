@@ -7,6 +7,7 @@
 #include "placement/types.h"
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -15,10 +16,13 @@ namespace shoal::placement {
 class HookRunner {
 public:
     // Starts with the first hook that the promise does not record as passed. `image_check` is kept
-    // for the health check that follows the hooks.
+    // for the health check that follows the hooks. The promise records only the main container's.
     [[nodiscard]] static HookRunner post_start(const Promise& promise, Instant at,
-                                               const HealthCheck& image_check);
-    [[nodiscard]] static HookRunner pre_stop(const Promise& promise, Instant at);
+                                               const HealthCheck& image_check,
+                                               const std::string& container = {});
+    // Has the hooks of all containers for whose name `runs` returns true.
+    [[nodiscard]] static HookRunner pre_stop(const Promise& promise, Instant at,
+                                             const std::function<bool(const std::string&)>& runs);
 
     // Whether a hook is running or has yet to run.
     [[nodiscard]] bool is_active() const { return due_ != kNever; }

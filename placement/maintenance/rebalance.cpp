@@ -1,5 +1,6 @@
 #include "placement/maintenance/rebalance.h"
 
+#include "node/job/pod.h"
 #include "placement/executor.h"
 #include "placement/maintenance/drain_status.h"
 #include "placement/maintenance/occupancy.h"
@@ -190,7 +191,7 @@ std::string rebalance_obstacle(const View& view, const job::Spec& spec) {
     if (!is_movable(view, spec) || runs_once(view, spec)) return "runs once";
     if (!job::volumes_of(spec.container.mounts, 0).empty()) return "has a volume";
     // Only a node itself knows which devices it has.
-    if (!spec.container.process.devices.empty()) return "uses devices of its host";
+    if (!job::devices_of(spec.container).empty()) return "uses devices of its host";
     return {};
 }
 

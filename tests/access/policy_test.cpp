@@ -102,6 +102,13 @@ TEST_F(Policy, KeepsADeployTokenAwayFromTheHost) {
     auto unconfined = named("shop/web");
     unconfined.container.process.apparmor = "unconfined";
     EXPECT_FALSE(may_write(unconfined));
+    auto pod = named("shop/web");
+    pod.container.containers = {{.name = "proxy"}};
+    EXPECT_TRUE(may_write(pod));
+    for (const auto& process : {unconfined.container.process, privileged.container.process}) {
+        pod.container.containers[0].process = process;
+        EXPECT_FALSE(may_write(pod));
+    }
     owners_["shop.data"] = "shop";
     store_volume("shop.data").path = "/srv/data";
     EXPECT_FALSE(may_write(mounting("shop/web", "shop.data")));

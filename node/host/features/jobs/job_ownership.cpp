@@ -20,8 +20,9 @@ namespace {
 using OwnerChanges = std::map<std::string, std::string>;
 
 // A deploy token could otherwise load its own "postgres:17" for the jobs of everybody else.
-OperationResult<void> check_image_owner(const ClusterView& cluster, const job::Spec& spec) {
-    const auto image = api::parse_image_name(spec.container.image);
+OperationResult<void> check_image_owner(const ClusterView& cluster, const job::Spec& spec,
+                                        const std::string& name) {
+    const auto image = api::parse_image_name(name);
     if (!image || !image->digest.empty()) return {};
     const auto record = images::named(cluster, image->name);
     if (!record || record->projects.empty()) return {};
@@ -84,7 +85,11 @@ OperationResult<void> allow_job(const ClusterView& cluster, const Caller& caller
                                 const job::Spec& spec) {
     auto allowed =
         allow(caller, "PUT", {.path = "/v1/jobs/" + spec.name, .cluster = &cluster, .spec = &spec});
-    return allowed ? check_image_owner(cluster, spec) : allowed;
+    if (allowed) allowed = check_image_owner(cluster, spec, spec.container.image);
+    for (const job::PodContainer& container : spec.container.containers) {
+        if (allowed) allowed = check_image_owner(cluster, spec, container.image);
+    }
+    return allowed;
 }
 
 void record_volume_owners(Member& member, const Caller& caller, const job::Spec& spec) {

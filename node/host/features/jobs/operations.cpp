@@ -14,6 +14,7 @@
 #include "node/host/features/jobs/time_zones.h"
 #include "node/host/images/records.h"
 #include "node/host/images/unkept.h"
+#include "node/job/pod.h"
 #include "node/job/port_range.h"
 #include "node/job/route_rules.h"
 #include "placement/hooks/hook_jobs.h"
@@ -54,7 +55,7 @@ agent::ClientJob client_job(const Member& member, job::Spec spec, const WriteOpt
 // Who may use this node's socket is as good as root here: what the job reaches beyond its
 // containers it may reach on this node, unless agents take such jobs from everybody.
 void permit(Member& member, const job::Spec& spec) {
-    const auto reach = job::reach_of(spec.container.process);
+    const auto reach = job::reach_of(spec.container);
     const auto& nodes = member.cluster().view().facts;
     const bool is_allowed = std::any_of(nodes.begin(), nodes.end(),
                                         [](const auto& node) { return node.second.privileged; });
