@@ -370,7 +370,8 @@ JobFlags::JobFlags() {
                       .takes = "KEY=VALUE,...",
                       .help = "mount a volume, an NFS or CIFS share, a directory or a tmpfs, with "
                               "Docker's keys: type, source, target, readonly, volume-nocopy, "
-                              "volume-opt, tmpfs-size, tmpfs-mode; repeatable",
+                              "volume-subpath, volume-opt, tmpfs-size, tmpfs-mode; type=scratch "
+                              "also takes in-memory and size; repeatable",
                       .repeats = true,
                       .read = parse_mount_flags});
 }

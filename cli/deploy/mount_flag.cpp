@@ -30,6 +30,10 @@ constexpr auto kMountKeys = std::to_array<MountKey>({{"type", "type"},
                                                      {"volume-opt=type", "fs_type", "volume"},
                                                      {"volume-opt=device", "device", "volume"},
                                                      {"volume-opt=o", "options", "volume"},
+                                                     {"volume-subpath", "subpath"},
+                                                     {"subpath", "subpath"},
+                                                     {"in-memory", "in_memory", "scratch"},
+                                                     {"size", "size", "scratch"},
                                                      {"tmpfs-size", "size", "tmpfs"},
                                                      {"tmpfs-mode", "mode", "tmpfs"}});
 
@@ -57,9 +61,9 @@ bool set_mount_field(Json& mount, const MountKey& key, const std::string& text) 
     const auto value = is_bare ? "true" : text.substr(key.name.size() + 1);
     const std::string field{key.field};
     if (field == "driver") return value == "local";
-    if (field == "read_only" || field == "copy") {
+    if (field == "read_only" || field == "in_memory" || field == "copy") {
         const auto truth = parse_bool(value);
-        mount[field] = truth == (field == "read_only");
+        mount[field] = truth == (field != "copy");
         return truth.has_value();
     }
     if (field == "size") {

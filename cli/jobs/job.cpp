@@ -52,7 +52,9 @@ Outcome<View> job_list(Context& context) {
 std::string line_of_mount(const Json& mount) {
     auto out = text_at(mount, "type") + " " + text_at(mount, "source");
     if (mount.contains("device")) out = trimmed(out) + " (" + text_at(mount, "device") + ")";
+    if (mount.contains("subpath")) out = trimmed(out) + ", subpath " + text_at(mount, "subpath");
     return trimmed(out) + " at " + text_at(mount, "target") +
+           (is_set(mount, "in_memory") ? ", in memory" : "") +
            (is_set(mount, "read_only") ? ", read only" : "");
 }
 

@@ -1,5 +1,6 @@
 #include "node/compose/templates.h"
 
+#include "node/base/ascii.h"
 #include "node/compose/project.h"
 #include "node/job/templates.h"
 
@@ -12,6 +13,7 @@ namespace {
 // Each field has a word of its own, so that different templates name different volumes.
 std::string word_for_field(const std::string& field) {
     if (field == ".Task.Slot") return "slot";
+    if (field.starts_with(".Replica.")) return lower(field.substr(field.rfind('.') + 1));
     if (field == ".Task.ID") return "taskid";
     if (field == ".Task.Name") return "taskname";
     if (field == ".Node.ID") return "nodeid";

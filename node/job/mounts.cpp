@@ -16,6 +16,29 @@ bool is_alphanumeric(char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
 }
 
+std::string subpath_fault(const Mount& mount) {
+    if (mount.subpath.empty()) return {};
+    if (mount.kind == MountKind::Tmpfs) return "a tmpfs mount takes no subpath";
+    if (!mount.subpath.starts_with('/') && is_plain_path("/" + mount.subpath)) return {};
+    return "the subpath must be a relative path, without '.' and '..'";
+}
+
+std::string scratch_fault(const Mount& mount) {
+    if (mount.kind != MountKind::Scratch) {
+        return mount.in_memory ? "in_memory requires the type 'scratch'" : "";
+    }
+    if (mount.shared || mount.external || mount.mode != 0) {
+        return "a scratch volume takes no shared, external or mode";
+    }
+    return mount.size_bytes != 0 && !mount.in_memory ? "a size requires in_memory" : "";
+}
+
+bool contradict(const Mount& one, const Mount& other) {
+    return one.kind == MountKind::Scratch && other.kind == MountKind::Scratch &&
+           one.source == other.source &&
+           (one.in_memory != other.in_memory || one.size_bytes != other.size_bytes);
+}
+
 std::string misplaced_field(const Mount& mount) {
     if (is_share(mount)) {
         const bool has_other =
@@ -31,7 +54,9 @@ std::string fault_of(const Mount& mount) {
     if (!is_plain_path(mount.target) || mount.target == "/") {
         return where + "the target must be an absolute path below /, without '.' and '..'";
     }
-    if (auto fault = misplaced_field(mount); !fault.empty()) return where + fault;
+    for (const auto check : {misplaced_field, subpath_fault, scratch_fault}) {
+        if (auto fault = check(mount); !fault.empty()) return where + fault;
+    }
     switch (mount.kind) {
         case MountKind::Volume:
         case MountKind::Scratch:
@@ -85,6 +110,10 @@ std::string fault_of(const std::vector<Mount>& mounts) {
         if (!targets.emplace(mount.container, mount.target).second) {
             return "mounts: '" + mount.target + "' is the target of two mounts";
         }
+        if (std::ranges::any_of(mounts, [&](const Mount& one) { return contradict(mount, one); })) {
+            return "mounts: all mounts of the scratch volume '" + mount.source +
+                   "' must have the same in_memory and size";
+        }
     }
     return {};
 }
@@ -92,8 +121,8 @@ std::string fault_of(const std::vector<Mount>& mounts) {
 std::size_t text_size(const std::vector<Mount>& mounts) {
     std::size_t out = 0;
     for (const Mount& mount : mounts) {
-        out +=
-            mount.source.size() + mount.target.size() + mount.device.size() + mount.options.size();
+        out += mount.source.size() + mount.target.size() + mount.device.size() +
+               mount.options.size() + mount.subpath.size() + mount.container.size();
     }
     return out;
 }

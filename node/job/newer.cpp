@@ -40,6 +40,14 @@ std::vector<Said> members_of(const Spec& spec) {
     return out;
 }
 
+void add_newer_mounts(const std::vector<Mount>& mounts, std::vector<std::string>& out) {
+    const auto is_scratch = [](const Mount& mount) { return mount.kind == MountKind::Scratch; };
+    const auto has_subpath = [](const Mount& mount) { return !mount.subpath.empty(); };
+    if (has_share(mounts)) out.emplace_back("NFS or CIFS share");
+    if (std::ranges::any_of(mounts, is_scratch)) out.emplace_back("scratch volume");
+    if (std::ranges::any_of(mounts, has_subpath)) out.emplace_back("subpath");
+}
+
 }  // namespace
 
 std::vector<std::string> members_above(std::uint32_t level, const Spec& spec) {
@@ -54,9 +62,7 @@ std::vector<std::string> members_above(std::uint32_t level, const Spec& spec) {
     for (std::size_t i = 0; i < said.size(); ++i) {
         if (said[i].level > level && said[i].value != usual[i].value) out.push_back(said[i].name);
     }
-    if (level < kReservationLevel && has_share(spec.container.mounts)) {
-        out.emplace_back("NFS or CIFS share");
-    }
+    if (level < kReservationLevel) add_newer_mounts(spec.container.mounts, out);
     const auto& ports = spec.container.ports;
     if (level < kReservationLevel && std::any_of(ports.begin(), ports.end(), is_range)) {
         out.emplace_back("port range");

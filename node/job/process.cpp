@@ -134,6 +134,9 @@ Result<void> validate_sizes(const ProcessWish& wish, std::uint64_t memory) {
         return bad("memswap_limit", std::to_string(wish.memswap_limit),
                    "-1 or at least the memory limit, which must be set");
     }
+    if (wish.fs_group == UINT32_MAX) {  // To the kernel, this ID means "no group".
+        return bad("fs_group", std::to_string(wish.fs_group), "a group ID below 4294967295");
+    }
     if (wish.shm_size > 1ULL << 50U) {
         return bad("shm_size", std::to_string(wish.shm_size), "up to 1 PiB");
     }

@@ -35,8 +35,15 @@ Spec outline_of(const Spec& spec) {
     out.container.process.host_network = spec.container.process.host_network;
     // A node that has lost its ledger adopts containers under this job, and must not restart them.
     out.container.entrypoint = {std::string{kSealedFile}};
-    for (const Mount& mount : spec.container.mounts) {
-        if (mount.kind == MountKind::Volume) out.container.mounts.push_back(mount);
+    for (Mount mount : spec.container.mounts) {
+        if (mount.kind != MountKind::Volume) continue;
+        // Containers of a pod may use the same target, which older nodes would reject.
+        if (!mount.container.empty()) {
+            mount.target = "/shoal-sealed-mount/" + std::to_string(out.container.mounts.size());
+        }
+        mount.container.clear();
+        mount.subpath.clear();
+        out.container.mounts.push_back(std::move(mount));
     }
     return out;
 }

@@ -14,7 +14,8 @@ constexpr std::string_view kLabelField = ".Service.Labels.";
 constexpr std::string_view kBlanks = " \t\r\n";
 constexpr auto kPlainFields = std::to_array<std::string_view>(
     {".Service.ID", ".Service.Name", ".Node.ID", ".Node.Hostname", ".Node.Platform.Architecture",
-     ".Node.Platform.OS", ".Task.ID", ".Task.Name", ".Task.Slot"});
+     ".Node.Platform.OS", ".Task.ID", ".Task.Name", ".Task.Slot", ".Replica.Index", ".Replica.ID",
+     ".Replica.Hostname", ".Replica.Address", ".Replica.NodeName", ".Replica.NodeAddress"});
 
 // Takes a word and the blanks behind it off the text, if the text begins with it.
 bool skip_word(std::string_view& text, std::string_view word) {
@@ -59,7 +60,9 @@ std::string swarm_name(std::string job) {
 
 std::optional<std::string> replica_field(const ReplicaIdentity& replica, const std::string& field) {
     if (field == ".Node.ID") return replica.node_id;
-    if (field == ".Node.Hostname") return replica.node_name;
+    if (field == ".Node.Hostname" || field == ".Replica.NodeName") return replica.node_name;
+    if (field == ".Replica.NodeAddress") return replica.node_address;
+    if (field == ".Replica.Index") return std::to_string(replica.index);
     if (field == ".Node.Platform.Architecture") return replica.architecture;
     if (field == ".Node.Platform.OS") return "linux";
     // As under Swarm, a global service has the node's ID in place of a slot.
@@ -67,7 +70,7 @@ std::optional<std::string> replica_field(const ReplicaIdentity& replica, const s
     if (field == ".Task.Slot") return slot;
     const auto name = swarm_name(replica.job) + "." + slot + ".";
     auto id = hex_digest(name + replica.node_id + "." + std::to_string(replica.epoch), kIdDigits);
-    if (field == ".Task.ID") return id;
+    if (field == ".Task.ID" || field == ".Replica.ID") return id;
     if (field == ".Task.Name") return name + id;
     return std::nullopt;
 }
@@ -88,6 +91,21 @@ std::string as_host_name(const std::string& text) {
     }
     if (!out.empty() && out.back() != '-') out += '-';
     return out + hex_digest(text, kHashDigits);
+}
+
+// Swarm leaves the arguments alone, so these get only the fields of `.Replica`.
+void fill_in_values(Template& container, const FieldValue& value_of) {
+    for (auto& [name, value] : container.environment) {
+        value = replace_fields(value, value_of);
+    }
+    const FieldValue of_replica = [&](const std::string& field) {
+        return field.starts_with(".Replica.") ? value_of(field) : std::nullopt;
+    };
+    for (auto* words : {&container.entrypoint, &container.command}) {
+        for (auto& word : *words) {
+            word = replace_fields(word, of_replica);
+        }
+    }
 }
 
 }  // namespace
@@ -140,11 +158,19 @@ void fill_in_templates(Template& container, const ReplicaIdentity& replica) {
         auto value = service_field(replica.job, container.labels, field);
         return value ? value : replica_field(replica, field);
     };
-    for (auto& [name, value] : container.environment) {
-        value = replace_fields(value, value_of);
-    }
     auto& hostname = container.process.hostname;
     hostname = as_host_name(replace_fields(hostname, value_of));
+    fill_in_values(container, [&](const std::string& field) {
+        if (field != ".Replica.Hostname") return value_of(field);
+        return std::optional{hostname.empty() ? replica.default_hostname : hostname};
+    });
+}
+
+void fill_in_address(Template& container, const std::string& address) {
+    if (!container.templates) return;
+    fill_in_values(container, [&](const std::string& field) {
+        return field == ".Replica.Address" ? std::optional{address} : std::nullopt;
+    });
 }
 
 std::string templated_slot_name(const Spec& spec, std::uint32_t index) {
@@ -152,9 +178,9 @@ std::string templated_slot_name(const Spec& spec, std::uint32_t index) {
     bool has_slot = false;
     bool has_other = false;
     const auto value_of = [&](const std::string& field) -> std::optional<std::string> {
-        if (field == ".Task.Slot") {
+        if (field == ".Task.Slot" || field == ".Replica.Index") {
             has_slot = true;
-            return std::to_string(index + 1);
+            return std::to_string(field == ".Task.Slot" ? index + 1 : index);
         }
         auto value = service_field(spec.name, spec.container.labels, field);
         has_other = has_other || !value;
@@ -171,6 +197,10 @@ Result<void> validate_templates(const Spec& spec) {
         return fail(Errc::Malformed, "process.hostname: '" + hostname.substr(0, 64) +
                                          "': expected templates such as {{.Task.Slot}}, and " +
                                          kHostNameRule);
+    }
+    for (const std::string field : {".Replica.Hostname", ".Replica.Address"}) {
+        if (hostname.find(field) == std::string::npos) continue;
+        return fail(Errc::Malformed, "process.hostname: cannot contain " + field);
     }
     const FieldValue value_of = [&](const std::string& field) {
         return service_field(spec.name, container.labels, field);

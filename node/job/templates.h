@@ -1,5 +1,5 @@
-// Swarm's templates, such as `{{.Task.Slot}}`: one field in double braces. All other text in
-// braces, such as that of Jinja or Prometheus, stays as it is.
+// Swarm's templates, such as `{{.Task.Slot}}`, and shoal's own of `.Replica`: one field in double
+// braces. All other text in braces, such as that of Jinja or Prometheus, stays as it is.
 #pragma once
 
 #include "node/base/result.h"
@@ -31,7 +31,7 @@ using FieldValue = std::function<std::optional<std::string>(const std::string& f
     const std::string& job, const std::map<std::string, std::string>& labels,
     const std::string& field);
 
-// What the fields of `.Task` and `.Node` are made from.
+// What the fields of `.Task`, `.Node` and `.Replica` are made from.
 struct ReplicaIdentity {
     std::string job{};
     bool global = false;
@@ -40,11 +40,17 @@ struct ReplicaIdentity {
     std::string node_id{};
     std::string node_name{};
     std::string architecture{};
+    std::string node_address{};
+    std::string default_hostname{};
 };
 
-// Fills in the environment and the host name if the container asks for that. The host name is made
-// valid whatever the values are.
+// Fills in the environment and the host name if the container asks for that, and the fields of
+// `.Replica` in the entrypoint and the command. The host name is made valid whatever the values
+// are.
 void fill_in_templates(Template& container, const ReplicaIdentity& replica);
+
+// Fills in {{.Replica.Address}}, which is known only once the replica has its network.
+void fill_in_address(Template& container, const std::string& address);
 
 // The host name of a slot if it depends on the slot and is the same on every node; else empty.
 [[nodiscard]] std::string templated_slot_name(const Spec& spec, std::uint32_t index);

@@ -46,7 +46,7 @@ THIRD_PARTY = {
     "rocksdb/": ("store/rocks_", "tests/rocks/"),
     "asio": ("node/host/", "tests/"),
     "sodium": ("node/host/", "tests/"),
-    "grpc": ("node/host/containerd/", "tests/containerd/fake_containerd."),
+    "grpc": ("node/host/containerd/", "tests/containerd/fake_containerd.", "tests/containerd/probe_client_test."),
     # Generated at build time, and slow to compile.
     "github.com/containerd/": tuple(f"node/host/containerd/{name}" for name in ("client", "stream", "stubs")),
     "google/protobuf": ("node/host/containerd/",),
@@ -60,7 +60,7 @@ THIRD_PARTY = {
     "valijson/": ("node/compose/schema.",),
     "nlohmann/": ("node/host/", "node/api/", "node/compose/", "cli/", "tests/"),
     "CLI/": ("cli/", "chaos/", "node/host/daemon/"),
-    "curl/": ("cli/", "node/host/registry/"),
+    "curl/": ("cli/", "node/host/registry/", "node/host/containerd/probe_"),
     "toml++/": ("node/host/registry/toml.h",),
 }
 

@@ -36,7 +36,8 @@ ON_A_THREAD = """
     network/namespaces.cpp oci/vendor.cpp registry/endpoints.cpp registry/hosts_file.cpp
     features/backups/backup.cpp features/backups/image_export.cpp features/backups/restic.cpp
     features/backups/restore.cpp features/backups/worker.cpp
-    copies/copy_files.cpp core/audit_files.cpp volumes/directories.cpp volumes/host_paths.cpp""".split()
+    copies/copy_files.cpp core/audit_files.cpp volumes/directories.cpp volumes/host_paths.cpp
+    volumes/group_access.cpp volumes/scratch.cpp""".split()
 # Before the loop turns, after it has, or when somebody changes which cluster a node is in.
 AT_A_START = """
     containerd/helper_files.cpp containerd/make_containerd_runtime.cpp containerd/parting.cpp daemon/agent_main.cpp

@@ -47,6 +47,28 @@ std::string filled_hostname(const std::string& text, const ReplicaIdentity& repl
     return container.process.hostname;
 }
 
+TEST(Templates, GiveAReplicaItsOwnNamesAndAddresses) {
+    auto replica = second_replica();
+    replica.node_address = "10.0.0.1";
+    replica.default_hostname = "shop-db-1";
+    EXPECT_EQ(filled_value("{{.Replica.Hostname}}"
+                           " {{.Replica.NodeName}} {{.Replica.NodeAddress}}",
+                           replica),
+              "shop-db-1 n1 10.0.0.1");
+    EXPECT_EQ(filled_value("{{.Replica.ID}}"), filled_value("{{.Task.ID}}"));
+    auto spec = templated("{{.Replica.Hostname}}@{{.Replica.Address}}", "db-{{.Replica.Index}}");
+    EXPECT_EQ(templated_slot_name(spec, 0), "db-0");
+    auto& container = spec.container;
+    container.entrypoint = {"{{.Replica.Index}}{{.Task.Slot}}"};
+    container.command = {"--bind={{.Replica.Address}}"};
+    fill_in_templates(container, replica);
+    fill_in_address(container, "10.1.0.2");
+    EXPECT_EQ(container.environment.at("V"), "db-1@10.1.0.2");
+    EXPECT_EQ(container.entrypoint.at(0), "1{{.Task.Slot}}");
+    EXPECT_EQ(container.command.at(0), "--bind=10.1.0.2");
+    EXPECT_FALSE(validate(templated("", "{{.Replica.Address}}")));
+}
+
 TEST(Templates, AreFilledIn) {
     for (const auto& [text, value] : std::vector<std::pair<std::string, std::string>>{
              {"{{.Task.Slot}}", "2"},

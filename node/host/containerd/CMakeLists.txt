@@ -7,7 +7,7 @@ shoal_library(containerd TOGETHER DEPENDS shoal::host shoal::network
     PRECOMPILE <asio/io_context.hpp> <asio/post.hpp> <filesystem> <nlohmann/json.hpp>)
 # g++ 12 sees a mismatch in how asio's coroutine frames are allocated; there is none.
 target_compile_options(shoal_containerd PUBLIC $<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
-target_link_libraries(shoal_containerd PRIVATE shoal_containerd_api external::archive)
+target_link_libraries(shoal_containerd PRIVATE shoal_containerd_api external::archive CURL::libcurl)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
     # clang 14 has coroutines and does not say so to libstdc++ and asio.
     target_compile_definitions(shoal_containerd PUBLIC __cpp_impl_coroutine=201902L

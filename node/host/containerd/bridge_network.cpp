@@ -156,6 +156,13 @@ public:
         });
     }
 
+    void find_address(const placement::ContainerId& id, std::function<void(std::string)> answer) {
+        asio::post(pool_, [this, name = name_of(id), answer = std::move(answer)] {
+            const auto attachment = network_->find(name);
+            answer(attachment ? to_string(attachment->address) : std::string{});
+        });
+    }
+
     void on_news(std::function<void(NetworkNews)> tell) {
         work([this, tell = std::move(tell)] { on_news_ = tell; });
     }
@@ -384,7 +391,9 @@ ContainerNetwork BridgeNetwork::seam() {
     return {.attach = [worker](const auto& request,
                                auto answer) { worker->attach(request, std::move(answer)); },
             .detach = [worker](const auto& id) { worker->detach(id); },
-            .adopt = [worker](const auto& running) { worker->adopt(running); }};
+            .adopt = [worker](const auto& running) { worker->adopt(running); },
+            .find_address = [worker](const auto& id,
+                                     auto answer) { worker->find_address(id, std::move(answer)); }};
 }
 
 }  // namespace shoal::host::ctrd

@@ -4,6 +4,7 @@
 #include "node/host/containerd/exec_start.h"
 #include "node/host/containerd/labels.h"
 #include "node/host/containerd/process_group.h"
+#include "node/host/containerd/replica_address.h"
 #include "node/host/oci/health.h"
 #include "node/host/sys/secret.h"
 
@@ -142,6 +143,10 @@ Awaitable<CheckReport> run_hook(Site& site, ContainerRecord record, job::ExecHoo
 Awaitable<CheckReport> run_check(std::shared_ptr<Site> site, placement::CheckContainer request) {
     if (request.hook) {
         auto report = co_await answer_hook(*site, std::move(request));
+        co_return report;
+    }
+    if (job::uses_network(request.check)) {
+        auto report = co_await run_network_check(*site, std::move(request));
         co_return report;
     }
     CheckReport out{.id = request.id, .number = request.number};

@@ -130,6 +130,7 @@ public:
     void close() {
         site_->closed = true;
         site_->client.close();
+        site_->probes.close();
         if (!site_->settings.disks) site_->disks->close();
         site_->link_changed.open();
     }
@@ -421,6 +422,10 @@ void ContainerdRuntime::exec(const ExecWish& wish, ExecAnswer done) {
 
 std::shared_ptr<void> ContainerdRuntime::hold(const Selector& selects, const Held& held) {
     return keeper_->hold(selects, held);
+}
+
+void ContainerdRuntime::serve(const ServiceTable& services) {
+    keeper_->site()->node_address = services.self;
 }
 
 void ContainerdRuntime::on_trouble(Trouble tell) {

@@ -8,6 +8,7 @@
 #include "node/host/containerd/mounting.h"
 #include "node/host/containerd/on_disk.h"
 #include "node/host/containerd/own_files.h"
+#include "node/host/containerd/replica_address.h"
 #include "node/host/containerd/root_files.h"
 #include "node/host/oci/cgroup_parent.h"
 #include "node/host/runtime/host_name.h"
@@ -112,7 +113,9 @@ Result<oci::User> user_of(const oci::SpecWish& wish, std::string_view passwd,
                           std::string_view group) {
     auto user = oci::find_user(wish.image.user, passwd, group);
     if (!user) return user;
-    const auto added = oci::add_groups(*user, wish.container.process.groups, group);
+    auto groups = wish.container.process.groups;
+    if (const auto id = wish.container.process.fs_group) groups.push_back(std::to_string(id));
+    const auto added = oci::add_groups(*user, groups, group);
     if (!added) return fail(added.error());
     return user;
 }
@@ -130,7 +133,7 @@ Result<oci::SpecWish> with_mounts(const Site& site, const placement::StartContai
     auto devices = oci::devices_named(wished.devices);
     if (!devices) return fail(devices.error());
     wish.devices = wished.privileged ? oci::host_devices() : std::move(*devices);
-    auto files = write_files(site, wish.id, request.container.files);
+    auto files = write_files(site, wish.id, request.container);
     if (!files) return fail(files.error());
     wish.files = std::move(*files);
     wish.own_files = wish.hosts_file != NetworkPlace{}.hosts_file && !wish.hosts_file.empty();
@@ -262,7 +265,7 @@ Awaitable<Result<void>> create_with_task(Site& site, const placement::StartConta
     const auto id = wish.id;
     const auto mounts = co_await resolve_mounts(site, request, id);
     if (!mounts) co_return fail(mounts.error());
-    wish.container.mounts = *mounts;
+    wish.container.mounts = with_subpaths(site, id, *mounts);
     auto root = co_await create(site, request, image, std::move(wish));
     if (!root) co_return fail(root.error());
     const auto prepared = co_await prepare_mounts(site, request, *mounts, *root);
@@ -315,6 +318,7 @@ Awaitable<Result<void>> launch(Site& site, placement::StartContainer request) {
     if (!made) co_return fail(made.error());
     const auto network = co_await attach(site, request);
     if (!network) co_return fail(network.error());
+    co_await fill_in_own_address(site, request);
     auto wish = with_mounts(site, request, wish_of(site, request, *image, *network, id));
     if (!wish) co_return fail(wish.error());
     wish = co_await with_vendors(site, std::move(*wish));
@@ -338,6 +342,7 @@ Awaitable<Result<void>> remove(Site& site, std::string id) {
     const auto snapshot = co_await client.remove_snapshot(id);
     if (!is_gone(snapshot)) co_return fail(snapshot.error());
     remove_files(site, id);
+    site.on_host_network.erase(id);
     co_await release_mounts(site, id);  // An agent that was killed may have left them.
     co_return Result<void>{};
 }

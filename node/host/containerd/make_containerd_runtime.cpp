@@ -6,6 +6,7 @@
 #include "node/host/containerd/freezer.h"
 #include "node/host/containerd/helper_files.h"
 #include "node/host/oci/cgroup_parent.h"
+#include "node/host/volumes/scratch.h"
 
 #include <spdlog/spdlog.h>
 
@@ -49,7 +50,10 @@ public:
         : OwnedNetwork{std::move(owned)},
           ContainerdRuntime(loop, std::move(settings), std::move(report)) {}
 
-    void serve(const ServiceTable& services) override { network->serve(services); }
+    void serve(const ServiceTable& services) override {
+        ContainerdRuntime::serve(services);
+        network->serve(services);
+    }
 
     void on_network(const std::function<void(NetworkNews)>& tell) override {
         network->on_news(tell);
@@ -76,6 +80,7 @@ Result<std::unique_ptr<Runtime>> make_containerd_runtime(asio::io_context& loop,
                      writer.error().detail);
     }
     settings.log_writer_path = writer.value_or("");
+    settings.scratch = data + volumes::kScratchInData;
     if (!birth.bridged) {
         return std::make_unique<ContainerdRuntime>(loop, std::move(settings), std::move(report));
     }

@@ -1,13 +1,16 @@
 #include "node/host/containerd/mounting.h"
 
 #include "node/base/wire.h"
+#include "node/host/containerd/labels.h"
 #include "node/host/containerd/on_disk.h"
 #include "node/host/containerd/root_folder.h"
 #include "node/host/containerd/root_paths.h"
 #include "node/host/containerd/share_child.h"
 #include "node/host/sys/files.h"
 #include "node/host/volumes/directories.h"
+#include "node/host/volumes/group_access.h"
 #include "node/host/volumes/host_paths.h"
+#include "node/host/volumes/scratch.h"
 #include "node/job/shares.h"
 #include "node/os/process.h"
 
@@ -58,6 +61,7 @@ struct MountResolver {
     std::string volumes_root{};
     std::vector<std::string> allowed{};
     std::string pin{};
+    std::string scratch{};  // the replica's directory
 
     [[nodiscard]] Result<job::Mount> of_bind(job::Mount mount) const {
         // The job may have been placed here before the agent's options changed.
@@ -94,6 +98,11 @@ struct MountResolver {
         return mount;
     }
 
+    [[nodiscard]] job::Mount of_scratch(job::Mount mount) const {
+        mount.source = scratch + "/" + mount.source;
+        return mount;
+    }
+
     [[nodiscard]] Result<job::Mount> confined(job::Mount mount) const {
         if (!volumes::needs_confinement(mount.source, allowed)) return mount;
         const auto pinned = volumes::pin_allowed(mount.source, allowed, pin);
@@ -106,11 +115,13 @@ struct MountResolver {
 Awaitable<Result<job::Mount>> resolve_mount(Site& site, const job::Mount& mount,
                                             const placement::ContainerId& container,
                                             const std::string& pin) {
-    const MountResolver resolver{site.settings.volumes, site.settings.allow_bind, pin};
+    const MountResolver resolver{site.settings.volumes, site.settings.allow_bind, pin,
+                                 volumes::scratch_directory(site.settings.scratch, container)};
     const auto volume = volume_of(mount, container);
     const auto resolve = [resolver, mount, volume]() -> Result<job::Mount> {
         if (mount.kind == MountKind::Bind) return resolver.of_bind(mount);
         if (job::is_share(mount)) return resolver.of_share(mount);
+        if (mount.kind == MountKind::Scratch) return resolver.of_scratch(mount);
         return mount.kind == MountKind::Volume ? resolver.of_volume(mount, volume) : mount;
     };
     Disks::Errand errand{mount.source, "looking for a directory to mount", kFolderAnswers};
@@ -156,6 +167,59 @@ Awaitable<Result<void>> mount_share(Site& site, const ShareTask& task) {
         co_await pause.wait_until(std::chrono::steady_clock::now() + std::chrono::milliseconds{50});
     }
     co_return share_outcome(task.share, child->wait(), output.content());
+}
+
+// Creates the volume or mounts the share, so that the resolved path `folder` exists.
+Awaitable<Result<void>> make_source(Site& site, const placement::ContainerId& container,
+                                    const job::Mount& mount, const std::string& folder,
+                                    const RootOf& root) {
+    Result<void> out;
+    if (job::is_share(mount)) {
+        const ShareTask task{mount, folder, layers_of(root.layers)};
+        out = co_await mount_share(site, task);
+    } else if (mount.kind == MountKind::Scratch) {
+        const auto directory = volumes::scratch_directory(site.settings.scratch, container);
+        const auto make = [directory, mount] { return volumes::make_scratch(directory, mount); };
+        Disks::Errand errand{directory, "creating a scratch volume"};
+        out = co_await on_disk(site.disks, std::move(errand), make);
+    } else if (mount.kind == MountKind::Volume) {
+        const auto id = volume_of(mount, container);
+        FirstContent content{.path = mount.target, .copy = mount.copy, .user = root.user};
+        const auto make = [where = site.settings.volumes, id, folder, content = std::move(content),
+                           layers = root.layers] {
+            return make_volume(where, id, folder, content, layers);
+        };
+        Disks::Errand errand{volumes::place_of(id), "creating a volume"};
+        out = co_await on_disk(site.disks, std::move(errand), make);
+    }
+    co_return out;
+}
+
+std::string subpath_pin(const Site& site, const std::string& id, std::size_t index) {
+    return site.settings.pins + "/" + id + "/subpath-" + std::to_string(index);
+}
+
+// Applies fs_group to the source of a resolved mount, and pins its subpath.
+Awaitable<Result<void>> finish_source(Site& site, job::Mount mount, std::uint32_t fs_group,
+                                      std::string pin) {
+    const bool is_volume = mount.kind == MountKind::Volume || mount.kind == MountKind::Scratch;
+    if (is_volume && fs_group != 0 && !mount.read_only) {
+        const auto grant = [mount, fs_group] {
+            return volumes::grant_group_access(mount.source, fs_group);
+        };
+        Disks::Errand errand{mount.source, "applying fs_group to a volume"};
+        const auto granted = co_await on_disk(site.disks, std::move(errand), grant);
+        if (!granted) co_return fail(granted.error());
+    }
+    if (mount.subpath.empty()) co_return Result<void>{};
+    // A job that may only read a directory of the host must not create anything in it.
+    const auto pin_it = [mount, pin, create = is_volume || !mount.read_only] {
+        return volumes::pin_subpath(mount.source, mount.subpath, create, pin);
+    };
+    Disks::Errand errand{pin, "opening a subpath", kFolderAnswers};
+    const auto pinned = co_await on_disk(site.disks, std::move(errand), pin_it);
+    if (pinned) co_return pinned;
+    co_return fail(pinned.error().code, "mounting " + mount.target + ": " + pinned.error().detail);
 }
 
 Result<void> make_memory(const std::string& folder) {
@@ -218,6 +282,14 @@ Awaitable<Result<std::vector<job::Mount>>> resolve_mounts(Site& site,
     co_return out;
 }
 
+std::vector<job::Mount> with_subpaths(const Site& site, const std::string& id,
+                                      std::vector<job::Mount> resolved) {
+    for (std::size_t i = 0; i < resolved.size(); ++i) {
+        if (!resolved[i].subpath.empty()) resolved[i].source = subpath_pin(site, id, i);
+    }
+    return resolved;
+}
+
 Awaitable<void> release_mounts(Site& site, std::string id) {
     const auto folder = site.settings.pins + "/" + id;
     if (site.settings.pins.empty() || !exists(folder)) co_return;  // It is in memory.
@@ -231,38 +303,35 @@ Awaitable<void> release_mounts(Site& site, std::string id) {
 
 Awaitable<Result<void>> prepare_mounts(Site& site, placement::StartContainer request,
                                        std::vector<job::Mount> resolved, RootOf root) {
-    auto on_host = resolved.begin();
-    for (const auto& mount : request.container.mounts) {
-        const auto& folder = (on_host++)->source;
-        if (job::is_share(mount)) {
-            const ShareTask task{mount, folder, layers_of(root.layers)};
-            const auto mounted = co_await mount_share(site, task);
-            if (!mounted) co_return fail(mounted.error());
-        }
-        if (mount.kind != MountKind::Volume) continue;
-        const auto id = volume_of(mount, request.id);
-        FirstContent content{.path = mount.target, .copy = mount.copy, .user = root.user};
-        const auto make = [where = site.settings.volumes, id, folder, content = std::move(content),
-                           layers = root.layers] {
-            return make_volume(where, id, folder, content, layers);
-        };
-        Disks::Errand errand{volumes::place_of(id), "creating a volume"};
-        const auto made = co_await on_disk(site.disks, std::move(errand), make);
+    const auto id = containerd_id({site.settings.node, request.id});
+    for (std::size_t i = 0; i < resolved.size(); ++i) {
+        auto mount = request.container.mounts[i];
+        // The image's files belong at the target, which is not the root of such a source.
+        if (!mount.subpath.empty()) mount.copy = false;
+        const auto made = co_await make_source(site, request.id, mount, resolved[i].source, root);
         if (!made) co_return fail(made.error());
+        const auto pin = subpath_pin(site, id, i);
+        const auto finished =
+            co_await finish_source(site, resolved[i], request.container.process.fs_group, pin);
+        if (!finished) co_return fail(finished.error());
     }
     co_return Result<void>{};
 }
 
 Result<std::vector<oci::FileMount>> write_files(const Site& site, const std::string& id,
-                                                const std::vector<job::File>& files) {
+                                                const job::Template& container) {
     std::vector<oci::FileMount> out;
-    if (files.empty()) return out;
+    if (container.files.empty()) return out;
     if (auto made = make_memory(site.settings.files); !made) return fail(made.error());
     const auto folder = site.settings.files + "/" + id;
     std::error_code error;
     fs::create_directories(folder, error);
     if (error) return fail(Errc::Io, "creating " + folder + ": " + error.message());
-    for (const auto& file : files) {
+    for (auto file : container.files) {
+        if (file.gid == 0 && container.process.fs_group != 0) {
+            file.gid = container.process.fs_group;
+            file.mode |= S_IRGRP;
+        }
         const auto path = folder + "/" + std::to_string(out.size());
         if (auto written = write_file(path, file); !written) return fail(written.error());
         out.push_back({path, file.target});

@@ -17,6 +17,11 @@ namespace shoal::host::ctrd {
 
 [[nodiscard]] Awaitable<void> release_mounts(Site& site, std::string id);
 
+// Returns the resolved mounts as the runtime is to mount them: the source of one with a subpath is
+// the pin that prepare_mounts() creates.
+[[nodiscard]] std::vector<job::Mount> with_subpaths(const Site& site, const std::string& id,
+                                                    std::vector<job::Mount> resolved);
+
 // A container's root before it is mounted, and who runs in it.
 struct RootOf {
     Mounts layers{};
@@ -24,14 +29,15 @@ struct RootOf {
 };
 
 // Makes the volumes that are not there yet: each begins with what the image has at its target, or
-// empty and the user's own. Mounts the shares. `resolved` is the result of resolve_mounts().
+// empty and the user's own. Mounts the shares, applies fs_group and pins the subpaths. `resolved`
+// is the result of resolve_mounts().
 [[nodiscard]] Awaitable<Result<void>> prepare_mounts(Site& site, placement::StartContainer request,
                                                      std::vector<job::Mount> resolved, RootOf root);
 
 // Writes what is handed to container `id`, into memory; where each appears inside.
 [[nodiscard]] Result<std::vector<oci::FileMount>> write_files(const Site& site,
                                                               const std::string& id,
-                                                              const std::vector<job::File>& files);
+                                                              const job::Template& container);
 
 // Changes the contents of the files that write_files() wrote. They are overwritten, because the
 // container's bind mounts would keep showing a file that was replaced.

@@ -6,6 +6,7 @@
 #include "node/host/containerd/client.h"
 #include "node/host/containerd/gate.h"
 #include "node/host/containerd/holds.h"
+#include "node/host/containerd/probe_client.h"
 #include "node/host/oci/spec.h"
 #include "node/host/runtime/container_network.h"
 #include "node/host/runtime/images.h"
@@ -58,6 +59,7 @@ struct Settings {
     std::string pins{};              // paths below those are mounted here while a container starts
     std::shared_ptr<Disks> disks{};  // empty: some of its own
     AppArmorHost apparmor{};
+    std::string scratch{};  // the directories of scratch volumes are below it
 };
 
 struct Site {
@@ -109,6 +111,9 @@ struct Site {
     std::map<std::string, HeldImage> described_images;  // by digest; caches read_variants()
     std::multiset<std::string> to_run;  // a digest for each replica that waits for its image
     std::string storage;                // where containerd keeps snapshots, once one was seen
+    std::string node_address;
+    ProbeClient probes;
+    std::set<std::string> on_host_network;  // probed containers that are known to be, by ID
 };
 
 // It may be well again later: containerd is away, or slower than a call may take.

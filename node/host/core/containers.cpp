@@ -2,6 +2,7 @@
 
 #include "node/agent/file_content.h"
 #include "node/catalog/variables.h"
+#include "node/host/runtime/host_name.h"
 #include "node/job/templates.h"
 
 #include <asio/post.hpp>
@@ -18,9 +19,9 @@ constexpr std::chrono::seconds kRuntimeAgain{5};
 constexpr std::chrono::milliseconds kPublishSoon{200};
 constexpr std::chrono::seconds kPublishAgain{10};
 
-job::ReplicaIdentity identity_of_replica(const ClusterView& cluster, const std::string& node_name,
+job::ReplicaIdentity identity_of_replica(const ClusterView& cluster, const Containers::World& world,
                                          const placement::ContainerId& id) {
-    const auto* promise = cluster.ledger().find(id);
+    const auto* promise = cluster.ledger().find(replica_id(id));
     utsname kernel{};
     (void)::uname(&kernel);
     return {.job = id.slot.job,
@@ -28,8 +29,10 @@ job::ReplicaIdentity identity_of_replica(const ClusterView& cluster, const std::
             .index = id.slot.index,
             .epoch = id.epoch,
             .node_id = to_hex(cluster.self()),
-            .node_name = node_name,
-            .architecture = kernel.machine};
+            .node_name = world.node_name,
+            .architecture = kernel.machine,
+            .node_address = world.node_address,
+            .default_hostname = hostname_of(id.slot)};
 }
 
 }  // namespace
@@ -37,6 +40,7 @@ job::ReplicaIdentity identity_of_replica(const ClusterView& cluster, const std::
 Containers::Containers(asio::io_context& loop, World world)
     : loop_(loop),
       world_(std::move(world)),
+      scratch_(world_.scratch_root, world_.disks),
       again_(loop),
       variables_(loop),
       publishing_(loop),
@@ -52,6 +56,7 @@ Containers::~Containers() {
 Result<void> Containers::open() {
     if (!world_.make_runtime) return {};
     auto runtime = world_.make_runtime([this](const placement::ContainerReport& report) {
+        scratch_.note(report);
         world_.feed(agent::RuntimeReported{report});
     });
     if (!runtime) return fail(runtime.error());
@@ -80,6 +85,7 @@ void Containers::go() {
     runtime_->list([weak = std::weak_ptr{alive_}](std::vector<placement::ContainerReport> all) {
         const auto self = weak.lock();
         if (!self) return;
+        (*self)->scratch_.adopt(all, (*self)->cluster_->ledger());
         (*self)->world_.feed(agent::RuntimeListed{std::move(all)});
         (*self)->services_->begin();
     });
@@ -134,8 +140,7 @@ void Containers::start(const agent::StartContainer& what) {
     if (services_) services_->look();
     auto whole = what;
     if (whole.container.templates) {
-        job::fill_in_templates(whole.container,
-                               identity_of_replica(*cluster_, world_.node_name, what.id));
+        job::fill_in_templates(whole.container, identity_of_replica(*cluster_, world_, what.id));
     }
     whole.container.environment.insert(world_.environment.begin(), world_.environment.end());
     whole.container.environment.merge(catalog::variables_for(cluster_->view(), what.id.slot.job));
@@ -150,6 +155,7 @@ void Containers::start(const agent::StartContainer& what) {
                                                    .state = placement::ContainerState::Pulling,
                                                    .detail = loaded.error().detail}});
     }
+    scratch_.note(whole);
     runtime_->start(whole);
 }
 
@@ -195,7 +201,9 @@ void Containers::check(const agent::CheckContainer& what) {
 }
 
 void Containers::services_changed(const std::string& key) {
-    if (services_) services_->changed(key);
+    if (!services_) return;
+    services_->changed(key);
+    scratch_.sweep(cluster_->ledger());
 }
 
 }  // namespace shoal::host

@@ -4,6 +4,7 @@
 
 #include "node/agent/secret_content.h"
 #include "node/host/core/device_watch.h"
+#include "node/host/core/scratch_sweeper.h"
 #include "node/host/core/service_watch.h"
 #include "node/host/runtime/runtime.h"
 #include "node/host/sys/alarm.h"
@@ -35,6 +36,8 @@ public:
         std::map<std::string, std::string> environment{};  // of containers that do not set it
         std::string node_name{};
         agent::DecryptSecret decrypt_secret{};
+        std::string node_address{};
+        std::string scratch_root{};
         std::function<WallTime()> wall{};
     };
 
@@ -73,6 +76,7 @@ private:
 
     asio::io_context& loop_;
     World world_;
+    ScratchSweeper scratch_;
     std::optional<ClusterView> cluster_;
     std::unique_ptr<Runtime> runtime_;
     std::string missing_;                          // why there is none yet

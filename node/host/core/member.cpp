@@ -12,6 +12,7 @@
 #include "node/host/core/space_watch.h"
 #include "node/host/identity/limited_secret.h"
 #include "node/host/sys/secret.h"
+#include "node/host/volumes/scratch.h"
 
 #include <asio/post.hpp>
 
@@ -136,7 +137,9 @@ void Member::make_parts(const Secret& key, std::uint64_t boot) {
                             .signer = &dependencies_.signer,
                             .disks = birth_.disks,
                             .environment = birth_.environment,
-                            .node_name = birth_.facts.name};
+                            .node_name = birth_.facts.name,
+                            .node_address = birth_.advertised.ip,
+                            .scratch_root = birth_.data_dir + volumes::kScratchInData};
     world.wall = [this] { return clock().wall(); };
     world.decrypt_secret = [this](const std::string& name, const placement::SecretRecord& record) {
         return decrypt_secret(dependencies_.signer, name, record);

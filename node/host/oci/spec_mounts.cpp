@@ -27,7 +27,9 @@ Json of_memory(const Mount& mount) {
 // Device files in a volume do not work. For a path of the host, the device cgroup decides.
 Json of_folder(const Mount& mount, const HostFacts& host) {
     auto options = Json::array({"rbind", "rprivate"});
-    if (mount.kind == MountKind::Volume) options.push_back("nodev");
+    if (mount.kind == MountKind::Volume || mount.kind == MountKind::Scratch) {
+        options.push_back("nodev");
+    }
     if (job::is_share(mount)) {
         // The runtime replaces the flags with which the share was mounted.
         options.insert(options.end(), {"nosuid", "nodev"});

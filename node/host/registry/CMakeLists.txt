@@ -1,4 +1,4 @@
-# Registries of images: a library of its own, the only one of the host that knows libcurl.
+# Registries of images: a library of its own, which uses libcurl.
 find_path(SHOAL_TOML_INCLUDE toml++/toml.h REQUIRED)
 
 shoal_library(registry TOGETHER DEPENDS shoal::adapters PRECOMPILE <nlohmann/json.hpp>)

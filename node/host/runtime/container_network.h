@@ -28,6 +28,9 @@ struct ContainerNetwork {
     // Names the containers that run on after a restart of the agent: they keep their networks, all
     // others are removed.
     std::function<void(const std::vector<placement::ContainerId>&)> adopt{};
+    // Answers on any thread, with an empty string if the replica has no network.
+    std::function<void(const placement::ContainerId&, std::function<void(std::string)>)>
+        find_address{};
 };
 
 }  // namespace shoal::host

@@ -56,6 +56,16 @@ placement::CheckReport play(const placement::CheckContainer& request) {
         out.output = std::move(why);
         return out;
     };
+    if (job::uses_network(request.check)) {
+        constexpr std::string_view kNeedsFile = "/fake/";
+        const auto path =
+            job::parse_probe_request(request.check).value_or(job::ProbeRequest{}).path;
+        std::error_code ignored;
+        const bool passes = !path.starts_with(kNeedsFile) ||
+                            std::filesystem::exists(path.substr(kNeedsFile.size() - 1), ignored);
+        out.outcome = CheckOutcome::Passed;
+        return passes ? out : fails("HTTP 503");
+    }
     if (words == std::vector<std::string>{"false"}) return fails("false");
     if (words.size() == 3 && words[0] == "test" && words[1] == "-e") {
         std::error_code ignored;

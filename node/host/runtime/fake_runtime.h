@@ -7,7 +7,8 @@
 // starts and one when it stops; what exits at once says why. "fake/checked:FILE" has a check of its
 // own. Checks are played, not run: `true`, `false`, `sleep` (never ends) and `test -e FILE`.
 // "fake/files" prints the SHA-256 of each file that it is given. A reload prints them too, and
-// then the signal. Its check can also be `grep -q TEXT FILE`.
+// then the signal. Its check can also be `grep -q TEXT FILE`. Network probes pass without a
+// request, but the HTTP path /fake/FILE only while /FILE exists.
 #pragma once
 
 #include "node/host/runtime/runtime.h"

@@ -1,8 +1,11 @@
 #include "node/host/volumes/host_paths.h"
 
+#include "node/base/ascii.h"
 #include "node/host/sys/files.h"
+#include "node/os/descriptor.h"
 
 #include <algorithm>
+#include <cerrno>
 #include <fcntl.h>
 #include <filesystem>
 #include <linux/openat2.h>
@@ -43,6 +46,41 @@ Result<void> mount_descriptor(int descriptor, const std::string& pin) {
     return {};
 }
 
+os::Descriptor open_beneath(int root, const std::string& path, std::uint64_t flags) {
+    constexpr int kAttempts = 32;  // The kernel gives up on ".." during any rename on the host.
+    const open_how how{
+        .flags = flags | O_CLOEXEC, .mode = 0, .resolve = RESOLVE_BENEATH | RESOLVE_NO_MAGICLINKS};
+    for (int attempt = 1;; ++attempt) {
+        os::Descriptor out{
+            static_cast<int>(::syscall(SYS_openat2, root, path.c_str(), &how, sizeof how))};
+        if (out.open() || errno != EAGAIN || attempt == kAttempts) return out;
+    }
+}
+
+// Returns false and sets errno if a directory cannot be created.
+bool create_beneath(int root, const std::string& subpath) {
+    struct stat model {};
+
+    if (::fstat(root, &model) != 0) return false;
+    std::string path = ".";
+    for (const auto part : split(subpath, '/')) {
+        const auto parent = open_beneath(root, path, O_PATH | O_DIRECTORY);
+        if (!parent.open()) return false;
+        const std::string name{part.empty() ? "." : part};
+        path.append("/").append(name);
+        if (::mkdirat(parent.get(), name.c_str(), model.st_mode & 0777U) != 0) {
+            if (errno == EEXIST) continue;
+            return false;
+        }
+        const auto made = open_beneath(parent.get(), name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW);
+        if (!made.open()) return false;
+        // The server of a share may refuse these changes.
+        const bool changed = ::fchown(made.get(), model.st_uid, model.st_gid) == 0;
+        if (::fchmod(made.get(), model.st_mode & 07777U) != 0 && changed) return false;
+    }
+    return true;
+}
+
 }  // namespace
 
 bool needs_confinement(const std::string& path, const std::vector<std::string>& allowed) {
@@ -79,6 +117,20 @@ Result<void> pin_allowed(const std::string& path, const std::vector<std::string>
     auto mounted = mount_descriptor(descriptor, pin);
     ::close(descriptor);
     return mounted;
+}
+
+Result<void> pin_subpath(const std::string& root, const std::string& subpath, bool create,
+                         const std::string& pin) {
+    const os::Descriptor top{::open(root.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC)};
+    if (!top.open()) return fail(io_error("opening", root));
+    auto found = open_beneath(top.get(), subpath, O_PATH);
+    if (!found.open() && errno == ENOENT && create && create_beneath(top.get(), subpath)) {
+        found = open_beneath(top.get(), subpath, O_PATH);
+    }
+    if (found.open()) return mount_descriptor(found.get(), pin);
+    if (errno != EXDEV) return fail(io_error("opening the subpath", subpath));
+    return fail(Errc::Denied, "the subpath " + subpath +
+                                  " has a symbolic link that is absolute or leaves the volume");
 }
 
 void remove_pins(const std::string& folder) {

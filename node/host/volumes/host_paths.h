@@ -26,6 +26,11 @@ namespace shoal::host::volumes {
                                        const std::vector<std::string>& allowed,
                                        const std::string& pin);
 
+// Mounts the file or directory `subpath` of `root` on `pin`. With `create`, missing directories are
+// created with the owner and the mode of `root`. Denied: a link is absolute, or leaves `root`.
+[[nodiscard]] Result<void> pin_subpath(const std::string& root, const std::string& subpath,
+                                       bool create, const std::string& pin);
+
 // Unmounts and removes all pins in `folder`, and the folder. Never deletes what they lead to.
 void remove_pins(const std::string& folder);
 
