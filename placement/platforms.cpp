@@ -1,6 +1,7 @@
 #include "placement/platforms.h"
 
 #include "node/base/mutant.h"
+#include "node/job/pod.h"
 
 #include <algorithm>
 
@@ -32,7 +33,8 @@ job::Architectures architectures_to_store(const View& view, const job::Spec& spe
     job::Architectures out{job::kArchitectures.begin(), job::kArchitectures.end()};
     if (of_image) {
         out = job::or_amd64(*of_image);
-    } else if (stored != nullptr && stored->container.image == spec.container.image) {
+    } else if (stored != nullptr &&
+               job::pod_images(stored->container) == job::pod_images(spec.container)) {
         return stored->container.architectures;
     }
     // An older node would take the list for a change of the containers when it updates the job.

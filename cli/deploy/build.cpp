@@ -39,10 +39,16 @@ std::string listed_name(const Service& service) {
     return name ? name->name : image_of(service);
 }
 
-// Adds a service for each image that a pre_start hook names.
-std::vector<Service> with_images_of_hooks(const std::vector<Service>& services) {
+// Adds a service for each image that an additional container or a pre_start hook names.
+std::vector<Service> with_further_images(const std::vector<Service>& services) {
     auto out = services;
     for (const auto& service : services) {
+        for (const auto& container : service.job.container.containers) {
+            if (container.image == image_of(service)) continue;
+            Service& one = out.emplace_back();
+            one.job.container.image = container.image;
+            if (service.pull_policy != "build") one.pull_policy = service.pull_policy;
+        }
         for (const auto& hook : service.pre_start) {
             if (hook.image.empty() || hook.image == image_of(service)) continue;
             Service& one = out.emplace_back();
@@ -299,7 +305,7 @@ std::vector<WantedImage> images_to_pull(const compose::Project& project, bool an
         }
     }
     std::vector<WantedImage> out;
-    for (const auto& service : with_images_of_hooks(project.services)) {
+    for (const auto& service : with_further_images(project.services)) {
         const auto name = listed_name(service);
         if (service.pull_policy == "never" || only_built.contains(name)) continue;
         out.push_back({.name = image_of(service),

@@ -39,13 +39,14 @@ fs::path local_target(const fs::path& copy, const fs::path& named) {
 
 class Copy {
 public:
-    Copy(Context& context, CopyEnd from, CopyEnd to)
+    Copy(Context& context, CopyEnd from, CopyEnd to, const std::string& container)
         : context_(context),
           from_(std::move(from)),
           to_(std::move(to)),
           shell_{.context = context,
                  .wanted = fmt::format("copy {} to {}", shown_end(from_), shown_end(to_)),
-                 .user = "0"} {}
+                 .user = "0",
+                 .container = container} {}
 
     Outcome<Exit> run() {
         const bool leaves = !from_.replica.empty();
@@ -331,13 +332,15 @@ void add_copy_command(Program& program) {
     struct Words {
         std::string from{};
         std::string to{};
+        std::string container{};
     };
 
     auto words = std::make_shared<Words>();
     auto command = program.command(
         program.root(), "cp", "copy files between a container and the local filesystem",
         [words](Context& context) {
-            return Copy{context, copy_end(words->from), copy_end(words->to)}.run();
+            return Copy{context, copy_end(words->from), copy_end(words->to), words->container}
+                .run();
         },
         {.objects = Objects::Jobs});
     command.add_option("FROM", words->from, "source: a local path, or NAME[.N]:PATH in a container")
@@ -347,6 +350,11 @@ void add_copy_command(Program& program) {
             "TO", words->to,
             "destination: NAME[.N]:PATH, a local path, or - for a tar archive on standard output")
         .required();
+    command
+        .add_option("-c,--container", words->container,
+                    "container of the replica, if it has several (default: the main container)")
+        .type_name("NAME")
+        .one_value();
 }
 
 }  // namespace shoal::cli

@@ -104,6 +104,7 @@ Outcome<void> RemoteShell::run(const std::vector<std::string>& command, int in, 
     };
     const HeldSignals signals;
     Json body{{"command", command}, {"environment", Json::array({"LC_ALL=C"})}};
+    if (!container.empty()) body["container"] = container;
     if (!user.empty()) body["user"] = user;
     if (in >= 0) body["input"] = true;
     const auto line = call_in(context, replica, wanted, std::move(body));

@@ -62,6 +62,7 @@ struct RemoteShell {
     Json replica{};
     std::string wanted{};
     std::string user{};
+    std::string container{};  // empty: the main container
 
     // Fails with what the command wrote to standard error, unless its status is 0.
     Outcome<void> run(const std::vector<std::string>& command, int in, int out) const;

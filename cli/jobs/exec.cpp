@@ -25,6 +25,7 @@ struct ExecWords {
     std::string name{};
     std::vector<std::string> command{};  // for the help alone
     std::vector<std::string> environment{};
+    std::string container{};
     std::string user{};
     std::string directory{};
     bool input = false;
@@ -67,6 +68,7 @@ Outcome<Json> body_of(const Context& context, const ExecWords& words) {
     if (!environment) return environment;
     Json out{{"command", context.tail}};
     if (!environment->empty()) out["environment"] = std::move(*environment);
+    if (!words.container.empty()) out["container"] = words.container;
     if (!words.user.empty()) out["user"] = words.user;
     if (!words.directory.empty()) out["directory"] = words.directory;
     if (words.input) out["input"] = true;
@@ -126,6 +128,11 @@ void add_exec_command(Program& program) {
         .required();
     // Named for the help alone: these words are cut off before (cli/frame/tail.h).
     command.add_option("CMD", words->command, "command and its arguments");
+    command
+        .add_option("-c,--container", words->container,
+                    "container of the replica, if it has several (default: the main container)")
+        .type_name("NAME")
+        .one_value();
     command.add_flag("-i,--interactive", words->input, "pass standard input to the command");
     const auto terminal =
         command.add_flag("-t,--tty", words->terminal,

@@ -23,6 +23,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <iterator>
 #include <memory>
 #include <string_view>
 #include <utility>
@@ -62,6 +63,33 @@ std::string line_of_file(const Json& file) {
     return text_at(file, "target") + (is_set(file, "secret") ? ", a secret" : "");
 }
 
+// "readiness: HTTP 8080/ready, every 10s"
+std::string line_of_probe(const Json& probe) {
+    const std::chrono::milliseconds interval{count_at(probe, "interval_ms")};
+    return fmt::format("{}: {}, every {}", text_at(probe, "type"),
+                       join(texts_at(probe, "test"), " "), time_span(interval));
+}
+
+// "proxy (sidecar): envoy:1.31 envoy -c /etc/envoy.yaml"
+std::string line_of_container(const Json& container) {
+    std::vector<std::string> words{short_image(text_at(container, "image"))};
+    for (const char* key : {"entrypoint", "command"}) {
+        std::ranges::copy(texts_at(container, key), std::back_inserter(words));
+    }
+    return fmt::format("{} ({}): {}", text_at(container, "name"), text_at(container, "role"),
+                       join(words, " "));
+}
+
+std::string line_of_item(std::string_view list, const Json& item) {
+    if (item.is_string()) return item.get<std::string>();
+    if (list == "containers") return line_of_container(item);
+    const auto container = text_at(item, "container");
+    const auto where = container.empty() ? std::string{} : ", in " + container;
+    if (list == "probes") return line_of_probe(item) + where;
+    if (item.contains("source")) return line_of_mount(item) + where;
+    return item.contains("target") ? line_of_file(item) + where : dump(item);
+}
+
 // A member of a job as one cell; nothing for what is not set, as 0 cores and 0 bytes are not.
 std::string setting_of(const Json& job, const char* name) {
     const auto& value = member(job, name);
@@ -74,11 +102,7 @@ std::string setting_of(const Json& job, const char* name) {
     if (!value.is_array() && !value.is_object()) return dump(value);
     std::vector<std::string> lines;
     for (const auto& item : value.items()) {
-        const auto& one = item.value();
-        auto text = one.is_string()          ? one.get<std::string>()
-                    : one.contains("source") ? line_of_mount(one)
-                    : one.contains("target") ? line_of_file(one)
-                                             : dump(one);
+        auto text = line_of_item(name, item.value());
         lines.push_back(value.is_object() ? item.key() + "=" + text : std::move(text));
     }
     return join(lines, "\n");

@@ -24,6 +24,7 @@ Request request_for(const LogWish& wish) {
     Request out{.wanted = "read the logs of '" + wish.job + "'",
                 .path = "/v1/logs/" + url_escaped(wish.job)};
     if (wish.slot) out.query.emplace_back("slot", std::to_string(*wish.slot));
+    if (!wish.container.empty()) out.query.emplace_back("container", wish.container);
     if (wish.epoch) out.query.emplace_back("epoch", std::to_string(*wish.epoch));
     if (wish.first_epoch) out.query.emplace_back("first_epoch", std::to_string(*wish.first_epoch));
     if (wish.last_epoch) out.query.emplace_back("last_epoch", std::to_string(*wish.last_epoch));

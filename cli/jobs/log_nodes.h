@@ -31,6 +31,7 @@ struct LogWish {
     std::optional<std::uint64_t> epoch{};        // only that container of the slot
     std::optional<std::uint64_t> first_epoch{};  // with `last_epoch`, the containers of one run
     std::optional<std::uint64_t> last_epoch{};
+    std::string container{};  // empty: the main container
 };
 
 class LogNodes {

@@ -46,6 +46,7 @@ struct Words {
     std::string since{};
     std::string until{};
     std::string run{};
+    std::string container{};
     bool follow = false;
     bool timestamps = false;
 };
@@ -64,7 +65,7 @@ Outcome<std::optional<std::int64_t>> moment_of(const std::string& flag, const st
 }
 
 Outcome<LogWish> wish_of(const Words& words, const Context& context) {
-    LogWish wish;
+    LogWish wish{.container = words.container};
     if (!words.tail.empty() && words.tail != "all") {
         wish.tail = parse_number(words.tail);
         if (!wish.tail || *wish.tail > kTailMax) {
@@ -251,6 +252,25 @@ Outcome<void> select_run(Context& context, const std::vector<LogTarget>& targets
     return {};
 }
 
+// Keeps the jobs that have the container. It fails for a target in which no job has it.
+Outcome<void> select_container(Context& context, std::vector<LogTarget>& targets,
+                               const std::string& container) {
+    if (container.empty()) return {};
+    for (LogTarget& target : targets) {
+        Failure refusal;
+        std::erase_if(target.jobs, [&](const std::string& job) {
+            const auto page =
+                context.client.call({.wanted = "read the logs of '" + target.name + "'",
+                                     .path = "/v1/logs/" + url_escaped(job),
+                                     .query = {{"container", container}, {"tail", "0"}}});
+            if (!page) refusal = page.error();
+            return !page;
+        });
+        if (target.jobs.empty()) return failed(std::move(refusal));
+    }
+    return {};
+}
+
 Outcome<Exit> show_logs(Context& context, const Words& words) {
     auto wish = wish_of(words, context);
     if (!wish) return failed(wish.error());
@@ -263,6 +283,8 @@ Outcome<Exit> show_logs(Context& context, const Words& words) {
     if (!targets) return failed(targets.error());
     if (auto one = select_run(context, *targets, words.run, *wish); !one)
         return failed(one.error());
+    if (auto some = select_container(context, *targets, words.container); !some)
+        return failed(some.error());
     Logs logs{context, std::move(*targets), *wish, words, *until};
     auto shown = logs.show();
     if (!shown || !words.follow) return shown;
@@ -285,6 +307,11 @@ void add_logs_command(Program& program) {
         .add_option("-p,--project-name", words->project,
                     "project that the named services belong to")
         .type_name("NAME");
+    command
+        .add_option("-c,--container", words->container,
+                    "container of the replica, if it has several (default: the main container)")
+        .type_name("NAME")
+        .one_value();
     command.add_flag("-f,--follow", words->follow, "follow the log output");
     command
         .add_option("-n,--tail", words->tail,

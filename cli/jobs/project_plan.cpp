@@ -39,6 +39,20 @@ std::string pinned_like(const std::string& wanted, const std::string& existing,
     return now == digests.end() ? existing : name + "@" + now->second;
 }
 
+// Applies pinned_like() to the image of each container.
+void pin_images_like(Json& wanted, const Json& existing, const Digests& digests) {
+    const auto pin = [&](Json& one, const Json& there) {
+        one["image"] = pinned_like(text_at(one, "image"), text_at(there, "image"), digests);
+    };
+    pin(wanted, existing);
+    if (!wanted.contains("containers")) return;
+    for (Json& container : wanted["containers"]) {
+        for (const Json& there : items_at(existing, "containers")) {
+            if (text_at(there, "name") == text_at(container, "name")) pin(container, there);
+        }
+    }
+}
+
 // No node tells what is in a file, only a digest, and of a secret each node another one.
 Json as_told(Json files, const Json& there) {
     for (std::size_t i = 0; i < files.size(); ++i) {
@@ -71,7 +85,7 @@ api::FieldChange release_change(const Json& existing, const std::vector<api::Fie
 // Compares the jobs after giving `wanted` the notation that a node answers in.
 std::vector<api::FieldChange> differences_of(Json wanted, const Json& existing,
                                              const Digests& digests) {
-    wanted["image"] = pinned_like(text_at(wanted, "image"), text_at(existing, "image"), digests);
+    pin_images_like(wanted, existing, digests);
     for (const char* key : {"ports", "expose"}) {
         if (name_same_ports(items_at(wanted, key), items_at(existing, key))) wanted.erase(key);
     }

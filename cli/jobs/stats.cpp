@@ -44,10 +44,9 @@ Outcome<std::vector<std::string>> present_nodes(Context& context) {
     return out;
 }
 
-std::optional<Json> stats_of(Context& context, const std::string& node, const std::string& job) {
-    Request request{.wanted = "ask " + node, .path = "/v1/stats"};
+std::optional<Json> stats_of(Context& context, const std::string& node, Request request) {
+    request.wanted = "ask " + node;
     request.timeout = std::min(kStatsPatience, context.client.settings().timeout);
-    if (!job.empty()) request.query.emplace_back("job", job);
     auto answer = context.client.call_at(node, request);
     if (answer) return std::move(answer->body);
     warn(context,
@@ -115,23 +114,34 @@ View view_of(const Context& context, const std::vector<Json>& containers) {
     return View{Json(containers), names, context.printed(table), {}};
 }
 
-Outcome<View> stats_view(Context& context, const std::string& word) {
-    auto job = job_word(word);
-    if (!job.empty()) {
-        auto known = existing_job(context, job);
-        if (!known) return failed(known.error());
-        job = std::move(*known);
-    }
+// Returns the request for every node, after checking that the job and the container exist.
+Outcome<Request> stats_request(Context& context, const std::string& word,
+                               const std::string& container) {
+    Request out{.wanted = "read the resource usage of '" + word + "'", .path = "/v1/stats"};
+    if (!container.empty()) out.query.emplace_back("container", container);
+    if (word.empty()) return out;
+    const auto job = existing_job(context, job_word(word));
+    if (!job) return failed(job.error());
+    out.query.emplace_back("job", *job);
+    if (container.empty()) return out;
+    if (const auto known = context.client.call(out); !known) return failed(known.error());
+    return out;
+}
+
+Outcome<View> stats_view(Context& context, const std::string& word, const std::string& name) {
+    const auto request = stats_request(context, word, name);
+    if (!request) return failed(request.error());
     const auto nodes = present_nodes(context);
     if (!nodes) return failed(nodes.error());
     std::vector<std::pair<std::string, Json>> before;
     for (const auto& node : *nodes) {
-        if (auto stats = stats_of(context, node, job)) before.emplace_back(node, std::move(*stats));
+        if (auto stats = stats_of(context, node, *request))
+            before.emplace_back(node, std::move(*stats));
     }
     (void)context.world.pause(kBetween);
     std::vector<Json> all;
     for (const auto& [node, first] : before) {
-        const auto second = stats_of(context, node, job);
+        const auto second = stats_of(context, node, *request);
         if (!second) continue;
         for (auto container : items_at(*second, "containers")) {
             const auto cores = cores_between(first, *second, container);
@@ -151,15 +161,21 @@ Outcome<View> stats_view(Context& context, const std::string& word) {
 
 void add_stats_command(Program& program) {
     auto job = std::make_shared<std::string>();
+    auto container = std::make_shared<std::string>();
     auto once = std::make_shared<bool>(false);
     auto command = program.command(
         program.root(), "stats", "show the CPU, memory, network and disk usage of replicas",
-        [job, once](Context& context) {
+        [job, container, once](Context& context) {
             if (*once) context.flags.watch = false;
-            return show(context, [&](Context& c) { return stats_view(c, *job); });
+            return show(context, [&](Context& c) { return stats_view(c, *job, *container); });
         },
         {.watch = true, .objects = Objects::Jobs});
     command.add_option("NAME", *job, "name of a job (default: all jobs)");
+    command
+        .add_option("-c,--container", *container,
+                    "count only this container of each replica (default: all of them)")
+        .type_name("NAME")
+        .one_value();
     command.add_flag("--no-stream", *once, "measure once, which is the default");
 }
 

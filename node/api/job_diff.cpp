@@ -57,6 +57,7 @@ std::string text_or_empty(const json& object, std::string_view name) {
 // Variables, labels, files and commands can contain passwords. So can any list or object that is
 // not named here.
 Visibility visibility_of(std::string_view field, const json& before, const json& after) {
+    field.remove_prefix(field.rfind('.') + 1);  // "containers.proxy.image" is treated as "image".
     constexpr auto kPrivate = std::to_array<std::string_view>({"environment", "labels", "files"});
     constexpr auto kPublic = std::to_array<std::string_view>(
         {"ports", "expose", "aliases", "networks", "constraints", "spread", "mounts", "after",
@@ -77,7 +78,7 @@ void redact_file(FieldChange& change) {
     }
     for (json* file : {&change.before, &change.after}) {
         if (!file->is_object()) continue;
-        for (const char* key : {"target", "secret", "content", "content_base64"}) {
+        for (const char* key : {"target", "container", "secret", "content", "content_base64"}) {
             file->erase(key);
         }
     }
@@ -108,14 +109,21 @@ json routes_by_label(const json& routes) {
     return out;
 }
 
-// The entries of a field by name, if they have names. A file is named by its target.
+// "/etc/app.conf", or "proxy:/etc/app.conf" in an additional container.
+std::string file_label(const json& file) {
+    const auto container = text_or_empty(file, "container");
+    return (container.empty() ? "" : container + ":") + text_or_empty(file, "target");
+}
+
+// The entries of a field by name, if they have names.
 json named_entries(const std::string& field, const json& value) {
     if (field == "routes") return routes_by_label(value);
-    if (field != "files") return value.is_object() ? value : json::object();
+    if (field != "files" && field != "containers")
+        return value.is_object() ? value : json::object();
     auto out = json::object();
-    for (const auto& file : value) {
-        const auto& target = entry_or_null(file, "target");
-        if (target.is_string()) out[target.get<std::string>()] = file;
+    for (const auto& item : value) {
+        const auto name = field == "files" ? file_label(item) : text_or_empty(item, "name");
+        if (!name.empty()) out[name] = item;
     }
     return out;
 }
@@ -139,12 +147,34 @@ void add_field_changes(const ComparedField& field, const json& before, const jso
     const auto order_of = [](const json& files) {
         auto targets = json::array();
         for (const auto& file : files) {
-            targets.push_back(entry_or_null(file, "target"));
+            targets.push_back(file_label(file));
         }
         return targets;
     };
     out.push_back(field.name == "files" ? change_between(field, order_of(before), order_of(after))
                                         : change_between(field, before, after));
+}
+
+// A container that stays is compared field by field, as the job is.
+void add_container_changes(const ComparedField& field, const json& before, const json& after,
+                           std::vector<FieldChange>& out) {
+    std::vector<FieldChange> whole;
+    add_field_changes(field, before, after, whole);
+    for (FieldChange& change : whole) {
+        if (!change.before.is_object() || !change.after.is_object()) {
+            out.push_back(std::move(change));
+            continue;
+        }
+        auto all = change.before;
+        all.update(change.after);
+        for (const auto& entry : all.items()) {
+            const auto& old_value = entry_or_null(change.before, entry.key());
+            const auto& new_value = entry_or_null(change.after, entry.key());
+            if (old_value == new_value) continue;
+            const auto name = std::string{change.field}.append(".").append(entry.key());
+            add_field_changes({name, true}, old_value, new_value, out);
+        }
+    }
 }
 
 json mounts_without_passwords(json mounts) {
@@ -294,7 +324,8 @@ std::string text_of_value(const FieldChange& change, const json& value) {
     }
     constexpr std::string_view kDigestMark = "@sha256:";
     auto text = value.get<std::string>();
-    const auto mark = change.field == "image" ? text.find(kDigestMark) : std::string::npos;
+    const bool is_image = change.field == "image" || change.field.ends_with(".image");
+    const auto mark = is_image ? text.find(kDigestMark) : std::string::npos;
     if (mark == std::string::npos) return text;
     return text.substr(0, mark + kDigestMark.size() + kDigitsShown);
 }
@@ -310,7 +341,8 @@ std::vector<FieldChange> diff_jobs(const json& before, const json& after) {
         const auto& stated = entry_or_null(before, field.name);
         const auto& old_value = stated.is_null() ? entry_or_null(kDefaults, field.name) : stated;
         const auto& new_value = entry_or_null(after, field.name);
-        const auto add_changes = field.name == "mounts" ? add_mount_changes : add_field_changes;
+        auto* add_changes = field.name == "mounts" ? add_mount_changes : add_field_changes;
+        if (field.name == "containers") add_changes = add_container_changes;
         if (old_value != new_value) add_changes(field, old_value, new_value, out);
     }
     mark_batch_changes(before, after, out);

@@ -127,6 +127,32 @@ Template container_template(const Template& pod, const std::string& name) {
     return out;
 }
 
+std::vector<std::string> pod_images(const Template& pod) {
+    std::vector<std::string> out{pod.image};
+    for (const PodContainer& container : pod.containers) {
+        out.push_back(container.image);
+    }
+    return out;
+}
+
+std::vector<std::string> container_keys(const Template& pod) {
+    std::vector<std::string> out(1);
+    for (const PodContainer& container : pod.containers) {
+        out.push_back(container.name);
+    }
+    return out;
+}
+
+Result<std::string> container_key(const Spec& spec, const std::string& name) {
+    const Template& pod = spec.container;
+    if (name.empty() || name == pod.container_name) return std::string{};
+    if (find_container(pod, name) != nullptr) return name;
+    auto names = container_keys(pod);
+    names.front() = pod.container_name.empty() ? "an unnamed main container" : pod.container_name;
+    return fail(Errc::NotFound, "job '" + spec.name + "' has no container '" + name.substr(0, 64) +
+                                    "'; it has " + join(names, ", "));
+}
+
 Result<void> validate_pod(const Spec& spec) {
     const Template& pod = spec.container;
     const std::string rule = "expected 1 to 63 lower-case letters, digits, '-' and '_'";

@@ -33,6 +33,16 @@ inline constexpr std::size_t kPodContainersMax = 16;
 [[nodiscard]] bool needs_privilege(const Template& pod);
 [[nodiscard]] std::vector<std::string> devices_of(const Template& pod);
 
+// The image of the main container, followed by that of each of `containers`.
+[[nodiscard]] std::vector<std::string> pod_images(const Template& pod);
+
+// The names that the containers have in a ContainerId, in the same order: the first one is empty.
+[[nodiscard]] std::vector<std::string> container_keys(const Template& pod);
+
+// Translates the name that a user gave to one of container_keys(). An empty name selects the main
+// container. The error lists the names that exist.
+[[nodiscard]] Result<std::string> container_key(const Spec& spec, const std::string& name);
+
 // Validates each additional container as a job of its own, and the names that refer to them.
 [[nodiscard]] Result<void> validate_pod(const Spec& spec);
 

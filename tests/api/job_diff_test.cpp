@@ -57,6 +57,21 @@ TEST_F(JobDiff, ShowsVariablesAndCommandsOnlyOnRequest) {
     EXPECT_EQ(change_json(change, true).at("after"), "3");
 }
 
+TEST_F(JobDiff, ComparesTheContainersOfAPodByNameAndKeepsTheirVariablesPrivate) {
+    before.container.containers = {{.name = "proxy", .image = "a:1", .environment = {{"A", "1"}}}};
+    before.container.files.resize(2);
+    before.container.files[0].target = before.container.files[1].target = "/conf";
+    before.container.files[0].container = "proxy";
+    after = before;
+    after.container.containers = {{.name = "proxy", .image = "a:2", .environment = {{"A", "2"}}},
+                                  {.name = "tail", .image = "b:1", .environment = {{"B", "3"}}}};
+    after.container.files[0].uid = 7;
+    EXPECT_THAT(lines(false), testing::ElementsAre("files.proxy:/conf: changed",
+                                                   "containers.proxy.environment.A: changed",
+                                                   "containers.proxy.image: a:1 -> a:2",
+                                                   "containers.tail: added"));
+}
+
 TEST_F(JobDiff, NeverDescribesASecret) {
     before.container.files.push_back({.target = "/key", .content = to_blob("old"), .secret = true});
     after.container.files.push_back({.target = "/key", .content = to_blob("new")});

@@ -3,6 +3,8 @@
 #include "node/host/oci/cgroup_parent.h"
 #include "tests/containerd/containerd_fixture.h"
 
+#include <csignal>
+
 namespace shoal::tests {
 namespace {
 
@@ -134,6 +136,30 @@ TEST_F(ContainerdTest, ANetworkIsAskedForBeforeTheContainerAndGivenBackAfterIt) 
     run_until("the end of its network", [&] { return asked.size() == 2; });
     EXPECT_THAT(asked, ::testing::ElementsAre("attach app/web.1", "detach app/web.1"));
     EXPECT_TRUE(network::remove_namespace(path));
+}
+
+TEST_F(ContainerdTest, OnlyTheLastStopReleasesTheNetworkOfAPod) {
+    std::vector<ContainerId> detached;
+    std::vector<ContainerId> adopted;
+    auto with = settings();
+    with.network.detach = [&](const ContainerId& id) { detached.push_back(id); };
+    with.network.adopt = [&](const std::vector<ContainerId>& running) { adopted = running; };
+    agent_starts(with);
+    const ContainerId proxy{slot(1).slot, slot(1).epoch, "proxy"};
+    auto start = request(proxy, {"sleep", "1000"});
+    start.in_pod = true;
+    runs(start);
+    agent_ends();
+    EXPECT_EQ(agent_starts(with).at(0).id, proxy);
+    EXPECT_THAT(adopted, ::testing::ElementsAre(slot(1)));
+    ASSERT_TRUE(ask(client_->kill_task(name_of(proxy), SIGKILL, true)));
+    EXPECT_EQ(next_report().state, ContainerState::Exited);
+    runtime_->stop({.id = proxy, .keeps_network = true});
+    EXPECT_EQ(next_report().state, ContainerState::Gone);
+    EXPECT_THAT(detached, ::testing::IsEmpty());
+    runtime_->stop({.id = proxy});
+    EXPECT_EQ(next_report().state, ContainerState::Gone);
+    EXPECT_THAT(detached, ::testing::ElementsAre(slot(1)));
 }
 
 }  // namespace

@@ -23,6 +23,15 @@ TEST(Labels, LeadBackToTheContainer) {
     EXPECT_EQ(labels.at("own"), "label");
 }
 
+TEST(Labels, DistinguishTheContainersOfAPod) {
+    Identity proxy = kWeb;
+    proxy.id.name = "proxy";
+    EXPECT_EQ(read_labels(make_labels(proxy, {})), proxy);
+    EXPECT_THAT(containerd_id(proxy), ::testing::StartsWith("app-web-proxy.3-9-"));
+    const Identity other_job{kWeb.node, {{"app/web/proxy", 3}, 9}};
+    EXPECT_NE(containerd_id(proxy), containerd_id(other_job));
+}
+
 TEST(Labels, AreCompleteOrNothing) {
     for (const char* key : {"shoal.node", "shoal.job", "shoal.slot", "shoal.epoch"}) {
         auto labels = make_labels(kWeb, {});

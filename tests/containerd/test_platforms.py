@@ -118,6 +118,23 @@ class Platforms(ProcessTest):
         self.says(x86, f"run --name one --platform linux/arm64 {private.host}/web:1")
         self.runs_variants("one", pi="arm64")
 
+    def test_a_pod_runs_where_all_its_images_have_a_variant(self):
+        x86, pi = self.add("x86", "amd64"), self.add("pi", "arm64")
+        host = self.push("amd64", "arm64").host
+        self.says(x86, f"image load {self.variant('arm64')} --name proxy:1")
+        pod = {"name": "web", "image": f"{host}/web:amd64", "containers": [{"name": "proxy", "image": "proxy:1"}]}
+        status, answer = x86.api("PUT", "/v1/jobs/web", pod)
+        self.assertEqual(status, 409, answer)
+        self.assertIn("proxy:1 is for linux/arm64", answer["error"]["message"])
+        self.apply(x86, **{**pod, "image": f"{host}/web:1"})
+        self.runs_variants("web", pi="arm64")
+        self.assertEqual(self.says(pi, "exec -c proxy web cat /platform"), "variant arm64")
+        job = self.job(x86, "web")
+        self.assertEqual(job["platforms"], ["linux/arm64"])
+        self.assertIn("proxy:1@sha256:", job["containers"][0]["image"])
+        image, = (one for one in x86.api("GET", "/v1/images")[1] if one["name"] == "proxy:1")
+        self.assertEqual(image["jobs"], ["web"])
+
     def test_an_image_that_fits_no_node_is_refused_until_one_joins(self):
         x86 = self.add("x86", "amd64")
         host = self.push("arm64", "s390x").host

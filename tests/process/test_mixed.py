@@ -193,6 +193,13 @@ class BesideTheSecondRelease(Mixed, ProcessTest):
         status, answer = a.api("PUT", "/v1/jobs/web", {"name": "web", "image": "web", "memory_reservation": "32MiB"})
         self.assertEqual(status, 409, answer)
         self.assertIn("memory_reservation: node b", answer["error"]["message"])
+        pod = {"name": "web", "image": "web", "containers": [{"name": "proxy", "image": "proxy"}]}
+        status, answer = a.api("PUT", "/v1/jobs/web", pod)
+        self.assertEqual(status, 409, answer)
+        self.assertRegex(answer["error"]["message"], "containers.*: node b")
+        ran = up(a, file=text.replace(b"plain: {", b"plain: {network_mode: 'service:web', "))
+        self.assertEqual(ran.code, 6, ran)
+        self.assertIn("containers: node b runs an older shoal", ran.err)
         self.upgrade(b)
         until(lambda: "older" not in up(a).err, "the upgraded node knows it all", a, b)
         web = self.job(a, "shop%2Fweb")

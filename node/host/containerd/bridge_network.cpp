@@ -297,17 +297,18 @@ private:
 
     Result<NetworkPlace> place_for(const placement::StartContainer& request) {
         take_services();
-        const auto name = name_of(request.id);
+        const auto replica = placement::replica_id(request.id);
+        const auto name = name_of(replica);
         auto attachment = network_->find(name);
         if (!attachment) {
             auto ports = requests_of(request);
             if (!ports) return fail(ports.error());
-            if (services_) follow_moves(*services_, request.id, *ports);
+            if (services_) follow_moves(*services_, replica, *ports);
             auto attached = network_->attach(name, *ports);
             if (!attached) return fail(attached.error());
             attachment = std::move(*attached);
         }
-        here_.insert(request.id);
+        here_.insert(replica);
         const ServiceTable none;
         return files_.make(request, *attachment, known(services_ ? *services_ : none));
     }

@@ -19,6 +19,7 @@
 #include <filesystem>
 #include <map>
 #include <optional>
+#include <set>
 #include <string_view>
 #include <system_error>
 #include <utility>
@@ -88,9 +89,7 @@ public:
         lane(request.id).reload(request, std::move(done));
     }
 
-    void stop(const placement::StopContainer& request) {
-        lane(request.id).stop(std::chrono::milliseconds{request.grace_ms});
-    }
+    void stop(const placement::StopContainer& request) { lane(request.id).stop(request); }
 
     void check(placement::CheckContainer request, Checked done) {
         asio::co_spawn(
@@ -223,7 +222,7 @@ private:
             trouble(version.error().detail);
             // If containerd does not come after a boot, nothing runs here. Without saying so, this
             // node and all others would go on believing in what ran before.
-            if (listed_ && !may_run_something(site_->settings)) settle({}, {});
+            if (listed_ && !may_run_something(site_->settings)) settle({}, {}, {});
             co_await pause(site_->executor, kReconnect);
             co_return false;
         }
@@ -312,6 +311,7 @@ private:
         }
         std::vector<ContainerReport> all;
         std::vector<ContainerId> over;
+        std::set<ContainerId> in_pods;
         for (const ContainerRecord& record : stock.records) {
             if (!why_unwanted(record, site_->settings).empty()) continue;
             const auto identity = read_labels(record.labels);
@@ -324,11 +324,12 @@ private:
                 auto report =
                     report_of(identity->id, task == by_id.end() ? nullptr : &task->second);
                 if (report.state != ContainerState::Running) over.push_back(identity->id);
+                if (record.labels.contains(kPodLabel)) in_pods.insert(identity->id);
                 report.image_check = oci::check_in_spec(record.spec);
                 all.push_back(std::move(report));
             }
         }
-        settle(std::move(all), over);
+        settle(std::move(all), over, in_pods);
     }
 
     static ContainerReport report_of(const ContainerId& id, const Task* task) {
@@ -344,18 +345,19 @@ private:
     }
 
     // A container we have a lane for is that lane's own affair.
-    void settle(std::vector<ContainerReport> all, const std::vector<ContainerId>& over) {
+    void settle(std::vector<ContainerReport> all, const std::vector<ContainerId>& over,
+                const std::set<ContainerId>& in_pods) {
         std::vector<ContainerId> found;
         std::vector<ContainerId> running;
         for (const ContainerReport& report : all) {
             if (report.state != ContainerState::Running) continue;
-            running.push_back(report.id);
+            running.push_back(placement::replica_id(report.id));
             if (lanes_.contains(report.id)) continue;
-            lane(report.id).adopt();
+            lane(report.id).adopt(in_pods.contains(report.id));
             found.push_back(report.id);
         }
         for (const ContainerId& id : over) {
-            if (!lanes_.contains(id)) lane(id).sweep();
+            if (!lanes_.contains(id)) lane(id).sweep(in_pods.contains(id));
         }
         if (const auto listed = std::exchange(listed_, nullptr)) {
             if (site_->settings.network.adopt) site_->settings.network.adopt(running);

@@ -14,6 +14,7 @@ constexpr const char* kNode = "shoal.node";
 constexpr const char* kJob = "shoal.job";
 constexpr const char* kSlot = "shoal.slot";
 constexpr const char* kEpoch = "shoal.epoch";
+constexpr const char* kContainer = "shoal.container";
 // A label of containerd is at most 4096 characters, key included; a longer one refuses the
 // container.
 constexpr std::size_t kLabelMax = 4096;
@@ -38,6 +39,7 @@ Labels make_labels(const Identity& identity, const Labels& of_job) {
     out[kJob] = identity.id.slot.job;
     out[kSlot] = std::to_string(identity.id.slot.index);
     out[kEpoch] = std::to_string(identity.id.epoch);
+    if (!identity.id.name.empty()) out[kContainer] = identity.id.name;
     return out;
 }
 
@@ -51,14 +53,16 @@ std::optional<Identity> read_labels(const Labels& labels) {
     }
     const auto id = parse_id<NodeTag>(node->second);
     if (!id) return std::nullopt;
-    return Identity{*id, {{job->second, *slot}, *epoch}};
+    const auto name = labels.find(kContainer);
+    return Identity{*id, {{job->second, *slot}, *epoch, name == labels.end() ? "" : name->second}};
 }
 
 std::string containerd_id(const Identity& identity) {
     const auto& [slot, epoch, name] = identity.id;
     const auto numbers = std::to_string(slot.index) + "-" + std::to_string(epoch);
-    const auto all = to_hex(identity.node) + " " + slot.job + " " + numbers;
-    return dashed(slot.job, kNameInIdMax) + "." + numbers + "-" + oci::sha256(all).substr(7, 8);
+    const auto title = name.empty() ? slot.job : slot.job + " " + name;
+    const auto all = to_hex(identity.node) + " " + title + " " + numbers;
+    return dashed(title, kNameInIdMax) + "." + numbers + "-" + oci::sha256(all).substr(7, 8);
 }
 
 }  // namespace shoal::host::ctrd

@@ -21,6 +21,9 @@ inline constexpr const char* kHomeLabel = "shoal.home";
 // How long it may take to stop, in milliseconds: for whoever ends it without knowing its job.
 inline constexpr const char* kGraceLabel = "shoal.stop-grace";
 
+// Marks a container whose network belongs to its pod, and remains when the container exits.
+inline constexpr const char* kPodLabel = "shoal.pod";
+
 struct Identity {
     NodeId node{};
     placement::ContainerId id{};

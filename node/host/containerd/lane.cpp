@@ -37,6 +37,7 @@ Lane::Lane(std::shared_ptr<Site> site, placement::ContainerId id, std::function<
       changed_(site_->executor) {}
 
 void Lane::start(placement::StartContainer request) {
+    in_pod_ = request.in_pod;
     ask(std::move(request));
 }
 
@@ -44,18 +45,22 @@ void Lane::reload(placement::ReloadContainer request, Runtime::Checked done) {
     ask(Reload{std::move(request), std::move(done)});
 }
 
-void Lane::stop(std::chrono::milliseconds grace) {
+void Lane::stop(const placement::StopContainer& request) {
+    ends_replica_ = ends_replica_ || !request.keeps_network;
     // A second request may shorten the grace, and never lengthens it.
-    stop_by_ = std::min(stop_by_, steady_clock::now() + grace);
+    stop_by_ =
+        std::min(stop_by_, steady_clock::now() + std::chrono::milliseconds{request.grace_ms});
     changed_.open();
     if (!stop_is_asked()) ask(Stop{});
 }
 
-void Lane::adopt() {
+void Lane::adopt(bool in_pod) {
+    in_pod_ = in_pod;
     begin_watch();
 }
 
-void Lane::sweep() {
+void Lane::sweep(bool in_pod) {
+    in_pod_ = in_pod;
     ask(Sweep{});
 }
 
@@ -346,7 +351,8 @@ Awaitable<void> Lane::run(const Stop& /*stop*/) {
     if (!ran) report = {.id = id_, .state = ContainerState::Gone};
     end_.reset();
     stop_by_ = Moment::max();
-    if (site_->settings.network.detach) site_->settings.network.detach(id_);
+    if (ends_replica_) release_network();
+    ends_replica_ = false;
     site_->say(report);
 }
 
@@ -383,7 +389,11 @@ Awaitable<void> Lane::remove_for_good() {
     const auto gone = co_await remove(*site_, name_);
     if (site_->closed) co_return;
     if (!gone) spdlog::warn("cleaning up after {}: {}", to_string(id_.slot), gone.error().detail);
-    if (site_->settings.network.detach) site_->settings.network.detach(id_);
+    if (!in_pod_) release_network();
+}
+
+void Lane::release_network() const {
+    if (site_->settings.network.detach) site_->settings.network.detach(placement::replica_id(id_));
 }
 
 }  // namespace shoal::host::ctrd

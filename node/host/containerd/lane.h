@@ -27,11 +27,11 @@ public:
 
     void start(placement::StartContainer request);
     void reload(placement::ReloadContainer request, Runtime::Checked done);
-    void stop(std::chrono::milliseconds grace);
+    void stop(const placement::StopContainer& request);
     // The container runs already.
-    void adopt();
+    void adopt(bool in_pod);
     // The container has ended or never began: remove what is left of it, and report nothing.
-    void sweep();
+    void sweep(bool in_pod);
 
     // A process of the container was killed for want of memory.
     void saw_oom();
@@ -76,6 +76,7 @@ private:
     Awaitable<void> watch();
     Awaitable<std::optional<End>> ask_how_it_ended();
     Awaitable<void> remove_for_good();
+    void release_network() const;
     [[nodiscard]] bool stop_is_asked() const;
     void begin_watch();
     Awaitable<placement::ContainerReport> running_report();
@@ -90,6 +91,8 @@ private:
     std::deque<Work> queue_;
     bool working_ = false;
     bool running_ = false;
+    bool in_pod_ = false;        // Only a stop releases its network.
+    bool ends_replica_ = false;  // The stop that is under way releases the network.
     oci::Shortage shortage_;
     std::optional<End> end_;  // of the last one that ran here
     Gate changed_;            // the program ended, or has to stop sooner

@@ -218,6 +218,7 @@ Awaitable<Result<RootOf>> create(Site& site, const placement::StartContainer& re
         .snapshot_key = wish.id,
         .spec = std::move(*spec),
         .runc_root = site.settings.runc_root};
+    if (request.in_pod) record.labels[kPodLabel] = "true";
     record.labels[kHomeLabel] = site.settings.log_root;
     record.labels[kGraceLabel] = std::to_string(request.container.stop_grace_ms);
     if (wish.image.stop_signal != 0)
@@ -258,6 +259,23 @@ Result<TaskStreams> streams_of(const Site& site, const job::ProcessWish& wished,
     return TaskStreams{.out = output.out, .err = output.err, .terminal = wished.tty};
 }
 
+// The containers of a pod share /dev/shm, except for those that configure their own.
+Result<void> share_pod_memory(oci::SpecWish& wish) {
+    const auto& process = wish.container.process;
+    const auto is_shm = [](const std::string& tmpfs) { return tmpfs.starts_with("/dev/shm"); };
+    if (!wish.own_files || process.shm_size != 0 || std::ranges::any_of(process.tmpfs, is_shm)) {
+        return {};
+    }
+    const auto folder = make_shared_memory(wish.hosts_file);
+    if (!folder) return fail(folder.error());
+    // A later mount at the same path replaces it.
+    auto& mounts = wish.container.mounts;
+    mounts.insert(
+        mounts.begin(),
+        job::Mount{.kind = job::MountKind::Bind, .source = *folder, .target = "/dev/shm"});
+    return {};
+}
+
 // When this returns, the runtime has mounted everything or has failed.
 Awaitable<Result<void>> create_with_task(Site& site, const placement::StartContainer& request,
                                          const Image& image, oci::SpecWish wish,
@@ -266,6 +284,8 @@ Awaitable<Result<void>> create_with_task(Site& site, const placement::StartConta
     const auto mounts = co_await resolve_mounts(site, request, id);
     if (!mounts) co_return fail(mounts.error());
     wish.container.mounts = with_subpaths(site, id, *mounts);
+    const auto shared = request.in_pod ? share_pod_memory(wish) : Result<void>{};
+    if (!shared) co_return fail(shared.error());
     auto root = co_await create(site, request, image, std::move(wish));
     if (!root) co_return fail(root.error());
     const auto prepared = co_await prepare_mounts(site, request, *mounts, *root);

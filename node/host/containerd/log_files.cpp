@@ -41,6 +41,7 @@ LogFiles output_of(const LogFiles& files, const std::string& writer) {
 }
 
 std::string attached_run(const placement::StartContainer& request, const std::string& writer) {
+    if (!request.id.name.empty()) return {};  // The client reads only the main container.
     const auto& labels = request.container.labels;
     const auto label = labels.find(api::kAttachedLabel);
     return label == labels.end() || writer.empty() ? std::string{} : label->second;

@@ -7,6 +7,7 @@
 #include "node/host/network/hosts_file.h"
 #include "node/host/network/name_sockets.h"
 #include "node/host/runtime/host_name.h"
+#include "node/host/sys/files.h"
 
 #include <algorithm>
 #include <fstream>
@@ -73,6 +74,8 @@ Result<NetworkPlace> NameFiles::make(const placement::StartContainer& request,
     const auto folder = folder_ + "/" + name;
     if (const auto made = make_own_files(folder); !made) return fail(made.error());
     NetworkPlace out{attachment.namespace_path, folder + "/hosts", folder + "/resolv.conf"};
+    // Other containers of the pod use the files already. The resolver's file is written last.
+    if (request.in_pod && exists(out.resolver_file)) return out;
     auto own_name = wished.hostname.empty() ? hostname_of(slot) : wished.hostname;
     if (!wished.domainname.empty()) own_name = own_name + "." + wished.domainname + " " + own_name;
     const auto gateway = known.network.bridge().subnet.gateway();
@@ -89,7 +92,7 @@ Result<NetworkPlace> NameFiles::make(const placement::StartContainer& request,
                   " can resolve services only through its /etc/hosts: " + sockets.error().detail);
         }
     }
-    refresh(request.id, known);
+    refresh(placement::replica_id(request.id), known);
     const auto sources = network::read_resolv_sources();
     network::ResolverWish resolver{{network::kNameServer}, wished.dns_search, wished.dns_opt};
     if (!names_.is_open(name) || has_loopback(wished.dns)) {

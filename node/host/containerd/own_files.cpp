@@ -22,18 +22,26 @@ bool has_own_memory(const std::string& folder) {
            here.st_dev != above.st_dev;
 }
 
-}  // namespace
-
-Result<void> make_own_files(const std::string& folder) {
+Result<void> mount_own_memory(const std::string& folder, const char* options) {
     std::error_code error;
     fs::create_directories(folder, error);
     if (error) return fail(Errc::Io, "creating " + folder + ": " + error.message());
     if (has_own_memory(folder)) return {};
-    if (::mount("shoal", folder.c_str(), "tmpfs", MS_NOSUID | MS_NODEV | MS_NOEXEC,
-                "mode=0755,size=1m,nr_inodes=16") != 0) {
+    if (::mount("shoal", folder.c_str(), "tmpfs", MS_NOSUID | MS_NODEV | MS_NOEXEC, options) != 0) {
         return fail(io_error("mounting a tmpfs on", folder));
     }
     return {};
+}
+
+}  // namespace
+
+Result<void> make_own_files(const std::string& folder) {
+    return mount_own_memory(folder, "mode=0755,size=1m,nr_inodes=16");
+}
+
+Result<std::string> make_shared_memory(const std::string& hosts_file) {
+    const auto folder = (fs::path{hosts_file}.parent_path() / "shm").string();
+    return mount_own_memory(folder, "mode=1777,size=64m").map([&] { return std::string{folder}; });
 }
 
 void remove_own_files(const std::string& folder) {
@@ -44,6 +52,8 @@ void remove_own_files(const std::string& folder) {
 
 Result<std::string> write_hostname(const std::string& hosts_file, const std::string& name) {
     auto path = (fs::path{hosts_file}.parent_path() / "hostname").string();
+    // Another container of the pod may be reading it.
+    if (std::string present; std::ifstream{path} >> present && present == name) return path;
     std::ofstream file{path, std::ios::trunc | std::ios::binary};
     file << name << "\n";
     file.close();

@@ -17,6 +17,10 @@ namespace shoal::host::ctrd {
 // With all that is in it. Who has one of the files open or mounted keeps it.
 void remove_own_files(const std::string& folder);
 
+// Returns a directory beside the hosts file that the containers of a pod share as /dev/shm. It is
+// created if it is missing, and removed with the folder.
+[[nodiscard]] Result<std::string> make_shared_memory(const std::string& hosts_file);
+
 // Beside the hosts file: where the container finds its name.
 [[nodiscard]] Result<std::string> write_hostname(const std::string& hosts_file,
                                                  const std::string& name);

@@ -64,7 +64,9 @@ std::chrono::milliseconds grace_of(const ContainerRecord& record) {
 
 std::string name_of(const ContainerRecord& record) {
     const auto identity = read_labels(record.labels);
-    return identity ? to_string(identity->id.slot) : record.id;
+    if (!identity) return record.id;
+    const auto& id = identity->id;
+    return id.name.empty() ? to_string(id.slot) : to_string(id.slot) + " (" + id.name + ")";
 }
 
 std::string in_seconds(std::chrono::milliseconds time) {

@@ -2,6 +2,7 @@
 
 #include "node/host/http/upgrade.h"
 #include "node/host/runtime/images.h"
+#include "node/job/pod.h"
 #include "placement/copies/copy_index.h"
 #include "placement/copies/groups.h"
 
@@ -51,10 +52,12 @@ void Fetcher::fetch(const placement::CopyTask& task, const std::weak_ptr<Worker>
         group && group->record->move.active && group->record->move.to == view.self;
     std::set<std::string> needed;
     for (const job::Spec* spec : placement::jobs_mounting(view, task.volumes)) {
-        if (moves_here) {
-            needed.insert(spec->container.image);
-        } else {
-            prefetch(spec->container.image);
+        for (const auto& image : job::pod_images(spec->container)) {
+            if (moves_here) {
+                needed.insert(image);
+            } else {
+                prefetch(image);
+            }
         }
     }
     connect_after(std::move(needed), task, worker);

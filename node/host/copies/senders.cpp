@@ -48,7 +48,7 @@ bool are_nested(std::string a, std::string b) {
 // Paths are compared because a bind mount or another volume may overlap a host directory.
 bool can_write(const Dependencies& dependencies, const placement::ContainerId& id,
                const placement::RoundPlan& plan) {
-    const auto* promise = dependencies.cluster().ledger().find(id);
+    const auto* promise = dependencies.cluster().ledger().find(placement::replica_id(id));
     if (promise == nullptr) return true;
     const auto is_copied = [&](const std::string& path) {
         return std::any_of(plan.volumes.begin(), plan.volumes.end(), [&](const auto& volume) {

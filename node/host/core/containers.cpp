@@ -21,7 +21,7 @@ constexpr std::chrono::seconds kPublishAgain{10};
 
 job::ReplicaIdentity identity_of_replica(const ClusterView& cluster, const Containers::World& world,
                                          const placement::ContainerId& id) {
-    const auto* promise = cluster.ledger().find(replica_id(id));
+    const auto* promise = cluster.ledger().find(placement::replica_id(id));
     utsname kernel{};
     (void)::uname(&kernel);
     return {.job = id.slot.job,
@@ -174,7 +174,7 @@ void Containers::reload(agent::ReloadContainer what) {
 
 void Containers::files_changed() {
     for (const auto& [id, what] : std::exchange(awaiting_files_, {})) {
-        if (cluster_->ledger().find(id) != nullptr) start(what);
+        if (cluster_->ledger().find(placement::replica_id(id)) != nullptr) start(what);
     }
 }
 

@@ -44,9 +44,9 @@ void ServiceWatch::part(const agent::StopContainer& what, std::function<void()> 
     // once does not wait.
     const bool whole = what.reason == placement::StopReason::JobDeleted ||
                        what.reason == placement::StopReason::Expired;
-    const bool missed =
-        !whole && what.grace_ms > 0 &&
-        (index_.has_successors(what.id) || has_route_successors(cluster_.view(), what.id));
+    const bool missed = !whole && what.grace_ms > 0 &&
+                        (index_.has_successors(placement::replica_id(what.id)) ||
+                         has_route_successors(cluster_.view(), what.id));
     if (!missed) return stop();
     parting_.emplace_back(std::chrono::steady_clock::now() + kParting, std::move(stop));
     if (parting_.size() == 1) await_partings();

@@ -3,6 +3,7 @@
 #include "node/api/image_name.h"
 #include "node/base/rendezvous.h"
 #include "node/host/images/records.h"
+#include "node/job/pod.h"
 #include "node/os/architecture.h"
 
 #include <algorithm>
@@ -103,10 +104,13 @@ void Copier::begin() {
 }
 
 std::uint64_t Copier::rate(const std::string& image) const {
-    if (copying_.empty() || api::digest_in(image) != api::digest_in(copying_)) return 0;
+    const auto is_copied = [this](const std::string& one) {
+        return api::digest_in(one) == api::digest_in(copying_);
+    };
+    if (copying_.empty() || !is_copied(image)) return 0;
     const auto& promises = cluster_.ledger().all();
     const bool waited_for = std::any_of(promises.begin(), promises.end(), [&](const auto& one) {
-        return api::digest_in(one.second.spec.container.image) == api::digest_in(copying_);
+        return std::ranges::any_of(job::pod_images(one.second.spec.container), is_copied);
     });
     return waited_for ? 0 : settings_.rate;
 }

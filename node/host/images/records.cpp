@@ -4,6 +4,7 @@
 #include "node/api/default_registry.h"
 #include "node/api/image_name.h"
 #include "node/base/wire.h"
+#include "node/job/pod.h"
 
 #include <algorithm>
 #include <charconv>
@@ -21,9 +22,9 @@ bool is_image_key(std::string_view key) {
     return key.starts_with(agent::kImagePrefix);
 }
 
-// The image that a job had before its containers were last changed; empty if that is not known any
+// The images that a job had before its containers were last changed; none if that is not known any
 // more.
-std::string image_before(const ClusterView& cluster, const job::Spec& now) {
+std::vector<std::string> images_before(const ClusterView& cluster, const job::Spec& now) {
     const auto* held = cluster.store().map().held(std::string{agent::kJobPrefix} + now.name);
     if (held == nullptr) return {};
     const auto& versions = held->versions;
@@ -33,7 +34,7 @@ std::string image_before(const ClusterView& cluster, const job::Spec& now) {
         if (at->second.tombstone) return {};
         const auto spec = job::decode(at->second.body.view());
         if (!spec) return {};
-        if (spec->template_gen != now.template_gen) return spec->container.image;
+        if (spec->template_gen != now.template_gen) return job::pod_images(spec->container);
     }
     return {};
 }
@@ -236,22 +237,30 @@ std::optional<job::Architectures> architectures_of(const ClusterView& cluster,
 
 std::vector<std::string> jobs_using(const ClusterView& cluster, std::string_view digest) {
     std::vector<std::string> out;
+    const auto has_digest = [&](const std::string& image) {
+        return api::digest_in(image) == digest;
+    };
     for (const auto& [name, job] : cluster.view().jobs) {
-        if (job.spec && api::digest_in(job.spec->container.image) == digest) out.push_back(name);
+        if (job.spec && std::ranges::any_of(job::pod_images(job.spec->container), has_digest)) {
+            out.push_back(name);
+        }
     }
     return out;
 }
 
 std::set<std::string> images_of_jobs(const ClusterView& cluster) {
     std::set<std::string> out;
+    const auto add = [&](const std::vector<std::string>& images) {
+        out.insert(images.begin(), images.end());
+    };
     for (const auto& [name, job] : cluster.view().jobs) {
         if (!job.spec) continue;
-        out.insert(job.spec->container.image);
-        out.insert(image_before(cluster, *job.spec));
+        add(job::pod_images(job.spec->container));
+        add(images_before(cluster, *job.spec));
         // A rollback needs the last good image, and `resume` needs the one that has failed.
         const auto* wish = cluster.view().wish(name);
-        out.insert(wish->container.image);
-        if (wish->before) out.insert(wish->before->container.image);
+        add(job::pod_images(wish->container));
+        if (wish->before) add(job::pod_images(wish->before->container));
     }
     std::erase_if(out, [](const std::string& image) { return api::digest_in(image).empty(); });
     return out;
@@ -263,7 +272,9 @@ std::set<std::string, std::less<>> digests_in_use(const ClusterView& cluster) {
         out.emplace(api::digest_in(image));
     }
     for (const auto& [id, promise] : cluster.ledger().all()) {
-        out.emplace(api::digest_in(promise.spec.container.image));
+        for (const auto& image : job::pod_images(promise.spec.container)) {
+            out.emplace(api::digest_in(image));
+        }
     }
     return out;
 }

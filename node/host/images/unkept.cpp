@@ -19,7 +19,7 @@ std::string as_folder(const std::string& path) {
 std::vector<std::string> unkept(std::vector<std::string> folders, const job::Template& container) {
     std::vector<std::string> mounted;
     for (const auto& mount : container.mounts) {
-        mounted.push_back(as_folder(mount.target));
+        if (mount.container.empty()) mounted.push_back(as_folder(mount.target));
     }
     for (const auto& text : container.process.tmpfs) {
         const auto memory = job::parse_memory_folder(text);

@@ -2,6 +2,7 @@
 
 #include "node/api/image_name.h"
 #include "node/host/images/records.h"
+#include "node/job/pod.h"
 
 #include <chrono>
 #include <utility>
@@ -12,6 +13,17 @@ namespace {
 
 // Each word of it goes to every node.
 constexpr std::chrono::seconds kEvery{5};
+
+// Returns an empty string unless the image is being downloaded.
+std::string describe_fetch(const ClusterView& cluster, const Downloads& downloads,
+                           const std::string& image) {
+    const std::string digest{api::digest_in(image)};
+    if (digest.empty()) return {};
+    const auto known = told_of(cluster, digest);
+    const auto total = known ? static_cast<std::uint64_t>(known->total) : 0;
+    const auto far = downloads.describe(digest, total, std::chrono::steady_clock::now());
+    return far.empty() ? far : "fetching image " + image.substr(0, image.find('@')) + ": " + far;
+}
 
 }  // namespace
 
@@ -29,21 +41,17 @@ void Waiting::begin() {
 void Waiting::look() {
     std::vector<placement::ContainerReport> news;
     for (const auto& [id, promise] : cluster_.ledger().all()) {
-        const auto& image = promise.spec.container.image;
-        const std::string digest{api::digest_in(image)};
-        if (digest.empty()) continue;
-        for (const auto& held : cluster_.view().claims_of(id.slot)) {
-            const bool waits = held.node == cluster_.self() && held.claim.epoch == id.epoch &&
-                               held.claim.state == placement::ClaimState::Pulling;
-            if (!waits) continue;
-            const auto known = told_of(cluster_, digest);
-            const auto total = known ? static_cast<std::uint64_t>(known->total) : 0;
-            const auto far = downloads_.describe(digest, total, std::chrono::steady_clock::now());
-            if (far.empty()) continue;
-            news.push_back(
-                {.id = id,
-                 .state = placement::ContainerState::Pulling,
-                 .detail = "fetching image " + image.substr(0, image.find('@')) + ": " + far});
+        const auto& claims = cluster_.view().claims_at(id.slot);
+        const auto own = claims.find({cluster_.self(), id.epoch});
+        if (own == claims.end() || own->second.state != placement::ClaimState::Pulling) continue;
+        const auto keys = job::container_keys(promise.spec.container);
+        const auto images = job::pod_images(promise.spec.container);
+        for (std::size_t i = 0; i < images.size(); ++i) {
+            auto detail = describe_fetch(cluster_, downloads_, images[i]);
+            if (detail.empty()) continue;
+            news.push_back({.id = {id.slot, id.epoch, keys[i]},
+                            .state = placement::ContainerState::Pulling,
+                            .detail = std::move(detail)});
         }
     }
     for (const auto& one : news) {

@@ -68,6 +68,7 @@ void walk(const std::string& root, const std::string& job, int depth,
     for (const auto& name : folders_in(path_of(root, job))) {
         const auto id = job.empty() ? std::nullopt : parse_folder(job, name);
         if (id && has_files(folder_of(root, *id))) out.push_back(*id);
+        if (name.find('.') != std::string::npos) continue;  // It is not a part of a job's name.
         walk(root, job.empty() ? name : job + "/" + name, depth + 1, out);
     }
 }
@@ -91,16 +92,22 @@ bool has_output(const std::string& folder) {
 
 std::string folder_of(const std::string& root, const ContainerId& id) {
     return path_of(root, id.slot.job) + "/" + std::to_string(id.slot.index) + "-" +
-           std::to_string(id.epoch) + "/";
+           std::to_string(id.epoch) + (id.name.empty() ? "" : "." + id.name) + "/";
 }
 
 std::optional<ContainerId> parse_folder(const std::string& job, std::string_view name) {
+    std::string container;
+    if (const auto dot = name.find('.'); dot != std::string_view::npos) {
+        container = name.substr(dot + 1);
+        name = name.substr(0, dot);
+        if (!job::is_name(container)) return std::nullopt;
+    }
     const auto dash = name.find('-');
     if (dash == std::string_view::npos) return std::nullopt;
     const auto slot = parse_number<std::uint32_t>(name.substr(0, dash));
     const auto epoch = parse_number<placement::Epoch>(name.substr(dash + 1));
     if (!slot || !epoch) return std::nullopt;
-    const ContainerId id{{job, *slot}, *epoch};
+    const ContainerId id{{job, *slot}, *epoch, container};
     const bool spelt_so = std::to_string(*slot) + "-" + std::to_string(*epoch) == name;
     return spelt_so ? std::optional{id} : std::nullopt;  // "02-1" would be another folder
 }

@@ -22,7 +22,7 @@ inline constexpr std::array<const char*, 2> kStreams = {"stdout", "stderr"};
 // With a '/' at the end.
 [[nodiscard]] std::string folder_of(const std::string& root, const placement::ContainerId& id);
 
-// "2-17" -> slot 2, epoch 17 of `job`.
+// "2-17" -> slot 2, epoch 17 of `job`; "2-17.proxy" -> the container "proxy" of that pod.
 [[nodiscard]] std::optional<placement::ContainerId> parse_folder(const std::string& job,
                                                                  std::string_view name);
 

@@ -20,16 +20,22 @@ struct LiveNews {
 // Returns what has changed since `position`, which begins at 0, and moves that on.
 [[nodiscard]] inline LiveNews news_of(const placement::Ledger& ledger, std::uint64_t& position) {
     LiveNews out;
+    const auto add = [&](const placement::Promise& promise) {
+        out.containers.insert({promise.slot, promise.epoch});
+        for (const auto& container : promise.spec.container.containers) {
+            out.containers.insert({promise.slot, promise.epoch, container.name});
+        }
+    };
     if (!ledger.changed_jobs().read(position, out.jobs.emplace())) {
         out.jobs.reset();
         for (const auto& [id, promise] : ledger.all()) {
-            out.containers.insert(id);
+            add(promise);
         }
         return out;
     }
     for (const auto& job : *out.jobs) {
         for (const auto* promise : ledger.of_job(job)) {
-            out.containers.insert({promise->slot, promise->epoch});
+            add(*promise);
         }
     }
     return out;

@@ -88,7 +88,8 @@ using Sources = std::vector<std::unique_ptr<Source>>;
 std::vector<ContainerId> chosen(const std::string& root, const Question& question) {
     auto all = containers_of(root, question.job);
     std::erase_if(all, [&](const auto& id) {
-        return (question.slot && id.slot.index != *question.slot) ||
+        return id.name != question.container ||
+               (question.slot && id.slot.index != *question.slot) ||
                (question.epoch && id.epoch != *question.epoch) ||
                id.epoch < question.first_epoch.value_or(0) ||
                id.epoch > question.last_epoch.value_or(id.epoch);

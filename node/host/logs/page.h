@@ -32,6 +32,7 @@ struct Question {
     bool per_replica = false;  // `tail` counts the lines of each slot.
     std::optional<placement::Epoch> first_epoch{};
     std::optional<placement::Epoch> last_epoch{};
+    std::string container{};  // as in a ContainerId; a cursor applies to one container name
 };
 
 struct Line {

@@ -148,7 +148,8 @@ void FakeRuntime::start(const placement::StartContainer& request) {
     }
     if (image == kTalks) {
         const auto& slot = request.id.slot;
-        const auto name = slot.job + "." + std::to_string(slot.index);
+        const auto name =
+            request.id.name.empty() ? slot.job + "." + std::to_string(slot.index) : request.id.name;
         print(places_.logs, request.id, "stdout", name + " says hello\n" + name + " is up\n");
         print(places_.logs, request.id, "stderr", name + " has something to complain about\n");
     }
@@ -243,7 +244,8 @@ void FakeRuntime::load() {
         for (const auto& item : list) {
             if (!item.is_object()) continue;
             const placement::ContainerId id{{item.value("job", ""), item.value("slot", 0U)},
-                                            item.value("epoch", 0ULL)};
+                                            item.value("epoch", 0ULL),
+                                            item.value("container", "")};
             running_[id] = item.value("image", "");
             if (item.contains("gone")) running_.erase(id);
         }
@@ -256,6 +258,7 @@ void FakeRuntime::save(const placement::ContainerId& changed) {
     constexpr std::size_t kLinesLeast = 64;
     const auto item_of = [this](const placement::ContainerId& id) {
         nlohmann::json item{{"job", id.slot.job}, {"slot", id.slot.index}, {"epoch", id.epoch}};
+        if (!id.name.empty()) item["container"] = id.name;
         if (const auto found = running_.find(id); found != running_.end()) {
             item["image"] = found->second;
         } else {

@@ -249,6 +249,19 @@ TEST_F(Sweeping, RemovesWhatIsOldAndNeverWhatLives) {
     EXPECT_FALSE(std::filesystem::exists(folder_of(folder_.root(), container(0))));
 }
 
+TEST_F(Sweeping, TreatsEachContainerOfAPodSeparately) {
+    auto proxy = container(0);
+    proxy.name = "proxy";
+    auto prepare = container(0);
+    prepare.name = "prepare";
+    for (const auto& id : {container(0), proxy, prepare}) {
+        folder_.says(id, "x", kNow - 8 * kDay);
+    }
+    sweep({proxy});
+    EXPECT_THAT(left(), ElementsAre(proxy));
+    EXPECT_FALSE(std::filesystem::exists(folder_of(folder_.root(), prepare)));
+}
+
 TEST_F(Sweeping, RemovesRunsThatHaveLeftTheHistoryOfTheirJob) {
     folder_.says(container(0, 1'000), "x", kNow - 3 * kDay);
     folder_.says(container(0, 2'000), "x", kNow - 2 * kDay);
@@ -282,7 +295,7 @@ TEST_F(Sweeping, RemovesNothingThatIsNotAContainersOwn) {
 
 TEST_F(Sweeping, AFolderIsOneContainersInOneSpellingOnly) {
     EXPECT_EQ(parse_folder("web", "2-17"), container(2, 17));
-    for (const auto* name : {"02-17", "2-", "-17", "2", "2-17x", "2-17-3", "+2-1", ""}) {
+    for (const auto* name : {"02-17", "2-", "-17", "2", "2-17x", "2-17-3", "+2-1", "2-17.", ""}) {
         EXPECT_EQ(parse_folder("web", name), std::nullopt) << name;
     }
     EXPECT_THAT(all_containers(folder_.root() + "/nowhere"), IsEmpty());

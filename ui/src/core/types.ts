@@ -97,6 +97,8 @@ export interface Job {
 
 export interface JobDetails extends Job {
   labels: Record<string, string>;
+  container_name?: string;
+  containers?: { name: string; role: string }[];
   runs?: Run[];
   manual?: string;
   schedule?: { cron: string; timezone: string }[];

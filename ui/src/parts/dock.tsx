@@ -1,5 +1,6 @@
 // Logs and terminals at the bottom of the page. They outlive navigation.
-import { useEffect, useRef, useState } from "preact/hooks";
+import { createContext } from "preact";
+import { useContext, useEffect, useRef, useState } from "preact/hooks";
 import { can, path } from "../core/api";
 import { replicaName } from "../core/format";
 import { Store, useStore } from "../core/store";
@@ -10,6 +11,7 @@ interface Pane {
   title: string;
   logs?: string;
   terminal?: Slot;
+  container?: string;
 }
 
 const dock = new Store<{ panes: Pane[]; current?: Pane }>({ panes: [] });
@@ -28,12 +30,22 @@ function close(pane: Pane): void {
 
 export const jobLogs = (job: string): string => path`/v1/logs/${job}?nodes=all`;
 
+/** The container of a pod that the buttons for logs and terminals open. Empty means the main container. */
+export const ChosenContainer = createContext("");
+
+export const containerLogs = (source: string, container: string): string =>
+  container ? source + path`&container=${container}` : source;
+
+const withContainer = (title: string, container: string): string => (container ? `${title} (${container})` : title);
+
 export function LogsButton({ title, source }: { title: string; source: string }) {
+  const container = useContext(ChosenContainer);
+  const label = withContainer(`Logs of ${title}`, container);
   return can("deploy") ? (
     <button
       type="button"
-      aria-label={`Logs of ${title}`}
-      onClick={() => open({ title: `Logs of ${title}`, logs: source })}
+      aria-label={label}
+      onClick={() => open({ title: label, logs: containerLogs(source, container) })}
     >
       Logs
     </button>
@@ -41,26 +53,32 @@ export function LogsButton({ title, source }: { title: string; source: string })
 }
 
 export function TerminalButton({ slot }: { slot: Slot }) {
-  const title = `Terminal in ${replicaName(slot)}`;
+  const container = useContext(ChosenContainer);
+  const title = withContainer(`Terminal in ${replicaName(slot)}`, container);
   const runs = ["healthy", "starting", "unhealthy"].includes(slot.state);
   return can("deploy") ? (
-    <button type="button" aria-label={title} disabled={!runs} onClick={() => open({ title, terminal: slot })}>
+    <button
+      type="button"
+      aria-label={title}
+      disabled={!runs}
+      onClick={() => open({ title, terminal: slot, container })}
+    >
       Terminal
     </button>
   ) : null;
 }
 
-function TerminalPane({ slot }: { slot: Slot }) {
+function TerminalPane({ slot, container }: { slot: Slot; container: string }) {
   const element = useRef<HTMLDivElement>(null);
   const [hasFailed, setFailed] = useState(false);
   useEffect(() => {
     const leave = () => document.querySelector<HTMLElement>(".dock [aria-pressed=true]")?.focus();
     const opened = import("./terminal").then(
-      ({ openTerminal }) => element.current && openTerminal(element.current, slot, leave),
+      ({ openTerminal }) => element.current && openTerminal(element.current, slot, container, leave),
       () => setFailed(true),
     );
     return () => void opened.then((closeTerminal) => closeTerminal?.());
-  }, [slot]);
+  }, [slot, container]);
   return hasFailed ? (
     <p class="problem">The terminal could not be loaded. Reload the page.</p>
   ) : (
@@ -103,7 +121,7 @@ export function Dock() {
       {panes.map((pane) => (
         <div key={pane} class="pane" hidden={pane !== current}>
           {pane.terminal ? (
-            <TerminalPane slot={pane.terminal} />
+            <TerminalPane slot={pane.terminal} container={pane.container ?? ""} />
           ) : (
             pane.logs && <Logs source={pane.logs} isHidden={pane !== current} />
           )}

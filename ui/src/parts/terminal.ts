@@ -89,7 +89,7 @@ class Shell {
 }
 
 /** Returns the function that closes it. Shift+Escape calls `leave`, because Tab belongs to the shell. */
-export function openTerminal(element: HTMLElement, slot: Slot, leave: () => void): () => void {
+export function openTerminal(element: HTMLElement, slot: Slot, container: string, leave: () => void): () => void {
   const terminal = new Terminal({
     fontSize: 12,
     fontFamily: getComputedStyle(element).fontFamily,
@@ -110,6 +110,7 @@ export function openTerminal(element: HTMLElement, slot: Slot, leave: () => void
   observer.observe(element);
   const body = JSON.stringify({
     command: SHELL,
+    container: container || undefined,
     epoch: slot.epoch,
     environment: ["TERM=xterm-256color"],
     input: true,

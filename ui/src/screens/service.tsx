@@ -1,4 +1,4 @@
-import { useState } from "preact/hooks";
+import { useContext, useState } from "preact/hooks";
 import { can, path } from "../core/api";
 import { projectOf, shortImage } from "../core/format";
 import { jobState } from "../core/health";
@@ -9,7 +9,7 @@ import { useUsage } from "../core/usage";
 import { ActionButton } from "../parts/action";
 import { jobActions } from "../parts/actions";
 import { Await, Facts, Heading, Panel, State, Tabs, Time } from "../parts/basics";
-import { jobLogs } from "../parts/dock";
+import { ChosenContainer, containerLogs, jobLogs } from "../parts/dock";
 import { Logs } from "../parts/logs";
 import { Trend } from "../parts/meters";
 import { RunTable } from "./cron";
@@ -50,6 +50,22 @@ function Spec({ job }: { job: JobDetails }) {
   );
 }
 
+function ContainerChoice({ job, onChoice }: { job: JobDetails; onChoice: (name: string) => void }) {
+  const chosen = useContext(ChosenContainer);
+  return job.containers?.length ? (
+    <select
+      aria-label="Container for logs and terminals"
+      value={chosen}
+      onChange={(event) => onChoice(event.currentTarget.value)}
+    >
+      <option value="">{job.container_name ? `${job.container_name} (main)` : "Main container"}</option>
+      {job.containers.map(({ name, role }) => (
+        <option key={name} value={name}>{`${name} (${role})`}</option>
+      ))}
+    </select>
+  ) : null;
+}
+
 function Details({ job }: { job: JobWithSlots }) {
   const { name } = job;
   const project = projectOf(name);
@@ -59,8 +75,10 @@ function Details({ job }: { job: JobWithSlots }) {
     route.services.some((one) => one.job === name),
   );
   const parent = <a href={href("projects", project)}>{project || "Projects"}</a>;
+  const [choice, setChoice] = useState("");
+  const container = job.containers?.some((one) => one.name === choice) ? choice : "";
   return (
-    <>
+    <ChosenContainer.Provider value={container}>
       <Heading
         title={
           <>
@@ -69,6 +87,7 @@ function Details({ job }: { job: JobWithSlots }) {
         }
         beside={<State is={jobState(job, slots)} />}
       >
+        {can("deploy") && <ContainerChoice job={job} onChoice={setChoice} />}
         {jobActions(job).map((action) => (
           <ActionButton key={action.label} action={action} />
         ))}
@@ -112,11 +131,11 @@ function Details({ job }: { job: JobWithSlots }) {
           ),
           Explain: () => <Explain job={name} />,
           Releases: () => <Releases subject={name} />,
-          Logs: can("deploy") && (() => <Logs source={jobLogs(name)} />),
+          Logs: can("deploy") && (() => <Logs source={containerLogs(jobLogs(name), container)} />),
           Spec: () => <Spec job={job} />,
         }}
       />
-    </>
+    </ChosenContainer.Provider>
   );
 }
 

@@ -3,6 +3,7 @@
 #include "node/base/version.h"
 #include "node/host/core/node_names.h"
 #include "node/host/features/jobs/views.h"
+#include "node/job/pod.h"
 #include "node/job/protection_rules.h"
 #include "placement/alerts/outbox.h"
 #include "placement/alerts/volume_conditions.h"
@@ -124,13 +125,17 @@ void add_container(Samples& out, Member& member, const placement::ContainerId& i
     const std::string project{job::project_of(id.slot.job)};
     const std::string service{job::service_of(id.slot.job)};
     const auto name = to_string(id.slot);
-    const Labels labels{{"id", "/shoal/" + name},
-                        {"name", name},
-                        {"image", promise.spec.container.image},
-                        {"project", project},
-                        {"service", service},
-                        {"container_label_com_docker_compose_project", project},
-                        {"container_label_com_docker_compose_service", service}};
+    const job::Template& pod = promise.spec.container;
+    const job::PodContainer* own = job::find_container(pod, id.name);
+    Labels labels{{"id", "/shoal/" + name},
+                  {"name", name},
+                  {"image", own == nullptr ? pod.image : own->image},
+                  {"project", project},
+                  {"service", service},
+                  {"container_label_com_docker_compose_project", project},
+                  {"container_label_com_docker_compose_service", service}};
+    if (job::is_pod(pod))
+        labels.emplace_back("container", own == nullptr ? pod.container_name : own->name);
     out.add("container_last_seen", labels, static_cast<double>(now.ms) / 1000);
     out.add("container_cpu_usage_seconds_total", labels, as_double(usage->cpu_ns) / 1e9);
     out.add("container_cpu_cfs_periods_total", labels, as_double(usage->periods));
@@ -148,7 +153,8 @@ void add_container(Samples& out, Member& member, const placement::ContainerId& i
     }
     out.add("container_fs_reads_bytes_total", labels, as_double(usage->read_bytes));
     out.add("container_fs_writes_bytes_total", labels, as_double(usage->written_bytes));
-    if (promise.spec.container.process.host_network) return;  // its numbers are those of the node
+    if (pod.process.host_network) return;  // its numbers are those of the node
+    if (own != nullptr) return;            // The main container reports the network of its pod.
     out.add("container_network_receive_bytes_total", labels, as_double(usage->received_bytes));
     out.add("container_network_transmit_bytes_total", labels, as_double(usage->sent_bytes));
 }
@@ -266,7 +272,9 @@ std::string metrics_of(Member& member, WallTime now) {
     Samples out;
     out.add("shoal_build_info", {{"version", build_version()}}, 1);
     for (const auto& [id, promise] : cluster.ledger().all()) {
-        add_container(out, member, id, promise, now);
+        for (const auto& key : job::container_keys(promise.spec.container)) {
+            add_container(out, member, {id.slot, id.epoch, key}, promise, now);
+        }
     }
     add_replicas(out, cluster);
     add_volume_metrics(out, cluster, now);

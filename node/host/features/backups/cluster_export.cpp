@@ -8,6 +8,7 @@
 #include "node/host/features/gateway/stored.h"
 #include "node/host/images/records.h"
 #include "node/host/router/field_reader.h"
+#include "node/job/pod.h"
 #include "node/job/stored_files.h"
 #include "placement/copies/copy_index.h"
 #include "placement/slots.h"
@@ -47,10 +48,11 @@ void collect_job(const Member& member, job::Spec spec, ClusterExport& out) {
         spec.container.labels[api::kStoppedLabel] = std::to_string(std::exchange(spec.replicas, 0));
         out.notes.push_back("job " + spec.name + " had finished, so it is restored as stopped");
     }
-    const auto& image = spec.container.image;
-    if (!member.images().pretends() && !api::digest_in(image).empty() &&
-        !images::is_from_registry(member.cluster(), image)) {
-        out.images.insert(image);
+    for (const auto& image : job::pod_images(spec.container)) {
+        if (!member.images().pretends() && !api::digest_in(image).empty() &&
+            !images::is_from_registry(member.cluster(), image)) {
+            out.images.insert(image);
+        }
     }
     out.jobs.push_back(portable_job(std::move(spec)));
 }

@@ -7,6 +7,7 @@
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
 #include "node/host/sys/secret.h"
+#include "node/job/pod.h"
 #include "node/os/architecture.h"
 #include "placement/platforms.h"
 
@@ -118,6 +119,18 @@ void fetch_here(Member& member, const std::string& pinned, const job::Architectu
 
 std::string kept_name(const api::ImageName& image) {
     return image.digest.empty() ? image.name : api::pinned(image.name, image.digest);
+}
+
+void pin_images(Member& member, job::Template pod, const Images::Done<job::Template>& done,
+                std::size_t index) {
+    if (index > pod.containers.size()) return done(std::move(pod));
+    const images::PullWish wish{.image = job::pod_images(pod)[index]};
+    find_image(member, wish, member.clock().wall(),
+               [&member, pod = std::move(pod), done, index](Result<std::string> pinned) mutable {
+                   if (!pinned) return done(fail(pinned.error()));
+                   (index == 0 ? pod.image : pod.containers[index - 1].image) = std::move(*pinned);
+                   pin_images(member, std::move(pod), done, index + 1);
+               });
 }
 
 void find_image(Member& member, const images::PullWish& wish, WallTime wall,

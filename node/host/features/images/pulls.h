@@ -20,6 +20,10 @@ namespace shoal::host {
 void find_image(Member& member, const images::PullWish& wish, WallTime wall,
                 Images::Done<std::string> done);
 
+// Pins the images of job::pod_images() with find_image(), one after the other from `index` on.
+void pin_images(Member& member, job::Template pod, const Images::Done<job::Template>& done,
+                std::size_t index = 0);
+
 // The name an image is kept under: one with a digest means that digest and nothing else.
 [[nodiscard]] std::string kept_name(const api::ImageName& image);
 

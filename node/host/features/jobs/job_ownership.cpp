@@ -4,6 +4,7 @@
 #include "node/api/image_name.h"
 #include "node/base/ascii.h"
 #include "node/host/images/records.h"
+#include "node/job/pod.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -85,9 +86,8 @@ OperationResult<void> allow_job(const ClusterView& cluster, const Caller& caller
                                 const job::Spec& spec) {
     auto allowed =
         allow(caller, "PUT", {.path = "/v1/jobs/" + spec.name, .cluster = &cluster, .spec = &spec});
-    if (allowed) allowed = check_image_owner(cluster, spec, spec.container.image);
-    for (const job::PodContainer& container : spec.container.containers) {
-        if (allowed) allowed = check_image_owner(cluster, spec, container.image);
+    for (const auto& image : job::pod_images(spec.container)) {
+        if (allowed) allowed = check_image_owner(cluster, spec, image);
     }
     return allowed;
 }

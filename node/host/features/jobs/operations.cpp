@@ -341,15 +341,15 @@ void submit(Member& member, const Caller& caller, job::Spec spec, const WriteOpt
         return done(reject(zoned.error()), {});
     }
     record_volume_owners(member, caller, spec);
-    const images::PullWish wish{.image = spec.container.image};
+    auto unpinned = spec.container;
     auto request = client_job(member, std::move(spec), options);
     // A hook job, or a job that is removed after it has run, is no release of its project.
     if (request.spec.remove_after_ms == 0 && !job::is_hook(request.spec)) request.release = release;
-    find_image(member, wish, member.clock().wall(),
+    pin_images(member, std::move(unpinned),
                [&member, job = std::move(request), trusted = caller.is_trusted(),
-                done](Result<std::string> pinned) mutable {
+                done](Result<job::Template> pinned) mutable {
                    if (!pinned) return done(reject(pinned.error()), {});
-                   job.spec.container.image = std::move(*pinned);
+                   job.spec.container = std::move(*pinned);
                    submit_pinned(member, std::move(job), trusted, done);
                });
 }

@@ -7,6 +7,7 @@
 #include "node/host/features/jobs/operations.h"
 #include "node/host/features/jobs/time_zones.h"
 #include "node/host/images/records.h"
+#include "node/job/pod.h"
 #include "placement/waiting.h"
 
 #include <cstddef>
@@ -44,9 +45,10 @@ OperationResult<void> inline_stored_files(const Sight& sight, job::Spec& spec) {
 
 OperationResult<void> prepare_restored_job(const Member& member, job::Spec& spec) {
     const Sight sight = member.sight();
-    if (is_image_lost(sight.cluster, spec.container.image)) {
+    for (const auto& image : job::pod_images(spec.container)) {
+        if (!is_image_lost(sight.cluster, image)) continue;
         return reject(Errc::Conflict,
-                      spec.name + ": no node has the image " + spec.container.image +
+                      spec.name + ": no node has the image " + image +
                           " any more, and it did not come from a registry",
                       "load the image again: shoal image load FILE");
     }
@@ -104,9 +106,8 @@ void find_next_image(Member& member, const std::shared_ptr<RollbackRun>& run, st
     if (index == run->steps.size() || run->steps[index].action != RollbackAction::Restore) {
         return write_next_step(member, run);
     }
-    const images::PullWish wish{.image = run->steps[index].spec.container.image};
-    find_image(member, wish, member.clock().wall(),
-               [&member, run, index](const Result<std::string>& found) {
+    pin_images(member, run->steps[index].spec.container,
+               [&member, run, index](const Result<job::Template>& found) {
                    if (found) return find_next_image(member, run, index + 1);
                    run->done(reject(found.error().code,
                                     run->steps[index].job + ": " + found.error().detail));

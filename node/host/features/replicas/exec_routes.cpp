@@ -5,6 +5,7 @@
 #include "node/host/core/node_names.h"
 #include "node/host/router/answers.h"
 #include "node/host/runtime/exec.h"
+#include "node/job/pod.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -176,10 +177,14 @@ void run_command(const Call& call) {
     if (!id) {
         return call.respond(refusal({Errc::Conflict, "it does not run on this node"}, call.name));
     }
-    const auto allowed =
-        check_exec_target(call, call.member().cluster().ledger().all().at(*id).spec);
+    const job::Spec& spec = call.member().cluster().ledger().all().at(*id).spec;
+    const auto allowed = check_exec_target(call, spec);
     if (!allowed) return call.respond(error(allowed.error()));
-    wish->id = *id;
+    const auto container = word_in(call.body, "container").and_then([&](const std::string& name) {
+        return job::container_key(spec, name);
+    });
+    if (!container) return call.respond(error(container.error()));
+    wish->id = {id->slot, id->epoch, *container};
     call.member().runtime()->exec(
         *wish, [protocol, slot = call.name, respond = call.respond](Result<ExecBegun> begun) {
             if (!begun) return respond(refusal(begun.error(), slot));

@@ -6,6 +6,7 @@
 #include "node/base/ascii.h"
 #include "node/base/utf8.h"
 #include "node/host/core/node_names.h"
+#include "node/host/features/replicas/container_choice.h"
 #include "node/host/features/replicas/merged_logs.h"
 #include "node/host/logs/layout.h"
 #include "node/host/router/answers.h"
@@ -202,6 +203,9 @@ void show_logs(const Call& call) {
     if (call.request.query.contains("nodes")) return show_logs_of_all_nodes(call);
     auto asked = read_question(call.request, call.name, call.clock().wall());
     if (!asked) return call.respond(error(asked.error()));
+    const auto container = chosen_container(call, call.name);
+    if (!container) return call.respond(error(container.error()));
+    asked->question.container = *container;
     std::make_shared<Reading>(call.loop, call.node, std::move(*asked), call.respond)->look();
 }
 

@@ -2,6 +2,7 @@
 
 #include "node/host/core/node_names.h"
 #include "node/host/features/replicas/all_nodes.h"
+#include "node/host/features/replicas/container_choice.h"
 #include "node/host/features/replicas/feature.h"
 #include "node/host/features/replicas/log_routes.h"
 #include "node/host/router/answers.h"
@@ -213,6 +214,8 @@ const LogPositions* LogCursors::find(const std::string& cursor) const {
 }
 
 void show_logs_of_all_nodes(const Call& call) {
+    const auto container = chosen_container(call, call.name);
+    if (!container) return call.respond(error(container.error()));
     if (job::is_name(call.name)) return merge_logs(call, call.name);
     call.respond(
         error(Errc::Malformed, "'" + call.name.substr(0, 64) + "' is not a valid job name"));

@@ -2,7 +2,9 @@
 
 #include "node/host/core/node_names.h"
 #include "node/host/features/replicas/all_nodes.h"
+#include "node/host/features/replicas/container_choice.h"
 #include "node/host/router/answers.h"
+#include "node/job/pod.h"
 
 #include <chrono>
 #include <nlohmann/json.hpp>
@@ -11,6 +13,31 @@ namespace shoal::host {
 namespace {
 
 using nlohmann::json;
+
+// Adds the fields that this route reports.
+void add_usage(oci::Usage& sum, const oci::Usage& one) {
+    sum.cpu_ns += one.cpu_ns;
+    sum.memory_bytes += one.memory_bytes;
+    const bool is_limited = sum.memory_limit_bytes != 0 && one.memory_limit_bytes != 0;
+    sum.memory_limit_bytes = is_limited ? sum.memory_limit_bytes + one.memory_limit_bytes : 0;
+    sum.processes += one.processes;
+    sum.read_bytes += one.read_bytes;
+    sum.written_bytes += one.written_bytes;
+    // The network is shared, so each container has the counters of the whole replica.
+}
+
+// Returns the usage of the named container, or without a name that of all that run.
+std::optional<oci::Usage> replica_usage(Runtime& runtime, const placement::Promise& promise,
+                                        const std::string& name) {
+    std::optional<oci::Usage> out;
+    for (const auto& key : job::container_keys(promise.spec.container)) {
+        if (!name.empty() && job::container_key(promise.spec, name) != key) continue;
+        const auto one = runtime.usage({promise.slot, promise.epoch, key});
+        if (one && out) add_usage(*out, *one);
+        if (!out) out = one;
+    }
+    return out;
+}
 
 void show_stats_of_all_nodes(const Call& call) {
     if (!may_ask_all_nodes(call)) return;
@@ -37,15 +64,21 @@ void show_stats_of_all_nodes(const Call& call) {
 }  // namespace
 
 void show_stats(const Call& call) {
-    if (call.request.query.contains("nodes")) return show_stats_of_all_nodes(call);
-    Member& member = call.member();
-    Runtime* runtime = member.runtime();
     const auto& query = call.request.query;
     const auto job = query.find("job");
+    if (job != query.end()) {
+        const auto known = chosen_container(call, job->second);
+        if (!known) return call.respond(error(known.error()));
+    }
+    if (query.contains("nodes")) return show_stats_of_all_nodes(call);
+    Member& member = call.member();
+    Runtime* runtime = member.runtime();
+    const std::string name = query.contains("container") ? query.at("container") : "";
     json containers = json::array();
     for (const auto& [id, promise] : member.cluster().ledger().all()) {
         if (job != query.end() && id.slot.job != job->second) continue;
-        const auto usage = runtime == nullptr ? std::nullopt : runtime->usage(id);
+        const auto usage =
+            runtime == nullptr ? std::nullopt : replica_usage(*runtime, promise, name);
         if (!usage) continue;
         containers.push_back({{"job", id.slot.job},
                               {"index", id.slot.index},
