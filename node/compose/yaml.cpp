@@ -18,7 +18,6 @@
 namespace shoal::compose {
 namespace {
 
-constexpr std::size_t kDocumentsMax = 256;
 constexpr std::string_view kPlain = "?";
 constexpr std::string_view kNotPlain = "!";
 constexpr std::string_view kCore = "tag:yaml.org,2002:";
@@ -271,7 +270,7 @@ private:
     std::size_t spent_ = 0;
 };
 
-std::vector<Value> parse(const std::string& text) {
+std::vector<Value> parse(const std::string& text, std::size_t documents_max) {
     std::istringstream in{text};
     YAML::Parser parser{in};
     Builder builder;  // One for all documents, so that they share its budget.
@@ -279,8 +278,9 @@ std::vector<Value> parse(const std::string& text) {
     // Empty documents count too: the parser yields them without end for some malformed files.
     for (std::size_t count = 1; parser.HandleNextDocument(builder); ++count) {
         auto document = builder.take();
-        if (count > kDocumentsMax) {
-            stop(document.mark, "more than 256 documents, or a stray ',' outside brackets");
+        if (count > documents_max) {
+            stop(document.mark, "more than " + std::to_string(documents_max) +
+                                    " documents, or a stray ',' outside brackets");
         }
         if (is_said(document)) out.push_back(std::move(document));
     }
@@ -304,14 +304,15 @@ Value::Kind kind_of_plain(std::string_view text) {
     return Value::Kind::Text;
 }
 
-Checked<std::vector<Value>> parse_yaml_documents(const std::string& file) {
+Checked<std::vector<Value>> parse_yaml_documents(const std::string& file,
+                                                 std::size_t documents_max) {
     if (file.size() > kFileMax) return refuse({}, "larger than 1 MiB");
     const auto text = api::plain_text(file);
     if (!is_utf8(text)) return refuse({}, "not UTF-8 text; save it as UTF-8");
     if (text.find('\0') != std::string::npos)
         return refuse({}, "not a text file: it contains a NUL byte");
     try {
-        return parse(text);
+        return parse(text, documents_max);
     } catch (const Stop& stopped) {
         return tl::unexpected<Problem>{stopped.problem};
     } catch (const YAML::Exception& error) {

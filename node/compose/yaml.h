@@ -19,7 +19,8 @@ inline constexpr std::size_t kTreeMax = 16U << 20U;
 // Reads the documents of a file that are not empty; if all are, the result is one empty document.
 // Anchors, aliases and `<<` are resolved. A key that stands twice and a tag of an application (but
 // for `!reset` and `!override`) are refused.
-[[nodiscard]] Checked<std::vector<Value>> parse_yaml_documents(const std::string& file);
+[[nodiscard]] Checked<std::vector<Value>> parse_yaml_documents(const std::string& file,
+                                                               std::size_t documents_max = 256);
 
 // The same for a file of one document.
 [[nodiscard]] Checked<Value> parse_yaml(const std::string& file);

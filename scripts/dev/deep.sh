@@ -64,7 +64,7 @@ deep_faces() {
     fuzz_seed=1 fuzz_all 40 "${fuzzers[@]}"
 }
 
-deep_cli() { under_sanitizers "$(fuzz_targets | grep -vE '^(host|registry)_')" api compose cli crowd chaos; }
+deep_cli() { under_sanitizers "$(fuzz_targets | grep -vE '^(host|registry)_')" api compose manifests cli crowd chaos; }
 
 # under_sanitizers FUZZERS TEST..: these unit tests; then the fuzz targets, one a line, longer than the gate has.
 under_sanitizers() {

@@ -20,12 +20,13 @@ LAYERS = {
     "node/access/": ("node/access/", "placement/", "node/job/", "node/base/"),
     "node/api/": ("node/api/", "node/job/", "node/base/"),
     "node/compose/": ("node/compose/", "node/api/", "node/job/", "node/base/"),
+    "node/manifests/": ("node/manifests/", "node/compose/", "node/api/", "node/job/", "node/base/"),
     "node/host/": ("node/", "membership/", "store/", "placement/", "trust/"),
     "node/host/features/ui/page": ("node/", "ui/assets.h"),
     "node/host/copier/": ("node/host/copier/", "node/os/", "node/base/"),
     "chaos/": ("chaos/", "node/agent/", "node/catalog/", "membership/", "store/", "placement/", "node/job/",
                "trust/", "node/base/"),
-    "cli/": ("cli/", "node/api/", "node/compose/", "node/job/", "node/os/", "node/base/"),
+    "cli/": ("cli/", "node/api/", "node/compose/", "node/manifests/", "node/job/", "node/os/", "node/base/"),
     "cli/main": ("cli/", "node/host/copier/copier.h", "node/host/containerd/share_child.h"),
     # The one command that starts the daemon; it knows no more of the host than that door, and hands
     # it the runtime the host does not link.

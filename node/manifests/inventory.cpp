@@ -1,0 +1,197 @@
+#include "node/manifests/inventory.h"
+
+#include "node/api/content.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+namespace shoal::manifests {
+namespace {
+
+struct KindRule {
+    std::string_view kinds{};
+    Treatment treatment = Treatment::Harmless;
+    std::string_view why{};
+};
+
+// The first rule that lists a kind applies.
+constexpr auto kKindRules = std::to_array<KindRule>({
+    {"NetworkPolicy* AdminNetworkPolicy BaselineAdminNetworkPolicy *.cilium.io *.projectcalico.org "
+     "*.security.istio.io *.policy.linkerd.io",
+     Treatment::Refused,
+     "shoal does not enforce it: all workloads of a project can reach one another; put those that "
+     "must be isolated into separate projects"},
+    {"Namespace", Treatment::Harmless, "a project takes the place of a namespace"},
+    {"ServiceAccount Role ClusterRole RoleBinding ClusterRoleBinding", Treatment::Harmless,
+     "there is no Kubernetes API to grant access to"},
+    {"HorizontalPodAutoscaler", Treatment::Harmless,
+     "shoal does not autoscale; 'minReplicas' applies if the workload sets no 'replicas'"},
+    {"VerticalPodAutoscaler PodDisruptionBudget PriorityClass StorageClass IngressClass",
+     Treatment::Harmless, "it configures a part of Kubernetes that shoal does not have"},
+    {"*.monitoring.coreos.com GrafanaDashboard.*", Treatment::Harmless,
+     "no operator reads it; Prometheus can discover the replicas through shoal"},
+    {"*.cert-manager.io ManagedCertificate.*", Treatment::Harmless,
+     "the gateway obtains certificates itself"},
+    {"SecretStore.* ClusterSecretStore.*", Treatment::Harmless, "shoal does not fetch Secrets"},
+    {"LimitRange ResourceQuota", Treatment::Warned,
+     "its limits do not apply; set 'resources' in each container"},
+    {"*.traefik.io *.traefik.containo.us *.networking.istio.io *.route.openshift.io "
+     "*.projectcontour.io Gateway GatewayClass HTTPRoute GRPCRoute TCPRoute TLSRoute UDPRoute "
+     "ReferenceGrant",
+     Treatment::Warned, "it opens no route and guards none; describe the route with an Ingress"},
+    {"*", Treatment::Refused,
+     "shoal has no controller for this kind; remove the object, or replace it with the workloads "
+     "that it stands for"},
+});
+
+constexpr std::string_view kSecretMakers =
+    "SealedSecret.* ExternalSecret.* OnePasswordItem.* SopsSecret.* InfisicalSecret.* "
+    "VaultStaticSecret.* BitwardenSecret.* DopplerSecret.*";
+
+bool is_data_key(const std::string& key) {
+    const auto fits = [](char c) { return c == '-' || job::is_volume_name(std::string{'a', c}); };
+    return !key.empty() && key.size() <= 253 && key != "." && !key.starts_with("..") &&
+           std::ranges::all_of(key, fits);
+}
+
+void add_data(const Field& map, bool is_base64, Data& out) {
+    for (const Field& entry : map.members()) {
+        if (!is_data_key(entry.key()))
+            entry.error("a key must be letters, digits, '-', '_' and '.'");
+        auto text = entry.text();
+        if (is_base64) {
+            std::erase_if(text, [](char c) { return c == '\n' || c == '\r'; });
+            auto decoded = api::from_base64(text);
+            if (!decoded) {
+                entry.error(
+                    "the value is not base64; plain text belongs in 'stringData' of a "
+                    "Secret, or 'data' of a ConfigMap");
+            }
+            text = std::move(decoded).value_or("");
+        }
+        out[entry.key()] = to_blob(text);
+    }
+}
+
+void read_data(const Object& object, Inventory& out) {
+    const Field& root = object.root;
+    if (root.peek("sops")) {
+        return root.warn("it is encrypted with SOPS; decrypt it, and add the result with -f");
+    }
+    report_annotations(object.open());
+    root.accept_keys("immutable");
+    if (object.kind == "ConfigMap") {
+        add_data(root["data"], false, out.config_maps[object.name]);
+        add_data(root["binaryData"], true, out.config_maps[object.name]);
+    } else if (root["type"].text() == "kubernetes.io/service-account-token") {
+        root.accept_keys("data stringData");
+        root.ignore("there is no Kubernetes API to issue a token");
+    } else {
+        add_data(root["data"], true, out.secrets[object.name]);
+        add_data(root["stringData"], false, out.secrets[object.name]);
+    }
+}
+
+void note_subjects(const Field& binding, Inventory& out) {
+    constexpr std::string_view kAccountUser = "system:serviceaccount:*";
+    for (const Field& subject : binding.peek("subjects").items()) {
+        const auto name = subject.peek("name").text();
+        if (subject.peek("kind").text() == "ServiceAccount" || is_listed(name, kAccountUser)) {
+            out.bound_accounts.insert(name.substr(name.rfind(':') + 1));
+        } else if (is_listed(name, "system:serviceaccounts* system:authenticated")) {
+            out.bound_accounts.insert("*");
+        }
+    }
+}
+
+// Takes what affects workloads from an object that is otherwise ignored.
+void note_effects(const Object& object, Inventory& out) {
+    const Field& root = object.root;
+    if (is_listed(object.kind, "RoleBinding ClusterRoleBinding")) {
+        note_subjects(root, out);
+    } else if (object.kind == "ServiceAccount") {
+        if (!root.peek("automountServiceAccountToken").flag(true)) {
+            out.accounts_without_token.insert(object.name);
+        }
+    } else if (object.kind == "HorizontalPodAutoscaler") {
+        const Field target = root.peek("spec").peek("scaleTargetRef");
+        out.min_replicas[target.peek("kind").text() + "/" + target.peek("name").text()] =
+            root.peek("spec").peek("minReplicas").number(1, job::kReplicasMax);
+    } else if (object.kind == "Certificate.cert-manager.io") {
+        out.issued_secrets.insert(root.peek("spec").peek("secretName").text());
+    } else if (object.kind == "Namespace") {
+        for (const Field& label : root.peek("metadata").peek("labels").members()) {
+            if (is_listed(label.key(), "*/enforce istio-injection istio.io/*") &&
+                !is_listed(label.text(), "privileged disabled")) {
+                label.warn("shoal has no admission control and no service mesh");
+            }
+        }
+    }
+}
+
+void report_other(const Object& object, const Inventory& inventory) {
+    if (!is_listed(object.kind, kSecretMakers)) {
+        const KindRule& rule = *std::ranges::find_if(
+            kKindRules, [&](const KindRule& one) { return is_listed(object.kind, one.kinds); });
+        object.root.add_finding(rule.treatment, rule.why);
+    } else if (inventory.secrets.contains(object.name)) {
+        object.root.ignore("the Secret of the same name takes its place");
+    } else {
+        object.root.warn("shoal does not create its Secret; add the Secret with -f secrets.yaml");
+    }
+}
+
+const char* name_of(DataKind kind) {
+    return kind == DataKind::Secret ? "Secret" : "ConfigMap";
+}
+
+}  // namespace
+
+const Data* Inventory::find_data(DataKind kind, const Field& name, bool optional) const {
+    const auto& all = kind == DataKind::Secret ? secrets : config_maps;
+    const auto found = all.find(name.required_text());
+    if (found != all.end()) return &found->second;
+    if (!optional) {
+        name.refuse(std::string{"the "} + name_of(kind) + " " + shown(name.text()) +
+                    " is not in the manifests; add a file that defines it with another -f");
+    }
+    return nullptr;
+}
+
+const Blob* Inventory::find_value(DataKind kind, const Field& name, const Field& key,
+                                  bool optional) const {
+    const auto wanted = key.required_text();
+    const Data* data = find_data(kind, name, true);
+    if (data != nullptr && data->contains(wanted)) return &data->at(wanted);
+    if (optional) return nullptr;
+    const auto object = std::string{name_of(kind)} + " " + shown(name.text());
+    if (data == nullptr) {
+        key.refuse("the " + object + " is not in the manifests; add a file that defines it, with " +
+                   "the key " + shown(wanted) + ", with another -f");
+    } else {
+        key.refuse("the " + object + " has no key " + shown(wanted) + "; add the key");
+    }
+    return nullptr;
+}
+
+Inventory read_inventory(const Objects& objects, const std::string& project) {
+    Inventory out{.project = project,
+                  .name_space = objects.name_space,
+                  .claims = read_claims(objects, project)};
+    for (const Object& object : objects.all) {
+        if (is_listed(object.kind, "ConfigMap Secret")) read_data(object, out);
+    }
+    for (const Object& object : objects.all) {
+        if (is_listed(object.kind, kWorkloadKinds) ||
+            is_listed(object.kind,
+                      "ConfigMap Secret Service Ingress PersistentVolume PersistentVolumeClaim")) {
+            continue;
+        }
+        note_effects(object, out);
+        report_other(object, out);
+    }
+    return out;
+}
+
+}  // namespace shoal::manifests

@@ -1,0 +1,1 @@
+shoal_tests(manifests DEPENDS shoal::manifests)

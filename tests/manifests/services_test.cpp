@@ -1,0 +1,119 @@
+#include "tests/manifests/loading.h"
+
+namespace shoal::manifests {
+namespace {
+
+std::string web_service(const std::string& settings, const std::string& name = "front") {
+    return object("Service", name, "spec: {selector: {tier: all}, " + settings + "}");
+}
+
+std::string ingress_with(const std::string& annotations, const std::string& path,
+                         const std::string& tls = {}) {
+    return workload({}) + web_service("ports: [{name: http, port: 80, targetPort: 8080}]") +
+           object("Ingress", "in, annotations: {" + annotations + "}",
+                  "spec: {tls: [" + tls + "], rules: [{host: shop.test, http: {paths: [{" + path +
+                      ", backend: {service: {name: front, port: {name: http}}}}]}}]}");
+}
+
+TEST(Service, NamesEveryWorkloadThatItSelects) {
+    const auto project =
+        loaded(workload({.name = "a", .container = "ports: [{name: http, containerPort: 81}],"}) +
+               workload({.name = "b", .container = "ports: [{name: http, containerPort: 82}],"}) +
+               workload({.name = "c"}) + web_service("ports: [{port: 80, targetPort: http}]"));
+    EXPECT_THAT(project.services.at(0).job.naming.services,
+                ElementsAre(job::ServiceName{"front", {{80, 81}}}));
+    EXPECT_THAT(project.services.at(1).job.naming.services,
+                ElementsAre(job::ServiceName{"front", {{80, 82}}}));
+    EXPECT_THAT(project.services.at(2).job.naming.services, IsEmpty());
+    EXPECT_THAT(project.services.at(0).job.container.ports,
+                ElementsAre(job::PortWish{.container_port = 81, .reach = job::PortReach::Exposed}));
+}
+
+TEST(Service, AHeadlessNameMapsNoPorts) {
+    const auto spec =
+        first_job(workload({}) + web_service("clusterIP: None, publishNotReadyAddresses: true, "
+                                             "ports: [{port: 80, targetPort: 81}]"));
+    EXPECT_THAT(spec.naming.services, ElementsAre(job::ServiceName{"front", {}, true, true}));
+}
+
+TEST(Service, PublishesPorts) {
+    const auto ports = [](const std::string& settings) {
+        return first_job(workload({}) + web_service(settings)).container.ports;
+    };
+    EXPECT_THAT(ports("type: LoadBalancer, ports: [{port: 80, targetPort: 81}]"),
+                ElementsAre(job::PortWish{.host_port = 80, .container_port = 81}));
+    EXPECT_THAT(ports("type: NodePort, ports: [{port: 80, nodePort: 30001}]"),
+                ElementsAre(job::PortWish{.host_port = 30'001, .container_port = 80}));
+    EXPECT_THAT(ports("type: NodePort, ports: [{port: 80}]").at(0).host_port,
+                AllOf(testing::Ge(30'000), testing::Le(32'767)));
+}
+
+TEST(Service, ReportsWhatItCannotDo) {
+    const std::string balancer = "type: LoadBalancer, ports: [{port: 80}]";
+    EXPECT_THAT(refused(workload({}) + web_service(balancer) + web_service(balancer, "second")),
+                ElementsAre("Service/second.spec.ports[0].port"));
+    EXPECT_THAT(
+        refused(workload({}) + web_service(balancer + ", loadBalancerSourceRanges: [10.0.0.0/8]")),
+        ElementsAre("Service/front.spec.loadBalancerSourceRanges"));
+    EXPECT_THAT(
+        refused(workload({}) +
+                web_service(balancer, "a, annotations: {cloud/load-balancer-internal: 'true'}")),
+        ElementsAre(HasSubstr("load-balancer-internal")));
+    EXPECT_THAT(warned(workload({}) + object("Service", "db",
+                                             "spec: {type: ExternalName, externalName: db.test}")),
+                ElementsAre("Service/db"));
+}
+
+TEST(Ingress, APathIsARouteToTheTargetPort) {
+    const auto route = [](const std::string& path) {
+        return first_job(ingress_with("", path)).routes.at(0);
+    };
+    EXPECT_EQ(
+        route("path: /api/, pathType: Prefix"),
+        (job::Route{.host = "shop.test", .path = "/api", .port = 8080, .tls = job::RouteTls::Off}));
+    EXPECT_TRUE(route("path: /a, pathType: Exact").exact);
+    EXPECT_TRUE(route("path: /a").prefix);
+    EXPECT_THAT(refused(ingress_with("", "path: '/a[0-9]+'")),
+                ElementsAre(HasSubstr("paths[0].path")));
+}
+
+TEST(Ingress, ACertificateComesFromItsSecretOrFromTheGateway) {
+    const std::string tls = "{hosts: ['*.test'], secretName: cert}";
+    const auto service = loaded(ingress_with("", "path: /", tls) +
+                                object("Secret", "cert", "stringData: {tls.crt: c, tls.key: k}"))
+                             .services.at(0);
+    EXPECT_EQ(service.job.routes.at(0).cert, "route.shop.cert.crt");
+    EXPECT_THAT(service.route_secrets,
+                ElementsAre(Pair("route.shop.cert.crt", "c"), Pair("route.shop.cert.key", "k")));
+    EXPECT_THAT(refused(ingress_with("", "path: /", tls)),
+                ElementsAre("Ingress/in.spec.tls[0].secretName"));
+    const auto issued = ingress_with("cert-manager.io/cluster-issuer: a", "path: /", tls);
+    EXPECT_THAT(refused(issued), IsEmpty());
+    EXPECT_EQ(first_job(issued).routes.at(0).tls, job::RouteTls::Auto);
+}
+
+TEST(Ingress, AnAnnotationThatMayGuardAppliesOrIsRefused) {
+    const auto route =
+        first_job(ingress_with(
+                      "nginx.ingress.kubernetes.io/whitelist-source-range: '10.0.0.0/8, 192.0.2.1',"
+                      "nginx.ingress.kubernetes.io/rewrite-target: /$2",
+                      "path: '/api(/|$)(.*)'"))
+            .routes.at(0);
+    EXPECT_THAT(route.allow, ElementsAre("10.0.0.0/8", "192.0.2.1"));
+    EXPECT_EQ(route.path, "/api");
+    EXPECT_TRUE(route.strip_path);
+    for (const char* annotation :
+         {"nginx.ingress.kubernetes.io/auth-url: a",
+          "nginx.ingress.kubernetes.io/server-snippet: a",
+          "nginx.ingress.kubernetes.io/whitelist-source-rang: a",
+          "traefik.ingress.kubernetes.io/router.middlewares: a",
+          "traefik.ingress.kubernetes.io/router.entrypoints: lan",
+          "kubernetes.io/ingress.class: internal", "konghq.com/plugins: a"}) {
+        EXPECT_THAT(refused(ingress_with(annotation, "path: /")),
+                    ElementsAre(HasSubstr("annotations")))
+            << annotation;
+    }
+}
+
+}  // namespace
+}  // namespace shoal::manifests
