@@ -211,13 +211,16 @@ Outcome<std::vector<std::string>> keep_written_files(Context& context,
         }
         auto kept = Json::array();
         for (const auto& one : items_at(job, "files")) {
-            if (text_at(one, "target") != file.target) kept.push_back(one);
+            if (text_at(one, "target") != file.target ||
+                text_at(one, "container") != file.container)
+                kept.push_back(one);
         }
         job["files"] = std::move(kept);
         job["mounts"].push_back({{"type", "bind"},
                                  {"source", file.source},
                                  {"target", file.target},
                                  {"read_only", false}});
+        if (!file.container.empty()) job["mounts"].back()["container"] = file.container;
     }
     return copied;
 }

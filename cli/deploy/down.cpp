@@ -7,6 +7,7 @@
 #include "cli/jobs/compose_file.h"
 #include "cli/jobs/compose_place.h"
 #include "cli/jobs/ending.h"
+#include "cli/jobs/manifest_files.h"
 #include "cli/text/text.h"
 
 #include <chrono>
@@ -76,7 +77,8 @@ Outcome<Exit> take_down(Context& context, const std::string& project, bool detac
 
 Outcome<Exit> down(Context& context, const DownArguments& arguments) {
     const auto& files = arguments.words.files;
-    if (!files.empty() && is_service_argument(files.front())) {
+    if (!files.empty() && is_service_argument(files.front()) &&
+        manifest_files(files.front()).empty()) {
         return failed({Exit::Failed, "take down '" + files.front() + "'",
                        "no Compose file has that name, and 'down' removes a whole project",
                        "for one service: shoal rm PROJECT/" + files.front()});
@@ -107,8 +109,7 @@ Outcome<Exit> down(Context& context, const DownArguments& arguments) {
 void add_down_command(Program& program) {
     auto arguments = std::make_shared<DownArguments>();
     auto command = program.command(
-        program.root(), "down",
-        "remove all jobs of a Compose project and wait until they have stopped",
+        program.root(), "down", "remove all jobs of a project and wait until they have stopped",
         [arguments](Context& context) { return down(context, *arguments); }, {.acks = true});
     add_file_options(command, arguments->words);
     command.add_flag("-d,--detach", arguments->detach,

@@ -1,22 +1,17 @@
 #include "cli/deploy/job_flags.h"
 
+#include "cli/deploy/flag_values.h"
 #include "cli/deploy/mount_flag.h"
-#include "cli/text/files.h"
+#include "cli/deploy/pod_flags.h"
 #include "cli/text/text.h"
-#include "node/api/content.h"
-#include "node/api/job_json.h"
 #include "node/api/quantities.h"
 #include "node/api/values.h"
 #include "node/base/ascii.h"
 #include "node/job/members.h"
-#include "node/job/route_rules.h"
-#include "node/job/text.h"
 
 #include <algorithm>
 #include <concepts>
-#include <filesystem>
 #include <string_view>
-#include <system_error>
 #include <utility>
 
 namespace shoal::cli {
@@ -63,12 +58,6 @@ Taken settings(const std::function<Result<Json>(const std::string&)>& read) {
             true};
 }
 
-Result<Json> whole_number(const std::string& word) {
-    const auto number = parse_number<std::int64_t>(word);
-    if (!number) return fail(Errc::Malformed, "'" + word + "' is not a whole number");
-    return Json(*number);
-}
-
 // ---- by how a member is written (node/job/members.h)
 
 Taken taken(form::Plain /*as it is*/, const std::string& /*field*/) {
@@ -80,7 +69,7 @@ Taken taken(form::Plain /*as it is*/, const Texts& /*field*/) {
 }
 
 Taken taken(form::Plain /*as it is*/, const std::integral auto& /*field*/) {
-    return one(whole_number);
+    return one(parse_number_flag);
 }
 
 Taken taken(form::Plain /*as it is*/, const std::map<std::string, std::string>& /*field*/) {
@@ -91,133 +80,47 @@ Taken taken(form::Plain /*as it is*/, const std::map<std::string, std::string>& 
 Taken taken(form::Plain /*as it is*/, const std::map<std::string, job::Ulimit>& /*field*/) {
     return settings([](const std::string& value) -> Result<Json> {
         const auto colon = value.find(':');
-        const auto soft = whole_number(value.substr(0, colon));
+        const auto soft = parse_number_flag(value.substr(0, colon));
         if (!soft) return soft;
-        const auto hard = colon == std::string::npos ? soft : whole_number(value.substr(colon + 1));
+        const auto hard =
+            colon == std::string::npos ? soft : parse_number_flag(value.substr(colon + 1));
         if (!hard) return hard;
         return Json{{"soft", *soft}, {"hard", *hard}};
     });
 }
 
-// "./data:/data" with the whole path: the folder is of where the command runs.
-std::string with_whole_path(const std::string& word) {
-    const auto colon = word.find(':');
-    if (colon == std::string::npos || !word.starts_with('.')) return word;
-    std::error_code error;
-    const auto here = std::filesystem::absolute(word.substr(0, colon), error).lexically_normal();
-    auto path = here.string();
-    if (path.size() > 1 && path.ends_with('/')) path.pop_back();
-    return error ? word : path + word.substr(colon);
+// Each use of the flag adds one item to a list.
+Taken each(Result<Json> (*read)(const std::string&)) {
+    return {[read](const Texts& words) -> Result<Json> {
+                Json out = Json::array();
+                for (const auto& word : words) {
+                    auto item = read(word);
+                    if (!item) return item;
+                    out.push_back(std::move(*item));
+                }
+                return out;
+            },
+            true};
 }
 
 Taken taken(form::Plain /*as it is*/, const std::vector<job::Mount>& /*field*/) {
-    return {[](const Texts& words) -> Result<Json> {
-                Json out = Json::array();
-                for (const auto& word : words) {
-                    const auto mount = job::parse_mount(with_whole_path(word));
-                    if (!mount || mount->source.empty()) {
-                        return fail(Errc::Malformed,
-                                    "'" + word + "' is not SOURCE:TARGET[:ro], such as data:/data");
-                    }
-                    const bool is_bind = mount->kind == job::MountKind::Bind;
-                    Json one{{"type", is_bind ? "bind" : "volume"},
-                             {"source", mount->source},
-                             {"target", mount->target},
-                             {"read_only", mount->read_only}};
-                    if (!is_bind) one["copy"] = mount->copy;
-                    out.push_back(std::move(one));
-                }
-                return out;
-            },
-            true};
+    return each(parse_volume_flag);
 }
 
-// Each line is one hook for the container's shell.
 Taken taken(form::Plain /*as it is*/, const std::vector<job::ExecHook>& /*field*/) {
-    return {[](const Texts& lines) -> Result<Json> {
-                Json out = Json::array();
-                for (const auto& line : lines) {
-                    Json hook = Json::object();
-                    hook["command"] = Json::array({"/bin/sh", "-c", line});
-                    out.push_back(std::move(hook));
-                }
-                return out;
-            },
-            true};
-}
-
-// "nginx.conf:/etc/nginx/nginx.conf": the job gets a copy of the local file.
-Result<Json> config_files(const Texts& words) {
-    Json out = Json::array();
-    for (const auto& word : words) {
-        const auto colon = word.find(":/");
-        if (colon == std::string::npos) {
-            return fail(Errc::Malformed,
-                        "'" + word + "' is not FILE:TARGET, such as app.conf:/etc/app.conf");
-        }
-        const auto content = read_file(word.substr(0, colon), job::kFileBytesMax);
-        if (!content) return fail(content.error());
-        out.push_back(
-            Json{{"target", word.substr(colon + 1)}, {"content_base64", api::to_base64(*content)}});
-    }
-    return out;
+    return each(parse_hook_flag);
 }
 
 Taken taken(form::Plain /*as it is*/, const std::vector<job::File>& /*field*/) {
-    return {config_files, true};
-}
-
-std::pair<std::string, std::string> secret_mount_field(std::string_view text) {
-    const auto equals = text.find('=');
-    if (equals == std::string_view::npos) return {"source", std::string{text}};
-    const std::string key{text.substr(0, equals)};
-    return {key == "src" ? "source" : key, std::string{text.substr(equals + 1)}};
-}
-
-// "db-password", or Docker's "source=db-password,target=password,uid=70,mode=0400".
-Result<Json> secret_mount(const std::string& word) {
-    Json out = Json::object();
-    for (const auto part : split(word, ',')) {
-        const auto [key, value] = secret_mount_field(part);
-        const bool is_id = key == "uid" || key == "gid";
-        if (out.contains(key) || !(is_id || key == "source" || key == "target" || key == "mode")) {
-            return fail(
-                Errc::Malformed,
-                "'" + word + "' is not NAME or source=NAME,target=PATH,uid=N,gid=N,mode=0400");
-        }
-        auto item = is_id ? whole_number(value) : Result<Json>{Json(value)};
-        if (!item) return item;
-        out[key] = std::move(*item);
-    }
-    out["target"] = job::secret_target(text_at(out, out.contains("target") ? "target" : "source"));
-    return out;
+    return each(parse_config_flag);
 }
 
 Taken taken(form::Plain /*as it is*/, const std::vector<job::SecretMount>& /*field*/) {
-    return {[](const Texts& words) -> Result<Json> {
-                Json out = Json::array();
-                for (const auto& word : words) {
-                    auto mount = secret_mount(word);
-                    if (!mount) return mount;
-                    out.push_back(std::move(*mount));
-                }
-                return out;
-            },
-            true};
+    return each(parse_secret_flag);
 }
 
 Taken taken(form::Plain /*as it is*/, const std::vector<job::Route>& /*field*/) {
-    return {[](const Texts& words) -> Result<Json> {
-                Json out = Json::array();
-                for (const auto& word : words) {
-                    const auto route = job::parse_route(word);
-                    if (!route)
-                        return fail(Errc::Malformed, "'" + word + "': " + route.error().detail);
-                    out.push_back(api::to_json(*route));
-                }
-                return out;
-            },
-            true};
+    return each(parse_route_flag);
 }
 
 Taken taken(form::ProgramWords /*one program, or none*/, const Texts& /*field*/) {
@@ -249,16 +152,8 @@ Taken taken(form::Size /*bytes*/, const auto& /*field*/) {
     });
 }
 
-// A number alone counts seconds, as in `docker run --stop-timeout`.
 Taken taken(form::Span /*milliseconds*/, const auto& /*field*/) {
-    return one([](const std::string& word) -> Result<Json> {
-        const bool is_number = word.find_first_not_of("0123456789") == std::string::npos;
-        const auto time = api::parse_duration(is_number ? word + "s" : word);
-        if (!time) {
-            return fail(Errc::Malformed, "'" + word + "' is not a duration, such as 3s or 1m30s");
-        }
-        return Json(time->count());
-    });
+    return one(parse_duration_flag);
 }
 
 Taken taken(form::CheckTest /*a line for the shell*/, const auto& /*field*/) {
@@ -304,7 +199,7 @@ Texts words_of(const auto& /*how*/) {
 // -1, bytes or a size.
 Result<Json> swap_limit(const std::string& word) {
     if (const auto bytes = api::parse_memory(word)) return Json(*bytes);
-    if (auto number = whole_number(word)) return number;
+    if (auto number = parse_number_flag(word)) return number;
     return fail(Errc::Malformed, "'" + word + "' is neither -1 nor a size, such as 64MiB or 2g");
 }
 
@@ -374,6 +269,30 @@ JobFlags::JobFlags() {
                               "also takes in-memory and size; repeatable",
                       .repeats = true,
                       .read = parse_mount_flags});
+    const auto add = [this](const char* member, const char* name, const char* takes,
+                            const std::string& help, Result<Json> (*read)(const std::string&)) {
+        flags_.push_back({.member = member,
+                          .names = name,
+                          .takes = takes,
+                          .help = help + "; repeatable",
+                          .repeats = true,
+                          .read = each(read).read});
+    };
+    add("probes", "--probe", "KEY=VALUE,...",
+        "add a probe, such as type=readiness,http=8080/healthz; the keys are type, http, https, "
+        "tcp, grpc, cmd, header, delay, interval, timeout, retries, successes, container",
+        parse_probe_flag);
+    add("services", "--service", "NAME[:PORT:TARGET[/udp]]",
+        "add a name that jobs of a project can share, whose PORT leads to TARGET of a replica",
+        parse_service_flag);
+    add("containers", "--init-container", "KEY=VALUE,...",
+        "run a container to completion before each replica, with the replica's volumes; the keys "
+        "are name, image, user, env, command",
+        parse_init_container_flag);
+    add("containers", "--sidecar", "KEY=VALUE,...",
+        "run a container beside each replica, with the replica's network and volumes; the keys "
+        "are those of --init-container",
+        parse_sidecar_flag);
 }
 
 void JobFlags::add_to(Command& command) {
@@ -406,12 +325,13 @@ Outcome<void> JobFlags::put_into(Json& job) const {
             return failed({Exit::Usage, "run the job", name + ": " + value.error().detail, {}});
         }
         Json& field = (flag.object.empty() ? job : job[flag.object])[flag.member];
-        if (flag.names == "--mount" && field.is_array()) {
+        if (flag.repeats && field.is_array()) {
             field.insert(field.end(), value->begin(), value->end());
         } else {
             field = *value;
         }
     }
+    complete_pod_flags(job);
     return {};
 }
 

@@ -2,6 +2,7 @@
 
 #include "cli/text/text.h"
 #include "node/base/level.h"
+#include "node/compose/pods.h"
 #include "node/job/newer.h"
 #include "node/job/platform.h"
 #include "node/job/port_range.h"
@@ -99,12 +100,14 @@ void add_refusals(const compose::Service& service, const std::string& node,
                   std::vector<std::string>& out) {
     for (const auto& name : unreleased_members(service.job)) {
         if (name == "hooks.verify") continue;  // It never comes without a revision.
+        if (name == "container_name" && !service.job.container.containers.empty()) continue;
         out.push_back(fmt::format("{}: {}: node {} runs an older shoal, which does not support it",
                                   path_in_file(service),
                                   name == "templates"        ? "a template in 'hostname'"
                                   : name == "ttl_ms"         ? "--ttl"
                                   : name == "hooks.revision" ? "pre_start or x-shoal.verify"
-                                                             : name,
+                                  : name == "containers" ? "more than one container in a replica"
+                                                         : name,
                                   node));
     }
 }
@@ -116,7 +119,7 @@ Outcome<void> adapt_to_older_nodes(Context& context, ComposeFile& file) {
     const auto is_released = [](const compose::Service& service) {
         return unreleased_members(service.job).empty();
     };
-    if (std::all_of(services.begin(), services.end(), is_released)) return {};
+    if (std::ranges::all_of(compose::assemble_pods(services), is_released)) return {};
     const auto nodes = context.client.call({.wanted = "list the nodes", .path = "/v1/nodes"});
     if (!nodes) return failed(nodes.error());
     const auto node = older_node(nodes->body);
@@ -125,15 +128,20 @@ Outcome<void> adapt_to_older_nodes(Context& context, ComposeFile& file) {
     if (!jobs) return failed(jobs.error());
     std::vector<std::string> warnings;
     std::vector<std::string> refusals;
+    const auto keeps_fields = [&](const compose::Service& service) {
+        return is_sealed(jobs->body, compose::job_name(file.project.name, pod_name(service)));
+    };
     for (auto& service : services) {
-        if (is_sealed(jobs->body, compose::job_name(file.project.name, service.name))) continue;
+        if (keeps_fields(service)) continue;
         for (const auto& loss : downgrade(service.job)) {
             warnings.push_back(
                 fmt::format("{}: node {} runs an older shoal, so {}; upgrade it and run "
                             "'shoal up' again",
                             path_in_file(service), node, loss));
         }
-        add_refusals(service, node, refusals);
+    }
+    for (const auto& service : compose::assemble_pods(services)) {
+        if (!keeps_fields(service)) add_refusals(service, node, refusals);
     }
     if (!refusals.empty()) {
         return failed({Exit::Conflict, "bring up project '" + file.project.name + "'",

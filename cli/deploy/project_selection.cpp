@@ -1,7 +1,9 @@
 #include "cli/deploy/project_selection.h"
 
 #include "cli/jobs/compose_place.h"
+#include "cli/jobs/manifest_files.h"
 #include "cli/text/text.h"
+#include "node/compose/pods.h"
 
 #include <algorithm>
 #include <set>
@@ -26,13 +28,26 @@ std::string similar_service(const compose::Project& project, std::string_view na
     return compose::suggestion(name, known);
 }
 
+std::string why_no_service(const ComposeFile& file, const std::string& name) {
+    std::string advice = ", and no Compose file has that name";
+    if (file.is_from_manifests()) advice.clear();
+    if (!manifest_files(name).empty()) advice = "; for the manifests, write -f " + name + "/";
+    if (!is_service_argument(name)) advice = "; each additional file needs its own -f";
+    return (file.is_from_manifests() ? "it is not a workload of " : "it is not a service of ") +
+           file.file + advice + similar_service(file.project, name);
+}
+
 void deactivate_others(ComposeFile& file, const std::set<std::string>& selected) {
     auto& project = file.project;
+    std::set<std::string> workloads;
     for (const auto& service : project.services) {
-        if (!selected.contains(service.name)) project.inactive.push_back(service.name);
+        if (selected.contains(service.name)) continue;
+        project.inactive.push_back(service.name);
+        workloads.insert(path_in_file(service));
     }
     std::erase_if(project.services, [&](const auto& one) { return !selected.contains(one.name); });
     const auto is_of_another = [&](const compose::Finding& finding) {
+        if (file.is_from_manifests()) return workloads.contains(finding.path.front());
         return is_of_a_service(finding) && !selected.contains(finding.path[1]);
     };
     std::erase_if(file.refused, is_of_another);
@@ -46,12 +61,16 @@ void add_service_arguments(Command& command, ComposeWords& words) {
                        "select only these services and their dependencies (default: all services)");
 }
 
-ComposeWords with_service_arguments(ComposeWords words) {
+ComposeWords with_service_arguments(const Context& context, const ComposeWords& words) {
     if (words.files.empty() || !is_service_argument(words.files.front())) return words;
-    words.services.insert(words.services.begin(), words.files.front());
-    words.files.erase(words.files.begin());
-    words.has_file = !words.files.empty();
-    return words;
+    auto out = words;
+    out.services.insert(out.services.begin(), out.files.front());
+    out.files.erase(out.files.begin());
+    out.has_file = !out.files.empty();
+    if (manifest_files(words.files.front()).empty()) return out;
+    // The service of a Compose file may have the name of a directory with manifests.
+    const auto others = find_compose_files(context, out);
+    return others && std::ranges::none_of(others->files, is_manifest_file) ? out : words;
 }
 
 Outcome<ComposeFile> load_selected_services(Context& context, const ComposeWords& words) {
@@ -64,18 +83,16 @@ Outcome<ComposeFile> load_selected_services(Context& context, const ComposeWords
         if (!selected.insert(name).second) continue;
         const auto* service = service_named(file->project, name);
         if (service == nullptr) {
-            return failed(
-                {Exit::Failed, "find '" + name + "'",
-                 "it is not a service of " + file->file +
-                     (is_service_argument(name) ? ", and no Compose file has that name"
-                                                : "; each additional file needs its own -f") +
-                     similar_service(file->project, name),
-                 "shoal config --services"});
+            return failed({Exit::Failed, "find '" + name + "'", why_no_service(*file, name),
+                           "shoal config --services"});
         }
         for (const auto& dependency : service->after) {
             pending.push_back(dependency.service);
         }
         if (!service->verify.empty()) pending.push_back(service->verify);
+        for (const auto& other : file->project.services) {  // They are one job.
+            if (pod_name(other) == pod_name(*service)) pending.push_back(other.name);
+        }
     }
     deactivate_others(*file, selected);
     return file;
@@ -95,6 +112,9 @@ Outcome<void> scale_services(ComposeFile& file, const std::vector<std::string>& 
         auto* service = service_named(file.project, parts[0]);
         if (service == nullptr) {
             return invalid("no such service is selected" + similar_service(file.project, parts[0]));
+        }
+        if (!service->companion_of.empty()) {
+            return invalid("it runs in each replica of " + service->companion_of + "; scale that");
         }
         if (service->job.global) return invalid("a global service has one replica on each node");
         service->job.replicas = static_cast<std::uint32_t>(*replicas);

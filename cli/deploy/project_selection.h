@@ -12,7 +12,8 @@ namespace shoal::cli {
 void add_service_arguments(Command& command, ComposeWords& words);
 
 // The parser takes the first argument for FILE. This moves it to the services if it is one.
-[[nodiscard]] ComposeWords with_service_arguments(ComposeWords words);
+[[nodiscard]] ComposeWords with_service_arguments(const Context& context,
+                                                  const ComposeWords& words);
 
 // Loads the file with only the named services and those they depend on, or with all if none is
 // named. The others are inactive.

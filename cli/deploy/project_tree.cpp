@@ -44,9 +44,20 @@ std::vector<std::string> mounts_of(const Json& job, const std::vector<HostFolder
             source = folder.path + (folder.node.empty() ? " on this node" : " on " + folder.node);
             break;
         }
-        if (source.empty()) continue;
-        out.push_back(fmt::format("{} -> {}{}", source, text_at(mount, "target"),
-                                  is_set(mount, "read_only") ? ":ro" : ""));
+        if (source.empty() || text_at(mount, "type") == "scratch") continue;
+        if (mount.contains("subpath")) source.append("/").append(text_at(mount, "subpath"));
+        const auto line = fmt::format("{} -> {}{}", source, text_at(mount, "target"),
+                                      is_set(mount, "read_only") ? ":ro" : "");
+        if (std::ranges::count(out, line) == 0) out.push_back(line);
+    }
+    return out;
+}
+
+// "migrate (init)", "proxy (companion)"
+std::vector<std::string> additional_containers(const Json& job) {
+    std::vector<std::string> out;
+    for (const auto& one : items_at(job, "containers")) {
+        out.push_back(fmt::format("{} ({})", text_at(one, "name"), text_at(one, "role")));
     }
     return out;
 }
@@ -181,6 +192,7 @@ std::string project_tree(const ComposeFile& file, const std::vector<Step>& steps
         out += fmt::format("  {} {}: {} of {}\n", to_string(step.kind), printable(service_of(step)),
                            replicas_of(step), printable(short_image(text_at(job, "image"))));
         if (step.kind != Step::Kind::Remove) {
+            branch(out, "with", additional_containers(job));
             branch(out, "ports", texts_at(job, "ports"));
             add_trigger_branches(out, job);
             branch(out, "volumes", mounts_of(job, folders));

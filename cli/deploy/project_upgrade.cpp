@@ -14,6 +14,8 @@ Json with_released_modes(Json job, const compose::Project& project,
     // The copies come after the configs and secrets, whose modes the Compose file sets.
     const auto first_copy =
         compose::at(keys, "configs").items.size() + compose::at(keys, "secrets").items.size();
+    // Releases ran neither manifests nor pods.
+    if (!compose::is_said(keys) || !items_at(job, "containers").empty()) return job;
     if (items_at(job, "files").size() <= first_copy) return job;
     auto released = job;
     auto& files = released["files"];

@@ -2,6 +2,7 @@
 
 #include "cli/data/volume.h"
 #include "cli/jobs/job.h"
+#include "cli/jobs/manifest_files.h"
 #include "cli/text/text.h"
 
 #include <fmt/format.h>
@@ -41,7 +42,7 @@ std::optional<VolumeNames> volumes_in_files(Context& context, ComposeWords words
     if (!own || !own->source) return std::nullopt;
     auto source = *own->source;
     source.project = project.name;
-    const auto loaded = compose::load(source);
+    const auto loaded = load_project(source);
     if (!loaded) return std::nullopt;
     auto out = declared_volumes(*loaded);
     if (own->name == project.name) return out;
@@ -108,7 +109,7 @@ Outcome<ProjectVolumes> project_volumes(Context& context, ComposeWords words,
     }
     if (unknown.empty()) return out;
     const auto why =
-        "these volumes were kept, because no readable Compose file shows that they belong to the "
+        "these volumes were kept, because no readable file shows that they belong to the "
         "project: " +
         join(unknown, ", ");
     if (jobs.empty()) {

@@ -74,6 +74,9 @@ bool is_submission(const std::string& text) {
 
 void warn_of_unused_names(Context& context, const RunWords& words, const Json& job) {
     if (words.name.find('/') != std::string::npos) return;
+    if (job.contains("services")) {
+        warn(context, "--service has no effect outside a project; use --name PROJECT/NAME");
+    }
     if (items_at(job, "aliases").empty() && member(job, "links").empty()) return;
     warn(context,
          "--link and --network-alias have no effect outside a project; "
@@ -131,7 +134,11 @@ Outcome<Json> prepare_job(Context& context, const RunWords& words) {
     for (const auto& warning : unshared_ranges(*job)) {
         warn(context, warning);
     }
-    const auto known = know_images(context, {{words.image, words.pull}});
+    std::vector<WantedImage> images{{words.image, words.pull}};
+    for (const auto& image : texts_of(items_at(*job, "containers"), "image")) {
+        if (image != words.image) images.push_back({image, words.pull});
+    }
+    const auto known = know_images(context, images);
     if (!known) return failed(known.error());
     std::vector<Json> jobs{*job};
     const auto folders = settle_folders(context, jobs, {});

@@ -204,7 +204,7 @@ Outcome<Exit> keep_project(Context& context, const ComposeFile& file, const UpAr
 }
 
 Outcome<Exit> up(Context& context, UpArguments arguments) {
-    arguments.words = with_service_arguments(std::move(arguments.words));
+    arguments.words = with_service_arguments(context, arguments.words);
     const auto file = load_for_up(context, arguments);
     if (!file) return failed(file.error());
     const auto wanted = bringing_up(*file);
@@ -247,7 +247,8 @@ void add_up_command(Program& program) {
     auto arguments = std::make_shared<UpArguments>();
     auto raising = program.command(
         program.root(), "up",
-        "create or update the services of a Compose file and wait until they are healthy",
+        "create or update the services of a Compose file or of manifests, and wait until they are "
+        "healthy",
         [arguments](Context& context) { return up(context, *arguments); }, {.acks = true});
     add_file_options(raising, arguments->words);
     add_service_arguments(raising, arguments->words);

@@ -20,7 +20,7 @@ constexpr std::string_view kForget =
     "shoal leave, on that node; if it is permanently down: shoal node forget NAME";
 
 constexpr std::array kHabits = {
-    Habit{"apply", {}, "shoal up FILE (Compose), shoal job apply FILE (JSON)"},
+    Habit{"apply", {}, "shoal up FILE (Compose, Kubernetes), shoal job apply FILE (JSON)"},
     Habit{"attach", {}, "shoal logs -f web"},
     Habit{"catalog", {}, kJobs},
     Habit{"commit", kImagesAreMade, kLoad},

@@ -39,8 +39,9 @@ Outcome<JobFile> read_job(Context& context, const std::string& file) {
     const std::string name = file == "-" ? "standard input" : file;
     auto job = parse_json(text);
     if (!job || !job->is_object()) {
-        return failed({Exit::Failed, wanted, place_of_error(name, text) + ": not a JSON object",
-                       "see docs/reference/api.md, \"Jobs\"; a Compose file: shoal up " + file});
+        return failed(
+            {Exit::Failed, wanted, place_of_error(name, text) + ": not a JSON object",
+             "see docs/reference/api.md, \"Jobs\"; a Compose file or manifest: shoal up " + file});
     }
     if (text_at(*job, "name").empty()) {
         return failed({Exit::Failed, wanted, "the job has no \"name\"",

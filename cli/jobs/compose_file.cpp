@@ -2,6 +2,7 @@
 
 #include "cli/jobs/compose_place.h"
 #include "cli/jobs/env_kv.h"
+#include "cli/jobs/manifest_files.h"
 #include "cli/jobs/refused_keys.h"
 #include "cli/text/files.h"
 #include "cli/text/text.h"
@@ -62,9 +63,11 @@ Outcome<compose::Source> source_of(Context& context, const ComposeWords& words,
     for (const auto& file : place.files) {
         auto text = file == "-" ? read_all(context.world.in) : read_file(file);
         if (!text) {
-            return failed({Exit::Failed, "read " + file, text.error().detail,
-                           "a file, a directory that contains a compose.yaml, or '-'"});
+            return failed(
+                {Exit::Failed, "read " + file, text.error().detail,
+                 "a file, a directory that contains a compose.yaml or manifests, or '-'"});
         }
+        text->shrink_to_fit();  // A directory may have hundreds of manifests.
         texts.push_back({shown_file(file), std::move(*text)});
     }
     auto env_files = words.env_files;  // of the command line, not of the Compose file's folder
@@ -78,15 +81,11 @@ Outcome<compose::Source> source_of(Context& context, const ComposeWords& words,
     for (const auto& text : words.allowed) {  // judge_keys() reports a malformed one.
         if (auto path = compose::parse_path(text)) ignored.push_back(std::move(*path));
     }
-    auto stored = read_kv_variables(context, words.env_kv);
-    if (!stored) return failed(stored.error());
-    auto environment = context.world.environment;
-    environment.merge(*stored);  // The shell's variables take precedence.
-    return compose::Source{
+    compose::Source out{
         .text = std::move(texts.front().text),
         .folder = folder.filename().string(),
         .project = words.project,
-        .environment = std::move(environment),
+        .environment = context.world.environment,
         .env_files = std::move(env_files),
         .profiles = {words.profiles.begin(), words.profiles.end()},
         .read = [locate](const std::string& path) { return read_file(locate(path).string()); },
@@ -100,6 +99,11 @@ Outcome<compose::Source> source_of(Context& context, const ComposeWords& words,
         .services = words.services,
         .ignored = std::move(ignored),
         .routes_from_labels = words.routes_from_labels};
+    if (auto usable = check_manifest_use(words, place, out); !usable) return failed(usable.error());
+    auto stored = read_kv_variables(context, words.env_kv);
+    if (!stored) return failed(stored.error());
+    out.environment.merge(*stored);  // The shell's variables take precedence.
+    return out;
 }
 
 Failure wrong(const ComposePlace& place, const std::vector<compose::Problem>& problems) {
@@ -115,7 +119,8 @@ Failure wrong(const ComposePlace& place, const std::vector<compose::Problem>& pr
 void add_file_options(Command& command, ComposeWords& words, const char* names) {
     command
         .add_option(names, words.files,
-                    "Compose file, directory that contains one, or '-' for standard input "
+                    "Compose file or Kubernetes manifest, directory that contains them, or '-' for "
+                    "standard input "
                     "(default: the current directory); -f a -f b merges b into a")
         .type_name("FILE")
         .keep_all()
@@ -125,7 +130,9 @@ void add_file_options(Command& command, ComposeWords& words, const char* names) 
         command.add_option(flag, value, help).type_name(type).one_value();
     };
     add("-p,--project-name", words.project,
-        "project name (default: 'name' in the Compose file, or the name of its directory)", "NAME");
+        "project name (default: 'name' in the Compose file, the namespace of the manifests, or the "
+        "name of the directory)",
+        "NAME");
     add("--env-file", words.env_files, "read variables from this file instead of .env; repeatable",
         "FILE");
     add("--env-kv", words.env_kv,
@@ -162,7 +169,7 @@ Outcome<ComposeFile> load_compose_file(Context& context, const ComposeWords& wor
     if (!place) return failed(place.error());
     const auto source = source_of(context, words, *place);
     if (!source) return failed(source.error());
-    auto project = compose::load(*source);
+    auto project = load_project(*source);
     if (!project) return failed(wrong(*place, project.error()));
     for (const auto& file : place->unread) {
         project->remarks.push_back(
@@ -202,7 +209,7 @@ Outcome<ProjectName> project_name(Context& context, const ComposeWords& words) {
     if (!place) return failed(place.error());
     const auto source = source_of(context, words, *place);
     if (!source) return failed(source.error());
-    const auto named = compose::load_name(*source);
+    const auto named = load_project_name(*source);
     if (!named) return failed(wrong(*place, named.error()));
     const bool by_folder = named->named_by == compose::NamedBy::Folder;
     return ProjectName{named->name, by_folder ? full_path(place->folder).string() : std::string{},

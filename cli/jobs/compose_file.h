@@ -1,4 +1,4 @@
-// What `config`, `up` and `down` have in common: what the Compose files come to.
+// What `config`, `up` and `down` have in common: what the Compose files or manifests come to.
 #pragma once
 
 #include "cli/frame/command.h"
@@ -31,6 +31,8 @@ struct ComposeFile {
     compose::Project project{};
     std::vector<compose::Finding> refused{};
     std::vector<compose::Finding> ignored{};
+
+    [[nodiscard]] bool is_from_manifests() const { return !compose::is_said(project.root); }
 };
 
 // Which files, whose project. `names` are those of the files' option.

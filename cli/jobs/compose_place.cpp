@@ -1,5 +1,6 @@
 #include "cli/jobs/compose_place.h"
 
+#include "cli/jobs/manifest_files.h"
 #include "cli/text/files.h"
 #include "cli/text/text.h"
 #include "node/compose/env_file.h"
@@ -34,19 +35,34 @@ std::vector<std::string> those_in(const std::string& folder,
     return out;
 }
 
+Outcome<void> add_manifests(const std::string& folder, ComposePlace& out) {
+    const auto files = manifest_files(folder);
+    const std::string name = folder == "." ? "the current directory" : folder;
+    if (files.empty()) {
+        return failed({Exit::Failed, "read a Compose file",
+                       name + " contains no " +
+                           join({kUsualNames.begin(), kUsualNames.end()}, ", ") +
+                           ", and no Kubernetes manifests",
+                       "specify a file, as in shoal up FILE or shoal config FILE"});
+    }
+    out.files.insert(out.files.end(), files.begin(), files.end());
+    out.names.push_back(name);
+    return {};
+}
+
+void add_file(const std::string& file, ComposePlace& out) {
+    out.files.push_back(file);
+    out.names.push_back(shown_file(file));
+}
+
 // Adds the Compose file of a folder, and the override beside it.
 Outcome<void> add_folder(const std::string& folder, ComposePlace& out) {
     const auto usual = those_in(folder, kUsualNames);
-    if (usual.empty()) {
-        return failed({Exit::Failed, "read a Compose file",
-                       (folder == "." ? std::string{"the current directory"} : folder) +
-                           " contains no " + join({kUsualNames.begin(), kUsualNames.end()}, ", "),
-                       "specify a file, as in shoal up FILE or shoal config FILE"});
-    }
-    out.files.push_back(usual.front());
+    if (usual.empty()) return add_manifests(folder, out);
+    add_file(usual.front(), out);
     auto overrides = those_in(folder, kOverrides);
     if (overrides.empty()) return {};
-    out.files.push_back(overrides.front());
+    add_file(overrides.front(), out);
     out.unread.insert(out.unread.end(), overrides.begin() + 1, overrides.end());
     return {};
 }
@@ -80,11 +96,7 @@ std::string shown_file(const std::string& file) {
 }
 
 std::string ComposePlace::shown() const {
-    std::string out;
-    for (const auto& file : files) {
-        out += (out.empty() ? "" : " + ") + shown_file(file);
-    }
-    return out;
+    return join(names, " + ");
 }
 
 bool is_service_argument(const std::string& word) {
@@ -110,7 +122,7 @@ Outcome<ComposePlace> find_compose_files(const Context& context, const ComposeWo
     for (const auto& word : named) {
         std::error_code ignored;
         if (word == "-" || !fs::is_directory(word, ignored)) {
-            out.files.push_back(word);
+            add_file(word, out);
         } else if (auto added = add_folder(word, out); !added) {
             return failed(added.error());
         }

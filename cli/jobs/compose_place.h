@@ -13,6 +13,7 @@ struct ComposePlace {
     std::vector<std::string> files{};   // each merged into those before; "-" is standard input
     std::string folder = ".";           // of the first, for all relative paths and `.env`
     std::vector<std::string> unread{};  // overrides of a second name beside the one that is read
+    std::vector<std::string> names{};   // as shown; one name for a directory of manifests
 
     // "compose.yaml + compose.override.yaml"
     [[nodiscard]] std::string shown() const;

@@ -3,6 +3,7 @@
 #include "cli/jobs/compose_file.h"
 #include "cli/jobs/compose_place.h"
 #include "cli/jobs/job.h"
+#include "cli/jobs/manifest_files.h"
 #include "cli/jobs/project_plan.h"
 #include "node/compose/render.h"
 #include "node/compose/yaml.h"
@@ -83,7 +84,11 @@ std::vector<std::string> jobs_in_folder_project(Context& context,
     // Standard input belongs to the command.
     const bool has_files = place && std::count(place->files.begin(), place->files.end(), "-") == 0;
     const auto project = has_files ? project_name(context, {}) : Outcome<ProjectName>{};
-    if (!project || !project->source) {
+    const bool of_manifests = project && project->source && has_manifests(*project->source);
+    if (of_manifests && std::ranges::count(jobs, compose::job_name(project->name, service)) > 0) {
+        return {compose::job_name(project->name, service)};
+    }
+    if (!project || !project->source || of_manifests) {
         if (variable.empty() || has_project(jobs, service)) return {};
         return {compose::job_name(variable, service)};
     }

@@ -45,11 +45,11 @@ Outcome<std::vector<LogTarget>> log_targets(Context& context, std::vector<std::s
     if (names.empty()) {
         const auto named = project_name(context, {.project = project});
         if (!named) {
-            return failed(
-                {Exit::Usage, "read logs",
-                 "no job was specified, and the current directory has no usable Compose file\n" +
-                     named.error().happened,
-                 "shoal logs NAME"});
+            return failed({Exit::Usage, "read logs",
+                           "no job was specified, and the current directory has no usable Compose "
+                           "file or manifests\n" +
+                               named.error().happened,
+                           "shoal logs NAME"});
         }
         // The project may have a service of its own name.
         LogTarget all{.name = job_word(named->name)};

@@ -35,6 +35,8 @@ std::string line_of(const ComposeFile& file, const compose::Finding& finding,
 // A key of several services is "services.*.KEY".
 compose::Path for_all_services(compose::Path path) {
     if (path.size() > 2 && path.front() == "services") path[1] = "*";
+    // A field of several Kubernetes objects is "*.spec.FIELD".
+    if (path.size() > 1 && path.front().find('/') != std::string::npos) path[0] = "*";
     return path;
 }
 

@@ -45,7 +45,7 @@ std::vector<Value> Documents::parse(const std::string& name, const std::string& 
         if (is_said(at(root, "apiVersion")) && is_said(at(root, "kind"))) {
             problems_.add(
                 root.mark,
-                "this is a Kubernetes manifest; shoal reads Compose files, which have 'services'");
+                "this is a Kubernetes manifest, which cannot be part of a Compose project");
             return {};
         }
         charged_ += kFileCost;

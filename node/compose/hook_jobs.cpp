@@ -1,5 +1,8 @@
 #include "node/compose/hook_jobs.h"
 
+#include "node/compose/pods.h"
+#include "node/job/pod.h"
+
 #include <algorithm>
 #include <cstddef>
 #include <utility>
@@ -7,16 +10,17 @@
 namespace shoal::compose {
 namespace {
 
-const Service* service_with_name(const Project& project, const std::string& name) {
-    const auto found = std::find_if(project.services.begin(), project.services.end(),
-                                    [&](const Service& service) { return service.name == name; });
-    return found == project.services.end() ? nullptr : &*found;
+const Service* service_with_name(const std::vector<Service>& services, const std::string& name) {
+    const auto found = std::ranges::find(services, name, &Service::name);
+    return found == services.end() ? nullptr : &*found;
 }
 
 // Returns why the target cannot verify the service, or null.
 const char* verify_fault(const Project& project, const Service& service, const Service* target) {
     if (target == nullptr) return " is not defined; declare it under 'jobs' or 'services'";
     if (target == &service) return " cannot verify itself; name another job or service";
+    if (!target->companion_of.empty())
+        return " uses the network of a service; remove 'network_mode'";
     if (target->job.hooks.revision != 0) {
         return " has 'pre_start' or 'x-shoal.verify' itself; remove them from it";
     }
@@ -24,7 +28,7 @@ const char* verify_fault(const Project& project, const Service& service, const S
         return " must run to completion; remove its restart policy, or set 'x-shoal.retries'";
     }
     const auto is_triggered = [&](const Dependency& dependency) {
-        const Service* other = service_with_name(project, dependency.service);
+        const Service* other = service_with_name(project.services, dependency.service);
         return other != nullptr && job::has_trigger(other->job);
     };
     if (std::any_of(target->after.begin(), target->after.end(), is_triggered)) {
@@ -38,9 +42,14 @@ bool is_volume_of_replica(const job::Mount& mount) {
     return mount.kind == job::MountKind::Volume && !mount.shared;
 }
 
+// The hooks with `per_replica` come last.
+bool has_hook_jobs(const Service& service) {
+    return !service.pre_start.empty() && !service.pre_start.front().per_replica;
+}
+
 void remark_on_hook_volumes(const Service& service, std::vector<Problem>& remarks) {
     const auto& mounts = service.job.container.mounts;
-    if (service.pre_start.empty() || (!service.job.global && service.job.replicas <= 1) ||
+    if (!has_hook_jobs(service) || (!service.job.global && service.job.replicas <= 1) ||
         std::none_of(mounts.begin(), mounts.end(), is_volume_of_replica)) {
         return;
     }
@@ -57,38 +66,10 @@ void mark_as_hook(Service& hook, job::HookKind kind, const Service& service) {
     hook.job.hooks = {.kind = kind, .revision = service.job.hooks.revision};
     hook.job.naming.aliases.clear();
     hook.job.naming.services.clear();
+    hook.job.naming.name_space.clear();
     hook.job.hold = {};
     hook.job.routes.clear();
     hook.job.on_change = {};
-}
-
-// The service's container without what makes it a server, and with the hook's own settings.
-job::Template pre_start_container(const Service& service, const PreStartHook& hook) {
-    job::Template out = service.job.container;
-    out.ports.clear();
-    out.publish = job::Publish::Usual;
-    out.health = {.kind = job::HealthCheck::Kind::Off};
-    out.post_start.clear();
-    out.pre_stop.clear();
-    out.process.hostname.clear();
-    // Service discovery must not take the hook for a replica of the service.
-    std::erase_if(out.labels,
-                  [](const auto& label) { return label.first != "shoal.service-variables"; });
-    if (service.job.global) std::erase_if(out.mounts, is_volume_of_replica);
-    if (!hook.image.empty() && hook.image != out.image) {
-        out.image = hook.image;
-        out.entrypoint.clear();
-        out.process.user.clear();
-    }
-    if (!hook.entrypoint.empty()) out.entrypoint = hook.entrypoint;
-    out.command = hook.process.command;
-    if (!hook.process.user.empty()) out.process.user = hook.process.user;
-    if (!hook.process.working_dir.empty()) out.process.working_dir = hook.process.working_dir;
-    out.process.privileged = out.process.privileged || hook.privileged;
-    for (const auto& [name, value] : hook.process.environment) {
-        out.environment[name] = value;
-    }
-    return out;
 }
 
 Service pre_start_service(const Service& service, std::size_t index) {
@@ -97,6 +78,7 @@ Service pre_start_service(const Service& service, std::size_t index) {
     out.name = service.name + "/pre-" + std::to_string(index + 1);
     out.mark = service.mark;
     out.travelling = service.travelling;
+    std::erase_if(out.travelling, [](const job::Mount& mount) { return !mount.container.empty(); });
     out.job.container = pre_start_container(service, hook);
     out.job.constraints = service.job.constraints;
     out.job.naming = service.job.naming;
@@ -121,10 +103,11 @@ Service verify_service(const Service& service, Service target) {
     return target;
 }
 
-void add_with_hooks(const Project& project, Service service, std::vector<Service>& out) {
+void add_with_hooks(const std::vector<Service>& all, Service service, std::vector<Service>& out) {
     // The first hook waits for the service's dependencies, and each other job for the hook before.
     std::vector<Dependency> after = service.after;
-    for (std::size_t i = 0; i < service.pre_start.size(); ++i) {
+    for (std::size_t i = 0; i < service.pre_start.size() && !service.pre_start[i].per_replica;
+         ++i) {
         Service hook = pre_start_service(service, i);
         const Dependency completed{.service = hook.name,
                                    .mark = service.mark,
@@ -132,14 +115,44 @@ void add_with_hooks(const Project& project, Service service, std::vector<Service
         hook.after = std::exchange(after, std::vector<Dependency>(1, completed));
         out.push_back(std::move(hook));
     }
-    if (!service.pre_start.empty()) service.after.push_back(after.front());
-    if (const Service* target = service_with_name(project, service.verify)) {
+    if (has_hook_jobs(service)) service.after.push_back(after.front());
+    if (const Service* target = service_with_name(all, service.verify)) {
         out.push_back(verify_service(service, *target));
     }
     out.push_back(std::move(service));
 }
 
 }  // namespace
+
+job::Template pre_start_container(const Service& service, const PreStartHook& hook) {
+    job::Template out = job::container_template(service.job.container, {});
+    out.ports.clear();
+    out.publish = job::Publish::Usual;
+    out.health = {.kind = job::HealthCheck::Kind::Off};
+    out.probes.clear();
+    out.container_name.clear();
+    out.post_start.clear();
+    out.pre_stop.clear();
+    out.process.hostname.clear();
+    // Service discovery must not take the hook for a replica of the service.
+    std::erase_if(out.labels,
+                  [](const auto& label) { return label.first != "shoal.service-variables"; });
+    if (service.job.global && !hook.per_replica) std::erase_if(out.mounts, is_volume_of_replica);
+    if (!hook.image.empty() && hook.image != out.image) {
+        out.image = hook.image;
+        out.entrypoint.clear();
+        out.process.user.clear();
+    }
+    if (!hook.entrypoint.empty()) out.entrypoint = hook.entrypoint;
+    out.command = hook.process.command;
+    if (!hook.process.user.empty()) out.process.user = hook.process.user;
+    if (!hook.process.working_dir.empty()) out.process.working_dir = hook.process.working_dir;
+    out.process.privileged = out.process.privileged || hook.privileged;
+    for (const auto& [name, value] : hook.process.environment) {
+        out.environment[name] = value;
+    }
+    return out;
+}
 
 void settle_hooks(Project& project, const std::vector<std::string>& named,
                   const std::set<std::string>& disabled, Problems& problems) {
@@ -153,7 +166,7 @@ void settle_hooks(Project& project, const std::vector<std::string>& named,
         if (service.verify.empty()) continue;
         targets.insert(service.verify);
         const char* fault =
-            verify_fault(project, service, service_with_name(project, service.verify));
+            verify_fault(project, service, service_with_name(project.services, service.verify));
         if (fault == nullptr) continue;
         const Value& keys = at(at(project.root, "services"), service.name);
         problems.add(at(at(keys, "x-shoal"), "verify").mark,
@@ -168,8 +181,9 @@ void settle_hooks(Project& project, const std::vector<std::string>& named,
 
 std::vector<Service> services_to_deploy(const Project& project) {
     std::vector<Service> out;
-    for (const Service* service : in_order(project.services)) {
-        if (!service->only_verifies) add_with_hooks(project, *service, out);
+    const auto pods = assemble_pods(project.services);
+    for (const Service* service : in_order(pods)) {
+        if (!service->only_verifies) add_with_hooks(pods, *service, out);
     }
     return out;
 }

@@ -10,6 +10,9 @@
 
 namespace shoal::compose {
 
+// Returns the service's container without what makes it a server, and with the hook's own settings.
+[[nodiscard]] job::Template pre_start_container(const Service& service, const PreStartHook& hook);
+
 // Checks what `x-shoal.verify` names, decides which of those services get no job of their own, and
 // adds remarks on the volumes of hooks. `named` are the services on the command line, and
 // `disabled` those whose profiles are not enabled.

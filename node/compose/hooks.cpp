@@ -58,8 +58,10 @@ public:
                 {at(item_, "privileged").mark,
                  to_string(path_) + ".privileged: gives full access to the host"});
         }
-        if (flag("per_replica")) {
-            refuse("per_replica", "a pre_start hook runs once for the whole service");
+        out.per_replica = flag("per_replica");
+        if (out.per_replica && out.process.timeout_ms != 0) {
+            refuse("x-shoal",
+                   "a hook with 'per_replica' has no timeout; limit its command instead");
         }
         return out;
     }
@@ -94,7 +96,7 @@ private:
             } else if (!is_in(kPreStartKeys)) {
                 refuse(member.key,
                        "a pre_start hook can set only command, entrypoint, image, user, "
-                       "privileged, working_dir, environment and x-shoal.timeout");
+                       "privileged, working_dir, environment, per_replica and x-shoal.timeout");
             }
         }
     }
@@ -193,7 +195,12 @@ void read_hooks(const Value& keys, const Surroundings& around, Service& out, Pro
         keys, "pre_start", around, out, problems);
     const Value& verify = at(at(keys, "x-shoal"), "verify");
     if (is_said(verify)) out.verify = read_text(verify, "verify", problems).value_or("");
-    if (out.pre_start.empty() && out.verify.empty()) return;
+    const auto runs_once = [](const PreStartHook& hook) { return !hook.per_replica; };
+    if (!std::ranges::is_partitioned(out.pre_start, runs_once)) {
+        problems.add(at(keys, "pre_start").mark,
+                     "pre_start: hooks with 'per_replica' run after all others; list them last");
+    }
+    if (std::ranges::none_of(out.pre_start, runs_once) && out.verify.empty()) return;
     if (job::has_trigger(out.job)) {
         problems.add(out.mark, shown(out.name) +
                                    ": a scheduled or manual job cannot have 'pre_start' or "

@@ -190,6 +190,7 @@ private:
             return;
         }
         mount.kind = known->second;
+        if (mount.kind == MountKind::Volume) mount.subpath = subpath_of(item);
         if (const auto* content = item.find("content")) {  // Coolify's way to bring a file along.
             out_.files.push_back(
                 {.target = mount.target,
@@ -197,7 +198,7 @@ private:
         } else if (mount.kind == MountKind::Tmpfs) {
             keep(item.mark, std::move(mount));
         } else if (mount.kind == MountKind::Volume && mount.source.empty()) {
-            anonymous(item.mark, mount.target);
+            anonymous(item.mark, mount.target, mount.subpath);
         } else if (mount.kind == MountKind::Volume && is_path(mount.source)) {
             problems_.add(item.mark, "volumes: " + shown(mount.source) +
                                          " is a path; expected the name of a volume, or "
@@ -207,9 +208,27 @@ private:
         }
     }
 
-    void anonymous(Mark mark, const std::string& target) {
+    std::string subpath_of(const Value& item) {
+        const Value& value = at(at(item, "volume"), "subpath");
+        if (value.text.empty() || !is_said(value)) return {};
+        Path path = path_;
+        path.insert(path.end(), {"volume", "subpath"});
+        if (auto left_out = left_out_on_request(path, value.mark, place_.ignored)) {
+            out_.refused.push_back(std::move(*left_out));
+            return {};
+        }
+        auto out = plain_path(value.text);
+        if (out == ".") return {};
+        if (!job::is_plain_path("/" + out)) {
+            problems_.unfit(value, "subpath", "a relative path inside the volume");
+        }
+        return out;
+    }
+
+    void anonymous(Mark mark, const std::string& target, const std::string& subpath = {}) {
         keep(mark, {.source = place_.project + "_" + place_.service + "-" + as_name(target),
-                    .target = target});
+                    .target = target,
+                    .subpath = subpath});
     }
 
     // Decides by its source whether a mount is a volume, a folder of the host or a mistake.
@@ -251,6 +270,10 @@ private:
         if (auto folder = bound_folder(*found); !folder.empty()) {
             mount.kind = MountKind::Bind;
             mount.source = is_path(folder) ? std::move(folder) : "./" + folder;
+            if (!mount.subpath.empty()) {
+                mount.source =
+                    std::filesystem::path{mount.source} / std::exchange(mount.subpath, {});
+            }
             says_writable_ = !mount.read_only;
             sort(mark, std::move(mount));
             return;

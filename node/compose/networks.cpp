@@ -32,7 +32,7 @@ constexpr std::size_t kDistinctMax = 256;
 bool keeps_services_apart(const Project& project) {
     std::set<Networks> all;
     for (const auto& service : project.services) {
-        if (service.job.container.process.host_network) continue;
+        if (service.job.container.process.host_network || !service.companion_of.empty()) continue;
         all.insert(networks_of(at(at(project.root, "services"), service.name)));
     }
     const auto is_kept_apart = [&](const Networks& own) {

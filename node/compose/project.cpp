@@ -2,6 +2,7 @@
 
 #include "node/base/ascii.h"
 #include "node/compose/batch.h"
+#include "node/compose/companions.h"
 #include "node/compose/files.h"
 #include "node/compose/first_release.h"
 #include "node/compose/model.h"
@@ -66,6 +67,8 @@ public:
         }
         if (!problems_.empty()) return failed();
         imply_restart(out_);
+        check_companions(out_, problems_);
+        if (!problems_.empty()) return failed();
         add_remarks(out_);
         name_job_entries(job_entries_, out_);
         sort_by_place(out_.remarks);

@@ -4,6 +4,7 @@
 #include "node/compose/mount_sources.h"
 #include "node/compose/mounts.h"
 #include "node/compose/networks.h"
+#include "node/compose/pods.h"
 #include "node/compose/size.h"
 
 #include <algorithm>
@@ -182,7 +183,7 @@ private:
     void note_volume_users(const Service& service) {
         for (const auto& mount : service.job.container.mounts) {
             if (mount.kind == job::MountKind::Volume) {
-                users_[mount.source][service.name] = service.job.global;
+                users_[mount.source][pod_name(service)] |= service.job.global;
             }
         }
     }

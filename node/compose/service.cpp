@@ -5,6 +5,7 @@
 #include "node/base/ascii.h"
 #include "node/base/no_words.h"
 #include "node/compose/batch.h"
+#include "node/compose/companions.h"
 #include "node/compose/environment.h"
 #include "node/compose/health.h"
 #include "node/compose/hooks.h"
@@ -13,10 +14,12 @@
 #include "node/compose/on_change.h"
 #include "node/compose/placement.h"
 #include "node/compose/ports.h"
+#include "node/compose/probes.h"
 #include "node/compose/process.h"
 #include "node/compose/protection.h"
 #include "node/compose/resources.h"
 #include "node/compose/routes.h"
+#include "node/compose/service_names.h"
 #include "node/compose/templates.h"
 #include "node/compose/update_config.h"
 #include "node/job/shares.h"
@@ -38,6 +41,7 @@ using job::RestartPolicy;
 
 constexpr std::uint64_t kGraceMax = 24ULL * 3'600'000;
 constexpr std::size_t kServiceNameMax = 63;
+constexpr std::uint64_t kGroupIdMax = 2'147'483'647;
 
 template <class T, std::size_t N>
 using Words = std::array<std::pair<std::string_view, T>, N>;
@@ -141,6 +145,8 @@ public:
         if (container_.process.host_network) listen_on_the_host();
         read_what_is_mounted();
         out_.job.naming = read_names(member_, around_.project, problems_);
+        read_replica_settings(at(from_, "x-shoal"));
+        read_companion(from_, around_, out_, problems_);
         read_endpoint_mode();
         read_update_config(at(from_, "deploy"), around_.ignored, out_, problems_, remarks_);
         read_canary(at(at(from_, "x-shoal"), "canary"), out_, problems_);
@@ -300,6 +306,18 @@ private:
         read_word(at(ours, "publish"), "publish", kPublish, container_.publish, problems_);
         out_.job.on_change = read_on_change(at(ours, "on_change"), problems_);
         read_routes(at(ours, "routes"), around_, out_, problems_);
+    }
+
+    void read_replica_settings(const Value& extension) {
+        container_.probes = read_probes(at(extension, "probes"), problems_);
+        read_service_names(extension, out_.job.naming, problems_);
+        if (const auto& value = at(extension, "ordered_start"); is_said(value)) {
+            out_.job.ordered_start = read_truth(value, "ordered_start", problems_).value_or(false);
+        }
+        if (const auto& value = at(extension, "fs_group"); is_said(value)) {
+            container_.process.fs_group = static_cast<std::uint32_t>(
+                read_number(value, "fs_group", kGroupIdMax, problems_).value_or(0));
+        }
     }
 
     void read_what_is_mounted() {

@@ -21,6 +21,7 @@ struct PreStartHook {
     std::vector<std::string> entrypoint{};
     std::string image{};  // empty: that of the service
     bool privileged = false;
+    bool per_replica = false;  // it is an init container instead of a job
 };
 
 struct Service {
@@ -48,13 +49,16 @@ struct Service {
         travelling{};  // mounts of files and directories that are copied into the job
     std::map<std::string, std::string> route_secrets{};  // the contents, by their stored names
     std::vector<PreStartHook> pre_start{};
+    std::string companion_of{};  // the service that `network_mode: service:NAME` names
     std::string verify{};        // the service that `x-shoal.verify` names
     bool only_verifies = false;  // it runs only as the verify job of other services
     bool is_job = false;         // it is an entry of the top-level `jobs`
+    std::string kind{};          // of a workload in Kubernetes manifests
 };
 
-// "services.web" or "jobs.report"
+// "services.web", "jobs.report" or "Deployment/web"
 [[nodiscard]] inline std::string path_in_file(const Service& service) {
+    if (!service.kind.empty()) return service.kind + "/" + service.name;
     return (service.is_job ? "jobs." : "services.") + service.name;
 }
 

@@ -26,16 +26,6 @@ void each_container_list(auto& pod, const auto& see) {
     see("probes", pod.probes);
 }
 
-void copy_network_settings(const ProcessWish& from, ProcessWish& to) {
-    to.hostname = from.hostname;
-    to.domainname = from.domainname;
-    to.host_network = from.host_network;
-    to.extra_hosts = from.extra_hosts;
-    to.dns = from.dns;
-    to.dns_search = from.dns_search;
-    to.dns_opt = from.dns_opt;
-}
-
 Result<void> validate_container_references(const Template& pod) {
     Result<void> out;
     each_container_list(pod, [&](const std::string& field, const auto& items) {
@@ -95,6 +85,16 @@ std::vector<std::string> devices_of(const Template& pod) {
         append_new_items(out, container.process.devices);
     }
     return out;
+}
+
+void copy_network_settings(const ProcessWish& from, ProcessWish& to) {
+    to.hostname = from.hostname;
+    to.domainname = from.domainname;
+    to.host_network = from.host_network;
+    to.extra_hosts = from.extra_hosts;
+    to.dns = from.dns;
+    to.dns_search = from.dns_search;
+    to.dns_opt = from.dns_opt;
 }
 
 const PodContainer* find_container(const Template& pod, std::string_view name) {

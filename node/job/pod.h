@@ -21,6 +21,9 @@ inline constexpr std::size_t kPodContainersMax = 16;
     return !pod.containers.empty();
 }
 
+// Copies the settings that all containers of a replica share.
+void copy_network_settings(const ProcessWish& from, ProcessWish& to);
+
 // Returns null for the main container, and for a name that the pod does not have.
 [[nodiscard]] const PodContainer* find_container(const Template& pod, std::string_view name);
 

@@ -7,6 +7,7 @@ cross_arch=
 # cmake/arm64.cmake uses the same path.
 sysroot=$kept/sysroot-arm64
 
+# shellcheck disable=SC2034  # debian.sh uses it
 static_emulator=$kept/emulator/usr/bin/qemu-aarch64-static
 
 native_arch() { uname -m | sed 's/^x86_64$/amd64/; s/^aarch64$/arm64/'; }
@@ -24,11 +25,6 @@ choose_arch() {
         *' amd64' | *' arm64') usage "there is no cross build for $1 on $(native_arch); build on an $1 machine" ;;
         *) usage "--arch takes 'amd64' or 'arm64'" ;;
     esac
-}
-
-# as_root_for_target WHY COMMAND..: like as_root, and the command can start programs of the chosen architecture.
-as_root_for_target() {
-    as_root "$1" ${cross_arch:+"$root/scripts/machine/emulate.py" "$static_emulator"} "${@:2}"
 }
 
 # The libraries of the sets `build` and `test` for arm64. They are unpacked, because several of them cannot be

@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154  # root comes from ./dev, cross_arch from arm64.sh
+# shellcheck shell=bash disable=SC2154  # root comes from ./dev, cross_arch and static_emulator from arm64.sh
 # Debian's releases, whichever this machine runs: new roots of them, and packages of Debian 12.
 
 debian_releases=(12 13)
@@ -25,6 +25,11 @@ debian_mirror() {
     mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' 'Origin: Debian' 2>/dev/null |
         grep -E '/debian/?$' | head -n 1 || true)
     echo "${mirror:-http://deb.debian.org/debian}"
+}
+
+# as_root_for_target WHY COMMAND..: like as_root, and the command can start programs of the chosen architecture.
+as_root_for_target() {
+    as_root "$1" ${cross_arch:+"$root/scripts/machine/emulate.py" "$static_emulator"} "${@:2}"
 }
 
 # new_debian_root RELEASE FOLDER [PACKAGE,..]: a minimal system that reaches the archive as this machine does.

@@ -165,7 +165,7 @@ deep_demo() {
 # Ten projects as people have them, on the images of real servers; databases that lose a node.
 deep_stacks() {
     compile release test_programs shoal
-    run_tests release deep -R '^containerd\.(stacks|failover)$'
+    run_tests release deep -R '^containerd\.(stacks|failover|kubernetes)$'
 }
 
 # Releases, drains and reboots, while clients count their requests.

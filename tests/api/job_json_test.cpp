@@ -88,6 +88,11 @@ TEST(JobJson, ComesBackAsItWent) {
         "backup": {"enabled": true, "keep_daily": 3, "from": "running"},
         "post_start": [{"command": ["warm", "up"], "user": "root", "working_dir": "/srv",
                         "environment": {"K": "w"}, "timeout_ms": 5000}],
+        "probes": [{"type": "liveness", "test": ["HTTP", "80/up", "Host: a"], "delay_ms": 5, "interval_ms": 2000,
+                    "timeout_ms": 500, "retries": 4, "successes": 1}],
+        "services": [{"name": "api", "ports": [{"port": 53, "target": 5353, "protocol": "udp"}],
+                      "headless": false, "publish_not_ready": true}],
+        "namespace": "prod", "ordered_start": true, "container_name": "web", "containers": [],
         "pre_stop": [], "hooks": {"revision": 7, "verify": true},
         "health": {"test": ["CMD", "curl", "x"], "interval_ms": 1000},
         "update": {"parallelism": 1, "order": "stop-first", "delay_ms": 0, "monitor_ms": 30000,
@@ -98,6 +103,20 @@ TEST(JobJson, ComesBackAsItWent) {
     const auto read = parse_job(job);
     ASSERT_TRUE(read) << read.error().detail;
     EXPECT_EQ(shown(*read), job);
+}
+
+TEST(JobJson, OfAPodComesBackAsItWent) {
+    const auto pod = json::parse(R"({"name": "web", "image": "web:1",
+        "containers": [{"name": "proxy", "role": "sidecar", "image": "proxy:1", "entrypoint": "",
+                        "command": ["run"], "environment": {"K": "v"}, "cpus": 0.5, "memory": 67108864,
+                        "cpu_reservation": 0.25, "memory_reservation": 33554432, "init": true,
+                        "process": {"fs_group": 70}}],
+        "mounts": [{"type": "scratch", "source": "s", "target": "/s", "read_only": false,
+                    "in_memory": true, "size": 1024, "subpath": "a/b", "container": "proxy"}]})");
+    const auto read = parse_job(pod);
+    ASSERT_TRUE(read) << read.error().detail;
+    EXPECT_EQ(shown(*read)["containers"], pod["containers"]);
+    EXPECT_EQ(shown(*read)["mounts"], pod["mounts"]);
 }
 
 TEST(JobJson, OfABatchIsNeverRestartedAndHasValidSchedules) {
@@ -272,7 +291,9 @@ TEST(Manual, HasTheMembersOfAJob) {
                               table_of<job::RollbackPolicy>(), table_of<job::Hold>(),
                               table_of<job::SecretMount>(),    table_of<job::StandbyOptions>(),
                               table_of<job::BackupOptions>(),  table_of<job::Route>(),
-                              table_of<job::RouteAuth>(),      table_of<job::FixedResponse>()}) {
+                              table_of<job::RouteAuth>(),      table_of<job::FixedResponse>(),
+                              table_of<job::Probe>(),          table_of<job::PodContainer>(),
+                              table_of<job::ServiceName>(),    table_of<job::ServicePort>()}) {
         EXPECT_THAT(manual, HasSubstr(table)) << "docs/reference/api.md lacks this table:\n"
                                               << table;
     }

@@ -73,7 +73,7 @@ TEST(ComposeHooks, ReportWhatIsUnsupported) {
 services:
   web:
     image: web
-    pre_start: [{command: a, per_replica: true, volumes: ["/d"]}]
+    pre_start: [{command: a, per_replica: true, x-shoal: {timeout: 1m}, volumes: ["/d"]}]
     pre_stop: [{command: b, privileged: true}]
 )");
     std::vector<std::string> refused;
@@ -82,7 +82,7 @@ services:
     }
     EXPECT_THAT(refused, ElementsAre("services.web.pre_stop[0].privileged",
                                      "services.web.pre_start[0].volumes",
-                                     "services.web.pre_start[0].per_replica"));
+                                     "services.web.pre_start[0].x-shoal"));
 }
 
 TEST(ComposeHooks, ThatAreInvalidAreErrors) {

@@ -23,14 +23,14 @@ target_compile_definitions(containerd_tests PRIVATE SHOAL_TEST_IMAGE="${image}" 
 
 # The playground, the demo, interrupted, and the isolation of runs are looked at from outside of any world. The
 # last two take minutes, and so do the stacks, failover and operations: `./dev test deep demo stacks operations`.
-foreach(name agent bad_cases bridge builds canaries causes configs copy database_copies entrances exec failover fixtures flows gateway hanging hooks host_paths image_routes images logs maintenance name_server names networks numbers operations output passed_pulls platforms pods ports probes pulls real_operations registries releases revocation runs scratch servers services shares shutdown specification stacks standby standby_outages swarm tunnel tunnel_changes tutorial volumes play demo isolation)
+foreach(name agent bad_cases bridge builds canaries causes configs copy database_copies entrances exec failover fixtures flows gateway hanging hooks host_paths image_routes images kubernetes logs maintenance name_server names networks numbers operations output passed_pulls platforms pods ports probes pulls real_operations registries releases revocation runs scratch servers services shares shutdown specification stacks standby standby_outages swarm tunnel tunnel_changes tutorial volumes play demo isolation)
     set(command ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py)
     if(NOT name MATCHES "demo|isolation|play")
         list(PREPEND command ${world})
     endif()
     add_test(NAME containerd.${name} COMMAND ${command})
     set(label containerd)
-    if(name MATCHES "demo|isolation|stacks|failover|operations|outages")
+    if(name MATCHES "demo|isolation|stacks|failover|kubernetes|operations|outages")
         set(label deep)
     endif()
     set_tests_properties(containerd.${name} PROPERTIES LABELS ${label} TIMEOUT 600 ENVIRONMENT
@@ -51,8 +51,8 @@ add_test(NAME containerd.server_images
 set_tests_properties(containerd.server_images PROPERTIES LABELS containerd TIMEOUT 1800 FIXTURES_SETUP server_images
     ENVIRONMENT PYTHONDONTWRITEBYTECODE=1)
 set_tests_properties(containerd.servers containerd.stacks containerd.failover containerd.play containerd.pulls
-    containerd.real_operations PROPERTIES FIXTURES_REQUIRED server_images)
-set_tests_properties(containerd.stacks containerd.real_operations PROPERTIES TIMEOUT 900)
+    containerd.kubernetes containerd.real_operations PROPERTIES FIXTURES_REQUIRED server_images)
+set_tests_properties(containerd.stacks containerd.kubernetes containerd.real_operations PROPERTIES TIMEOUT 900)
 
 add_test(NAME containerd.many_database_copies
     COMMAND ${world} ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_database_copies.py)

@@ -61,6 +61,36 @@ TEST_F(Runs, ConstraintsTakeTheAttributesOfAComposeFile) {
     EXPECT_THAT(ran.err, HasSubstr("no node matches"));
 }
 
+TEST_F(Runs, ProbesAndServicesHaveFlags) {
+    const auto job = sent({"--probe", "header=Accept: a,b,http=8080/healthz,interval=5s", "--probe",
+                           "type=startup,grpc=9000/a.B,retries=30", "--service", "api:80:8080",
+                           "--service", "peers", "--service", "api:53:5353/udp", "web"});
+    EXPECT_EQ(job["probes"], json::parse(R"([
+        {"test": ["HTTP", "8080/healthz", "Accept: a,b"], "interval_ms": 5000},
+        {"type": "startup", "test": ["GRPC", "9000", "a.B"], "retries": 30}])"));
+    EXPECT_EQ(job["services"], json::parse(R"([
+        {"name": "api", "ports": [{"port": 80, "target": 8080, "protocol": "tcp"},
+                                  {"port": 53, "target": 5353, "protocol": "udp"}]},
+        {"name": "peers"}])"));
+    for (const char* flag :
+         {"--probe=", "--probe=type=startup", "--probe=tcp=1,http=2", "--probe=tcp=1,intervall=5s",
+          "--probe=tcp=1,header=A: b", "--service=api:80", "--sidecar=image=a"}) {
+        EXPECT_EQ(run({"run", "-d", flag, "web"}).exit, Exit::Usage) << flag;
+    }
+}
+
+TEST_F(Runs, AdditionalContainersGetTheVolumesOfTheJob) {
+    const auto job =
+        sent({"-v", "d:/d", "--init-container", "name=own,user=root,command=chown 'a b' /d",
+              "--sidecar", "name=proxy,image=proxy:1,env=A=b,c", "web"});
+    EXPECT_EQ(job["containers"], json::parse(R"([
+        {"name": "own", "role": "init", "image": "web", "process": {"user": "root"},
+         "command": ["chown", "a b", "/d"]},
+        {"name": "proxy", "role": "sidecar", "image": "proxy:1", "environment": {"A": "b,c"}}])"));
+    ASSERT_THAT(job["mounts"], SizeIs(3));
+    EXPECT_EQ(job["mounts"][2]["container"], "proxy");
+}
+
 TEST_F(Runs, APlatformIsAConstraint) {
     EXPECT_EQ(sent({"--platform", "linux/aarch64", "web"})["constraints"],
               json::array({"node.platform.arch == arm64"}));

@@ -1,0 +1,15 @@
+// `network_mode: service:NAME`: reading it, and refusing what cannot hold for a container that runs
+// in the replicas of another service. pods.h builds the jobs.
+#pragma once
+
+#include "node/compose/project.h"
+
+namespace shoal::compose {
+
+void read_companion(const Value& keys, const Surroundings& around, Service& out,
+                    Problems& problems);
+
+// The restart policies and the dependencies of the services must be settled.
+void check_companions(Project& project, Problems& problems);
+
+}  // namespace shoal::compose

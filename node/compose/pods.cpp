@@ -1,0 +1,165 @@
+#include "node/compose/pods.h"
+
+#include "node/compose/hook_jobs.h"
+#include "node/compose/probes.h"
+#include "node/compose/project.h"
+#include "node/job/pod.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
+namespace shoal::compose {
+namespace {
+
+std::string container_name_of(const Service& service) {
+    return job_name({}, service.name).substr(1);
+}
+
+template <class Item>
+void append_for_container(std::vector<Item>& list, std::vector<Item> items,
+                          const std::string& container) {
+    for (Item& item : items) {
+        item.container = container;
+        list.push_back(std::move(item));
+    }
+}
+
+void add_pod_container(Service& pod, const std::string& name, job::ContainerRole role,
+                       const job::Template& own, const std::vector<job::Mount>& travelling) {
+    job::Template& out = pod.job.container;
+    auto process = own.process;
+    job::copy_network_settings({}, process);
+    out.container_name = container_name_of(pod);
+    out.containers.push_back({.name = name,
+                              .role = role,
+                              .image = own.image,
+                              .entrypoint = own.entrypoint,
+                              .command = own.command,
+                              .environment = own.environment,
+                              .need = own.need,
+                              .reservation = own.reservation,
+                              .init = own.init,
+                              .process = std::move(process)});
+    append_for_container(out.mounts, own.mounts, name);
+    append_for_container(out.files, own.files, name);
+    append_for_container(out.secrets, own.secrets, name);
+    append_for_container(out.post_start, own.post_start, name);
+    append_for_container(out.pre_stop, own.pre_stop, name);
+    append_for_container(out.probes, own.probes, name);
+    append_for_container(pod.travelling, travelling, name);
+    out.templates = out.templates || own.templates;
+    out.stop_grace_ms = std::max(out.stop_grace_ms, own.stop_grace_ms);
+}
+
+void add_init_containers(Service& pod, const Service& service) {
+    for (std::size_t i = 0; i < service.pre_start.size(); ++i) {
+        const PreStartHook& hook = service.pre_start[i];
+        if (!hook.per_replica) continue;
+        add_pod_container(pod, "pre-" + std::to_string(i + 1), job::ContainerRole::Init,
+                          pre_start_container(service, hook), service.travelling);
+    }
+}
+
+// A job has one set of options, so the volumes that are not to be protected are excluded by name.
+template <class Options>
+void merge_protection(job::Spec& pod, const job::Spec& companion, Options job::Spec::*member) {
+    const auto excluded_by = [member](const job::Spec& spec) {
+        auto out = (spec.*member).exclude;
+        for (const job::Mount& mount : spec.container.mounts) {
+            const bool holds_data =
+                mount.kind == job::MountKind::Volume || mount.kind == job::MountKind::Bind;
+            if (holds_data && spec.*member == Options{}) out.push_back(mount.source);
+        }
+        return out;
+    };
+    if (pod.*member == Options{} && companion.*member == Options{}) return;
+    const auto first = excluded_by(pod);
+    const auto second = excluded_by(companion);
+    std::set<std::string> excluded{first.begin(), first.end()};
+    excluded.insert(second.begin(), second.end());
+    const auto protects = [](const job::Spec& spec, const auto& own, const std::string& source) {
+        return std::ranges::count(own, source) == 0 &&
+               std::ranges::count(spec.container.mounts, source, &job::Mount::source) > 0;
+    };
+    std::erase_if(excluded, [&](const std::string& source) {
+        return protects(pod, first, source) || protects(companion, second, source);
+    });
+    if (pod.*member == Options{}) pod.*member = companion.*member;
+    (pod.*member).exclude.assign(excluded.begin(), excluded.end());
+}
+
+void add_companion(Service& pod, const Service& companion) {
+    job::Template own = companion.job.container;
+    for (job::Probe& probe : probes_like(own.health)) {
+        if (std::ranges::count(own.probes, probe.type, &job::Probe::type) > 0) continue;
+        own.probes.push_back(std::move(probe));
+    }
+    if (!pod.job.global) merge_protection(pod.job, companion.job, &job::Spec::standby);
+    merge_protection(pod.job, companion.job, &job::Spec::backup);
+    add_pod_container(pod, container_name_of(companion), job::ContainerRole::Companion, own,
+                      companion.travelling);
+    if (companion.job.on_partition == job::OnPartition::Keep) {
+        pod.job.on_partition = job::OnPartition::Keep;
+    }
+    auto names = companion.job.naming.aliases;
+    names.push_back(container_name_of(companion));
+    for (std::string& name : names) {
+        auto& aliases = pod.job.naming.aliases;
+        if (std::ranges::count(aliases, name) == 0) aliases.push_back(std::move(name));
+    }
+    pod.after.insert(pod.after.end(), companion.after.begin(), companion.after.end());
+}
+
+// `pods` maps each companion to the service that it runs in.
+void redirect_references(Service& service, const std::map<std::string, std::string>& pods) {
+    std::vector<Dependency> after;
+    for (Dependency dependency : service.after) {
+        const auto pod = pods.find(dependency.service);
+        if (pod != pods.end()) dependency.service = pod->second;
+        if (dependency.service == service.name) continue;
+        const auto same = std::ranges::find(after, dependency.service, &Dependency::service);
+        if (same == after.end()) {
+            after.push_back(std::move(dependency));
+        } else if (condition_of(dependency.condition) > condition_of(same->condition)) {
+            same->condition = dependency.condition;
+        }
+    }
+    service.after = std::move(after);
+    const auto redirect = [&](std::string& job) {
+        const std::string project{job::project_of(job)};
+        for (const auto& [companion, pod] : pods) {
+            if (job == job_name(project, companion)) job = job_name(project, pod);
+        }
+    };
+    for (auto& link : service.job.naming.links) {
+        redirect(link.second);
+    }
+    for (job::Route& route : service.job.routes) {
+        redirect(route.auth.forward_job);
+    }
+}
+
+}  // namespace
+
+std::vector<Service> assemble_pods(const std::vector<Service>& services) {
+    std::vector<Service> out;
+    for (const Service& service : services) {
+        if (service.companion_of.empty()) add_init_containers(out.emplace_back(service), service);
+    }
+    if (out.size() == services.size()) return out;
+    std::map<std::string, std::string> pods;
+    for (const Service* service : in_order(services)) {
+        const auto pod = std::ranges::find(out, service->companion_of, &Service::name);
+        if (pod == out.end()) continue;
+        pods[service->name] = pod->name;
+        add_companion(*pod, *service);
+    }
+    for (Service& service : out) {
+        redirect_references(service, pods);
+    }
+    return out;
+}
+
+}  // namespace shoal::compose

@@ -1,0 +1,109 @@
+"""Kubernetes manifests with `up`, `config`, `down` and `rollback`, on a real agent with the fake runtime."""
+import contextlib
+import json
+import os
+import pathlib
+import shlex
+
+from harness import ProcessTest, main
+
+WEB = """apiVersion: apps/v1
+kind: Deployment
+metadata: {name: %(name)s}
+spec:
+  replicas: 2
+  selector: {matchLabels: {app: %(name)s}}
+  template:
+    metadata: {labels: {app: %(name)s}}
+    spec:
+      %(extra)s
+      containers:
+        - name: app
+          image: example/web:%(version)s
+          env: [{name: GREETING, value: "grüß ${HOME}"}]
+          volumeMounts: [{name: key, mountPath: /keys}]
+        - {name: proxy, image: "example/proxy:1"}
+      volumes: [{name: key, secret: {secretName: key}}]
+"""
+SECRET = json.dumps({"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "key"},
+                     "stringData": {"key": "swordfish"}})
+
+
+def web(name="web", version=1, extra=""):
+    return WEB % {"name": name, "version": version, "extra": extra}
+
+
+class Manifests(ProcessTest):
+    def setUp(self):
+        super().setUp()
+        self.a = self.node("a")
+        self.write({"shop/k8s/web.yaml": web(), "shop/k8s/secret.json": SECRET})
+        self.enterContext(contextlib.chdir(os.path.join(self.root, "shop")))
+
+    def write(self, files):
+        for name, text in files.items():
+            path = pathlib.Path(self.root, name)
+            path.parent.mkdir(parents=True, exist_ok=True)
+            path.write_bytes(text if isinstance(text, bytes) else text.encode())
+
+    def shoal(self, *words, code=0, stdin=""):
+        ran = self.a.cli(*words, stdin=stdin.encode())
+        self.assertEqual(ran.code, code, ran)
+        return ran
+
+    def jobs(self, *words, stdin=""):
+        return self.shoal("config", "-o", "json", *words, stdin=stdin).json()["jobs"]
+
+    def test_a_project_comes_up_changes_rolls_back_and_goes_down(self):
+        self.a.start()
+        self.shoal("init")
+        self.assertIn("create web: 2 replicas", self.shoal("up", "--dry-run", "-f", "k8s").out)
+        self.assertIn("project shop, from k8s\n", self.shoal("up", "-y", "k8s").err)
+        self.assertIn("is up to date", self.shoal("up", "-y", "-f", "k8s/").out)
+        self.write({"shop/k8s/web.yaml": web(version=2), "shop/k8s/secret.json": SECRET.replace("sword", "gold")})
+        plan = self.shoal("up", "--dry-run", "--show-values", "k8s").out
+        self.assertIn("example/web:1 -> example/web:2", plan)
+        self.assertNotIn("fish", plan)
+        self.shoal("up", "-y", "k8s")
+        self.shoal("rollback", "-y", "shop")
+        self.assertEqual(self.job(self.a, "shop%2Fweb")["image"], "example/web:1")
+        self.shoal("down", "-y", "-v", "k8s")
+        self.assertEqual(self.a.api("GET", "/v1/jobs")[1], [])
+
+    def test_config_prints_the_same_jobs_for_all_forms_of_input(self):
+        jobs = self.jobs("k8s")
+        self.assertEqual(jobs["web"]["environment"], {"GREETING": "grüß ${HOME}"})
+        self.assertNotRegex(self.shoal("config", "k8s").out, "swordfish|c3dvcmRmaXNo|digest")
+        self.assertEqual(self.jobs("-f", "k8s/web.yaml", "-f", "k8s/secret.json"), jobs)
+        self.assertEqual(self.jobs("-f", "-", stdin=f"{web()}---\n{SECRET}"), jobs)
+        self.write({"shop/k8s/web.yaml": web().replace("\n", "\r\n").encode("utf-16"),
+                    "shop/k8s/secret.json": SECRET.encode("utf-8-sig"), "shop/k8s/values.yaml": "services: {}",
+                    "shop/k8s/below/other.yaml": web("other")})
+        self.assertEqual(self.jobs("k8s"), jobs)
+        self.write({"shop/k8s/kustomization.yaml": "resources: [secret.json, below/other.yaml]"})
+        self.assertEqual(list(self.jobs("k8s")), ["other"])
+
+    def test_the_advice_for_refused_fields_works(self):
+        self.write({"shop/k8s/web.yaml": web(extra="hostPID: true"),
+                    "shop/k8s/other.yaml": web("api.v1", extra="hostIPC: true"),
+                    "shop/k8s/third.yaml": web("third", extra="hostPID: true")})
+        self.assertRegex(self.shoal("config", "k8s", "web", code=1).err,
+                         r"k8s/web.yaml:10:\d+: unsupported: Deployment/web.spec.template.spec.hostPID: ")
+        self.shoal("config", "k8s", "web", "--allow-ignored", "Deployment/web.spec.template.spec.hostPID")
+        for flags in ([], ["--strict"]):
+            errors = self.shoal("config", "k8s", *flags, code=1).err
+            self.assertNotIn("Compose", errors)
+            self.shoal("config", "k8s", *flags, *shlex.split(errors.split("to ignore these keys: ")[1]))
+
+    def test_what_belongs_to_compose_files_is_refused(self):
+        for flags in (["--profile", "x"], ["--env-file", "x"], ["--routes-from-labels"], ["--origin"]):
+            self.assertIn(flags[0] + ": ", self.shoal("config", "k8s", *flags, code=2).err)
+        self.write({"shop/compose.yaml": "services: {k8s: {image: x}}"})
+        self.assertIn("compose.yaml is a Compose file and k8s/secret.json is a Kubernetes manifest",
+                      " ".join(self.shoal("config", "-f", "compose.yaml", "-f", "k8s", code=2).err.split()))
+        self.assertEqual(self.shoal("config", "--services", "k8s").out, "k8s\n")
+        self.assertEqual(self.shoal("config", "--services", "k8s/").out, "web\n")
+
+
+if __name__ == "__main__":
+    main()
