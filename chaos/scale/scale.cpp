@@ -107,24 +107,35 @@ std::optional<Instant> await_replicas(Cluster& cluster, std::size_t replicas) {
                                                                : std::nullopt;
 }
 
-}  // namespace
-
-std::optional<ScaleResult> run_scale(std::uint32_t nodes, std::uint32_t replicas,
-                                     std::uint64_t seed) {
-    Cluster cluster{large_cluster_options(nodes), seed};
-    if (!form_cluster(cluster)) return std::nullopt;
-    ScaleResult out;
+// Submits a job after each `pause`, and returns the time from the first until all replicas run.
+std::optional<Duration> place_replicas(Cluster& cluster, std::uint32_t replicas, Duration pause) {
     const Instant began = cluster.now();
     for (std::uint32_t first = 0; first < replicas; first += kReplicasPerJob) {
         job::Spec spec{.name = "job" + std::to_string(first),
                        .replicas = std::min(kReplicasPerJob, replicas - first)};
         spec.container.need = {125, 256ULL << 20U};  // A node has room for 32.
         submit_anywhere(cluster, std::move(spec));
-        cluster.run_for(milliseconds{100});
+        cluster.run_for(pause);
     }
     const auto placed = await_replicas(cluster, replicas);
+    return placed ? std::optional{*placed - began} : std::nullopt;
+}
+
+}  // namespace
+
+std::optional<Duration> run_burst(std::uint32_t nodes, std::uint32_t replicas, std::uint64_t seed) {
+    Cluster cluster{large_cluster_options(nodes), seed};
+    if (!form_cluster(cluster)) return std::nullopt;
+    return place_replicas(cluster, replicas, Duration{});
+}
+
+std::optional<ScaleResult> run_scale(std::uint32_t nodes, std::uint32_t replicas,
+                                     std::uint64_t seed) {
+    Cluster cluster{large_cluster_options(nodes), seed};
+    if (!form_cluster(cluster)) return std::nullopt;
+    const auto placed = place_replicas(cluster, replicas, milliseconds{100});
     if (!placed) return std::nullopt;
-    out.placed = *placed - began;
+    ScaleResult out{.placed = *placed, .replaced = std::nullopt};
     cluster.run_for(seconds{30});
     measure_idle_traffic(cluster, out);
     measure_spread(cluster, out);

@@ -24,6 +24,10 @@ struct ScaleResult {
 [[nodiscard]] std::optional<ScaleResult> run_scale(std::uint32_t nodes, std::uint32_t replicas,
                                                    std::uint64_t seed);
 
+// Submits all replicas in the same instant, and returns the time until they run.
+[[nodiscard]] std::optional<Duration> run_burst(std::uint32_t nodes, std::uint32_t replicas,
+                                                std::uint64_t seed);
+
 struct PackingResult {
     // The share of the CPUs that is reserved when the tenth job finds no room.
     double utilization = 0;
@@ -34,7 +38,7 @@ struct PackingResult {
 
 [[nodiscard]] std::optional<PackingResult> run_packing(std::uint32_t nodes, std::uint64_t seed);
 
-// ---- for both
+// ---- for all of them
 
 [[nodiscard]] ClusterOptions large_cluster_options(std::uint32_t nodes);
 
