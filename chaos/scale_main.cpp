@@ -72,8 +72,9 @@ bool report_packing(std::uint32_t nodes, std::uint64_t seed) {
     const std::uint32_t replicas = 20 * nodes;
     const auto burst = run_burst(nodes, replicas, seed);
     if (!burst) return require(false, "the cluster does not place a burst of jobs");
-    std::printf("%u replicas that are submitted at once run after %.2f s: %.0f decisions a second\n",
-                replicas, seconds_of(*burst), replicas / seconds_of(*burst));
+    std::printf(
+        "%u replicas that are submitted at once run after %.2f s: %.0f decisions a second\n",
+        replicas, seconds_of(*burst), replicas / seconds_of(*burst));
     return require(packing >= 0.95, "the packing is below 95 % of best fit") &&
            require(50 * result->refused <= result->awards, "over 2 % of the awards are refused");
 }

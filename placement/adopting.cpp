@@ -4,7 +4,8 @@
 #include "placement/copies/copy_index.h"
 #include "placement/executor.h"
 #include "placement/maintenance/cordon.h"
-#include "placement/pods/pod.h"
+#include "placement/pods/pod_orphans.h"
+#include "placement/pods/supervisor.h"
 #include "placement/runs/run_rules.h"
 
 #include <algorithm>
@@ -34,7 +35,7 @@ bool may_be_taken_over(const View& view, const job::Spec& spec, std::uint32_t in
 
 void Executor::listed(Instant now, const std::vector<ContainerReport>& containers, Effects& out) {
     listed_ = true;
-    adopt_pods(now, containers, out);
+    Supervisor::adopt_pods(*this, now, containers, out);
     for (const ContainerReport& report : containers) {
         if (!report.id.name.empty()) continue;
         if (runs_.find(report.id) == nullptr) {
@@ -54,7 +55,7 @@ void Executor::listed(Instant now, const std::vector<ContainerReport>& container
         reconsider(now, report.id, out);
     }
     for (const ContainerReport& report : containers) {
-        if (!report.id.name.empty()) review_pod_orphan(report.id, out);
+        if (!report.id.name.empty()) review_pod_orphan(view_, orphans_, report.id, out);
     }
     std::vector<ContainerId> over;
     for (const auto& [id, run] : runs_.all()) {
@@ -85,19 +86,6 @@ void Executor::listed(Instant now, const std::vector<ContainerReport>& container
     // healthy, another node might end its replica for it.
     for (const ContainerId& id : idle()) {
         set_state(now, id, ClaimState::Awarded, "does not run; its node has just started", out);
-    }
-}
-
-void Executor::adopt_pods(Instant now, const std::vector<ContainerReport>& containers,
-                          Effects& out) {
-    std::set<ContainerId> running;
-    for (const ContainerReport& report : containers) {
-        if (report.state != ContainerState::Running) continue;
-        running.insert(report.id);
-        if (!report.id.name.empty()) orphans_[report.id] = report;
-    }
-    for (const auto& [id, run] : runs_.all()) {
-        if (run.synced) adopt_pod(now, id, running.contains(id), out);
     }
 }
 
@@ -134,7 +122,7 @@ std::vector<ContainerId> Executor::idle() const {
 void Executor::adopt_orphan(Instant now, const ContainerReport& report, Effects& out) {
     if (!report.id.name.empty()) {
         orphans_[report.id] = report;
-        return review_pod_orphan(report.id, out);
+        return review_pod_orphan(view_, orphans_, report.id, out);
     }
     const auto job = view_.jobs.find(report.id.slot.job);
     if (job == view_.jobs.end() || SHOAL_MUTANT(ForgetLedgerOnBoot)) {
@@ -144,7 +132,7 @@ void Executor::adopt_orphan(Instant now, const ContainerReport& report, Effects&
     orphans_.erase(report.id);
     if (!job->second.spec) {
         // In a pod, orphan_ended() stops the main container after the others.
-        if (!orphans_of_pod(report.id).empty()) return;
+        if (!orphans_of_pod(orphans_, report.id).empty()) return;
         out.push_back(StopContainer{report.id, StopReason::JobDeleted});
         return;
     }
@@ -178,7 +166,7 @@ void Executor::adopt_orphan(Instant now, const ContainerReport& report, Effects&
     out.push_back(Persist{++last_token_, std::move(rows)});
     publish_volumes(promise, out);
     use_volumes(report.id, out);
-    adopt_pod(now, report.id, true, out);
+    Supervisor{*this, now, report.id, out}.adopt_pod(true);
     runs_now(now, report, "adopted; the node had no record of it", out);
     reconsider(now, report.id, out);
 }
@@ -206,7 +194,7 @@ void Executor::may_restart(Instant now, Effects& out) {
             continue;
         }
         const job::Spec* wanted = view_.spec(id.slot.job);
-        const bool done = wanted != nullptr && is_done(id.slot, *wanted);
+        const bool done = wanted != nullptr && is_slot_done(view_, id.slot, *wanted);
         if (done || later_runs(id) || healthy_elsewhere(view_, id.slot) ||
             must_not_have(spec, id.slot.index) || is_evicted(facts_.availability, spec) ||
             is_run_taken_over(view_, *ledger_.find(id))) {

@@ -2,6 +2,7 @@
 #include "node/base/mutant.h"
 #include "placement/batch/batch.h"
 #include "placement/executor.h"
+#include "placement/pods/supervisor.h"
 
 #include <algorithm>
 #include <string>
@@ -24,7 +25,7 @@ bool was_well_before(const Claim* told) {
 // trial.
 void Executor::got_well(Instant now, const ContainerId& id, const std::string& detail,
                         Effects& out) {
-    if (is_held_back(now, id, out)) return;
+    if (Supervisor{*this, now, id, out}.is_held_back()) return;
     Run& run = runs_.change(id);
     // A time without readiness does not make a later exit count as an early one.
     if (run.readiness != Health::NotReady || run.well_since == Instant{}) run.well_since = now;
@@ -56,7 +57,7 @@ void Executor::runs_now(Instant now, const ContainerReport& report, const std::s
         set_state(now, id, ClaimState::Starting, "running its post_start hooks", out);
         return;
     }
-    begin_probes(now, id, adopted);
+    Supervisor{*this, now, id, out}.begin_probes(adopted);
     const auto check = resolve(ledger_.find(id)->spec.container.health, report.image_check);
     if (!asks(check) || SHOAL_MUTANT(HealthyOnStart)) {
         got_well(now, id, detail, out);
@@ -85,7 +86,7 @@ void Executor::checked(Instant now, const CheckReport& report, Effects& out) {
     const Run* run = runs_.find(replica_id(report.id));
     if (run == nullptr) return;
     if (run->hooks.awaits(report)) return hook_ended(now, report, out);
-    if (probed(now, report, out) || !report.id.name.empty()) return;
+    if (Supervisor{*this, now, report.id, out}.probed(report) || !report.id.name.empty()) return;
     HealthWatch& watch = runs_.change(report.id).watch;
     const Health before = watch.health();
     const auto failures = watch.failures();
@@ -150,7 +151,7 @@ void Executor::restart_unwell(Instant now, const ContainerId& id, Effects& out) 
     run.watch.rest();
     run.act_at = now + config_.stop_retry;
     run.probes.suspend();
-    stop_main(now, id, StopReason::Unhealthy, out);
+    Supervisor{*this, now, id, out}.stop_main(StopReason::Unhealthy);
 }
 
 }  // namespace shoal::placement

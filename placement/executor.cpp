@@ -5,7 +5,8 @@
 #include "node/job/pod.h"
 #include "placement/batch/batch.h"
 #include "placement/copies/queries.h"
-#include "placement/pods/pod.h"
+#include "placement/pods/pod_orphans.h"
+#include "placement/pods/supervisor.h"
 #include "placement/publishing.h"
 #include "placement/releases/canary.h"
 #include "placement/reload/reload_rules.h"
@@ -171,14 +172,13 @@ void Executor::own_claim_seen(const ClaimSeen& seen, Effects& out) {
 
 // ---- containers
 
-std::string Executor::start_obstacle(const Promise& promise) const {
-    const job::Spec& spec = promise.spec;
-    if (needs_privilege(spec.container) && !facts_.privileged &&
-        !view_.permits.cover(spec, view_.self)) {
+std::string start_obstacle(const View& view, const NodeFacts& facts, const job::Spec& spec) {
+    if (needs_privilege(spec.container) && !facts.privileged &&
+        !view.permits.cover(spec, view.self)) {
         return std::string{kNoPrivilege};
     }
-    if (auto why = share_obstacle(view_, spec, view_.self, facts_); !why.empty()) return why;
-    return std::string{lacks_strict_permit(view_, spec, view_.self) ? kNoStrictPermit : ""};
+    if (auto why = share_obstacle(view, spec, view.self, facts); !why.empty()) return why;
+    return std::string{lacks_strict_permit(view, spec, view.self) ? kNoStrictPermit : ""};
 }
 
 void Executor::launch(Instant now, const ContainerId& id, Effects& out) {
@@ -192,7 +192,7 @@ void Executor::launch(Instant now, const ContainerId& id, Effects& out) {
         give_up(now, id, ClaimState::Failed, true, out);
         return;
     }
-    if (auto why = start_obstacle(*promise); !why.empty()) {
+    if (auto why = start_obstacle(view_, facts_, promise->spec); !why.empty()) {
         run.detail = std::move(why);
         give_up(now, id, ClaimState::Failed, false, out);
         return;
@@ -210,7 +210,9 @@ void Executor::launch(Instant now, const ContainerId& id, Effects& out) {
     if (is_new_attempt || had_hooks || left) {
         out.push_back(Persist{++last_token_, {ledger_.row(*promise)}});
     }
-    if (is_pod) return step_pod(now, id, out, [](Pod& pod, PodStep& /*step*/) { pod.start(); });
+    if (is_pod)
+        return Supervisor{*this, now, id, out}.step_pod(
+            [](Pod& pod, PodStep& /*step*/) { pod.start(); });
     out.push_back(StartContainer{id, container_to_start(*promise), promise->host_ports});
 }
 
@@ -221,7 +223,7 @@ void Executor::reported(Instant now, const ContainerReport& report, Effects& out
         if (report.state == ContainerState::Running) {
             adopt_orphan(now, report, out);
         } else if (report.state != ContainerState::Pulling) {
-            orphan_ended(report.id, out);
+            orphan_ended(view_, orphans_, report.id, out);
         }
         return;
     }
@@ -233,7 +235,8 @@ void Executor::reported(Instant now, const ContainerReport& report, Effects& out
     if (report.state == ContainerState::Running || report.state == ContainerState::Exited) {
         use_volumes(id, out);
     }
-    step_pod(now, id, out, [&](Pod& pod, PodStep& step) { pod.reported(report, step); });
+    Supervisor{*this, now, id, out}.step_pod(
+        [&](Pod& pod, PodStep& step) { pod.reported(report, step); });
 }
 
 void Executor::replica_reported(Instant now, const ContainerReport& report, Effects& out) {
@@ -371,7 +374,7 @@ void Executor::give_up(Instant now, const ContainerId& id, ClaimState state, boo
     if (view_.is_deleted(promise.spec) || view_.is_obsolete(*claim)) claim.reset();
     if (claim) keep_record(id, *claim, out);
     out.push_back(PublishClaim{id.slot, id.epoch, std::move(claim)});
-    if (winds_down_pod(now, id, out)) return;
+    if (Supervisor{*this, now, id, out}.winds_down_pod()) return;
     end_promise(id, out);
     runs_.erase(id);
     report_drained(out);
@@ -398,7 +401,7 @@ void Executor::forget(const std::string& job, Effects& out) {
 }
 
 void Executor::release(Instant now, const ContainerId& id, Effects& out) {
-    if (winds_down_pod(now, id, out)) return;
+    if (Supervisor{*this, now, id, out}.winds_down_pod()) return;
     end_promise(id, out);
     if (!runs_.find(id)->pod || !given_up_.contains(id))
         out.push_back(PublishClaim{id.slot, id.epoch, std::nullopt});

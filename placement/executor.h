@@ -24,7 +24,6 @@
 
 #include <cstdint>
 #include <deque>
-#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -36,7 +35,6 @@
 namespace shoal::placement {
 
 class Pod;
-struct PodStep;
 
 struct ExecutorConfig {
     Duration ticket_life = std::chrono::seconds{5};
@@ -133,6 +131,8 @@ public:
     [[nodiscard]] bool is_synced(const ContainerId& id) const;
 
 private:
+    class Supervisor;  // pods/supervisor.h
+
     // How a promise is doing.
     struct Run {
         Run();
@@ -186,8 +186,6 @@ private:
     void set_state(Instant now, const ContainerId& id, ClaimState state, std::string detail,
                    Effects& out);
     void launch(Instant now, const ContainerId& id, Effects& out);
-    // Why this node may not start containers of the promise; empty if it may.
-    [[nodiscard]] std::string start_obstacle(const Promise& promise) const;
     void replica_reported(Instant now, const ContainerReport& report, Effects& out);
     void runs_now(Instant now, const ContainerReport& report, const std::string& detail,
                   Effects& out);
@@ -219,11 +217,9 @@ private:
     void ask_to_stop(Instant now, const ContainerId& id, Effects& out);
     void reconsider(Instant now, const ContainerId& id, Effects& out);
     std::optional<StopReason> evidence(Instant now, const ContainerId& id, Run& run) const;
-    [[nodiscard]] bool is_done(const SlotId& slot, const job::Spec& spec) const;
     std::optional<StopReason> outdone(Instant now, const Promise& promise, const job::Spec& spec,
                                       Run& run) const;
     void adopt_orphan(Instant now, const ContainerReport& report, Effects& out);
-    void adopt_pods(Instant now, const std::vector<ContainerReport>& containers, Effects& out);
     void ended_unseen(Instant now, const ContainerReport& report, Effects& out);
     // True if the restart policy wants the replica started again after this end.
     [[nodiscard]] bool starts_again(const ContainerReport& report) const;
@@ -238,24 +234,6 @@ private:
     [[nodiscard]] const Promise* instead_of(const BidRequest& request) const;
     [[nodiscard]] Claim claim_of(const Promise& promise, const Run& run) const;
     [[nodiscard]] bool is_done_better(const Claim& failed) const;
-
-    // These are in pods/executor_pods.cpp.
-    void step_pod(Instant now, const ContainerId& id, Effects& out,
-                  const std::function<void(Pod&, PodStep&)>& event = {});
-    void adopt_pod(Instant now, const ContainerId& id, bool main_runs, Effects& out);
-    bool winds_down_pod(Instant now, const ContainerId& id, Effects& out);
-    [[nodiscard]] HookRunner pre_stop_hooks(const ContainerId& id, Instant at) const;
-    void stop_main(Instant now, const ContainerId& id, StopReason reason, Effects& out);
-    [[nodiscard]] std::vector<std::string> orphans_of_pod(const ContainerId& id) const;
-    void review_pod_orphan(const ContainerId& id, Effects& out);
-    void orphan_ended(const ContainerId& id, Effects& out);
-    [[nodiscard]] Health health_before_adoption(const ContainerId& id) const;
-    void begin_probes(Instant now, const ContainerId& id, bool adopted);
-    bool is_held_back(Instant now, const ContainerId& id, Effects& out);
-    void review_readiness(Instant now, const ContainerId& id, Effects& out);
-    void show_state(Instant now, const ContainerId& id, ClaimState state, std::string detail,
-                    Effects& out);
-    bool probed(Instant now, const CheckReport& report, Effects& out);
 
     const View& view_;
     ExecutorConfig config_;
@@ -291,6 +269,13 @@ private:
     std::uint32_t grace_max_ms_ = Drain::kNoLimit;
     bool drained_told_ = false;
 };
+
+// Why this node may not start containers of the job; empty if it may.
+[[nodiscard]] std::string start_obstacle(const View& view, const NodeFacts& facts,
+                                         const job::Spec& spec);
+
+// True if a replica has completed the slot's work.
+[[nodiscard]] bool is_slot_done(const View& view, const SlotId& slot, const job::Spec& spec);
 
 // What the node is in "node.name", "node.zone" or "node.labels.KEY"; nothing if it lacks that.
 [[nodiscard]] std::optional<std::string> attribute_of(const std::string& name,

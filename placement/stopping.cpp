@@ -3,7 +3,7 @@
 #include "placement/copies/queries.h"
 #include "placement/executor.h"
 #include "placement/maintenance/cordon.h"
-#include "placement/pods/pod.h"
+#include "placement/pods/supervisor.h"
 #include "placement/releases/canary.h"
 #include "placement/releases/rules.h"
 #include "placement/runs/run_rules.h"
@@ -23,7 +23,8 @@ void Executor::stop(Instant now, const ContainerId& id, StopReason reason, Effec
     const bool hands_over = run.state == ClaimState::Healthy && reason != StopReason::Draining &&
                             (reason != StopReason::VolumeMoved || promise->spec.replicas > 1) &&
                             can_hand_over_traffic(view_, *promise);
-    run.hooks = pre_stop_hooks(id, hands_over ? now + config_.handover : now);
+    run.hooks =
+        Supervisor{*this, now, id, out}.pre_stop_hooks(hands_over ? now + config_.handover : now);
     run.stopping = true;
     run.restarting = false;
     run.watch.end();
@@ -48,7 +49,7 @@ void Executor::ask_to_stop(Instant now, const ContainerId& id, Effects& out) {
         const auto stop_all = [&](Pod& pod, PodStep& step) {
             pod.stop(promise.reason, grace_ms, step);
         };
-        return step_pod(now, id, out, stop_all);
+        return Supervisor{*this, now, id, out}.step_pod(stop_all);
     }
     out.push_back(StopContainer{id, promise.reason, grace_ms});
 }
@@ -75,9 +76,9 @@ std::optional<StopReason> Executor::evidence(Instant now, const ContainerId& id,
 }
 
 // Whether the slot has run to its end with the job's present template, on any node.
-bool Executor::is_done(const SlotId& slot, const job::Spec& spec) const {
+bool is_slot_done(const View& view, const SlotId& slot, const job::Spec& spec) {
     if (spec.hold.canary != 0) return false;  // The end of a canary stops no old replica.
-    const auto& claims = view_.claims_at(slot);
+    const auto& claims = view.claims_at(slot);
     return std::any_of(claims.begin(), claims.end(), [&](const auto& item) {
         return item.second.state == ClaimState::Complete && is_over(item.second, spec);
     });
@@ -102,7 +103,7 @@ std::optional<StopReason> Executor::outdone(Instant now, const Promise& promise,
     };
     const auto is_wanted = [&](const Claim& claim) { return !view_.is_outdated(claim); };
     // Two versions of a batch never run at once, so the old one does not wait for its successor.
-    if (!is_wanted(ours) && (job::is_batch(spec) || is_done(promise.slot, spec))) {
+    if (!is_wanted(ours) && (job::is_batch(spec) || is_slot_done(view_, promise.slot, spec))) {
         return StopReason::Superseded;
     }
     bool wanted_stands = false;
@@ -287,9 +288,9 @@ void Executor::tick(Instant now, Effects& out) {
             promise.attempts.phase = AttemptPhase::TimedOut;
             run.times_out = now + config_.stop_retry;
             out.push_back(Persist{++last_token_, {ledger_.row(promise)}});
-            stop_main(now, id, StopReason::TimedOut, out);
+            Supervisor{*this, now, id, out}.stop_main(StopReason::TimedOut);
         }
-        if (run.pod) step_pod(now, id, out);
+        if (run.pod) Supervisor{*this, now, id, out}.step_pod();
         if (run.stopping) continue;
         ask_if_well(now, id, out);
         if (run.restarting && run.act_at <= now) {

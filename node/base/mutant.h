@@ -168,6 +168,17 @@ enum class Mutant : std::uint8_t {
     LateTransferWins,      // a move that completes late undoes a takeover
     StaySealed,            // a group stays sealed when the target of its move is lost
     ShareStartsFirst,      // a replica with a writable share overlaps with its replacement
+    // pods and probes
+    StartPodAtOnce,          // a container starts before the one before it has had its turn
+    RepeatInit,              // an agent that restarts runs the init containers again
+    StopPodAtOnce,           // all containers of a pod are stopped together
+    LeaveSidecars,           // the network of a pod is released while its sidecars run
+    ForgetReadiness,         // an agent that restarts takes its replicas out of their services
+    ProbeBeforeStartup,      // the other probes do not wait for the startup probe
+    ReadinessRestarts,       // a failed readiness probe restarts the container
+    IgnoreSidecarReadiness,  // only the main container decides whether a pod is ready
+    IgnoreOrderedStart,      // a slot does not wait for the lower ones
+    OrderReplacements,       // the replacement of a lost slot waits for the lower ones
     // platforms
     AnyArchitecture,  // a node takes a replica although the image has no variant for it
     // subnets

@@ -71,7 +71,7 @@ HOST_ADAPTERS = ("copier sys", "dns http identity logs net network oci volumes",
                  "containerd copies images")
 FLOORS = {
     "node/host/": HOST_ADAPTERS + ("core", "router", "features/*", "faces", "faces/*", "daemon"),
-    "cli/": ("text", "client", "frame", "data", "jobs", "images", "nodes", "gateway", "deploy", ""),
+    "cli/": ("text", "client", "frame", "data", "jobs", "copy images", "nodes", "gateway", "deploy", ""),
 }
 # The only includes within a floor: each of these may include those before it.
 FEATURE_ORDER = ("features/gateway", "features/services", "features/ui",

@@ -22,7 +22,7 @@ using testing::Pair;
 using Lines = std::vector<std::string>;
 
 inline Source source_of(std::string text) {
-    return {.files = {{"app.yaml", std::move(text)}}, .directory = "/home/ann/shop/k8s"};
+    return {.files = {{"app.yaml", std::move(text)}}, .directory = "/srv/shop/k8s"};
 }
 
 // One document. `rest` holds further members of its root, in flow style.

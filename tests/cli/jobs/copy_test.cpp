@@ -1,4 +1,4 @@
-#include "cli/jobs/copy.h"
+#include "cli/copy/copy.h"
 
 #include <gmock/gmock.h>
 

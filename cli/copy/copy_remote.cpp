@@ -1,4 +1,4 @@
-#include "cli/jobs/copy_remote.h"
+#include "cli/copy/copy_remote.h"
 
 #include "cli/jobs/exec_call.h"
 #include "cli/jobs/exec_talk.h"

@@ -2,11 +2,11 @@
 //
 // tar packs on one side and unpacks on the other; what connects them is a command in the container,
 // as with `shoal exec`. So it needs tar and sh in the image, and none of the node's files.
-#include "cli/jobs/copy.h"
+#include "cli/copy/copy.h"
 
+#include "cli/copy/copy_files.h"
+#include "cli/copy/copy_remote.h"
 #include "cli/frame/commands.h"
-#include "cli/jobs/copy_files.h"
-#include "cli/jobs/copy_remote.h"
 #include "cli/jobs/exec_call.h"
 #include "cli/text/text.h"
 #include "cli/text/utf8_check.h"

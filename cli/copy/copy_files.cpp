@@ -1,4 +1,4 @@
-#include "cli/jobs/copy_files.h"
+#include "cli/copy/copy_files.h"
 
 #include <cstdlib>
 #include <string>
