@@ -73,7 +73,8 @@ public:
 
     void stepped(Instant /*now*/, const Machine& machine, const agent::Input& /*input*/,
                  const agent::Effects& /*effects*/) override {
-        if (must_stay_ready_ && count_web(machine.host, job::Health::NotReady) != 0) {
+        // An agent that has restarted may have outdated claims of the other nodes.
+        if (must_stay_ready_ && has_own_unready_replica(machine)) {
             oracles().fail("S118", "a replica is not ready after the restart of its agent");
         }
     }
@@ -137,6 +138,16 @@ private:
         cluster().feed(machine.host, agent::RuntimeReported{exit});
     }
 
+    [[nodiscard]] bool has_own_unready_replica(const Machine& machine) const {
+        const auto& view = view_of(machine.host);
+        for (const auto& [slot, claims] : view.claims_of_job("web")) {
+            for (const auto& [owner, claim] : claims) {
+                if (owner.first == view.self && claim.health == job::Health::NotReady) return true;
+            }
+        }
+        return false;
+    }
+
     // Counts the replicas of that health in the view of the host.
     [[nodiscard]] std::size_t count_web(Host host, job::Health health) const {
         std::size_t out = 0;
@@ -163,7 +174,9 @@ private:
         const Replicas before = replicas("web");
         must_stay_ready_ = true;
         for (Host host = 0; host < kPodHosts; ++host) {
-            crash_agent(host);
+            kill_agent_after_sync(host);
+            cluster().run_for(std::chrono::milliseconds{100});
+            cluster().boot(host);
             cluster().run_for(std::chrono::seconds{3});
         }
         must_stay_ready_ = false;

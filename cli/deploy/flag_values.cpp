@@ -5,6 +5,7 @@
 #include "node/api/content.h"
 #include "node/api/job_json.h"
 #include "node/api/quantities.h"
+#include "node/api/values.h"
 #include "node/base/ascii.h"
 #include "node/job/route_rules.h"
 #include "node/job/text.h"

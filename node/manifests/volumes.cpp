@@ -243,7 +243,10 @@ std::string read_subpath(const Field& mount, const TextMap& environment) {
 std::map<std::string, Volume> read_volumes(const Pod& pod) {
     std::map<std::string, Volume> out;
     for (const Field& volume : pod.workload.pod["volumes"].items()) {
-        if (!out.emplace(volume["name"].text(), read_volume(volume, pod)).second) {
+        if (pod.workload.claim_templates.contains(volume["name"].text())) {
+            volume.accept_keys("persistentVolumeClaim emptyDir hostPath");
+            volume.ignore("the entry of 'volumeClaimTemplates' with this name takes its place");
+        } else if (!out.emplace(volume["name"].text(), read_volume(volume, pod)).second) {
             volume["name"].error("another volume of the pod has the same name");
         }
     }

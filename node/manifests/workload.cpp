@@ -225,6 +225,7 @@ Workload read_workload(const Object& object, const Inventory& inventory) {
     report_annotations(out.metadata);
     out.labels = out.metadata["labels"].text_map();
     out.service.name = object.name;
+    out.service.kind = object.kind;
     out.service.mark = object.root.mark();
     const Field spec = object.root["spec"];
     if (object.kind == "Pod") {

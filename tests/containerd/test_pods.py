@@ -98,6 +98,10 @@ class Pods(ProcessTest):
             self.assertRegex(metrics, f'container_processes{{.*container="{name}"')
         self.shows(self.agent, ["inspect", "web"], "proxy (sidecar): test/busybox:1", "volume site at /srv, in proxy")
 
+    def network_mounts(self):
+        mounts = subprocess.check_output(["mount"], text=True).splitlines()
+        return [mount for mount in mounts if self.root in mount and "/network/files/" in mount]
+
     def test_containers_share_a_network_that_outlives_each_of_them(self):
         self.apply(self.agent, **pod())
         first = self.serves()
@@ -115,13 +119,13 @@ class Pods(ProcessTest):
             self.assertEqual(last[key], first[key])
         self.assertEqual(self.output("logs", "web", "-c", "prepare").count("prepared"), 1)
 
+        self.assertTrue(self.network_mounts())
         self.output("job", "rm", "web", "-y")
         until(lambda: self.containerd.ctr("containers", "list", "-q").split() == [], "nothing is left", self.agent)
         link = "v" + self.agent.api("GET", "/v1/status")[1]["id"][:8]
         until(lambda: link not in subprocess.check_output(["ip", "-br", "link"], text=True), "no link is left",
               self.agent)
-        until(lambda: "/network/files/" not in subprocess.check_output(["mount"], text=True), "no mount is left",
-              self.agent)
+        until(lambda: not self.network_mounts(), "no mount is left", self.agent)
 
     def test_a_failing_init_container_keeps_its_logs_and_holds_back_the_others(self):
         job = pod()

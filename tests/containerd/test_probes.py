@@ -62,9 +62,9 @@ class Probes(ProcessTest):
         self.addCleanup(server.shutdown)
         return server
 
-    def reports(self, job, health, output=None):
+    def reports(self, job, health, output=""):
         def matches(slot):
-            return slot.get("health") == health and output in (None, slot.get("check_output"))
+            return slot.get("health") == health and output in slot.get("detail", "")
         until(lambda: any(map(matches, self.job(self.agent, job)["slots"])), f"{job} is {health}: {output}", self.agent)
 
     def test_a_probe_goes_to_the_replicas_address_also_after_a_restart_of_the_agent(self):
@@ -85,7 +85,7 @@ class Probes(ProcessTest):
         self.agent.kill()
         inside.status = 503
         self.agent.start()
-        until(lambda: self.job(self.agent, "db")["slots"][0].get("check_output") == "HTTP 503", "it fails", self.agent)
+        self.reports("db", "not_ready", "HTTP 503")
         inside.status = 200
         self.reports("db", "healthy")
         self.assertEqual(list(self.containerd.pids().values()), [pid])

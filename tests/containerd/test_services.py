@@ -32,7 +32,7 @@ class Services(Wired):
     def put(self, name, on=None, **more):
         spec = {"image": "test/busybox:1", "command": ["sh", "-c", SERVER], "namespace": "prod", "stop_grace_ms": 1000,
                 "constraints": [f"node.name=={on.name}"] if on else [], **more}
-        status, answer = self.first.agent.api("PUT", "/v1/jobs/" + name.replace("/", "%2F"), spec)
+        status, answer = self.first.agent.api("PUT", "/v1/jobs/" + name.replace("/", "%2F"), {"name": name, **spec})
         self.assertLess(status, 300, answer)
 
     def output(self, replica, *program):

@@ -37,6 +37,7 @@ TEST(Workload, AStatefulSetHasNamesAndVolumesForEachReplica) {
         {.kind = "StatefulSet",
          .name = "db",
          .spec = "serviceName: pg, volumeClaimTemplates: [{metadata: {name: data}, spec: {}}],",
+         .pod = "volumes: [{name: data, persistentVolumeClaim: {claimName: overridden}}],",
          .container = "volumeMounts: [{name: data, mountPath: /data/, subPath: ./pg}],"}));
     EXPECT_TRUE(spec.ordered_start);
     EXPECT_EQ(spec.container.process.hostname, "db-{{.Replica.Index}}");
