@@ -210,9 +210,10 @@ void Executor::launch(Instant now, const ContainerId& id, Effects& out) {
     if (is_new_attempt || had_hooks || left) {
         out.push_back(Persist{++last_token_, {ledger_.row(*promise)}});
     }
-    if (is_pod)
+    if (is_pod) {
         return Supervisor{*this, now, id, out}.step_pod(
             [](Pod& pod, PodStep& /*step*/) { pod.start(); });
+    }
     out.push_back(StartContainer{id, container_to_start(*promise), promise->host_ports});
 }
 

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cstdint>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -68,6 +69,10 @@ Result<void> set_probe_field(Json& probe, const FlagField& field) {
         if (probe.contains("test")) {
             return fail(Errc::Malformed, "give only one of http, https, tcp, grpc and cmd");
         }
+        const auto port = field.value.substr(0, field.value.find('/'));
+        if (name != "cmd" && parse_number<std::uint16_t>(port).value_or(0) == 0) {
+            return fail(Errc::Malformed, name + ": expected a port first, as in http=8080/healthz");
+        }
         name = "test";
         value = probe_test(field);
     }
@@ -92,8 +97,10 @@ Result<Json> parse_container_flag(const std::string& text, const char* role) {
             if (equals == std::string::npos)
                 return fail(Errc::Malformed, "expected env=NAME=VALUE");
             out["environment"][value.substr(0, equals)] = value.substr(equals + 1);
+        } else if (key == "user") {
+            out["process"][key] = value;
         } else {
-            (key == "user" ? out["process"] : out)[key] = value;
+            out[key] = value;
         }
     }
     if (!out.contains("name")) return fail(Errc::Malformed, "name=NAME is missing");

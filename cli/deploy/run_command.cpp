@@ -74,9 +74,6 @@ bool is_submission(const std::string& text) {
 
 void warn_of_unused_names(Context& context, const RunWords& words, const Json& job) {
     if (words.name.find('/') != std::string::npos) return;
-    if (job.contains("services")) {
-        warn(context, "--service has no effect outside a project; use --name PROJECT/NAME");
-    }
     if (items_at(job, "aliases").empty() && member(job, "links").empty()) return;
     warn(context,
          "--link and --network-alias have no effect outside a project; "

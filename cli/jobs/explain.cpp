@@ -40,7 +40,8 @@ Json about_slot(Json explanation, const Json& slot) {
 // Why a replica does not run that has a place: how it ended, and what it wrote before.
 std::string trouble_of(Context& context, const std::string& job, const Json& slot) {
     const auto state = text_at(slot, "state");
-    if (state != "failed" && state != "backoff" && state != "unhealthy") return {};
+    const bool waits = state == "starting" && !text_at(slot, "detail").empty();
+    if (state != "failed" && state != "backoff" && state != "unhealthy" && !waits) return {};
     const auto said = last_words(context, job, slot);
     return fmt::format("{} {} on {}: {}{}\n", printable(slot_name(job, slot)), state,
                        printable(text_at(slot, "node")), printable(text_at(slot, "detail")),

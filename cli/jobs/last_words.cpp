@@ -3,6 +3,7 @@
 #include "cli/jobs/log_line.h"
 #include "cli/jobs/log_nodes.h"
 #include "cli/text/text.h"
+#include "node/base/ascii.h"
 
 #include <fmt/format.h>
 
@@ -14,10 +15,26 @@ namespace {
 
 constexpr std::uint64_t kLines = 10;
 
+// A clause of a detail or a reason begins with "[init ]container NAME: " if it is about an
+// additional container of a pod. Returns an empty string for the main container.
+std::string container_at_fault(const Json& replica) {
+    const auto text = text_at(replica, replica.contains("detail") ? "detail" : "reason");
+    for (auto clause : split(text, ':')) {
+        clause = trim(clause.substr(clause.rfind(';') + 1), " ");
+        const auto name = clause.substr(clause.rfind(' ') + 1);
+        const auto kind = clause.substr(0, clause.size() - name.size());
+        if (kind == "container " || kind == "init container ") return std::string{name};
+    }
+    return {};
+}
+
 std::string last_lines_as_text(Context& context, const std::string& job, const Json& replica,
                                std::optional<std::uint64_t> epoch) {
-    const LogWish wish{
-        .job = job, .slot = count_at(replica, "index"), .tail = kLines, .epoch = epoch};
+    const LogWish wish{.job = job,
+                       .slot = count_at(replica, "index"),
+                       .tail = kLines,
+                       .epoch = epoch,
+                       .container = container_at_fault(replica)};
     std::string out;
     for (const auto& line : last_log_lines(context, wish, text_at(replica, "node"))) {
         out += fmt::format("\n  {} {}", line.stream == "stderr" ? '!' : '|',
@@ -27,6 +44,11 @@ std::string last_lines_as_text(Context& context, const std::string& job, const J
 }
 
 }  // namespace
+
+std::string log_arguments(const std::string& replica, const Json& slot) {
+    const auto container = container_at_fault(slot);
+    return container.empty() ? replica : replica + " -c " + container;
+}
 
 std::string last_words(Context& context, const std::string& job, const Json& slot) {
     // During an update, the slot's other lines are those of other versions.

@@ -247,7 +247,8 @@ Failure release_failure(Context& context, const Json& job) {
     auto outcome = fmt::format("rolled back to release {}", good);
     if (is_paused) outcome = "the update is paused";
     if (is_rolling_back(job)) outcome = fmt::format("still rolling back to release {}", good);
-    auto hint = fmt::format("shoal logs {0}; to try again, run 'shoal resume {0}'", name);
+    auto hint = fmt::format("shoal logs {}; to try again, run 'shoal resume {}'",
+                            log_arguments(name, failure), name);
     const auto hook = text_at(failure, "hook");
     if (!hook.empty()) hint = fmt::format("shoal logs {}; to try again, run 'shoal up'", hook);
     if (is_paused) hint += fmt::format("; to roll back, run 'shoal rollback {}'", name);

@@ -180,9 +180,9 @@ Failure WaitMessages::crashing(Context& context, const std::string& name) const 
         slot.is_object() ? last_words(context, replica_word(name).job, slot) : std::string{};
     if (still_serving() > 0) {
         return stuck_update(Exit::Unhealthy, "the update failed: " + headline + output,
-                            "shoal logs " + name);
+                            "shoal logs " + log_arguments(name, slot));
     }
-    auto more = fmt::format("shoal logs {}; {}", name,
+    auto more = fmt::format("shoal logs {}; {}", log_arguments(name, slot),
                             once ? "to clean up, run '" + removal() + "'" : hint());
     if (orderly) more += "\nto run a command once: shoal run --rm, or --restart on-failure";
     return {Exit::Unhealthy, wanted(), headline + output + "\n" + state_of_things(),

@@ -9,7 +9,7 @@
 namespace shoal::compose {
 namespace {
 
-constexpr std::size_t kListedMax = 16;
+constexpr std::size_t kListedMax = 24;
 constexpr std::size_t kComparedMax = 1000;
 
 bool asks_for_nothing(const Value& value) {

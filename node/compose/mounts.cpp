@@ -219,7 +219,7 @@ private:
         }
         auto out = plain_path(value.text);
         if (out == ".") return {};
-        if (!job::is_plain_path("/" + out)) {
+        if (out.starts_with('/') || !job::is_plain_path("/" + out)) {
             problems_.unfit(value, "subpath", "a relative path inside the volume");
         }
         return out;

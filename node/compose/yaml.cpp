@@ -241,7 +241,8 @@ private:
         if (!fresh) {
             stop(key.mark, "key " + shown(key.text) +
                                " is defined twice; the first definition is on line " +
-                               std::to_string(first->second));
+                               std::to_string(first->second) +
+                               (key.text == "apiVersion" ? "; separate objects with '---'" : ""));
         }
         parent.merges = plain && key.text == "<<";
         parent.awaiting = Member{key.text, key.mark, {}};

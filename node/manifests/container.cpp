@@ -38,7 +38,7 @@ void read_resources(const Field& resources, job::Template& out) {
     if (out.need.memory_bytes == 0) return;
     if (out.need.memory_bytes < kMemoryLimitMin) {
         resources["limits"].peek("memory").expected(
-            "at least 1Mi; 'm' means a thousandth of a byte");
+            "at least 1Mi; a number alone means bytes, and 'm' a thousandth of a byte");
     } else if (out.reservation.memory_bytes > out.need.memory_bytes) {
         requests.peek("memory").error("the request exceeds the limit");
     }

@@ -20,6 +20,13 @@ constexpr std::string_view kPossibleGuards =
     "*tailscale* *cloudflare* *zalando* *gke.io* *auth* *allow* *deny* *whitelist* *internal* "
     "*private* *limit* *waf* *tls* *ssl* *secur*";
 
+std::uint64_t read_body_size(const Field& annotation) {
+    if (annotation.text() == "0") return 0;
+    const auto size = api::parse_memory(lower(annotation.text()));
+    if (!size) annotation.expected("a size, such as 100m");
+    return size.value_or(0);
+}
+
 // Returns false for an annotation that the gateway has no setting for.
 bool read_nginx_annotation(const std::string& name, const Field& annotation, IngressSettings& out) {
     job::Route& route = out.route;
@@ -29,9 +36,7 @@ bool read_nginx_annotation(const std::string& name, const Field& annotation, Ing
             route.allow.emplace_back(trim(range, " \t\n"));
         }
     } else if (is_listed(name, "proxy-body-size")) {
-        const auto size = text == "0" ? 0 : api::parse_memory(lower(text));
-        if (!size) annotation.expected("a size, such as 100m");
-        route.max_body = size.value_or(0);
+        route.max_body = read_body_size(annotation);
     } else if (name == "force-ssl-redirect") {
         if (annotation.flag()) route.tls = job::RouteTls::Auto;
     } else if (name == "backend-protocol" && is_listed(upper(text), "HTTP GRPC")) {

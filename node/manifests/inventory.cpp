@@ -1,9 +1,11 @@
 #include "node/manifests/inventory.h"
 
 #include "node/api/content.h"
+#include "node/base/ascii.h"
 
 #include <algorithm>
 #include <array>
+#include <iterator>
 #include <utility>
 
 namespace shoal::manifests {
@@ -44,6 +46,9 @@ constexpr auto kKindRules = std::to_array<KindRule>({
      "shoal has no controller for this kind; remove the object, or replace it with the workloads "
      "that it stands for"},
 });
+
+constexpr std::string_view kSupportingKinds =
+    "ConfigMap Secret Service Ingress PersistentVolume PersistentVolumeClaim";
 
 constexpr std::string_view kSecretMakers =
     "SealedSecret.* ExternalSecret.* OnePasswordItem.* SopsSecret.* InfisicalSecret.* "
@@ -130,11 +135,19 @@ void note_effects(const Object& object, Inventory& out) {
     }
 }
 
+std::string similar_kind(const std::string& kind) {
+    auto known = split(kWorkloadKinds, ' ');
+    std::ranges::copy(split(kSupportingKinds, ' '), std::back_inserter(known));
+    return compose::suggestion(kind, known);
+}
+
 void report_other(const Object& object, const Inventory& inventory) {
     if (!is_listed(object.kind, kSecretMakers)) {
         const KindRule& rule = *std::ranges::find_if(
             kKindRules, [&](const KindRule& one) { return is_listed(object.kind, one.kinds); });
-        object.root.add_finding(rule.treatment, rule.why);
+        const auto meant = rule.kinds == "*" ? similar_kind(object.kind) : std::string{};
+        object.root.add_finding(rule.treatment,
+                                meant.empty() ? std::string{rule.why} : "unknown kind" + meant);
     } else if (inventory.secrets.contains(object.name)) {
         object.root.ignore("the Secret of the same name takes its place");
     } else {
@@ -183,9 +196,7 @@ Inventory read_inventory(const Objects& objects, const std::string& project) {
         if (is_listed(object.kind, "ConfigMap Secret")) read_data(object, out);
     }
     for (const Object& object : objects.all) {
-        if (is_listed(object.kind, kWorkloadKinds) ||
-            is_listed(object.kind,
-                      "ConfigMap Secret Service Ingress PersistentVolume PersistentVolumeClaim")) {
+        if (is_listed(object.kind, kWorkloadKinds) || is_listed(object.kind, kSupportingKinds)) {
             continue;
         }
         note_effects(object, out);

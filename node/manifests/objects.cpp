@@ -37,6 +37,19 @@ std::optional<Object> object_of(const Document& document, Report& report) {
                   Field{report, root, {kind + "/" + name}, root.mark}};
 }
 
+// It decides the namespace if no workload has one.
+const Object* first_in_a_namespace(const std::vector<Object>& objects) {
+    const auto found = std::ranges::find_if(objects, [](const Object& object) {
+        return !object.name_space.empty() && is_listed(object.kind, kNamespacedKinds);
+    });
+    if (found == objects.end()) return nullptr;
+    if (found->name_space != "default") {
+        found->root.remark("its namespace " + shown(found->name_space) +
+                           " also applies to all objects that have none");
+    }
+    return &*found;
+}
+
 std::string namespace_of(const std::vector<Object>& objects) {
     const Object* first = nullptr;
     for (const Object& object : objects) {
@@ -47,10 +60,7 @@ std::string namespace_of(const std::vector<Object>& objects) {
                           shown(first->name) + " is " + shown(first->name_space) +
                           "; run one 'shoal up' for each namespace");
     }
-    for (const Object& object : objects) {
-        if (first != nullptr) break;
-        if (!object.name_space.empty() && is_listed(object.kind, kNamespacedKinds)) first = &object;
-    }
+    if (first == nullptr) first = first_in_a_namespace(objects);
     if (first == nullptr) return "default";
     if (!is_dns_label(first->name_space)) {
         first->root.error("the namespace " + shown(first->name_space) +

@@ -89,6 +89,11 @@ void read_containers(Pod& pod) {
     for (const Field& container : containers) {
         container.refuse_keys("restartPolicy", "all containers follow the pod's policy; remove it");
         if (&container == &containers.front()) continue;
+        if (service.job.restart != job::RestartPolicy::Always) {
+            container.refuse(
+                "the pod ends with its first container, and would stop this one early; move it to "
+                "'initContainers', with 'restartPolicy: Always' if it is a sidecar");
+        }
         add_container(read(container), job::ContainerRole::Companion, service.job.container);
     }
 }

@@ -112,6 +112,9 @@ public:
         }
         Backends out;
         for (const DeclaredPort& port : ports) {
+            if (!is_published && port.node_port != 0) {
+                port.field["nodePort"].error("it requires the type NodePort or LoadBalancer");
+            }
             const auto backends = backends_of(port, selected);
             if (backends.empty()) continue;
             if (is_published)

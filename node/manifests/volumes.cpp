@@ -238,6 +238,15 @@ std::string read_subpath(const Field& mount, const TextMap& environment) {
     return {};
 }
 
+void report_mount_options(const Field& entry) {
+    entry.refuse_keys("recursiveReadOnly=Disabled bindMountOptions",
+                      "only 'readOnly' restricts a mount; remove it");
+    const Field propagation = entry["mountPropagation"];
+    const auto direction = propagation.choice("None HostToContainer Bidirectional");
+    if (direction == "HostToContainer") propagation.warn("later mounts of the host stay invisible");
+    if (direction == "Bidirectional") propagation.refuse("mounts never reach the host; remove it");
+}
+
 }  // namespace
 
 std::map<std::string, Volume> read_volumes(const Pod& pod) {
@@ -267,14 +276,7 @@ void read_mounts(const Field& container, const Pod& pod, job::Template& out) {
         if (mount.target == "/") path.expected("a path below /");
         mount.subpath = read_subpath(entry, out.environment);
         mount.read_only = entry["readOnly"].flag() || mount.read_only;
-        entry.refuse_keys("recursiveReadOnly=Disabled bindMountOptions",
-                          "only 'readOnly' restricts a mount; remove it");
-        const Field propagation = entry["mountPropagation"];
-        const auto direction = propagation.choice("None HostToContainer Bidirectional");
-        if (direction == "HostToContainer")
-            propagation.warn("later mounts of the host stay invisible");
-        if (direction == "Bidirectional")
-            propagation.refuse("mounts never reach the host; remove it");
+        report_mount_options(entry);
         const auto cost = sizeof(job::Mount) + job::text_size(std::vector{mount});
         if (volume == pod.volumes.end() || !entry.report().charge(cost, entry.mark())) continue;
         if (volume->second.files) {

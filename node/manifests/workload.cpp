@@ -166,9 +166,11 @@ void read_schedule(const Field& spec, job::Spec& out) {
     const Field policy = spec["concurrencyPolicy"];
     if (policy.choice("Allow Forbid Replace") != "Forbid") {
         schedule.concurrency = job::Concurrency::Queue;
-        policy.add_finding(policy ? Treatment::Warned : Treatment::Harmless,
-                           "runs never overlap or replace one another: a run that is due starts "
-                           "when the previous one has ended");
+        constexpr std::string_view kNoOverlap =
+            "runs never overlap or replace one another: a run that is due starts when the previous "
+            "one has ended";
+        if (policy) policy.warn(kNoOverlap);
+        if (!policy) spec["schedule"].remark(kNoOverlap);
     }
     if (const Field deadline = spec["startingDeadlineSeconds"]; deadline.number() != 0) {
         schedule.missed_fires = job::MissedFires::Skip;

@@ -70,7 +70,8 @@ job::Spec without_secrets(job::Spec spec) {
 bool differ_in_secrets(const job::Spec& a, const job::Spec& b) {
     for (const job::File& ours : a.container.files) {
         for (const job::File& theirs : b.container.files) {
-            if (!ours.secret || ours.target != theirs.target) continue;
+            if (!ours.secret || ours.target != theirs.target || ours.container != theirs.container)
+                continue;
             if (ours.content != theirs.content || ours.stored != theirs.stored) return true;
         }
     }

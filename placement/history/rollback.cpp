@@ -31,7 +31,7 @@ bool is_one_off_task(const View& view, const ReleaseRecord& version) {
 // The secret as the version in force has it, or else as the written or the last good one has it.
 // The secrets of a failed release come last, because they may be what made it fail.
 const job::File* current_secret(const View& view, const std::string& name,
-                                const std::string& target) {
+                                const job::File& recorded) {
     const job::Spec& wish = *view.wish(name);
     std::vector<const job::Template*> containers{&view.spec(name)->container, &wish.container};
     if (wish.before) {
@@ -41,7 +41,9 @@ const job::File* current_secret(const View& view, const std::string& name,
     }
     for (const job::Template* container : containers) {
         for (const job::File& file : container->files) {
-            if (file.secret && file.target == target) return &file;
+            if (file.secret && file.target == recorded.target &&
+                file.container == recorded.container)
+                return &file;
         }
     }
     return nullptr;
@@ -79,7 +81,7 @@ Result<job::Spec> restored_job(const View& view, const job::Spec& recorded) {
     out.after = restored_dependencies(view, recorded);
     for (job::File& file : out.container.files) {
         if (!file.secret) continue;
-        const job::File* secret = current_secret(view, out.name, file.target);
+        const job::File* secret = current_secret(view, out.name, file);
         if (secret == nullptr) {
             return fail(Errc::Conflict, "release " + std::to_string(recorded.release.number) +
                                             " of " + out.name + " needs the secret " + file.target +
@@ -154,11 +156,12 @@ Result<RollbackStep> rollback_step(const View& view, const JobHistory& history,
     if (!restored) return fail(restored.error());
     out.reason = remark_on_protection(wanted->spec, *restored);
     const bool restores_secrets = differ_in_secrets(*restored, *view.wish(out.job));
+    if (!restores_secrets && current.spec.release.changes_secrets) {
+        out.reason.append(out.reason.empty() ? "" : "; ")
+            .append("secrets are not rolled back; restore their contents and run 'shoal up'");
+    }
     if (!restores_secrets &&
         without_secrets(release_settings(*restored)) == release_settings(current.spec)) {
-        if (current.spec.release.changes_secrets) {
-            out.reason = "secrets are not rolled back; restore their contents and run 'shoal up'";
-        }
         return out;
     }
     out.reason = remark_on_restore(*wanted, restores_secrets, out.reason);

@@ -86,7 +86,8 @@ void Pod::now_runs(std::size_t index, Health before, PodStep& step) {
     member.phase = Phase::Running;
     member.since = step.now;
     // A container that runs shows that those before it have had their turn.
-    if (!SHOAL_MUTANT(RepeatInit)) next_ = std::max(next_, std::min(index, main_));
+    const bool is_ahead = index > next_ && !SHOAL_MUTANT(RepeatInit);
+    if (is_ahead) next_ = std::min(index, main_);
     if (index == main_) {
         wants_main_ = has_begun_ = true;
         return;
@@ -155,6 +156,13 @@ void Pod::reported(const ContainerReport& report, PodStep& step) {
     }
 }
 
+bool Pod::is_finished(std::size_t index, bool succeeded, const job::Spec& spec) const {
+    const Member& member = members_[index];
+    if (job::find_container(spec.container, member.name) == nullptr) return true;
+    if (member.is_init()) return succeeded || index != next_;
+    return succeeded && index > main_ && spec.restart != RestartPolicy::Always;
+}
+
 void Pod::ended(std::size_t index, const ContainerReport& report, PodStep& step) {
     Member& member = members_[index];
     const bool was_stopped = member.phase == Phase::Stopping;
@@ -170,12 +178,9 @@ void Pod::ended(std::size_t index, const ContainerReport& report, PodStep& step)
         step.report = report;
         return;
     }
-    const job::Spec& spec = step.promise.spec;
     const bool succeeded =
         !was_stopped && report.state == ContainerState::Exited && report.exit_code == 0;
-    const bool runs_once = index > main_ && spec.restart != RestartPolicy::Always;
-    if (job::find_container(spec.container, member.name) == nullptr ||
-        (member.is_init() ? succeeded || index != next_ : succeeded && runs_once)) {
+    if (is_finished(index, succeeded, step.promise.spec)) {
         member.phase = Phase::Done;
     } else if (index == next_ &&
                (member.is_init() || report.state == ContainerState::StartFailed)) {

@@ -100,6 +100,8 @@ private:
 
     [[nodiscard]] std::size_t index_of(const std::string& name);
     [[nodiscard]] bool may_start(std::size_t index) const;
+    // Whether an additional container that has ended is never started again.
+    [[nodiscard]] bool is_finished(std::size_t index, bool succeeded, const job::Spec& spec) const;
     [[nodiscard]] static std::string status_of(const Member& member);
     void launch(std::size_t index, PodStep& step);
     void now_runs(std::size_t index, Health before, PodStep& step);

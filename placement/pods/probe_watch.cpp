@@ -44,7 +44,8 @@ void ProbeWatch::begin(Instant now, const Template& pod, const std::string& cont
             state.counts_at = now + std::max(delay, interval_of(probe));
             state.due = probe.type == ProbeType::Liveness ? state.counts_at : now + delay;
         } else {
-            state.passes = before == Health::Healthy || probe.type != ProbeType::Readiness;
+            // A replica may have been not ready because this container was starting again.
+            state.passes = before == Health::Healthy || probe.type == ProbeType::Liveness;
             state.has_passed = true;
         }
         states_.push_back(std::move(state));
@@ -122,9 +123,11 @@ void ProbeWatch::failed(Instant now, State& state, const std::string& output) {
         state.due = std::max(now, std::min(state.counts_at, now + kEarlyProbeInterval));
     }
     if (!is_final) return;
-    state.passes = false;
+    // The startup probe of an adopted container may have passed before, so its failure leaves the
+    // decision to the liveness probe.
+    state.passes = probe.type == ProbeType::Startup && state.has_passed;
     const bool restarts = SHOAL_MUTANT(ReadinessRestarts) || probe.type != ProbeType::Readiness;
-    if (!restarts) return;
+    if (state.passes || !restarts) return;
     const auto times = state.failures == 1 ? "" : " " + std::to_string(state.failures) + " times";
     failure_ = with_probe_output(probe_name(probe.type) + " failed" + times, state.output);
     suspend();

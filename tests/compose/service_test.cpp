@@ -369,7 +369,8 @@ TEST(Job, HasEveryMemberInTheFormOfTheApi) {
             R"("environment":{},"labels":{"shoal.project":"shop","shoal.project.folder":"a:/srv/shop",)"
             R"("shoal.service":"Web.App","tier":"front"},"cpus":0.5,"memory":0,)"
             R"("cpu_reservation":0.0,"memory_reservation":0,"ports":["8080:80"],)"
-            R"("publish":"default","expose":[],"routes":[],"aliases":["Web.App"],"links":{},"networks":[],)"
+            R"("publish":"default","expose":[],"routes":[],"aliases":["Web.App"],)"
+            R"("services":[],"namespace":"","links":{},"networks":[],)"
             R"("isolated":false,"internal":false,"endpoint_mode":"vip",)"
             R"("constraints":[],"max_replicas_per_node":0,"restart":"on-failure","remove_after_ms":0,)"
             R"("ttl_ms":0,"schedule":[],"manual":"allowed","batch":{},)"
@@ -377,7 +378,8 @@ TEST(Job, HasEveryMemberInTheFormOfTheApi) {
             R"("reconcile":"oldest","stop_grace_ms":10000,"init":false,"templates":false,"process":{},"spread":[],)"
             R"("mounts":[],"files":[],"secrets":[],)"
             R"("on_change":{},"on_volume_node_loss":"wait","standby":{},"backup":{},"health":{},)"
-            R"("post_start":[],"pre_stop":[],"hooks":{},"after":[],)"
+            R"("probes":[],"container_name":"","containers":[],)"
+            R"("post_start":[],"pre_stop":[],"hooks":{},"after":[],"ordered_start":false,)"
             R"("update":{},"rollback":{},"hold":{}})"));
 }
 

@@ -133,6 +133,7 @@ class Pods(ProcessTest):
         self.apply(self.agent, **job)
         self.shows(self.agent, ["logs", "web", "-c", "prepare"], "no database")
         self.assertEqual(self.output("logs", "web"), "")
+        self.shows(self.agent, ["explain", "web"], "init container prepare: exited with status 3", "| no database")
 
     def test_a_second_up_changes_nothing(self):
         sleeps = {"image": IMAGE, "command": ["sleep", "1000"], "stop_grace_period": "300ms"}

@@ -75,6 +75,7 @@ class Probes(ProcessTest):
                    command=["sh", "-c", "echo $(hostname) {{.Replica.Hostname}} $NODE {{.Replica.Address}}; sleep 999"],
                    probes=readiness("HTTPS", f"{port}/ready?x=1", "Host: db.test"))
         self.reports("db", "starting", "connection refused")
+        self.shows(self.agent, ["explain", "db"], "its readiness probe has not passed yet: connection refused")
         (pid,) = self.containerd.pids().values()
         inside = self.serve(f"/proc/{pid}/ns/net", port, tls=True)
         self.reports("db", "healthy")

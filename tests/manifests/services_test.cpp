@@ -115,5 +115,10 @@ TEST(Ingress, AnAnnotationThatMayGuardAppliesOrIsRefused) {
     }
 }
 
+TEST(Services, ANodePortRequiresItsType) {
+    const auto service = object("Service", "web", "spec: {ports: [{port: 80, nodePort: 30080}]}");
+    EXPECT_THAT(errors_of(workload({}) + service), ElementsAre(HasSubstr("the type NodePort")));
+}
+
 }  // namespace
 }  // namespace shoal::manifests

@@ -50,6 +50,16 @@ TEST(Workload, AStatefulSetHasNamesAndVolumesForEachReplica) {
             .ordered_start);
 }
 
+TEST(Workload, AJobCannotWaitForASecondContainer) {
+    const auto job = workload({.kind = "Job", .other_containers = "{name: b, image: 'b:1'},"});
+    EXPECT_THAT(refused(job), ElementsAre("Job/web.spec.template.spec.containers[1]"));
+}
+
+TEST(Workload, AMisspeltKindGetsASuggestion) {
+    const auto project = loaded(workload({.kind = "Deploymnet"}));
+    EXPECT_EQ(project.findings.at(0).why, "unknown kind; did you mean 'Deployment'?");
+}
+
 TEST(Workload, AJobIsABatch) {
     const auto spec =
         first_job(workload({.kind = "Job",

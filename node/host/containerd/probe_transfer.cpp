@@ -12,9 +12,9 @@ namespace {
 
 using ProbeKind = job::HealthCheck::Kind;
 
-constexpr std::size_t kProbeHeaderBytesMax = 64 * 1024;
+constexpr std::size_t kProbeHeaderBytesMax = std::size_t{64} * 1024;
 // A short body is read to its end, so that the server does not log a reset connection.
-constexpr std::size_t kProbeBodyMax = 10 * 1024;
+constexpr std::size_t kProbeBodyMax = std::size_t{10} * 1024;
 constexpr std::size_t kGrpcPrefixBytes = 5;  // a compression flag and a big-endian length
 
 // Returns a HealthCheckRequest, whose only field is `string service = 1`, with gRPC's prefix.

@@ -57,6 +57,14 @@ os::Descriptor open_beneath(int root, const std::string& path, std::uint64_t fla
     }
 }
 
+bool copy_owner_and_mode(int parent, const std::string& name, const struct stat& model) {
+    const auto made = open_beneath(parent, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW);
+    if (!made.open()) return false;
+    // The server of a share may refuse these changes.
+    const bool changed = ::fchown(made.get(), model.st_uid, model.st_gid) == 0;
+    return ::fchmod(made.get(), model.st_mode & 07777U) == 0 || !changed;
+}
+
 // Returns false and sets errno if a directory cannot be created.
 bool create_beneath(int root, const std::string& subpath) {
     struct stat model {};
@@ -72,11 +80,7 @@ bool create_beneath(int root, const std::string& subpath) {
             if (errno == EEXIST) continue;
             return false;
         }
-        const auto made = open_beneath(parent.get(), name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW);
-        if (!made.open()) return false;
-        // The server of a share may refuse these changes.
-        const bool changed = ::fchown(made.get(), model.st_uid, model.st_gid) == 0;
-        if (::fchmod(made.get(), model.st_mode & 07777U) != 0 && changed) return false;
+        if (!copy_owner_and_mode(parent.get(), name, model)) return false;
     }
     return true;
 }

@@ -70,6 +70,26 @@ TEST_F(RollbackPlans, KeepARotatedSecret) {
     EXPECT_THAT(step.reason, testing::HasSubstr("run 'shoal up'"));
 }
 
+TEST_F(RollbackPlans, SayThatARestoredJobKeepsItsSecret) {
+    earlier.spec.container.image = "older";
+    const RollbackStep step = plan(std::nullopt).value().steps.at(0);
+    EXPECT_EQ(to_string(step.action), "restore");
+    EXPECT_THAT(step.reason, testing::HasSubstr("secrets are not rolled back"));
+}
+
+TEST_F(RollbackPlans, KeepTheSecretsOfTwoContainersApart) {
+    job::File other{.target = "/key", .secret = true, .container = "proxy"};
+    earlier.spec.container.image = "older";
+    earlier.spec.container.files.push_back(other);
+    other.content = to_blob("of the proxy");
+    current.container.files.push_back(other);
+    current.template_hash = job::template_hash(current.container);
+    learns(current);
+    const RollbackStep step = plan(std::nullopt).value().steps.at(0);
+    EXPECT_TRUE(step.spec.container.files == current.container.files);
+    EXPECT_FALSE(differ_in_secrets(step.spec, current));
+}
+
 TEST_F(RollbackPlans, UndoTheSecretOfAFailedRelease) {
     release_fails();
     const RollbackStep step = plan(std::nullopt).value().steps.at(0);
@@ -80,6 +100,7 @@ TEST_F(RollbackPlans, UndoTheSecretOfAFailedRelease) {
 TEST_F(RollbackPlans, ReturnToAFailedReleaseOnlyOnRequestAndWithAWarning) {
     earlier.spec.container.image = "flawed";
     earlier.outcome = RecordedOutcome::Failed;
+    current.release.changes_secrets = false;
     EXPECT_FALSE(plan(std::nullopt));
     EXPECT_EQ(plan(good.release).value().steps.at(0).reason,
               "warning: this version failed in release 1");

@@ -303,6 +303,20 @@ TEST_F(PodsAndProbes, AnAdoptedPodStaysReadyAndRepeatsNoInitContainer) {
     EXPECT_EQ(requests(), Requests{"+proxy"});
 }
 
+TEST_F(PodsAndProbes, AnAdoptedSidecarThatIsStartingIsNotProbedForLiveness) {
+    auto spec = with_probe(pod_job(), ProbeType::Startup, "up", "proxy");
+    spec = with_probe(spec, ProbeType::Liveness, "alive", "proxy");
+    run_all(spec);
+    failing = {"up", "alive"};
+    restart_agent(spec, {"", "logs"});
+    report("proxy", ContainerState::Running);
+    checks.clear();
+    restart_agent(spec, {"", "logs", "proxy"});
+    pass(1);
+    EXPECT_FALSE(checks["up"].empty());
+    EXPECT_EQ(checks["alive"], Requests{});
+}
+
 TEST_F(PodsAndProbes, ContainersWithoutAPromiseAndAMainContainerAreStopped) {
     restart_agent(pod_job(), {"logs", "proxy"}, false);
     report("logs", ContainerState::Gone);
