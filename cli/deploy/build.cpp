@@ -39,16 +39,20 @@ std::string listed_name(const Service& service) {
     return name ? name->name : image_of(service);
 }
 
+void add_images_of_pod(const Service& service, std::vector<Service>& out) {
+    for (const auto& container : service.job.container.containers) {
+        if (container.image == image_of(service)) continue;
+        Service& one = out.emplace_back();
+        one.job.container.image = container.image;
+        if (service.pull_policy != "build") one.pull_policy = service.pull_policy;
+    }
+}
+
 // Adds a service for each image that an additional container or a pre_start hook names.
 std::vector<Service> with_further_images(const std::vector<Service>& services) {
     auto out = services;
     for (const auto& service : services) {
-        for (const auto& container : service.job.container.containers) {
-            if (container.image == image_of(service)) continue;
-            Service& one = out.emplace_back();
-            one.job.container.image = container.image;
-            if (service.pull_policy != "build") one.pull_policy = service.pull_policy;
-        }
+        add_images_of_pod(service, out);
         for (const auto& hook : service.pre_start) {
             if (hook.image.empty() || hook.image == image_of(service)) continue;
             Service& one = out.emplace_back();

@@ -92,6 +92,21 @@ TEST(Silence, IsThatOfAReplicaWhichLetsOneConnectionWait) {
     EXPECT_THAT(silence.targets(), IsEmpty());
 }
 
+TEST(Silence, SkipsLooksOnlyWhileNoFlowIsNewOrWaiting) {
+    Silence silence;
+    EXPECT_FALSE(silence.may_skip_look(7));
+    int skipped = 0;
+    while (silence.may_skip_look(7) && skipped < 1000) {
+        ++skipped;
+    }
+    EXPECT_EQ(skipped, 25);
+    EXPECT_FALSE(silence.may_skip_look(std::nullopt));
+    EXPECT_FALSE(silence.may_skip_look(std::nullopt));
+    EXPECT_FALSE(silence.may_skip_look(8));
+    (void)silence.look({flow_to(kAnn, false)});
+    EXPECT_FALSE(silence.may_skip_look(8));
+}
+
 TEST(Silence, IsNotThatOfManyWhoAreAnsweredInTime) {
     Silence silence;
     for (std::uint32_t id = 0; id < 50; ++id) {

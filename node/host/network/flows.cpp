@@ -11,6 +11,7 @@ namespace {
 constexpr int kLooksToWait = 2;
 // Then it is tried again; if its node is gone, membership has found out.
 constexpr int kLooksSilent = 13;
+constexpr int kSkippedLooksMax = 25;
 
 std::set<Answerer> answerers_of(const Translation& one) {
     std::set<Answerer> out;
@@ -65,6 +66,14 @@ bool Change::ends(const Flow& flow) const {
     if (lost == lost_.end()) return false;
     return has(lost->second.ended, flow.answerer) ||
            (!flow.answered && has(lost->second.staying, flow.answerer));
+}
+
+bool Silence::may_skip_look(std::optional<std::uint64_t> flow_count) {
+    const bool skips = flow_count && flow_count == flow_count_ && asked_.empty() &&
+                       silent_.empty() && skipped_looks_ < kSkippedLooksMax;
+    flow_count_ = flow_count;
+    skipped_looks_ = skips ? skipped_looks_ + 1 : 0;
+    return skips;
 }
 
 bool Silence::look(const std::vector<Flow>& unanswered) {

@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <vector>
 
@@ -54,12 +55,19 @@ public:
     // targets() are others than before.
     bool look(const std::vector<Flow>& unanswered);
 
+    // Listing the flows makes the kernel walk its whole table, even an empty one. Returns true if a
+    // look can be left out, because nothing waits and the number of flows has not changed. That
+    // number can hide a new flow behind one that has expired, so this is never true for long.
+    [[nodiscard]] bool may_skip_look(std::optional<std::uint64_t> flow_count);
+
     [[nodiscard]] const std::set<Target>& targets() const { return targets_; }
 
 private:
     std::map<std::uint32_t, int> asked_;  // flow -> how many looks have found it
     std::map<Target, int> silent_;        // -> for how many looks it stays so
     std::set<Target> targets_;
+    std::optional<std::uint64_t> flow_count_;
+    int skipped_looks_ = 0;
 };
 
 }  // namespace shoal::network

@@ -1,5 +1,6 @@
 #include "node/host/network/translator.h"
 
+#include "node/base/ascii.h"
 #include "node/host/network/conntrack.h"
 #include "node/host/network/files.h"
 #include "node/host/network/sockets.h"
@@ -161,6 +162,8 @@ void Translator::end_flows(const Change& change, const std::vector<Subnet>& lost
 
 bool Translator::look() {
     if (!has_choice_ && silence_.targets().empty()) return false;
+    const auto count = read_file("/proc/sys/net/netfilter/nf_conntrack_count").value_or("");
+    if (silence_.may_skip_look(parse_number<std::uint64_t>(trim(count, "\n")))) return false;
     const auto flows = unanswered_within(plan_.services);
     return flows && silence_.look(*flows);
 }
