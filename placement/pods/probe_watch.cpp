@@ -3,7 +3,6 @@
 #include "node/base/mutant.h"
 
 #include <algorithm>
-#include <bit>
 #include <chrono>
 
 namespace shoal::placement {
@@ -115,7 +114,8 @@ void ProbeWatch::failed(Instant now, State& state, const std::string& output) {
     }
     // The output is published with the claim, so a probe that keeps failing rarely replaces it.
     const bool is_final = counts && state.failures == std::max(1U, probe.check.retries);
-    if (state.output.empty() || is_final || (counts && std::has_single_bit(state.failures))) {
+    const bool is_power_of_two = (state.failures & (state.failures - 1)) == 0;
+    if (state.output.empty() || is_final || (counts && is_power_of_two)) {
         state.output = output.substr(0, job::kCheckOutputMax);
     }
     const Duration early_period = std::chrono::milliseconds{probe.delay_ms} + kEarlyProbePeriod;

@@ -199,7 +199,7 @@ class BesideTheSecondRelease(Mixed, ProcessTest):
         self.assertRegex(answer["error"]["message"], "containers.*: node b")
         ran = up(a, file=text.replace(b"plain: {", b"plain: {network_mode: 'service:web', "))
         self.assertEqual(ran.code, 6, ran)
-        self.assertIn("containers: node b runs an older shoal", ran.err)
+        self.assertIn("more than one container in a replica: node b runs an older shoal", ran.err)
         self.upgrade(b)
         until(lambda: "older" not in up(a).err, "the upgraded node knows it all", a, b)
         web = self.job(a, "shop%2Fweb")
