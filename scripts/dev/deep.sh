@@ -3,7 +3,7 @@
 
 # A part takes at most ten minutes with all that it compiles beyond the release build. Split one that outgrows that.
 deep_parts=(daemon package host clang1 sim faces threads clang2 stacks containers cli clang3 seeds
-    mutants demo clang4 traces clang5 operations clang6 soak databases clang7 data clang8 scale)
+    mutants demo clang4 traces clang5 operations clang6 soak databases clang7 data clang8 scale simulator fuzz)
 asked_parts=(tidy consul compose s3 arm64) # never in the gate
 
 # deep [PART..]: without any, all of them.
@@ -64,7 +64,22 @@ deep_faces() {
     fuzz_seed=1 fuzz_all 40 "${fuzzers[@]}"
 }
 
-deep_cli() { under_sanitizers "$(fuzz_targets | grep -vE '^(host|registry)_')" api compose manifests cli crowd chaos; }
+cli_fuzzers='^(api|compose|copier|job|manifests)_'
+
+deep_cli() { under_sanitizers "$(fuzz_targets | grep -E "$cli_fuzzers")" api compose manifests cli; }
+
+deep_simulator() {
+    compile sanitized crowd_tests chaos_tests
+    run_tests sanitized unit -R '^(crowd|chaos)\.unit$'
+}
+
+# The fuzz targets that no other part has. The gate runs them for 5 seconds only.
+deep_fuzz() {
+    local fuzzers
+    mapfile -t fuzzers < <(fuzz_targets | grep -vE "^(host|registry)_|$cli_fuzzers")
+    compile sanitized "${fuzzers[@]}"
+    fuzz_seed=1 fuzz_all 30 "${fuzzers[@]}"
+}
 
 # under_sanitizers FUZZERS TEST..: these unit tests; then the fuzz targets, one a line, longer than the gate has.
 under_sanitizers() {
