@@ -164,7 +164,7 @@ Result<void> validate(const Registration& registration) {
         if (auto good = validate_check(check); !good) return good;
     }
     if (one.output.size() > kOutputMax) return bad("output", "up to 1024 bytes");
-    if (one.consul.size() + one.eureka.size() > kFieldsMax) {
+    if (one.consul.size() + one.eureka.size() + one.nacos.size() > kFieldsMax) {
         return bad("further fields", "up to 8192 bytes in all");
     }
     return {};

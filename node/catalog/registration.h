@@ -107,6 +107,7 @@ struct Registration {
     std::string consul{};                // a JSON object: fields that only Consul's API returns
     std::string eureka{};                // the same for Eureka's API
     std::string owner{};                 // the access token that registered it, if any
+    std::string nacos{};                 // a JSON object: fields that only Nacos' API returns
     friend bool operator==(const Registration&, const Registration&) = default;
 
     [[nodiscard]] bool is_well() const { return health != Health::Critical && !maintenance; }
@@ -133,8 +134,8 @@ struct Registration {
 auto fields(Is<Registration> auto& v) {
     return std::tie(v.id, v.name, v.address, v.port, v.tags, v.labels, v.weight, v.check, v.health,
                     v.output, v.since, v.maintenance, v.moves, v.more_checks, v.is_complete,
-                    v.sent_id, v.sent_name, v.results, v.reason, v.job, v.consul, v.eureka,
-                    v.owner);
+                    v.sent_id, v.sent_name, v.results, v.reason, v.job, v.consul, v.eureka, v.owner,
+                    v.nacos);
 }
 
 // Letters, digits, '-', '_', '.' and ':', up to 255 of them.

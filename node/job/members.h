@@ -260,9 +260,9 @@ void each_member(Is<BackupOptions> auto& backup, auto&& see) {
 // Of a mount that is told, the members of its kind alone; all may be read.
 void each_member(Is<Mount> auto& mount, auto&& see) {
     constexpr bool kRead = !std::is_const_v<std::remove_reference_t<decltype(mount)>>;
-    see(Member{"type", "volume, bind, tmpfs, share for NFS and CIFS, or scratch for a volume that is deleted with its replica"}, form::words<MountKind>({{"volume", MountKind::Volume}, {"bind", MountKind::Bind}, {"tmpfs", MountKind::Tmpfs}, {"share", MountKind::Share}, {"scratch", MountKind::Scratch}}), mount.kind);
+    see(Member{"type", "volume, bind, tmpfs, share for NFS and CIFS, scratch for a volume that is deleted with its replica, or docker-socket for a read-only Docker API"}, form::words<MountKind>({{"volume", MountKind::Volume}, {"bind", MountKind::Bind}, {"tmpfs", MountKind::Tmpfs}, {"share", MountKind::Share}, {"scratch", MountKind::Scratch}, {"docker-socket", MountKind::DockerSocket}}), mount.kind);
     if (kRead || mount.kind != MountKind::Tmpfs) {
-        see(Member{"source", "name of a volume, or a path on the node"}, form::Plain{}, mount.source);
+        see(Member{"source", "name of a volume, or a path on the node; for docker-socket, the projects that it shows, separated by commas, or nothing for all"}, form::Plain{}, mount.source);
     }
     see(Member{"target", "the path in the container"}, form::Plain{}, mount.target);
     see(Member{"read_only", "mount read-only"}, form::Plain{}, mount.read_only);

@@ -1,5 +1,6 @@
 #include "node/job/mounts.h"
 
+#include "node/job/docker_socket.h"
 #include "node/job/shares.h"
 
 #include <algorithm>
@@ -76,6 +77,9 @@ std::string fault_of(const Mount& mount) {
             if (auto fault = share_fault(mount); !fault.empty()) return where + fault;
             if (mount.source.empty() || is_volume_name(mount.source)) return {};
             return where + "the source of a share must be empty or a name, such as media";
+        case MountKind::DockerSocket:
+            if (auto fault = docker_socket_fault(mount); !fault.empty()) return where + fault;
+            return {};
     }
     return {};
 }

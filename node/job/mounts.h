@@ -26,10 +26,18 @@ namespace shoal::job {
 
 // A scratch volume is empty for each new replica, is shared by its containers, outlasts their
 // restarts, and is deleted with the replica.
-enum class MountKind : std::uint8_t { Volume = 0, Bind = 1, Tmpfs = 2, Share = 3, Scratch = 4 };
+// A Docker socket is served by the agent, and only reads (docker_socket.h).
+enum class MountKind : std::uint8_t {
+    Volume = 0,
+    Bind = 1,
+    Tmpfs = 2,
+    Share = 3,
+    Scratch = 4,
+    DockerSocket = 5,
+};
 
 [[nodiscard]] constexpr bool valid(MountKind kind) {
-    return kind <= MountKind::Scratch;
+    return kind <= MountKind::DockerSocket;
 }
 
 struct Mount {

@@ -1,6 +1,7 @@
 #include "node/job/newer.h"
 
 #include "node/base/trace.h"
+#include "node/job/docker_socket.h"
 #include "node/job/members.h"
 #include "node/job/platform.h"
 #include "node/job/port_range.h"
@@ -45,6 +46,7 @@ void add_newer_mounts(const std::vector<Mount>& mounts, std::vector<std::string>
     const auto has_subpath = [](const Mount& mount) { return !mount.subpath.empty(); };
     if (has_share(mounts)) out.emplace_back("NFS or CIFS share");
     if (std::ranges::any_of(mounts, is_scratch)) out.emplace_back("scratch volume");
+    if (std::ranges::any_of(mounts, is_docker_socket)) out.emplace_back("Docker socket");
     if (std::ranges::any_of(mounts, has_subpath)) out.emplace_back("subpath");
 }
 

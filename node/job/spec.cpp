@@ -3,6 +3,7 @@
 #include "node/base/ascii.h"
 #include "node/base/hash.h"
 #include "node/base/trace.h"
+#include "node/job/docker_socket.h"
 #include "node/job/platform.h"
 #include "node/job/pod.h"
 #include "node/job/port_range.h"
@@ -219,6 +220,9 @@ Result<void> validate(const Spec& spec) {
         }
     }
     if (auto good = validate_port_ranges(container); !good) return good;
+    if (std::ranges::any_of(container.mounts, is_docker_socket)) {
+        if (auto options = docker_socket_options(spec); !options) return fail(options.error());
+    }
     if (spec.remove_after_ms != 0 && spec.restart == RestartPolicy::Always) {
         return fail(Errc::Malformed,
                     "remove_after_ms: with restart 'always' a job never finishes; expected "
