@@ -111,6 +111,11 @@ public:
     void on_alert(std::function<void(const agent::SendAlert&)> send);
     void report_alert(agent::AlertSent result);
 
+    // Before a container with a Docker socket starts, `open` makes a socket listen for it and
+    // returns its path on the host.
+    using OpenDockerSocket = std::function<Result<std::string>(const placement::StartContainer&)>;
+    void on_docker_socket(OpenDockerSocket open);
+
     void leave(bool now, Duration deadline, std::uint32_t drain_ms);
     void prepare_shutdown(std::uint32_t drain_ms);
     void announce_restart();

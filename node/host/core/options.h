@@ -43,6 +43,7 @@ struct FaceOptions {
     bool writes = false;  // whether clients may change the cluster state
     bool requires_token = false;
     std::vector<std::string> kv_prefixes{};  // the only keys that it serves; empty: all
+    std::string socket_path{};               // of an API on a UNIX socket, in place of `at`
 };
 
 struct AgentOptions {

@@ -65,6 +65,8 @@ struct Face {
     // The routes that it adds to shoal's own API, whether or not the face is open.
     std::span<const Route> routes{};
     bool serves_values = false;  // whether it accepts ",kv=PREFIX"
+    // Its writes run containers, so they require an access token even without ",token".
+    bool writes_need_token = false;
 };
 
 }  // namespace shoal::host

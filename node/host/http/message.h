@@ -61,9 +61,10 @@ struct Request {
     friend bool operator==(const Request&, const Request&) = default;
 };
 
-// How a connection goes on after an answer of status 101 (RFC 9110 section 7.8).
+// How a connection goes on after an answer of status 101 (RFC 9110 section 7.8), or after the head
+// of a response whose body is streamed (body_stream.h).
 struct Upgrade {
-    std::string protocol{};
+    std::string protocol{};  // empty for a streamed body
     // Gets the connection once the caller has the answer. Never called if he has gone before.
     std::function<void(std::shared_ptr<Pipe>)> begin{};
 };
@@ -74,7 +75,7 @@ struct Response {
     std::string body{};
     Fields headers{};
     std::shared_ptr<void> until_sent{};        // let go of when the caller has it all, or is gone
-    std::shared_ptr<const Upgrade> upgrade{};  // of an answer with status 101
+    std::shared_ptr<const Upgrade> upgrade{};  // of status 101, or of a streamed body
 
     friend bool operator==(const Response&, const Response&) = default;
 };
