@@ -218,7 +218,7 @@ sftp_server() {
 }
 
 service_clients() {
-    npm_packages "$root/tests/process/npm" "$kept/npm" 'clients of Consul and Eureka'
+    npm_packages "$root/tests/process/npm" "$kept/npm" 'the clients of the compatible APIs'
     [ -x "$kept/clients/usr/sbin/haproxy" ] || unpack "$kept/clients" "${client_packages[@]}"
 }
 
