@@ -202,11 +202,17 @@ constexpr auto kPrometheusPolicy = std::to_array<PolicyRow>({
     {"GET", "/targets/{kind}", Permission::ViewCatalog},
 });
 
+// The API itself refuses every write, in the words that Docker's clients show.
+constexpr auto kDockerPolicy = std::to_array<PolicyRow>({
+    {"GET", "/{read}", Permission::ViewState},
+});
+
 // clang-format on
 
 std::span<const PolicyRow> policy_of(std::string_view api) {
     if (api.empty()) return kOwnApiPolicy;
     if (api == "consul") return kConsulPolicy;
+    if (api == "docker") return kDockerPolicy;
     if (api == "eureka") return kEurekaPolicy;
     if (api == "prometheus") return kPrometheusPolicy;
     return {};

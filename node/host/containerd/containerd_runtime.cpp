@@ -9,6 +9,7 @@
 #include "node/host/containerd/labels.h"
 #include "node/host/containerd/lane.h"
 #include "node/host/containerd/launch.h"
+#include "node/host/containerd/socket_mounts.h"
 #include "node/host/containerd/tasks.h"
 #include "node/host/oci/health.h"
 
@@ -322,7 +323,7 @@ private:
             } else {
                 const auto task = by_id.find(record.id);
                 auto report =
-                    report_of(identity->id, task == by_id.end() ? nullptr : &task->second);
+                    note_container(identity->id, task == by_id.end() ? nullptr : &task->second);
                 if (report.state != ContainerState::Running) over.push_back(identity->id);
                 if (record.labels.contains(kPodLabel)) in_pods.insert(identity->id);
                 report.image_check = oci::check_in_spec(record.spec);
@@ -330,6 +331,16 @@ private:
             }
         }
         settle(std::move(all), over, in_pods);
+    }
+
+    // A container without a lane was started by an earlier agent.
+    ContainerReport note_container(const ContainerId& id, const Task* task) {
+        auto report = report_of(id, task);
+        if (task != nullptr && report.state == ContainerState::Running && !lanes_.contains(id)) {
+            const auto run = std::filesystem::path{site_->settings.pins}.parent_path();
+            repair_docker_socket(*site_->disks, run, {site_->settings.node, id, task->pid});
+        }
+        return report;
     }
 
     static ContainerReport report_of(const ContainerId& id, const Task* task) {

@@ -3,6 +3,7 @@
 #include "node/agent/file_content.h"
 #include "node/catalog/variables.h"
 #include "node/host/runtime/host_name.h"
+#include "node/job/docker_socket.h"
 #include "node/job/templates.h"
 
 #include <asio/post.hpp>
@@ -155,8 +156,25 @@ void Containers::start(const agent::StartContainer& what) {
                                                    .state = placement::ContainerState::Pulling,
                                                    .detail = loaded.error().detail}});
     }
+    if (const auto opened = open_docker_sockets(whole); !opened) {
+        return world_.feed(agent::RuntimeReported{{.id = what.id,
+                                                   .state = placement::ContainerState::StartFailed,
+                                                   .detail = opened.error().detail}});
+    }
     scratch_.note(whole);
     runtime_->start(whole);
+}
+
+// Replaces the source of each such mount with the path that the runtime is to mount.
+Result<void> Containers::open_docker_sockets(agent::StartContainer& request) const {
+    for (auto& mount : request.container.mounts) {
+        if (!job::is_docker_socket(mount)) continue;
+        if (!open_docker_socket_) return fail(Errc::Refused, "this node serves no Docker socket");
+        auto path = open_docker_socket_(request);
+        if (!path) return fail(path.error());
+        mount.source = std::move(*path);
+    }
+    return {};
 }
 
 void Containers::reload(agent::ReloadContainer what) {

@@ -17,6 +17,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace shoal::host {
@@ -63,6 +64,11 @@ public:
     // A secret or a piece of a stored file has changed: containers that waited for it may start.
     void files_changed();
 
+    // See Member::on_docker_socket().
+    using OpenDockerSocket = std::function<Result<std::string>(const agent::StartContainer&)>;
+
+    void on_docker_socket(OpenDockerSocket open) { open_docker_socket_ = std::move(open); }
+
     // Null: there is none, or not yet.
     [[nodiscard]] Runtime* runtime() const { return runtime_.get(); }
 
@@ -70,6 +76,7 @@ public:
     [[nodiscard]] const NetworkNews* network() const { return network_ ? &*network_ : nullptr; }
 
 private:
+    [[nodiscard]] Result<void> open_docker_sockets(agent::StartContainer& request) const;
     void publish_network();
     void go();
     void try_again(const std::string& why);
@@ -90,6 +97,7 @@ private:
     std::unique_ptr<DeviceWatch> devices_;
     // Answers of the runtime may come after this object has gone, so they hold it weakly.
     std::shared_ptr<Containers*> alive_;
+    OpenDockerSocket open_docker_socket_;
 };
 
 }  // namespace shoal::host

@@ -349,6 +349,10 @@ void Member::report_alert(agent::AlertSent result) {
     machine_->feed(std::move(result));
 }
 
+void Member::on_docker_socket(OpenDockerSocket open) {
+    containers_->on_docker_socket(std::move(open));
+}
+
 void Member::leave(bool now, Duration deadline, std::uint32_t drain_ms) {
     machine_->feed(agent::Leave{now, deadline, drain_ms});
 }

@@ -6,6 +6,7 @@
 #include "node/host/core/peers.h"
 #include "node/host/core/request_audit.h"
 #include "node/host/daemon/daemon.h"
+#include "node/host/daemon/docker_sockets.h"
 #include "node/host/daemon/faces.h"
 #include "node/host/daemon/features.h"
 #include "node/host/daemon/option_table.h"
@@ -94,6 +95,7 @@ public:
         turn();
         end_anyway();
         faces_.close();
+        features_->get<DockerSockets>().close();
         server_.reset();
         routes_.reset();
         features_.reset();
@@ -219,6 +221,9 @@ private:
         };
         const auto resolv = dns::without_stub(text_of("/etc/resolv.conf"),
                                               text_of("/run/systemd/resolve/resolv.conf"));
+        auto opened = features_->get<DockerSockets>().open(
+            *features_, std::bind_front(&Routes::handle, routes_.get()));
+        if (!opened) return opened;
         return faces_.open(loop_, *node_, *features_, {*names_, resolv});
     }
 

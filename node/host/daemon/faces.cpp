@@ -3,6 +3,7 @@
 #include "node/base/ascii.h"
 #include "node/host/core/access_tokens.h"
 #include "node/host/core/request_audit.h"
+#include "node/host/daemon/docker_sockets.h"
 #include "node/host/daemon/features.h"
 #include "node/host/faces/consul/consul_words.h"
 #include "node/host/features/audit/feature.h"
@@ -69,6 +70,18 @@ bool apply_face_option(const Face& face, std::string_view option, FaceOptions& o
         return false;
     }
     return true;
+}
+
+Result<void> add_docker_face(AgentOptions& options, const std::string& text) {
+    const auto path = text.substr(text.find('=') + 1);
+    if (!path.starts_with('/') || path.find(',') != std::string::npos) {
+        return fail(Errc::Malformed,
+                    "docker=PATH with the absolute path of a UNIX socket, as "
+                    "docker=/run/shoal/docker.sock; this API has no options and no TCP port");
+    }
+    options.faces.push_back(
+        {.text = text, .name = std::string{kDockerFace.name}, .socket_path = path});
+    return {};
 }
 
 // Older clients of Consul send the token in the query, from which it is removed.
@@ -142,6 +155,7 @@ Result<void> add_face(AgentOptions& options, const std::string& text) {
     const auto equals = text.find('=');
     const Face* face = find_face(text.substr(0, equals));
     if (face == nullptr || equals == std::string::npos) return malformed();
+    if (face == &kDockerFace) return add_docker_face(options, text);
     const auto parts = split(std::string_view{text}.substr(equals + 1), ',');
     const auto at = parse_endpoint(parts.front(), face->port);
     if (!at) return malformed();
@@ -168,6 +182,7 @@ Result<void> Faces::open(asio::io_context& loop, Node& node, Features& features,
     bool has_names = node.options().runtime == RuntimeKind::Containerd;
     for (const auto& options : node.options().faces) {
         const Face* face = find_face(options.name);
+        if (face == &kDockerFace) continue;
         has_names = has_names || face->listen != nullptr;
         const auto opened = face->listen != nullptr ? face->listen(options.at, node, names)
                                                     : serve(loop, node, features, options);

@@ -1,6 +1,7 @@
 // The one list of features and faces.
 #include "node/host/daemon/features.h"
 
+#include "node/host/daemon/docker_sockets.h"
 #include "node/host/faces/consul/consul.h"
 #include "node/host/faces/dns/names.h"
 #include "node/host/faces/eureka/eureka.h"
@@ -41,6 +42,7 @@ std::unique_ptr<Features> make_features(asio::io_context& loop, Node& node) {
     all.push_back(std::make_unique<ValuesFeature>());
     all.push_back(std::make_unique<BackupsFeature>(loop, node));
     all.push_back(std::make_unique<GatewayFeature>(loop, node));
+    all.push_back(std::make_unique<DockerSockets>(loop, node));
     all.push_back(std::make_unique<UiFeature>());
     all.push_back(std::make_unique<VolumesFeature>());
     all.push_back(std::make_unique<RoundsFeature>());
@@ -52,10 +54,7 @@ std::unique_ptr<Features> make_features(asio::io_context& loop, Node& node) {
 
 std::vector<const Face*> all_faces() {
     return {
-        &kPrometheusFace,
-        &kConsulFace,
-        &kEurekaFace,
-        &kDnsFace,
+        &kPrometheusFace, &kConsulFace, &kEurekaFace, &kDnsFace, &kDockerFace,
     };
 }
 
