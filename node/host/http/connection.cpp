@@ -1,5 +1,6 @@
 #include "node/host/http/connection.h"
 
+#include "node/host/http/body_stream.h"
 #include "node/host/http/pieces.h"
 #include "node/host/http/upgrade.h"
 #include "node/host/sys/contain.h"
@@ -198,6 +199,7 @@ void Connection::hand_over() {
 void Connection::answer(std::uint64_t turn, const Response& response) {
     if (state_ != State::Answering || turn != turn_) return;
     sending_ = response.until_sent;
+    if (head_only_ && is_streamed(response)) return send(response, Ending::Close);
     send(response, response.upgrade ? Ending::Upgrade
                    : keep_alive_    ? Ending::KeepAlive
                                     : Ending::Close);

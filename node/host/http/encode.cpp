@@ -1,5 +1,6 @@
 #include "node/host/http/encode.h"
 
+#include "node/host/http/body_stream.h"
 #include "node/host/http/target.h"
 #include "node/host/http/text.h"
 
@@ -45,17 +46,19 @@ Bytes encode_response(const Response& response, Ending ending, Part part) {
     std::string out = "HTTP/1.1 " + std::to_string(response.status) + ' ' +
                       http_status_str(static_cast<http_status>(response.status)) + "\r\n";
     const bool content = has_content(response.status);
-    if (content) {
-        add_header(out, "Content-Type", response.content_type);
+    if (content) add_header(out, "Content-Type", response.content_type);
+    if (is_streamed(response)) {
+        add_header(out, "Transfer-Encoding", "chunked");
+    } else if (content) {
         add_header(out, "Content-Length", std::to_string(response.body.size()));
     }
     for (const auto& [name, value] : response.headers) {
         if (may_be_sent(name, value)) add_header(out, name, value);
     }
-    if (ending == Ending::Upgrade) {
+    if (ending == Ending::Upgrade && !is_streamed(response)) {
         add_upgrade(out, response.upgrade->protocol);
     } else {
-        add_header(out, "Connection", ending == Ending::Close ? "close" : "keep-alive");
+        add_header(out, "Connection", ending == Ending::KeepAlive ? "keep-alive" : "close");
     }
     out.append("\r\n");
     const auto body =

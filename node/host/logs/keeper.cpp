@@ -7,6 +7,7 @@
 
 #include <asio/post.hpp>
 
+#include <algorithm>
 #include <array>
 #include <atomic>
 #include <map>
@@ -36,6 +37,7 @@ public:
         }
         std::erase_if(seen_, [&](const auto& one) { return !live.contains(one.first.first); });
         std::erase_if(readers_, [&](const auto& one) { return !live.contains(one.first); });
+        std::erase_if(idle_, [&](const auto& one) { return !live.contains(one.first); });
         noted_ = live;
     }
 
@@ -55,6 +57,7 @@ public:
     }
 
     Page read(const Question& question, std::int64_t now_ms) {
+        if (follows_one(question)) return follow(question, now_ms);
         auto page = read_page(birth_.root, question, live, now_ms);
         if (!question.raw || !question.cursor) return page;
         // A reader that comes back with a cursor has received everything before it.
@@ -80,6 +83,46 @@ private:
         std::chrono::steady_clock::time_point last_request = std::chrono::steady_clock::now();
     };
 
+    // The last page of a container that had nothing new, and how its files looked then.
+    struct Idle {
+        std::array<Look, 2> files{};
+        Page page{};
+    };
+
+    static Look look_at(const std::string& path) {
+        struct stat facts {};
+
+        if (::lstat(path.c_str(), &facts) != 0 || !S_ISREG(facts.st_mode)) return {};
+        return {facts.st_size, facts.st_mtim.tv_sec, facts.st_mtim.tv_nsec};
+    }
+
+    static bool follows_one(const Question& question) {
+        return question.cursor && question.slot && question.epoch && !question.raw &&
+               !question.first_epoch && !question.last_epoch;
+    }
+
+    // A follower asks several times a second, so files that have not changed are not opened.
+    Page follow(const Question& question, std::int64_t now_ms) {
+        constexpr std::int64_t kIdleMs = 2'000;  // An unfinished line has been returned by then.
+        const placement::ContainerId id{
+            {question.job, *question.slot}, *question.epoch, question.container};
+        if (!live.contains(id)) return read_page(birth_.root, question, live, now_ms);
+        const auto folder = folder_of(birth_.root, id);
+        const std::array files{look_at(folder + kStreams[0]), look_at(folder + kStreams[1])};
+        const auto known = idle_.find(id);
+        if (known != idle_.end() && known->second.files == files &&
+            known->second.page.next == *question.cursor) {
+            return known->second.page;
+        }
+        auto page = read_page(birth_.root, question, live, now_ms);
+        const bool is_idle = page.lines.empty() && page.gaps.empty() &&
+                             std::ranges::all_of(page.containers, [&](const Known& one) {
+                                 return !one.attachment && now_ms - one.written_ms > kIdleMs;
+                             });
+        if (is_idle) idle_[id] = {files, page};
+        return page;
+    }
+
     // The offset from which a stream must be kept, if a reader is attached to it.
     std::optional<std::uint64_t> unread(const placement::ContainerId& id, std::size_t stream) {
         const auto attachment = attachment_of(folder_of(birth_.root, id));
@@ -94,11 +137,8 @@ private:
         const auto folder = folder_of(birth_.root, id);
         for (std::size_t stream = 0; stream < kStreams.size(); ++stream) {
             const auto path = folder + kStreams[stream];
-
-            struct stat facts {};
-
-            if (::lstat(path.c_str(), &facts) != 0 || !S_ISREG(facts.st_mode)) continue;
-            const Look now{facts.st_size, facts.st_mtim.tv_sec, facts.st_mtim.tv_nsec};
+            const Look now = look_at(path);
+            if (now.size < 0) continue;
             auto& before = seen_[{id, stream}];
             const bool is_full = static_cast<std::uint64_t>(now.size) > birth_.generation_max;
             if (now == before && !is_full) continue;
@@ -114,6 +154,7 @@ private:
     Containers noted_{};
     std::map<std::pair<placement::ContainerId, std::size_t>, Look> seen_{};
     std::map<placement::ContainerId, Reader> readers_{};
+    std::map<placement::ContainerId, Idle> idle_{};
 };
 
 Keeper::Keeper(asio::io_context& loop, Birth birth)

@@ -86,7 +86,14 @@ using Sources = std::vector<std::unique_ptr<Source>>;
 
 // The containers asked for; of too many, those that wrote last.
 std::vector<ContainerId> chosen(const std::string& root, const Question& question) {
-    auto all = containers_of(root, question.job);
+    std::vector<ContainerId> all;
+    if (question.slot && question.epoch && question.container.empty()) {
+        // Listing the job would cost as much as it has replicas.
+        ContainerId only{{question.job, *question.slot}, *question.epoch};
+        if (last_written(root, only) != 0) all.push_back(std::move(only));
+    } else {
+        all = containers_of(root, question.job);
+    }
     std::erase_if(all, [&](const auto& id) {
         return id.name != question.container ||
                (question.slot && id.slot.index != *question.slot) ||

@@ -179,7 +179,10 @@ private:
         }
         // What was asked of the beginning is answered: it is the next line that is waited for.
         question_.cursor = page.next;
-        timer_.expires_at(std::min(steady_clock::now() + kLookAgain, deadline_));
+        // All readers look at the same moments, so that the threads wake once for all of them.
+        const auto now = steady_clock::now();
+        timer_.expires_at(
+            std::min(now + kLookAgain - now.time_since_epoch() % kLookAgain, deadline_));
         timer_.async_wait([self = shared_from_this()](const std::error_code& error) {
             if (!error) self->look();
         });
