@@ -1,6 +1,7 @@
 #include "cli/run.h"
 
 #include "cli/frame/commands.h"
+#include "cli/nodes/offers.h"
 
 #include <utility>
 
@@ -14,6 +15,7 @@ void add_commands(Program& program) {
     add_status_command(program);
     add_node_commands(program);
     add_rebalance_command(program);
+    add_offers_commands(program);
     add_config_command(program);
     add_build_command(program);
     add_up_command(program);

@@ -23,7 +23,7 @@ Run and manage jobs
 Monitor
   ls, ps, logs, stats              show jobs, replicas, logs and resource usage
   ui, service                      open the web page; list service endpoints
-  inspect, explain                 show details; explain placement decisions
+  inspect, explain, offers         show details, placement decisions, free room
   status, events, audit, notify    show the status and activity; send alerts
 Images and data
   pull, image, login, logout       manage images and registry credentials

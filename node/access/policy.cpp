@@ -76,6 +76,8 @@ constexpr auto kOwnApiPolicy = std::to_array<PolicyRow>({
     {"GET", "/v1/links", Permission::ViewState},
     {"GET", "/v1/rebalance", Permission::Administer},
     {"POST", "/v1/rebalance/moves", Permission::Administer},
+    {"GET", "/v1/offers", Permission::ViewState},
+    {"POST", "/v1/offers/{node}/accept", Permission::Deploy},
 
     {"GET", "/v1/jobs", Permission::ViewState},
     {"GET", "/v1/jobs/{name}/explain", Permission::ViewState},
@@ -187,6 +189,11 @@ constexpr auto kConsulPolicy = std::to_array<PolicyRow>({
     {"GET", "/v1/status/{read}", Permission::ViewCatalog},
 });
 
+// The response has only the keys that the grant covers.
+constexpr auto kSpringConfigPolicy = std::to_array<PolicyRow>({
+    {"GET", "/{environment}", Permission::ListKeys},
+});
+
 // Eureka's paths have several optional prefixes, and its methods tell reads from writes.
 constexpr auto kEurekaPolicy = std::to_array<PolicyRow>({
     {"GET", "/{read}", Permission::ViewCatalog},
@@ -211,6 +218,7 @@ constexpr auto kDockerPolicy = std::to_array<PolicyRow>({
 
 std::span<const PolicyRow> policy_of(std::string_view api) {
     if (api.empty()) return kOwnApiPolicy;
+    if (api == "spring-config") return kSpringConfigPolicy;
     if (api == "consul") return kConsulPolicy;
     if (api == "docker") return kDockerPolicy;
     if (api == "eureka") return kEurekaPolicy;

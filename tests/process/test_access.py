@@ -18,9 +18,9 @@ ROLES = {"admin": [], "deploy": ["--project", "shop", "--kv", "shop/"], "read": 
 # The routes of the roles other than admin. A route that is not named here must be refused for them.
 STATUS = re.compile(r"GET /v1/(openapi.json|version|status|ready|events|watch|links|nodes.*|jobs.*|releases/.*|slots"
                     r"|stats|services|backup|volumes|images.*|timezones/.*|routes|blocks|certificates.*|gateway"
-                    r"|apis.*|ui/.*)|\w+ /v1/sessions.*")
+                    r"|apis.*|ui/.*|offers)|\w+ /v1/sessions.*")
 DEPLOY = re.compile(r"\w+ /v1/(jobs.*|diffs/.*|rollbacks/.*|logs.*|slots/.*|kv.*|history/.*|pulls.*|uploads.*"
-                    r"|secrets.*|routes/.*)|DELETE /v1/volumes/.*")
+                    r"|secrets.*|routes/.*|offers/.*)|DELETE /v1/volumes/.*")
 # These routes admit and revoke nodes, which no token may do.
 SOCKET_ONLY = re.compile(r"\w+ /v1/(token.*|cluster/.*)")
 # An administrator's request would end the test's cluster.

@@ -130,6 +130,7 @@ class Routes(RouteTest):
         self.volume_copies()
         self.backups()
         self.batches(a)
+        self.offers(a)
         self.hooks(a)
         self.history(a)
         self.values(a)
@@ -235,6 +236,11 @@ class Routes(RouteTest):
         self.settles(a, "GET /v1/jobs/{name}", lambda job: job["healthy"] == 3, name="slow")
         self.ask(a, "DELETE /v1/jobs/{name}", "slow")
         self.settles(a, "GET /v1/slots", len, query="?ending=1")
+
+    def offers(self, a):
+        node = self.ask(a, "GET /v1/offers", query="?cpus=0.1&memory=64MiB")[0]["node"]
+        self.ask(a, "POST /v1/offers/{node}/accept", node, body={"name": "task", "image": "x"})
+        self.ask(a, "DELETE /v1/jobs/{name}", "task")
 
     def volume_copies(self):
         nodes = self.cluster("v", "w")

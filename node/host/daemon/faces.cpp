@@ -145,12 +145,12 @@ std::string face_names() {
 
 Result<void> add_face(AgentOptions& options, const std::string& text) {
     const auto malformed = [] {
-        return fail(
-            Errc::Malformed,
-            "NAME=ADDRESS[:PORT], NAME being " + face_names() +
-                ", as consul=127.0.0.1:8500; append ',write' to let clients register and "
-                "write (consul, eureka), ',token' to require an access token (not dns) or "
-                "',kv=PREFIX' to limit the keys (consul), and quote the value in a YAML list");
+        return fail(Errc::Malformed,
+                    "NAME=ADDRESS[:PORT], NAME being " + face_names() +
+                        ", as consul=127.0.0.1:8500; append ',write' to let clients register and "
+                        "write (consul, eureka), ',token' to require an access token (not dns) or "
+                        "',kv=PREFIX' to limit the keys (consul, spring-config), and quote the "
+                        "value in a YAML list");
     };
     const auto equals = text.find('=');
     const Face* face = find_face(text.substr(0, equals));

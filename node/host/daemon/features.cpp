@@ -6,6 +6,7 @@
 #include "node/host/faces/dns/names.h"
 #include "node/host/faces/eureka/eureka.h"
 #include "node/host/faces/prometheus/prometheus.h"
+#include "node/host/faces/spring/spring.h"
 #include "node/host/features/access/feature.h"
 #include "node/host/features/alerts/feature.h"
 #include "node/host/features/audit/feature.h"
@@ -15,6 +16,7 @@
 #include "node/host/features/jobs/feature.h"
 #include "node/host/features/members/feature.h"
 #include "node/host/features/nodes/feature.h"
+#include "node/host/features/offers/feature.h"
 #include "node/host/features/replicas/feature.h"
 #include "node/host/features/rounds/feature.h"
 #include "node/host/features/secrets/feature.h"
@@ -33,6 +35,7 @@ std::unique_ptr<Features> make_features(asio::io_context& loop, Node& node) {
     all.push_back(std::make_unique<MembersFeature>(loop, node));
     all.push_back(std::make_unique<AuditFeature>(loop, node));
     all.push_back(std::make_unique<JobsFeature>());
+    all.push_back(std::make_unique<OffersFeature>());
     all.push_back(std::make_unique<ReplicasFeature>());
     all.push_back(std::make_unique<ServicesFeature>(loop, node));
     all.push_back(std::make_unique<ImagesFeature>(loop));
@@ -54,7 +57,7 @@ std::unique_ptr<Features> make_features(asio::io_context& loop, Node& node) {
 
 std::vector<const Face*> all_faces() {
     return {
-        &kPrometheusFace, &kConsulFace, &kEurekaFace, &kDnsFace, &kDockerFace,
+        &kPrometheusFace, &kConsulFace, &kEurekaFace, &kSpringConfigFace, &kDnsFace, &kDockerFace,
     };
 }
 

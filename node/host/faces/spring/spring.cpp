@@ -1,0 +1,118 @@
+#include "node/host/faces/spring/spring.h"
+
+#include "node/agent/facts.h"
+#include "node/base/ascii.h"
+#include "node/host/faces/callers.h"
+#include "node/host/router/answers.h"
+#include "node/host/router/requests.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <nlohmann/json.hpp>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace shoal::host {
+namespace spring {
+namespace {
+
+using nlohmann::json;
+using Names = std::vector<std::string_view>;
+
+constexpr std::size_t kNamesMax = 32;
+constexpr const char* kMediaType = "application/vnd.spring-cloud.config-server.v2+json";
+constexpr const char* kUsage = "GET /APPLICATION/PROFILE[,PROFILE][/LABEL]";
+
+bool is_name_list(const Names& names) {
+    return names.size() <= kNamesMax && std::find(names.begin(), names.end(), "") == names.end();
+}
+
+// A Spring server answers "/shop-prod.yml" and "/main/shop-prod.yml" with a file.
+bool names_document(std::string_view path) {
+    return path.ends_with(".yml") || path.ends_with(".yaml") || path.ends_with(".properties") ||
+           path.ends_with(".json");
+}
+
+// Returns the key prefixes of the property sources, the strongest first.
+std::vector<std::string> source_prefixes(Names applications, Names profiles) {
+    applications.insert(applications.begin(), "application");
+    profiles.insert(profiles.begin(), "");
+    std::vector<std::string> out;
+    for (auto profile = profiles.rbegin(); profile != profiles.rend(); ++profile) {
+        for (auto name = applications.rbegin(); name != applications.rend(); ++name) {
+            std::string prefix = "config/";
+            prefix.append(*name).append(profile->empty() ? "" : ",").append(*profile).append("/");
+            if (std::find(out.begin(), out.end(), prefix) == out.end()) out.push_back(prefix);
+        }
+    }
+    return out;
+}
+
+json properties_below(const FaceCall& call, const std::string& prefix) {
+    auto out = json::object();
+    const auto from = std::string{agent::kKvPrefix} + prefix;
+    const auto& map = call.cluster().store().map();
+    for (auto at = map.all().lower_bound(from);
+         at != map.all().end() && at->first.starts_with(from); ++at) {
+        const auto* version = map.find(at->first);
+        // Consul's tools mark a folder with a key that ends in a slash.
+        if (version == nullptr || version->tombstone || at->first.ends_with('/')) continue;
+        if (!call.caller.grant.covers_key(at->first.substr(agent::kKvPrefix.size()))) continue;
+        auto property = at->first.substr(from.size());
+        std::replace(property.begin(), property.end(), '/', '.');
+        out[property] = to_text(version->body.view());
+    }
+    return out;
+}
+
+http::Response environment_response(const FaceCall& call) {
+    const auto& request = call.request;
+    if (request.method != "GET" && request.method != "HEAD") {
+        return http::json_error(405, "bad-method", "this API only reads",
+                                "shoal kv put config/APPLICATION/KEY VALUE");
+    }
+    const auto parts = split(trim(request.path, "/"), '/');
+    if (parts.size() > 3 || (parts.size() < 3 && names_document(parts.back()))) {
+        return http::json_error(501, "unsupported", "this API serves no files", kUsage);
+    }
+    if (parts.size() < 2) return not_found("the path names no application and profile", kUsage);
+    const auto applications = split(parts[0], ',');
+    const auto profiles = split(parts[1], ',');
+    if (!is_name_list(applications) || !is_name_list(profiles)) {
+        return error(Errc::Malformed,
+                     "expected 1 to 32 applications and 1 to 32 profiles, none of them empty",
+                     kUsage);
+    }
+    auto sources = json::array();
+    for (const auto& prefix : source_prefixes(applications, profiles)) {
+        auto properties = properties_below(call, prefix);
+        if (properties.empty()) continue;
+        sources.push_back({{"name", prefix}, {"source", std::move(properties)}});
+    }
+    auto response = answer({{"name", parts[0]},
+                            {"profiles", profiles},
+                            {"label", parts.size() == 3 ? json(parts[2]) : json(nullptr)},
+                            {"version", nullptr},
+                            {"propertySources", std::move(sources)}});
+    const auto accept = request.headers.find("accept");
+    if (accept != request.headers.end() && accept->second.find(kMediaType) != std::string::npos) {
+        response.content_type = kMediaType;
+    }
+    return response;
+}
+
+}  // namespace
+}  // namespace spring
+
+const Face kSpringConfigFace{.name = "spring-config",
+                             .port = 8888,
+                             .answer = answer_spring_config,
+                             .serves_values = true};
+
+void answer_spring_config(const FaceCall& call) {
+    call.respond(with_ignored(spring::environment_response(call), unknown_parameters(call, "")));
+}
+
+}  // namespace shoal::host

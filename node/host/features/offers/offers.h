@@ -1,0 +1,18 @@
+// An offer is an estimate from the claims that this node has seen, and reserves nothing. Accepting
+// one creates a job that is bound to the node, whose ledger has the last word.
+#pragma once
+
+#include "node/host/router/call.h"
+
+#include <string>
+
+namespace shoal::host::offers {
+
+// Why the node cannot take a task that reserves `need`, as in "is cordoned". Empty if it can.
+[[nodiscard]] std::string obstacle(const ClusterView& cluster, const NodeId& node,
+                                   job::Resources need);
+
+void list(const Call& call);
+void accept(const Call& call);
+
+}  // namespace shoal::host::offers
