@@ -4,7 +4,7 @@
 # A part takes at most ten minutes with all that it compiles beyond the release build. Split one that outgrows that.
 deep_parts=(daemon package host clang1 sim faces threads clang2 stacks containers cli clang3 seeds
     mutants demo clang4 traces clang5 operations clang6 soak databases clang7 data clang8 scale simulator fuzz)
-asked_parts=(tidy consul compose s3 arm64) # never in the gate
+asked_parts=(tidy consul docker compose s3 arm64) # never in the gate
 
 # deep [PART..]: without any, all of them.
 deep() {
@@ -51,7 +51,7 @@ with_sanitized_agent() {
 }
 
 # What reads bytes from the world, under the sanitizers: unit tests, and the fuzz targets that the gate leaves out.
-face_fuzzers='^host_(consul|eureka|prometheus|spring)_'
+face_fuzzers='^host_(consul|docker|eureka|prometheus|spring)_'
 
 deep_host() {
     under_sanitizers "$(fuzz_targets | grep -E '^(host|registry)_' | grep -vE "$face_fuzzers")" host registry network rocks
@@ -220,6 +220,18 @@ deep_consul() {
     fi
     compile release shoal >&2
     SHOAL=$root/build/release/cli/shoal SHOAL_TEST_PROGRAMS=$programs/bin python3 -B tests/process/consul_programs.py
+}
+
+# Real clients of the Docker API. They come from conda-forge, so only by hand.
+deep_docker() {
+    # shellcheck disable=SC2154  # in scripts/dev/setup.sh
+    local programs=$kept/docker
+    if [ ! -x "$programs/bin/docker" ] || [ ! -x "$programs/bin/docker-compose" ] || [ ! -x "$programs/bin/traefik" ]; then
+        command -v micromamba >/dev/null || die 'the clients of Docker come from conda-forge: install micromamba first'
+        micromamba create -y -q -p "$programs" --override-channels -c conda-forge docker-cli docker-compose traefik
+    fi
+    compile release shoal >&2
+    SHOAL=$root/build/release/cli/shoal SHOAL_TEST_PROGRAMS=$programs/bin python3 -B tests/process/docker_programs.py
 }
 
 # A cluster with a real database is restored from S3. The server comes from conda-forge, so only by hand.

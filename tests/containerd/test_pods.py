@@ -6,6 +6,7 @@ import socket
 import subprocess
 
 from containerd_process import Containerd
+from docker_api import Docker
 from harness import ProcessTest, free_port, main, until
 
 IMAGE = "test/busybox:1"
@@ -44,7 +45,8 @@ class Pods(ProcessTest):
         self.containerd.start()
         self.containerd.ctr("images", "import", os.environ["SHOAL_TEST_IMAGE"])
         self.metrics_port = free_port()
-        self.agent = self.node("a", flags=[*self.containerd.flags(), "--face",
+        self.docker = Docker(os.path.join(self.root, "docker.sock"))
+        self.agent = self.node("a", flags=[*self.containerd.flags(), "--face", "docker=" + self.docker.path, "--face",
                                            f"prometheus=127.0.0.1:{self.metrics_port}"])
         self.agent.start()
         self.assertEqual(self.agent.cli("init").code, 0)
@@ -98,6 +100,16 @@ class Pods(ProcessTest):
             self.assertRegex(metrics, f'container_processes{{.*container="{name}"')
         self.shows(self.agent, ["inspect", "web"], "proxy (sidecar): test/busybox:1", "volume site at /srv, in proxy")
 
+    def check_docker_api(self, replica):
+        self.assertEqual(self.docker.names(), ["/web-0", "/web-0-proxy"])
+        self.assertEqual(self.docker.logs("/containers/web-0-prepare/logs?stdout=1"), [(1, b"prepared\n")])
+        networks = self.docker.get("/containers/web-0/json")["NetworkSettings"]["Networks"]
+        self.assertEqual(networks["bridge"]["IPAddress"], replica["address"])
+        stats = self.docker.get("/containers/web-0-proxy/stats?stream=false")
+        self.assertEqual(stats["memory_stats"]["limit"], 16 << 20)
+        self.assertGreater(stats["cpu_stats"]["cpu_usage"]["total_usage"], 0)
+        self.assertGreater(stats["cpu_stats"]["system_cpu_usage"], stats["precpu_stats"]["system_cpu_usage"])
+
     def network_mounts(self):
         mounts = subprocess.check_output(["mount"], text=True).splitlines()
         return [mount for mount in mounts if self.root in mount and "/network/files/" in mount]
@@ -106,6 +118,7 @@ class Pods(ProcessTest):
         self.apply(self.agent, **pod())
         first = self.serves()
         self.check_containers_by_name()
+        self.check_docker_api(first)
         self.survives_the_death_of("web-proxy.")
 
         pids = self.containerd.pids()

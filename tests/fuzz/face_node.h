@@ -62,14 +62,18 @@ class FaceNode {
 public:
     using Face = void (*)(const host::FaceCall&);
 
-    FaceNode() {
+    explicit FaceNode(host::RuntimeKind runtime = host::RuntimeKind::None) {
         spdlog::set_level(spdlog::level::off);
         SHOAL_CHECK(::mkdtemp(folder_.data()) != nullptr);
-        auto node = host::Node::open(
-            loop_, clock_,
-            {.data_dir = folder_ + "/data", .bind = "127.0.0.1", .advertise = "127.0.0.1"}, {},
-            {.relay = [](const NodeId&, const std::shared_ptr<host::Pipe>&) {},
-             .end = [](int, const std::string&) { std::abort(); }});
+        auto node =
+            host::Node::open(loop_, clock_,
+                             {.data_dir = folder_ + "/data",
+                              .bind = "127.0.0.1",
+                              .advertise = "127.0.0.1",
+                              .runtime = runtime},
+                             {},
+                             {.relay = [](const NodeId&, const std::shared_ptr<host::Pipe>&) {},
+                              .end = [](int, const std::string&) { std::abort(); }});
         SHOAL_CHECK(node.has_value() && (*node)->init().has_value());
         node_ = std::move(*node);
         features_ = host::make_features(loop_, *node_);
@@ -83,6 +87,12 @@ public:
         node_.reset();
         std::filesystem::remove_all(folder_);
     }
+
+    [[nodiscard]] asio::io_context& loop() { return loop_; }
+
+    [[nodiscard]] host::Node& node() const { return *node_; }
+
+    [[nodiscard]] host::Features& features() const { return *features_; }
 
     // Sends the requests of one input, reads the result through every API, and removes it.
     void run(Face face, const std::uint8_t* data, std::size_t size) {

@@ -37,6 +37,19 @@ class Logs(ProcessTest):
                 return file.read()
         return read
 
+    def test_a_follower_of_an_idle_replica_gets_its_next_line(self):
+        a, = self.cluster("a")
+        self.talks(a, "web", 1)
+        for path in self.files(a, "web", "std???"):
+            os.utime(path, (1, 1))
+        target = f"/v1/logs/web?slot=0&epoch={self.job(a, 'web')['slots'][0]['epoch']}"
+        following = f"{target}&cursor={a.api('GET', target)[1]['cursor']}"
+        for _ in range(2):
+            self.assertEqual(a.api("GET", following)[1]["lines"], [])
+        self.assertEqual(len(a.api("GET", target + "&cursor=")[1]["lines"]), 3, "another reader is further back")
+        self.write(self.files(a, "web")[0], "later\n")
+        self.assertEqual([line["text"] for line in a.api("GET", following)[1]["lines"]], ["later"])
+
     def test_lines_of_all_replicas_and_nodes_are_merged_from_any_node(self):
         a, b = self.cluster("a", "b")
         self.talks(a, "web", 4)

@@ -20,6 +20,7 @@ constexpr std::int64_t kTailLinesMax = 10'000;  // of /v1/logs
 constexpr std::uint64_t kLineWaitMs = 15'000;
 // Each request that waits holds one of the 256 connections that a node accepts from another.
 constexpr std::size_t kWaitingMax = 128;
+constexpr std::size_t kPendingMax = 160;
 constexpr std::size_t kCatchingUpMax = 4;  // containers of one feed whose pages are read at once
 // Above this no page is added, so that a slow reader stays below the limit of the stream.
 constexpr std::size_t kRoomyBacklog = 128U << 10U;
@@ -180,6 +181,7 @@ private:
     }
 
     void request_page(const std::shared_ptr<Source>& source) {
+        if (feeds().pending(source->node) >= kPendingMax) return pause(*source, kPagePause);
         const bool is_last = !source->may_write || !is_following();
         const bool waits =
             !is_last && source->has_caught_up && feeds().pending(source->node) < kWaitingMax;
