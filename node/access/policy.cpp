@@ -202,6 +202,14 @@ constexpr auto kEurekaPolicy = std::to_array<PolicyRow>({
     {"DELETE", "/{instance}", Permission::Register},
 });
 
+// The key of a configuration is checked again when it is known.
+constexpr auto kNacosPolicy = std::to_array<PolicyRow>({
+    {"GET", "/nacos/v1/ns/{read}", Permission::ViewCatalog},
+    {"*", "/nacos/v1/ns/{write}", Permission::Register},
+    {"*", "/nacos/v1/cs/{configuration}", Permission::ListKeys},
+    {"POST", "/nacos/v1/auth/{login}", Permission::ViewCatalog},
+});
+
 constexpr auto kPrometheusPolicy = std::to_array<PolicyRow>({
     {"GET", "/metrics", Permission::ViewState},
     {"GET", "/v1/ready", Permission::ViewCatalog},
@@ -222,6 +230,7 @@ std::span<const PolicyRow> policy_of(std::string_view api) {
     if (api == "consul") return kConsulPolicy;
     if (api == "docker") return kDockerPolicy;
     if (api == "eureka") return kEurekaPolicy;
+    if (api == "nacos") return kNacosPolicy;
     if (api == "prometheus") return kPrometheusPolicy;
     return {};
 }

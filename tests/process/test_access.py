@@ -59,9 +59,10 @@ class Access(FacesTest):
     def with_token_faces(self, *names, **options):
         nodes = [self.node(name, **options) for name in names]
         for node in nodes:
-            node.consul, node.eureka, node.prometheus, node.http = (free_port() for _ in range(4))
+            node.consul, node.eureka, node.nacos, node.prometheus, node.http = (free_port() for _ in range(5))
             node.flags += ["--face", f"consul=127.0.0.1:{node.consul},token,write",
                            "--face", f"eureka=127.0.0.1:{node.eureka},write,token",
+                           "--face", f"nacos=127.0.0.1:{node.nacos},write,token",
                            "--face", f"prometheus=127.0.0.1:{node.prometheus},token",
                            "--http", f"127.0.0.1:{node.http}", "--gateway", "off"]
         return self.joined(*nodes)
@@ -224,7 +225,10 @@ class Access(FacesTest):
         a, b, _ = self.with_token_faces("a", "b", "c", inside=shifted)
         token, lost = (self.add(a, name, "service") for name in ("app", "lost"))
         self.assertEqual(self.call(a.eureka, token, "POST", "/eureka/apps/USERS", EUREKA_INSTANCE)[0], 204)
-        until(lambda: len(self.services(b)) == 1 and len(b.api("GET", "/v1/access")[1]) == 2, "b knows all", b)
+        orders = ('?serviceName=orders&ip=192.0.2.1&port=1&metadata={"preserved.heart.beat.timeout":900000,'
+                  '"preserved.ip.delete.timeout":900000}')
+        self.assertEqual(self.call(a.nacos, token, "POST", "/nacos/v1/ns/instance" + orders)[0], 200)
+        until(lambda: len(self.services(b)) == 2 and len(b.api("GET", "/v1/access")[1]) == 2, "b knows all", b)
         for words in (["cluster", "secure", "-y"], ["node", "revoke", "c", "-y"]):
             ran = a.cli(*words)
             self.assertEqual(ran.code, 0, ran)
@@ -234,6 +238,8 @@ class Access(FacesTest):
             return self.call(node.eureka, sent, "PUT", "/eureka/apps/USERS/u1" + rest)[0]
         for node in (a, b):
             self.assertEqual((heartbeat(node, token), heartbeat(node, token, "/metadata?a=b")), (200, 403))
+            self.assertEqual([self.call(node.nacos, token, "PUT", f"/nacos/v1/ns/{path}{orders}")[0]
+                              for path in ("instance/beat", "instance")], [200, 403])
         self.assertEqual(heartbeat(a, lost), 403)
         self.assertEqual(a.cli("access", "rm", "lost").code, 0)
         self.assertEqual(heartbeat(a, lost), 401)

@@ -51,6 +51,7 @@ bool is_renewal(const Caller& caller, std::string_view verb, const AccessObject&
         return verb == "POST" && path.starts_with("/v1/services/") &&
                (path.ends_with("/health") || object.is_heartbeat);
     }
+    if (caller.face == "nacos") return path == "/nacos/v1/ns/instance/beat";
     if (caller.face != "eureka") return path.starts_with("/v1/agent/check/");
     const auto instance = trim(path, "/");
     return verb == "PUT" && !instance.ends_with("/status") && !instance.ends_with("/metadata");

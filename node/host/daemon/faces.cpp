@@ -6,6 +6,7 @@
 #include "node/host/daemon/docker_sockets.h"
 #include "node/host/daemon/features.h"
 #include "node/host/faces/consul/consul_words.h"
+#include "node/host/faces/nacos/nacos.h"
 #include "node/host/features/audit/feature.h"
 #include "node/host/router/answers.h"
 #include "node/host/sys/address.h"
@@ -86,6 +87,7 @@ Result<void> add_docker_face(AgentOptions& options, const std::string& text) {
 
 // Older clients of Consul send the token in the query, from which it is removed.
 std::string take_face_token(const Face& face, http::Request& request) {
+    if (&face == &kNacosFace) return nacos_token(request);
     const auto parameter =
         face.serves_values ? request.query.extract("token") : http::Fields::node_type{};
     return parameter ? parameter.mapped() : request.token.value_or("");
@@ -121,7 +123,8 @@ http::Response unauthorized_at_face() {
 // A blocking query can wait for minutes, during which its token may be removed or expire.
 http::Respond rechecking_token(const Node& node, const Caller& caller, const http::Request& request,
                                const std::string& token, http::Respond respond) {
-    const bool may_block = request.method == "GET" && request.query.contains("index");
+    const bool may_block = (request.method == "GET" && request.query.contains("index")) ||
+                           request.headers.contains("long-pulling-timeout");
     if (!may_block || !caller.has_token || caller.renews_only) return respond;
     return [&node, token, next = std::move(respond)](http::Response response) {
         if (response.status < 500 && !verify_access_token(node, token)) {
@@ -148,9 +151,9 @@ Result<void> add_face(AgentOptions& options, const std::string& text) {
         return fail(Errc::Malformed,
                     "NAME=ADDRESS[:PORT], NAME being " + face_names() +
                         ", as consul=127.0.0.1:8500; append ',write' to let clients register and "
-                        "write (consul, eureka), ',token' to require an access token (not dns) or "
-                        "',kv=PREFIX' to limit the keys (consul, spring-config), and quote the "
-                        "value in a YAML list");
+                        "write (consul, eureka, nacos), ',token' to require an access token "
+                        "(not dns) or ',kv=PREFIX' to limit the keys (consul, nacos, "
+                        "spring-config), and quote the value in a YAML list");
     };
     const auto equals = text.find('=');
     const Face* face = find_face(text.substr(0, equals));

@@ -5,6 +5,7 @@
 #include "node/host/faces/consul/consul.h"
 #include "node/host/faces/dns/names.h"
 #include "node/host/faces/eureka/eureka.h"
+#include "node/host/faces/nacos/nacos.h"
 #include "node/host/faces/prometheus/prometheus.h"
 #include "node/host/faces/spring/spring.h"
 #include "node/host/features/access/feature.h"
@@ -57,7 +58,8 @@ std::unique_ptr<Features> make_features(asio::io_context& loop, Node& node) {
 
 std::vector<const Face*> all_faces() {
     return {
-        &kPrometheusFace, &kConsulFace, &kEurekaFace, &kSpringConfigFace, &kDnsFace, &kDockerFace,
+        &kPrometheusFace,   &kConsulFace, &kEurekaFace, &kNacosFace,
+        &kSpringConfigFace, &kDnsFace,    &kDockerFace,
     };
 }
 
