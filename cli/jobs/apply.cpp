@@ -9,7 +9,10 @@
 #include "cli/text/place_in_file.h"
 #include "cli/text/text.h"
 #include "node/api/encoding.h"
+#include "node/api/job_json.h"
 #include "node/api/limits.h"
+#include "node/api/marathon_app.h"
+#include "node/base/ascii.h"
 
 #include <fmt/format.h>
 
@@ -30,6 +33,28 @@ struct JobFile {
     Json job{};
 };
 
+// Replaces the app definition of Marathon or Swan in the file by its job.
+Outcome<JobFile> converted_app(Context& context, JobFile file, const std::string& wanted) {
+    auto app = api::marathon::read_app(nlohmann::json::parse(file.text, nullptr, false));
+    for (auto& refusal : app.refusals) {
+        refusal = printable(with_place(file.name, file.text, refusal));
+    }
+    if (!app.refusals.empty()) {
+        return failed(
+            {Exit::Failed, wanted, join(app.refusals, "\n"), "see docs/guides/marathon.md"});
+    }
+    for (const auto& remark : app.remarks) {
+        warn(context, printable(with_place(file.name, file.text, remark)));
+    }
+    // An older agent refuses the members that it does not know, even if they are empty.
+    const auto defaults = api::to_json(job::Spec{}, {});
+    file.job = api::to_json(app.spec, {});
+    for (auto at = defaults.begin(); at != defaults.end(); ++at) {
+        if (file.job[at.key()] == *at) file.job.erase(at.key());
+    }
+    return file;
+}
+
 Outcome<JobFile> read_job(Context& context, const std::string& file) {
     const auto wanted = "apply " + (file == "-" ? "the job on standard input" : file);
     const auto read = file == "-" ? read_all(context.world.in, api::kJobBodyMax)
@@ -42,6 +67,9 @@ Outcome<JobFile> read_job(Context& context, const std::string& file) {
         return failed(
             {Exit::Failed, wanted, place_of_error(name, text) + ": not a JSON object",
              "see docs/reference/api.md, \"Jobs\"; a Compose file or manifest: shoal up " + file});
+    }
+    if (job->contains("runAs") || (job->contains("id") && !job->contains("image"))) {
+        return converted_app(context, {name, text}, wanted);
     }
     if (text_at(*job, "name").empty()) {
         return failed({Exit::Failed, wanted, "the job has no \"name\"",
@@ -86,7 +114,9 @@ void add_apply_command(Program& program, CLI::App& group) {
     auto command = program.command(
         group, "apply", "create or update a job from a JSON file",
         [arguments](Context& context) { return apply(context, *arguments); }, {.acks = true});
-    command.add_option("FILE", arguments->file, "JSON file with the job, or '-' for standard input")
+    command
+        .add_option("FILE", arguments->file,
+                    "JSON file with the job or a Marathon or Swan app, or '-' for standard input")
         .required();
     command.add_flag("--wait", arguments->wait,
                      "wait until all replicas stay healthy, for at most --timeout (default 5m)");

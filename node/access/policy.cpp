@@ -210,6 +210,13 @@ constexpr auto kNacosPolicy = std::to_array<PolicyRow>({
     {"POST", "/nacos/v1/auth/{login}", Permission::ViewCatalog},
 });
 
+// The operation on a job checks its name and its content.
+constexpr auto kMarathonPolicy = std::to_array<PolicyRow>({
+    {"GET", "/ping", Permission::ViewCatalog},
+    {"GET", "/{read}", Permission::ViewState},
+    {"*", "/{write}", Permission::Deploy},
+});
+
 constexpr auto kPrometheusPolicy = std::to_array<PolicyRow>({
     {"GET", "/metrics", Permission::ViewState},
     {"GET", "/v1/ready", Permission::ViewCatalog},
@@ -230,6 +237,7 @@ std::span<const PolicyRow> policy_of(std::string_view api) {
     if (api == "consul") return kConsulPolicy;
     if (api == "docker") return kDockerPolicy;
     if (api == "eureka") return kEurekaPolicy;
+    if (api == "marathon") return kMarathonPolicy;
     if (api == "nacos") return kNacosPolicy;
     if (api == "prometheus") return kPrometheusPolicy;
     return {};

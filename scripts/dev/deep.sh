@@ -51,7 +51,7 @@ with_sanitized_agent() {
 }
 
 # What reads bytes from the world, under the sanitizers: unit tests, and the fuzz targets that the gate leaves out.
-face_fuzzers='^host_(consul|docker|eureka|nacos|prometheus|spring)_'
+face_fuzzers='^host_(consul|docker|eureka|marathon|nacos|prometheus|spring)_'
 
 deep_host() {
     under_sanitizers "$(fuzz_targets | grep -E '^(host|registry)_' | grep -vE "$face_fuzzers")" host registry network rocks

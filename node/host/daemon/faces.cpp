@@ -93,13 +93,20 @@ std::string take_face_token(const Face& face, http::Request& request) {
     return parameter ? parameter.mapped() : request.token.value_or("");
 }
 
-// Returns nothing if the listener requires an access token and the request has no valid one.
+// Where writes need a token, a reader may present one too, and is then shown what it may see.
+bool needs_face_token(const Face& face, const FaceOptions& options, const http::Request& request) {
+    const bool writes = options.writes && request.method != "GET" && request.method != "HEAD";
+    return options.requires_token || (face.writes_need_token && (writes || request.token));
+}
+
+// Returns nothing if the request needs an access token and has no valid one.
 std::optional<Caller> authenticate_at_face(const Node& node, const Face& face,
                                            const FaceOptions& options, const http::Request& request,
                                            const std::string& text) {
     std::optional<access::Grant> grant = access::Grant{};
     bool has_ended = false;
-    if (options.requires_token) {
+    const bool needs_token = needs_face_token(face, options, request);
+    if (needs_token) {
         grant = verify_access_token(node, text);
         has_ended = !grant;
         if (has_ended) grant = verify_ended_service_token(node, text);
@@ -108,7 +115,7 @@ std::optional<Caller> authenticate_at_face(const Node& node, const Face& face,
     return Caller{.peer = request.peer,
                   .face = face.name,
                   .read_only = !options.writes,
-                  .has_token = options.requires_token,
+                  .has_token = needs_token,
                   .grant = access::with_key_limit(std::move(*grant), options.kv_prefixes),
                   .renews_only = has_ended};
 }
@@ -151,9 +158,9 @@ Result<void> add_face(AgentOptions& options, const std::string& text) {
         return fail(Errc::Malformed,
                     "NAME=ADDRESS[:PORT], NAME being " + face_names() +
                         ", as consul=127.0.0.1:8500; append ',write' to let clients register and "
-                        "write (consul, eureka, nacos), ',token' to require an access token "
-                        "(not dns) or ',kv=PREFIX' to limit the keys (consul, nacos, "
-                        "spring-config), and quote the value in a YAML list");
+                        "write (consul, eureka, marathon, nacos), ',token' to require an "
+                        "access token (not dns) or ',kv=PREFIX' to limit the keys (consul, "
+                        "nacos, spring-config), and quote the value in a YAML list");
     };
     const auto equals = text.find('=');
     const Face* face = find_face(text.substr(0, equals));
@@ -214,8 +221,9 @@ Result<void> Faces::serve(asio::io_context& loop, Node& node, Features& features
                                                 "shoal init, or shoal join ADDR"));
             }
             auto logging = logging_refusals(node, log, face->name, request, respond);
-            const auto token =
-                options.requires_token ? take_face_token(*face, request) : std::string{};
+            const auto token = needs_face_token(*face, options, request)
+                                   ? take_face_token(*face, request)
+                                   : std::string{};
             auto caller = authenticate_at_face(node, *face, options, request, token);
             if (!caller) {
                 auditing_refusals(audit, options.name)(request, 401);
@@ -232,9 +240,12 @@ Result<void> Faces::serve(asio::io_context& loop, Node& node, Features& features
     server->on_refusal(auditing_refusals(audit, options.name));
     const auto at = server->listen_open(options.at);
     if (!at) return fail(at.error());
+    const char* accepts_writes = find_face(options.name)->writes_need_token
+                                     ? ", and accepts writes with access tokens"
+                                     : ", and accepts writes";
     spdlog::info("the {} API listens at {} {}{}", options.name, to_string(*at),
                  options.requires_token ? "with access tokens" : "without authentication",
-                 options.writes ? ", and accepts writes" : "");
+                 options.writes ? accepts_writes : "");
     servers_.push_back(std::move(server));
     return {};
 }

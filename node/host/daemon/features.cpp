@@ -5,6 +5,7 @@
 #include "node/host/faces/consul/consul.h"
 #include "node/host/faces/dns/names.h"
 #include "node/host/faces/eureka/eureka.h"
+#include "node/host/faces/marathon/marathon.h"
 #include "node/host/faces/nacos/nacos.h"
 #include "node/host/faces/prometheus/prometheus.h"
 #include "node/host/faces/spring/spring.h"
@@ -58,8 +59,8 @@ std::unique_ptr<Features> make_features(asio::io_context& loop, Node& node) {
 
 std::vector<const Face*> all_faces() {
     return {
-        &kPrometheusFace,   &kConsulFace, &kEurekaFace, &kNacosFace,
-        &kSpringConfigFace, &kDnsFace,    &kDockerFace,
+        &kPrometheusFace,   &kConsulFace,   &kEurekaFace, &kNacosFace,
+        &kSpringConfigFace, &kMarathonFace, &kDnsFace,    &kDockerFace,
     };
 }
 

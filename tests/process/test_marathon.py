@@ -1,0 +1,251 @@
+"""The app files of Marathon and Swan become jobs, and clients of Marathon's API work unchanged."""
+import base64
+import json
+import os
+
+from clients import node_program
+from faces import FacesTest
+from harness import free_port, main, until
+
+IMAGE = {"docker": {"image": "example/web"}}
+WEB = {"id": "/shop/web", "container": {**IMAGE, "portMappings": [{"containerPort": 80}]}}
+
+
+def container(**members):
+    return {"container": {**IMAGE, **members}}
+
+
+def part(found, wanted):
+    """Returns what `found` has in the places of `wanted`."""
+    if isinstance(wanted, dict) and isinstance(found, dict):
+        return {key: part(found.get(key), value) for key, value in wanted.items()}
+    if isinstance(wanted, list) and isinstance(found, list) and len(wanted) == len(found):
+        return [part(*pair) for pair in zip(found, wanted)]
+    return found
+
+
+# The members of an app, and what its job then has.
+OBEYED = [
+    ({"instances": 0, "cpus": 0.25, "mem": 32.0, "env": {"A": "b"}, "labels": {"c": "d"}, "user": "nobody",
+      "args": ["-v"], "cmd": None, "uris": [], "disk": 0, "taskKillGracePeriodSeconds": 3, "tasksRunning": 2,
+      "upgradeStrategy": {"maximumOverCapacity": 0}},
+     {"replicas": 0, "cpus": 0.25, "memory": 32 << 20, "environment": {"A": "b"}, "labels": {"c": "d"},
+      "process": {"user": "nobody"}, "entrypoint": [], "command": ["-v"], "stop_grace_ms": 3000,
+      "update": {"order": "stop-first"}}),
+    ({"cmd": "a && b"}, {"entrypoint": ["/bin/sh", "-c"], "command": ["a && b"]}),
+    (container(portMappings=[{"containerPort": 53, "hostPort": 5353, "protocol": "udp,tcp"}, {"containerPort": 80}]),
+     {"ports": ["5353:53/udp", "5353:53", "80"], "publish": "host"}),
+    (container(docker={"image": "example/web", "network": "BRIDGE",
+                       "portMappings": [{"containerPort": 80, "hostPort": 0, "servicePort": 10000}]}),
+     {"ports": ["10000:80"]}),
+    ({"networks": [{"mode": "host"}], "portDefinitions": [{"port": 80}, {"port": 9000}], "requirePorts": True},
+     {"ports": ["80:80", "9000:9000"], "process": {"network": "host"}}),
+    (container(volumes=[{"containerPath": "data", "persistent": {}}, {"containerPath": "/var/db", "hostPath": "data"},
+                        {"containerPath": "/etc/a", "hostPath": "/srv/a", "mode": "RO"}]),
+     {"mounts": [{"type": "volume", "source": "shop_web_data", "target": "/var/db"},
+                 {"type": "bind", "source": "/srv/a", "read_only": True}]}),
+    ({"constraints": [["hostname", "MAX_PER", "2"], ["@zone", "GROUP_BY", "3"], ["disk", "CLUSTER", "ssd"],
+                      ["hostname", "UNLIKE", "n1"]]},
+     {"max_replicas_per_node": 2, "spread": ["node.zone"],
+      "constraints": ["node.labels.disk == ssd", "node.name != n1"]}),
+    ({"healthChecks": [{"protocol": "COMMAND", "command": {"value": "true"}, "intervalSeconds": 5}]},
+     {"health": {"test": ["CMD-SHELL", "true"], "interval_ms": 5000, "retries": 3, "start_period_ms": 300000}}),
+    ({"healthChecks": [{"protocol": "MESOS_HTTP", "path": "/up", "gracePeriodSeconds": 20, "intervalSeconds": 5}]},
+     {"probes": [{"type": "startup", "test": ["HTTP", "80/up"], "interval_ms": 1000, "retries": 36},
+                 {"type": "liveness", "test": ["HTTP", "80/up"], "interval_ms": 5000, "retries": 3}]}),
+    ({"healthChecks": [{"protocol": "TCP", "port": 81, "maxConsecutiveFailures": 0}]},
+     {"probes": [{"type": "readiness", "test": ["TCP", "81"]}]}),
+]
+
+# The members of an app, and the beginning of its refusal.
+REFUSED = [
+    ({"id": "/Shop"}, "id: expected"), ({"container": None}, "container.docker.image: missing"),
+    ({"container": 3}, "container: expected an object"), ({"apps": [{}]}, "apps: groups"),
+    ({"fetch": [{"uri": "file:///a"}]}, "fetch: shoal downloads no"), ({"gpus": 1}, "gpus: use"),
+    ({"instances": -1}, "instances: expected a number"), ({"instances": 1.5}, "instances: expected a whole"),
+    ({"mem": "1G"}, "mem: expected"), ({"cpus": 1e300}, "cpus: expected"), ({"env": {"A": 1}}, "env.A: expected"),
+    ({"env": {"A": {"secret": "s"}}}, "env.A: a secret"), ({"args": ["\0"]}, "args: expected"),
+    ({"cmd": "a", "args": ["b"]}, "args: use cmd or args"), ({"user": "a b"}, "process.user"),
+    ({"constraints": [["rack", "LIKE", "r[12]"]]}, "constraints[0]: LIKE with a regular"),
+    ({"constraints": [["rack", "UNIQUE"]]}, "constraints[0]: UNIQUE works only"),
+    ({"constraints": [7]}, "constraints[0]: expected"), ({"networks": [{"name": "dcos"}]}, "networks[0].mode: only"),
+    (container(docker={"image": "a", "parameters": [{"key": "a"}]}), "container.docker.parameters: options"),
+    (container(portMappings=[{"hostPort": 0}]), "container.portMappings[0].containerPort: name the port"),
+    (container(volumes=[{"containerPath": "/a", "hostPath": "a"}]), "container.volumes[0].hostPath: expected"),
+    ({"healthChecks": [{"portIndex": 1}]}, "healthChecks[0].portIndex: the app has no such port"),
+    ({"healthChecks": [{"intervalSeconds": 0}]}, "healthChecks[0].intervalSeconds: expected"),
+    ({"healthChecks": [{}, {}]}, "healthChecks: a job has one"),
+]
+
+
+class Marathon(FacesTest):
+    def node(self, name, **options):
+        node = super().node(name, **options)
+        node.marathon, node.reader, node.guarded = (free_port() for _ in range(3))
+        for listener in (f"{node.marathon},write", node.reader, f"{node.guarded},token"):
+            node.flags += ["--face", f"marathon=127.0.0.1:{listener}"]
+        return node
+
+    def token(self, node, role, *flags):
+        ran = node.cli("access", "add", role, "--role", role, *flags)
+        self.assertEqual(ran.code, 0, ran)
+        return ran.out.strip()
+
+    def call(self, port, token, request, body=None, status=200):
+        headers = {"Authorization": "Basic " + base64.b64encode(f"any:{token}".encode()).decode()} if token else {}
+        text = body if body is None or isinstance(body, str) else json.dumps(body)
+        got, answer, self.headers = self.ask(port, *request.split(), text, headers)
+        self.assertEqual(got, status, (request, body, answer))
+        return json.loads(answer)
+
+    def apply_file(self, node, app):
+        path = os.path.join(self.root, "app.json")
+        with open(path, "w", encoding="utf-8") as file:
+            json.dump(app, file, indent=1)
+        return node.cli("job", "apply", path)
+
+    def test_files_become_jobs(self):
+        a, = self.cluster("a")
+        for members, wanted in OBEYED:
+            with self.subTest(members):
+                ran = self.apply_file(a, {**WEB, **members})
+                self.assertEqual((ran.code, "ignored" in ran.err), (0, False), ran)
+                self.assertEqual(part(self.job(a, "shop%2Fweb"), wanted), wanted)
+
+        ran = self.apply_file(a, {**WEB, "id": "my.app", "disk": 5, "instance": 2, "cmd": "serve $PORT0"})
+        self.assertEqual(ran.code, 0, ran)
+        for remark in ("id: the job is named 'my-app'", ": disk: ignored", "did you mean 'instances'?", "set PORT"):
+            self.assertIn(remark, ran.err)
+        ran = self.apply_file(a, {"id": "refused", "uris": ["file:///a"], "secrets": {"a": {}}, **container()})
+        self.assertRegex(ran.err, r"app.json:3:2: uris: .*\n.*app.json:6:2: secrets: ")
+        self.assertEqual((ran.code, self.job(a, "refused")), (1, None))
+
+        ran = self.apply_file(a, {
+            "name": "demo", "runAs": "Ann", "kill": {"duration": 4}, "update": {"delay": 2, "onFailure": "stop"},
+            "constraints": [{"attribute": "disk", "operator": "!=", "value": "slow"}], "proxy": {"enabled": True},
+            "healthCheck": {"protocol": "http", "portName": "admin", "consecutiveFailures": 5},
+            **container(docker={"image": "example/web", "network": "bridge", "portMappings": [
+                {"name": "web", "containerPort": 80}, {"name": "admin", "containerPort": 81}]})})
+        self.assertIn("proxy: ignored", ran.err)
+        wanted = {"stop_grace_ms": 4000, "update": {"delay_ms": 2000, "failure_action": "pause"}, "healthy": 1,
+                  "constraints": ["node.labels.disk != slow"], "probes": [{}, {"test": ["HTTP", "81/"], "retries": 5}]}
+        until(lambda: part(self.job(a, "ann%2Fdemo"), wanted) == wanted, "Swan's app runs", a)
+
+    def test_clients_find_an_app_and_go_on_without_a_node(self):
+        a, b = self.with_faces("a", "b")
+        token = self.token(a, "deploy", "--project", "shop")
+
+        def client(step):
+            self.assertEqual(node_program("marathon.js", token, step, str(a.marathon), str(b.marathon)), (0, ""))
+        client("create")
+        until(lambda: len(self.send(b.consul, "GET", "/v1/health/service/shop-web?passing")) == 2, "b knows it", b)
+        ports = sorted(task["ports"][0] for task in self.call(b.reader, "", "GET /v2/tasks")["tasks"])
+        services = self.send(b.consul, "GET", "/v1/catalog/service/shop-web")
+        self.assertEqual(sorted(one["ServicePort"] for one in services), ports)
+        instances = self.send(b.eureka, "GET", "/eureka/apps/SHOP-WEB")["application"]["instance"]
+        self.assertEqual(sorted(one["port"]["$"] for one in instances), ports)
+        self.assertEqual(sorted(int(line.split()[2]) for line in self.dig(b, "SRV", "web.shop.shoal.internal")), ports)
+
+        def targets():
+            return {("apps", f"{task['id']} 127.0.0.1:{task['ports'][0]}")
+                    for task in self.call(b.reader, "", "GET /v2/tasks")["tasks"]}
+        relabel = [{"source_labels": ["__meta_marathon_task", "__address__"], "separator": " ", "target_label": "node"}]
+        servers = [f"http://127.0.0.1:{node.reader}" for node in (a, b)]
+        seen = self.scraper("prometheus", [{"job_name": "apps", "relabel_configs": relabel, "marathon_sd_configs": [
+            {"servers": servers, "refresh_interval": "200ms"}]}])
+        until(lambda: seen.targets().keys() == targets(), "Prometheus finds the tasks", b)
+
+        a.kill()
+        until(lambda: self.healthy_on(b, "shop%2Fweb") == ["b", "b"], "b runs both", b)
+        until(lambda: seen.targets().keys() == targets(), "Prometheus follows", b)
+        client("change")
+
+    def test_a_write_has_the_rights_of_its_token(self):
+        a, = self.cluster("a")
+        admin, read, service = (self.token(a, role) for role in ("admin", "read", "service"))
+        deploy = self.token(a, "deploy", "--project", "shop")
+        checked = {"healthChecks": [{"path": "/?hidden"}], "env": {"A": "hidden"}}
+        self.call(a.marathon, deploy, "POST /v2/apps", {**WEB, **checked, "cmd": "hidden"}, 201)
+        self.call(a.marathon, admin, "PUT /v2/apps/blog/web", {**WEB, **checked, "id": None, "args": ["hidden"]}, 201)
+        for request in ("POST /v2/apps", "PUT /v2/apps/shop/web", "POST /v2/apps/shop/web/restart",
+                        "DELETE /v2/apps/shop/web"):
+            for port, token, status in ((a.marathon, "", 401), (a.marathon, "wrong", 401), (a.marathon, read, 403),
+                                        (a.marathon, service, 403), (a.reader, "", 403), (a.reader, admin, 403)):
+                self.call(port, token, request, WEB, status)
+        self.call(a.marathon, deploy, "POST /v2/apps", {**WEB, "id": "/blog/new"}, 403)
+        self.call(a.marathon, deploy, "PUT /v2/apps/blog/web", {"instances": "many"}, 403)
+        self.call(a.marathon, deploy, "DELETE /v2/apps/blog/web", status=404)
+        for members in (container(volumes=[{"containerPath": "/a", "hostPath": "/srv/a"}]),
+                        container(docker={"image": "a", "privileged": True}), {"networks": [{"mode": "host"}]}):
+            refusal = self.call(a.marathon, deploy, "PUT /v2/apps/shop/web", members, 403)
+            self.assertIn("access to the host", refusal["message"])
+
+        both = ["/blog/web", "/shop/web"]
+        for token, ids, hidden in (("", both, 0), (read, both, 0), (deploy, ["/shop/web"], 3), (admin, both, 6)):
+            apps = self.call(a.marathon, token, "GET /v2/apps")["apps"]
+            self.assertEqual(([app["id"] for app in apps], json.dumps(apps).count("hidden")), (ids, hidden))
+        for token, status in (("", 401), (service, 403), (read, 200)):
+            self.call(a.guarded, token, "GET /v2/apps", status=status)
+        self.shows(a, ["audit"], "deploy PUT /v1/jobs/shop/web ok", "anonymous POST /v2/apps denied")
+        self.shows(a, ["history", "shop/web"], "token deploy")
+
+    def test_an_update_keeps_what_marathon_cannot_express(self):
+        a, = self.cluster("a")
+        admin = self.token(a, "admin")
+        self.apply(a, name="shop/web", image="example/web", entrypoint=["run"], ports=["80", "127.0.0.1:9090:90"],
+                   expose=["70"], aliases=["www"], labels={"shoal.name": "front", "old": "1"}, init=True,
+                   constraints=["node.name", "node.name != z"], health={"test": ["CMD", "true"]},
+                   files=[{"target": "/large", "content": "x" * 100000}],
+                   probes=[{"type": "readiness", "test": ["TCP", "80"]}],
+                   mounts=[{"type": "volume", "source": "data", "target": "/data"}, {"type": "tmpfs", "target": "/t"}])
+
+        def settings():
+            state = ("generation", "slots", "healthy", "release", "before")
+            return {key: value for key, value in self.job(a, "shop%2Fweb").items() if key not in state}
+
+        def update(members, **changes):
+            before = settings()
+            self.call(a.marathon, admin, "PUT /v2/apps//shop/web?force=False", members)
+            self.assertEqual(settings(), {**before, **changes})
+        until(lambda: self.healthy_on(a, "shop%2Fweb"), "it runs", a)
+        shown = self.call(a.marathon, admin, "GET /v2/apps/shop/web")["app"]
+        update({**shown, "instances": 2, "tasks": []}, replicas=2)
+        self.assertEqual(self.call(a.marathon, "", "GET /v2/apps/shop/web/tasks")["tasks"][0]["id"],
+                         shown["tasks"][0]["id"], "no replica is replaced")
+        update({"env": {"A": "b"}, "labels": {}}, environment={"A": "b"}, labels={"shoal.name": "front"})
+        update({"container": {**shown["container"], "docker": {"image": "example/web:2"}}}, image="example/web:2")
+        update(container(portMappings=[{"containerPort": 81}]), image="example/web", ports=["81", "127.0.0.1:9090:90"])
+        update({"constraints": [], "healthChecks": []}, constraints=["node.name"], health={})
+        socket = {"containerPath": "/docker.sock", "hostPath": "/var/run/docker.sock"}
+        for volumes, first in (([socket], ["docker-socket"]), ([], [])):
+            self.call(a.marathon, admin, "PUT /v2/apps/shop/web", container(volumes=volumes))
+            self.assertEqual([mount["type"] for mount in settings()["mounts"]], [*first, "volume", "tmpfs"])
+        update({"cmd": "serve"}, entrypoint=["/bin/sh", "-c"], command=["serve"])
+        update({"args": ["-v"]}, entrypoint=[], command=["-v"])
+
+    def test_bad_requests_are_refused_with_a_reason(self):
+        a, = self.cluster("a")
+        admin = self.token(a, "admin")
+        for members, reason in REFUSED:
+            with self.subTest(members):
+                message = self.call(a.marathon, admin, "POST /v2/apps", {**WEB, **members}, 422)["message"]
+                self.assertEqual(message[:len(reason)], reason, message)
+        self.assertEqual(self.call(a.marathon, "", "GET /v2/apps"), {"apps": []})
+        self.call(a.marathon, admin, "POST /v2/apps?other=1", {**WEB, "disk": 1, "a\r\nb": 1}, 201)
+        self.assertRegex(self.headers["X-Shoal-Ignored"], r"^other, disk, a.*b$")
+        self.apply(a, name="once", image="example/task", manual="only")
+        for request, body, status in (
+                ("POST /v2/apps", "[", 400), ("POST /v2/apps", '{"a":' * 99 + "1" + "}" * 99, 400),
+                ("PUT /v2/apps/shop/web", {"id": "/other"}, 422), ("PUT /v2/apps/shop/web", {"version": "1"}, 422),
+                ("PUT /v2/apps/shop/web?partialUpdate=false", WEB, 400), ("PUT /v2/apps/new", {"instances": 1}, 422),
+                ("PUT /v2/apps/once", {"instances": 2}, 409), ("GET /v2/apps/once", None, 404),
+                ("GET /v2/apps?label=a", None, 400), ("POST /v2/apps/none/restart", None, 404),
+                ("GET /v2/groups", None, 501), ("GET /v2/apps/shop/web/versions", None, 501),
+                ("DELETE /v2/apps/shop/web/tasks", None, 501), ("DELETE /v2/apps", None, 501), ("GET /", None, 404)):
+            self.assertIn("message", self.call(a.marathon, admin, request, body, status))
+        for query, found in (("id=SHOP", 1), ("id=blog", 0), ("", 1)):
+            self.assertEqual(len(self.call(a.marathon, "", "GET /v2/apps/?" + query)["apps"]), found)
+
+
+if __name__ == "__main__":
+    main()
