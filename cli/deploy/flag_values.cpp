@@ -7,6 +7,7 @@
 #include "node/api/quantities.h"
 #include "node/api/values.h"
 #include "node/base/ascii.h"
+#include "node/job/docker_socket.h"
 #include "node/job/route_rules.h"
 #include "node/job/text.h"
 
@@ -59,6 +60,11 @@ Result<Json> parse_volume_flag(const std::string& word) {
     if (!mount || mount->source.empty()) {
         return fail(Errc::Malformed,
                     "'" + word + "' is not SOURCE:TARGET[:ro], such as data:/data");
+    }
+    if (job::is_docker_socket_path(
+            std::filesystem::path{mount->source}.lexically_normal().string())) {
+        return Json{
+            {"type", "docker-socket"}, {"target", mount->target}, {"read_only", mount->read_only}};
     }
     const bool is_bind = mount->kind == job::MountKind::Bind;
     Json out{{"type", is_bind ? "bind" : "volume"},

@@ -44,6 +44,9 @@ std::vector<std::string> mounts_of(const Json& job, const std::vector<HostFolder
             source = folder.path + (folder.node.empty() ? " on this node" : " on " + folder.node);
             break;
         }
+        if (text_at(mount, "type") == "docker-socket") {
+            source = source.empty() ? "Docker socket" : fmt::format("Docker socket for {}", source);
+        }
         if (source.empty() || text_at(mount, "type") == "scratch") continue;
         if (mount.contains("subpath")) source.append("/").append(text_at(mount, "subpath"));
         const auto line = fmt::format("{} -> {}{}", source, text_at(mount, "target"),

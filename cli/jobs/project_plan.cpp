@@ -124,6 +124,20 @@ Json with_folder_of(Json wanted, const Json& existing) {
     return wanted;
 }
 
+// Keeps the projects that a Docker socket shows. A node has filled them in from an access token.
+Json with_socket_projects_of(Json wanted, const Json& existing) {
+    const auto is_socket = [](const Json& mount) {
+        return text_at(mount, "type") == "docker-socket";
+    };
+    const auto& stored = items_at(existing, "mounts");
+    const auto socket = std::find_if(stored.begin(), stored.end(), is_socket);
+    if (socket == stored.end() || !wanted.contains("mounts")) return wanted;
+    for (Json& mount : wanted["mounts"]) {
+        if (is_socket(mount)) mount["source"] = text_at(*socket, "source");
+    }
+    return wanted;
+}
+
 }  // namespace
 
 std::string_view to_string(Step::Kind kind) {
@@ -218,7 +232,7 @@ Outcome<std::vector<Step>> plan_project(const std::vector<Json>& wanted,
                  "job '" + name + "' exists and does not belong to this project",
                  "shoal inspect " + name + "; shoal rm " + name + ", or another -p NAME"});
         }
-        auto next = with_folder_of(job, *there);
+        auto next = with_socket_projects_of(with_folder_of(job, *there), *there);
         auto differences = differences_of(next, *there, digests);
         const bool same =
             differences.empty() && !is_set(*there, "conflict") && !is_set(*there, "expired");

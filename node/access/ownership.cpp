@@ -1,5 +1,6 @@
 #include "node/access/ownership.h"
 
+#include "node/job/docker_socket.h"
 #include "node/job/plain_name.h"
 #include "node/job/pod.h"
 #include "node/job/port_range.h"
@@ -75,6 +76,15 @@ std::string host_access_of(const placement::View& view, const job::Template& con
         }
     }
     return {};
+}
+
+bool sees_other_projects(const Grant& grant, const job::Template& container) {
+    const auto is_covered = [&](const std::string& one) { return grant.covers_project(one); };
+    return std::ranges::any_of(container.mounts, [&](const job::Mount& mount) {
+        return job::is_docker_socket(mount) &&
+               (mount.source.empty() ||
+                !std::ranges::all_of(job::visible_projects(mount), is_covered));
+    });
 }
 
 bool may_mount(const Grant& grant, const Inventory& inventory, const std::string& volume) {
@@ -226,6 +236,11 @@ Result<void> check_routes(const Grant& grant, const placement::View& view, const
 Result<void> check_host_access(const Grant& grant, const placement::View& view,
                                const job::Spec& spec) {
     if (grant.is_admin()) return {};
+    if (sees_other_projects(grant, spec.container) ||
+        (spec.before && sees_other_projects(grant, spec.before->container))) {
+        return deny(grant, "manage the job '" + spec.name +
+                               "', whose Docker socket shows jobs outside its projects");
+    }
     auto found = host_access_of(view, spec.container);
     if (found.empty() && spec.before) found = host_access_of(view, spec.before->container);
     if (found.empty()) return {};

@@ -1,6 +1,7 @@
 #include "node/compose/hook_jobs.h"
 
 #include "node/compose/pods.h"
+#include "node/job/docker_socket.h"
 #include "node/job/pod.h"
 
 #include <algorithm>
@@ -135,8 +136,9 @@ job::Template pre_start_container(const Service& service, const PreStartHook& ho
     out.pre_stop.clear();
     out.process.hostname.clear();
     // Service discovery must not take the hook for a replica of the service.
-    std::erase_if(out.labels,
-                  [](const auto& label) { return label.first != "shoal.service-variables"; });
+    std::erase_if(out.labels, [](const auto& label) {
+        return label.first != "shoal.service-variables" && label.first != job::kDockerSocketLabel;
+    });
     if (service.job.global && !hook.per_replica) std::erase_if(out.mounts, is_volume_of_replica);
     if (!hook.image.empty() && hook.image != out.image) {
         out.image = hook.image;

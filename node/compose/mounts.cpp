@@ -6,6 +6,7 @@
 #include "node/compose/mount_sources.h"
 #include "node/compose/paths.h"
 #include "node/compose/templates.h"
+#include "node/job/docker_socket.h"
 #include "node/job/shares.h"
 
 #include <algorithm>
@@ -20,8 +21,8 @@ namespace shoal::compose {
 namespace {
 
 constexpr std::string_view kSocket =
-    "shoal has no Docker socket, and mounting one would give the container root access to its "
-    "node; list the services in the program's own configuration";
+    "containerd's socket would give the container root access to its node; mount "
+    "/var/run/docker.sock for a read-only Docker API";
 constexpr std::string_view kDriver =
     "a volume is a local directory on a node, or a share of the type nfs, nfs4, cifs or smb3; "
     "mount other file systems on the node and use a bind mount";
@@ -34,9 +35,8 @@ constexpr auto kNoMatter =
     std::to_array<std::string_view>({"z", "Z", "cached", "delegated", "consistent", "private",
                                      "rprivate", "slave", "rslave", "shared", "rshared"});
 
-bool is_socket(std::string_view source) {
-    return source == "/var/run/docker.sock" || source == "/run/docker.sock" ||
-           source == "/run/containerd/containerd.sock" ||
+bool is_containerd_socket(std::string_view source) {
+    return source == "/run/containerd/containerd.sock" ||
            source == "/var/run/containerd/containerd.sock";
 }
 
@@ -240,13 +240,26 @@ private:
         }
         if (mount.kind == MountKind::Volume) {
             named(mark, std::move(mount));
-        } else if (is_socket(mount.source)) {
+        } else if (job::is_docker_socket_path(plain_path(mount.source))) {
+            docker_socket(mark, mount);
+        } else if (is_containerd_socket(mount.source)) {
             refuse(mark, kSocket);
         } else if (mount.source.starts_with('/')) {
             keep(mark, std::move(mount));
         } else if (!is_left_out_as_before(mark, mount)) {
             beside_the_file(mark, std::move(mount));
         }
+    }
+
+    // Releases refused this mount, so a script may name it with --allow-ignored.
+    void docker_socket(Mark mark, const Mount& written) {
+        if (auto left_out = left_out_on_request(path_, mark, place_.ignored)) {
+            out_.refused.push_back(std::move(*left_out));
+            return;
+        }
+        keep(mark, {.kind = MountKind::DockerSocket,
+                    .target = plain_path(written.target),
+                    .read_only = written.read_only});
     }
 
     // Of the relative paths, release 0.1.0 took only files that are mounted read-only.

@@ -3,6 +3,7 @@
 #include "node/compose/hook_jobs.h"
 #include "node/compose/probes.h"
 #include "node/compose/project.h"
+#include "node/job/docker_socket.h"
 #include "node/job/pod.h"
 
 #include <algorithm>
@@ -102,6 +103,10 @@ void add_companion(Service& pod, const Service& companion) {
                       companion.travelling);
     if (companion.job.on_partition == job::OnPartition::Keep) {
         pod.job.on_partition = job::OnPartition::Keep;
+    }
+    // The containers of a replica share one Docker socket.
+    if (const auto label = own.labels.find(job::kDockerSocketLabel); label != own.labels.end()) {
+        pod.job.container.labels.insert(*label);
     }
     auto names = companion.job.naming.aliases;
     names.push_back(container_name_of(companion));

@@ -1,5 +1,6 @@
 #include "node/compose/remarks.h"
 
+#include "node/compose/docker_socket.h"
 #include "node/compose/files.h"
 #include "node/compose/templates.h"
 
@@ -96,6 +97,11 @@ struct ServiceRemarks {
         }
     }
 
+    void on_docker_socket() const {
+        const auto remark = docker_socket_remark(service.job.container);
+        if (!remark.empty()) add(at(keys, "volumes").mark, "volumes: " + remark);
+    }
+
     void on_pull_policy() const {
         const auto& policy = at(keys, "pull_policy");
         const auto& word = policy.text;
@@ -132,6 +138,7 @@ void add_remarks(Project& project) {
         remarks.on_command("command");
         remarks.on_templates();
         remarks.on_mounts();
+        remarks.on_docker_socket();
         remarks.on_pull_policy();
     }
     const auto has_routes = [](const Service& service) { return !service.job.routes.empty(); };
@@ -140,13 +147,12 @@ void add_remarks(Project& project) {
             "labels: to turn these into routes, add 'x-shoal: {routes: labels}' to the file";
         remark_on_labels(project, "caddy", advice);
         remark_on_labels(project, "traefik.",
-                         advice +
-                             "; Traefik itself finds them only through the Consul-compatible API: "
-                             "docs/guides/consul.md");
+                         advice + "; a Traefik that mounts /var/run/docker.sock reads them itself");
     }
-    remark_on_labels(project, "com.centurylinklabs.watchtower",
-                     "labels: there is no Docker socket, so Watchtower updates nothing; 'shoal up "
-                     "--pull' updates the images");
+    remark_on_labels(
+        project, "com.centurylinklabs.watchtower",
+        "labels: the Docker socket only reads, so Watchtower updates nothing; 'shoal up "
+        "--pull' updates the images");
 }
 
 }  // namespace shoal::compose

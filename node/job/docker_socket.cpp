@@ -6,6 +6,17 @@
 #include <optional>
 
 namespace shoal::job {
+namespace {
+
+// A replica has one socket, however often its containers mount it.
+bool shows_different_projects(const std::vector<Mount>& mounts) {
+    const auto first = std::ranges::find_if(mounts, is_docker_socket);
+    return std::ranges::any_of(mounts, [&](const Mount& mount) {
+        return is_docker_socket(mount) && mount.source != first->source;
+    });
+}
+
+}  // namespace
 
 bool is_docker_socket_path(std::string_view path) {
     return path == "/var/run/docker.sock" || path == "/run/docker.sock";
@@ -31,6 +42,10 @@ std::string docker_socket_fault(const Mount& mount) {
 }
 
 Result<DockerSocketOptions> docker_socket_options(const Spec& spec) {
+    if (shows_different_projects(spec.container.mounts)) {
+        return fail(Errc::Malformed,
+                    "mounts: all Docker sockets of a job must have the same source");
+    }
     DockerSocketOptions options{.own_node_only = spec.global};
     const auto label = spec.container.labels.find(kDockerSocketLabel);
     if (label == spec.container.labels.end()) return options;

@@ -1,6 +1,7 @@
 #include "node/manifests/claims.h"
 
 #include "node/base/ascii.h"
+#include "node/job/docker_socket.h"
 #include "node/job/shares.h"
 #include "node/manifests/scheduling.h"
 #include "node/manifests/selector.h"
@@ -29,6 +30,11 @@ std::optional<job::Mount> read_host_path(const Field& source) {
     auto text = std::filesystem::path{path.required_text()}.lexically_normal().string();
     if (text.size() > 1 && text.ends_with('/')) text.pop_back();
     if (!job::is_plain_path(text)) path.expected("an absolute path");
+    if (job::is_docker_socket_path(text)) {
+        source.accept_keys("type");
+        path.warn("the Docker socket only reads here, and shows the containers of shoal");
+        return job::Mount{.kind = job::MountKind::DockerSocket};
+    }
     if (is_listed(text, "*/docker.sock */containerd.sock */crio.sock")) {
         path.refuse("the socket of a container runtime gives root access to the node; remove it");
         return std::nullopt;

@@ -273,8 +273,8 @@ TEST(Volumes, MayBringTheirContentAsCoolifyHasIt) {
 }
 
 TEST(Volumes, DoNotGiveAwayTheEngine) {
-    EXPECT_THAT(refusals(with("    volumes: ['/var/run/docker.sock:/var/run/docker.sock:ro']\n")),
-                ElementsAre(HasSubstr("shoal has no Docker socket")));
+    EXPECT_THAT(refusals(with("    volumes: ['/run/containerd/containerd.sock:/s:ro']\n")),
+                ElementsAre(HasSubstr("root access to its node")));
 }
 
 TEST(HandedFiles, ComeFromFilesVariablesAndTheFileItself) {

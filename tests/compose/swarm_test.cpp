@@ -81,7 +81,7 @@ TEST(Swarm, DeployLabelsAreLabelsOfTheJob) {
                          {"shoal.service", "web"}}));
     EXPECT_THAT(project.findings, IsEmpty());
     const auto remarks = lines_of(project.remarks);
-    EXPECT_THAT(remarks, AllOf(HasSubstr("docs/guides/consul.md"), HasSubstr("Watchtower"),
+    EXPECT_THAT(remarks, AllOf(HasSubstr("reads them itself"), HasSubstr("Watchtower"),
                                HasSubstr("are reserved; this label is ignored")));
     EXPECT_EQ(remarks.find("Traefik"), remarks.rfind("Traefik")) << "once for the project";
 }

@@ -24,7 +24,7 @@ from containerd_process import Containerd
 from harness import main, until
 
 # So that no file goes over to another set, or vanishes, unseen.
-COUNTS = {"runs": 35, "refuses": 4}
+COUNTS = {"runs": 37, "refuses": 2}
 # The files that need more than a node gives by default (wireguard, plex, pihole) name these folders of their node.
 ITS_FOLDERS = ["/usr/share/appdata/wireguard/config", "/usr/src", "/lib/modules", "/srv/media", "/etc/pihole",
                "/etc/dnsmasq.d"]

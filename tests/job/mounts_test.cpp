@@ -1,6 +1,7 @@
-// Scratch volumes and subpaths: which are valid, and what older nodes see of them.
+// Scratch volumes, subpaths and Docker sockets: which are valid, and what older nodes see of them.
 #include "node/job/mounts.h"
 
+#include "node/job/docker_socket.h"
 #include "node/job/newer.h"
 #include "node/job/sealed.h"
 
@@ -28,6 +29,44 @@ TEST(Mounts, RefuseFieldsOfAnotherKindAndSubpathsThatLeaveTheSource) {
         const Mount other{.kind = kScratch, .source = "s", .target = "/b", .subpath = "x/y"};
         EXPECT_THAT(fault_of(std::vector{other, mount}), testing::HasSubstr(fault));
     }
+}
+
+Spec with_docker_socket(const std::string& label, bool global = false) {
+    Spec spec{.name = "proxy", .container = {.image = "proxy"}};
+    spec.global = global;
+    spec.container.labels[kDockerSocketLabel] = label;
+    spec.container.mounts = {{.kind = MountKind::DockerSocket, .target = "/s"}};
+    return spec;
+}
+
+TEST(DockerSocket, ShowsTheOwnNodeToAGlobalJobUnlessItsLabelSaysOtherwise) {
+    const auto options = [](const std::string& label, bool global) {
+        return docker_socket_options(with_docker_socket(label, global)).value();
+    };
+    EXPECT_EQ(options("", false), DockerSocketOptions{});
+    EXPECT_EQ(options("", true), DockerSocketOptions{.own_node_only = true});
+    EXPECT_EQ(options("cluster", true), DockerSocketOptions{});
+    EXPECT_EQ(options("node, no-logs,env", false), (DockerSocketOptions{true, false, true}));
+}
+
+TEST(DockerSocket, RefusesABadLabelAndBadProjects) {
+    const auto fault = [](const Spec& spec) {
+        const auto valid = validate(spec);
+        return valid ? std::string{} : valid.error().detail;
+    };
+    EXPECT_THAT(fault(with_docker_socket("write")), testing::HasSubstr("'write' is unknown"));
+    EXPECT_THAT(fault(with_docker_socket("node,cluster")), testing::HasSubstr("not both"));
+    Spec spec = with_docker_socket("");
+    auto& mounts = spec.container.mounts;
+    for (const char* source : {"shop/web", "shop,", "/var/run/docker.sock"}) {
+        mounts.front().source = source;
+        EXPECT_THAT(fault(spec), testing::HasSubstr("the projects that it shows")) << source;
+    }
+    mounts.front().source = "shop,blog";
+    EXPECT_EQ(fault(spec), "");
+    EXPECT_THAT(visible_projects(mounts.front()), testing::ElementsAre("shop", "blog"));
+    mounts.push_back({.kind = MountKind::DockerSocket, .target = "/other"});
+    EXPECT_THAT(fault(spec), testing::HasSubstr("the same source"));
 }
 
 TEST(Mounts, OlderNodesSeeOnlyWholeVolumesAtDistinctTargets) {

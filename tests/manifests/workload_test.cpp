@@ -107,7 +107,7 @@ TEST(Workload, WhatIsolatesOrGuardsIsRefused) {
           "securityContext: {seLinuxOptions: {level: s0}},",
           "securityContext: {seccompProfile: {type: Localhost}},",
           "nodeSelector: {kubernetes.io/os: windows},", "volumes: [{name: a, csi: {driver: b}}],",
-          "volumes: [{name: a, hostPath: {path: /run/docker.sock}}],",
+          "volumes: [{name: a, hostPath: {path: /run/containerd/containerd.sock}}],",
           "volumes: [{name: a, secret: {secretName: gone}}],",
           "volumes: [{name: a, persistentVolumeClaim: {claimName: gone}}],"}) {
         EXPECT_THAT(refused(workload({.pod = setting})),

@@ -190,9 +190,9 @@ class Differential(unittest.TestCase):
         out = {}
         for name, service in project["services"].items():
             self.assertEqual(jobs[name]["labels"]["shoal.project"], project["name"])
-            # shoal refuses the socket of Docker.
-            service["volumes"] = [one for one in service.get("volumes", [])
-                                  if not one.get("source", "").endswith("docker.sock")]
+            for one in service.get("volumes", []):
+                if one.get("source", "").endswith("/run/docker.sock"):
+                    one["source"] = ""  # The agent serves it.
             expected = of_compose(service, project)
             adjust(expected, service)
             found = of_shoal(jobs[name], expected)

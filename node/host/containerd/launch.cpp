@@ -10,9 +10,11 @@
 #include "node/host/containerd/own_files.h"
 #include "node/host/containerd/replica_address.h"
 #include "node/host/containerd/root_files.h"
+#include "node/host/containerd/socket_mounts.h"
 #include "node/host/oci/cgroup_parent.h"
 #include "node/host/runtime/host_name.h"
 #include "node/job/device.h"
+#include "node/job/docker_socket.h"
 #include "node/job/words.h"
 
 #include <spdlog/spdlog.h>
@@ -286,6 +288,9 @@ Awaitable<Result<void>> create_with_task(Site& site, const placement::StartConta
     wish.container.mounts = with_subpaths(site, id, *mounts);
     const auto shared = request.in_pod ? share_pod_memory(wish) : Result<void>{};
     if (!shared) co_return fail(shared.error());
+    if (wish.own_files && std::ranges::any_of(request.container.mounts, job::is_docker_socket)) {
+        wish.hosts_file = hosts_file_with_id(wish.hosts_file, request.id);
+    }
     auto root = co_await create(site, request, image, std::move(wish));
     if (!root) co_return fail(root.error());
     const auto prepared = co_await prepare_mounts(site, request, *mounts, *root);

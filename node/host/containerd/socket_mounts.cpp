@@ -1,6 +1,7 @@
 #include "node/host/containerd/socket_mounts.h"
 
 #include "node/base/ascii.h"
+#include "node/host/runtime/docker_id.h"
 #include "node/host/runtime/docker_socket_path.h"
 #include "node/host/sys/files.h"
 #include "node/os/descriptor.h"
@@ -10,6 +11,7 @@
 #include <array>
 #include <cerrno>
 #include <fcntl.h>
+#include <filesystem>
 #include <linux/openat2.h>
 #include <sched.h>
 #include <string_view>
@@ -120,6 +122,15 @@ void repair_docker_socket(Disks& disks, const std::string& run_directory,
                   spdlog::warn("{} has no Docker socket until it is restarted: {}", replica,
                                done.error().detail);
               });
+}
+
+std::string hosts_file_with_id(const std::string& hosts_file, const placement::ContainerId& id) {
+    namespace fs = std::filesystem;
+    const auto link = fs::path{hosts_file}.parent_path() / "containers" / docker_id(id) / "hosts";
+    std::error_code ignored;
+    fs::create_directories(link.parent_path(), ignored);
+    fs::create_hard_link(hosts_file, link, ignored);
+    return fs::equivalent(hosts_file, link, ignored) ? link.string() : hosts_file;
 }
 
 }  // namespace shoal::host::ctrd

@@ -1,5 +1,4 @@
-// Repairs the Docker socket of a container after a restart of the agent. A bind mount keeps
-// referring to the old socket, on which nobody listens any more.
+// The mounts of a container that has a Docker socket.
 #pragma once
 
 #include "node/base/id.h"
@@ -17,9 +16,14 @@ struct RunningContainer {
     std::uint32_t pid = 0;
 };
 
-// Mounts the replica's new socket wherever the container has the old one. Does nothing if the
-// replica has no socket. Returns at once, and logs a failure.
+// After a restart of the agent, a bind mount still refers to the old socket. This mounts the
+// replica's new socket in its place, if it has one. Returns at once, and logs a failure.
 void repair_docker_socket(Disks& disks, const std::string& run_directory,
                           const RunningContainer& container);
+
+// Programs such as docker-gen find the ID of their own container in the source of /etc/hosts.
+// Returns a hard link whose path has that ID, or `hosts_file` itself if none can be made.
+[[nodiscard]] std::string hosts_file_with_id(const std::string& hosts_file,
+                                             const placement::ContainerId& id);
 
 }  // namespace shoal::host::ctrd

@@ -141,7 +141,7 @@ void DockerSockets::answer_replica(const placement::ContainerId& replica,
     const bool writes = request.method != "GET" && request.method != "HEAD";
     if (writes && !std::exchange(socket.has_written, true)) {
         const auto name = to_string(replica.slot);
-        const auto text = name + " has tried to write through its read-only Docker socket: " +
+        const auto text = "the Docker socket of " + name + " only reads, and has refused " +
                           in_one_line(request.method + " " + request.path);
         spdlog::warn("{}", text);
         node_.events().add(node_.clock().wall(), "notice", name, text);

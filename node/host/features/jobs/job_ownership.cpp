@@ -4,6 +4,7 @@
 #include "node/api/image_name.h"
 #include "node/base/ascii.h"
 #include "node/host/images/records.h"
+#include "node/job/docker_socket.h"
 #include "node/job/pod.h"
 
 #include <algorithm>
@@ -81,6 +82,14 @@ OwnerChanges owner_changes(const ClusterView& cluster, const Caller& caller,
 }
 
 }  // namespace
+
+void limit_docker_sockets(const Caller& caller, job::Spec& spec) {
+    for (auto& mount : spec.container.mounts) {
+        if (job::is_docker_socket(mount) && mount.source.empty()) {
+            mount.source = join(caller.grant.projects, ",");
+        }
+    }
+}
 
 OperationResult<void> allow_job(const ClusterView& cluster, const Caller& caller,
                                 const job::Spec& spec) {

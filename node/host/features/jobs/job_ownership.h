@@ -7,6 +7,9 @@
 
 namespace shoal::host::jobs {
 
+// Makes each Docker socket that names no projects show only those of the caller's access token.
+void limit_docker_sockets(const Caller& caller, job::Spec& spec);
+
 // Denied: the caller may not write this version of the job. Conflict: the job's image name belongs
 // to other projects, which holds for an administrator too.
 [[nodiscard]] OperationResult<void> allow_job(const ClusterView& cluster, const Caller& caller,

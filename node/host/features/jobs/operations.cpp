@@ -322,6 +322,7 @@ OperationResult<job::Spec> spec_to_change(const Sight& sight, const job::Spec& i
 
 void submit(Member& member, const Caller& caller, job::Spec spec, const WriteOptions& options,
             const SubmitCallback& done, const job::ReleaseInfo& release) {
+    limit_docker_sockets(caller, spec);
     const auto allowed = allow_job(member.cluster(), caller, spec);
     if (!allowed) return done(reject(allowed.error()), {});
     const auto& view = member.cluster().view();

@@ -1,0 +1,68 @@
+"""The Docker socket in real containers: it is mounted, shows its projects, and outlasts its agent."""
+import contextlib
+import json
+import os
+import pathlib
+import re
+
+from containerd_process import Containerd
+from harness import ProcessTest, UnixConnection, main, until
+
+IMAGE = "test/busybox:1"
+SLEEP = {"image": IMAGE, "command": ["sleep", "1000"], "stop_grace_ms": 0}
+
+
+def listed(pid, target):
+    """Asks the socket that this process has at the target."""
+    with contextlib.closing(UnixConnection(f"/proc/{pid}/root{target}")) as connection:
+        connection.request("GET", "/containers/json")
+        return {one["Names"][0]: one["Id"] for one in json.load(connection.getresponse())}
+
+
+def mounts_of(pid):
+    return pathlib.Path(f"/proc/{pid}/mountinfo").read_text(encoding="utf-8")
+
+
+class DockerSocket(ProcessTest):
+    def test_it_is_mounted_repaired_after_each_restart_and_removed(self):
+        containerd = Containerd()
+        self.addCleanup(containerd.remove)
+        containerd.start()
+        containerd.ctr("images", "import", os.environ["SHOAL_TEST_IMAGE"])
+        agent = self.node("a", flags=containerd.flags()).start()
+        self.assertEqual(agent.cli("init").code, 0)
+        mount = {"type": "docker-socket", "source": "shop", "target": "/run/docker.sock"}
+        self.apply(agent, name="blog/web", **SLEEP)
+        self.apply(agent, name="shop/proxy", **SLEEP, process={"user": "fish", "read_only": True},
+                   mounts=[{**mount, "read_only": True}, {**mount, "target": "/with blank/api"}])
+        self.apply(agent, name="shop/pod", **SLEEP, container_name="app", mounts=[{**mount, "container": "side"}],
+                   containers=[{"name": "side", "role": "sidecar", "image": IMAGE, "command": ["sleep", "1000"]}])
+        for name in ("blog/web", "shop/proxy", "shop/pod"):
+            until(lambda: self.healthy_on(agent, name), f"{name} runs", agent)
+        pids = containerd.pids()
+        (proxy,) = (pid for name, pid in pids.items() if name.startswith("shop-proxy"))
+        (side,) = (pid for pid in pids.values() if pid != proxy and "docker.sock" in mounts_of(pid))
+
+        def await_answers():
+            for pid, target in ((proxy, "/run/docker.sock"), (proxy, "/with blank/api"), (side, "/run/docker.sock")):
+                until(lambda: set(listed(pid, target)) == {"/shop-proxy-0", "/shop-pod-0", "/shop-pod-0-side"},
+                      f"{target} lists the project", agent)
+
+        await_answers()
+        self.assertEqual(agent.cli("exec", "shop/proxy", "busybox", "stat", "-c", "%a", "/run/docker.sock").out, "666\n")
+        (own_id,) = re.findall(r"/containers/(\w{64})/hosts /etc/hosts ", mounts_of(proxy))
+        self.assertEqual(own_id, listed(proxy, "/run/docker.sock")["/shop-proxy-0"])
+
+        for end in (agent.kill, agent.terminate):
+            end()
+            agent.start()
+            await_answers()
+        self.assertEqual(containerd.pids(), pids)
+        self.assertEqual(mounts_of(proxy).count("/docker.d/"), 2, "no old mount stays")
+
+        self.assertEqual(agent.cli("rm", "-y", "shop/proxy", "shop/pod").code, 0)
+        until(lambda: not os.listdir(os.path.join(agent.dir, "docker.d")), "the sockets are removed", agent)
+
+
+if __name__ == "__main__":
+    main()
