@@ -1,5 +1,6 @@
 #include "node/host/faces/docker/snapshot.h"
 
+#include "node/access/ownership.h"
 #include "node/agent/facts.h"
 #include "node/agent/subnets.h"
 #include "node/catalog/answers.h"
@@ -12,6 +13,7 @@
 #include <asio/ip/address_v4.hpp>
 
 #include <algorithm>
+#include <iterator>
 #include <tuple>
 #include <utility>
 
@@ -22,13 +24,31 @@ using placement::Claim;
 using placement::ClaimState;
 using Workloads = std::vector<std::shared_ptr<const Workload>>;
 
-bool shows_project(const Scope& scope, const job::Spec& spec) {
-    return scope.projects.empty() ||
-           std::ranges::find(scope.projects, job::project_of(spec.name)) != scope.projects.end();
+bool shows_project(const Scope& scope, const Workload& workload) {
+    return scope.projects.empty() || std::ranges::all_of(workload.projects, [&](const auto& one) {
+               return std::ranges::count(scope.projects, one) != 0;
+           });
+}
+
+// The projects that a deploy token needs to read the logs and the variables of the job.
+std::vector<std::string> projects_to_manage(const placement::View& view, const job::Spec& spec) {
+    access::Grant grant{.role = access::Role::Deploy};
+    grant.projects.emplace_back(job::project_of(spec.name));
+    for (const auto* version : {&spec, view.wish(spec.name)}) {
+        if (version == nullptr) continue;
+        const auto& mounts = version->container.mounts;
+        const auto socket = std::ranges::find_if(mounts, job::is_docker_socket);
+        if (socket == mounts.end()) continue;
+        std::ranges::copy(job::visible_projects(*socket), std::back_inserter(grant.projects));
+    }
+    const bool is_for_tokens = access::check_job_name(grant, view, spec.name) &&
+                               access::check_host_access(grant, view, spec);
+    if (!is_for_tokens) grant.projects.emplace_back();
+    return grant.projects;
 }
 
 bool shows_container(const Scope& scope, const Container& container) {
-    return shows_project(scope, container.spec()) &&
+    return shows_project(scope, *container.workload) &&
            (container.node->is_self || !scope.options.own_node_only);
 }
 
@@ -45,10 +65,11 @@ std::map<std::string, std::string> networks_of(const job::Spec& spec) {
 }
 
 // The main container comes first.
-Workloads workloads_of(const job::Spec& spec) {
+Workloads workloads_of(const placement::View& view, const job::Spec& spec) {
     Workloads out;
     for (const auto& key : job::container_keys(spec.container)) {
         Workload one{.spec = spec, .key = key, .networks = networks_of(spec)};
+        one.projects = projects_to_manage(view, spec);
         one.service_id = job::service_field(spec.name, {}, ".Service.ID").value_or("");
         one.service_name = job::service_field(spec.name, {}, ".Service.Name").value_or("");
         if (job::is_pod(spec.container)) {
@@ -179,13 +200,13 @@ Snapshot::Snapshot(const ClusterView& cluster) : self_(cluster.self()) {
 void Snapshot::add_job(const ClusterView& cluster, const job::Spec& spec,
                        const std::set<NodeId>& owners) {
     const auto& view = cluster.view();
-    std::map<const job::Spec*, Workloads> templates{{&spec, workloads_of(spec)}};
+    std::map<const job::Spec*, Workloads> templates{{&spec, workloads_of(view, spec)}};
     services_.push_back(templates[&spec].front());
     const auto answering = answering_claims(view, spec.name);
     const auto add_replica = [&](const NodeId& node, const Claim& claim) {
         if (!nodes_.contains(node) || catalog::trust_in(view, node) == catalog::Trust::None) return;
         const auto& own = spec_run_by(view, spec, claim);
-        if (!templates.contains(&own)) templates[&own] = workloads_of(own);
+        if (!templates.contains(&own)) templates[&own] = workloads_of(view, own);
         // In a subnet that the node has lost, the address may be that of another container.
         const auto address =
             node == self_ || owners.contains(node)
@@ -225,7 +246,7 @@ std::vector<const Workload*> Snapshot::services(const Scope& scope) const {
     }
     std::vector<const Workload*> out;
     for (const auto& service : services_) {
-        if (!shows_project(scope, service->spec)) continue;
+        if (!shows_project(scope, *service)) continue;
         if (scope.options.own_node_only && !with_container.contains(service->spec.name)) continue;
         out.push_back(service.get());
     }

@@ -36,6 +36,8 @@ struct Workload {
     std::string service_id{};
     std::string service_name{};
     std::map<std::string, std::string> networks{};  // name -> ID; never empty
+    // A socket that is limited to projects must have all of these. None has the empty name.
+    std::vector<std::string> projects{};
 };
 
 struct Container {
