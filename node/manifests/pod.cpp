@@ -174,7 +174,7 @@ void set_labels(Workload& workload) {
     auto& labels = workload.service.job.container.labels;
     for (const Field& label : workload.metadata["labels"].members()) {
         if (is_listed(label.key(), "shoal.*") &&
-            !is_listed(label.key(), "shoal.name shoal.openapi")) {
+            !is_listed(label.key(), "shoal.name shoal.openapi shoal.docker-socket")) {
             label.error("labels that begin with 'shoal.' are reserved");
         }
     }

@@ -49,7 +49,7 @@ class DockerSocket(ProcessTest):
                       f"{target} lists the project", agent)
 
         await_answers()
-        self.assertEqual(agent.cli("exec", "shop/proxy", "busybox", "stat", "-c", "%a", "/run/docker.sock").out, "666\n")
+        self.assertEqual(agent.cli("exec", "shop/proxy", "test", "-w", "/with blank/api").code, 0)
         (own_id,) = re.findall(r"/containers/(\w{64})/hosts /etc/hosts ", mounts_of(proxy))
         self.assertEqual(own_id, listed(proxy, "/run/docker.sock")["/shop-proxy-0"])
 

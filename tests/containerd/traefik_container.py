@@ -36,7 +36,8 @@ class Traefik(Wired):
 
     def answerer(self, host):
         """The host name of the replica that answers, or else the status."""
-        with contextlib.closing(http.client.HTTPConnection(self.members[0].host.address, PORT, timeout=2)) as connection:
+        address = self.members[0].host.address
+        with contextlib.closing(http.client.HTTPConnection(address, PORT, timeout=2)) as connection:
             connection.request("GET", "/cgi-bin/who", headers={"Host": f"{host}.test"})
             response = connection.getresponse()
             return response.read().decode().split()[0] if response.status == 200 else response.status
@@ -63,7 +64,8 @@ class Traefik(Wired):
 
         first.agent.kill()
         first.agent.start()
-        self.up("blog", web=server(first, labels=labels("blog")))
+        self.up("blog", {"shop_default": {"external": True}},
+                web=server(first, labels=labels("blog"), networks=["shop_default"]))
         self.await_answerers("blog", "blog-web-0")
 
         survivors = [f"shop-web-{index}" for index in range(3) if self.replica("shop/web", index).member is not last]

@@ -135,7 +135,7 @@ class DockerMount(ProcessTest):
         a = self.node("a")
         path = os.path.join(a.dir, "docker.sock")
         for value in ("127.0.0.1:2375", path + ",write", ""):
-            self.assertIn("docker=PATH", self.shoal(a, "agent", *a.command()[2:], "--face", "docker=" + value, code=2).err)
+            self.assertIn("docker=PATH", self.shoal(a, *a.command("--face", "docker=" + value)[1:], code=2).err)
         with socket.socket(socket.AF_UNIX) as other:
             other.bind(path)
             other.listen()

@@ -9,10 +9,8 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
-#include <cerrno>
 #include <chrono>
 #include <filesystem>
-#include <nlohmann/json.hpp>
 #include <sys/stat.h>
 #include <utility>
 
@@ -25,10 +23,6 @@ constexpr http::HttpLimits kReplicaSocketLimits{
     .connections_max = 256,
     .turned_away_max = 4,
     .held_max = 8U << 20U};
-
-http::Response docker_socket_error(int status, const std::string& message) {
-    return {.status = status, .body = nlohmann::json{{"message", "shoal: " + message}}.dump()};
-}
 
 // Every user of the container may connect, so only the directory keeps the host's users out.
 Result<void> listen_for_container(http::HttpServer& server, const std::string& path) {
@@ -153,16 +147,13 @@ void DockerSockets::answer(const docker::Scope& scope, const http::Request& requ
                            const Respond& respond) {
     const auto which = request.method + " " + request.path;
     const Turn turn{"a request", which};
-    if (node_.member() == nullptr) {
-        return respond(docker_socket_error(503, "this node is in no cluster"));
-    }
     const Caller caller{.peer = request.peer,
                         .face = kDockerFace.name,
                         .read_only = true,
                         .grant = {.role = access::Role::Read, .projects = scope.projects}};
     const auto allowed =
         allow(caller, request.method, {.path = request.path, .is_face_path = true});
-    if (!allowed) return respond(docker_socket_error(403, "this request is not allowed"));
+    if (!allowed) return respond({.status = 403, .body = R"({"message":"shoal: not allowed"})"});
     if (!api_) api_ = std::make_unique<docker::Api>(loop_, node_, *features_, ask_);
     api_->answer(scope, request, respond);
 }
