@@ -230,8 +230,12 @@ deep_docker() {
         command -v micromamba >/dev/null || die 'the clients of Docker come from conda-forge: install micromamba first'
         micromamba create -y -q -p "$programs" --override-channels -c conda-forge docker-cli docker-compose traefik
     fi
-    compile release shoal >&2
+    compile release shoal containerd_test_image >&2
     SHOAL=$root/build/release/cli/shoal SHOAL_TEST_PROGRAMS=$programs/bin python3 -B tests/process/docker_programs.py
+    SHOAL=$root/build/release/cli/shoal SHOAL_TEST_PROGRAMS=$programs/bin \
+        SHOAL_TEST_IMAGE=$root/build/release/tests/containerd/busybox.tar \
+        PYTHONPATH=$root/tests/process:$root/scripts/lab:$root/scripts/demo \
+        python3 -B scripts/lab/world.py python3 -B "$root/tests/containerd/traefik_container.py"
 }
 
 # A cluster with a real database is restored from S3. The server comes from conda-forge, so only by hand.

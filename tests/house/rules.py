@@ -49,7 +49,8 @@ AT_A_START = """
 IN_MEMORY = """
     containerd/containerd_runtime.cpp containerd/fifo.cpp containerd/mounting.cpp containerd/own_files.cpp
     containerd/process_group.cpp containerd/tasks.cpp core/node_setup.cpp images/unkept.cpp oci/devices.cpp
-    features/gateway/directory.cpp oci/spec.cpp oci/usage.cpp""".split()
+    features/gateway/directory.cpp oci/spec.cpp oci/usage.cpp containerd/socket_mounts.cpp
+    daemon/docker_sockets.cpp""".split()
 # On the loop all the same: to be mended, or for tests alone.
 ON_THE_LOOP = """
     containerd/unpack.cpp core/recorder.cpp images/logins.cpp runtime/fake_runtime.cpp

@@ -169,8 +169,9 @@ void Containers::start(const agent::StartContainer& what) {
 Result<void> Containers::open_docker_sockets(agent::StartContainer& request) const {
     for (auto& mount : request.container.mounts) {
         if (!job::is_docker_socket(mount)) continue;
-        if (!open_docker_socket_) return fail(Errc::Refused, "this node serves no Docker socket");
-        auto path = open_docker_socket_(request);
+        if (!world_.open_docker_socket)
+            return fail(Errc::Refused, "this node serves no Docker socket");
+        auto path = world_.open_docker_socket(request);
         if (!path) return fail(path.error());
         mount.source = std::move(*path);
     }

@@ -24,6 +24,9 @@ namespace shoal::host {
 
 class Containers {
 public:
+    // See Member::on_docker_socket().
+    using OpenDockerSocket = std::function<Result<std::string>(const agent::StartContainer&)>;
+
     struct World {
         // Empty: this node runs none.
         std::function<Result<std::unique_ptr<Runtime>>(Runtime::Report)> make_runtime{};
@@ -40,6 +43,7 @@ public:
         std::string node_address{};
         std::string scratch_root{};
         std::function<WallTime()> wall{};
+        OpenDockerSocket open_docker_socket{};
     };
 
     Containers(asio::io_context& loop, World world);
@@ -64,10 +68,7 @@ public:
     // A secret or a piece of a stored file has changed: containers that waited for it may start.
     void files_changed();
 
-    // See Member::on_docker_socket().
-    using OpenDockerSocket = std::function<Result<std::string>(const agent::StartContainer&)>;
-
-    void on_docker_socket(OpenDockerSocket open) { open_docker_socket_ = std::move(open); }
+    void on_docker_socket(OpenDockerSocket open) { world_.open_docker_socket = std::move(open); }
 
     // Null: there is none, or not yet.
     [[nodiscard]] Runtime* runtime() const { return runtime_.get(); }
@@ -97,7 +98,6 @@ private:
     std::unique_ptr<DeviceWatch> devices_;
     // Answers of the runtime may come after this object has gone, so they hold it weakly.
     std::shared_ptr<Containers*> alive_;
-    OpenDockerSocket open_docker_socket_;
 };
 
 }  // namespace shoal::host
