@@ -35,6 +35,14 @@ void read_name(Fields& app, job::Spec& spec) {
     spec.name = name;
 }
 
+bool uses_marathon_variables(const std::string& line) {
+    const auto uses = [&](const std::string& variable) {
+        return line.find("$" + variable) != std::string::npos ||
+               line.find("${" + variable) != std::string::npos;
+    };
+    return uses("PORT") || uses("MESOS_") || uses("MARATHON_");
+}
+
 void read_command(Fields& app, job::Template& container) {
     const auto line = app.text("cmd");
     std::vector<std::string> arguments;
@@ -54,11 +62,7 @@ void read_command(Fields& app, job::Template& container) {
         if (had_line) container.entrypoint.clear();
         container.command = std::move(arguments);
     }
-    const auto uses = [&](const std::string& variable) {
-        return line.find("$" + variable) != std::string::npos ||
-               line.find("${" + variable) != std::string::npos;
-    };
-    if (uses("PORT") || uses("MESOS_") || uses("MARATHON_")) {
+    if (uses_marathon_variables(line)) {
         app.remark("cmd", "shoal does not set PORT, PORT0, MESOS_* or MARATHON_*; set them in env");
     }
 }
@@ -101,22 +105,10 @@ std::string attribute_of(const std::string& field) {
     return "node.labels." + field.substr(field.starts_with('@') ? 1 : 0);
 }
 
-// Returns why the constraint is refused, or nothing.
-std::string add_constraint(const std::string& field, const std::string& operation,
+// Returns why the comparison is refused, or nothing.
+std::string add_comparison(const std::string& attribute, const std::string& operation,
                            const std::string& value, job::Spec& spec) {
     using Op = job::Constraint::Op;
-    const auto attribute = attribute_of(field);
-    if (field.empty()) return R"(expected ["FIELD", "OPERATOR"] or ["FIELD", "OPERATOR", "VALUE"])";
-    if (operation == "GROUP_BY") {
-        spec.spread.push_back(attribute);
-        return {};
-    }
-    if (operation == "UNIQUE" || operation == "MAX_PER") {
-        if (attribute != "node.name") return operation + " works only for hostname; use GROUP_BY";
-        spec.per_node_max =
-            operation == "UNIQUE" ? 1 : parse_number<std::uint32_t>(value).value_or(0);
-        return spec.per_node_max == 0 ? "MAX_PER needs a number above 0" : "";
-    }
     const bool is_pattern = operation == "LIKE" || operation == "UNLIKE" || operation == "~=";
     if (is_pattern && value.find_first_of("\\^$.|?*+()[]{}") != std::string::npos) {
         return operation +
@@ -130,6 +122,24 @@ std::string add_constraint(const std::string& field, const std::string& operatio
     const bool differs = operation == "UNLIKE" || operation == "!=";
     spec.constraints.push_back({attribute, differs ? Op::NotEquals : Op::Equals, value});
     return {};
+}
+
+// Returns why the constraint is refused, or nothing.
+std::string add_constraint(const std::string& field, const std::string& operation,
+                           const std::string& value, job::Spec& spec) {
+    const auto attribute = attribute_of(field);
+    if (field.empty()) return R"(expected ["FIELD", "OPERATOR"] or ["FIELD", "OPERATOR", "VALUE"])";
+    if (operation == "GROUP_BY") {
+        spec.spread.push_back(attribute);
+        return {};
+    }
+    if (operation == "UNIQUE" || operation == "MAX_PER") {
+        if (attribute != "node.name") return operation + " works only for hostname; use GROUP_BY";
+        spec.per_node_max =
+            operation == "UNIQUE" ? 1 : parse_number<std::uint32_t>(value).value_or(0);
+        return spec.per_node_max == 0 ? "MAX_PER needs a number above 0" : "";
+    }
+    return add_comparison(attribute, operation, value, spec);
 }
 
 // Marathon writes a constraint as a list, and Swan as an object.

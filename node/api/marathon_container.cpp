@@ -128,6 +128,29 @@ std::string volume_name(const std::string& job, const std::string& path) {
     return out;
 }
 
+bool is_read_only(Fields& volume) {
+    const auto mode = volume.text("mode");
+    if (!mode.empty() && mode != "RO" && mode != "RW") volume.refuse("mode", "expected RO or RW");
+    return mode == "RO";
+}
+
+void read_host_path(Fields& volume, const std::string& source, job::Mount& mount) {
+    if (job::is_docker_socket_path(source)) {
+        mount.kind = job::MountKind::DockerSocket;
+        volume.remark("hostPath",
+                      "the Docker socket only reads: it cannot start or stop containers");
+    } else if (source.starts_with('/')) {
+        mount.kind = job::MountKind::Bind;
+        mount.source = source;
+    } else if (volume.has("external") || volume.has("secret")) {
+        volume.refuse(volume.has("secret") ? "secret" : "external",
+                      "use 'secrets' or an NFS share under 'mounts' in a shoal job file");
+    } else {
+        volume.refuse("hostPath",
+                      "expected an absolute path, or the containerPath of a persistent volume");
+    }
+}
+
 // A persistent volume with a relative path is mounted by another entry, whose hostPath names it.
 std::vector<job::Mount> read_volumes(std::vector<Fields> volumes, const std::string& job) {
     std::set<std::string> persistent;
@@ -136,11 +159,8 @@ std::vector<job::Mount> read_volumes(std::vector<Fields> volumes, const std::str
     }
     std::vector<job::Mount> out;
     for (auto& volume : volumes) {
-        const auto mode = volume.text("mode");
-        if (!mode.empty() && mode != "RO" && mode != "RW")
-            volume.refuse("mode", "expected RO or RW");
         const auto source = volume.text("hostPath");
-        job::Mount mount{.target = volume.text("containerPath"), .read_only = mode == "RO"};
+        job::Mount mount{.target = volume.text("containerPath"), .read_only = is_read_only(volume)};
         const bool is_persistent = volume.has("persistent");
         auto options = volume.object("persistent");
         options.ignore({"size", "maxSize", "type", "profileName", "constraints"},
@@ -148,19 +168,8 @@ std::vector<job::Mount> read_volumes(std::vector<Fields> volumes, const std::str
         options.finish();
         if (is_persistent || persistent.contains(source)) {
             mount.source = volume_name(job, is_persistent ? mount.target : source);
-        } else if (job::is_docker_socket_path(source)) {
-            mount.kind = job::MountKind::DockerSocket;
-            volume.remark("hostPath",
-                          "the Docker socket only reads: it cannot start or stop containers");
-        } else if (source.starts_with('/')) {
-            mount.kind = job::MountKind::Bind;
-            mount.source = source;
-        } else if (volume.has("external") || volume.has("secret")) {
-            volume.refuse(volume.has("secret") ? "secret" : "external",
-                          "use 'secrets' or an NFS share under 'mounts' in a shoal job file");
         } else {
-            volume.refuse("hostPath",
-                          "expected an absolute path, or the containerPath of a persistent volume");
+            read_host_path(volume, source, mount);
         }
         volume.finish();
         if (!is_persistent || mount.target.starts_with('/')) out.push_back(std::move(mount));

@@ -28,9 +28,21 @@ struct Binding {
     std::uint16_t port = 0;
 };
 
-// A large range is represented by its first port.
-std::map<job::PlainPort, std::vector<Binding>> ports_of(const Container& container) {
-    std::map<job::PlainPort, std::vector<Binding>> out;
+using Ports = std::map<job::PlainPort, std::vector<Binding>>;
+
+// A large range is represented by its first port. `first` is 0 if no port of the host leads to it.
+void add_ports(const job::PortWish& wish, std::uint16_t first, Ports& out) {
+    const std::string ip = job::is_any_address(wish.host_ip) ? "0.0.0.0" : wish.host_ip;
+    const auto count = job::is_large_range(wish) ? 1 : job::port_count(wish);
+    for (std::uint32_t offset = 0; offset < count; ++offset) {
+        auto& bindings =
+            out[{static_cast<std::uint16_t>(wish.container_port + offset), wish.protocol}];
+        if (first != 0) bindings.push_back({ip, static_cast<std::uint16_t>(first + offset)});
+    }
+}
+
+Ports ports_of(const Container& container) {
+    Ports out;
     const auto& host_ports = container.claim.host_ports;
     std::size_t next = 0;
     for (const auto& wish : container.spec().container.ports) {
@@ -39,16 +51,14 @@ std::map<job::PlainPort, std::vector<Binding>> ports_of(const Container& contain
             first = wish.shared ? wish.host_port : host_ports[next];
             ++next;
         }
-        const auto count = job::is_large_range(wish) ? 1 : job::port_count(wish);
-        for (std::uint32_t offset = 0; offset < count; ++offset) {
-            auto& bindings =
-                out[{static_cast<std::uint16_t>(wish.container_port + offset), wish.protocol}];
-            if (first == 0 || !container.is_running()) continue;
-            bindings.push_back({job::is_any_address(wish.host_ip) ? "0.0.0.0" : wish.host_ip,
-                                static_cast<std::uint16_t>(first + offset)});
-        }
+        add_ports(wish, container.is_running() ? first : 0, out);
     }
     return out;
+}
+
+// Whether a list shows it without `all`.
+bool is_active(const Container& container) {
+    return !container.has_ended() && container.state != "created";
 }
 
 json listed_ports(const Container& container) {
@@ -248,8 +258,7 @@ void list_containers(const Query& query) {
     std::string body = "[";
     std::int64_t count = 0;
     for (const auto* one : query.snapshot->containers(query.scope)) {
-        if (!shows_all && (one->has_ended() || one->state == "created")) continue;
-        if (!passes_filters(query.filters, *one)) continue;
+        if (!(shows_all || is_active(*one)) || !passes_filters(query.filters, *one)) continue;
         body.append(count == 0 ? "{" : ",{").append(listed_members(query.scope, *one));
         body.append(R"(,"Status":")").append(status_of(*one, query.now)).append("\"}");
         if (++count == *limit) break;

@@ -11,6 +11,13 @@ namespace {
 
 using nlohmann::json;
 
+// The container has started and ended between two snapshots. `before` may be null.
+bool has_run_between(const Container* before, const Container& after) {
+    if (after.is_running() || after.state == "created") return false;
+    if (before == nullptr || before->state == "created") return true;
+    return !before->is_running() && after.claim.restarts > before->claim.restarts;
+}
+
 // Either container may be null. Each list has the order in which Docker reports the actions.
 std::vector<std::string> actions_between(const Container* before, const Container* after) {
     const bool was_running = before != nullptr && before->is_running();
@@ -21,9 +28,7 @@ std::vector<std::string> actions_between(const Container* before, const Containe
     std::vector<std::string> out;
     if (before == nullptr) out.emplace_back("create");
     const bool has_restarted = before != nullptr && after->claim.restarts > before->claim.restarts;
-    const bool was_new = before == nullptr || before->state == "created";
-    const bool has_run_unseen = !was_running && !after->is_running() && after->state != "created" &&
-                                (was_new || has_restarted);
+    const bool has_run_unseen = has_run_between(before, *after);
     const bool runs_on = was_running && after->is_running() && !has_restarted;
     if (has_run_unseen) out.emplace_back("start");
     if (has_run_unseen || (was_running && !runs_on)) out.emplace_back("die");

@@ -240,6 +240,14 @@ private:
         });
     }
 
+    static std::string content_of(const json& line) {
+        auto text = line.contains("text_base64")
+                        ? api::from_base64(text_in(line, "text_base64")).value_or("")
+                        : text_in(line, "text");
+        if (!flag_in(line, "partial")) text += '\n';
+        return text;
+    }
+
     // Returns false if it has met a line after `until`.
     bool send_lines(const Source& source, const json& lines) {
         std::string frames;
@@ -251,11 +259,7 @@ private:
             const bool is_stderr = text_in(line, "stream") == "stderr";
             if (is_stderr ? !options_.has_stderr : !options_.has_stdout) continue;
             std::string text = options_.has_timestamps ? docker_time(at).append(" ") : "";
-            text += source.details;
-            text += line.contains("text_base64")
-                        ? api::from_base64(text_in(line, "text_base64")).value_or("")
-                        : text_in(line, "text");
-            if (!flag_in(line, "partial")) text += '\n';
+            text.append(source.details).append(content_of(line));
             add_frame(frames, is_stderr ? FrameType::Stderr : FrameType::Stdout, text);
         }
         stream().send(frames);
