@@ -153,6 +153,7 @@ void accept(const Call& call) {
     auto spec = parse_task(call.body);
     if (!spec) return call.respond(error(spec.error()));
     const auto& cluster = call.member().cluster();
+    jobs::limit_docker_sockets(call.caller, *spec);
     const auto allowed = jobs::allow_job(cluster, call.caller, *spec);
     if (!allowed) return call.respond(error(allowed.error()));
     const auto target = find_node(cluster, call.name);
