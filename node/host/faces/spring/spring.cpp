@@ -37,13 +37,15 @@ bool names_document(std::string_view path) {
 
 // Returns the key prefixes of the property sources, the strongest first.
 std::vector<std::string> source_prefixes(Names applications, Names profiles) {
-    applications.insert(applications.begin(), "application");
-    profiles.insert(profiles.begin(), "");
+    std::ranges::reverse(applications);
+    std::ranges::reverse(profiles);
+    applications.emplace_back("application");
+    profiles.emplace_back("");
     std::vector<std::string> out;
-    for (auto profile = profiles.rbegin(); profile != profiles.rend(); ++profile) {
-        for (auto name = applications.rbegin(); name != applications.rend(); ++name) {
+    for (const auto& profile : profiles) {
+        for (const auto& name : applications) {
             std::string prefix = "config/";
-            prefix.append(*name).append(profile->empty() ? "" : ",").append(*profile).append("/");
+            prefix.append(name).append(profile.empty() ? "" : ",").append(profile).append("/");
             if (std::find(out.begin(), out.end(), prefix) == out.end()) out.push_back(prefix);
         }
     }
