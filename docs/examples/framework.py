@@ -15,7 +15,7 @@ from typing import Any
 
 
 def call(addresses: list[str], method: str, path: str, body: Any = None) -> Any:
-    """Returns the response of the first node that works, or None for the statuses 404 and 409."""
+    """Returns the response of the first node that works, or None if an offer or a job has gone."""
     headers = {"Authorization": "Bearer " + os.environ["SHOAL_API_TOKEN"], "Content-Type": "application/json"}
     data = None if body is None else json.dumps(body).encode()
     for address in list(addresses):
@@ -24,7 +24,7 @@ def call(addresses: list[str], method: str, path: str, body: Any = None) -> Any:
             with urllib.request.urlopen(request, timeout=30) as response:
                 return json.load(response)
         except urllib.error.HTTPError as error:
-            if error.code in (404, 409):
+            if error.code == 409 or (error.code == 404 and method == "DELETE"):
                 return None
             if error.code < 500:
                 sys.exit(f"{method} {path}: {error.read().decode()}")

@@ -32,7 +32,7 @@ std::optional<job::Mount> read_host_path(const Field& source) {
     if (!job::is_plain_path(text)) path.expected("an absolute path");
     if (job::is_docker_socket_path(text)) {
         source.accept_keys("type");
-        path.warn("the Docker socket only reads here, and shows the containers of shoal");
+        path.remark("the Docker socket only reads here, and shows the containers of shoal");
         return job::Mount{.kind = job::MountKind::DockerSocket};
     }
     if (is_listed(text, "*/docker.sock */containerd.sock */crio.sock")) {

@@ -27,6 +27,11 @@ std::uint64_t read_body_size(const Field& annotation) {
     return size.value_or(0);
 }
 
+bool read_backend_protocol(const std::string& protocol, job::Route& route) {
+    if (protocol == "GRPC") route.protocol = job::RouteProtocol::H2c;
+    return is_listed(protocol, "HTTP GRPC");
+}
+
 // Returns false for an annotation that the gateway has no setting for.
 bool read_nginx_annotation(const std::string& name, const Field& annotation, IngressSettings& out) {
     job::Route& route = out.route;
@@ -39,8 +44,8 @@ bool read_nginx_annotation(const std::string& name, const Field& annotation, Ing
         route.max_body = read_body_size(annotation);
     } else if (name == "force-ssl-redirect") {
         if (annotation.flag()) route.tls = job::RouteTls::Auto;
-    } else if (name == "backend-protocol" && is_listed(upper(text), "HTTP GRPC")) {
-        if (upper(text) == "GRPC") route.protocol = job::RouteProtocol::H2c;
+    } else if (name == "backend-protocol") {
+        return read_backend_protocol(upper(text), route);
     } else if (name == "affinity" && text == "cookie") {
         route.sticky = true;
     } else if (name == "rewrite-target") {

@@ -40,6 +40,9 @@ class DockerApi(DockerTest):
         self.check_swarm(docker)
         self.check_refusals(docker)
         self.assertEqual(node_program("docker.js", docker.path, self.replica_on(a, "shop/web")[0]), (0, ""))
+        self.apply(a, name="broken", image="fake/missing", restart="never")
+        until(lambda: "/broken-0" in docker.names(filters(status=["exited"])), "it has failed to start", b)
+        self.assertEqual(docker.get("/containers/broken-0/json")["State"]["ExitCode"], 128)
 
     def check_containers(self, docker):
         with docker.open("/_ping", "HEAD") as ping:

@@ -180,6 +180,11 @@ class Marathon(FacesTest):
             refusal = self.call(a.marathon, deploy, "PUT /v2/apps/shop/web", members, 403)
             self.assertIn("access to the host", refusal["message"])
 
+        # What is read without a token and written back keeps the members that were hidden.
+        public = self.call(a.marathon, "", "GET /v2/apps/shop/web")["app"]
+        self.call(a.marathon, deploy, "PUT /v2/apps/shop/web", {**public, "instances": 1})
+        self.assertIn("does not exist", self.call(a.marathon, admin, "PUT /v2/apps/typo", {"cpus": 1}, 422)["message"])
+
         both = ["/blog/web", "/shop/web"]
         for token, ids, hidden in (("", both, 0), (read, both, 0), (deploy, ["/shop/web"], 3), (admin, both, 6)):
             apps = self.call(a.marathon, token, "GET /v2/apps")["apps"]

@@ -136,18 +136,24 @@ void submit_app(const FaceCall& call, const json& definition, job::Spec base) {
                  {.id = options.submission, .user = "token " + call.caller.grant.name});
 }
 
+void erase_unchanged(json& definition, const json& shown) {
+    for (auto at = shown.begin(); at != shown.end(); ++at) {
+        const auto sent = definition.find(at.key());
+        if (sent != definition.end() && *sent == *at) definition.erase(sent);
+    }
+}
+
 void update_app(const FaceCall& call, json definition, const job::Spec& stored) {
     if (definition.contains("version") &&
         definition.size() == (definition.contains("id") ? 2U : 1U)) {
         return call.respond(
             refusal(422, "version: return to an earlier version with 'shoal rollback'"));
     }
-    // Clients send back what they have read, which says less than the job does.
-    const auto shown = shown_app(call, stored);
-    for (auto at = shown.begin(); at != shown.end(); ++at) {
-        const auto sent = definition.find(at.key());
-        if (sent != definition.end() && *sent == *at) definition.erase(sent);
-    }
+    // Clients send back what they have read, which says less than the job does. They may have
+    // read it without the token.
+    erase_unchanged(definition, shown_app(call, stored));
+    erase_unchanged(definition,
+                    {{"healthChecks", app_json(call.cluster(), stored, false)["healthChecks"]}});
     const auto instances = definition.value("instances", json{});
     if (definition.size() == 1 && instances.is_number_unsigned() &&
         instances <= job::kReplicasMax) {
@@ -179,7 +185,13 @@ void put_app(const FaceCall& call, const std::string& name) {
             "partialUpdate: only true is supported; replace a whole job with 'shoal job apply'"));
     }
     const auto* stored = view.spec(name);
-    if (stored == nullptr) return submit_app(call, *definition, {.name = name});
+    if (stored == nullptr) {
+        if (!definition->contains("container")) {
+            return call.respond(refusal(
+                422, "App '/" + name + "' does not exist; to create it, send its container too"));
+        }
+        return submit_app(call, *definition, {.name = name});
+    }
     if (!is_app(*stored)) {
         return call.respond(
             refusal(409, "'" + name + "' is a batch job or a hook; change it with shoal itself"));

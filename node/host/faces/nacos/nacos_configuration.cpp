@@ -41,7 +41,11 @@ OperationResult<std::string> permitted_key(const Caller& caller, std::string_vie
     for (const auto& [name, part] : {std::pair{"tenant", tenant.empty() ? "public" : tenant},
                                      std::pair{"group", group}, std::pair{"dataId", data_id}}) {
         const auto is_wrong = [](unsigned char c) { return c < ' ' || c == '/'; };
-        if (part.empty() || std::ranges::any_of(part, is_wrong)) {
+        if (part.empty()) {
+            return reject(Errc::Malformed,
+                          std::string{name} + ": required, in the query or in a URL-encoded form");
+        }
+        if (std::ranges::any_of(part, is_wrong)) {
             return reject(
                 Errc::Malformed,
                 std::string{name} + ": expected a name without '/' or control characters");
@@ -137,7 +141,8 @@ void read_configuration(const FaceCall& call) {
     if (!key) return call.respond(error(key.error()));
     auto content = content_of(call.cluster(), *key);
     if (!content) {
-        return call.respond(error(Errc::NotFound, "the key '" + *key + "' has no value in UTF-8"));
+        return call.respond(error(
+            Errc::NotFound, "the key '" + *key + "' does not exist, or its value is not UTF-8"));
     }
     call.respond(text_response(std::move(*content)));
 }

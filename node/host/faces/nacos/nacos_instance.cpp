@@ -49,7 +49,7 @@ std::string scalar_text(const json& value) {
 json object_in(Parameters& from, const std::string& name) {
     const auto text = from.text(name, "{}");
     if (text.size() > kJsonMax || !json::accept(text) || !trim(text, " \t\r\n").starts_with('{')) {
-        from.refuse(name, "expected a JSON object of up to 32 KiB");
+        from.refuse(name, text.size() > kJsonMax ? "too large" : "expected a JSON object");
         return json::object();
     }
     return stored_fields(text);
