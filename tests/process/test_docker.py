@@ -86,6 +86,9 @@ class DockerApi(DockerTest):
         self.assertEqual(sorted((one["Slot"], one["Status"]["State"]) for one in tasks),
                          [(1, "running"), (2, "running")])
         task, = docker.get("/tasks?" + filters(service=["shop_web"], node=["a"]))
+        for length, expected in ((2, []), (12, [task["ID"]])):
+            found = docker.get("/tasks?" + filters(service=["shop_web"], node=[nodes["a"][:length]]))
+            self.assertEqual([one["ID"] for one in found], expected)
         self.assertEqual(docker.get("/tasks/" + task["ID"])["NodeID"], nodes["a"])
         self.assertEqual(task["NetworksAttachments"][0]["Addresses"], ["127.0.0.1/32"])
         lines = docker.logs("/services/shop_web/logs?stderr=1&details=1")

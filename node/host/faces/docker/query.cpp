@@ -92,7 +92,11 @@ bool Filters::accept_prefix(const std::string& name, std::string_view value) con
 
 bool Filters::accept_object(const std::string& filter, std::string_view name,
                             std::string_view id) const {
-    return accept(filter, name) || accept_prefix(filter, id);
+    // A name such as "db" is also the beginning of some IDs.
+    constexpr std::size_t kShortIdLength = 12;
+    return accept_if(filter, [&](std::string_view wanted) {
+        return wanted == name || (wanted.size() >= kShortIdLength && id.starts_with(wanted));
+    });
 }
 
 bool Filters::accept_part(const std::string& name, std::string_view value) const {
