@@ -53,13 +53,17 @@ class DockerApi(DockerTest):
         self.assertEqual((info["Name"], info["Containers"], info["ContainersRunning"]), ("b", 3, 2))
         first = docker.get("/containers/shop-web-0/json")
         for query, names in (("", BOTH), ("all=False&limit=-1", BOTH), ("all=1", ["/once-0", *BOTH]),
-                             ("limit=1", ["/once-0"]), (filters(label={"tier=front": True}), BOTH),
+                             (filters(label={"tier=front": True}), BOTH),
                              (filters(label=["tier", "com.docker.compose.container-number=2"]), BOTH[1:]),
                              (filters(label=["tier=back"]), []), (filters(name=["^/front$"]), BOTH[:1]),
                              (filters(name=["web-1", "none"]), BOTH[1:]), (filters(id=[first["Id"][:5]]), BOTH[:1]),
                              (filters(health=["none"]), BOTH), (filters(health=["healthy"]), []),
                              ("all=1&" + filters(network=["bridge"]), ["/once-0"])):
             self.assertEqual(docker.names(query), names, query)
+        # The nodes' clocks decide which container is the newest. A limit includes those that have exited.
+        newest_first = [one["Id"] for one in docker.get("/containers/json?all=1")]
+        for limit in (1, 3):
+            self.assertEqual([one["Id"] for one in docker.get(f"/containers/json?limit={limit}")], newest_first[:limit])
         for name in (first["Id"], first["Id"][:12], "front"):
             self.assertEqual(docker.get(f"/containers/{name}/json"), first)
         self.assertRegex(first["Id"], "^[0-9a-f]{64}$")
@@ -73,7 +77,8 @@ class DockerApi(DockerTest):
                          {"shop_default": {"NetworkID": network["Id"], "IPAddress": "127.0.0.1"}})
         self.assertEqual(len(network["Containers"]), 2)
         self.assertEqual([one["Id"] for one in docker.get("/networks?" + filters(name=["shop"]))], [network["Id"]])
-        self.assertRegex(docker.get("/containers/json?limit=1")[0]["Status"], r"^Exited \(3\) \d+ seconds? ago$")
+        exited, = docker.get("/containers/json?" + filters(status=["exited"]))
+        self.assertRegex(exited["Status"], r"^Exited \(3\) \d+ seconds? ago$")
 
     def check_swarm(self, docker):
         nodes = {one["Description"]["Hostname"]: one["ID"] for one in docker.get("/nodes")}

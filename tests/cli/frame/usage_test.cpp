@@ -61,7 +61,7 @@ TEST_F(Usage, MistakesExit2AndNameTheHelpToRead) {
 
 TEST_F(Usage, AGroupAloneIsAnsweredWithItsCommands) {
     for (const auto& [words, command] :
-         std::vector<std::pair<std::vector<std::string>, std::string>>{{{}, ", explain "},
+         std::vector<std::pair<std::vector<std::string>, std::string>>{{{}, ", explain,"},
                                                                        {{"job"}, "  apply "}}) {
         const auto ran = run(words);
         EXPECT_EQ(ran.exit, Exit::Usage);
