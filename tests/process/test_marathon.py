@@ -144,7 +144,9 @@ class Marathon(FacesTest):
         self.assertEqual(sorted(one["ServicePort"] for one in services), ports)
         instances = self.send(b.eureka, "GET", "/eureka/apps/SHOP-WEB")["application"]["instance"]
         self.assertEqual(sorted(one["port"]["$"] for one in instances), ports)
-        self.assertEqual(sorted(int(line.split()[2]) for line in self.dig(b, "SRV", "web.shop.shoal.internal")), ports)
+        # The name server learns of a replica a moment after the APIs do.
+        until(lambda: sorted(int(line.split()[2]) for line in self.dig(b, "SRV", "web.shop.shoal.internal")) == ports,
+              "DNS has the ports", b)
 
         def targets():
             return {("apps", f"{task['id']} 127.0.0.1:{task['ports'][0]}")
