@@ -5,7 +5,7 @@ option(SHOAL_TESTS "Build the tests (needs GoogleTest and rapidcheck)" ON)
 
 find_program(SHOAL_CCACHE ccache)
 if(SHOAL_CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
-    set(CMAKE_CXX_COMPILER_LAUNCHER ${SHOAL_CCACHE})
+    set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_CURRENT_LIST_DIR}/cached_compile.sh ${SHOAL_CCACHE})
 endif()
 
 # On arm64 only the GNU linker works around erratum 843419 of the Cortex-A53, which many small boards have.

@@ -10,7 +10,7 @@ function(shoal_precompile target)
         # in which `#pragma once` does not recognise the changed file. Its depend mode compares the files.
         if(SHOAL_CCACHE AND ARGN MATCHES "<(membership|placement|node)/")
             set_target_properties(${target} PROPERTIES CXX_COMPILER_LAUNCHER
-                "env;CCACHE_DEPEND=1;CCACHE_NAMESPACE=depend;${SHOAL_CCACHE}")
+                "env;CCACHE_DEPEND=1;CCACHE_NAMESPACE=depend;${CMAKE_CXX_COMPILER_LAUNCHER}")
         endif()
     endif()
 endfunction()
