@@ -2,8 +2,8 @@
 
 #include "node/host/network/files.h"
 #include "node/host/network/ipv4.h"
+#include "node/host/network/name_redirect.h"
 #include "node/host/network/namespaces.h"
-#include "node/host/network/nft.h"
 #include "node/os/descriptor.h"
 
 #include <arpa/inet.h>
@@ -17,14 +17,6 @@ namespace {
 
 // Beyond the ports that Linux gives to clients, and those that servers usually take.
 constexpr std::uint16_t kPort = 61'053;
-
-std::string rules() {
-    const std::string address = kNameServer;
-    const auto to = "dport 53 dnat to " + address + ":" + std::to_string(kPort) + "\n";
-    return "table ip shoal_names {\nchain output {\ntype nat hook output priority -100\n"
-           "ip daddr " +
-           address + " udp " + to + "ip daddr " + address + " tcp " + to + "}\n}\n";
-}
 
 Result<os::Descriptor> bound(int type) {
     os::Descriptor out{::socket(AF_INET, type | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)};
@@ -56,7 +48,8 @@ Result<NameSockets> open_inside(const std::string& path, bool with_rules) {
     Result<NameSockets> out;
     const auto done = run_inside(path, [&]() -> Result<void> {
         if (with_rules) {
-            if (auto set = nft_apply(rules()); !set) return set;
+            const Ipv4 server{ntohl(::inet_addr(kNameServer))};
+            if (auto set = redirect_name_queries(server, kPort); !set) return set;
         }
         out = open_here();
         return out ? Result<void>{} : fail(out.error());

@@ -4,7 +4,9 @@
 #include "node/os/descriptor.h"
 
 #include <cerrno>
+#include <linux/netfilter/nfnetlink.h>
 #include <linux/netlink.h>
+#include <netinet/in.h>
 #include <sys/socket.h>
 
 namespace shoal::network {
@@ -29,6 +31,19 @@ Result<void> verdict(const nlmsghdr& head, ByteView payload, const std::string& 
     Error error = system_error(doing, status);
     if (head.nlmsg_type == NLMSG_ERROR) error.detail += explanation(payload, head.nlmsg_flags);
     return fail(std::move(error));
+}
+
+// Appends the beginning or the end of a transaction. It asks for no acknowledgement, because only
+// newer kernels would send one.
+void append_batch_marker(Bytes& to, std::uint16_t type, std::uint32_t sequence) {
+    const struct {
+        nlmsghdr head;
+        nfgenmsg body;
+    } marker{{sizeof marker, type, NLM_F_REQUEST, sequence, 0},
+             {AF_UNSPEC, NFNETLINK_V0, htons(NFNL_SUBSYS_NFTABLES)}};
+
+    const auto* const bytes = reinterpret_cast<const std::uint8_t*>(&marker);
+    to.insert(to.end(), bytes, bytes + sizeof marker);
 }
 
 }  // namespace
@@ -66,6 +81,24 @@ Result<std::vector<Reply>> Netlink::ask(Message message, const std::string& doin
 Result<void> Netlink::tell(Message message, const std::string& doing) {
     auto answer = ask(std::move(message), doing);
     if (!answer) return fail(answer.error());
+    return {};
+}
+
+Result<void> Netlink::commit_nftables(std::vector<Message> messages, const std::string& doing) {
+    Bytes batch;
+    append_batch_marker(batch, NFNL_MSG_BATCH_BEGIN, ++sequence_);
+    for (Message& message : messages) {
+        const Bytes& bytes = message.finished(sequence_);
+        batch.insert(batch.end(), bytes.begin(), bytes.end());
+    }
+    append_batch_marker(batch, NFNL_MSG_BATCH_END, sequence_);
+    if (const auto first = once(batch, doing); !first) return fail(first.error());
+    // The kernel acknowledges each message in a datagram of its own.
+    for (std::size_t acknowledged = 1; acknowledged < messages.size();) {
+        Answer answer;
+        if (auto received = receive(doing, answer); !received) return received;
+        if (answer.finished) ++acknowledged;
+    }
     return {};
 }
 

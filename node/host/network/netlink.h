@@ -30,6 +30,10 @@ public:
     // Wants no answer but success.
     [[nodiscard]] Result<void> tell(Message message, const std::string& doing);
 
+    // Applies messages to nftables as one transaction: all of them, or none.
+    [[nodiscard]] Result<void> commit_nftables(std::vector<Message> messages,
+                                               const std::string& doing);
+
 private:
     explicit Netlink(os::Descriptor socket) : socket_(std::move(socket)) {}
 
