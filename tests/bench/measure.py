@@ -104,11 +104,20 @@ class Bench:
             raise Failed(f"{member.name} got none of {REPLICAS} replicas: it has nothing to lose\n" +
                          through.shoal("explain", JOB).out)
 
+    def forget_failures(self) -> None:
+        """Restarts the agents, which would otherwise avoid a node that has failed three times in a minute."""
+        for member in self.cluster.members:
+            member.agent.terminate()
+            member.agent.start()
+            self.cluster.wait("the agent is back", self.settled)
+
     def losses(self, samples):
         first, second, third = self.cluster.members
         third.shoal("run", "--name", JOB, "--replicas", "1", make_image.NAME)
         trees, cuts = [], []
-        for _ in range(samples):
+        for sample in range(samples):
+            if sample > 0:
+                self.forget_failures()
             self.spread(second)
             trees.append(self.replaced(second, second.kill_tree))
             second.agent.start()
