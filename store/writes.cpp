@@ -4,12 +4,31 @@
 #include "store/store.h"
 
 #include <algorithm>
+#include <limits>
 #include <utility>
 
 namespace shoal::store {
 namespace {
 
 constexpr std::size_t kMiB = std::size_t{1024} * 1024;
+
+// In a tree, only the author's children acknowledge a write, and they may be cut off. A second wait
+// under this request ends after half the time, and then the write is sent to further members.
+constexpr std::uint64_t kResendRequest = std::numeric_limits<std::uint64_t>::max();
+constexpr std::size_t kResendMembers = 32;
+
+void resend(const WriteDone& write, const SharedMap& map, const NodeId& self,
+            const std::vector<NodeId>& members, Effects& out) {
+    const auto* held = map.held(write.key);
+    if (held == nullptr) return;
+    const auto version = held->versions.find(write.version);
+    if (version == held->versions.end()) return;
+    auto next = std::ranges::upper_bound(members, self);
+    for (std::size_t i = 0; i < std::min(kResendMembers, members.size()); ++i, ++next) {
+        if (next == members.end()) next = members.begin();
+        out.push_back(Send{*next, Entry{write.key, version->second, true}});
+    }
+}
 
 // Counts the members that are neither dead nor have left, this node included, up to `limit`.
 std::uint32_t count_members(const Peers& peers, std::uint32_t limit) {
@@ -144,18 +163,28 @@ void Store::commit_writes(Instant now, Effects& out) {
 }
 
 void Store::await_acks(Instant now, const Write& write, VersionId version, std::uint64_t gen) {
-    acks_.wait({.request = write.request,
-                .key = write.key,
-                .version = version,
-                .gen = gen,
-                .wanted = write.acks != 0 ? write.acks : count_members(peers_, config_.ack_copies),
-                .demanded = write.acks != 0,
-                .deadline = now + config_.ack_deadline});
+    Acks::Waiting waiting{
+        .request = write.request,
+        .key = write.key,
+        .version = version,
+        .gen = gen,
+        .wanted = write.acks != 0 ? write.acks : count_members(peers_, config_.ack_copies),
+        .demanded = write.acks != 0,
+        .deadline = now + config_.ack_deadline};
+    acks_.wait(waiting);
+    if (!overlay_.is_tree() || write.acks > config_.ack_copies) return;
+    waiting.request = kResendRequest;
+    waiting.deadline = now + config_.ack_deadline / 2;
+    acks_.wait(std::move(waiting));
 }
 
 void Store::answer_finished(Instant now, Effects& out) {
     for (auto& done : acks_.finished(now, peers_)) {
-        out.push_back(std::move(done));
+        if (done.request != kResendRequest) {
+            out.push_back(std::move(done));
+        } else if (done.acked < done.wanted) {
+            resend(done, map_, self_, overlay_.present(), out);
+        }
     }
 }
 

@@ -17,8 +17,9 @@ std::vector<NodeId> random_ids(std::size_t count) {
     return out;
 }
 
-Overlay overlay_of(const NodeId& self, const std::vector<NodeId>& members) {
-    Overlay out{self, Config{}.tree_above};
+Overlay overlay_of(const NodeId& self, const std::vector<NodeId>& members,
+                   std::size_t tree_above = Config{}.tree_above) {
+    Overlay out{self, tree_above};
     for (const NodeId& member : members) {
         out.set_present(member, member != self);
     }
@@ -78,6 +79,27 @@ TEST(Overlay, CostsOneMessageForEachMemberAndAcknowledgementsOfTheChildren) {
     EXPECT_TRUE(cluster.agree());
     EXPECT_GE(cluster.sent() - before, 39U + 3);
     EXPECT_LE(cluster.sent() - before, 39U + 10);
+}
+
+TEST(Overlay, GetsAWriteAcknowledgedWhenAllChildrenAreCutOff) {
+    Cluster cluster{30, 1, {.tree_above = 8}};
+    cluster.runs(std::chrono::seconds{30});
+    std::vector<NodeId> members;
+    for (std::size_t i = 0; i < cluster.size(); ++i) {
+        members.push_back(cluster.id(i));
+    }
+    const auto children = overlay_of(members[0], members, 8).children();
+    for (std::size_t i = 1; i < cluster.size(); ++i) {
+        if (std::ranges::count(children, members[i]) != 0) cluster.cuts(0, i);
+    }
+    cluster.told(0).clear();
+    cluster.writes(0, "kv/a", "1");
+    cluster.runs(Config{}.ack_deadline);
+    std::vector<std::uint32_t> copies;
+    for (const Effect& effect : cluster.told(0)) {
+        if (const auto* done = std::get_if<WriteDone>(&effect)) copies.push_back(done->acked);
+    }
+    EXPECT_EQ(copies, std::vector<std::uint32_t>{3});
 }
 
 }  // namespace
