@@ -24,6 +24,22 @@ bool reaches(const Node& from, const Node& to) {
     return answer.empty() || answer == "answered";
 }
 
+// In a large cluster, the last probe of a lost node can be older than the news of its loss.
+bool still_reaches(const Node& from, const Node& to) {
+    const auto& link = link_between(from, to);
+    const auto standing = text_at(link, "standing");
+    const bool is_lost = standing == "dead" || standing == "agent-down";
+    return !is_lost && reaches(from, to);
+}
+
+std::string first_names(std::vector<std::string> names) {
+    constexpr std::size_t kNamesMax = 8;
+    if (names.size() <= kNamesMax) return join(names, ", ");
+    const auto others = names.size() - kNamesMax;
+    names.resize(kNamesMax);
+    return fmt::format("{} and {} more", join(names, ", "), others);
+}
+
 Trouble one_way(const Node& from, const Node& to) {
     const bool refused = text_at(link_between(from, to), "answer") == "refused";
     const auto hint = refused ? "the host of {0} refuses connections to port {1}"
@@ -113,12 +129,12 @@ Trouble Links::judge(const Node& silent) const {
     std::vector<std::string> lost_to;
     for (const auto& node : nodes_) {
         if (!node.silence.empty()) continue;
-        (reaches(node, silent) ? reached_by : lost_to).push_back(node.name);
+        (still_reaches(node, silent) ? reached_by : lost_to).push_back(node.name);
     }
     std::string others = "no node reaches it";
     if (!reached_by.empty()) {
-        others = "reached by " + join(reached_by, ", ");
-        if (!lost_to.empty()) others += ", not by " + join(lost_to, ", ");
+        others = "reached by " + first_names(reached_by);
+        if (!lost_to.empty()) others += ", not by " + first_names(lost_to);
     }
     return {"no-answer",
             {},

@@ -210,6 +210,21 @@ TEST_F(Reachability, NamesThoseThatCannotBeAskedAndWhoReachesThem) {
     EXPECT_EQ(run({"node", "reachability", "-o", "name"}).out, "c\nd\n");
 }
 
+TEST_F(Reachability, IgnoresProbesFromBeforeADeathAndShortensLongLists) {
+    auto nodes = json::array();
+    for (const char name : std::string{"abcdefghijk"}) {
+        nodes.push_back(node(std::string(1, name)));
+        auto to_lost = link("z");
+        if (name != 'a') to_lost["standing"] = "agent-down";
+        say({to_lost});
+    }
+    nodes.push_back(node("z", "agent-down"));
+    node_.answers("GET /v1/nodes", nodes.dump());
+    EXPECT_EQ(run({"node", "reachability"}).out,
+              "z cannot be queried: it is agent-down for 12s; reached by a, not by b, c, d, e, f, "
+              "g, h, i and 2 more\n");
+}
+
 // Connections alone are blocked: such a node cannot be asked from there either.
 TEST_F(Reachability, NamesWhereNoConnectionArrivesThoughUdpDoes) {
     const auto no_tcp = [](const std::string& to) {
