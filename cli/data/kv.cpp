@@ -173,7 +173,7 @@ void add_kv_commands(Program& program) {
                        "print the value at this GENERATION, if 'kv history' still has it");
 
     auto looking_back = program.command(
-        group, "history", "show the current and previous values of a key (the last five are kept)",
+        group, "history", "show the current and previous values of a key (the last six are kept)",
         [arguments](Context& context) {
             return show(context, [&](Context& c) { return history(c, arguments->key); });
         },
