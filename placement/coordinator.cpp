@@ -5,6 +5,7 @@
 #include "placement/older_nodes.h"
 #include "placement/ordered_start.h"
 #include "placement/reload/reload_rules.h"
+#include "placement/runs/run_rules.h"
 #include "placement/slots.h"
 #include "placement/waiting.h"
 
@@ -106,7 +107,9 @@ void Coordinator::drop(const std::string& name) {
 bool Coordinator::may_act(Instant now, const std::string& name, Job& job, Effects& out) {
     job.rank.refresh(view_, name);
     if (job.rank.is_first()) return true;
-    if (!job.rank.is_first_or_stand_in()) {
+    // A stand-in beside a first node that is only slow would start a run twice.
+    const job::Spec& spec = *view_.spec(name);
+    if (!job.rank.is_first_or_stand_in() || is_never_repeated(spec)) {
         job.look_at = kNever;
         return false;
     }
@@ -117,7 +120,9 @@ bool Coordinator::may_act(Instant now, const std::string& name, Job& job, Effect
     if (job.status_request != 0 && job.status_deadline <= now) return true;
     if (job.status_request == 0) {
         job.status_request = ++last_request_;
-        job.status_deadline = now + config_.rank_answer;
+        constexpr int kRunPatience = 15;
+        job.status_deadline =
+            now + config_.rank_answer * (spec.run.time_ms == 0 ? 1 : kRunPatience);
         for (const NodeId& above : job.rank.above()) {
             out.push_back(Send{above, StatusRequest{job.status_request, name}});
         }

@@ -47,6 +47,35 @@ TEST_F(Ranks, SecondActsWhenTheFirstIsSilent) {
     EXPECT_FALSE(asked_of(lone.waits(milliseconds{1})).empty());
 }
 
+// Returns whether the second node asks for bids within that time, if the first is alive and silent.
+bool stands_in_for_run(OnPartition policy, Duration within) {
+    View view{.self = kSelf};
+    view.facts[kSelf] = facts_of("self");
+    view.facts[kAnn] = facts_of("ann");
+    view.see(Instant{}, PeerChanged{kAnn, Standing::Alive});
+    auto spec = job(1, 1, name_with_rank(1, {kAnn}));
+    spec.restart = RestartPolicy::Never;
+    spec.on_partition = policy;
+    spec.schedule.push_back({.cron = "* * * * *"});
+    view.see(JobChanged{spec.name, 1, spec});
+    const RunRecord run{.time_ms = 60'000, .count = 1, .first_epoch = 1000};
+    view.see(NoteSeen{kAnn, spec.name, Note{.runs = std::vector<RunRecord>(1, run)}});
+    Coordinator coordinator{view, CoordinatorConfig{}, Random{1}};
+    coordinator.settled();
+    coordinator.wake(spec.name);
+    Effects out;
+    for (Instant now{}; now <= Instant{} + within; now += seconds{1}) {
+        coordinator.run(now, out);
+    }
+    return !asked_of(out).empty();
+}
+
+TEST_F(Ranks, SecondPlacesARunLateAndNeverOneThatMustNotRepeat) {
+    EXPECT_FALSE(stands_in_for_run(OnPartition::Replace, seconds{14}));
+    EXPECT_TRUE(stands_in_for_run(OnPartition::Replace, seconds{30}));
+    EXPECT_FALSE(stands_in_for_run(OnPartition::Keep, minutes{10}));
+}
+
 TEST_F(Ranks, NotSettledIsNoAnswerNorIsAnybodyElses) {
     begin(1);
     const auto effects = lone.learns(job(1, 1, name));
