@@ -1,5 +1,8 @@
 """Losing members as people see it: node ls, inspect, events, status and reachability."""
+import glob
+import os
 import signal
+import socket
 
 from harness import ProcessTest, main, until
 
@@ -35,6 +38,18 @@ class Members(ProcessTest):
         self.all_see([a, c], b, "alive")
         told = self.events(a, "b")
         self.assertIn("b is alive again", told[told.index(down[0]):])
+
+    def test_an_agent_that_is_still_starting_refuses_connections(self):
+        """Peers would take a port that accepts connections and does not respond for a dead host."""
+        a, = self.cluster("a")
+        a.terminate()
+        pipe = os.path.join(self.root, "recording")
+        os.mkfifo(pipe)  # The agent blocks when it opens the pipe, after its database.
+        a.start("--record", pipe, wait=False)
+        until(lambda: any(os.readlink(path).endswith("/db/LOCK") for path in glob.glob(f"/proc/{a.process.pid}/fd/*")),
+              "it has opened its database", a)
+        with self.assertRaises(ConnectionRefusedError):
+            socket.create_connection(("127.0.0.1", a.port)).close()
 
     def test_a_frozen_agent_is_named_with_who_reaches_it(self):
         a, b, _ = self.cluster("a", "b", "c")

@@ -59,12 +59,15 @@ Result<std::unique_ptr<Member>> Member::start(const Dependencies& dependencies, 
 // Opens port and runtime before the journal: if the port is in use, or containers cannot have a
 // network, nothing may be left of a cluster that was never entered. No message arrives before the
 // loop runs. A node that is a member already goes on without a runtime and tries again, since the
-// cluster needs it.
+// cluster needs it. It opens its port last: peers take a port that accepts connections and does not
+// respond for a dead host, and would replace the node's replicas while it reads its journal.
 Result<void> Member::open(const Secret& key) {
     const auto boot = random_u64();
     make_parts(key, boot);
     make_copies();
-    if (auto listening = peers_->start(); !listening) return listening;
+    if (!birth_.returns) {
+        if (auto listening = peers_->start(); !listening) return listening;
+    }
     auto able = containers_->open();
     if (!able && !birth_.returns) return able;
     auto journal = open_journal(birth_.state_path, birth_.disk_key, dependencies_.clock.wall());
@@ -89,6 +92,9 @@ Result<void> Member::open(const Secret& key) {
         Machine::Birth{dependencies_.signer.id(), boot, random_u64(), std::move(journal->rows)},
         dependencies_.signer, [this](const agent::Effect& effect) { carry_out(effect); },
         std::move(recorder));
+    if (birth_.returns) {
+        if (auto listening = peers_->start(); !listening) return listening;
+    }
     reporter_.set_remembering(true);
     machine_->feed(agent::Start{birth_.advertised, !birth_.seeds.empty(), birth_.facts,
                                 dependencies_.clock.wall(), volumes::list(birth_.volume_path)});
