@@ -280,6 +280,7 @@ void Membership::find_out(Instant now, const NodeId& node, Finding finding, Effe
     entry->finding = finding;
     if (finding != Finding::None) suspicions_.erase(node);
     if (standing_of(*entry) == before) return;
+    if (standing_of(*entry) == Standing::Alive) entry->link = Reach::Answered;
     entry->since = Moment{now};
     report_change(*entry, before, out);
 }

@@ -187,7 +187,11 @@ void Membership::take(Instant now, const Shared<Claim>& claim, bool tell_others,
         period_ends_ = now + config_.period;
     }
     const bool moved = old->endpoint != claim->endpoint || old->boot != claim->boot;
-    if (!before || *before != standing_of(entry) || moved) report_change(entry, before, out);
+    if (before == standing_of(entry) && !moved) return;
+    // A probe from before the member's return says nothing about its link now, and in a large
+    // cluster the next probe can be a minute away.
+    if (standing_of(entry) == Standing::Alive) entry.link = Reach::Answered;
+    report_change(entry, before, out);
 }
 
 void Membership::learn_of_self(Instant now, const Claim& claim, Effects& out) {

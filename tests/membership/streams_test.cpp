@@ -38,6 +38,16 @@ TEST_F(Streams, RefusedByItsHostAndNoPingAnsweredIsAgentDown) {
     }
 }
 
+TEST_F(Streams, ForgetsARefusalWhenTheMemberIsBack) {
+    meet({kAnn});
+    (void)probed(late_probe(), Reach::Refused);
+    (void)unpinged();
+    ASSERT_EQ(lone.machine().find(kAnn)->link, Reach::Refused);
+    (void)lone.hears(kAnn, Ping{.sequence = 1});
+    ASSERT_EQ(lone.standing(kAnn), Standing::Alive);
+    EXPECT_EQ(lone.machine().find(kAnn)->link, Reach::Answered);
+}
+
 // Between two nodes there is nobody else to say so.
 TEST_F(Streams, SilentWhereAnAgentWasDownIsItsHostGoneToo) {
     meet({kAnn});
