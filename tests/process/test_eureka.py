@@ -101,6 +101,8 @@ class Eureka(FacesTest):
             self.send(node.eureka, "PUT", f"{own}?status=UP")
             shows("OUT_OF_SERVICE", "OUT_OF_SERVICE", weight)
             self.send(node.eureka, "PUT", f"{own}/status?value=SLEEPING", status=400)
+            self.send(node.eureka, "DELETE", f"{own}?dryRun=true", status=400)
+            self.send(node.eureka, "PUT", f"{own}/metadata?dryRun=true")
             self.send(node.eureka, "DELETE", f"{own}/status")
             shows("UP", "UNKNOWN", weight)
             self.send(node.eureka, "DELETE", own)

@@ -106,6 +106,18 @@ class Routes(RouteTest):
             answer = connection.getresponse()
             self.assertEqual((answer.status, answer.headers["X-Shoal-Ignored"]), (200, ignored), answer.read())
 
+    def test_a_dry_run_is_refused_and_changes_nothing(self):
+        a, _ = self.cluster("a", "b")
+        job = {"name": "web", "image": "example/web"}
+        self.assertEqual(a.api("PUT", "/v1/jobs/web?dry_run=false", job)[0], 200)
+        for method, target, body in (("PUT", "/v1/jobs/web?dryRun=All", {**job, "replicas": 2}),
+                                     ("DELETE", "/v1/jobs/web?dry-run", None),
+                                     ("POST", "/v1/jobs/web/scale?node=b&dry_run=1", {"replicas": 2})):
+            status, answer = a.api(method, target, body)
+            self.assertEqual(status, 400, answer)
+            self.assertIn("nothing was changed", answer["error"]["message"])
+        self.assertEqual(a.api("GET", "/v1/jobs/web?dry_run=true")[1]["replicas"], 1)
+
     def test_a_job_may_be_called_as_the_end_of_a_route(self):
         a, = self.cluster("a")
         self.apply(a, name="shop", image="example/web")

@@ -9,6 +9,7 @@
 #include "node/host/faces/nacos/nacos.h"
 #include "node/host/features/audit/feature.h"
 #include "node/host/router/answers.h"
+#include "node/host/router/dry_run.h"
 #include "node/host/sys/address.h"
 #include "node/host/sys/contain.h"
 #include "node/host/sys/limited_log.h"
@@ -118,6 +119,11 @@ std::optional<Caller> authenticate_at_face(const Node& node, const Face& face,
                   .has_token = needs_token,
                   .grant = access::with_key_limit(std::move(*grant), options.kv_prefixes),
                   .renews_only = has_ended};
+}
+
+// The parameters of this request are the entries to store, whatever their names are.
+bool sets_metadata(const Face& face, const http::Request& request) {
+    return face.name == "eureka" && trim(request.path, "/").ends_with("/metadata");
 }
 
 http::Response unauthorized_at_face() {
@@ -235,6 +241,8 @@ Result<void> Faces::serve(asio::io_context& loop, Node& node, Features& features
                 allow(*caller, request.method,
                       {.path = consul::single_slashes(request.path), .is_face_path = true});
             if (!allowed) return logging(error(allowed.error()));
+            const auto refused = refuse_dry_run(request);
+            if (refused && !sets_metadata(*face, request)) return logging(*refused);
             face->answer({request, node, features, *caller, logging});
         });
     server->on_refusal(auditing_refusals(audit, options.name));

@@ -10,6 +10,7 @@
 #include "node/host/http/client.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/as_of.h"
+#include "node/host/router/dry_run.h"
 #include "node/host/router/feature.h"
 #include "node/host/router/requests.h"
 #include "node/host/router/response_filter.h"
@@ -113,6 +114,8 @@ void Routes::handle(const Request& request, const Respond& to_client) {
     const Respond respond = is_audited_elsewhere(node_, request)
                                 ? to_client
                                 : audited(audit_, caller, request, to_client);
+    // An older node would ignore the parameter, so such a request is not relayed either.
+    if (const auto refused = refuse_dry_run(request)) return stamping(respond)(*refused);
     const auto node = request.query.find("node");
     if (node == request.query.end()) return answer_here(caller, request, stamping(respond));
     const auto admitted =
