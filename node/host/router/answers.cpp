@@ -47,7 +47,9 @@ http::Response error(const OperationError& why) {
 
 http::Response with_ignored(http::Response response, const std::vector<std::string>& names) {
     const auto list = join(names, ", ");
-    if (!list.empty()) response.headers["X-Shoal-Ignored"] = in_one_line(list);
+    if (list.empty()) return response;
+    auto& header = response.headers["X-Shoal-Ignored"];
+    header = in_one_line(header.empty() ? list : list + ", " + header);
     return response;
 }
 
