@@ -138,7 +138,7 @@ void DockerSockets::answer_replica(const placement::ContainerId& replica,
         const auto text = "the Docker socket of " + name + " only reads, and has refused " +
                           in_one_line(request.method + " " + request.path);
         spdlog::warn("{}", text);
-        node_.events().add(node_.clock().wall(), "notice", name, text);
+        node_.events().add(node_.clock().wall(), "slot", name, text);
     }
     answer(socket.scope, request, respond);
 }

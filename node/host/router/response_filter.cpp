@@ -87,8 +87,7 @@ bool shows_entry(const FilterScope& scope, const json& item) {
 bool shows_event(const FilterScope& scope, const json& item) {
     const auto kind = item_field(item, "kind");
     if (kind == "conflict") return shows_entry(scope, item);
-    if (kind == "job" || kind == "slot" || kind == "run" || kind == "release" ||
-        item_field(item, "text").starts_with("the Docker socket of ")) {
+    if (kind == "job" || kind == "slot" || kind == "run" || kind == "release") {
         return scope.grant.covers_job(item_field(item, "subject"));
     }
     return kind == "member" || kind == "node" || kind == "notice";
