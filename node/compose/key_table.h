@@ -319,7 +319,7 @@ inline constexpr auto kKeyRules = std::to_array<KeyRule>({
     {"services.*.isolation", Treatment::Refused, kWindows, "default"},
     {"services.*.credential_spec.**", Treatment::Refused, kWindows},
     {"services.*.storage_opt.**", Treatment::Refused, "a container's file system is limited only by the node's disk"},
-    {"services.*.use_api_socket", Treatment::Refused, "the Docker socket only reads, and gets no credentials; mount /var/run/docker.sock", "false"},
+    {"services.*.use_api_socket", Treatment::Honoured},
 
     // Files.
     {"services.*.volumes", Treatment::Honoured},

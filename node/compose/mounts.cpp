@@ -121,6 +121,19 @@ public:
         }
     }
 
+    void api_socket(const Value& flag) {
+        const Mount socket{.target = "/var/run/docker.sock"};
+        if (!is_said(flag) || !read_truth(flag, "use_api_socket", problems_).value_or(false))
+            return;
+        path_ = {"services", place_.service, "use_api_socket"};
+        const auto is_it = [&](const Mount& one) {
+            return job::is_docker_socket(one) && one.target == socket.target;
+        };
+        const bool is_ignored = left_out_on_request(path_, flag.mark, place_.ignored).has_value();
+        if (is_ignored || std::ranges::none_of(out_.mounts, is_it))
+            docker_socket(flag.mark, socket);
+    }
+
     Mounts take() { return std::move(out_); }
 
 private:
@@ -437,6 +450,7 @@ std::vector<Finding> judge_volumes(const Value& root, const std::vector<Path>& i
 Mounts read_mounts(const Value& service, const MountPlace& place, Problems& problems) {
     MountReader reader{place, problems};
     reader.volumes(at(service, "volumes"));
+    reader.api_socket(at(service, "use_api_socket"));
     return reader.take();
 }
 

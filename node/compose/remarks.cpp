@@ -99,7 +99,12 @@ struct ServiceRemarks {
 
     void on_docker_socket() const {
         const auto remark = docker_socket_remark(service.job.container);
-        if (!remark.empty()) add(at(keys, "volumes").mark, "volumes: " + remark);
+        if (remark.empty()) return;
+        if (const auto& flag = at(keys, "use_api_socket"); flag.is_truth(true)) {
+            add(flag.mark, "use_api_socket: " + remark + "; it gets no registry credentials");
+        } else {
+            add(at(keys, "volumes").mark, "volumes: " + remark);
+        }
     }
 
     void on_pull_policy() const {

@@ -68,6 +68,13 @@ class DockerMount(ProcessTest):
         printed = self.shoal(a, "config", "-", stdin=file).out
         self.assertIn("up to date", self.shoal(a, "up", "-d", "-", stdin=printed.encode()).out)
 
+        file = compose("api", on=service(use_api_socket=True), off=service(use_api_socket=False),
+                       both=service(f"{SOCKET}:{SOCKET}", use_api_socket=True), left=service(use_api_socket=True))
+        ran = self.shoal(a, "up", "-d", "--allow-ignored", "services.left.use_api_socket", "-", stdin=file)
+        self.assertRegex(" ".join(ran.err.split()), "on.use_api_socket: the Docker socket only reads.* no registry")
+        self.assertEqual([self.mounts(a, "api/" + name) for name in ("on", "both", "off", "left")],
+                         [[("docker-socket", "", SOCKET)]] * 2 + [[]] * 2)
+
         self.shoal(a, "run", "-d", "--name", "logs", "-v", f"{SOCKET}:/s:ro", "example/logs")
         self.assertEqual(self.mounts(a, "logs"), [("docker-socket", "", "/s")])
         self.shoal(a, "up", "-d", "-p", "kube", "-", stdin=json.dumps(MANIFEST).encode())
@@ -110,7 +117,9 @@ class DockerMount(ProcessTest):
         for _ in range(2):
             self.assertEqual(ask(path, "/containers/shop-web-0/stop", "POST")[0], 403)
         notice = "the Docker socket of shop/proxy.0 only reads"
-        self.assertEqual(self.shoal(a, "events", "-o", "json", **as_shop).out.count(notice), 1)
+        events = a.api("GET", "/v1/events", headers={"Authorization": "Bearer " + shop})[1]["events"]
+        self.assertEqual([(one["kind"], one["subject"]) for one in events if notice in one["text"]],
+                         [("slot", "shop/proxy.0")])
         self.assertNotIn(notice, self.shoal(a, "events", "-o", "json",
                                             env={"SHOAL_API_TOKEN": self.token(a, "blog", "blog")}).out)
 
