@@ -2,7 +2,9 @@
 import glob
 import json
 import os
+import re
 import select
+import signal
 import socket
 
 from clients import node_program
@@ -33,7 +35,8 @@ class DockerApi(DockerTest):
     def test_lists_and_details_of_the_cluster(self):
         a, b = self.with_sockets("a", "b")
         self.start(**WEB)
-        self.apply(a, name="once", image="fake/exit:3", restart="never")
+        self.apply(a, name="once", image="fake/exit:3", restart="never",
+                   process={"user": "1000", "working_dir": "/tmp", "read_only": True, "cap_drop": ["ALL"]})
         docker = b.docker
         until(lambda: docker.names(filters(status=["exited"])) == ["/once-0"], "it has exited", b)
         self.check_containers(docker)
@@ -43,6 +46,18 @@ class DockerApi(DockerTest):
         self.apply(a, name="broken", image="fake/missing", restart="never")
         until(lambda: "/broken-0" in docker.names(filters(status=["exited"])), "it has failed to start", b)
         self.assertEqual(docker.get("/containers/broken-0/json")["State"]["ExitCode"], 128)
+
+    def test_a_name_that_two_jobs_give_is_refused(self):
+        a, = self.with_sockets("a")
+        for name, aliases in (("x/a-b", ["db"]), ("x-a/b", []), ("y/a_b", ["db", "x-a-b-0"]), ("y_a/b", ["y-a_b-0"])):
+            self.start(name=name, image="example/web", aliases=aliases)
+        for kind, name, suffix, jobs in (("containers", "x-a-b-0", "/json", ["x-a/b", "x/a-b"]),
+                                         ("containers", "db", "/json", ["x/a-b", "y/a_b"]),
+                                         ("services", "y_a_b", "", ["y/a_b", "y_a/b"])):
+            owners = re.findall(r"(\w{12}) \((\S+)\)", a.docker.get(f"/{kind}/{name}{suffix}", 400)["message"])
+            self.assertCountEqual([job for _, job in owners], jobs)
+            a.docker.get(f"/{kind}/{owners[0][0]}{suffix}")
+        self.assertEqual(a.docker.get("/containers/y-a_b-0/json")["Name"], "/y-a_b-0")
 
     def check_containers(self, docker):
         with docker.open("/_ping", "HEAD") as ping:
@@ -77,6 +92,12 @@ class DockerApi(DockerTest):
                          {"shop_default": {"NetworkID": network["Id"], "IPAddress": "127.0.0.1"}})
         self.assertEqual(len(network["Containers"]), 2)
         self.assertEqual([one["Id"] for one in docker.get("/networks?" + filters(name=["shop"]))], [network["Id"]])
+        self.assertEqual(first["HostConfig"]["PortBindings"], first["NetworkSettings"]["Ports"])
+        once = docker.get("/containers/once-0/json")
+        self.assertEqual([once["Config"][name] for name in ("User", "WorkingDir")], ["1000", "/tmp"])
+        self.assertEqual([once["HostConfig"][name] for name in ("RestartPolicy", "Privileged", "ReadonlyRootfs")],
+                         [{"Name": "no"}, False, True])
+        self.assertEqual(once["HostConfig"]["CapDrop"], ["ALL"])
         exited, = docker.get("/containers/json?" + filters(status=["exited"]))
         self.assertRegex(exited["Status"], r"^Exited \(3\) \d+ seconds? ago$")
 
@@ -106,6 +127,7 @@ class DockerApi(DockerTest):
         for request, status, text in (
                 ("POST /v1.44/containers/shop-web-0/restart", 403, "only reads; use shoal restart"),
                 ("DELETE /containers/shop-web-0", 403, "shoal rm"), ("POST /services/x/update", 403, "shoal scale"),
+                ("POST /containers/front/wait", 403, "event=die"), ("POST /containers/front/pause", 403, "shoal stop"),
                 ("GET /containers/nosuch/json", 404, "No such container: nosuch"), ("GET /secrets", 404, "/secrets"),
                 ("GET /configs", 404, "/configs"), ("GET /containers/front/archive?path=/", 404, "does not serve"),
                 ("GET /containers/json?filters=[", 400, "JSON"), ("GET /containers/json?limit=x", 400, "limit"),
@@ -114,7 +136,7 @@ class DockerApi(DockerTest):
                 ("GET /containers/json?" + filters(name=["a|b"]), 400, "regular expressions"),
                 ("GET /tasks?" + filters(node=[1]), 400, "strings"), ("GET /events?since=now", 400, "since"),
                 ("GET /containers/front/logs", 400, "stream"),
-                ("GET /containers/front/logs?stdout=1&tail=10001", 400, "tail")):
+                ("GET /containers/front/logs?stdout=1&tail=many", 400, "tail")):
             method, target = request.split()
             self.assertIn(text, docker.get(target, status, method)["message"])
         with docker.open("/containers/json?size=1") as response:
@@ -132,6 +154,8 @@ class DockerApi(DockerTest):
         self.assertEqual(text, hello)
         for query in ("since=4000000000", "until=1&follow=1", "tail=0"):
             self.assertEqual(a.docker.logs(logs + "stdout=1&" + query), [], query)
+        with a.docker.open(logs + "stdout=1&tail=99999&other=1") as everything:
+            self.assertEqual((everything.headers["X-Shoal-Ignored"], len(read_frames(everything))), ("other, tail", 2))
 
         with a.docker.open(f"/containers/{name}/stats") as stats:
             samples = [json.loads(stats.readline()) for _ in range(2)]
@@ -169,6 +193,27 @@ class DockerApi(DockerTest):
             self.assertEqual([next_event(events) for _ in range(2)], [("web-0", "die"), ("web-0", "destroy")])
         with a.docker.open("/events?since=1&until=2") as events:
             self.assertEqual(events.read(), b"")
+
+    def test_events_that_a_node_learns_of_at_once_are_in_order(self):
+        a, b = self.with_sockets("a", "b")
+        alive = os.path.join(self.root, "alive")
+        append(alive, b"")
+        on_a = {"constraints": ["node.name == a"], "restart": "never"}
+        check = {"type": "liveness", "test": ["CMD", "test", "-e", alive], "interval_ms": 100, "retries": 1}
+        self.start(name="dying", image="example/web", probes=[check], **on_a)
+        self.start(name="removed", image="example/web", **on_a)
+        with b.docker.open("/events?" + filters(event=["start", "die", "destroy"])) as events:
+            b.signal(signal.SIGSTOP)
+            os.remove(alive)
+            until(lambda: a.docker.names() == ["/removed-0"], "the first has died", a)
+            self.assertEqual(a.cli("rm", "-y", "--acks", "0", "removed").code, 0)
+            for name, image in (("broken", "fake/missing"), ("first", "example/web"), ("second", "example/web")):
+                self.apply(a, name=name, image=image, **on_a)
+                until(lambda: f"/{name}-0" in a.docker.names(filters(status=["running", "exited"])), name, a)
+            b.signal(signal.SIGCONT)
+            self.assertEqual([next_event(events) for _ in range(5)],
+                             [("dying-0", "die"), ("removed-0", "die"), ("removed-0", "destroy"),
+                              ("first-0", "start"), ("second-0", "start")])
 
     def request(self, node, line):
         """A connection that has sent the request, and has read nothing."""

@@ -1,11 +1,14 @@
 // The list and the details of containers.
 #include "node/base/ascii.h"
+#include "node/host/faces/docker/ambiguity.h"
+#include "node/host/faces/docker/exit_code.h"
 #include "node/host/faces/docker/routes.h"
 #include "node/job/port_range.h"
 
 #include <array>
 #include <chrono>
 #include <functional>
+#include <set>
 #include <tuple>
 #include <utility>
 
@@ -141,7 +144,7 @@ std::string time_since(WallTime then, WallTime now) {
 }
 
 std::int32_t exit_code_of(const Container& container) {
-    return container.is_running() || container.workload->is_init ? 0 : container.claim.exit_code;
+    return container.is_running() || container.workload->is_init ? 0 : last_exit_code(container);
 }
 
 std::string status_of(const Container& container, WallTime now) {
@@ -197,6 +200,11 @@ bool passes_filters(const Filters& filters, const Container& container) {
            (!filters.has("label") || filters.accept_labels(labels_of(container)));
 }
 
+const char* restart_name(job::RestartPolicy policy) {
+    if (policy == job::RestartPolicy::Never) return "no";
+    return policy == job::RestartPolicy::Always ? "always" : "on-failure";
+}
+
 json state_json(const Scope& scope, const Container& container) {
     const auto& claim = container.claim;
     const bool has_stopped = !container.is_running() && container.state != "created";
@@ -241,10 +249,21 @@ const Container* find_container(const Query& query) {
         return std::tuple{one->names.front() == query.name, one->health == "healthy",
                           one->is_running()};
     });
-    return query.find(
-        "container", all,
-        [&](const Container& one) { return std::ranges::count(one.names, query.name) != 0; },
-        [](const Container& one) { return std::string_view{one.id}; });
+    // An alias counts only if no container has the name as its own.
+    const bool is_own = !all.empty() && all.front()->names.front() == query.name;
+    const auto has_name = [&](const Container& one) {
+        return is_own ? one.names.front() == query.name
+                      : std::ranges::count(one.names, query.name) != 0;
+    };
+    std::set<std::string_view> jobs;
+    std::map<std::string, std::string> owners;
+    for (const auto* one : all) {
+        const auto& job = one->spec().name;
+        if (has_name(*one) && jobs.insert(job).second) owners[one->id] = job;
+    }
+    if (refuse_ambiguous(query, owners)) return nullptr;
+    return query.find("container", all, has_name,
+                      [](const Container& one) { return std::string_view{one.id}; });
 }
 
 void list_containers(const Query& query) {
@@ -272,12 +291,14 @@ void inspect_container(const Query& query) {
     const auto shown = shown_template(query.scope, *container);
     json exposed = json::object();
     json ports = json::object();
+    json bound_ports = json::object();
     for (const auto& [port, bindings] : ports_of(*container)) {
         exposed[to_string(port)] = json::object();
         auto& bound = ports[to_string(port)];
         for (const auto& binding : bindings) {
             bound.push_back({{"HostIp", binding.ip}, {"HostPort", std::to_string(binding.port)}});
         }
+        if (!bindings.empty()) bound_ports[to_string(port)] = bound;
     }
     auto arguments = command_line(shown);
     const auto path = arguments.empty() ? "" : arguments.front();
@@ -290,12 +311,21 @@ void inspect_container(const Query& query) {
         {"Env", shown_environment(query.scope, shown)},
         {"Entrypoint", shown.entrypoint},
         {"Cmd", shown.command},
+        {"User", shown.process.user},
+        {"WorkingDir", shown.process.working_dir},
         {"Tty", false},
         {"ExposedPorts", exposed}};
-    const json host_config = {{"NetworkMode", first_network(*container)},
-                              {"LogConfig", {{"Type", "local"}, {"Config", json::object()}}},
-                              {"Memory", shown.need.memory_bytes},
-                              {"NanoCpus", std::uint64_t{shown.need.cpu_milli} * 1'000'000}};
+    const json host_config = {
+        {"NetworkMode", first_network(*container)},
+        {"LogConfig", {{"Type", "local"}, {"Config", json::object()}}},
+        {"PortBindings", bound_ports},
+        {"RestartPolicy", {{"Name", restart_name(container->spec().restart)}}},
+        {"Privileged", shown.process.privileged},
+        {"ReadonlyRootfs", shown.process.read_only},
+        {"CapAdd", shown.process.cap_add},
+        {"CapDrop", shown.process.cap_drop},
+        {"Memory", shown.need.memory_bytes},
+        {"NanoCpus", std::uint64_t{shown.need.cpu_milli} * 1'000'000}};
     query.reply({{"Id", container->id},
                  {"Name", "/" + container->names.front()},
                  {"Created", docker_time(container->claim.since)},

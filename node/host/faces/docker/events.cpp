@@ -1,7 +1,9 @@
 // Events are the difference between two snapshots.
+#include "node/host/faces/docker/exit_code.h"
 #include "node/host/faces/docker/feeds.h"
 #include "node/host/faces/docker/routes.h"
 
+#include <algorithm>
 #include <chrono>
 #include <optional>
 #include <utility>
@@ -13,7 +15,7 @@ using nlohmann::json;
 
 // The container has started and ended between two snapshots. `before` may be null.
 bool has_run_between(const Container* before, const Container& after) {
-    if (after.is_running() || after.state == "created") return false;
+    if (after.is_running() || after.state == "created" || has_failed_to_start(after)) return false;
     if (before == nullptr || before->state == "created") return true;
     return !before->is_running() && after.claim.restarts > before->claim.restarts;
 }
@@ -61,18 +63,30 @@ public:
         }
         const auto before = std::exchange(seen_, snapshot);
         if (before == snapshot || (since_ && now < *since_)) return;
-        std::string lines;
-        for (const auto* gone : before->containers(scope_)) {
-            if (snapshot->container(scope_, gone->id) != nullptr) continue;
-            add_events(lines, *gone, actions_between(gone, nullptr));
-        }
-        for (const auto* one : snapshot->containers(scope_)) {
-            add_events(lines, *one, actions_between(before->container(scope_, one->id), one));
-        }
-        stream().send(lines);
+        stream().send(events_between(*before, *snapshot));
     }
 
 private:
+    // The attempts of a replica share a name, so for clients that go by names, deaths come first,
+    // then removals, and then starts.
+    [[nodiscard]] std::string events_between(const Snapshot& before, const Snapshot& after) const {
+        std::string deaths;
+        std::string removals;
+        std::string others;
+        for (const auto* gone : before.containers(scope_)) {
+            if (after.container(scope_, gone->id) != nullptr) continue;
+            add_events(removals, *gone, actions_between(gone, nullptr));
+        }
+        auto oldest_first = after.containers(scope_);
+        std::ranges::reverse(oldest_first);
+        for (const auto* one : oldest_first) {
+            const auto* earlier = before.container(scope_, one->id);
+            add_events(earlier != nullptr && !one->is_running() ? deaths : others, *one,
+                       actions_between(earlier, one));
+        }
+        return deaths + removals + others;
+    }
+
     [[nodiscard]] bool accepts(const Container& container, const Labels& labels) const {
         const auto& image = container.spec().container.image;
         const auto is_image = [&](const std::string& wanted) {
@@ -102,7 +116,7 @@ private:
                 continue;
             }
             json attributes = labels;
-            if (action == "die") attributes["exitCode"] = std::to_string(container.claim.exit_code);
+            if (action == "die") attributes["exitCode"] = std::to_string(last_exit_code(container));
             lines += to_json_text({{"Type", "container"},
                                    {"Action", action},
                                    {"Actor", {{"ID", container.id}, {"Attributes", attributes}}},

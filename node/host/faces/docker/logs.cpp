@@ -4,11 +4,13 @@
 #include "node/base/ascii.h"
 #include "node/host/faces/docker/feeds.h"
 #include "node/host/faces/docker/routes.h"
+#include "node/host/router/answers.h"
 
 #include <chrono>
 #include <optional>
 #include <set>
 #include <utility>
+#include <vector>
 
 namespace shoal::host::docker {
 namespace {
@@ -48,6 +50,7 @@ struct LogOptions {
     std::optional<std::int64_t> tail{};
     std::optional<WallTime> since{};
     std::optional<WallTime> until{};
+    std::vector<std::string> ignored{};
 };
 
 Result<LogOptions> read_log_options(const Query& query) {
@@ -68,10 +71,13 @@ Result<LogOptions> read_log_options(const Query& query) {
     const auto tail = query.text("tail");
     if (tail.empty() || tail == "all") return out;
     const auto count = parse_number<std::int64_t>(tail);
-    if (!count || *count > kTailLinesMax) {
-        return fail(Errc::Malformed, "tail: expected all, or a number up to 10000");
+    if (!count) return fail(Errc::Malformed, "tail: expected all, or a number");
+    // Log viewers ask for a large number to get everything.
+    if (*count > kTailLinesMax) {
+        out.ignored.emplace_back("tail");
+    } else if (*count >= 0) {
+        out.tail = count;
     }
-    if (*count >= 0) out.tail = count;
     return out;
 }
 
@@ -292,8 +298,9 @@ void open_logs(const Query& query, const Container* container, const std::string
         }
         options->container_id = container->id;
     }
-    query.respond(query.feeds.open("application/vnd.docker.multiplexed-stream",
-                                   std::make_shared<LogFeed>(query, std::move(*options))));
+    query.respond(with_ignored(query.feeds.open("application/vnd.docker.multiplexed-stream",
+                                                std::make_shared<LogFeed>(query, *options)),
+                               options->ignored));
 }
 
 }  // namespace

@@ -14,7 +14,6 @@
 
 #include <algorithm>
 #include <iterator>
-#include <tuple>
 #include <utility>
 
 namespace shoal::host::docker {
@@ -150,8 +149,6 @@ void complete(Container& container, std::uint32_t address, bool answers) {
     job::fill_in_templates(own_id, identity_of(container));
     container.task_id = own_id.command.front();
     container.names = names_of(container);
-    // Docker reports this code for a container that could not be started.
-    if (claim.state == ClaimState::Failed && claim.exit_code == 0) container.claim.exit_code = 128;
     container.state = state_of(claim, address != 0, container.workload->is_init);
     if (!container.is_running()) return;
     container.health = health_of(claim, answers);

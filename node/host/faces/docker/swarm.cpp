@@ -1,4 +1,6 @@
 // Swarm's lists: a service is a job, a task is a replica, and every node is a manager.
+#include "node/host/faces/docker/ambiguity.h"
+#include "node/host/faces/docker/exit_code.h"
 #include "node/host/faces/docker/routes.h"
 #include "node/job/platform.h"
 #include "node/job/port_range.h"
@@ -144,7 +146,7 @@ json task_json(const Scope& scope, const Container& task) {
         {"Timestamp", since},
         {"State", task_state(task)},
         {"Message", to_string(task.claim.state)},
-        {"ContainerStatus", {{"ContainerID", task.id}, {"ExitCode", task.claim.exit_code}}}};
+        {"ContainerStatus", {{"ContainerID", task.id}, {"ExitCode", last_exit_code(task)}}}};
     if (scope.options.shows_environment && task.claim.state == ClaimState::Failed) {
         status["Err"] = task.claim.detail;
     }
@@ -193,9 +195,14 @@ json node_json(const NodeEntry& node) {
 }  // namespace
 
 const Workload* find_service(const Query& query) {
+    const auto all = query.snapshot->services(query.scope);
+    std::map<std::string, std::string> owners;
+    for (const auto* one : all) {
+        if (one->service_name == query.name) owners[one->service_id] = one->spec.name;
+    }
+    if (refuse_ambiguous(query, owners)) return nullptr;
     return query.find(
-        "service", query.snapshot->services(query.scope),
-        [&](const Workload& one) { return one.service_name == query.name; },
+        "service", all, [&](const Workload& one) { return one.service_name == query.name; },
         [](const Workload& one) { return one.service_id; });
 }
 
