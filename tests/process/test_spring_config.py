@@ -66,12 +66,18 @@ class SpringConfig(FacesTest):
         status, _, headers = self.ask(port, "GET", "/shop/prod?forceRefresh=true", headers={"Accept": MEDIA_TYPE})
         self.assertEqual((status, headers["Content-Type"], headers["X-Shoal-Ignored"]),
                          (200, MEDIA_TYPE, "forceRefresh"))
+        self.assertEqual(self.send(port, "GET", "/actuator/health"), {"status": "UP"})
+        self.assertEqual([name for name, _ in self.sources(port, "/shop/eu,%20prod")], order)
+        self.assertEqual(a.cli("kv", "put", "config/blog/binary", "-", stdin=b"\xff").code, 0)
+        _, text, headers = self.ask(port, "GET", "/blog/default")
+        self.assertEqual(("binary" in text, headers["X-Shoal-Ignored"]), (False, "config/blog/binary"))
         self.assertEqual(self.ask(port, "HEAD", "/shop/prod")[:2], (200, ""))
         for method, path, status in (
                 ("GET", "/", 404), ("GET", "/shop", 404), ("GET", "/shop//main", 400), ("GET", "/shop/a,,b", 400),
                 ("GET", "/,/prod", 400), ("GET", "/shop/" + ",".join("p" * 33), 400),
                 ("GET", "/shop-prod.yml", 501), ("GET", "/main/shop-prod.properties", 501),
                 ("GET", "/shop/prod/main/nginx.conf", 501), ("GET", "/v1/kv/secret/a", 501),
+                ("GET", "/encrypt/status", 501), ("GET", "/actuator/env", 501),
                 ("POST", "/encrypt", 405), ("PUT", "/shop/prod", 405), ("DELETE", "/shop/prod", 405)):
             self.assertIn("hint", self.send(port, method, path, status=status)["error"])
         ran = a.cli("agent", "--face", "spring-config=127.0.0.1,write", "--print-config")

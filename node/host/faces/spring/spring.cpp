@@ -2,6 +2,7 @@
 
 #include "node/agent/facts.h"
 #include "node/base/ascii.h"
+#include "node/base/utf8.h"
 #include "node/host/faces/callers.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
@@ -24,6 +25,14 @@ using Names = std::vector<std::string_view>;
 constexpr std::size_t kNamesMax = 32;
 constexpr const char* kMediaType = "application/vnd.spring-cloud.config-server.v2+json";
 constexpr const char* kUsage = "GET /APPLICATION/PROFILE[,PROFILE][/LABEL]";
+
+Names names_in(std::string_view list) {
+    auto out = split(list, ',');
+    for (auto& name : out) {
+        name = trim(name, " ");
+    }
+    return out;
+}
 
 bool is_name_list(const Names& names) {
     return names.size() <= kNamesMax && std::find(names.begin(), names.end(), "") == names.end();
@@ -52,7 +61,9 @@ std::vector<std::string> source_prefixes(Names applications, Names profiles) {
     return out;
 }
 
-json properties_below(const FaceCall& call, const std::string& prefix) {
+// A value that is not UTF-8 would arrive damaged, so its key is added to `left_out` instead.
+json properties_below(const FaceCall& call, const std::string& prefix,
+                      std::vector<std::string>& left_out) {
     auto out = json::object();
     const auto from = std::string{agent::kKvPrefix} + prefix;
     const auto& map = call.cluster().store().map();
@@ -61,10 +72,16 @@ json properties_below(const FaceCall& call, const std::string& prefix) {
         const auto* version = map.find(at->first);
         // Consul's tools mark a folder with a key that ends in a slash.
         if (version == nullptr || version->tombstone || at->first.ends_with('/')) continue;
-        if (!call.caller.grant.covers_key(at->first.substr(agent::kKvPrefix.size()))) continue;
+        const auto key = at->first.substr(agent::kKvPrefix.size());
+        if (!call.caller.grant.covers_key(key)) continue;
+        auto value = to_text(version->body.view());
+        if (!is_utf8(value)) {
+            left_out.push_back(key);
+            continue;
+        }
         auto property = at->first.substr(from.size());
         std::replace(property.begin(), property.end(), '/', '.');
-        out[property] = to_text(version->body.view());
+        out[property] = std::move(value);
     }
     return out;
 }
@@ -75,21 +92,29 @@ http::Response environment_response(const FaceCall& call) {
         return http::json_error(405, "bad-method", "this API only reads",
                                 "shoal kv put config/APPLICATION/KEY VALUE");
     }
-    const auto parts = split(trim(request.path, "/"), '/');
+    const auto path = trim(request.path, "/");
+    const auto parts = split(path, '/');
+    if (path == "actuator/health") return answer({{"status", "UP"}});
+    if (parts.front() == "actuator" || path == "encrypt/status") {
+        return http::json_error(501, "unsupported",
+                                "this API has no encryption, and no actuator but /actuator/health",
+                                kUsage);
+    }
     if (parts.size() > 3 || (parts.size() < 3 && names_document(parts.back()))) {
         return http::json_error(501, "unsupported", "this API serves no files", kUsage);
     }
     if (parts.size() < 2) return not_found("the path names no application and profile", kUsage);
-    const auto applications = split(parts[0], ',');
-    const auto profiles = split(parts[1], ',');
+    const auto applications = names_in(parts[0]);
+    const auto profiles = names_in(parts[1]);
     if (!is_name_list(applications) || !is_name_list(profiles)) {
         return error(Errc::Malformed,
                      "expected 1 to 32 applications and 1 to 32 profiles, none of them empty",
                      kUsage);
     }
     auto sources = json::array();
+    std::vector<std::string> left_out;
     for (const auto& prefix : source_prefixes(applications, profiles)) {
-        auto properties = properties_below(call, prefix);
+        auto properties = properties_below(call, prefix, left_out);
         if (properties.empty()) continue;
         sources.push_back({{"name", prefix}, {"source", std::move(properties)}});
     }
@@ -102,7 +127,7 @@ http::Response environment_response(const FaceCall& call) {
     if (accept != request.headers.end() && accept->second.find(kMediaType) != std::string::npos) {
         response.content_type = kMediaType;
     }
-    return response;
+    return with_ignored(std::move(response), left_out);
 }
 
 }  // namespace
