@@ -33,18 +33,33 @@ struct JobFile {
     Json job{};
 };
 
+// Marathon responds with {"app": DEFINITION}.
+bool is_app_response(const Json& file) {
+    return file.size() == 1 && member(file, "app").is_object();
+}
+
+bool is_app_file(const Json& file) {
+    if (file.contains("runAs") || is_app_response(file)) return true;
+    return !file.contains("image") && (file.contains("id") || file.contains("apps"));
+}
+
 // Replaces the app definition of Marathon or Swan in the file by its job.
 Outcome<JobFile> converted_app(Context& context, JobFile file, const std::string& wanted) {
-    auto app = api::marathon::read_app(nlohmann::json::parse(file.text, nullptr, false));
+    const auto whole = nlohmann::json::parse(file.text, nullptr, false);
+    const bool is_response = is_app_response(file.job);
+    auto app = api::marathon::read_app(is_response ? whole.at("app") : whole);
+    const auto placed = [&](const std::string& note) {
+        return printable(with_place(file.name, file.text, is_response ? "app." + note : note));
+    };
     for (auto& refusal : app.refusals) {
-        refusal = printable(with_place(file.name, file.text, refusal));
+        refusal = placed(refusal);
     }
     if (!app.refusals.empty()) {
         return failed(
             {Exit::Failed, wanted, join(app.refusals, "\n"), "see docs/guides/marathon.md"});
     }
     for (const auto& remark : app.remarks) {
-        warn(context, printable(with_place(file.name, file.text, remark)));
+        warn(context, placed(remark));
     }
     // An older agent refuses the members that it does not know, even if they are empty.
     const auto defaults = api::to_json(job::Spec{}, {});
@@ -65,12 +80,11 @@ Outcome<JobFile> read_job(Context& context, const std::string& file) {
     auto job = parse_json(text);
     if (!job || !job->is_object()) {
         return failed(
-            {Exit::Failed, wanted, place_of_error(name, text) + ": not a JSON object",
+            {Exit::Failed, wanted,
+             job ? name + ": not a JSON object" : json_syntax_error(name, text),
              "see docs/reference/api.md, \"Jobs\"; a Compose file or manifest: shoal up " + file});
     }
-    if (job->contains("runAs") || (job->contains("id") && !job->contains("image"))) {
-        return converted_app(context, {name, text}, wanted);
-    }
+    if (is_app_file(*job)) return converted_app(context, {name, text, std::move(*job)}, wanted);
     if (text_at(*job, "name").empty()) {
         return failed({Exit::Failed, wanted, "the job has no \"name\"",
                        "see docs/reference/api.md, \"Jobs\""});

@@ -60,8 +60,8 @@ Outcome<Exit> run_offer_accept(Context& context, const OfferArguments& arguments
     const auto text = api::plain_text(*read);
     auto task = parse_json(text);
     if (!task) {
-        const auto place = place_of_error(is_piped ? "standard input" : arguments.file, text);
-        return failed({Exit::Failed, wanted, place + ": not JSON", "see docs/guides/offers.md"});
+        const auto why = json_syntax_error(is_piped ? "standard input" : arguments.file, text);
+        return failed({Exit::Failed, wanted, why, "see docs/guides/offers.md"});
     }
     const auto done =
         write(context, {.wanted = wanted,

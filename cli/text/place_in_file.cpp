@@ -1,5 +1,6 @@
 #include "cli/text/place_in_file.h"
 
+#include "node/base/ascii.h"
 #include "node/compose/yaml.h"
 
 #include <algorithm>
@@ -30,9 +31,16 @@ const Value* item_at(const Value& list, std::string_view part) {
     return index < list.items.size() ? &list.items[index] : nullptr;
 }
 
+// The parser writes "PLACE - REASON; last read: 'TEXT'", and that text can be a password.
+std::string syntax_reason(std::string_view message) {
+    const auto dash = message.find(" - ");
+    if (dash != std::string_view::npos) message.remove_prefix(dash + 3);
+    return std::string{message.substr(0, message.find("; last read"))};
+}
+
 }  // namespace
 
-std::string place_of_error(const std::string& file, const std::string& json) {
+std::string json_syntax_error(const std::string& file, const std::string& json) {
     try {
         [[maybe_unused]] const auto parsed = nlohmann::json::parse(json);
     } catch (const nlohmann::json::parse_error& error) {
@@ -40,9 +48,16 @@ std::string place_of_error(const std::string& file, const std::string& json) {
         const auto before = std::string_view{json}.substr(0, end);
         const auto line = std::count(before.begin(), before.end(), '\n') + 1;
         const auto column = before.size() - (before.rfind('\n') + 1) + 1;
-        return compose::place(file, {static_cast<int>(line), static_cast<int>(column)});
+        const bool has_trailing_comma =
+            (json[end] == '}' || json[end] == ']') && trim(before, " \t\r\n").ends_with(',');
+        return compose::place(file, {static_cast<int>(line), static_cast<int>(column)}) +
+               ": invalid JSON: " +
+               (has_trailing_comma ? "remove the comma before this bracket"
+                                   : syntax_reason(error.what()));
+    } catch (const nlohmann::json::out_of_range&) {
+        return file + ": invalid JSON: a number is too large";
     }
-    return file;
+    return file + ": invalid JSON";
 }
 
 std::string with_place(const std::string& file, const std::string& json,
