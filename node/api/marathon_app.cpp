@@ -28,6 +28,10 @@ void read_name(Fields& app, job::Spec& spec) {
         return app.refuse(member,
                           "expected 1 to 128 lower-case letters, digits, '-', '_', '.' and '/'");
     }
+    if (std::ranges::any_of(split(id, '/'),
+                            [](auto part) { return part == "." || part == ".."; })) {
+        return app.refuse(member, "write the path without '.' and '..'");
+    }
     if (!spec.name.empty() && name != spec.name) {
         return app.refuse(member, "the request is for the app '/" + spec.name + "'");
     }
@@ -67,16 +71,27 @@ void read_command(Fields& app, job::Template& container) {
     }
 }
 
+template <class Number>
+void lower_to_limit(Number& reservation, Number limit) {
+    if (limit != 0) reservation = std::min(reservation, limit);
+}
+
 void read_settings(Fields& app, job::Spec& spec) {
     auto& container = spec.container;
     if (app.has("cpus")) {
         const double cpus = app.number("cpus", job::kNeedMax.cpu_milli / 1000);
+        // It would be rounded to 0, which is no limit.
+        if (cpus > 0 && cpus < 0.001) app.refuse("cpus", "expected 0, or at least 0.001");
         container.need.cpu_milli = static_cast<std::uint32_t>(std::lround(cpus * 1000));
     }
     if (app.has("mem")) {
         const double mebibytes = app.number("mem", job::kNeedMax.memory_bytes >> 20U);
+        if (mebibytes > 0 && mebibytes < 1) app.refuse("mem", "expected 0, or at least 1 (MiB)");
         container.need.memory_bytes = static_cast<std::uint64_t>(mebibytes * (1U << 20U));
     }
+    // An app has no member for a reservation, so a lower limit lowers it.
+    lower_to_limit(container.reservation.cpu_milli, container.need.cpu_milli);
+    lower_to_limit(container.reservation.memory_bytes, container.need.memory_bytes);
     if (app.has("env")) container.environment = app.text_map("env");
     if (app.has("labels")) {
         // Labels that begin with "shoal." are settings of the job.
@@ -105,12 +120,30 @@ std::string attribute_of(const std::string& field) {
     return "node.labels." + field.substr(field.starts_with('@') ? 1 : 0);
 }
 
+// Returns the one value that a pattern stands for. A dot inside a name, as in "n1.example.com",
+// counts as a dot.
+std::optional<std::string> plain_value_of(std::string_view pattern) {
+    constexpr std::string_view kOperators = "\\^$|?*+()[]{}";
+    const auto parts = split(pattern, '.');
+    std::string out;
+    for (std::size_t i = 0; i < parts.size(); ++i) {
+        auto part = parts[i];
+        if (i + 1 < parts.size() && part.ends_with('\\')) part.remove_suffix(1);
+        const bool is_label = !part.empty() && trim(part, "-_") == part;
+        if (part.find_first_of(kOperators) != std::string_view::npos) return std::nullopt;
+        if (parts.size() > 1 && !is_label) return std::nullopt;
+        out.append(i == 0 ? "" : ".").append(part);
+    }
+    return out;
+}
+
 // Returns why the comparison is refused, or nothing.
 std::string add_comparison(const std::string& attribute, const std::string& operation,
-                           const std::string& value, job::Spec& spec) {
+                           const std::string& written, job::Spec& spec) {
     using Op = job::Constraint::Op;
     const bool is_pattern = operation == "LIKE" || operation == "UNLIKE" || operation == "~=";
-    if (is_pattern && value.find_first_of("\\^$.|?*+()[]{}") != std::string::npos) {
+    const auto value = is_pattern ? plain_value_of(written) : written;
+    if (!value) {
         return operation +
                " with a regular expression is not supported; label the nodes and use IS";
     }
@@ -118,9 +151,9 @@ std::string add_comparison(const std::string& attribute, const std::string& oper
         operation != "!=") {
         return "expected the operator UNIQUE, MAX_PER, GROUP_BY, CLUSTER, IS, LIKE or UNLIKE";
     }
-    if (value.empty()) return operation + " needs a value";
+    if (value->empty()) return operation + " needs a value";
     const bool differs = operation == "UNLIKE" || operation == "!=";
-    spec.constraints.push_back({attribute, differs ? Op::NotEquals : Op::Equals, value});
+    spec.constraints.push_back({attribute, differs ? Op::NotEquals : Op::Equals, *value});
     return {};
 }
 

@@ -28,6 +28,7 @@ struct Ports {
 
     void add(Fields& from, job::PortWish wish) {
         named.emplace_back(from.text("name"), wish.container_port);
+        from.ignore({"name"}, "a job's ports have no names; it counts only for portName");
         from.ignore({"labels", "networkNames"}, "a port has no labels or networks");
         const auto protocols = lower(from.text("protocol"));
         for (const auto protocol : split(protocols, ',')) {
@@ -100,6 +101,14 @@ Ports read_host_ports(Fields& app, std::vector<Fields>& mappings) {
     return out;
 }
 
+bool has_app_ports(std::vector<job::PortWish> ports, const std::vector<job::PortWish>& wanted) {
+    std::erase_if(ports, [](const job::PortWish& port) { return !is_app_port(port); });
+    for (auto& port : ports) {
+        port.shared = false;
+    }
+    return ports == wanted;
+}
+
 NamedPorts read_ports(Fields& app, std::vector<Fields> mappings, job::Template& container) {
     Ports ports;
     bool replaces = false;
@@ -112,6 +121,8 @@ NamedPorts read_ports(Fields& app, std::vector<Fields> mappings, job::Template& 
         replaces = app.has("container");
         if (replaces) ports = read_port_mappings(mappings, container);
     }
+    // Another order of the same ports would replace the containers.
+    if (replaces && has_app_ports(container.ports, ports.wishes)) return ports.named;
     for (const auto& port : container.ports) {
         if (replaces && is_app_port(port)) continue;
         ports.wishes.push_back(port);
@@ -191,7 +202,8 @@ void replace_mounts(std::vector<job::Mount> wanted, job::Template& container) {
             same->read_only = read_only;
         }
     }
-    container.mounts = std::move(wanted);
+    if (!std::ranges::is_permutation(container.mounts, wanted))
+        container.mounts = std::move(wanted);
 }
 
 }  // namespace

@@ -3,7 +3,9 @@
 #include "node/base/ascii.h"
 
 #include <algorithm>
+#include <string>
 #include <utility>
+#include <vector>
 
 namespace shoal::api::marathon {
 namespace {
@@ -23,12 +25,15 @@ std::uint16_t checked_port(Fields& from, const NamedPorts& ports) {
     return 0;
 }
 
-job::HealthCheck read_test(Fields& from, const NamedPorts& ports) {
+// A client may not have been shown the command or the path of `old`, and never its headers. It sees
+// a program and its arguments as one line.
+job::HealthCheck read_test(Fields& from, const NamedPorts& ports, const job::HealthCheck& old) {
     auto protocol = upper(from.text("protocol"));
     if (protocol.starts_with("MESOS_")) protocol.erase(0, protocol.find('_') + 1);
     from.skip({"path", "port", "portIndex", "portName", "command", "cmd"});
     if (protocol == "COMMAND" || protocol == "CMD") {
         auto line = from.has("cmd") ? from.text("cmd") : from.object("command").text("value");
+        if (job::asks(old) && (line.empty() || line == join(old.test, " "))) return old;
         if (line.empty()) from.refuse("command", R"(expected {"value": "COMMAND"})");
         return {.kind = Kind::Shell, .test = {std::move(line)}};
     }
@@ -38,9 +43,14 @@ job::HealthCheck read_test(Fields& from, const NamedPorts& ports) {
     }
     auto target = std::to_string(checked_port(from, ports));
     if (protocol == "TCP") return {.kind = Kind::Tcp, .test = {std::move(target)}};
-    const auto path = from.text("path");
-    target.append(path.starts_with('/') ? "" : "/").append(path);
-    return {.kind = protocol == "HTTPS" ? Kind::Https : Kind::Http, .test = {std::move(target)}};
+    const bool was_http = old.kind == Kind::Http || old.kind == Kind::Https;
+    auto path = from.text("path");
+    if (was_http && !from.has("path")) {
+        path = job::parse_probe_request(old).value_or(job::ProbeRequest{}).path;
+    }
+    auto test = was_http ? old.test : std::vector<std::string>(1);
+    test.front() = target.append(path.starts_with('/') ? "" : "/").append(path);
+    return {.kind = protocol == "HTTPS" ? Kind::Https : Kind::Http, .test = std::move(test)};
 }
 
 // Failures do not count during the grace period, unless the check has passed once.
@@ -62,9 +72,10 @@ void remove_probe(job::Template& container, job::ProbeType type) {
 }
 
 // The defaults are Marathon's.
-void add_check(Fields& from, const NamedPorts& ports, job::Template& container) {
+void add_check(Fields& from, const NamedPorts& ports, const job::HealthCheck& old,
+               job::Template& container) {
     job::Probe probe{.type = job::ProbeType::Liveness,
-                     .check = read_test(from, ports),
+                     .check = read_test(from, ports, old),
                      .delay_ms = from.seconds("delaySeconds")};
     auto& check = probe.check;
     check.interval_ms = from.seconds("intervalSeconds", 60);
@@ -101,12 +112,13 @@ void read_health_checks(Fields& app, const NamedPorts& ports, job::Template& con
     if (checks.size() > 1) {
         return app.refuse("healthChecks", "a job has one health check; keep the most telling one");
     }
-    if (const auto old = app_health_check(container)) remove_probe(container, old->type);
+    const auto old = app_health_check(container);
+    if (old) remove_probe(container, old->type);
     remove_probe(container, job::ProbeType::Startup);
     if (job::asks(container.health)) container.health = {};
     if (checks.empty()) return;
     remove_probe(container, job::ProbeType::Liveness);
-    add_check(checks.front(), ports, container);
+    add_check(checks.front(), ports, old.value_or(job::Probe{}).check, container);
 }
 
 std::optional<job::Probe> app_health_check(const job::Template& container) {

@@ -48,6 +48,8 @@ OBEYED = [
                       ["hostname", "UNLIKE", "n1"]]},
      {"max_replicas_per_node": 2, "spread": ["node.zone"],
       "constraints": ["node.labels.disk == ssd", "node.name != n1"]}),
+    ({"constraints": [["hostname", "LIKE", "n1.example.com"], ["os", "UNLIKE", r"12\.1"]]},
+     {"constraints": ["node.name == n1.example.com", "node.labels.os != 12.1"]}),
     ({"healthChecks": [{"protocol": "COMMAND", "command": {"value": "true"}, "intervalSeconds": 5}]},
      {"health": {"test": ["CMD-SHELL", "true"], "interval_ms": 5000, "retries": 3, "start_period_ms": 300000}}),
     ({"healthChecks": [{"protocol": "MESOS_HTTP", "path": "/up", "gracePeriodSeconds": 20, "intervalSeconds": 5}]},
@@ -59,7 +61,8 @@ OBEYED = [
 
 # The members of an app, and the beginning of its refusal.
 REFUSED = [
-    ({"id": "/Shop"}, "id: expected"), ({"container": None}, "container.docker.image: missing"),
+    ({"id": "/a/../b"}, "id: write the path"), ({"id": "/Shop"}, "id: expected"),
+    ({"container": None}, "container.docker.image: missing"),
     ({"container": 3}, "container: expected an object"), ({"apps": [{}]}, "apps: groups"),
     ({"fetch": [{"uri": "file:///a"}]}, "fetch: shoal downloads no"), ({"gpus": 1}, "gpus: use"),
     ({"instances": -1}, "instances: expected a number"), ({"instances": 1.5}, "instances: expected a whole"),
@@ -67,6 +70,8 @@ REFUSED = [
     ({"env": {"A": {"secret": "s"}}}, "env.A: a secret"), ({"args": ["\0"]}, "args: expected"),
     ({"cmd": "a", "args": ["b"]}, "args: use cmd or args"), ({"user": "a b"}, "process.user"),
     ({"constraints": [["rack", "LIKE", "r[12]"]]}, "constraints[0]: LIKE with a regular"),
+    ({"constraints": [["rack", "LIKE", "rack-."]]}, "constraints[0]: LIKE with a regular"),
+    ({"mem": 0.001}, "mem: expected 0, or"), ({"cpus": 0.0001}, "cpus: expected 0, or"),
     ({"constraints": [["rack", "UNIQUE"]]}, "constraints[0]: UNIQUE works only"),
     ({"constraints": [7]}, "constraints[0]: expected"), ({"networks": [{"name": "dcos"}]}, "networks[0].mode: only"),
     (container(docker={"image": "a", "parameters": [{"key": "a"}]}), "container.docker.parameters: options"),
@@ -127,9 +132,32 @@ class Marathon(FacesTest):
             **container(docker={"image": "example/web", "network": "bridge", "portMappings": [
                 {"name": "web", "containerPort": 80}, {"name": "admin", "containerPort": 81}]})})
         self.assertIn("proxy: ignored", ran.err)
+        self.assertIn("portMappings[0].name: ignored", ran.err)
         wanted = {"stop_grace_ms": 4000, "update": {"delay_ms": 2000, "failure_action": "pause"}, "healthy": 1,
                   "constraints": ["node.labels.disk != slow"], "probes": [{}, {"test": ["HTTP", "81/"], "retries": 5}]}
         until(lambda: part(self.job(a, "ann%2Fdemo"), wanted) == wanted, "Swan's app runs", a)
+
+        saved = self.call(a.marathon, self.token(a, "admin"), "GET /v2/apps/my.app")
+        self.assertEqual(a.api("DELETE", "/v1/jobs/my-app")[0], 200)
+        self.assertRegex(self.apply_file(a, saved).err, r"app.json:\d+:3: app.cmd: shoal does not set")
+        self.assertEqual(self.job(a, "my-app")["command"], ["serve $PORT0"])
+        self.assertEqual(len(self.call(a.marathon, "", "GET /v2/apps?id=my.app")["apps"]), 1)
+        for text, reason in (('{"id":"/a",}', "1:12: invalid JSON: remove the comma before"),
+                             ('{\n"id" "/a"}', "2:9: invalid JSON: unexpected string literal; expected ':'"),
+                             ('{"id": "hidden', "missing closing quote"), ('{"mem": 1e999}', "a number is too large"),
+                             ("", "unexpected end of input"), ("[]", "input: not a JSON object"),
+                             ('{"apps": [{}]}', "apply each app by itself")):
+            ran = a.cli("job", "apply", "-", stdin=text.encode())
+            self.assertIn(reason, " ".join(ran.err.split()))
+            self.assertEqual((ran.code, "hidden" in ran.err), (1, False), ran)
+
+    def test_a_deployment_lasts_while_an_app_cannot_start(self):
+        a, = self.cluster("a")
+        for name, image in (("broken", "fake/missing"), ("done", "fake/exit:0"), ("failed", "fake/exit:3")):
+            self.apply(a, name=name, image=image, restart="never")
+        until(lambda: all("exit_code" in self.job(a, name)["slots"][0] for name in ("done", "failed")), "they end", a)
+        self.assertEqual([one["affectedApps"] for one in self.call(a.marathon, "", "GET /v2/deployments")],
+                         [["/broken"]])
 
     def test_clients_find_an_app_and_go_on_without_a_node(self):
         a, b = self.with_faces("a", "b")
@@ -230,6 +258,28 @@ class Marathon(FacesTest):
         update({"cmd": "serve"}, entrypoint=["/bin/sh", "-c"], command=["serve"])
         update({"args": ["-v"]}, entrypoint=[], command=["-v"])
 
+    def test_a_change_of_one_member_leaves_the_others(self):
+        a, = self.cluster("a")
+        admin = self.token(a, "admin")
+        check = {"path": "/up", "gracePeriodSeconds": 5, "delaySeconds": 2, "intervalSeconds": 3}
+        self.call(a.marathon, admin, "POST /v2/apps", {**WEB, "id": "http", "healthChecks": [check]}, 201)
+        self.apply(a, name="exec", image="example/web", ports=["127.0.0.1:7001:70", "8080:80"],
+                   health={"test": ["CMD", "test", "-e", "/"], "start_period_ms": 7000}, memory_reservation="64MiB",
+                   mounts=[{"type": "tmpfs", "target": "/t"}, {"type": "volume", "source": "data", "target": "/data"}])
+        for name, member in (("http", "probes"), ("exec", "health")):
+            for token, timeout in (("", 2), (admin, 1)):
+                before = self.job(a, name)
+                app = self.call(a.marathon, token, "GET /v2/apps/" + name)["app"]
+                app["healthChecks"][0]["timeoutSeconds"] = timeout
+                app["container"]["docker"]["image"] = f"example/web:{timeout}"
+                self.call(a.marathon, admin, "PUT /v2/apps/" + name, app)
+                wanted = {key: before[key] for key in ("ports", "mounts", member)}
+                for one in wanted.get("probes") or [wanted["health"]]:
+                    one["timeout_ms"] = timeout * 1000
+                self.assertEqual(part(self.job(a, name), wanted), wanted)
+        self.call(a.marathon, admin, "PUT /v2/apps/exec", {"mem": 8})
+        self.assertEqual(self.job(a, "exec")["memory"], 8 << 20)
+
     def test_bad_requests_are_refused_with_a_reason(self):
         a, = self.cluster("a")
         admin = self.token(a, "admin")
@@ -240,6 +290,12 @@ class Marathon(FacesTest):
         self.assertEqual(self.call(a.marathon, "", "GET /v2/apps"), {"apps": []})
         self.call(a.marathon, admin, "POST /v2/apps?other=1", {**WEB, "disk": 1, "a\r\nb": 1}, 201)
         self.assertRegex(self.headers["X-Shoal-Ignored"], r"^other, disk, a.*b$")
+        for query, ignored in (("?embed=apps.tasks&embed=apps.counts&id=a", None), ("?force=true", "force"),
+                               ("?embed=apps.tasks&embed=apps.failures", "embed=apps.failures"),
+                               ("/shop/web?embed=app.taskStats&label=a", "label, embed=app.taskStats")):
+            self.call(a.marathon, "", "GET /v2/apps" + query)
+            self.assertEqual(self.headers["X-Shoal-Ignored"], ignored)
+        self.call(a.marathon, admin, "DELETE /v2/apps/shop/web?dryRun=true", status=400)
         self.apply(a, name="once", image="example/task", manual="only")
         for request, body, status in (
                 ("POST /v2/apps", "[", 400), ("POST /v2/apps", '{"a":' * 99 + "1" + "}" * 99, 400),

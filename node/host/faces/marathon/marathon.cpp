@@ -9,6 +9,7 @@
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
 
+#include <algorithm>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -82,7 +83,8 @@ http::Response list_all(const FaceCall& call, const std::string& kind) {
         return refusal(400,
                        "the filters label, cmd and status=staging are not supported; filter by id");
     }
-    const auto part = lower(call.word("id"));
+    auto part = lower(call.word("id"));
+    std::ranges::replace(part, '.', '-');
     const bool embeds_tasks = call.word("embed").find(".tasks") != std::string::npos;
     auto list = json::array();
     for (const auto& entry : call.cluster().view().jobs) {
@@ -219,9 +221,28 @@ void write_app(const FaceCall& call, std::string name) {
     jobs::remove(member, call.caller, name, {}, done);
 }
 
+bool is_read(const http::Request& request) {
+    return request.method == "GET" || request.method == "HEAD";
+}
+
+std::vector<std::string> ignored_parameters(const FaceCall& call) {
+    // Apps are never locked, so `force` changes nothing.
+    if (!is_read(call.request)) return unknown_parameters(call, "force partialUpdate");
+    const bool is_list = split(trim(call.request.path, "/"), '/').size() == 2;
+    auto out = unknown_parameters(call, is_list ? "embed id label cmd status" : "embed");
+    const auto embedded = call.word("embed");
+    // The values of a repeated parameter arrive as lines.
+    for (const auto value : split(embedded, '\n')) {
+        const auto part = value.substr(value.find('.') + 1);
+        if (value.empty() || part == "tasks" || part == "counts" || part == "deployments") continue;
+        out.emplace_back("embed=").append(value);
+    }
+    return out;
+}
+
 void route_request(const FaceCall& call) {
     const auto path = trim(call.request.path, "/");
-    const bool reads = call.request.method == "GET" || call.request.method == "HEAD";
+    const bool reads = is_read(call.request);
     if (path == "ping" && reads)
         return call.respond({.content_type = "text/plain", .body = "pong"});
     if (!path.starts_with("v2/")) return call.respond(refusal(404, "Marathon's API is below /v2/"));
@@ -246,14 +267,10 @@ const Face kMarathonFace{.name = "marathon",
                          .writes_need_token = true};
 
 void answer_marathon(const FaceCall& call) {
-    // Apps are never locked, so `force` changes nothing.
-    const auto ignored = unknown_parameters(call, "embed id label cmd status force partialUpdate");
     FaceCall reporting = call;
-    reporting.respond = [ignored, respond = call.respond](http::Response response) {
-        auto all = ignored;
-        if (auto members = response.headers.extract("X-Shoal-Ignored"))
-            all.push_back(members.mapped());
-        respond(with_ignored(std::move(response), all));
+    reporting.respond = [ignored = marathon::ignored_parameters(call),
+                         respond = call.respond](http::Response response) {
+        respond(with_ignored(std::move(response), ignored));
     };
     marathon::route_request(reporting);
 }

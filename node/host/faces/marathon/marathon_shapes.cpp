@@ -45,6 +45,17 @@ json constraints_json(const job::Spec& spec) {
     return out;
 }
 
+// Reading an app turns the grace period into a start period, or into a startup probe.
+std::uint64_t grace_period_ms(const job::Template& container, const job::HealthCheck& check) {
+    for (const auto& probe : container.probes) {
+        if (probe.type != job::ProbeType::Startup || !probe.container.empty()) continue;
+        const auto span =
+            std::uint64_t{probe.check.interval_ms} * (std::max(probe.check.retries, 1U) - 1);
+        return span - std::min(span, std::uint64_t{check.interval_ms} * check.retries);
+    }
+    return check.start_period_ms;
+}
+
 json health_checks_json(const job::Template& container, bool shows_confidential) {
     using Kind = job::HealthCheck::Kind;
     const auto probe = apps::app_health_check(container);
@@ -52,6 +63,8 @@ json health_checks_json(const job::Template& container, bool shows_confidential)
     const auto& check = probe->check;
     json out{
         {"protocol", "COMMAND"},
+        {"gracePeriodSeconds", (grace_period_ms(container, check) + 999) / 1000},
+        {"delaySeconds", (probe->delay_ms + 999) / 1000},
         {"intervalSeconds", (check.interval_ms + 999) / 1000},
         {"timeoutSeconds", (check.timeout_ms + 999) / 1000},
         {"maxConsecutiveFailures", probe->type == job::ProbeType::Liveness ? check.retries : 0}};
@@ -141,6 +154,15 @@ std::vector<catalog::Candidate> present_replicas(const placement::View& view, co
     return out;
 }
 
+// The replicas that have exited and are not restarted. One that cannot start is tried again.
+std::size_t count_finished(const placement::View& view, const job::Spec& spec) {
+    return static_cast<std::size_t>(
+        std::ranges::count_if(view.claims_of_job(spec.name), [&](const auto& slot) {
+            return std::ranges::any_of(
+                slot.second, [&](const auto& one) { return placement::is_over(one.second, spec); });
+        }));
+}
+
 void add_state(const ClusterView& cluster, const job::Spec& spec, json& app) {
     const auto& view = cluster.view();
     const auto running = present_replicas(view, spec, catalog::Stage::Running);
@@ -162,9 +184,7 @@ void add_state(const ClusterView& cluster, const job::Spec& spec, json& app) {
     const auto last = last_deployment(cluster, spec.name);
     app["version"] = last["version"];
     app["deployments"] = json::array();
-    // A replica that has exited for good is not expected back.
-    const bool lacks_replicas =
-        spec.restart == job::RestartPolicy::Always && summary.healthy < summary.wanted;
+    const bool lacks_replicas = summary.healthy + count_finished(view, spec) < summary.wanted;
     const auto is_outdated = [&](const catalog::Candidate& one) {
         return view.is_outdated(*one.claim);
     };
