@@ -116,6 +116,8 @@ class DockerApi(DockerTest):
             found = docker.get("/tasks?" + filters(service=["shop_web"], node=[nodes["a"][:length]]))
             self.assertEqual([one["ID"] for one in found], expected)
         self.assertEqual(docker.get("/tasks/" + task["ID"])["NodeID"], nodes["a"])
+        slot = next(one for one in self.job(self.nodes[0], "shop/web")["slots"] if one["node"] == "a")
+        self.assertEqual([one["PublishedPort"] for one in task["Status"]["PortStatus"]["Ports"]], slot["ports"])
         self.assertEqual(task["NetworksAttachments"][0]["Addresses"], ["127.0.0.1/32"])
         lines = docker.logs("/services/shop_web/logs?stderr=1&details=1")
         self.assertEqual(len(lines), 2)
@@ -129,13 +131,13 @@ class DockerApi(DockerTest):
                 ("DELETE /containers/shop-web-0", 403, "shoal rm"), ("POST /services/x/update", 403, "shoal scale"),
                 ("POST /containers/front/wait", 403, "event=die"), ("POST /containers/front/pause", 403, "shoal stop"),
                 ("GET /containers/nosuch/json", 404, "No such container: nosuch"), ("GET /secrets", 404, "/secrets"),
-                ("GET /configs", 404, "/configs"), ("GET /containers/front/archive?path=/", 404, "does not serve"),
+                ("GET /configs", 404, "/configs"), ("GET /containers/front/archive?path=/", 404, "only reads"),
                 ("GET /containers/json?filters=[", 400, "JSON"), ("GET /containers/json?limit=x", 400, "limit"),
                 ("GET /containers/json?" + filters(volume=["a"]), 400, "invalid filter 'volume'"),
                 ("GET /containers/json?" + filters(status=["well"]), 400, "status=well"),
                 ("GET /containers/json?" + filters(name=["a|b"]), 400, "regular expressions"),
                 ("GET /tasks?" + filters(node=[1]), 400, "strings"), ("GET /events?since=now", 400, "since"),
-                ("GET /containers/front/logs", 400, "stream"),
+                ("GET /containers/front/logs", 400, "stream"), ("GET /containers/json?since=a", 400, "leave them out"),
                 ("GET /containers/front/logs?stdout=1&tail=many", 400, "tail")):
             method, target = request.split()
             self.assertIn(text, docker.get(target, status, method)["message"])
@@ -318,6 +320,23 @@ class DockerApi(DockerTest):
             b.start()
             self.assertEqual(read_frame(log), (1, b"meanwhile\n"))
             until(lambda: a.docker.names(filters(health=["none"])) == BOTH, "both get connections", a)
+
+    def test_a_followed_log_goes_on_when_a_dead_node_returns(self):
+        a, b, _ = self.with_sockets("a", "b", "c")
+        self.start(name="web", image="fake/talk", constraints=["node.name == b"])
+        path = self.replica_on(b, "web")[1]
+        with a.docker.open("/containers/web-0/logs?stdout=1&follow=1") as log, \
+                a.docker.open("/services/web/logs?stdout=1&follow=1") as service:
+            self.assertNotIn(None, [read_frame(one) for one in [log, service] * 2])
+            b.signal(signal.SIGSTOP)
+            until(lambda: a.docker.names() == [], "b is dead", a)
+            with a.docker.open("/events?" + filters(event=["create"])) as events:
+                self.apply(a, name="other", image="example/web")
+                next_event(events)  # The logs have seen the list without the container, too.
+            b.signal(signal.SIGCONT)
+            until(lambda: "/web-0" in a.docker.names(), "b is back", a, b)
+            append(path, b"back\n")
+            self.assertEqual([read_frame(log), read_frame(service)], [(1, b"back\n")] * 2)
 
 
 if __name__ == "__main__":

@@ -271,7 +271,7 @@ void list_containers(const Query& query) {
     const auto limit = parse_number<std::int64_t>(given.empty() ? "0" : given);
     if (!limit) return query.refuse(400, "limit: expected a number");
     if (!query.text("since").empty() || !query.text("before").empty()) {
-        return query.refuse(400, "since and before are not supported; use filters");
+        return query.refuse(400, "since and before are not supported; leave them out");
     }
     const bool shows_all = query.flag("all") || *limit > 0 || query.filters.has("status");
     std::string body = "[";

@@ -200,7 +200,8 @@ void Api::answer(const Scope& scope, const http::Request& request, const Respond
     }
     // With another status, `docker inspect` would not go on to the next kind of object.
     if (route == nullptr) {
-        return reply(error_response(404, "shoal: this socket does not serve " + request.path));
+        return reply(error_response(404, "shoal: this socket only reads, and does not serve " +
+                                             request.path + "; see shoal --help"));
     }
     if (!is_member) {
         return reply(error_response(

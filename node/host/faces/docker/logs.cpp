@@ -7,8 +7,8 @@
 #include "node/host/router/answers.h"
 
 #include <chrono>
+#include <map>
 #include <optional>
-#include <set>
 #include <utility>
 #include <vector>
 
@@ -92,10 +92,13 @@ public:
         for (const auto& [id, source] : sources_) {
             const auto* container = snapshot->container(scope_, id);
             source->is_listed = container != nullptr;
-            // The log of a service goes on when a container restarts.
-            source->may_write =
-                container != nullptr &&
-                (options_.job.empty() ? container->is_running() : !container->has_ended());
+            if (container == nullptr) {
+                source->may_write = may_return(*snapshot, source->node, source->job);
+            } else {
+                // The log of a service goes on when a container restarts.
+                source->may_write =
+                    options_.job.empty() ? container->is_running() : !container->has_ended();
+            }
             if (!source->may_write && source->step == Step::Waiting) enter(*source, Step::Ready);
         }
         advance();
@@ -109,6 +112,7 @@ private:
 
         std::string id{};
         NodeId node{};
+        std::string job{};
         std::string path{};
         http::Fields query{};
         std::string details{};
@@ -127,29 +131,44 @@ private:
 
     void on_drained() override { advance(); }
 
+    [[nodiscard]] bool has_service(const Snapshot& snapshot, const std::string& job) const {
+        return std::ranges::any_of(snapshot.services(scope_),
+                                   [&](const Workload* one) { return one->spec.name == job; });
+    }
+
+    // The containers of a lost node leave the list, but may be running when it returns.
+    [[nodiscard]] bool may_return(const Snapshot& snapshot, const NodeId& node,
+                                  const std::string& job) const {
+        const auto is_away = [&](const NodeEntry* one) {
+            return one->id == node && !present(one->standing);
+        };
+        return std::ranges::any_of(snapshot.nodes(scope_), is_away) && has_service(snapshot, job);
+    }
+
     void add_sources(const Snapshot& snapshot) {
         if (options_.job.empty()) {
             const auto* container = snapshot.container(scope_, options_.container_id);
             if (container != nullptr) add_source(*container);
             return;
         }
-        std::set<std::string> tasks;
+        auto tasks = tasks_;
+        std::erase_if(tasks, [&](const auto& one) {
+            return !may_return(snapshot, one.second, options_.job);
+        });
         for (const auto* one : snapshot.containers(scope_)) {
             if (one->spec().name != options_.job || !one->is_task()) continue;
-            tasks.insert(one->id);
+            tasks[one->id] = one->node->id;
             if (!tasks_.contains(one->id) && !sources_.contains(one->id)) add_source(*one);
         }
         tasks_ = std::move(tasks);
-        awaits_tasks_ = options_.follows &&
-                        std::ranges::any_of(snapshot.services(scope_), [&](const Workload* one) {
-                            return one->spec.name == options_.job;
-                        });
+        awaits_tasks_ = options_.follows && has_service(snapshot, options_.job);
     }
 
     void add_source(const Container& container) {
         const auto source = std::make_shared<Source>(feeds().loop());
         source->id = container.id;
         source->node = container.node->id;
+        source->job = container.spec().name;
         source->path = "/v1/logs/" + container.spec().name;
         source->query = {{"slot", std::to_string(container.claim.slot.index)},
                          {"epoch", std::to_string(container.claim.epoch)}};
@@ -210,7 +229,7 @@ private:
                     });
     }
 
-    // A follower tries again for as long as the container is listed.
+    // A follower tries again for as long as the container may write.
     void on_failure(Source& source, const Error& why, bool is_last) {
         if (!is_last) return pause(source, kPollPause);
         if (!options_.follows) failure_ = why.detail;
@@ -275,7 +294,7 @@ private:
     Scope scope_;
     LogOptions options_;
     std::map<std::string, std::shared_ptr<Source>> sources_;  // by the ID of the container
-    std::set<std::string> tasks_;  // the containers of the service in the last snapshot
+    std::map<std::string, NodeId> tasks_;  // the containers of the service that it has seen
     bool has_begun_ = false;
     bool awaits_tasks_ = false;
     std::string failure_;

@@ -133,6 +133,23 @@ std::string task_name(const Container& task) {
     return task.workload->service_name + "." + slot + "." + task.task_id;
 }
 
+// The ports that lead to this replica on its node, of a range only the first.
+json task_ports(const Container& task) {
+    json out = json::array();
+    std::size_t next = 0;
+    for (const auto& wish : task.spec().container.ports) {
+        if (wish.reach != job::PortReach::Published || next == task.claim.host_ports.size())
+            continue;
+        const auto published = task.claim.host_ports[next++];
+        if (wish.shared || !task.is_running()) continue;
+        out.push_back({{"Protocol", protocol_name(wish.protocol)},
+                       {"TargetPort", wish.container_port},
+                       {"PublishedPort", published},
+                       {"PublishMode", "host"}});
+    }
+    return out;
+}
+
 json task_json(const Scope& scope, const Container& task) {
     json attachments = json::array();
     json addresses = json::array();
@@ -146,6 +163,7 @@ json task_json(const Scope& scope, const Container& task) {
         {"Timestamp", since},
         {"State", task_state(task)},
         {"Message", to_string(task.claim.state)},
+        {"PortStatus", {{"Ports", task_ports(task)}}},
         {"ContainerStatus", {{"ContainerID", task.id}, {"ExitCode", last_exit_code(task)}}}};
     if (scope.options.shows_environment && task.claim.state == ClaimState::Failed) {
         status["Err"] = task.claim.detail;
