@@ -5,6 +5,7 @@
 #include "node/base/ascii.h"
 #include "node/job/platform.h"
 #include "node/job/stored_files.h"
+#include "node/job/words.h"
 
 #include <algorithm>
 #include <cmath>
@@ -190,10 +191,15 @@ void read_constraints(Fields& app, job::Spec& spec) {
     spec.per_node_max = 0;
     std::size_t index = 0;
     for (const auto& item : app.list("constraints")) {
-        const auto fault = add_constraint(constraint_part(item, 0, "attribute"),
-                                          constraint_part(item, 1, "operator"),
-                                          constraint_part(item, 2, "value"), spec);
-        if (!fault.empty()) app.refuse("constraints[" + std::to_string(index) + "]", fault);
+        const auto path = "constraints[" + std::to_string(index) + "]";
+        const auto field = constraint_part(item, 0, "attribute");
+        const auto value = constraint_part(item, 2, "value");
+        const auto fault = add_constraint(field, constraint_part(item, 1, "operator"), value, spec);
+        if (!fault.empty()) app.refuse(path, fault);
+        if (attribute_of(field) == "node.name" && job::is_ip_address(value)) {
+            app.remark(path,
+                       "hostname is the name of a node, not its address; see 'shoal node ls'");
+        }
         ++index;
     }
 }

@@ -165,7 +165,9 @@ void read_host_path(Fields& volume, const std::string& source, job::Mount& mount
 // A persistent volume with a relative path is mounted by another entry, whose hostPath names it.
 std::vector<job::Mount> read_volumes(std::vector<Fields> volumes, const std::string& job) {
     std::set<std::string> persistent;
+    std::set<std::string> sources;
     for (auto& volume : volumes) {
+        sources.insert(volume.text("hostPath"));
         if (volume.has("persistent")) persistent.insert(volume.text("containerPath"));
     }
     std::vector<job::Mount> out;
@@ -183,7 +185,13 @@ std::vector<job::Mount> read_volumes(std::vector<Fields> volumes, const std::str
             read_host_path(volume, source, mount);
         }
         volume.finish();
-        if (!is_persistent || mount.target.starts_with('/')) out.push_back(std::move(mount));
+        if (!is_persistent || mount.target.starts_with('/')) {
+            out.push_back(std::move(mount));
+        } else if (!sources.contains(mount.target)) {
+            volume.refuse("containerPath",
+                          "shoal has no sandbox directory; give the absolute path at which the "
+                          "program keeps its data");
+        }
     }
     return out;
 }

@@ -32,7 +32,10 @@ job::HealthCheck read_test(Fields& from, const NamedPorts& ports, const job::Hea
     if (protocol.starts_with("MESOS_")) protocol.erase(0, protocol.find('_') + 1);
     from.skip({"path", "port", "portIndex", "portName", "command", "cmd"});
     if (protocol == "COMMAND" || protocol == "CMD") {
-        auto line = from.has("cmd") ? from.text("cmd") : from.object("command").text("value");
+        // Swan writes the command as a string.
+        const auto* member = from.has("cmd") ? "cmd" : "command";
+        auto line =
+            from.value(member).is_string() ? from.text(member) : from.object(member).text("value");
         if (job::asks(old) && (line.empty() || line == join(old.test, " "))) return old;
         if (line.empty()) from.refuse("command", R"(expected {"value": "COMMAND"})");
         return {.kind = Kind::Shell, .test = {std::move(line)}};

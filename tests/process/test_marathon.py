@@ -52,6 +52,7 @@ OBEYED = [
      {"constraints": ["node.name == n1.example.com", "node.labels.os != 12.1"]}),
     ({"healthChecks": [{"protocol": "COMMAND", "command": {"value": "true"}, "intervalSeconds": 5}]},
      {"health": {"test": ["CMD-SHELL", "true"], "interval_ms": 5000, "retries": 3, "start_period_ms": 300000}}),
+    ({"healthCheck": {"protocol": "cmd", "command": "true"}}, {"health": {"test": ["CMD-SHELL", "true"]}}),
     ({"healthChecks": [{"protocol": "MESOS_HTTP", "path": "/up", "gracePeriodSeconds": 20, "intervalSeconds": 5}]},
      {"probes": [{"type": "startup", "test": ["HTTP", "80/up"], "interval_ms": 1000, "retries": 36},
                  {"type": "liveness", "test": ["HTTP", "80/up"], "interval_ms": 5000, "retries": 3}]}),
@@ -77,6 +78,7 @@ REFUSED = [
     (container(docker={"image": "a", "parameters": [{"key": "a"}]}), "container.docker.parameters: options"),
     (container(portMappings=[{"hostPort": 0}]), "container.portMappings[0].containerPort: name the port"),
     (container(volumes=[{"containerPath": "/a", "hostPath": "a"}]), "container.volumes[0].hostPath: expected"),
+    (container(volumes=[{"containerPath": "a", "persistent": {}}]), "container.volumes[0].containerPath: shoal has no"),
     ({"healthChecks": [{"portIndex": 1}]}, "healthChecks[0].portIndex: the app has no such port"),
     ({"healthChecks": [{"intervalSeconds": 0}]}, "healthChecks[0].intervalSeconds: expected"),
     ({"healthChecks": [{}, {}]}, "healthChecks: a job has one"),
@@ -117,9 +119,11 @@ class Marathon(FacesTest):
                 self.assertEqual((ran.code, "ignored" in ran.err), (0, False), ran)
                 self.assertEqual(part(self.job(a, "shop%2Fweb"), wanted), wanted)
 
-        ran = self.apply_file(a, {**WEB, "id": "my.app", "disk": 5, "instance": 2, "cmd": "serve $PORT0"})
+        ran = self.apply_file(a, {**WEB, "id": "my.app", "disk": 5, "instance": 2, "cmd": "serve $PORT0",
+                                  "constraints": [["hostname", "UNLIKE", "192.0.2.1"]]})
         self.assertEqual(ran.code, 0, ran)
-        for remark in ("id: the job is named 'my-app'", ": disk: ignored", "did you mean 'instances'?", "set PORT"):
+        for remark in ("id: the job is named 'my-app'", ": disk: ignored", "did you mean 'instances'?", "set PORT",
+                       "not its address"):
             self.assertIn(remark, ran.err)
         ran = self.apply_file(a, {"id": "refused", "uris": ["file:///a"], "secrets": {"a": {}}, **container()})
         self.assertRegex(ran.err, r"app.json:3:2: uris: .*\n.*app.json:6:2: secrets: ")
@@ -306,6 +310,7 @@ class Marathon(FacesTest):
                 ("GET /v2/groups", None, 501), ("GET /v2/apps/shop/web/versions", None, 501),
                 ("DELETE /v2/apps/shop/web/tasks", None, 501), ("DELETE /v2/apps", None, 501), ("GET /", None, 404)):
             self.assertIn("message", self.call(a.marathon, admin, request, body, status))
+        self.assertIn("shoal rollback", self.call(a.marathon, admin, "DELETE /v2/deployments/a", status=501)["message"])
         for query, found in (("id=SHOP", 1), ("id=blog", 0), ("", 1)):
             self.assertEqual(len(self.call(a.marathon, "", "GET /v2/apps/?" + query)["apps"]), found)
 

@@ -252,6 +252,10 @@ void route_request(const FaceCall& call) {
     if (reads && name.empty() && (kind == "apps" || kind == "tasks" || kind == "deployments")) {
         return call.respond(list_all(call, kind));
     }
+    if (kind == "deployments" && call.request.method == "DELETE") {
+        return call.respond(
+            refusal(501, "a deployment cannot be cancelled here; use 'shoal rollback'"));
+    }
     if (kind != "apps") return call.respond(unsupported());
     if (reads) return call.respond(show_app(call, std::move(name)));
     write_app(call, std::move(name));
