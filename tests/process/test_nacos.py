@@ -195,14 +195,17 @@ class Requests(NacosTest):
                 self.assertEqual("X-Shoal-Ignored" in headers, treatment == "ignored")
 
         for name, values in {
-                "serviceName": ("", "G@@"), "ip": ("", "a b"), "port": ("", "-1", "65536"), "healthy": ("perhaps",),
-                "weight": ("nan", "-1", "1e9"), "ephemeral": ("2",),
+                "serviceName": ("", "G@@"), "ip": ("", "a b", "192.0.2.999"), "port": ("", "-1", "65536"),
+                "healthy": ("perhaps",), "weight": ("nan", "-1", "1e9"), "ephemeral": ("2",),
                 "metadata": ("a=b", "[]", '{"a": {}}', json.dumps({"a": "x" * 4096}), "[" * 100_000,
                              '{"a":' * 5000 + "1" + "}" * 5000, '{"preserved.heart.beat.timeout": "1000"}')}.items():
             for value in values:
                 answer = self.send(a.nacos, "POST", "/nacos/v1/ns/instance",
                                    urllib.parse.urlencode({**ORDERS, name: value}), 400)
                 self.assertRegex(answer["error"]["message"], f"^{name}: ")
+        self.register(a, "native", address="192.0.2.1")
+        for port, status in ((9000, 409), (9001, 200)):
+            self.call(a.nacos, "DELETE ns/instance", status, serviceName="native", ip="192.0.2.1", port=port)
         self.call(a.nacos, "PUT ns/instance/beat", 400, beat="{", **ORDERS)
         self.call(a.nacos, "GET ns/service/list", 400, pageSize=0)
         self.call(a.nacos, "GET cs/configs", 400, dataId="x" * 600, group="G")

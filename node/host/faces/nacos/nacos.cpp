@@ -6,6 +6,7 @@
 #include "node/host/faces/nacos/nacos_naming.h"
 #include "node/host/http/target.h"
 #include "node/host/router/answers.h"
+#include "node/host/router/dry_run.h"
 
 #include <array>
 #include <string_view>
@@ -62,9 +63,9 @@ constexpr auto kOperations = std::to_array<Operation>({
     {"GET", "ns/instance/list", false, "namespaceId groupName serviceName clusters healthyOnly", list_instances},
     {"GET", "ns/service/list", false, "namespaceId groupName pageNo pageSize", list_service_names},
     {"GET", "ns/operator/metrics", false, "", report_up},
-    {"GET", "cs/configs", false, "tenant group dataId", read_configuration},
-    {"POST", "cs/configs", true, "tenant group dataId content", publish_configuration},
-    {"DELETE", "cs/configs", true, "tenant group dataId", remove_configuration},
+    {"GET", "cs/configs", false, "tenant namespaceId group dataId", read_configuration},
+    {"POST", "cs/configs", true, "tenant namespaceId group dataId content", publish_configuration},
+    {"DELETE", "cs/configs", true, "tenant namespaceId group dataId", remove_configuration},
     {"POST", "cs/configs/listener", false, "tenant Listening-Configs", listen_to_configuration},
     {"POST", "auth/login", false, "", log_in},
     {"POST", "auth/users/login", false, "", log_in},
@@ -103,6 +104,8 @@ std::string unsupported_part(const FaceCall& call) {
 }
 
 void dispatch(const FaceCall& call, const Operation& operation) {
+    // The listener has not seen the parameters of a form.
+    if (const auto refused = refuse_dry_run(call.request)) return call.respond(*refused);
     if (const auto why = unsupported_part(call); !why.empty()) {
         return call.respond(http::json_error(501, "unsupported", why));
     }

@@ -62,6 +62,13 @@ OperationResult<std::string> permitted_key(const Caller& caller, std::string_vie
 }
 
 OperationResult<std::string> requested_key(const FaceCall& call) {
+    // Nacos ignores this parameter here, and so uses the configuration of another namespace.
+    const Parameters from{call.request.query};
+    const auto tenant = from.text("tenant", "public");
+    if (from.text("namespaceId", tenant) != tenant) {
+        return reject(Errc::Malformed,
+                      "namespaceId: name the namespace of a configuration in tenant");
+    }
     return permitted_key(call.caller, call.word("tenant"), call.word("group"), call.word("dataId"));
 }
 

@@ -123,7 +123,8 @@ void read_identity(Parameters& from, catalog::Registration& out) {
     const auto service = service_in(from);
     if (service.name.empty()) from.refuse("serviceName", "expected NAME or GROUP@@NAME");
     out.address = from.required("ip");
-    if (!job::is_ip_address(out.address) && !job::is_host_name(out.address)) {
+    const bool is_numeric = out.address.find_first_not_of("0123456789.") == std::string::npos;
+    if (!job::is_ip_address(out.address) && (is_numeric || !job::is_host_name(out.address))) {
         from.refuse("ip", "expected an address or the name of a host");
     }
     if (!from.required("port").empty()) {

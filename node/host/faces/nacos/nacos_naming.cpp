@@ -130,6 +130,32 @@ json hosts_of(const catalog::Service& service, const ServiceName& name, const st
     return out;
 }
 
+json hosts_in(const Listing& listing, const ServiceName& name, const std::string& clusters,
+              bool healthy_only) {
+    json out = json::array();
+    for (const auto& service : listing.services()) {
+        if (plain_name(service) != name.name) continue;
+        const auto found = hosts_of(service, name, clusters, healthy_only);
+        out.insert(out.end(), found.begin(), found.end());
+    }
+    return out;
+}
+
+// Nacos confirms the removal of an unknown instance. That would be untrue of one that stays listed.
+void deregister_unknown(const FaceCall& call, const catalog::Registration& what) {
+    const Parameters from{call.request.query};
+    const auto render = [name = service_in(from), cluster = from.text("clusterName", "DEFAULT"),
+                         ip = what.address, port = what.port](const Listing& listing) {
+        for (const auto& host : hosts_in(listing, name, cluster, false)) {
+            if (host.at("ip") != ip || host.at("port") != port) continue;
+            return error(Errc::Conflict, "this instance is not registered through Nacos",
+                         "remove it where it was registered, or stop its job");
+        }
+        return ok_response();
+    };
+    call.directory().answer("nacos.unknown " + what.id, render, call.respond);
+}
+
 std::set<std::string> names_in_group(const Services& services, const ServiceName& group) {
     std::set<std::string> out;
     for (const auto& service : services) {
@@ -161,7 +187,7 @@ void deregister_instance(const FaceCall& call) {
     const auto what = registration_in(call.request.query);
     if (!what) return call.respond(error(what.error()));
     const auto lease = find_lease(call, what->id);
-    if (!lease) return call.respond(ok_response());
+    if (!lease) return deregister_unknown(call, *what);
     if (lease->node != call.cluster().self()) return deregister_elsewhere(call, *lease);
     const auto removed = services::remove(call.leases(), call.caller, what->id);
     if (!removed) return call.respond(error(removed.error()));
@@ -189,17 +215,11 @@ void list_instances(const FaceCall& call) {
     const bool healthy_only = from.flag("healthyOnly", false);
     if (!from.error().empty()) return call.respond(error(Errc::Malformed, from.error()));
     const auto render = [name, clusters, healthy_only](const Listing& listing) {
-        json hosts = json::array();
-        for (const auto& service : listing.services()) {
-            if (plain_name(service) != name.name) continue;
-            const auto found = hosts_of(service, name, clusters, healthy_only);
-            hosts.insert(hosts.end(), found.begin(), found.end());
-        }
         // Clients file the list under its name and `clusters`, so both are returned as they came.
         return answer({{"name", name.grouped()},
                        {"clusters", clusters},
                        {"cacheMillis", kListAgainMs},
-                       {"hosts", std::move(hosts)}});
+                       {"hosts", hosts_in(listing, name, clusters, healthy_only)}});
     };
     // The time is added as text, so that the rest of the response can be cached.
     const auto start = "{\"lastRefTime\":" + std::to_string(call.node.clock().wall().ms) + ",";
