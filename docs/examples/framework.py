@@ -6,6 +6,7 @@
 import http.client
 import json
 import os
+import random
 import sys
 import time
 import urllib.error
@@ -24,14 +25,18 @@ def call(addresses: list[str], method: str, path: str, body: Any = None) -> Any:
             with urllib.request.urlopen(request, timeout=30) as response:
                 return json.load(response)
         except urllib.error.HTTPError as error:
-            if error.code == 409 or (error.code == 404 and method == "DELETE"):
+            failure = error.read().decode()
+            if '"no-place"' in failure:
+                print(json.loads(failure)["error"]["message"], file=sys.stderr)
+                return None
+            if error.code == 404 and method == "DELETE":
                 return None
             if error.code < 500:
-                sys.exit(f"{method} {path}: {error.read().decode()}")
-        except (OSError, http.client.HTTPException):
-            pass
+                break  # Every node would refuse it.
+        except (OSError, http.client.HTTPException) as error:
+            failure = f"{address}: {error}"
         addresses.append(addresses.pop(0))  # The next call asks this node last.
-    sys.exit(f"{method} {path}: no node responds")
+    sys.exit(f"{method} {path}: {failure}")
 
 
 def run(job: dict[str, Any], count: int, addresses: list[str]) -> bool:
@@ -43,7 +48,9 @@ def run(job: dict[str, Any], count: int, addresses: list[str]) -> bool:
     while waiting or running:
         nodes = call(addresses, "GET", "/v1/nodes")
         present = {one["name"] for one in nodes if one["standing"] in ("alive", "suspect")}
-        ended = {one["job"]: one["state"] for one in call(addresses, "GET", "/v1/slots") if "exit_code" in one}
+        slots = call(addresses, "GET", "/v1/slots")
+        ended = {name: "removed" for name in running.keys() - {one["job"] for one in slots}}
+        ended.update((one["job"], one["state"]) for one in slots if "exit_code" in one)
         for name, (task, node) in list(running.items()):
             if name not in ended and node in present:
                 continue
@@ -54,8 +61,13 @@ def run(job: dict[str, Any], count: int, addresses: list[str]) -> bool:
                 waiting.append(task)
             call(addresses, "DELETE", f"/v1/jobs/{name}")
             del running[name]
-        # This is the scheduling policy: one task for each node with room.
-        for offer, task in zip(call(addresses, "GET", f"/v1/offers?{need}"), list(waiting)):
+        offers = call(addresses, "GET", f"/v1/offers?{need}")
+        if waiting and not offers and not running:
+            print("no node has room for a task; waiting", file=sys.stderr)
+            time.sleep(2)
+        # This is the scheduling policy: one task for each node with room, in random order.
+        random.shuffle(offers)
+        for offer, task in zip(offers, list(waiting)):
             submission = uuid.uuid4().hex  # With it, the request can be repeated at another node.
             name = f"{job['name']}-{task}-{submission[:8]}"
             body = {**job, "name": name, "environment": {**job.get("environment", {}), "TASK": str(task)}}

@@ -1,10 +1,16 @@
 """Images: loaded into one node, known to all, fetched by whoever needs them."""
+import json
 import os
+import pathlib
+import subprocess
+import sys
 import tarfile
 
 import make_image
 from containerd_process import Containerd
-from harness import ProcessTest, main, until
+from debian import Registry
+from harness import DEADLINE, ProcessTest, free_port, main, until
+from test_offers import FRAMEWORK
 
 IMAGE = os.environ["SHOAL_TEST_IMAGE"]
 SAVED = os.environ["SHOAL_TEST_SAVED_IMAGE"]
@@ -140,6 +146,21 @@ class Images(ProcessTest):
         ran = a.cli("run", "No Image")
         self.assertEqual(ran.code, 1, ran)
         self.assertIn("expected [REGISTRY/]NAME[:TAG]", ran.err)
+
+    def test_the_example_framework_ends_if_its_image_is_missing(self):
+        registry = Registry(self.root)
+        self.addCleanup(registry.close)
+        address = f"127.0.0.1:{free_port()}"
+        a = self.with_containerd("a").start("--http", address)
+        self.assertEqual(a.cli("init").code, 0)
+        token = a.cli("access", "add", "batch", "--role", "deploy", "--project", "batch").out.strip()
+        task = pathlib.Path(self.root, "task.json")
+        task.write_text(json.dumps({"name": "batch/task", "image": f"{registry.host}/typo:1"}))
+        ran = subprocess.run([sys.executable, FRAMEWORK, task, "1", "http://" + address], capture_output=True,
+                             env={"SHOAL_API_TOKEN": token}, text=True, timeout=DEADLINE, check=False)
+        self.assertEqual(ran.returncode, 1, ran)
+        self.assertIn(f"no node of this cluster has an image '{registry.host}/typo:1'", ran.stderr)
+        self.assertEqual(a.api("GET", "/v1/jobs")[1], [])
 
     def test_what_is_no_image_is_said(self):
         a = self.with_containerd("a").start()

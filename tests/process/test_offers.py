@@ -4,6 +4,7 @@ import json
 import os
 import pathlib
 import re
+import select
 import signal
 import subprocess
 import sys
@@ -54,7 +55,7 @@ class Offers(ProcessTest):
             self.assertEqual(a.cli("offers", "-q", *flags.split()).out.split(), nodes.split(), flags)
         self.assertEqual(a.cli("offers", "accept", "b", "-", stdin=task).code, 6)
         self.assertEqual(a.cli("offers", "accept", "b", "-", stdin=task.replace(b"one", b"two")).code, 3)
-        self.assertIn("standard input:1", a.cli("offers", "accept", "b", "-", stdin=b"{,").err)
+        self.assertIn("standard input:1:2: invalid JSON", a.cli("offers", "accept", "b", "-", stdin=b"{,").err)
         self.assertEqual(a.cli("offers", "--cpus", "1", "accept", "b", "-", stdin=task).code, 2)
         self.assert_refused(accept(a, "a", "one"), 409, "conflict", "already exists")
         self.assertEqual(self.job(a, "one")["generation"], job["generation"])
@@ -72,6 +73,7 @@ class Offers(ProcessTest):
         self.assert_refused(accept(a, "idle", "x"), 409, "no-place", "runs no containers")
         self.assert_refused(accept(a, "nowhere", "x"), 404, "not-found", "nowhere")
         self.assert_refused(accept(a, "a", "x", "?submission=1"), 400, "malformed", "submission")
+        self.assert_refused(accept(a, "a", "x", "?dry_run=true"), 400, "malformed", "nothing was changed")
         for wrong, text in (({"replicas": 2}, "replicas"), ({"replicas": 0}, "replicas"), ({"mode": "global"}, "mode"),
                             ({"schedule": [{"cron": "0 3 * * *"}]}, "scheduled"), ({"cpu": 1}, "cpu")):
             self.assert_refused(accept(a, "a", "x", **wrong), 400, "malformed", text)
@@ -99,7 +101,7 @@ class Offers(ProcessTest):
                                     (deploy, "shop/x", {"process": {"privileged": True}})):
             self.assert_refused(accept(a, "a", name, headers=headers, **more), 403, "forbidden", "token")
         self.assertEqual(accept(a, "a", "shop/x", headers=deploy)[0], 200)
-        self.assertEqual(accept(a, "a", "root", process={"privileged": True})[0], 200)
+        self.assertEqual(accept(a, "a", "root", process={"privileged": True}, remove_after_ms="1h")[0], 200)
         self.assertEqual(job_names(a), ["blog/web", "root", "shop/x"])
 
     def test_nodes_with_the_same_name_are_not_offered(self):
@@ -148,8 +150,27 @@ class Offers(ProcessTest):
             pool.submit(accept, a, "b", "task", **request)
             until(lambda: self.job(b, "task"), "a waits for the claim", a, b)
             a.kill()
-        self.assertEqual(accept(b, "b", "task", **request)[0], 409)
-        self.assertEqual(job_names(b), [])
+        for _ in range(2):
+            self.assert_refused(accept(b, "b", "task", **request), 409, "no-place", "node b")
+            self.assertEqual(job_names(b), [])
+
+    def test_the_example_reports_a_lack_of_room_and_a_removed_task(self):
+        address = f"127.0.0.1:{free_port()}"
+        a, = self.joined(self.node("a", flags=["--http", address]))
+        self.assertEqual(accept(a, "a", "large", cpus=2)[0], 200)
+        task = pathlib.Path(self.root, "task.json")
+        task.write_text(json.dumps({"name": "task", "image": "example/task"}))
+        framework = subprocess.Popen([sys.executable, FRAMEWORK, task, "1", "http://" + address],
+                                     env={"SHOAL_API_TOKEN": self.add_token(a, "admin")},
+                                     stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+        self.addCleanup(framework.wait)
+        self.addCleanup(framework.kill)
+        until(lambda: select.select([framework.stdout], [], [], 0)[0], "it says why it waits", a)
+        self.assertEqual(a.api("DELETE", "/v1/jobs/large")[0], 200)
+        until(lambda: any(self.healthy_on(a, name) for name in job_names(a)), "the task runs", a)
+        self.assertEqual(a.api("DELETE", "/v1/jobs/" + job_names(a)[0])[0], 200)
+        self.assertRegex(framework.communicate(timeout=DEADLINE)[0], "^no node has room(?s:.*)task 0 removed on a\n$")
+        self.assertEqual(framework.returncode, 1)
 
     def test_the_example_runs_100_tasks_while_a_node_dies(self):
         ports = [free_port() for _ in range(3)]

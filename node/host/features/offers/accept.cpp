@@ -46,7 +46,8 @@ struct PendingAccept {
 
 using Pending = std::shared_ptr<PendingAccept>;
 
-Result<job::Spec> parse_task(const json& body) {
+Result<job::Spec> parse_task(json body) {
+    if (!body.contains("restart")) body["restart"] = "never";
     auto spec = api::parse_job(body);
     if (!spec) return spec;
     if (spec->global) return fail(Errc::Malformed, "mode: a task cannot be global");
@@ -54,7 +55,6 @@ Result<job::Spec> parse_task(const json& body) {
     if (job::has_trigger(*spec)) {
         return fail(Errc::Malformed, "a task starts at once, so it cannot be scheduled or manual");
     }
-    if (!body.contains("restart")) spec->restart = job::RestartPolicy::Never;
     return spec;
 }
 
@@ -103,10 +103,13 @@ void await_claim(const Pending& pending) {
     const auto& name = pending->name;
     const auto* spec = cluster.view().spec(name);
     const auto* version = cluster.store().find(job::key_of(name));
-    if (spec == nullptr || version == nullptr ||
-        version->submission != pending->receipt.submission) {
+    if (spec == nullptr || version == nullptr) {
+        return pending->respond(declined(cluster, pending->target,
+                                         "does not run the task, whose job has been removed"));
+    }
+    if (version->submission != pending->receipt.submission) {
         return pending->respond(
-            error(Errc::Conflict, "job '" + name + "' has been changed or removed meanwhile"));
+            error(Errc::Conflict, "job '" + name + "' has been changed meanwhile"));
     }
     for (const auto& [owner, claim] : cluster.view().claims_at({name, 0})) {
         if (!placement::is_of(claim, *spec)) continue;
