@@ -4,8 +4,10 @@ import json
 import os
 import pathlib
 import re
+import signal
 
 from containerd_process import Containerd
+from docker_api import Docker, filters
 from harness import ProcessTest, UnixConnection, main, until
 
 IMAGE = "test/busybox:1"
@@ -62,6 +64,27 @@ class DockerSocket(ProcessTest):
 
         self.assertEqual(agent.cli("rm", "-y", "shop/proxy", "shop/pod").code, 0)
         until(lambda: not os.listdir(os.path.join(agent.dir, "docker.d")), "the sockets are removed", agent)
+
+    def test_each_crash_is_one_death_and_one_start(self):
+        containerd = Containerd()
+        self.addCleanup(containerd.remove)
+        containerd.start()
+        containerd.ctr("images", "import", os.environ["SHOAL_TEST_IMAGE"])
+        docker = Docker(os.path.join(self.root, "docker.sock"))
+        agent = self.node("a", flags=[*containerd.flags(), "--face", "docker=" + docker.path]).start()
+        self.assertEqual(agent.cli("init").code, 0)
+        with docker.open("/events?" + filters(event=["start", "die", "destroy"])) as events:
+            def next_action():
+                return json.loads(events.readline())["Action"]
+            self.apply(agent, name="web", **SLEEP)
+            self.assertEqual(next_action(), "start")
+            for restarts in range(3):
+                until(lambda: [(one["state"], one["restarts"]) for one in self.job(agent, "web")["slots"]]
+                      == [("healthy", restarts)], "it runs", agent)
+                if restarts < 2:
+                    os.kill(*containerd.pids().values(), signal.SIGKILL)
+            self.assertEqual(agent.cli("rm", "-y", "web").code, 0)
+            self.assertEqual(list(iter(next_action, "destroy")), ["die", "start", "die", "start", "die"])
 
 
 if __name__ == "__main__":

@@ -333,7 +333,8 @@ class DockerApi(DockerTest):
             with a.docker.open("/events?" + filters(event=["create"])) as events:
                 self.apply(a, name="other", image="example/web")
                 next_event(events)  # The logs have seen the list without the container, too.
-            b.signal(signal.SIGCONT)
+            b.kill()
+            b.start()
             until(lambda: "/web-0" in a.docker.names(), "b is back", a, b)
             append(path, b"back\n")
             self.assertEqual([read_frame(log), read_frame(service)], [(1, b"back\n")] * 2)

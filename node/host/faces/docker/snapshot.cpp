@@ -104,8 +104,11 @@ std::string_view state_of(const Claim& claim, bool has_address, bool is_init) {
         case ClaimState::Pulling:
             return waiting;
         case ClaimState::Starting:
-            // Clients read the address when they see the start.
-            return has_address || claim.health != job::Health::None ? "running" : waiting;
+            // Clients read the address when they see the start. After a restart, the address may
+            // still be that of the previous container.
+            return (has_address && claim.restarts == 0) || claim.health != job::Health::None
+                       ? "running"
+                       : waiting;
         case ClaimState::Healthy:
         case ClaimState::Unhealthy:
         case ClaimState::Draining:
