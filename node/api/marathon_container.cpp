@@ -178,8 +178,11 @@ std::vector<job::Mount> read_volumes(std::vector<Fields> volumes, const std::str
         auto options = volume.object("persistent");
         options.ignore({"size", "maxSize", "type", "profileName", "constraints"},
                        "a volume is a directory of its node, without a size limit");
+        const auto name = options.text("name");
         options.finish();
-        if (is_persistent || persistent.contains(source)) {
+        if (!name.empty() && mount.target.starts_with('/')) {
+            mount.source = name;
+        } else if (is_persistent || persistent.contains(source)) {
             mount.source = volume_name(job, is_persistent ? mount.target : source);
         } else {
             read_host_path(volume, source, mount);

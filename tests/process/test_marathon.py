@@ -283,6 +283,8 @@ class Marathon(FacesTest):
                 self.assertEqual(part(self.job(a, name), wanted), wanted)
         self.call(a.marathon, admin, "PUT /v2/apps/exec", {"mem": 8})
         self.assertEqual(self.job(a, "exec")["memory"], 8 << 20)
+        self.assertEqual(self.apply_file(a, self.call(a.marathon, admin, "GET /v2/apps/exec")).code, 0)
+        self.assertEqual([mount["source"] for mount in self.job(a, "exec")["mounts"]], ["data"])
 
     def test_bad_requests_are_refused_with_a_reason(self):
         a, = self.cluster("a")

@@ -107,7 +107,8 @@ json container_json(const job::Template& container) {
         } else if (mount.kind == job::MountKind::DockerSocket) {
             one["hostPath"] = "/var/run/docker.sock";
         } else {
-            one["persistent"] = json::object();
+            // Marathon has no such member. With it, a saved app finds its data again.
+            one["persistent"]["name"] = mount.source;
         }
         volumes.push_back(std::move(one));
     }
