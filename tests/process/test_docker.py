@@ -208,14 +208,15 @@ class DockerApi(DockerTest):
             b.signal(signal.SIGSTOP)
             os.remove(alive)
             until(lambda: a.docker.names() == ["/removed-0"], "the first has died", a)
-            self.assertEqual(a.cli("rm", "-y", "--acks", "0", "removed").code, 0)
-            for name, image in (("broken", "fake/missing"), ("first", "example/web"), ("second", "example/web")):
+            # Only the claims of a node arrive in order, so the job itself has to stay.
+            self.assertEqual(a.api("POST", "/v1/jobs/removed/scale", {"replicas": 0})[0], 200)
+            until(lambda: a.docker.names("all=1") == ["/dying-0"], "the second is gone", a)
+            for name, image in (("broken", "fake/missing"), ("last", "example/web")):
                 self.apply(a, name=name, image=image, **on_a)
                 until(lambda: f"/{name}-0" in a.docker.names(filters(status=["running", "exited"])), name, a)
             b.signal(signal.SIGCONT)
-            self.assertEqual([next_event(events) for _ in range(5)],
-                             [("dying-0", "die"), ("removed-0", "die"), ("removed-0", "destroy"),
-                              ("first-0", "start"), ("second-0", "start")])
+            self.assertEqual([next_event(events) for _ in range(4)], [
+                ("dying-0", "die"), ("removed-0", "die"), ("removed-0", "destroy"), ("last-0", "start")])
 
     def request(self, node, line):
         """A connection that has sent the request, and has read nothing."""
