@@ -28,7 +28,8 @@ sim() {
 # How much a simulated node costs; --long adds the large cluster, which takes many minutes.
 bench() {
     case ${1:-} in
-        data | first-light | gateway | membership | images | large | network | page | registry | schedulers | schedules)
+        data | docker | first-light | gateway | membership | images | large | network | page | registry | \
+            schedulers | schedules)
             "bench_${1/-/_}" "${@:2}"
             return
             ;;
@@ -141,11 +142,16 @@ bench_schedulers() {
 }
 
 # Ticks under kills, and what idle schedules cost.
-bench_schedules() {
+bench_schedules() { bench_with_fake_runtime schedules.py "$@"; }
+
+# Lists and followed logs at the Docker API, compared with shoal's own API.
+bench_docker() { bench_with_fake_runtime docker_rounds.py "$@"; }
+
+bench_with_fake_runtime() {
     need build
     compile release shoal >&2
     SHOAL="$root/build/release/cli/shoal" PYTHONPATH="$root/tests/process" PYTHONDONTWRITEBYTECODE=1 \
-        python3 "$root/tests/bench/schedules.py" "$@"
+        python3 "$root/tests/bench/$1" "${@:2}"
 }
 
 bench_sim() {
