@@ -3,7 +3,7 @@
 
 # A part takes at most ten minutes with all that it compiles beyond the release build. Split one that outgrows that.
 deep_parts=(daemon package host clang1 sim faces threads clang2 stacks containers cli clang3 seeds
-    mutants demo clang4 traces clang5 operations clang6 soak databases clang7 data clang8 scale simulator fuzz)
+    mutants demo clang4 traces clang5 operations clang6 soak databases clang7 data clang8 scale simulator fuzz together)
 asked_parts=(tidy consul docker compose s3 arm64) # never in the gate
 
 # deep [PART..]: without any, all of them.
@@ -205,6 +205,15 @@ deep_databases() {
 deep_soak() {
     compile release shoal >&2
     as_root 'real containers for a while' tests/soak/soak.py "${soak_minutes:-60}"
+}
+
+# Releases, scheduled jobs, routes, a standby and a revocation under random faults, for together_minutes.
+deep_together() {
+    compile release shoal >&2
+    as_root 'real containers under faults' env SHOAL="$root/build/release/cli/shoal" SHOAL_TEST_DEADLINE=240 \
+        PYTHONPATH="$root/tests/process:$root/tests/containerd:$root/scripts/lab:$root/scripts/demo" \
+        python3 -B scripts/lab/world.py python3 -B "$root/tests/soak/together.py" \
+        "${together_minutes:-30}" "${together_seed:-${first_seed:-$(date +%s)}}" "$root/build/together"
 }
 
 # clang-tidy over every source: hours on two cores, so only by hand.
