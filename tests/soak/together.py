@@ -115,8 +115,8 @@ class Together:
         names = {member.name for member in self.fleet.members}
         for member in self.fleet.members:
             standings, status = member.agent.standings(), get(member, "/v1/status")
-            assert standings == {node.name: "alive" if node.name in names else "dead" for node in self.fleet.nodes}, \
-                f"{member.name} sees {standings}"
+            present = {name: standing for name, standing in standings.items() if standing not in ("dead", "left")}
+            assert present == dict.fromkeys(names, "alive"), f"{member.name} sees {standings}"
             assert (status["state"], status["disputes"]) == ("member", []), f"{member.name} has {status}"
             ways = [link["way"] for link in member.ways() if link["standing"] == "alive"]
             assert set(ways) == {"tunnel"}, f"{member.name} reaches the others by {ways}"
@@ -150,6 +150,7 @@ class Together:
         wait(self.check_members)
         if any(fault.kind == "revocation" for fault in faults):
             self.keys_at_revocation = set(self.keys)
+            wait(self.writer.replace_revoked_standby)
         if self.fleet.revoked:
             wait(self.check_revoked)
         wait(self.website.check_served, self.fleet.members)

@@ -55,12 +55,20 @@ class Writer:
             f"nothing is written on {holder}: {job(members[0], JOB)['slots']}"
         return self.fleet.node(holder)
 
+    def replace_revoked_standby(self):
+        """A revoked node counts as dead, and a dead standby is not replaced soon unless its node is forgotten."""
+        member, name = self.fleet.members[0], self.fleet.revoked.name
+        if any(one["node"] == name for one in volume(member.agent)["standbys"]):
+            self.fleet.note(f"  {member.name}: forgets {name}")
+            member.shoal("node", "forget", name, "-y")
+
     def check_settled(self, after):
         """The holder writes, and one standby has had a round after that time."""
         self.holder = self.check_writes(self.fleet.members, after)
+        names = {member.name for member in self.fleet.members}
         for member in self.fleet.members:
             entry = volume(member.agent)
-            standbys = [one for one in entry["standbys"] if self.fleet.node(one["node"]) in self.fleet.members]
+            standbys = [one for one in entry["standbys"] if one["node"] in names]
             assert [one["state"] for one in standbys] == ["ready"] and seconds(standbys[0]["since"]) > after, \
                 f"{member.name} sees no current standby: {entry}"
             assert entry["state"] == "current" and not entry["tasks"], f"{member.name} sees {entry}"
