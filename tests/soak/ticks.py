@@ -67,6 +67,16 @@ class Ticks:
                 return True
         return False
 
+    def may_be_lost(self, name, tick, starts):
+        """Whether the guide allows this run to be lost: with its node, or by an agent that stops as it starts it."""
+        for fault in self.fleet.faults:
+            if fault.kind in LOSSES | {"reboot"} and fault.ended + NEAR >= tick:
+                return True
+            stops_agent = fault.kind in ("agent kill", "agent restart") and tick <= fault.began <= tick + EVERY
+            if stops_agent and JOBS[name] == "keep" and not starts:
+                return True
+        return False
+
     def check(self, name, after):
         runs = self.fleet.eventually(self.agreed_runs, name, after)
         starts, ends = self.events(name, "start"), self.events(name, "end")
@@ -81,9 +91,8 @@ class Ticks:
             elif run["state"] in ("skipped", "missed"):
                 assert all(node == revoked for node, _ in starts[tick]), f"the run has started. {story}"
             else:
-                assert run["state"] == "lost" and any(
-                    fault.kind in LOSSES | {"reboot"} and fault.ended + NEAR >= tick for fault in self.fleet.faults
-                ), f"no fault explains the state. {story}"
+                assert run["state"] == "lost" and self.may_be_lost(name, tick, starts[tick]), \
+                    f"no fault explains the state. {story}"
             if (name, tick) not in self.counted:
                 self.counted.add((name, tick))
                 self.counts[f"runs of {name}: {run['state']}"] += 1
