@@ -77,8 +77,7 @@ void lower_to_limit(Number& reservation, Number limit) {
     if (limit != 0) reservation = std::min(reservation, limit);
 }
 
-void read_settings(Fields& app, job::Spec& spec) {
-    auto& container = spec.container;
+void read_limits(Fields& app, job::Template& container) {
     if (app.has("cpus")) {
         const double cpus = app.number("cpus", job::kNeedMax.cpu_milli / 1000);
         // It would be rounded to 0, which is no limit.
@@ -93,6 +92,11 @@ void read_settings(Fields& app, job::Spec& spec) {
     // An app has no member for a reservation, so a lower limit lowers it.
     lower_to_limit(container.reservation.cpu_milli, container.need.cpu_milli);
     lower_to_limit(container.reservation.memory_bytes, container.need.memory_bytes);
+}
+
+void read_settings(Fields& app, job::Spec& spec) {
+    auto& container = spec.container;
+    read_limits(app, container);
     if (app.has("env")) container.environment = app.text_map("env");
     if (app.has("labels")) {
         // Labels that begin with "shoal." are settings of the job.

@@ -162,6 +162,27 @@ void read_host_path(Fields& volume, const std::string& source, job::Mount& mount
     }
 }
 
+job::Mount read_volume(Fields& volume, const std::set<std::string>& persistent,
+                       const std::string& job) {
+    const auto source = volume.text("hostPath");
+    job::Mount mount{.target = volume.text("containerPath"), .read_only = is_read_only(volume)};
+    const bool is_persistent = volume.has("persistent");
+    auto options = volume.object("persistent");
+    options.ignore({"size", "maxSize", "type", "profileName", "constraints"},
+                   "a volume is a directory of its node, without a size limit");
+    const auto name = options.text("name");
+    options.finish();
+    if (!name.empty() && mount.target.starts_with('/')) {
+        mount.source = name;
+    } else if (is_persistent || persistent.contains(source)) {
+        mount.source = volume_name(job, is_persistent ? mount.target : source);
+    } else {
+        read_host_path(volume, source, mount);
+    }
+    volume.finish();
+    return mount;
+}
+
 // A persistent volume with a relative path is mounted by another entry, whose hostPath names it.
 std::vector<job::Mount> read_volumes(std::vector<Fields> volumes, const std::string& job) {
     std::set<std::string> persistent;
@@ -172,23 +193,8 @@ std::vector<job::Mount> read_volumes(std::vector<Fields> volumes, const std::str
     }
     std::vector<job::Mount> out;
     for (auto& volume : volumes) {
-        const auto source = volume.text("hostPath");
-        job::Mount mount{.target = volume.text("containerPath"), .read_only = is_read_only(volume)};
-        const bool is_persistent = volume.has("persistent");
-        auto options = volume.object("persistent");
-        options.ignore({"size", "maxSize", "type", "profileName", "constraints"},
-                       "a volume is a directory of its node, without a size limit");
-        const auto name = options.text("name");
-        options.finish();
-        if (!name.empty() && mount.target.starts_with('/')) {
-            mount.source = name;
-        } else if (is_persistent || persistent.contains(source)) {
-            mount.source = volume_name(job, is_persistent ? mount.target : source);
-        } else {
-            read_host_path(volume, source, mount);
-        }
-        volume.finish();
-        if (!is_persistent || mount.target.starts_with('/')) {
+        auto mount = read_volume(volume, persistent, job);
+        if (!volume.has("persistent") || mount.target.starts_with('/')) {
             out.push_back(std::move(mount));
         } else if (!sources.contains(mount.target)) {
             volume.refuse("containerPath",

@@ -25,21 +25,24 @@ std::uint16_t checked_port(Fields& from, const NamedPorts& ports) {
     return 0;
 }
 
-// A client may not have been shown the command or the path of `old`, and never its headers. It sees
-// a program and its arguments as one line.
+// A client may not have been shown the command of `old`. It sees a program and its arguments as one
+// line.
+job::HealthCheck read_command_test(Fields& from, const job::HealthCheck& old) {
+    // Swan writes the command as a string.
+    const auto* member = from.has("cmd") ? "cmd" : "command";
+    auto line =
+        from.value(member).is_string() ? from.text(member) : from.object(member).text("value");
+    if (job::asks(old) && (line.empty() || line == join(old.test, " "))) return old;
+    if (line.empty()) from.refuse("command", R"(expected {"value": "COMMAND"})");
+    return {.kind = Kind::Shell, .test = {std::move(line)}};
+}
+
+// A client may not have been shown the path of `old`, and never its headers.
 job::HealthCheck read_test(Fields& from, const NamedPorts& ports, const job::HealthCheck& old) {
     auto protocol = upper(from.text("protocol"));
     if (protocol.starts_with("MESOS_")) protocol.erase(0, protocol.find('_') + 1);
     from.skip({"path", "port", "portIndex", "portName", "command", "cmd"});
-    if (protocol == "COMMAND" || protocol == "CMD") {
-        // Swan writes the command as a string.
-        const auto* member = from.has("cmd") ? "cmd" : "command";
-        auto line =
-            from.value(member).is_string() ? from.text(member) : from.object(member).text("value");
-        if (job::asks(old) && (line.empty() || line == join(old.test, " "))) return old;
-        if (line.empty()) from.refuse("command", R"(expected {"value": "COMMAND"})");
-        return {.kind = Kind::Shell, .test = {std::move(line)}};
-    }
+    if (protocol == "COMMAND" || protocol == "CMD") return read_command_test(from, old);
     if (!protocol.empty() && protocol != "HTTP" && protocol != "HTTPS" && protocol != "TCP") {
         from.refuse("protocol", "expected HTTP, HTTPS, TCP or COMMAND");
         return {};

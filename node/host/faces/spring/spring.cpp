@@ -86,6 +86,17 @@ json properties_below(const FaceCall& call, const std::string& prefix,
     return out;
 }
 
+json property_sources(const FaceCall& call, const std::vector<std::string>& prefixes,
+                      std::vector<std::string>& left_out) {
+    auto out = json::array();
+    for (const auto& prefix : prefixes) {
+        auto properties = properties_below(call, prefix, left_out);
+        if (!properties.empty())
+            out.push_back({{"name", prefix}, {"source", std::move(properties)}});
+    }
+    return out;
+}
+
 http::Response environment_response(const FaceCall& call) {
     const auto& request = call.request;
     if (request.method != "GET" && request.method != "HEAD") {
@@ -111,13 +122,8 @@ http::Response environment_response(const FaceCall& call) {
                      "expected 1 to 32 applications and 1 to 32 profiles, none of them empty",
                      kUsage);
     }
-    auto sources = json::array();
     std::vector<std::string> left_out;
-    for (const auto& prefix : source_prefixes(applications, profiles)) {
-        auto properties = properties_below(call, prefix, left_out);
-        if (properties.empty()) continue;
-        sources.push_back({{"name", prefix}, {"source", std::move(properties)}});
-    }
+    auto sources = property_sources(call, source_prefixes(applications, profiles), left_out);
     auto response = answer({{"name", parts[0]},
                             {"profiles", profiles},
                             {"label", parts.size() == 3 ? json(parts[2]) : json(nullptr)},
