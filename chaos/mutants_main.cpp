@@ -126,7 +126,7 @@ const std::vector<Case>& cases() {
         {Mutant::DeleteNeededFiles, "DeleteNeededFiles", {"S50"}},
         {Mutant::FillTheRegistry, "FillTheRegistry", {"S34"}, 1},
         {Mutant::BelieveGenerations, "BelieveGenerations", {"S35", "L3", "L6"}},
-        {Mutant::ForgetRefusedRows, "ForgetRefusedRows", {"L5"}},
+        {Mutant::ForgetRefusedRows, "ForgetRefusedRows", {"L5", "S15"}},
         {Mutant::IgnoreDamping, "IgnoreDamping", {"S23"}, 5},
         {Mutant::NeverBrake, "NeverBrake", {"S22"}, 12},
         {Mutant::BidWhileUnwell, "BidWhileUnwell", {"S24"}, 5},
