@@ -159,7 +159,7 @@ std::string containerd_version() {
 
 std::set<std::string> missing_programs() {
     std::set<std::string> out;
-    for (const auto* name : {"runc", "wg", "ip", "restic"}) {
+    for (const auto* name : {"runc", "wg", "ip", "haproxy", "restic"}) {
         if (program_at(name).empty()) out.insert(name);
     }
     if (::access("/usr/share/zoneinfo/Etc/UTC", F_OK) != 0) out.insert("tzdata");

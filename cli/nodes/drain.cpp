@@ -156,7 +156,7 @@ Outcome<Exit> run_node_drain(Context& context, const DrainArguments& arguments) 
     if (!node) return failed(node.error());
     const auto id = text_at(node->body, "id");
     const auto events = arguments.detach ? Json{} : events_of_node(context, node->body, 0);
-    const auto answer = change_node(context, wanted, id, "drain", std::move(body));
+    const auto answer = change_node(context, wanted, arguments.name, "drain", std::move(body));
     if (!answer) return failed(answer.error());
     if (arguments.detach) {
         const auto name = text_at(*answer, "name");

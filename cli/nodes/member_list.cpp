@@ -7,9 +7,11 @@
 #include "cli/text/duration.h"
 #include "cli/text/human.h"
 #include "cli/text/text.h"
+#include "node/job/secrets.h"
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <memory>
 #include <string>
 #include <utility>
@@ -44,6 +46,16 @@ void add_named_list(std::vector<std::string>& out, const Json& plan, const char*
                     const char* label) {
     const auto names = texts_at(plan, field);
     if (!names.empty()) out.push_back(fmt::format("{} {}", label, join(names, ", ")));
+}
+
+// Users cannot write the cluster's own secrets. The cluster replaces those of the gateway itself.
+void add_secrets(std::vector<std::string>& out, const Json& plan) {
+    auto names = texts_at(plan, "secrets");
+    const bool has_backups = std::ranges::count(names, "shoal/backup") != 0;
+    std::erase_if(names,
+                  [](const auto& one) { return one.starts_with(job::kReservedSecretPrefix); });
+    if (!names.empty()) out.push_back("the secrets " + join(names, ", "));
+    if (has_backups) out.emplace_back("the credentials of the backup target");
 }
 
 // Shows the plan, and signs exactly the members that the operator has seen.
@@ -124,7 +136,7 @@ Outcome<Exit> run_node_revoke(Context& context, const RevokeArguments& arguments
         *plan, "all join tokens and access tokens end");
     if (!done) return failed(done.error());
     std::vector<std::string> known;
-    add_named_list(known, *done, "secrets", "the secrets");
+    add_secrets(known, *done);
     add_named_list(known, *done, "logins", "the registry logins at");
     add_named_list(known, *done, "webhooks", "the URLs of the webhooks");
     known.emplace_back("passwords in jobs and in the key-value store");

@@ -17,6 +17,7 @@ constexpr auto kDependencies = std::to_array<Dependency>({
     {"runc", "runc", "containerd starts containers with it"},
     {"wg", "wireguard-tools", "the tunnel between nodes needs it"},
     {"ip", "iproute2", "uninstalling needs it to remove the container network"},
+    {"haproxy", "haproxy", "routes need it"},
     {"restic", "restic", "backups need it"},
     {"tzdata", "tzdata", "schedules with a time zone need it"},
 });

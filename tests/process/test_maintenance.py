@@ -106,6 +106,7 @@ class Maintenance(ProcessTest):
         ran = a.cli("node", "drain", "b")
         self.assertEqual(ran.code, 0, ran)
         self.assertRegex(ran.err, "warning: .*has a failed hook on b: pre_stop hook")
+        self.shows(a, ["audit"], "/v1/nodes/b/drain")
 
     def test_an_older_node_that_joins_during_a_drain_is_named_and_the_drain_still_holds(self):
         a, b = self.cluster("a", "b")

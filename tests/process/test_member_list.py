@@ -174,6 +174,7 @@ class MemberList(FacesTest):
     def test_a_revoked_node_is_refused_and_returns_with_a_new_key(self):
         a, b, c = self.secured("a", "b", "c")
         self.ok(a, "secret", "put", "db-password", stdin=b"x")
+        self.ok(a, "backup", "init", os.path.join(self.root, "backups"))
         self.apply(a, name="web", image="example/web", replicas=3)
         until(lambda: self.healthy_on(a, "web") == ["a", "b", "c"], "each node runs a replica", a)
         old_token, old_id = self.token_of(a), self.status(c)["id"]
@@ -182,7 +183,8 @@ class MemberList(FacesTest):
         self.fails(a.cli("node", "revoke", "c"), 2, "these nodes stay: a (first seen")
         self.assertEqual(a.api("POST", "/v1/cluster/revoke", {"nodes": ["c"], "members": [old_id]})[0], 409)
 
-        self.assertIn("the secrets db-password", self.ok(a, "node", "revoke", "c", "-y").out)
+        self.assertIn("the secrets db-password; the credentials of the backup target;",
+                      self.ok(a, "node", "revoke", "c", "-y").out)
         self.all_see([a, b], c, "dead")
         self.becomes(c, "revoked")
         self.shows(c, ["status"], "this node was revoked")

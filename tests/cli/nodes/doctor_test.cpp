@@ -116,12 +116,12 @@ TEST_F(Doctor, NamesRegistrySettingsThatOnlyDockerHas) {
 
 TEST_F(Doctor, NamesEachMissingProgramWithThisDistributionsCommand) {
     node_.answers("GET /v1/status", good_status().dump());
-    facts_.missing = {"ip", "restic", "tzdata", "wg"};
+    facts_.missing = {"haproxy", "ip", "restic", "tzdata", "wg"};
     const auto advice = [&](const std::string& manager) {
         facts_.package_manager = manager;
         const auto ran = run({"doctor"});
         EXPECT_EQ(ran.exit, Exit::Ok) << "containers run without these";
-        EXPECT_THAT(ran.out, HasSubstr("14 checks: 0 failed, 4 warnings\n"));
+        EXPECT_THAT(ran.out, HasSubstr("15 checks: 0 failed, 5 warnings\n"));
         return ran.out;
     };
     EXPECT_THAT(advice("apt"), HasSubstr("fix: sudo apt install wireguard-tools\n"));
