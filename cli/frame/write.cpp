@@ -16,7 +16,9 @@ std::string word_on_missing(const Json& answer) {
     const auto acked = count_at(answer, "acked");
     const auto wanted = count_at(answer, "wanted");
     if (acked >= wanted) return {};
-    const auto missing = texts_at(answer, "missing");
+    constexpr std::size_t kNamesShownMax = 8;  // A longer list may be incomplete.
+    auto missing = texts_at(answer, "missing");
+    if (missing.size() > kNamesShownMax) missing.clear();
     return fmt::format("the write is stored on {} of {}{}; replication continues", acked,
                        counted(wanted, "node"),
                        missing.empty() ? "" : ", not yet on " + join(missing, ", "));

@@ -11,6 +11,8 @@ std::string too_few_copies(const store::WriteDone& written, const WriteReceipt& 
         if (!names.empty()) names += ", ";
         names += name;
     }
+    constexpr std::size_t kNamesShownMax = 8;  // A longer list may be incomplete.
+    if (receipt.missing.size() > kNamesShownMax) names = "the other nodes";
     return "the write has taken effect, but is stored on only " + std::to_string(written.acked) +
            " of the " + std::to_string(written.wanted) + " required nodes; " +
            (names.empty() ? "no other node is available" : "replication continues to " + names);
