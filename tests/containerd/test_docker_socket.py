@@ -65,7 +65,7 @@ class DockerSocket(ProcessTest):
         self.assertEqual(agent.cli("rm", "-y", "shop/proxy", "shop/pod").code, 0)
         until(lambda: not os.listdir(os.path.join(agent.dir, "docker.d")), "the sockets are removed", agent)
 
-    def test_each_crash_is_one_death_and_one_start(self):
+    def test_each_crash_is_one_death_and_one_start_and_has_its_cause(self):
         containerd = Containerd()
         self.addCleanup(containerd.remove)
         containerd.start()
@@ -85,6 +85,12 @@ class DockerSocket(ProcessTest):
                     os.kill(*containerd.pids().values(), signal.SIGKILL)
             self.assertEqual(agent.cli("rm", "-y", "web").code, 0)
             self.assertEqual(list(iter(next_action, "destroy")), ["die", "start", "die", "start", "die"])
+        for name, script, killed in (("hungry", "x=aaaaaaaa; while :; do x=$x$x; done", True),
+                                     ("plain", "exit 137", False)):
+            self.apply(agent, name=name, image=IMAGE, memory="16MiB", restart="never", command=["sh", "-c", script])
+            until(lambda: f"/{name}-0" in docker.names(filters(status=["exited"])), f"{name} has exited", agent)
+            state = docker.get(f"/containers/{name}-0/json")["State"]
+            self.assertEqual((state["ExitCode"], state["OOMKilled"]), (137, killed))
 
 
 if __name__ == "__main__":

@@ -205,6 +205,11 @@ const char* restart_name(job::RestartPolicy policy) {
     return policy == job::RestartPolicy::Always ? "always" : "on-failure";
 }
 
+// Only the detail of a claim has the cause; see oci::describe_exit().
+bool is_out_of_memory(const placement::Claim& claim) {
+    return claim.detail.find("out of memory: killed by") != std::string::npos;
+}
+
 json state_json(const Scope& scope, const Container& container) {
     const auto& claim = container.claim;
     const bool has_stopped = !container.is_running() && container.state != "created";
@@ -214,6 +219,7 @@ json state_json(const Scope& scope, const Container& container) {
                 {"Running", container.is_running()},
                 {"Paused", false},
                 {"Restarting", container.state == "restarting"},
+                {"OOMKilled", has_stopped && is_out_of_memory(claim)},
                 {"Dead", container.state == "dead"},
                 {"ExitCode", exit_code_of(container)},
                 {"Error", shows_output && has_stopped ? claim.detail : ""},
