@@ -170,6 +170,18 @@ class Naming(NacosTest):
 
 
 class Requests(NacosTest):
+    def test_status_warns_of_a_job_that_hides_a_registered_service(self):
+        a, = self.cluster("a")
+        self.add(a)
+
+        def warnings():
+            return [text for text in a.api("GET", "/v1/status")[1]["warnings"] if "hides" in text]
+        self.assertEqual(warnings(), [])
+        self.apply(a, name="orders", image="example/orders")
+        self.shows(a, ["status"], "job orders hides the registered service 'orders'")
+        self.call(a.nacos, "DELETE ns/instance", **ORDERS)
+        until(lambda: not warnings(), "the warning ends with the registration", a)
+
     def test_configuration_is_a_value_that_listeners_wait_for(self):
         a, b = self.with_faces("a", "b")
         self.call(a.nacos, "POST cs/configs", tenant="dev", content="one", **APP)

@@ -53,6 +53,10 @@ bool shows_warning(const FilterScope& scope, const json& item) {
     if (constexpr std::string_view kAboutRoute = "a route of "; text.starts_with(kAboutRoute)) {
         return scope.grant.covers_job(text.substr(0, text.find(':')).substr(kAboutRoute.size()));
     }
+    if (const auto end = text.find(" hides the registered "); end != std::string::npos) {
+        return scope.grant.covers_job(
+            text.substr(0, end).erase(0, std::string_view{"job "}.size()));
+    }
     if (!text.starts_with(kAboutVolume)) return true;
     text.erase(0, kAboutVolume.size());
     return access::covers_volume(scope.grant, scope.inventory,

@@ -1,5 +1,6 @@
 #include "node/host/features/services/feature.h"
 
+#include "node/agent/facts.h"
 #include "node/host/features/services/service_routes.h"
 
 #include <array>
@@ -29,7 +30,7 @@ constexpr auto kServiceRoutes = std::to_array<Route>({
 }  // namespace
 
 ServicesFeature::ServicesFeature(asio::io_context& loop, Node& node)
-    : Feature(kServiceRoutes, kServiceShapes), directory_(node), leases_(loop, node) {}
+    : Feature(kServiceRoutes, kServiceShapes), node_(node), directory_(node), leases_(loop, node) {}
 
 void ServicesFeature::begin(Member& /*member*/) {
     leases_.begin();
@@ -38,6 +39,25 @@ void ServicesFeature::begin(Member& /*member*/) {
 void ServicesFeature::end() {
     leases_.end();
     directory_.clear();
+    read_at_.reset();
+}
+
+std::vector<std::string> ServicesFeature::warnings(const Member& member) const {
+    const auto change = node_.changes().last({std::string{agent::kServicePrefix}});
+    if (std::exchange(read_at_, change) != change) {
+        registered_.clear();
+        for (const auto& lease : leases_in(member.cluster())) {
+            registered_.emplace(lease.what.name, lease.what.job);
+        }
+    }
+    std::vector<std::string> out;
+    for (const auto& [name, own_job] : registered_) {
+        const auto jobs = jobs_named(member.cluster().view(), name);
+        if (jobs.empty() || jobs.contains(own_job)) continue;
+        out.push_back("job " + *jobs.begin() + " hides the registered service '" + name +
+                      "' from clients; rename the job, or deregister the service");
+    }
+    return out;
 }
 
 }  // namespace shoal::host

@@ -7,6 +7,12 @@
 
 #include <asio/io_context.hpp>
 
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
 namespace shoal::host {
 
 class ServicesFeature : public Feature {
@@ -15,12 +21,17 @@ public:
 
     void begin(Member& member) override;
     void end() override;
+    [[nodiscard]] std::vector<std::string> warnings(const Member& member) const override;
 
     [[nodiscard]] Directory& directory() { return directory_; }
 
     [[nodiscard]] Leases& leases() { return leases_; }
 
 private:
+    Node& node_;
+    // The names of registered services, each with the job that has registered it, if any.
+    mutable std::set<std::pair<std::string, std::string>> registered_;
+    mutable std::optional<std::uint64_t> read_at_;  // the last change that `registered_` has
     Directory directory_;
     Leases leases_;
 };
