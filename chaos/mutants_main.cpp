@@ -142,6 +142,7 @@ const std::vector<Case>& cases() {
         in_scenario("hooks", Mutant::ProveUnverified, "ProveUnverified", {"S100"}),
         in_scenario("hooks", Mutant::HoleWaitsForHook, "HoleWaitsForHook", {"L40"}),
         in_scenario("schedule-keep", Mutant::TickBeforeSync, "TickBeforeSync", {"S89"}),
+        in_scenario("schedule-stand-in", Mutant::StandInStartsRuns, "StandInStartsRuns", {"S85"}),
         in_scenario("schedule-clock-change", Mutant::AwardBeforeNote, "AwardBeforeNote", {"S86"}),
         in_scenario("schedule-clock-change", Mutant::RepeatTheHour, "RepeatTheHour", {"S88"}),
         in_scenario("maintenance", Mutant::DrainStopsFirst, "DrainStopsFirst", {"S75", "S9"}),

@@ -109,7 +109,8 @@ bool Coordinator::may_act(Instant now, const std::string& name, Job& job, Effect
     if (job.rank.is_first()) return true;
     // A stand-in beside a first node that is only slow would start a run twice.
     const job::Spec& spec = *view_.spec(name);
-    if (!job.rank.is_first_or_stand_in() || is_never_repeated(spec)) {
+    if (!job.rank.is_first_or_stand_in() ||
+        (is_never_repeated(spec) && !SHOAL_MUTANT(StandInStartsRuns))) {
         job.look_at = kNever;
         return false;
     }

@@ -48,6 +48,7 @@ const std::vector<NamedScenario>& all_scenarios() {
         {"schedule-host-kills", run_schedule_story<ScheduleStory::HostKills>, 3},
         {"schedule-partitions", run_schedule_story<ScheduleStory::Partitions>, 3},
         {"schedule-keep", run_schedule_story<ScheduleStory::KeptPartitions>, 3},
+        {"schedule-stand-in", run_schedule_story<ScheduleStory::UnreachableCoordinator>, 3},
         {"schedule-clock-change", run_schedule_story<ScheduleStory::ClocksGoBack>, 1},
         {"tree", run_tree, 1},
         {"trust-absence", run_trust_absence, 4},

@@ -40,11 +40,12 @@ enum class ReleaseStory : std::uint8_t {
 };
 
 enum class ScheduleStory : std::uint8_t {
-    AgentKills,      // 200 ticks
-    HostKills,       // 60 ticks
-    Partitions,      // 60 ticks
-    KeptPartitions,  // of a job with `on_partition: keep`
-    ClocksGoBack,    // a local time occurs twice
+    AgentKills,              // 200 ticks
+    HostKills,               // 60 ticks
+    Partitions,              // 60 ticks
+    KeptPartitions,          // of a job with `on_partition: keep`
+    UnreachableCoordinator,  // of such a job: it is alive, but a stand-in gets no answer
+    ClocksGoBack,            // a local time occurs twice
 };
 
 // Each level adds to the one before.

@@ -151,6 +151,8 @@ public:
             set_clocks_back();
         } else if (story_ == ScheduleStory::KeptPartitions) {
             partition_around_ticks();
+        } else if (story_ == ScheduleStory::UnreachableCoordinator) {
+            block_connections_around_ticks();
         } else {
             tick_under_faults();
         }
@@ -223,6 +225,34 @@ private:
             }
             cluster().run_for(std::chrono::seconds{55});
             run_up_to(10'000);
+            cluster().network().heal();
+        }
+        const WallTime to = wall();
+        cluster().run_for(std::chrono::seconds{90});
+        oracle_.check_ticks("pulse", 60'000, from, to);
+    }
+
+    // Each pair of nodes in turn exchanges only datagrams. No node has room for the run at first,
+    // so the coordinator and its stand-ins all see it waiting.
+    void block_connections_around_ticks() {
+        auto spec = triggered_job("pulse", "* * * * *");
+        spec.on_partition = job::OnPartition::Keep;
+        workload().submit(0, spec);
+        const auto set_disks = [&](const std::string& problem) {
+            for (Host host = 0; host < kScheduleHosts; ++host) {
+                cluster().run_low(host, problem);
+            }
+        };
+        const WallTime from = wall();
+        for (Host round = 0; round < 2 * kScheduleHosts; ++round) {
+            cluster().run_for(std::chrono::milliseconds{115'000 - wall().ms % 60'000});
+            set_disks("the disk is full");
+            cluster().run_for(std::chrono::seconds{7});
+            cluster().network().wall(round % kScheduleHosts, (round + 1) % kScheduleHosts,
+                                     Call::Dropped);
+            cluster().run_for(std::chrono::seconds{35});
+            set_disks("");
+            cluster().run_for(std::chrono::seconds{5});
             cluster().network().heal();
         }
         const WallTime to = wall();

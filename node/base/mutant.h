@@ -80,6 +80,7 @@ enum class Mutant : std::uint8_t {
     AwardUnheard,        // who is awarded a replica may not know its job
     UpdateTheWholeOnly,  // one replica without a place keeps all others as they were
     StayAnywhere,        // a running replica stays where its job does not want it any more
+    StandInStartsRuns,   // a stand-in starts a run beside a coordinator that is only slow
     RunOnceTwice,        // what must not run twice does, when only the agent above it died
     RemoveTooSoon,       // a job that goes after its end goes while it runs
     KeepEndedJobs,       // a job that goes after its end stays
