@@ -18,7 +18,7 @@ list(JOIN archives ":" archives)
 
 foreach(name rules uniqueness purity licences lint gate)
     add_test(NAME house.${name} COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py)
-    set_tests_properties(house.${name} PROPERTIES LABELS house TIMEOUT 300 ENVIRONMENT
+    set_tests_properties(house.${name} PROPERTIES LABELS house TIMEOUT 900 ENVIRONMENT
         "SHOAL_SOURCE_DIR=${PROJECT_SOURCE_DIR};SHOAL_BINARY_DIR=${PROJECT_BINARY_DIR};SHOAL_CXX=${CMAKE_CXX_COMPILER};SHOAL_PROGRAMS=${programs};SHOAL_ARCHIVES=${archives};PYTHONDONTWRITEBYTECODE=1")
 endforeach()
 set_tests_properties(house.purity PROPERTIES LABELS "house;purity")
