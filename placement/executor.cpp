@@ -159,11 +159,11 @@ void Executor::keep_record(const ContainerId& id, const Claim& claim, Effects& o
 void Executor::own_claim_seen(const ClaimSeen& seen, Effects& out) {
     const ContainerId id{seen.slot, seen.epoch};
     if (!seen.claim || ledger_.find(id) != nullptr || given_up_.contains(id)) return;
-    const bool ended =
-        seen.claim->state == ClaimState::Failed || seen.claim->state == ClaimState::Complete;
-    const bool wanted = view_.spec(seen.slot.job) != nullptr && !view_.is_obsolete(*seen.claim);
+    const Claim& claim = **seen.claim;
+    const bool ended = claim.state == ClaimState::Failed || claim.state == ClaimState::Complete;
+    const bool wanted = view_.spec(seen.slot.job) != nullptr && !view_.is_obsolete(claim);
     if (ended && wanted) {
-        keep_record(id, *seen.claim, out);  // From before a restart; still what went wrong.
+        keep_record(id, claim, out);  // From before a restart; still what went wrong.
         return;
     }
     if (orphans_.contains(id)) return;

@@ -5,6 +5,7 @@
 #include "node/base/fields.h"
 #include "node/base/id.h"
 #include "node/base/journal.h"
+#include "node/base/shared.h"
 #include "node/base/standing.h"
 #include "node/base/time.h"
 #include "placement/alerts/certificate.h"
@@ -85,7 +86,7 @@ struct ClaimSeen {
     NodeId node{};
     SlotId slot{};
     Epoch epoch = 0;
-    std::optional<Claim> claim{};
+    std::optional<Shared<Claim>> claim{};
 };
 
 auto fields(Is<ClaimSeen> auto& v) {
@@ -178,10 +179,11 @@ struct PeerChanged {
     Standing standing = Standing::Alive;
     bool announced = false;
     bool left_out = false;  // of the member list, without being revoked: it may still run
+    bool revoked = false;
 };
 
 auto fields(Is<PeerChanged> auto& v) {
-    return std::tie(v.peer, v.standing, v.announced, v.left_out);
+    return std::tie(v.peer, v.standing, v.announced, v.left_out, v.revoked);
 }
 
 // Whether the member list excludes this node. While it does, the node runs its own replicas and

@@ -104,7 +104,7 @@ void Coordinator::claim_changed(Instant now, const ClaimSeen& seen) {
     const auto& of_slot = view_.claims_at(seen.slot);
     const auto before = of_slot.find({seen.node, seen.epoch});
     if (before == of_slot.end() || !holds_room(before->second.state)) return;
-    if (seen.claim && holds_room(seen.claim->state)) return;
+    if (seen.claim && holds_room((*seen.claim)->state)) return;
     if (SHOAL_MUTANT(MissRoom)) return;
     if (view_.is_present(seen.node)) room_.has_room(now, seen.node);
 }

@@ -1,11 +1,32 @@
 #include "chaos/scale/scale.h"
 
 #include <algorithm>
+#include <map>
+#include <memory>
+#include <string>
 
 namespace shoal::chaos {
 
+namespace {
+
+// Decodes each claim once, so that all agents hold the same copy.
+agent::ClaimDecoder sharing_claim_decoder() {
+    using Decoded = Result<Shared<placement::Claim>>;
+    return [known = std::make_shared<std::map<std::string, Decoded>>()](ByteView bytes) {
+        std::string key{bytes.begin(), bytes.end()};
+        if (const auto found = known->find(key); found != known->end()) return found->second;
+        return known->emplace(std::move(key), placement::decode_claim(bytes)).first->second;
+    };
+}
+
+}  // namespace
+
 ClusterOptions large_cluster_options(std::uint32_t nodes) {
-    return {.nodes = nodes, .wire = false, .hash = false, .keeps_unsynced_rows = false};
+    return {.nodes = nodes,
+            .wire = false,
+            .hash = false,
+            .keeps_unsynced_rows = false,
+            .agent = {.decode_claim = sharing_claim_decoder()}};
 }
 
 bool form_cluster(Cluster& cluster) {

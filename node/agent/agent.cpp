@@ -69,7 +69,8 @@ Agent::Agent(Identity identity, const Config& config, Random random, const Signe
       store_(identity.self, config.store, random.fork(), signer, rows),
       placement_(identity.self, config.placement, random.fork(), rows),
       files_(config.files, store_, placement_),
-      trust_(identity.self, random.fork(), signer, rows) {
+      trust_(identity.self, random.fork(), signer, rows),
+      decode_claim_(config.decode_claim) {
     placement_.use_signer(signer);
 }
 
@@ -120,13 +121,13 @@ Effects Agent::step(Instant now, const Input& input) {
 Instant Agent::wakeup() const {
     const Instant next =
         std::min({membership_.wakeup(), store_.wakeup(), placement_.wakeup(), leaving_.next_by});
-    return std::min({next, maintenance_.wakeup(), trust_.wakeup(), wall_read_at_ + kWallEvery});
+    return std::min({next, maintenance_.wakeup(), trust_.wakeup(), wall_.read_at + kWallEvery});
 }
 
 // The wall time, from the last reading and the time that has passed since.
 WallTime Agent::wall_at(Instant now) const {
-    return {wall_.ms +
-            std::chrono::duration_cast<std::chrono::milliseconds>(now - wall_read_at_).count()};
+    return {wall_.time.ms +
+            std::chrono::duration_cast<std::chrono::milliseconds>(now - wall_.read_at).count()};
 }
 
 // Tells placement the wall time before it handles an input: the last tick may be long ago, and
@@ -166,17 +167,17 @@ void Agent::run_errands(Instant now, Effects& out) {
 }
 
 void Agent::on(Instant now, const Start& start, Effects& out) {
-    wall_ = start.wall;
-    wall_read_at_ = time_told_at_ = now;
+    wall_.time = start.wall;
+    wall_.read_at = time_told_at_ = now;
     errands_.push_back(trust::Input{trust::Start{}});
     errands_.push_back(
         membership::Input{membership::Start{start.advertised, start.has_seeds, start.facts.zone}});
     run_errands(now, out);  // Now membership has its incarnation and its old roster.
-    maintenance_.start(now, wall_, read_settings(store_, self_));
+    maintenance_.start(now, wall_.time, read_settings(store_, self_));
     errands_.push_back(placement::Input{
         placement::Start{maintenance_.applied_to(start.facts),
                          starts_alone(membership_, self_, start.has_seeds), start.volumes}});
-    errands_.push_back(placement::Input{placement::Tick{wall_}});
+    errands_.push_back(placement::Input{placement::Tick{wall_.time}});
     const auto boot = membership_.find(self_)->claim.boot;
     errands_.push_back(store::Input{store::Start{membership_.incarnation(), boot}});
     facts_ = start.facts;
@@ -386,20 +387,20 @@ void Agent::follow_leave(Instant now, Effects& out) {
 }
 
 void Agent::on(Instant now, const Tick& tick, Effects& /*out*/) {
-    wall_ = tick.wall;
-    wall_read_at_ = time_told_at_ = now;
+    wall_.time = tick.wall;
+    wall_.read_at = time_told_at_ = now;
     if (membership_.wakeup() <= now) errands_.push_back(membership::Input{membership::Tick{}});
     if (store_.wakeup() <= now) errands_.push_back(store::Input{store::Tick{}});
     if (trust_.wakeup() <= now) errands_.push_back(trust::Input{trust::Tick{}});
     // Even if placement has nothing due: claims carry this time.
-    errands_.push_back(placement::Input{placement::Tick{wall_}});
+    errands_.push_back(placement::Input{placement::Tick{wall_.time}});
     if (now - graves_looked_for_ >= kGravesEvery) {
         bury_the_long_dead(now);
         forget_the_gone();
         // The node that wrote a job may have stopped before it deleted them, or be an older one.
-        if (placement_.settled()) queue_writes(errands_, surplus_records(store_, wall_));
+        if (placement_.settled()) queue_writes(errands_, surplus_records(store_, wall_.time));
     }
-    queue_writes(errands_, files_.collect(now, wall_));
+    queue_writes(errands_, files_.collect(now, wall_.time));
 }
 
 void Agent::bury_the_long_dead(Instant now) {
@@ -410,7 +411,7 @@ void Agent::bury_the_long_dead(Instant now) {
             store::Input{store::Write{.key = std::move(burial.key),
                                       .body = std::move(burial.epitaph),
                                       .submission = {grave.node.low, grave.incarnation},
-                                      .wall = wall_,
+                                      .wall = wall_.time,
                                       .makes_room = true}});
     }
 }

@@ -23,10 +23,13 @@
 
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <string>
 #include <variant>
 
 namespace shoal::agent {
+
+using ClaimDecoder = std::function<Result<Shared<placement::Claim>>(ByteView)>;
 
 struct Config {
     membership::Config membership{};
@@ -34,6 +37,8 @@ struct Config {
                         .latest_only_of = std::string{placement::kSecretPrefix}};
     placement::Config placement{};
     FileKeeperConfig files{};
+    // A simulator replaces this to share one decoded claim among its agents.
+    ClaimDecoder decode_claim = placement::decode_claim;
 };
 
 class Agent {
@@ -116,8 +121,13 @@ private:
 
     NodeId self_;
     Instant last_step_ = Instant::min();
-    WallTime wall_{};  // as it was read last
-    Instant wall_read_at_{};
+
+    struct WallReading {
+        WallTime time{};
+        Instant read_at{};
+    };
+
+    WallReading wall_{};
     Instant time_told_at_{};        // to placement
     placement::NodeFacts facts_{};  // without what maintenance_ applies to them
     placement::NodeMaintenance maintenance_{};
@@ -147,6 +157,7 @@ private:
     placement::Placement placement_;
     FileKeeper files_;
     trust::Trust trust_;
+    ClaimDecoder decode_claim_;
     std::deque<Errand> errands_;
 };
 

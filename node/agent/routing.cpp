@@ -295,7 +295,7 @@ void Agent::carry(Instant now, const placement::Effect& effect, Effects& out) {
                 errands_.push_back(store::Input{publication_of(e)});
             },
             [&](const placement::WriteJob& e) {
-                if (auto write = write_of(e, store_, wall_)) {
+                if (auto write = write_of(e, store_, wall_.time)) {
                     errands_.push_back(store::Input{std::move(*write)});
                 }
             },
@@ -364,9 +364,9 @@ void Agent::tell_placement(const store::FactChanged& changed) {
     if (!key) return;
     placement::ClaimSeen seen{.node = changed.origin, .slot = key->slot, .epoch = key->epoch};
     if (changed.value) {
-        auto claim = placement::decode_claim(changed.value->view());
+        auto claim = decode_claim_(changed.value->view());
         // A claim under the key of another slot is ignored.
-        if (!claim || claim->slot != key->slot || claim->epoch != key->epoch) return;
+        if (!claim || (*claim)->slot != key->slot || (*claim)->epoch != key->epoch) return;
         seen.claim = std::move(*claim);
     }
     if (auto* last = errands_.empty() ? nullptr : std::get_if<placement::Input>(&errands_.back())) {
@@ -427,7 +427,7 @@ void Agent::tell_placement(const store::EntryChanged& changed) {
         if (!opened || opened->spec.name != job.job || !job::validate(opened->spec)) return;
         job.spec = std::move(opened->spec);
         job.sealed_at = opened->sealed_at;
-        if (auto record = record_overwritten(store_, placement_.view(), *job.spec, wall_)) {
+        if (auto record = record_overwritten(store_, placement_.view(), *job.spec, wall_.time)) {
             errands_.push_back(store::Input{std::move(*record)});
         }
     }
@@ -437,7 +437,7 @@ void Agent::tell_placement(const store::EntryChanged& changed) {
         errands_.push_back(store::Input{store::Publish{{{key, std::nullopt}}}});
     }
     if (changed.winner.author == self_) {
-        for (auto& deletion : surplus_records(store_, job.job, wall_)) {
+        for (auto& deletion : surplus_records(store_, job.job, wall_.time)) {
             errands_.push_back(store::Input{std::move(deletion)});
         }
     }

@@ -64,7 +64,8 @@ void drop_untrusted(const trust::Trust& machine, Effects& effects) {
 placement::PeerChanged peer_change_of(const MemberChanged& changed) {
     const bool left_out =
         changed.exclusion == Exclusion::LeftOut && changed.after != Standing::Left;
-    return {changed.node, changed.after, changed.announced, left_out};
+    return {changed.node, changed.after, changed.announced, left_out,
+            changed.exclusion == Exclusion::Revoked};
 }
 
 std::optional<trust::TicketChanged> ticket_change_of(const EntryChanged& changed) {

@@ -19,7 +19,7 @@ bool may_run(ClaimState state) {
 }
 
 // Another node, which is there, runs the slot in its place.
-bool is_taken_over(const View& view, const View::OfSlot& claims,
+bool is_taken_over(const View& view, const placement::SlotClaims& claims,
                    const std::pair<NodeId, placement::Epoch>& owner) {
     return std::any_of(claims.begin(), claims.end(), [&](const auto& other) {
         return other.first != owner && stands(other.second) &&

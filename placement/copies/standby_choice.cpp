@@ -67,7 +67,9 @@ bool remains_standby(const View& view, Instant now, const GroupRecord& group, co
     if (view.facts.at(node).availability.mode == NodeMode::Drained) return false;
     const Duration limit =
         has_ready_copy(view, group, node) ? kStandbyAbsenceMax : kEmptyStandbyAbsenceMax;
-    return view.is_present(node) || now - view.peers.at(node).since < limit;
+    if (view.is_present(node)) return true;
+    const PeerView& peer = view.peers.at(node);
+    return !peer.revoked && now - peer.since < limit;
 }
 
 }  // namespace

@@ -30,7 +30,7 @@ bool is_rolled_out(const View& view, const job::Spec& service) {
 }
 
 // Returns a failure that is not the fault of a node, unless another replica has taken over.
-std::optional<Held> failure_in_slot(const job::Spec& hook, const View::OfSlot& claims) {
+std::optional<Held> failure_in_slot(const job::Spec& hook, const SlotClaims& claims) {
     std::optional<Held> out;
     for (const auto& [owner, claim] : claims) {
         if (!is_of(claim, hook)) continue;

@@ -150,7 +150,6 @@ class Together:
         wait(self.check_members)
         if any(fault.kind == "revocation" for fault in faults):
             self.keys_at_revocation = set(self.keys)
-            wait(self.writer.replace_revoked_standby)
         if self.fleet.revoked:
             wait(self.check_revoked)
         wait(self.website.check_served, self.fleet.members)

@@ -55,13 +55,6 @@ class Writer:
             f"nothing is written on {holder}: {job(members[0], JOB)['slots']}"
         return self.fleet.node(holder)
 
-    def replace_revoked_standby(self):
-        """A revoked node counts as dead, and a dead standby is not replaced soon unless its node is forgotten."""
-        member, name = self.fleet.members[0], self.fleet.revoked.name
-        if any(one["node"] == name for one in volume(member.agent)["standbys"]):
-            self.fleet.note(f"  {member.name}: forgets {name}")
-            member.shoal("node", "forget", name, "-y")
-
     def check_settled(self, after):
         """The holder writes, and one standby has had a round after that time."""
         self.holder = self.check_writes(self.fleet.members, after)

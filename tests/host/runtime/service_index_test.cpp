@@ -102,13 +102,14 @@ private:
         using enum placement::ClaimState;
         placement::ClaimSeen seen{node, id.slot, id.epoch};
         if (below(3) > 0) {
-            seen.claim = {.slot = id.slot,
-                          .epoch = id.epoch,
-                          .state = any(std::array{Healthy, Healthy, Starting, Draining, Failed}),
-                          .since = {below(9)},
-                          .host_ports = {any(kPorts)},
-                          .serves = {{{any(kPorts)}, any(kPorts)}},
-                          .on_trial = below(5) == 0};
+            seen.claim = placement::Claim{
+                .slot = id.slot,
+                .epoch = id.epoch,
+                .state = any(std::array{Healthy, Healthy, Starting, Draining, Failed}),
+                .since = {below(9)},
+                .host_ports = {any(kPorts)},
+                .serves = {{{any(kPorts)}, any(kPorts)}},
+                .on_trial = below(5) == 0};
         }
         view_.see(seen);
     }

@@ -172,6 +172,13 @@ TEST_F(CopyGroups, AStandbyIsInAnotherZoneAndIsReleasedOnlyWhenItsSuccessorIsRea
     EXPECT_EQ(standbys_after(minutes{61}), std::vector{kAnn});
 }
 
+TEST_F(CopyGroups, ARevokedStandbyGetsItsSuccessorAtOnce) {
+    EXPECT_EQ(standbys_after({}), std::vector{kBob});
+    finish_round(kBob);
+    view.see(kMorning, {.peer = kBob, .standing = Standing::Dead, .revoked = true});
+    EXPECT_EQ(standbys_after({}), (std::vector{kBob, kAnn}));
+}
+
 TEST_F(CopyGroups, OverlappingHostDirectoriesDoNotMove) {
     add(job_with_standby("one", {"a"}));
     add(job_with_standby("two", {"b"}));

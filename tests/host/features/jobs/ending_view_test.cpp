@@ -12,10 +12,9 @@ TEST(UnknownJobs, GetAWarningUnlessTheirReplicasAreNewOrAboutToStop) {
     placement::View view;
     view.facts[view.self].name = "n1";
     for (const std::uint32_t index : {0U, 1U}) {
-        auto& claim = view.claims[placement::SlotId{"hidden", index}][{view.self, 1}];
-        claim.state = placement::ClaimState::Healthy;
-        claim.since = kStarted;
-        claim.template_gen = 5;
+        const placement::Claim claim{
+            .template_gen = 5, .state = placement::ClaimState::Healthy, .since = kStarted};
+        view.claims[placement::SlotId{"hidden", index}].set({view.self, 1}, claim);
     }
     EXPECT_THAT(unknown_job_warnings(view, kStarted), testing::IsEmpty());
     EXPECT_THAT(unknown_job_warnings(view, kLater),
