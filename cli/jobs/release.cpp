@@ -252,10 +252,6 @@ Failure release_failure(Context& context, const Json& job) {
     const auto hook = text_at(failure, "hook");
     if (!hook.empty()) hint = fmt::format("shoal logs {}; to try again, run 'shoal up'", hook);
     if (is_paused) hint += fmt::format("; to roll back, run 'shoal rollback {}'", name);
-    if (!is_paused && !items_at(job, "routes").empty()) {
-        hint += fmt::format(
-            "; if the release changed routes, restore them with 'shoal rollback {}'", name);
-    }
     const auto reason = text_at(failure, "reason");
     // The container of a failed reload keeps running, and its log says nothing about the failure.
     const auto log = reason.find(": could not reload its files: ") == std::string::npos

@@ -24,12 +24,33 @@ auto serving_rank(const catalog::Candidate& one) {
                       one.trust};
 }
 
+// The version of the job that a replica runs during a release or its rollback, unless that is the
+// version in force.
+const job::Spec* other_version_of(const placement::View& view, const placement::Claim& claim) {
+    if (!view.is_outdated(claim)) return nullptr;
+    if (view.is_fallback(claim)) return view.release(claim.slot.job).fallback.get();
+    const job::Spec* wish = view.wish(claim.slot.job);
+    return placement::is_of(claim, *wish) ? wish : nullptr;
+}
+
+// A release can move a route to another port or protocol. Each replica gets its own version's.
+Target target_for(const placement::View& view, const placement::Claim& claim, Target target) {
+    const job::Spec* other = other_version_of(view, claim);
+    if (other == nullptr) return target;
+    const auto route = std::ranges::find(other->routes, target.label, job::route_label);
+    if (route == other->routes.end() || !route->is_proxied()) return target;
+    target.port = job::route_port(*other, route->port).value_or(target.port);
+    target.protocol = route->protocol;
+    return target;
+}
+
 Servers servers_of_target(const placement::View& view, const Target& target,
                           const AddressOf& address_of) {
     auto all = catalog::candidates_for(view, target.job);
     const bool needs_readiness = catalog::needs_readiness(view, target.job);
     std::erase_if(all, [&](const auto& one) {
-        return (needs_readiness && !one.is_healthy()) || address_of(one, target.port).empty();
+        return (needs_readiness && !one.is_healthy()) ||
+               address_of(one, target_for(view, *one.claim, target).port).empty();
     });
     if (all.empty()) return {};
     const auto best = serving_rank(*std::ranges::min_element(all, {}, serving_rank));
@@ -37,11 +58,12 @@ Servers servers_of_target(const placement::View& view, const Target& target,
     for (const auto& one : all) {
         if (serving_rank(one) != best) continue;
         const placement::Claim& claim = *one.claim;
+        const Target own = target_for(view, claim, target);
         Server server{.job = target.job,
                       .slot = claim.slot.index,
                       .node = *one.node,
-                      .address = address_of(one, target.port),
-                      .h2c = target.protocol == job::RouteProtocol::H2c,
+                      .address = address_of(one, own.port),
+                      .h2c = own.protocol == job::RouteProtocol::H2c,
                       .canary = claim.canary,
                       .stands = !claim.on_trial};
         auto name = job_key(target.job) + std::to_string(server.slot);

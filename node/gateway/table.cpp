@@ -73,8 +73,9 @@ public:
         const auto override = spec.route_state.weights.find("");
         const auto weight =
             override == spec.route_state.weights.end() ? route->weight : override->second;
-        entry->targets.push_back(
-            {spec.name, *port, route->protocol, std::min(weight, job::kRouteWeightMax)});
+        entry->targets.push_back({spec.name, *port, route->protocol,
+                                  std::min(weight, job::kRouteWeightMax),
+                                  job::route_label(written)});
     }
 
     // A rejected route responds with 503. Otherwise a route for a shorter path would get its

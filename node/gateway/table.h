@@ -18,6 +18,7 @@ struct Target {
     std::uint16_t port = 0;
     job::RouteProtocol protocol = job::RouteProtocol::Http;
     std::uint32_t weight = 0;
+    std::string label{};  // job::route_label() of the route as the job has it
 };
 
 struct Entry {

@@ -104,6 +104,10 @@ std::set<std::string> route_secrets(const Spec& spec) {
     for (const Route& route : spec.routes) {
         out.merge(route_secrets(route));
     }
+    if (!spec.before || !spec.before->routing) return out;
+    for (const Route& route : spec.before->routing->routes) {
+        out.merge(route_secrets(route));
+    }
     return out;
 }
 

@@ -50,6 +50,7 @@ struct Rate {
 [[nodiscard]] Result<std::uint16_t> route_port(const Spec& spec, std::uint16_t port);
 
 [[nodiscard]] std::set<std::string> route_secrets(const Route& route);
+// Includes those of the routes that a rollback would restore.
 [[nodiscard]] std::set<std::string> route_secrets(const Spec& spec);
 
 // Sets the state of a job that replaces `before`, which may be null. The weight overrides stay

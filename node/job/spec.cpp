@@ -275,6 +275,10 @@ Spec with_template(Spec spec, const Before& before) {
     spec.template_gen = before.template_gen;
     spec.template_hash = before.template_hash;
     spec.release = before.release;
+    if (before.routing) {
+        spec.routes = before.routing->routes;
+        spec.route_state.since = before.routing->since;
+    }
     spec.before.reset();
     detach_hooks(spec);
     return spec;

@@ -206,18 +206,31 @@ enum class OnVolumeLoss : std::uint8_t { Wait = 0, Recreate = 1, Standby = 2 };
     return policy <= OnVolumeLoss::Standby;
 }
 
+// The routes of a job before a release changed them.
+struct EarlierRoutes {
+    std::vector<Route> routes{};
+    std::map<std::string, WallTime> since{};  // see RouteState
+    Rest rest{};
+    friend bool operator==(const EarlierRoutes&, const EarlierRoutes&) = default;
+};
+
+auto fields(Is<EarlierRoutes> auto& v) {
+    return std::tie(v.routes, v.since, v.rest);
+}
+
 // The last template that is known to be good, to which a failed release returns.
 struct Before {
     Template container{};
     std::uint64_t template_gen = 0;
     std::uint64_t template_hash = 0;
     ReleaseInfo release{};
+    std::optional<EarlierRoutes> routing{};  // nothing: the release has kept the routes
     Rest rest{};
     friend bool operator==(const Before&, const Before&) = default;
 };
 
 auto fields(Is<Before> auto& v) {
-    return std::tie(v.container, v.template_gen, v.template_hash, v.release, v.rest);
+    return std::tie(v.container, v.template_gen, v.template_hash, v.release, v.routing, v.rest);
 }
 
 struct Spec {
@@ -301,8 +314,8 @@ inline constexpr Resources kNeedMax{10'000'000,
 
 [[nodiscard]] std::uint64_t template_hash(const Template& container);
 
-// Returns the job with that template in place of its own, and without `before`. It is detached
-// from its hook jobs, which belong to its own template.
+// Returns the job with that template and its routes in place of its own, and without `before`. It
+// is detached from its hook jobs, which belong to its own template.
 [[nodiscard]] Spec with_template(Spec spec, const Before& before);
 
 // What counts towards kSpecTextMax.

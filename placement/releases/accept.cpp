@@ -119,6 +119,10 @@ void compare_with_stored(const View& view, Instant now, job::Spec& spec, const j
         spec.template_gen = good->template_gen;
         spec.template_hash = good->template_hash;
     }
+    if (!good->routing && !goes_back && stored.routes != spec.routes) {
+        good->routing =
+            job::EarlierRoutes{.routes = stored.routes, .since = stored.route_state.since};
+    }
     if (request.has_canaries || gets_verdicts(view, now, spec)) spec.before = std::move(good);
 }
 

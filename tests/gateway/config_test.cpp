@@ -55,6 +55,34 @@ TEST_F(Changes, StartingReplicasServeOnlyIfNoneIsHealthy) {
     EXPECT_EQ(servers().begin()->second.slot, 1U);
 }
 
+TEST_F(Changes, EachReplicaOfAReleaseGetsThePortOfItsOwnVersion) {
+    job::Spec spec{.name = "web", .replicas = 2, .template_gen = 2};
+    spec.update.failure_action = job::FailureAction::Rollback;
+    spec.routes.push_back({.host = "a.test", .port = 81});
+    spec.before = job::Before{.template_gen = 1, .routing = job::EarlierRoutes{}};
+    spec.before->routing->routes.push_back({.host = "a.test", .port = 80});
+    time_ms_ = 1;
+    submit(spec);
+    for (const std::uint32_t slot : {0U, 1U}) {
+        const placement::Claim claim{
+            .slot = {"web", slot}, .template_gen = slot + 1, .state = ClaimState::Healthy};
+        view_.see(placement::ClaimSeen{kSelf, claim.slot, claim.epoch, claim});
+    }
+    const auto addresses = [&] {
+        std::set<std::string> out;
+        for (const auto& [name, server] : servers()) {
+            out.insert(server.address);
+        }
+        return out;
+    };
+    EXPECT_THAT(addresses(), ElementsAre("10.0.0.1:80", "10.0.0.2:81"));
+    placement::Note note;
+    note.verdicts.push_back({.generation = 2, .sees = 1});
+    view_.see(placement::NoteSeen{kSelf, "web", note});
+    ASSERT_EQ(view_.spec("web")->template_gen, 1U);
+    EXPECT_THAT(addresses(), ElementsAre("10.0.0.1:80", "10.0.0.2:81"));
+}
+
 TEST_F(Changes, AFourthSlotTakesItsShareOfTheShardsAndNothingElseMoves) {
     submit("web", {{.host = "a.test", .port = 80, .shard = "client"}});
     for (const std::uint32_t slot : {0U, 1U, 2U}) {

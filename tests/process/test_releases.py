@@ -41,15 +41,16 @@ class Releases(ProcessTest):
         self.assertEqual(self.job(b, WEB)["image"], "example/web")
         self.assertEqual(self.replicas(b)[:2], good)
 
-    def test_up_says_how_to_restore_the_routes_of_a_failed_release(self):
+    def test_an_automatic_rollback_restores_the_routes(self):
         def routed(image, port):
             file = json.loads(shop(image, failure_action="rollback"))
             file["services"]["web"]["x-shoal"] = {"routes": [{"host": "shop.test", "tls": "off", "port": port}]}
             return json.dumps(file).encode()
         a, = self.cluster("a")
         self.up(a, routed("example/web", 9000))
-        self.assertIn("restore them with 'shoal rollback shop/web'", self.up(a, routed("fake/exit:3", 9001), 4).err)
-        self.assertEqual(a.cli("rollback", "-y", "shop/web").code, 0)
+        self.up(a, routed("fake/exit:3", 9001), code=4)
+        self.assertEqual([route["port"] for route in self.job(a, WEB)["routes"]], [9000])
+        self.assertEqual(a.cli("scale", "shop/web=3").code, 0)
         self.assertEqual([route["port"] for route in self.job(a, WEB)["routes"]], [9000])
 
     def test_a_failed_release_pauses_until_the_old_file_returns(self):

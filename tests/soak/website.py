@@ -17,14 +17,14 @@ SERVER = """trap exit INT TERM; [ $$KIND = crashing ] && exit 3
 echo $$V > /tmp/index.html; [ $$KIND = good ] && touch /tmp/ok; httpd -f -p 9000 -h /tmp & wait"""
 
 
-def compose_file(version, kind, host):
+def compose_file(version, kind):
     return json.dumps({"name": "shop", "services": {"web": {
         "image": make_image.NAME, "command": ["sh", "-c", SERVER], "environment": {"V": version, "KIND": kind},
         "restart": "always",
         "healthcheck": {"test": "wget -q -O - http://127.0.0.1:9000/ok", "interval": "3s", "timeout": "30s",
                         "retries": 3, "start_period": "5s", "start_interval": "1s"},
         "deploy": {"replicas": REPLICAS, "update_config": {"delay": "2s", "failure_action": "rollback"}},
-        "x-shoal": {"routes": [{"host": "shop.test", "tls": "off"}, {"host": f"{host}.test"}]}}}}).encode()
+        "x-shoal": {"routes": [{"host": "shop.test", "tls": "off"}, {"host": f"{version}.test"}]}}}}).encode()
 
 
 def page(node, host="shop.test", tls=None):
@@ -52,8 +52,7 @@ class Website:
         self.latest = version
         if kind == "good":
             self.retired, self.good = self.good, version
-        # An automatic rollback restores no routes, so only a good release changes the host name.
-        through.shoal("up", "-y", "-d", "-", stdin=compose_file(version, kind, self.good))
+        through.shoal("up", "-y", "-d", "-", stdin=compose_file(version, kind))
         self.generation = job(through, JOB)["generation"]
         self.counts[f"{kind} releases"] += 1
 

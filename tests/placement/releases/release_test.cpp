@@ -1,4 +1,5 @@
 // What a write adds to a job, which template is in force, and how a release is judged.
+#include "node/job/route_rules.h"
 #include "node/job/sealed.h"
 #include "placement/releases/accept.h"
 #include "placement/releases/release_controller.h"
@@ -87,6 +88,32 @@ TEST_F(Releases, ARollbackRestoresTheOldGeneration) {
     EXPECT_EQ(view.spec("web")->container, good.container);
     EXPECT_FALSE(view.is_outdated(claim_of(good, 0, 1)));
     EXPECT_TRUE(view.is_outdated(claim_of(fresh, 0, 2)));
+}
+
+TEST_F(Releases, ARollbackRestoresTheRoutesOfTheLastGoodVersion) {
+    update.failure_action = job::FailureAction::Rollback;
+    const auto routed = [&](std::uint64_t number, const std::string& host) {
+        job::Spec spec = version(number);
+        if (!host.empty()) spec.routes.push_back({.host = host, .port = 80});
+        job::carry_route_state(spec, view.spec("web"), {static_cast<std::int64_t>(number)});
+        return spec;
+    };
+    good = writes(routed(3, "old.test"));
+    notes(good, true);
+    (void)writes(routed(4, "new.test"));
+    notes(writes(routed(5, "")), false);
+    EXPECT_EQ(view.spec("web")->routes, good.routes);
+    EXPECT_EQ(view.spec("web")->route_state, good.route_state);
+    EXPECT_TRUE(view.routed.contains("web"));
+}
+
+TEST_F(Releases, ARollbackKeepsAGuardThatWasAddedApartFromTheRelease) {
+    update.failure_action = job::FailureAction::Rollback;
+    job::Spec guarded = version(2);
+    guarded.routes.push_back({.host = "a.test", .port = 80, .allow = {"10.0.0.0/8"}});
+    notes(writes(guarded), false);
+    EXPECT_EQ(phase(), ReleasePhase::RolledBack);
+    EXPECT_EQ(view.spec("web")->routes, guarded.routes);
 }
 
 TEST_F(Releases, ScalingAfterARollbackDoesNotTryAgain) {

@@ -40,8 +40,10 @@ std::vector<std::string> secret_constraints(const SecretRecord& record) {
 // A job still contains its previous version after the release has proven good, but never runs it.
 bool may_need_secret(const placement::View& view, const std::string& user,
                      const std::string& name) {
-    if (view.release(user).phase != placement::ReleasePhase::Proven) return true;
-    if (job::route_secrets(*view.wish(user)).contains(name)) return true;
+    using enum placement::ReleasePhase;
+    const auto phase = view.release(user).phase;
+    if (phase != Proven && phase != Reverted) return true;
+    if (job::route_secrets(*view.spec(user)).contains(name)) return true;
     const auto& mounts = view.wish(user)->container.secrets;
     return std::any_of(mounts.begin(), mounts.end(),
                        [&](const job::SecretMount& mount) { return mount.source == name; });
