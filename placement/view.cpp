@@ -12,25 +12,27 @@ void take_out(std::map<std::string, std::set<std::string>>& lists, const std::st
     if (list->second.empty()) lists.erase(list);
 }
 
+void remove_from_indexes(View& view, const std::string& name, const job::Spec& spec) {
+    take_out(view.plain_names, job::plain_name_of(name, spec.container.labels), name);
+    for (const After& after : spec.after) {
+        take_out(view.dependents, after.job, name);
+    }
+    take_out(view.dependents, job::service_of_hook(spec), name);
+    for (const Mount& mount : spec.container.mounts) {
+        take_out(view.users, mount.source, name);
+    }
+    for (const auto& network : spec.naming.networks) {
+        take_out(view.networks, network, name);
+    }
+}
+
 }  // namespace
 
 void View::see(const JobChanged& job) {
     changed_jobs.note(job.job);
     secrets.see_job(job.job, job.spec);
     JobView& known = jobs[job.job];
-    if (known.spec) {
-        take_out(plain_names, job::plain_name_of(job.job, known.spec->container.labels), job.job);
-        for (const After& after : known.spec->after) {
-            take_out(dependents, after.job, job.job);
-        }
-        take_out(dependents, job::service_of_hook(*known.spec), job.job);
-        for (const Mount& mount : known.spec->container.mounts) {
-            take_out(users, mount.source, job.job);
-        }
-        for (const auto& network : known.spec->naming.networks) {
-            take_out(networks, network, job.job);
-        }
-    }
+    if (known.spec) remove_from_indexes(*this, job.job, *known.spec);
     known = {job.gen, std::nullopt, job.sealed_at};
     routed.erase(job.job);
     if (!job.spec) return;
