@@ -1,6 +1,7 @@
 """The everyday commands against real agents with the fake runtime."""
 import json
 import os
+import shutil
 import signal
 import subprocess
 from harness import ProcessTest, SHOAL, main, until
@@ -158,6 +159,9 @@ class Commands(ProcessTest):
     def test_doctor_works_with_and_without_an_agent(self):
         a = self.alone()
         checks = {c["check"]: c for c in a.cli("doctor", "-o", "json").json()}
+        # The test suite keeps its own HAProxy, so the machine may have none.
+        has_haproxy = shutil.which("haproxy", path="/usr/sbin:/usr/bin:/usr/local/sbin:/usr/local/bin")
+        self.assertEqual(checks.pop("haproxy", {}).get("state"), None if has_haproxy else "warning")
         self.assertEqual(len(checks), 10)
         self.assertEqual(checks["agent"]["state"], "ok", checks)
         self.assertEqual(checks["data"], {"check": "data", "state": "ok", "fix": "",
