@@ -12,6 +12,7 @@ namespace shoal::compose {
 namespace {
 
 constexpr std::string_view kSharedNetwork = "service:";
+constexpr std::string_view kNetworkOfContainer = "container:";
 
 // The keys that describe a whole replica or job.
 constexpr auto kKeysOfTheJob = std::to_array<std::string_view>(
@@ -123,17 +124,34 @@ const char* companion_fault(const Service& service, const Service* main) {
     return nullptr;
 }
 
+const Member* service_with_container_name(const Value& services, std::string_view name) {
+    const auto found = std::ranges::find_if(services.members, [&](const Member& service) {
+        return !name.empty() && at(service.value, "container_name").text == name;
+    });
+    return found == services.members.end() ? nullptr : &*found;
+}
+
 }  // namespace
 
 void read_companion(const Value& keys, const Surroundings& around, Service& out,
                     Problems& problems) {
     const Value& mode = at(keys, "network_mode");
-    if (!mode.text.starts_with(kSharedNetwork)) return;
+    const bool names_container = mode.text.starts_with(kNetworkOfContainer);
+    if (!names_container && !mode.text.starts_with(kSharedNetwork)) return;
     const Path path{"services", out.name, "network_mode"};
-    const auto name = mode.text.substr(kSharedNetwork.size());
+    const auto name = mode.text.substr(mode.text.find(':') + 1);
+    const Value& services = at(around.root, "services");
     if (auto left_out = left_out_on_request(path, mode.mark, around.ignored)) {
         out.findings.push_back(std::move(*left_out));
-    } else if (at(around.root, "services").find(name) == nullptr) {
+    } else if (names_container) {
+        if (const Member* main = service_with_container_name(services, name)) {
+            out.companion_of = main->key;
+            return;
+        }
+        out.findings.push_back({path, mode.mark, Treatment::Refused,
+                                "no service of this project has the container_name " + shown(name) +
+                                    "; move both services into one file"});
+    } else if (services.find(name) == nullptr) {
         problems.add(mode.mark, "network_mode: " + shown(name) +
                                     " is not defined; declare it under the top-level 'services'");
     } else {

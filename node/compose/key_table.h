@@ -14,7 +14,9 @@ inline constexpr std::string_view kByName =
     "the node assigns the address; connect to the service by name";
 inline constexpr std::string_view kBuildPrivileges =
     "a build has only the privileges that the build tool grants by default";
-inline constexpr std::string_view kPlainVolumes = "volumes are local directories on one node";
+inline constexpr std::string_view kPlainVolumes =
+    "there are no volume plugins; to survive the loss of a node, use 'x-shoal: {standby: true}' or "
+    "an NFS share";
 inline constexpr std::string_view kHandedOver =
     "the content is read on this machine and sent with the job";
 inline constexpr std::string_view kOfCoolify = "a Coolify extension";
@@ -385,7 +387,7 @@ inline constexpr auto kKeyRules = std::to_array<KeyRule>({
     {"services.*.networks.*.driver_opts.**", Treatment::Refused, kOneNetwork},
     {"services.*.networks.*.priority", Treatment::Harmless, kOneNetwork},
     {"services.*.networks.*.gw_priority", Treatment::Harmless, kOneNetwork},
-    {"services.*.network_mode", Treatment::NotYet, "a container uses its own network, the host's, or that of another service of the project", "bridge|default|host|service:*"},
+    {"services.*.network_mode", Treatment::NotYet, "a container uses its own network, the host's, or that of another service of the project", "bridge|default|host|service:*|container:*"},
     {"services.*.links.**", Treatment::Honoured},
     {"services.*.external_links.**", Treatment::NotYet, "to reach a service of another project by name, attach both to the same network"},
     {"services.*.extra_hosts.**", Treatment::Honoured},

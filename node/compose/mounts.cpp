@@ -366,9 +366,10 @@ private:
     // Whether a source that has to exist is mounted. The node can mount what the user cannot read.
     bool check_source(Mark mark, const Mount& mount, bool is_file) {
         if (!place_.status || !place_.status(mount.source)) {
+            // The path is not shortened, because the user has to type it.
             refuse(mark, "no such file or directory; " +
-                             (is_file ? "create " : std::string{"create it first: mkdir -p "}) +
-                             shown(whole(mount.source)));
+                             (is_file ? "create '" : std::string{"create it first: mkdir -p '"}) +
+                             whole(mount.source) + "'");
             return false;
         }
         auto left_out = left_out_on_request(path_, mark, place_.ignored);

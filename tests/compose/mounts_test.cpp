@@ -247,6 +247,9 @@ TEST(FoldersBesideTheFile, AreRefusedIfTheyAreOnlyReadAndMissing) {
     EXPECT_THAT(findings.at(0).why, HasSubstr("create it first: mkdir -p '/srv/ann/shop/none'"));
     EXPECT_THAT(loaded(beside("'~/none:/etc:ro'", {})).findings.at(0).why,
                 HasSubstr("mkdir -p '/srv/ann/none'"));
+    const std::string long_name(100, 'x');
+    EXPECT_THAT(loaded(beside("'./" + long_name + ":/etc:ro'", {})).findings.at(0).why,
+                HasSubstr(long_name + "'"));
 }
 
 TEST(FoldersBesideTheFile, KeepOwnersAndModesAndAreReportedAsCopies) {

@@ -163,6 +163,25 @@ TEST(ComposeCompanions, CannotHaveSettingsOfTheWholeJob) {
         HasSubstr("dependency cycle"));
 }
 
+TEST(ComposeCompanions, MayNameTheContainerOfAnotherService) {
+    const auto with_mode = [](const std::string& name) {
+        return "services:\n  vpn: {image: vpn, container_name: tunnel}\n"
+               "  app: {image: app, network_mode: 'container:" +
+               name + "'}\n";
+    };
+    EXPECT_EQ(valid_jobs_of(loaded(with_mode("tunnel"))).at("vpn").container.containers.size(), 1U);
+    for (const char* name : {"vpn", "other", ""}) {
+        auto source = source_of(with_mode(name));
+        const auto findings = loaded(source).findings;
+        ASSERT_EQ(findings.size(), 1U) << name;
+        EXPECT_TRUE(is_refused(findings[0]));
+        EXPECT_THAT(findings[0].why,
+                    HasSubstr("no service of this project has the container_name"));
+        source.ignored.push_back(parse_path("services.app.network_mode").value());
+        EXPECT_EQ(valid_jobs_of(loaded(source)).size(), 2U);
+    }
+}
+
 TEST(ComposeCompanions, StayJobsOfTheirOwnIfTheKeyIsLeftOut) {
     auto source = source_of(file_with_companion("ports: [80]"));
     source.ignored.push_back(parse_path("services.*.network_mode").value());
