@@ -117,7 +117,11 @@ std::string copy_wait_reason(const View& view, const VolumeId& volume) {
     }
     if (!has_copy(view, volume)) return {};
     const auto copies = usable_copies(view, volume);
-    if (copies.empty() || (holder && view.is_present(*holder))) {
+    const bool is_being_installed =
+        std::ranges::any_of(copy_index(view).copies_of(volume), [&](const auto& copy) {
+            return copy->state == CopyState::Installing && view.is_present(copy.node);
+        });
+    if (copies.empty() || is_being_installed || (holder && view.is_present(*holder))) {
         return "volume " + to_string(volume) + ", which is being replaced by a copy";
     }
     return use_wait_reason(view, volume, copies);

@@ -92,6 +92,17 @@ TEST_F(CopyRequests, UseNeedsForceWhileTheHolderMayWrite) {
     EXPECT_EQ(world[1].view().holder(data), world.id(1));
 }
 
+TEST_F(CopyRequests, AreNotAdvisedWhileACopyIsBeingInstalled) {
+    CopyRecord restored = standby();
+    world.sees(1, VolumeSeen{world.id(0), data, std::nullopt});
+    EXPECT_NE(copy_wait_reason(world[1].view(), data).find("shoal volume use"), std::string::npos);
+    ++restored.id;
+    restored.state = CopyState::Installing;
+    world.sees(1, CopyFactSeen{world.id(0), copy_key(restored.id), Blob{encode_copy(restored)}});
+    EXPECT_EQ(copy_wait_reason(world[1].view(), data),
+              "volume data.0, which is being replaced by a copy");
+}
+
 TEST_F(CopyRequests, OnlyAStandbyGetsARoundAndOnlyOneThatWasOffered) {
     const CopyRecord copy = standby();
     EXPECT_FALSE(plan_round(world[0].view(), kCarol, copy.history, copy.round));
