@@ -86,10 +86,11 @@ Outcome<void> store_route_secrets(Context& context, const compose::Project& proj
 
 void remove_unused_route_secrets(Context& context, const std::string& project,
                                  const std::vector<Step>& steps) {
-    const auto had_routes = [](const Step& step) {
-        return !items_at(step.there, "routes").empty();
+    // A job keeps the secrets of its previous routes for a rollback, even if it has no route now.
+    const auto may_free_secrets = [](const Step& step) {
+        return step.kind == Step::Kind::Remove || !items_at(step.there, "routes").empty();
     };
-    if (std::ranges::none_of(steps, had_routes)) return;
+    if (std::ranges::none_of(steps, may_free_secrets)) return;
     const auto secrets =
         context.client.call({.path = "/v1/secrets", .query = {{"project", project}}});
     if (!secrets) return;

@@ -61,6 +61,13 @@ class Guards(GatewayTest):
         self.shoal("down", "-y", "-p", "shop")
         self.assertEqual(self.shoal("secret", "ls", "-q").out, "")
 
+    def test_down_removes_the_secret_of_a_route_that_was_dropped_before(self):
+        self.route({"host": "shop.test", "auth": {"basic": "users"}}, files={"users": f"b:{BCRYPT}"})
+        self.up({"web": self.service(image="web:2")})
+        self.assertNotEqual(self.shoal("secret", "ls", "-q").out, "", "a rollback needs it")
+        self.shoal("down", "-y", "-p", "shop")
+        self.assertEqual(self.shoal("secret", "ls", "-q").out, "")
+
     def test_jwt(self):
         keys = {name: os.path.join(self.root, name) for name in ("RS256", "ES256", "other")}
         openssl("genrsa", "-out", keys["RS256"], "2048")
