@@ -317,6 +317,19 @@ class Access(FacesTest):
                 self.assertEqual(a.api("PUT", "/v1/jobs/shop/x" + query, job, bearer(token))[0], 403, more)
         self.assertRegex(b.read_log(), r"PUT /v1/jobs/shop/x by node \w+ with token ci: denied")
 
+    def test_a_warning_about_a_hidden_service_stays_in_its_project(self):
+        a, = self.cluster("a")
+        token = self.add(a, "ci", "read", "--project", "shop")
+        for project in ("shop", "blog"):
+            self.assertEqual(a.cli("service", "register", f"{project}-web", "--port", "9", "--ttl", "1h").code, 0)
+            self.apply(a, name=f"{project}/web", image="example/web")
+
+        def hiding_jobs(headers):
+            warnings = a.api("GET", "/v1/status", headers=headers)[1]["warnings"]
+            return [text.split()[1] for text in warnings if " hides " in text]
+        until(lambda: hiding_jobs({}) == ["blog/web", "shop/web"], "both jobs hide a service", a)
+        self.assertEqual(hiding_jobs(bearer(token)), ["shop/web"])
+
     def test_commands_resolve_short_names_and_report_refusals(self):
         a, = self.cluster("a")
         text = b"services: {web: {image: example/web, restart: always, command: [serve]}}\n"

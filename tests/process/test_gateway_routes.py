@@ -1,4 +1,5 @@
 """Routes by host and path, the choice of a replica, and the commands that show and change them."""
+import json
 import os
 import pathlib
 import signal
@@ -92,6 +93,19 @@ class Routes(GatewayTest):
         self.until(lambda: "next" in self.tally(60, "shop.test"), "the weight of the file counts again")
         self.shoal("route", "weight", "shop/web=ten", code=2)
         self.assertIn("no slot 7", self.shoal("route", "weight", "shop/web.7=1", code=1).err)
+
+    def test_each_replica_gets_the_port_of_its_version(self):
+        new_port = free_port()
+        for node in self.nodes:
+            self.serve(node, new_port, node.name + "-new")
+        self.up({"web": self.service({"host": "shop.test"}, replicas=2)})
+        old = set(self.tally(20, "shop.test"))
+        free, = set(self.NAMES) - old
+        web = self.service({"host": "shop.test", "port": new_port}, replicas=2, image="web:2")
+        self.shoal("up", "-y", "--canary", "1", "-", stdin=json.dumps({"name": "shop", "services": {"web": web}}).encode())
+        self.until(lambda: set(self.tally(30, "shop.test")) == {*old, free + "-new"}, "both versions get requests")
+        self.shoal("promote", "shop/web")
+        self.until(lambda: [name[2:] for name in self.tally(30, "shop.test")] == ["-new"] * 2, "only the new port")
 
     def test_streams_and_requests_outlive_reloads_and_the_agent(self):
         grpc_port = free_port()

@@ -115,6 +115,14 @@ TEST_F(Writes, AWriteFewHaveYetIsSuccessWithAWarningThatNamesTheOthers) {
         "warning: the write is stored on 1 of 3 nodes, not yet on b, c; replication continues\n");
 }
 
+TEST_F(Writes, ALongListOfNodesThatLackAWriteIsNotPrintedBecauseItMayBeCut) {
+    node_.answers("POST /v1/jobs/web/scale",
+                  R"({"name": "web", "generation": 3, "acked": 1, "wanted": 2,
+                      "missing": ["a", "b", "c", "d", "e", "f", "g", "h", "i"]})");
+    EXPECT_EQ(run({"job", "scale", "web=4"}).err,
+              "warning: the write is stored on 1 of 2 nodes; replication continues\n");
+}
+
 TEST_F(Writes, AcksThatWereNotReachedExit5) {
     node_.refuses("POST /v1/jobs/web/scale", 504, "timeout", "1 of 3 copies; the write stands");
     EXPECT_EQ(run({"job", "scale", "web=4", "--acks", "3"}).exit, Exit::TimedOut);
