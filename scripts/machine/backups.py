@@ -10,7 +10,8 @@ def _saved_rows(guest: Guest, volume: str) -> int:
 
 
 def check(guest: Guest) -> str:
-    guest.run("apt-get -y install restic && mkdir /srv/backup && echo long-enough > /root/password")
+    guest.run("apt-get -y --no-install-recommends install restic", timeout=300)
+    guest.run("mkdir /srv/backup && echo long-enough > /root/password")
     guest.run("shoal backup init /srv/backup --password-file /root/password")
     guest.run(f"shoal run --name writer --backup --timeout {PATIENCE}m -v data:/data -v log:/log {make_image.NAME} "
               f"sh -c '{WRITER}'")
