@@ -6,7 +6,8 @@ WRITER = "trap exit TERM; while :; do echo row >> /log/rows; echo row >> /data/r
 
 
 def _saved_rows(guest: Guest, volume: str) -> int:
-    return int(guest.run(f"restic -r /srv/backup/*/{volume}.0 -p /root/password dump latest /rows | wc -l"))
+    guest.run(f"restic -r /srv/backup/*/{volume}.0 -p /root/password restore latest --target /root/{volume}")
+    return len(guest.run(f"cat /root/{volume}/*/rows").split())
 
 
 def check(guest: Guest) -> str:
