@@ -102,7 +102,8 @@ class Routes(GatewayTest):
         old = set(self.tally(20, "shop.test"))
         free, = set(self.NAMES) - old
         web = self.service({"host": "shop.test", "port": new_port}, replicas=2, image="web:2")
-        self.shoal("up", "-y", "--canary", "1", "-", stdin=json.dumps({"name": "shop", "services": {"web": web}}).encode())
+        text = json.dumps({"name": "shop", "services": {"web": web}})
+        self.shoal("up", "-y", "--canary", "1", "-", stdin=text.encode())
         self.until(lambda: set(self.tally(30, "shop.test")) == {*old, free + "-new"}, "both versions get requests")
         self.shoal("promote", "shop/web")
         self.until(lambda: [name[2:] for name in self.tally(30, "shop.test")] == ["-new"] * 2, "only the new port")

@@ -148,7 +148,8 @@ class BesideTheSecondRelease(Mixed, ProcessTest):
         self.upgrade(b)
         until(lambda: a.api("PUT", "/v1/jobs/pbx", large)[0] == 200, "the upgraded node knows ranges", a, b)
         self.assertEqual(self.job(a, "pbx")["ports"], large["ports"])
-        self.assertIn("project shop is up to date with ", a.cli("up", "-y", "-", stdin=(text % "always").encode()).out)
+        # Without -d, `up` would wait for a replica that the upgraded agent has just adopted.
+        self.assertIn("project shop is up to date with ", a.cli("up", "-d", "-", stdin=(text % "always").encode()).out)
         self.assertIn("    changes  restart\n", a.cli("up", "-y", "-", stdin=(text % "on-failure").encode()).err)
         after = self.job(a, "shop%2Fweb")
         self.assertEqual((after["ports"], after["expose"]), (before["ports"], before["expose"]))
