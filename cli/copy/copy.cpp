@@ -10,6 +10,7 @@
 #include "cli/jobs/exec_call.h"
 #include "cli/text/text.h"
 #include "cli/text/utf8_check.h"
+#include "node/api/shell_word.h"
 
 #include <fmt/format.h>
 
@@ -86,7 +87,8 @@ private:
         }
         if (leaves && (to_.path.starts_with("/dev/std") || to_.path.starts_with("/dev/fd/"))) {
             return refuse("cp does not write a file to a stream",
-                          "shoal exec " + from_.replica + " cat " + from_.path, Exit::Usage);
+                          "shoal exec " + from_.replica + " cat " + api::shell_word(from_.path),
+                          Exit::Usage);
         }
         if (leaves && to_.path == "-" && context_.world.out_is_terminal) {
             return refuse("'-' writes a tar archive, and standard output is a terminal",

@@ -2,6 +2,7 @@
 
 #include "cli/text/files.h"
 #include "cli/text/output.h"
+#include "node/api/shell_word.h"
 #include "node/os/descriptor.h"
 
 #include <fmt/format.h>
@@ -137,7 +138,7 @@ Outcome<SavedContexts> load_contexts(const World& world) {
     const auto wanted = "read the contexts in " + path;
     if ((facts.st_mode & 0077U) != 0) {
         return failed({Exit::Failed, wanted, "other users can access the tokens in this file",
-                       "chmod 600 " + path});
+                       "chmod 600 " + api::shell_word(path)});
     }
     const auto text = read_file(path);
     if (!text) return failed({Exit::Failed, wanted, text.error().detail, {}});

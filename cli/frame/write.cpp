@@ -2,6 +2,7 @@
 
 #include "cli/text/human.h"
 #include "cli/text/text.h"
+#include "node/api/limits.h"
 
 #include <fmt/format.h>
 
@@ -16,9 +17,8 @@ std::string word_on_missing(const Json& answer) {
     const auto acked = count_at(answer, "acked");
     const auto wanted = count_at(answer, "wanted");
     if (acked >= wanted) return {};
-    constexpr std::size_t kNamesShownMax = 8;  // A longer list may be incomplete.
     auto missing = texts_at(answer, "missing");
-    if (missing.size() > kNamesShownMax) missing.clear();
+    if (missing.size() > api::kMissingNodesShownMax) missing.clear();
     return fmt::format("the write is stored on {} of {}{}; replication continues", acked,
                        counted(wanted, "node"),
                        missing.empty() ? "" : ", not yet on " + join(missing, ", "));

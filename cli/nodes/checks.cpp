@@ -4,6 +4,7 @@
 #include "cli/text/human.h"
 #include "cli/text/text.h"
 #include "node/api/containerd_version.h"
+#include "node/api/shell_word.h"
 
 #include <fmt/format.h>
 
@@ -118,7 +119,7 @@ Check data_dir(const Patient& patient) {
         return bad("data",
                    fmt::format("{} is accessible to other users (mode {:04o}) and contains secrets",
                                path, folder.mode),
-                   "sudo chmod 700 " + path);
+                   "sudo chmod 700 " + api::shell_word(path));
     }
     const auto complaints = warnings_with(patient.status, {"database", "journal"});
     if (!complaints.empty()) {

@@ -1,7 +1,8 @@
 #include "cli/text/text.h"
 
+#include "node/api/shell_word.h"
+
 #include <algorithm>
-#include <cctype>
 
 namespace shoal::cli {
 namespace {
@@ -20,20 +21,6 @@ std::size_t direction_mark_at(std::string_view text) {
         text[1] == '\x80' && (last == 0x8E || last == 0x8F || (last >= 0xAA && last <= 0xAE));
     const bool is_isolate = text[1] == '\x81' && last >= 0xA6 && last <= 0xA9;
     return is_mark || is_isolate ? 3 : 0;
-}
-
-bool needs_no_quotes(char c) {
-    return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
-           std::string_view{"@%+=:,./_-"}.find(c) != std::string_view::npos;
-}
-
-std::string shell_word(const std::string& word) {
-    if (!word.empty() && std::all_of(word.begin(), word.end(), needs_no_quotes)) return word;
-    std::string out = "'";
-    for (const char c : word) {
-        out += c == '\'' ? std::string{"'\\''"} : std::string{c};
-    }
-    return out + "'";
 }
 
 }  // namespace
@@ -98,7 +85,7 @@ std::string shell_line(const std::vector<std::string>& words) {
     std::vector<std::string> out;
     out.reserve(words.size());
     for (const auto& word : words) {
-        out.push_back(shell_word(word));
+        out.push_back(api::shell_word(word));
     }
     return join(out, " ");
 }

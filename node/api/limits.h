@@ -1,4 +1,4 @@
-// What fits into a job, for those who want to know before a node says no.
+// Limits that both the nodes and their clients need to know.
 #pragma once
 
 #include <cstddef>
@@ -10,5 +10,8 @@ inline constexpr std::size_t kJobItemsMax = 1024;  // variables, or labels
 
 // The body of a request that submits a job: 8 MiB of files in base64, and the rest.
 inline constexpr std::size_t kJobBodyMax = std::size_t{12} << 20U;
+
+// A longer list of the nodes that lack a write may be incomplete, so messages do not show it.
+inline constexpr std::size_t kMissingNodesShownMax = 8;
 
 }  // namespace shoal::api

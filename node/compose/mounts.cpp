@@ -1,13 +1,14 @@
 #include "node/compose/mounts.h"
 
 #include "node/api/quantities.h"
+#include "node/api/shell_word.h"
 #include "node/compose/first_release.h"
 #include "node/compose/handing_over.h"
 #include "node/compose/mount_sources.h"
 #include "node/compose/paths.h"
 #include "node/compose/templates.h"
+#include "node/compose/volume_drivers.h"
 #include "node/job/docker_socket.h"
-#include "node/job/shares.h"
 
 #include <algorithm>
 #include <array>
@@ -23,9 +24,6 @@ namespace {
 constexpr std::string_view kSocket =
     "containerd's socket would give the container root access to its node; mount "
     "/var/run/docker.sock for a read-only Docker API";
-constexpr std::string_view kDriver =
-    "a volume is a local directory on a node, or a share of the type nfs, nfs4, cifs or smb3; "
-    "mount other file systems on the node and use a bind mount";
 constexpr std::string_view kVolumeTemplate =
     "a template here can only name a field such as {{.Task.Slot}}, and for an external volume only "
     "a field of .Service";
@@ -61,40 +59,6 @@ using job::MountKind;
 // The words of the long form.
 constexpr std::array<std::pair<std::string_view, MountKind>, 3> kTypes{
     {{"volume", MountKind::Volume}, {"bind", MountKind::Bind}, {"tmpfs", MountKind::Tmpfs}}};
-
-// The folder of the host that a declared volume stands for: `driver_opts: {type: none, o: bind,
-// device: /srv/data}`. Empty: it is a volume.
-std::string bound_folder(const Value& declared) {
-    const auto& options = at(declared, "driver_opts");
-    const auto words = "," + at(options, "o").text + ",";
-    const bool binds =
-        words.find(",bind,") != std::string::npos || words.find(",rbind,") != std::string::npos;
-    return binds ? at(options, "device").text : std::string{};
-}
-
-Mount as_share(Mount mount, const Value& declared) {
-    const auto& options = at(declared, "driver_opts");
-    mount.kind = MountKind::Share;
-    mount.fs_type = at(options, "type").text;
-    mount.device = at(options, "device").text;
-    mount.options = at(options, "o").text;
-    return mount;
-}
-
-// Says why a declared volume is not a share. Empty: it is one.
-std::string share_refusal(const Value& declared) {
-    const Mount share = as_share({}, declared);
-    const auto& type = share.fs_type;
-    if (!type.starts_with("nfs") && type != "cifs" && type != "smb3") return std::string{kDriver};
-    for (const auto& option : at(declared, "driver_opts").members) {
-        if (option.key != "type" && option.key != "device" && option.key != "o") {
-            return "a share takes only type, device and o; write mount options in o";
-        }
-    }
-    const auto& external = at(declared, "external");
-    if (is_said(external) && !external.is_truth(false)) return "a share cannot be external";
-    return job::share_fault(share);
-}
 
 class MountReader {
 public:
@@ -368,8 +332,8 @@ private:
         if (!place_.status || !place_.status(mount.source)) {
             // The path is not shortened, because the user has to type it.
             refuse(mark, "no such file or directory; " +
-                             (is_file ? "create '" : std::string{"create it first: mkdir -p '"}) +
-                             whole(mount.source) + "'");
+                             std::string{is_file ? "create " : "create it first: mkdir -p "} +
+                             api::shell_word(whole(mount.source)));
             return false;
         }
         auto left_out = left_out_on_request(path_, mark, place_.ignored);
@@ -432,21 +396,6 @@ private:
 };
 
 }  // namespace
-
-std::vector<Finding> judge_volumes(const Value& root, const std::vector<Path>& ignored) {
-    std::vector<Finding> out;
-    for (const auto& volume : at(root, "volumes").members) {
-        const auto& options = at(volume.value, "driver_opts");
-        if (options.members.empty() || !bound_folder(volume.value).empty()) continue;
-        const Path path{"volumes", volume.key, "driver_opts"};
-        if (auto why = share_refusal(volume.value); !why.empty()) {
-            out.push_back({path, options.mark, Treatment::Refused, std::move(why)});
-        } else if (auto finding = left_out_as_before(path, options.mark, ignored)) {
-            out.push_back(std::move(*finding));
-        }
-    }
-    return out;
-}
 
 Mounts read_mounts(const Value& service, const MountPlace& place, Problems& problems) {
     MountReader reader{place, problems};

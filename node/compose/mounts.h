@@ -36,10 +36,6 @@ struct Mounts {
     std::vector<job::Mount> travelling{};  // the mounts whose content was copied into `files`
 };
 
-// What declared volumes ask of a driver that there is not.
-[[nodiscard]] std::vector<Finding> judge_volumes(const Value& root,
-                                                 const std::vector<Path>& ignored);
-
 [[nodiscard]] Mounts read_mounts(const Value& service, const MountPlace& place, Problems& problems);
 
 }  // namespace shoal::compose

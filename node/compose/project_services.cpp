@@ -6,6 +6,7 @@
 #include "node/compose/networks.h"
 #include "node/compose/pods.h"
 #include "node/compose/size.h"
+#include "node/compose/volume_drivers.h"
 
 #include <algorithm>
 #include <iterator>

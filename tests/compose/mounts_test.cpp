@@ -244,12 +244,14 @@ TEST(FoldersBesideTheFile, TravelIfTheyAreReadAndSmall) {
 
 TEST(FoldersBesideTheFile, AreRefusedIfTheyAreOnlyReadAndMissing) {
     const auto findings = loaded(beside("'./none:/etc:ro'", {})).findings;
-    EXPECT_THAT(findings.at(0).why, HasSubstr("create it first: mkdir -p '/srv/ann/shop/none'"));
+    EXPECT_THAT(findings.at(0).why, HasSubstr("create it first: mkdir -p /srv/ann/shop/none"));
     EXPECT_THAT(loaded(beside("'~/none:/etc:ro'", {})).findings.at(0).why,
-                HasSubstr("mkdir -p '/srv/ann/none'"));
+                HasSubstr("mkdir -p /srv/ann/none"));
+    EXPECT_THAT(loaded(beside("\"./ann's files:/etc:ro\"", {})).findings.at(0).why,
+                HasSubstr(R"(mkdir -p '/srv/ann/shop/ann'\''s files')"));
     const std::string long_name(100, 'x');
     EXPECT_THAT(loaded(beside("'./" + long_name + ":/etc:ro'", {})).findings.at(0).why,
-                HasSubstr(long_name + "'"));
+                HasSubstr(long_name));
 }
 
 TEST(FoldersBesideTheFile, KeepOwnersAndModesAndAreReportedAsCopies) {

@@ -1,5 +1,6 @@
 #include "node/host/core/operation.h"
 
+#include "node/api/limits.h"
 #include "node/host/core/node_names.h"
 
 namespace shoal::host {
@@ -11,8 +12,7 @@ std::string too_few_copies(const store::WriteDone& written, const WriteReceipt& 
         if (!names.empty()) names += ", ";
         names += name;
     }
-    constexpr std::size_t kNamesShownMax = 8;  // A longer list may be incomplete.
-    if (receipt.missing.size() > kNamesShownMax) names = "the other nodes";
+    if (receipt.missing.size() > api::kMissingNodesShownMax) names = "the other nodes";
     return "the write has taken effect, but is stored on only " + std::to_string(written.acked) +
            " of the " + std::to_string(written.wanted) + " required nodes; " +
            (names.empty() ? "no other node is available" : "replication continues to " + names);

@@ -1,5 +1,6 @@
 #include "node/host/identity/token.h"
 
+#include "node/api/shell_word.h"
 #include "node/base/ascii.h"
 #include "node/base/check.h"
 #include "node/base/version.h"
@@ -150,7 +151,7 @@ Result<TokenRead> read_token(const std::string& path) {
         text = std::move(file->text);
         if ((file->mode & 0077U) != 0 && path != "-") {
             out.warning = path + " holds a join token and can be read by others (mode " +
-                          mode_text(file->mode) + "): chmod 600 " + path;
+                          mode_text(file->mode) + "): chmod 600 " + api::shell_word(path);
         }
     }
     const auto token = check_either_token(text);

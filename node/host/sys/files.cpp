@@ -1,5 +1,6 @@
 #include "node/host/sys/files.h"
 
+#include "node/api/shell_word.h"
 #include "node/host/sys/secret.h"
 #include "node/os/descriptor.h"
 
@@ -80,12 +81,12 @@ Result<void> check_private(const std::string& path, const FileFacts& facts, uid_
         return fail(Errc::Denied, kind + path + " belongs to user " + std::to_string(facts.owner) +
                                       ", but this process runs as user " + std::to_string(self) +
                                       ": run as that user, or: chown " + std::to_string(self) +
-                                      " " + path);
+                                      " " + api::shell_word(path));
     }
     if ((facts.mode & 0077U) != 0) {
         return fail(Errc::Denied, kind + path + " has mode " + mode_text(facts.mode) +
                                       ", so other users can access the keys: chmod " +
-                                      (facts.directory ? "700 " : "600 ") + path);
+                                      (facts.directory ? "700 " : "600 ") + api::shell_word(path));
     }
     return {};
 }
