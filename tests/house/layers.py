@@ -51,7 +51,7 @@ THIRD_PARTY = {
     # Generated at build time, and slow to compile.
     "github.com/containerd/": tuple(f"node/host/containerd/{name}" for name in ("client", "stream", "stubs")),
     "google/protobuf": ("node/host/containerd/",),
-    "absl/": ("node/host/features/jobs/time_zones.cpp",),
+    "absl/": ("node/host/features/jobs/time_zones.cpp", "node/host/containerd/connection.cpp"),
     "archive": ("node/host/containerd/archive.",),
     "spdlog/": ("node/host/", "cmake/libraries/spdlog.", "tests/fuzz/", "tests/host/core/access_test."),
     "ldns/": ("node/host/dns/records.",),

@@ -107,6 +107,22 @@ TEST(Silence, SkipsLooksOnlyWhileNoFlowIsNewOrWaiting) {
     EXPECT_FALSE(silence.may_skip_look(8));
 }
 
+TEST(Silence, NeedsNoLookWhileTheHostForwardsNothing) {
+    const auto statistics = [](int received, int forwarded) {
+        return "Ip: Forwarding InReceives ForwDatagrams InDiscards\nIp: 1 " +
+               std::to_string(received) + " " + std::to_string(forwarded) + " 0\nIcmp: InMsgs\n";
+    };
+    Silence silence;
+    EXPECT_FALSE(silence.is_host_idle(statistics(10, 5)));
+    EXPECT_TRUE(silence.is_host_idle(statistics(20, 5)));
+    EXPECT_FALSE(silence.is_host_idle(statistics(20, 6)));
+    EXPECT_FALSE(silence.is_host_idle(""));
+    EXPECT_FALSE(silence.is_host_idle(""));
+    EXPECT_FALSE(silence.is_host_idle(statistics(20, 6)));
+    (void)silence.look({flow_to(kAnn, false)});
+    EXPECT_FALSE(silence.is_host_idle(statistics(20, 6)));
+}
+
 TEST(Silence, IsNotThatOfManyWhoAreAnsweredInTime) {
     Silence silence;
     for (std::uint32_t id = 0; id < 50; ++id) {

@@ -1,5 +1,6 @@
 #include "node/host/containerd/connection.h"
 
+#include <absl/synchronization/mutex.h>
 #include <climits>
 
 namespace shoal::host::ctrd {
@@ -42,7 +43,11 @@ Errc code_of(const grpc::Status& status) {
 }  // namespace
 
 Connection::Connection(const std::string& socket) {
+    // Debian builds Abseil with this debugging aid, which records each lock that gRPC takes.
+    absl::SetMutexDeadlockDetectionMode(absl::OnDeadlockCycle::kIgnore);
     grpc::ChannelArguments arguments;
+    // Estimating the bandwidth of a local socket would cost a ping after each response.
+    arguments.SetInt(GRPC_ARG_HTTP2_BDP_PROBE, 0);
     arguments.SetMaxReceiveMessageSize(kMessageMax);
     arguments.SetMaxSendMessageSize(kMessageMax);
     arguments.SetInt(GRPC_ARG_INITIAL_RECONNECT_BACKOFF_MS, kReconnectMinMs);

@@ -1,6 +1,7 @@
 #include "node/host/network/flows.h"
 
 #include <algorithm>
+#include <sstream>
 #include <utility>
 
 namespace shoal::network {
@@ -30,6 +31,16 @@ bool has(const std::set<Answerer>& all, Answerer one) {
     if (all.contains(one)) return true;
     one.at.port = 0;
     return all.contains(one);
+}
+
+// The first line names the counters of IP, and the second has their values. Empty: it is missing.
+std::string forwarded_packets(const std::string& statistics) {
+    std::istringstream names{statistics.substr(0, statistics.find('\n'))};
+    std::istringstream values{statistics.substr(statistics.find('\n') + 1)};
+    for (std::string name, value; names >> name && values >> value;) {
+        if (name == "ForwDatagrams") return value;
+    }
+    return {};
 }
 
 }  // namespace
@@ -74,6 +85,11 @@ bool Silence::may_skip_look(std::optional<std::uint64_t> flow_count) {
     flow_count_ = flow_count;
     skipped_looks_ = skips ? skipped_looks_ + 1 : 0;
     return skips;
+}
+
+bool Silence::is_host_idle(const std::string& statistics) {
+    const auto before = std::exchange(forwarded_, forwarded_packets(statistics));
+    return !before.empty() && before == forwarded_ && asked_.empty() && silent_.empty();
 }
 
 bool Silence::look(const std::vector<Flow>& unanswered) {

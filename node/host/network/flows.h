@@ -11,6 +11,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <string>
 #include <vector>
 
 namespace shoal::network {
@@ -60,6 +61,10 @@ public:
     // number can hide a new flow behind one that has expired, so this is never true for long.
     [[nodiscard]] bool may_skip_look(std::optional<std::uint64_t> flow_count);
 
+    // Takes the text of /proc/net/snmp before a look. Returns true if that can be left out too,
+    // because nothing waits and the host has forwarded no packet since the last one.
+    [[nodiscard]] bool is_host_idle(const std::string& statistics);
+
     [[nodiscard]] const std::set<Target>& targets() const { return targets_; }
 
 private:
@@ -68,6 +73,7 @@ private:
     std::set<Target> targets_;
     std::optional<std::uint64_t> flow_count_;
     int skipped_looks_ = 0;
+    std::string forwarded_;  // the number of packets, as the kernel prints it
 };
 
 }  // namespace shoal::network

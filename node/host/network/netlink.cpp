@@ -3,9 +3,12 @@
 #include "node/host/network/files.h"
 #include "node/os/descriptor.h"
 
+#include <array>
 #include <cerrno>
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/netlink.h>
+#include <linux/rtnetlink.h>
+#include <memory>
 #include <netinet/in.h>
 #include <sys/socket.h>
 
@@ -16,6 +19,7 @@ namespace {
 constexpr std::size_t kDatagramMax = 65'536;
 // A host whose routes change all the time still gets an answer, if not a consistent one.
 constexpr int kTriesMax = 5;
+constexpr int kNotificationsMax = 1024;  // at a time, because they may never end
 
 // What the kernel has to say beyond the number.
 std::string explanation(ByteView payload, std::uint16_t flags) {
@@ -70,6 +74,28 @@ Result<Netlink> Netlink::sockets() {
     return open(NETLINK_SOCK_DIAG);
 }
 
+Result<Netlink> Netlink::routing_notifications() {
+    auto out = routing();
+    if (!out) return out;
+    sockaddr_nl groups{};
+    groups.nl_family = AF_NETLINK;
+    groups.nl_groups = RTMGRP_LINK | RTMGRP_IPV4_IFADDR | RTMGRP_IPV4_ROUTE;
+    if (::bind(out->socket_.get(), reinterpret_cast<const sockaddr*>(&groups), sizeof groups) !=
+        0) {
+        return fail(system_error("subscribing to changes of links and routes", errno));
+    }
+    return out;
+}
+
+bool Netlink::take_notifications() const {
+    for (int taken = 0; taken < kNotificationsMax; ++taken) {
+        const bool is_empty =
+            ::recv(socket_.get(), nullptr, 0, MSG_DONTWAIT) < 0 && errno == EAGAIN;
+        if (is_empty) return taken > 0;
+    }
+    return true;
+}
+
 Result<std::vector<Reply>> Netlink::ask(Message message, const std::string& doing) {
     for (int tries = 1;; ++tries) {
         auto answer = once(message.finished(++sequence_), doing);
@@ -114,7 +140,8 @@ Result<Netlink::Answer> Netlink::once(const Bytes& question, const std::string& 
 }
 
 Result<void> Netlink::receive(const std::string& doing, Answer& answer) {
-    Bytes buffer(kDatagramMax);
+    const auto storage = std::make_unique_for_overwrite<std::array<std::uint8_t, kDatagramMax>>();
+    auto& buffer = *storage;
     sockaddr_nl from{};
     socklen_t from_size = sizeof from;
     const auto got = ::recvfrom(socket_.get(), buffer.data(), buffer.size(), MSG_TRUNC,

@@ -22,6 +22,11 @@ public:
     static Result<Netlink> routing();
     static Result<Netlink> netfilter();
     static Result<Netlink> sockets();
+    // A socket that is notified of each change of a link, or of an IPv4 address or route.
+    static Result<Netlink> routing_notifications();
+
+    // Discards the notifications that have arrived. True if there were any, or if some were lost.
+    [[nodiscard]] bool take_notifications() const;
 
     // Blocks until the kernel has done it. `doing` begins the error: "adding link x: File exists";
     // where the kernel explains itself, its explanation follows.

@@ -44,7 +44,7 @@ Result<void> take_over(const RunDirectory& run, const Settings& settings) {
 
 }  // namespace
 
-Network::Network(const Settings& settings, Netlink kernel, BridgePlan bridge)
+Network::Network(const Settings& settings, Netlink kernel, Netlink notifications, BridgePlan bridge)
     : names_(names_of(settings.node)),
       run_(settings.run_dir),
       bridge_(std::move(bridge)),
@@ -56,7 +56,8 @@ Network::Network(const Settings& settings, Netlink kernel, BridgePlan bridge)
                 translator_.memory().members),
       forwarding_(firewall_, run_.forwarding_path(), settings.forward_for_all),
       ports_(settings.dynamic_ports, settings.node.low),
-      tunnel_({names_.tunnel, settings.tunnel, bridge_.subnet.gateway(), run_.tunnelled_path()}) {}
+      tunnel_({names_.tunnel, settings.tunnel, bridge_.subnet.gateway(), run_.tunnelled_path()}),
+      watch_(std::move(notifications)) {}
 
 Result<std::unique_ptr<Network>> Network::open(const Settings& settings) {
     if (settings.dynamic_ports.first == 0 ||
@@ -70,6 +71,8 @@ Result<std::unique_ptr<Network>> Network::open(const Settings& settings) {
     if (!contents) return fail(contents.error());
     auto kernel = Netlink::routing();
     if (!kernel) return fail(kernel.error());
+    auto notifications = Netlink::routing_notifications();
+    if (!notifications) return fail(notifications.error());
 
     const Names names = names_of(settings.node);
     const SubnetWish wish{settings.subnet_file,    settings.bridge_subnet,
@@ -80,8 +83,11 @@ Result<std::unique_ptr<Network>> Network::open(const Settings& settings) {
     const auto mtu = uplink_mtu(*kernel);
     if (!mtu) return fail(mtu.error());
 
-    std::unique_ptr<Network> out{new Network{
-        settings, std::move(*kernel), {names.bridge, subnets->bridge, subnets->services, *mtu}}};
+    std::unique_ptr<Network> out{
+        new Network{settings,
+                    std::move(*kernel),
+                    std::move(*notifications),
+                    {names.bridge, subnets->bridge, subnets->services, *mtu}}};
     if (auto swept = out->sweep(*contents); !swept) return fail(swept.error());
     out->adopt(contents->alive);
     if (auto begun = out->begin(); !begun) return fail(begun.error());
@@ -291,7 +297,9 @@ Result<void> Network::serve(std::vector<Project> projects, std::vector<Ipv4> mem
     const auto without = translator_.take(std::move(projects), std::move(members), around);
     if (!without) return fail(without.error());
     entrances_.want(around.entrances);
-    if (tunnel_.want(around.peers, around.self)) (void)tunnel_.ensure(kernel_);  // The watch tells.
+    if (tunnel_.want(around.peers, around.self) && !tunnel_.ensure(kernel_)) {
+        watch_.request_link_check();  // The watch tries again, and reports the error.
+    }
     if (auto set = firewall_.set_members(translator_.memory().members, mappings()); !set)
         return set;
     if (auto translated = translate(); !translated) return translated;

@@ -24,6 +24,7 @@
 #include "node/host/network/run_directory.h"
 #include "node/host/network/translator.h"
 #include "node/host/network/tunnel.h"
+#include "node/host/network/watch_state.h"
 #include "node/host/network/wire.h"
 
 #include <map>
@@ -108,10 +109,11 @@ public:
 
     // Leads connections past replicas that let them wait, and past a tunnel that is silent. For a
     // few times a second; costs a walk of the kernel over its flows while a service has replicas to
-    // choose from, and else nothing.
+    // choose from and the host forwards packets, and else nothing.
     void look();
 
-    // Restores what others removed or reset. Cheap while nothing changed: no program is run.
+    // Restores what others removed or reset. While nothing changes, it runs no program and lists
+    // neither links nor routes.
     [[nodiscard]] WatchReport watch();
 
     // What open() changed on the host beyond its own things, and what may stand in the way.
@@ -125,7 +127,7 @@ public:
                                                                 const std::string& run_dir);
 
 private:
-    Network(const Settings& settings, Netlink kernel, BridgePlan bridge);
+    Network(const Settings& settings, Netlink kernel, Netlink notifications, BridgePlan bridge);
 
     [[nodiscard]] Result<void> begin();
     void adopt(const std::vector<Record>& alive);
@@ -139,6 +141,7 @@ private:
 
     void repair_rules(WatchReport& report);
     void repair_links(WatchReport& report);
+    void repair_switches(WatchReport& report) const;
     void complete_links(WatchReport& report);
 
     [[nodiscard]] std::vector<Mapping> mappings() const;
@@ -159,7 +162,7 @@ private:
     Entrances entrances_;
     Tunnel tunnel_;
     std::vector<std::string> notices_;
-    std::vector<std::string> said_;  // failures of the last check
+    WatchState watch_;
 };
 
 }  // namespace shoal::network

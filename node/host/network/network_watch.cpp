@@ -4,7 +4,7 @@
 #include "node/host/network/network.h"
 
 #include <algorithm>
-#include <iterator>
+#include <utility>
 
 namespace shoal::network {
 namespace {
@@ -57,16 +57,16 @@ WatchReport Network::watch() {
     WatchReport report;
     note(report, forwarding_.ensure());
     repair_rules(report);  // before the bridge, as at the start
-    note(report, ensure_bridge(kernel_, bridge_));
-    repair_links(report);
-    note(report, tunnel_.ensure(kernel_));
+    if (watch_.begin_check()) {
+        note(report, ensure_bridge(kernel_, bridge_));
+        repair_links(report);
+        note(report, tunnel_.ensure(kernel_));
+    } else {
+        repair_switches(report);
+    }
     entrances_.try_again();
     note(report, translate().map([] { return std::string{}; }));
-    std::vector<std::string> fresh;
-    std::ranges::copy_if(report.failed, std::back_inserter(fresh), [&](const std::string& what) {
-        return std::ranges::find(said_, what) == said_.end();
-    });
-    said_ = std::exchange(report.failed, std::move(fresh));
+    report.failed = watch_.end_check(std::move(report.failed));
     return report;
 }
 
@@ -92,6 +92,15 @@ void Network::repair_links(WatchReport& report) {
     for (const auto& step : repair(kernel_, bridge_, wires)) {
         note(report, step);
     }
+}
+
+// The kernel sends no notification when one of these changes.
+void Network::repair_switches(WatchReport& report) const {
+    note(report, ensure_switches(bridge_.name));
+    for (const auto& entry : records_) {
+        note(report, ensure_switches(link_name(names_, bridge_.subnet, entry.second.address)));
+    }
+    if (!tunnel_.routed().empty()) note(report, ensure_switches(names_.tunnel));
 }
 
 // A run killed while it attached a container may have left any part of it undone.

@@ -164,6 +164,7 @@ bool Translator::look() {
     if (!has_choice_ && silence_.targets().empty()) return false;
     const auto count = read_file("/proc/sys/net/netfilter/nf_conntrack_count").value_or("");
     if (silence_.may_skip_look(parse_number<std::uint64_t>(trim(count, "\n")))) return false;
+    if (silence_.is_host_idle(read_file("/proc/thread-self/net/snmp").value_or(""))) return false;
     const auto flows = unanswered_within(plan_.services);
     return flows && silence_.look(*flows);
 }

@@ -102,6 +102,29 @@ TEST_F(Watch, RestoresSwitches) {
     expect_well();
 }
 
+TEST_F(Watch, RestoresSwitchesOfWhichTheKernelSendsNoNotification) {
+    open_web();
+    expect_well();
+    write_sysctl("net/ipv4/conf/shoal-7f3a91c2/route_localnet", "0");
+    write_sysctl("net/ipv4/conf/v7f3a91c2-0002/route_localnet", "0");
+    EXPECT_THAT(network_->watch().restored,
+                UnorderedElementsAre("net.ipv4.conf.shoal-7f3a91c2.route_localnet was 0",
+                                     "net.ipv4.conf.v7f3a91c2-0002.route_localnet was 0"));
+    expect_well();
+}
+
+TEST_F(Watch, RestoresARouteWhoseNotificationWasLostInAFlood) {
+    open_web();
+    std::string flood;
+    for (int metric = 1; metric <= 5000; ++metric) {
+        flood += "route add blackhole 198.51.100.0/24 metric " + std::to_string(metric) + "\n";
+    }
+    run(kHost, "ip -batch -", flood);
+    run(kHost, "ip route del " + to_string(web_.address));
+    EXPECT_THAT(network_->watch().restored, ElementsAre("the link of container web had no route"));
+    expect_well();
+}
+
 TEST_F(Watch, RestoresTheBridge) {
     open_web();
     run(kHost, "ip link delete shoal-7f3a91c2");
