@@ -32,6 +32,7 @@ class Agent:
         self.process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                                         stderr=subprocess.STDOUT, preexec_fn=_end_with_parent)
         os.set_blocking(self.process.stdout.fileno(), False)
+        self.is_ready = False
         self.alive = set()
         self.condemned = {}  # address -> when
         self.last_lines = collections.deque(maxlen=5)
@@ -77,13 +78,22 @@ class Agents:
         """Seconds until all know all, from when the second is started."""
         seed, *others = self.addresses
         self._launch(seed)
-        self._until(lambda: any(self.kind.ready in line for line in self.agents[seed].last_lines), "the first is up")
+        self._until(lambda: self.agents[seed].is_ready, "the first is up")
         self.kind.seed_is_up()
         since = time.monotonic()
         for address in others:
             self._launch(address)
             self._listen(0)
         self._until(self._all_know_all, "all know all")
+        return time.monotonic() - since
+
+    def start_apart(self):
+        """Seconds until as many as `start` launches are up, each as a cluster of its own. No join can be faster."""
+        since = time.monotonic()
+        for address in self.addresses[1:]:
+            self._launch(address, seed=address)
+            self._listen(0)
+        self._until(lambda: all(agent.is_ready for agent in self.agents.values()), "all are up")
         return time.monotonic() - since
 
     def lose(self, address, number):
@@ -143,8 +153,8 @@ class Agents:
             self._listen(min(left, 0.1))
         return True
 
-    def _launch(self, address):
-        agent = Agent(self.kind.command(self.addresses.index(address), address, self.addresses[0]))
+    def _launch(self, address, seed=None):
+        agent = Agent(self.kind.command(self.addresses.index(address), address, seed or self.addresses[0]))
         self.agents[address] = agent
         self.selector.register(agent.process.stdout, selectors.EVENT_READ, address)
 
@@ -163,6 +173,7 @@ class Agents:
                 self._hear(agent, line)
 
     def _hear(self, agent, line):
+        agent.is_ready = agent.is_ready or self.kind.ready in line
         said = self.kind.says(line)
         if said is None:
             return

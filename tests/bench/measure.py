@@ -66,18 +66,20 @@ class Bench:
         self.quiet()
         return out
 
-    def compare(self, count, samples):
+    def compare(self, count, sample_count):
         """Who goes first changes, so that neither always finds the caches warm."""
         shoal, bare = [], []
-        for sample in range(samples):
+        for sample in range(sample_count):
             for first in (sample % 2 == 0, sample % 2 == 1):
                 if first:
                     shoal.append(self.shoal(count))
                 else:
                     bare.append(starts.bare_seconds(self.events, self.bares, count, sample + 1))
-        say(row(f"submit -> {count} running, shoal", shoal, "s"))
-        say(row(f"start {count}, bare containerd calls", bare, "s"))
-        median = pick(sorted(shoal), 0.5), pick(sorted(bare), 0.5)
+        say(row(f"submit -> first of {count} created", [one.created for one in shoal], "s"))
+        say(row(f"create the first of {count}, bare", [one.created for one in bare], "s"))
+        say(row(f"submit -> {count} running, shoal", [one.running for one in shoal], "s"))
+        say(row(f"start {count}, bare containerd calls", [one.running for one in bare], "s"))
+        median = [pick(sorted(one.running for one in samples), 0.5) for samples in (shoal, bare)]
         say(f"{'':38} shoal - bare {(median[0] - median[1]) * 1000:.0f} ms, bare / shoal {median[1] / median[0]:.2f}"
             " (medians)")
 

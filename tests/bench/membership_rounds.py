@@ -19,6 +19,7 @@ from kinds import SecureShoal, Serf, Shoal
 
 # What is measured, its unit, and its decimals.
 ROWS = {
+    "all are up, without a join": ("s", 2),
     "all know all": ("s", 2),
     "SIGKILL -> first knows": ("s", 3),
     "SIGKILL -> all know": ("s", 3),
@@ -145,6 +146,9 @@ def main():
                 continue
             samples = collections.defaultdict(lambda: collections.defaultdict(list))
             for number in range(told.rounds):
+                for kind in kinds(told, folder):
+                    with Agents(kind, size, network) as agents:
+                        samples[kind.name]["all are up, without a join"].append(agents.start_apart())
                 for kind in kinds(told, folder)[::-1 if number % 2 else 1]:
                     for row, value in one_round(kind, size, told, network):
                         samples[kind.name][row].append(value)

@@ -80,6 +80,24 @@ def writes(registry: Registry, callers, seconds):
     return total
 
 
+def sync_seconds(folder):
+    """The median time in which the disk takes one appended value."""
+    took = []
+    with tempfile.TemporaryFile(dir=folder, buffering=0) as file:
+        for _ in range(KEYS):
+            since = time.monotonic()
+            file.write(VALUE.encode())
+            os.fdatasync(file.fileno())
+            took.append(time.monotonic() - since)
+    return statistics.median(took)
+
+
+def idle_seconds():
+    """Of all cores together, including the time in which they waited for a disk."""
+    with open("/proc/stat", encoding="ascii") as file:
+        return sum(map(int, file.readline().split()[4:6])) / os.sysconf("SC_CLK_TCK")
+
+
 class Watchers:
     """So many connections that wait for a change."""
 
@@ -131,8 +149,11 @@ class Watchers:
 
 
 def one_round(registry, told):
+    yield "two syncs in a row and nothing else, 1/s", 1 / (2 * sync_seconds(registry.folder))
     for callers in (1, 16, 64):
+        idle = idle_seconds()
         yield f"durable writes/s, {callers} callers", writes(registry, callers, told.seconds)
+        yield f"idle cores with {callers} callers, %", (idle_seconds() - idle) / told.seconds / os.cpu_count() * 100
     for count in (10, 100, 500):
         watchers = Watchers(registry, count)
         for number in range(told.changes):

@@ -1,5 +1,6 @@
 """One sample of starting N replicas, by shoal and bare, timed by containerd's own events."""
 import calendar
+import collections
 import os
 import re
 import subprocess
@@ -9,15 +10,18 @@ import time
 from harness import until
 
 JOB = "bench"
+# Seconds until the first container is created, and until the last one runs.
+Sample = collections.namedtuple("Sample", "created running")
 
 
 class Events:
-    """containerd's TaskStart events of all namespaces."""
+    """containerd's TaskStart and ContainerCreate events of all namespaces."""
 
-    LINE = re.compile(r"(\d+-\d+-\d+ \d+:\d+:\d+)\.(\d+) \+0000 UTC (\S+) /tasks/start ")
+    LINE = re.compile(r"(\d+-\d+-\d+ \d+:\d+:\d+)\.(\d+) \+0000 UTC (\S+) /(tasks/start|containers/create) ")
 
     def __init__(self, containerd):
         self.starts = []  # (seconds, namespace)
+        self.creations = []  # seconds
         # Go prints the zone of the machine it runs on.
         self.process = subprocess.Popen(["ctr", "-a", containerd.socket, "events"], stdout=subprocess.PIPE,
                                         text=True, env={**os.environ, "TZ": "UTC"})
@@ -28,7 +32,11 @@ class Events:
             found = self.LINE.match(line)
             if found:
                 second = calendar.timegm(time.strptime(found[1], "%Y-%m-%d %H:%M:%S"))
-                self.starts.append((second + float("0." + found[2]), found[3]))
+                at = second + float("0." + found[2])
+                if found[4] == "tasks/start":
+                    self.starts.append((at, found[3]))
+                else:
+                    self.creations.append(at)
 
     def after(self, since, name_spaces):
         return sorted(at for at, name_space in list(self.starts) if at >= since and name_space in name_spaces)
@@ -36,6 +44,10 @@ class Events:
     def last_of(self, count, since, name_spaces):
         until(lambda: len(self.after(since, name_spaces)) >= count, f"{count} containers have started")
         return self.after(since, name_spaces)[count - 1]
+
+    def sample(self, count, since, name_spaces):
+        running = self.last_of(count, since, name_spaces)
+        return Sample(min(at for at in list(self.creations) if at >= since) - since, running - since)
 
 
 class Bare:
@@ -69,7 +81,7 @@ def bare_seconds(events, bares, count, sample):
         bare.tell(f"start {share} {sample}")
     for bare, _ in used:
         bare.answer("started")
-    out = events.last_of(count, since, {bare.name_space for bare in bares}) - since
+    out = events.sample(count, since, {bare.name_space for bare in bares})
     for bare, _ in used:
         bare.tell("stop 0 0")
     for bare, _ in used:
@@ -86,6 +98,6 @@ def shoal_seconds(events, cluster, count, image):
     status, answer = through.agent.api("PUT", f"/v1/jobs/{JOB}", job)
     if status != 200 or answer["acked"] != 3:
         raise OSError(f"the job was not taken by all three: {status} {answer}")
-    out = events.last_of(count, since, {member.name_space for member in cluster.members}) - since
+    out = events.sample(count, since, {member.name_space for member in cluster.members})
     through.shoal("rm", JOB, "-y")
     return out
