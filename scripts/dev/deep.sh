@@ -25,7 +25,10 @@ deep() {
 
 # The tests of real processes, with the daemon's own code under the sanitizers. Two of them are about the allocator,
 # which a sanitizer replaces: `mishaps` makes it fail, and `contents` bounds the memory that it keeps.
-deep_daemon() { with_sanitized_agent shoal-sanitized-daemon -R '^process\.' -E '^process\.(contents|mishaps)$'; }
+# `many_instances` does not finish within its ten minutes on two cores with unoptimised agents.
+deep_daemon() {
+    with_sanitized_agent shoal-sanitized-daemon -R '^process\.' -E '^process\.(contents|many_instances|mishaps)$'
+}
 
 # Tests with real containers, with the clients of containerd, of registries and of the kernel under the sanitizers.
 deep_containers() {
