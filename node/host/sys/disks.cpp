@@ -17,8 +17,6 @@ namespace {
 
 constexpr std::chrono::seconds kLastMoment{1};
 constexpr std::chrono::milliseconds kRetryAfter{10};
-// Longer than the interval of the periodic checks, so that those do not start a thread each time.
-constexpr std::chrono::milliseconds kThreadIdleMax{1500};
 
 std::atomic<std::size_t> busy_threads{0};
 
@@ -31,34 +29,25 @@ struct Disks::Threads {
         std::function<void()> tell{};
     };
 
-    struct Place {
-        std::deque<Piece> queue{};
-        std::condition_variable has_work{};
-    };
-
     std::mutex mutex{};
     std::condition_variable left{};
-    std::map<std::string, Place> places{};  // those that have a thread
-    bool closing = false;
+    std::map<std::string, std::deque<Piece>> places{};  // those that have a thread
     bool closed = false;
 
-    // Runs on a thread of its own as long as there is work for `name`, and a moment longer.
-    void serve(const std::string& name) {
+    // Runs on a thread of its own as long as there is work for `place`.
+    void serve(const std::string& place) {
         std::unique_lock lock{mutex};
-        Place& place = places[name];
-        const auto is_woken = [&] { return closing || !place.queue.empty(); };
-        while (place.has_work.wait_for(lock, kThreadIdleMax, is_woken) && !place.queue.empty()) {
-            auto piece = std::move(place.queue.front());
-            place.queue.pop_front();
-            ++busy_threads;
+        for (auto& queue = places[place]; !queue.empty();) {
+            auto piece = std::move(queue.front());
+            queue.pop_front();
             lock.unlock();
             piece.task();
             piece.task = {};  // With the files it may have open.
             lock.lock();
             report(piece, lock);
-            --busy_threads;
         }
-        places.erase(name);
+        places.erase(place);
+        --busy_threads;
         left.notify_all();
     }
 
@@ -77,14 +66,15 @@ struct Disks::Threads {
     static bool hand_over(const std::shared_ptr<Threads>& self, const std::string& place,
                           Piece piece) {
         const std::lock_guard lock{self->mutex};
-        const auto [entry, first] = self->places.try_emplace(place);
-        entry->second.queue.push_back(std::move(piece));
-        entry->second.has_work.notify_one();
+        const auto [queue, first] = self->places.try_emplace(place);
+        queue->second.push_back(std::move(piece));
         if (!first) return true;
+        ++busy_threads;
         try {
             std::thread{[self, place] { self->serve(place); }}.detach();
         } catch (const std::system_error&) {
-            self->places.erase(entry);
+            --busy_threads;
+            self->places.erase(queue);
             return false;
         }
         return true;
@@ -142,14 +132,10 @@ void Disks::close() {
     if (!std::exchange(alive_, nullptr)) return;
     {
         std::unique_lock lock{threads_->mutex};
-        threads_->closing = true;
-        for (auto& [name, place] : threads_->places) {
-            place.has_work.notify_one();
-        }
         threads_->left.wait_for(lock, kLastMoment, [&] { return threads_->places.empty(); });
         threads_->closed = true;
-        for (auto& [name, place] : threads_->places) {
-            place.queue.clear();
+        for (auto& [place, queue] : threads_->places) {
+            queue.clear();
         }
     }
     // Moved out first: destroying what waits may destroy the owner of this object, too.
