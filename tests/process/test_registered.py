@@ -60,6 +60,25 @@ class Registered(FacesTest):
         self.assertEqual(b.cli("service", "deregister", "api").code, 0)
         until(lambda: holder(b) == [] and holder(a) == [], "nobody has it any more", a, b)
 
+    def test_more_services_than_the_event_loop_reads_are_named_taken_over_and_released(self):
+        a, b = self.begin()
+        names = [f"s{number}" for number in range(210)]
+        for name in names:
+            self.register(b, name, address="192.0.2.1")
+        until(lambda: self.dig(a, "s209.shoal.internal") == ["192.0.2.1"], "the last one has a name", a)
+
+        def holders():
+            return [one["node"] for service in a.api("GET", "/v1/services")[1]["services"]
+                    for one in service["instances"] if service["registered"]]
+        b.kill()
+        until(lambda: holders() == ["a"] * len(names), "the other node has taken all over", a)
+        b.start()
+        until(lambda: all(b.api("POST", f"/v1/services/{name}/health", {"health": "passing"})[0] == 404
+                          for name in names), "the first node has released all", a, b)
+        until(lambda: self.dig(b, "s0.shoal.internal") == ["192.0.2.1"], "the names stay", b)
+        self.assertEqual(a.api("DELETE", "/v1/services/s0")[0], 200)
+        until(lambda: self.dig(b, "s0.shoal.internal") == [], "its name is gone", b)
+
     def test_what_was_taken_over_can_be_ended_while_its_first_node_is_away(self):
         a, b = self.cluster("a", "b")
         self.register(b, "api")

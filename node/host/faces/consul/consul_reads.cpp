@@ -214,20 +214,16 @@ void answer_with(const FaceCall& call, const Read& read, const std::string& name
                     });
 }
 
-http::Response health_response(const FaceCall& call, const std::string& health, const json& body) {
-    const auto accept = call.request.headers.find("accept");
-    const bool as_text =
-        call.word("format") == "text" ||
-        (accept != call.request.headers.end() && accept->second.starts_with("text/plain"));
+http::Response health_response(bool as_text, const std::string& health, const json& body) {
     auto out = as_text ? plain(200, health) : to_response(body);
     out.status = health == "passing" ? 200 : health == "warning" ? 429 : 503;
     return out;
 }
 
 // For load balancers: the status code tells the worst health of the service on this node.
-http::Response local_health(const FaceCall& call, const std::string& name, bool by_id) {
-    const auto listing = call.directory().current();
-    const Query query{*listing};
+http::Response local_health(const Listing& listing, const std::string& name, bool by_id,
+                            bool as_text) {
+    const Query query{listing};
     json all = json::array();
     std::string worst = "passing";
     for (auto& entry : query.entries(by_id ? "" : name, query.self())) {
@@ -239,7 +235,18 @@ http::Response local_health(const FaceCall& call, const std::string& name, bool 
                        {"Checks", std::move(entry.checks)}});
     }
     if (all.empty()) return plain(404, "this node has no service '" + name + "'");
-    return health_response(call, worst, by_id ? all.front() : all);
+    return health_response(as_text, worst, by_id ? all.front() : all);
+}
+
+void answer_local_health(const FaceCall& call, const std::string& name, bool by_id) {
+    const auto accept = call.request.headers.find("accept");
+    const bool as_text =
+        call.word("format") == "text" ||
+        (accept != call.request.headers.end() && accept->second.starts_with("text/plain"));
+    call.directory().answer(
+        text_of({"/v1/agent/health", name, by_id, as_text}),
+        [=](const Listing& listing) { return local_health(listing, name, by_id, as_text); },
+        call.respond);
 }
 
 }  // namespace
@@ -255,8 +262,8 @@ bool answer_read(const FaceCall& call, const std::string& path) {
     if (call.request.method != "GET" && call.request.method != "HEAD") {
         call.respond(plain(405, path + " is read-only"));
     } else if (read == kReads.end()) {
-        with_parameters(call, "format")
-            .respond(local_health(call, path.substr((by_id ? kById : kByName).size()), by_id));
+        answer_local_health(with_parameters(call, "format"),
+                            path.substr((by_id ? kById : kByName).size()), by_id);
     } else if (const auto name = path.substr(read->path.size());
                name.empty() && read->path.ends_with('/')) {
         call.respond(plain(400, "Missing name after " + path));

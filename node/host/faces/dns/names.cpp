@@ -1,6 +1,6 @@
 #include "node/host/faces/dns/names.h"
 
-#include "node/agent/all_logs.h"
+#include "node/agent/facts.h"
 #include "node/base/ascii.h"
 #include "node/host/core/node_names.h"
 #include "node/host/features/services/known_services.h"
@@ -57,8 +57,9 @@ Names::Names(asio::io_context& loop, Node& node, dns::Server& server)
     : node_(node),
       server_(server),
       pause_(loop),
-      options_{.domain = node.options().domain, .plain_name = plain_name} {
-    update_and_wait();
+      options_{.domain = node.options().domain, .plain_name = plain_name},
+      reader_(loop, "reading the registered names") {
+    begin_update();
 }
 
 Names::Nodes Names::nodes_of(const ClusterView& cluster) {
@@ -74,56 +75,79 @@ Names::Nodes Names::nodes_of(const ClusterView& cluster) {
     return out;
 }
 
-void Names::update_and_wait() {
+Names::Registered Names::read(const catalog::ZoneOptions& options, const Registrations& all) {
+    const catalog::Sources sources{.view = all.view, .leases = all.in_force()};
+    auto services = catalog::registered(sources);
+    drop_hidden_by_jobs(all.view, services);
+    return {catalog::zone_of_services(options, services), catalog::self_registered(sources)};
+}
+
+void Names::begin_update() {
+    Update update{.seen = node_.changes().last(service_prefixes())};
+    if (node_.member() == nullptr) return finish_update(std::move(update));
+    const auto& cluster = node_.member()->cluster();
+    const bool knows_changes = cluster.view().changed_jobs.read(jobs_read_, update.jobs);
+    auto nodes = nodes_of(cluster);
+    update.is_whole = !knows_changes || nodes != nodes_;
+    if (update.is_whole) set_nodes(std::move(nodes));
+    // A job hides what is registered under its name.
+    const auto as_of =
+        node_.changes().last({std::string{agent::kServicePrefix}, std::string{agent::kJobPrefix}});
+    if (std::exchange(registered_as_of_, as_of) == as_of && !update.is_whole) {
+        return finish_update(std::move(update));
+    }
+    reader_.read(
+        cluster, [options = options_](const Registrations& all) { return read(options, all); },
+        [this, update = std::move(update)](Result<Registered> registered) mutable {
+            if (registered) {
+                update.registered = std::move(*registered);
+                return finish_update(std::move(update));
+            }
+            set_nodes({});  // The next update is a whole one.
+            pause_.set_in(kPause, [this] { begin_update(); });
+        });
+}
+
+void Names::finish_update(Update update) {
+    const auto seen = update.seen;
     if (const auto* member = node_.member()) {
-        update(member->cluster());
+        show(member->cluster().view(), std::move(update));
     } else {
-        nodes_ = {};
+        set_nodes({});
         server_.show(begin_zone());
     }
-    const auto seen = node_.changes().last(service_prefixes());
     pause_.set_in(kPause, [this, seen] {
         node_.changes().await(service_prefixes(), seen, kAnyway, [weak = std::weak_ptr{alive_}] {
-            if (const auto self = weak.lock()) (*self)->update_and_wait();
+            if (const auto self = weak.lock()) (*self)->begin_update();
         });
     });
 }
 
-void Names::update(const ClusterView& cluster) {
-    const auto& view = cluster.view();
-    std::set<std::string> jobs;
-    const bool knows_changes = view.changed_jobs.read(jobs_read_, jobs);
-    auto nodes = nodes_of(cluster);
-    const bool is_whole = !knows_changes || nodes != nodes_;
-    nodes_ = std::move(nodes);
-    dns::Known whole;
-    if (is_whole) {
-        whole = begin_zone();
+void Names::show(const placement::View& view, Update update) {
+    dns::Server::Parts parts;
+    if (update.registered) {
+        parts[kRegisteredPart] = std::move(update.registered->zone);
+        keep(std::move(update.registered->by_job), update.jobs);
+    }
+    if (update.is_whole) {
         for (const auto& [name, job] : view.jobs) {
-            jobs.insert(name);
+            update.jobs.insert(name);
         }
     }
     const catalog::Sources sources{view, nodes_.addresses};
-    dns::Server::Parts parts;
-    // A job hides what is registered under its name.
-    const auto as_of =
-        node_.changes().last({std::string{agent::kServicePrefix}, std::string{agent::kJobPrefix}});
-    if (std::exchange(registered_as_of_, as_of) != as_of || is_whole) {
-        parts[kRegisteredPart] = read_registrations(cluster, jobs);
-    }
-    for (const auto& job : jobs) {
+    for (const auto& job : update.jobs) {
         parts[job] = zone_of_job(options_, sources, job, self_registered_);
     }
-    if (!is_whole) return server_.change(std::move(parts));
+    if (!update.is_whole) return server_.change(std::move(parts));
+    auto whole = begin_zone();
     for (auto& [key, part] : parts) {
         whole.zone.replace(key, std::move(part));
     }
     server_.show(std::move(whole));
 }
 
-catalog::Zone Names::read_registrations(const ClusterView& cluster, std::set<std::string>& jobs) {
-    const catalog::Sources sources{cluster.view(), nodes_.addresses, leases_in_force(cluster)};
-    auto before = std::exchange(self_registered_, catalog::self_registered(sources));
+void Names::keep(catalog::SelfRegistered by_job, std::set<std::string>& jobs) {
+    auto before = std::exchange(self_registered_, std::move(by_job));
     for (const auto& [job, instances] : self_registered_) {
         const auto old = before.extract(job);
         if (!old || old.mapped() != instances) jobs.insert(job);
@@ -131,20 +155,23 @@ catalog::Zone Names::read_registrations(const ClusterView& cluster, std::set<std
     for (const auto& [job, instances] : before) {
         jobs.insert(job);
     }
-    auto services = catalog::registered(sources);
-    drop_hidden_by_jobs(cluster.view(), services);
-    return catalog::zone_of_services(options_, services);
 }
 
-dns::Known Names::begin_zone() {
+dns::Known Names::begin_zone() const {
     dns::Known out{.domain = options_.domain};
-    options_.nodes.clear();
-    for (const auto& [node, name] : nodes_.names) {
-        options_.nodes[lower(name)] = nodes_.addresses.at(node);
-        if (node == nodes_.self) out.node = lower(name);
+    if (const auto own = nodes_.names.find(nodes_.self); own != nodes_.names.end()) {
+        out.node = lower(own->second);
     }
     out.zone.replace(kNodesPart, catalog::zone_of_nodes(options_));
     return out;
+}
+
+void Names::set_nodes(Nodes nodes) {
+    nodes_ = std::move(nodes);
+    options_.nodes.clear();
+    for (const auto& [node, name] : nodes_.names) {
+        options_.nodes[lower(name)] = nodes_.addresses.at(node);
+    }
 }
 
 }  // namespace shoal::host

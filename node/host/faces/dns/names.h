@@ -4,11 +4,13 @@
 #include "node/host/core/node.h"
 #include "node/host/dns/server.h"
 #include "node/host/faces/face.h"
+#include "node/host/features/services/registrations.h"
 #include "node/host/sys/alarm.h"
 
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 
@@ -31,16 +33,32 @@ private:
         friend bool operator==(const Nodes&, const Nodes&) = default;
     };
 
-    [[nodiscard]] static Nodes nodes_of(const ClusterView& cluster);
+    // What the registrations contribute to the zone.
+    struct Registered {
+        catalog::Zone zone{};
+        catalog::SelfRegistered by_job{};
+    };
 
-    void update_and_wait();
-    void update(const ClusterView& cluster);
-    // Returns the part of the registered services. `jobs` gets those whose replicas have changed
-    // their own registrations.
-    [[nodiscard]] catalog::Zone read_registrations(const ClusterView& cluster,
-                                                   std::set<std::string>& jobs);
+    // One update of the zone. It may have to wait for the registrations to be read.
+    struct Update {
+        std::uint64_t seen = 0;  // the last change before it began
+        bool is_whole = false;
+        std::set<std::string> jobs{};
+        std::optional<Registered> registered{};
+    };
+
+    [[nodiscard]] static Nodes nodes_of(const ClusterView& cluster);
+    [[nodiscard]] static Registered read(const catalog::ZoneOptions& options,
+                                         const Registrations& all);
+
+    void begin_update();
+    void finish_update(Update update);
+    void show(const placement::View& view, Update update);
+    // Keeps what replicas have registered, and adds the jobs for which that has changed to `jobs`.
+    void keep(catalog::SelfRegistered by_job, std::set<std::string>& jobs);
     // Starts a zone that has the nodes alone.
-    [[nodiscard]] dns::Known begin_zone();
+    [[nodiscard]] dns::Known begin_zone() const;
+    void set_nodes(Nodes nodes);
 
     Node& node_;
     dns::Server& server_;
@@ -50,6 +68,7 @@ private:
     catalog::SelfRegistered self_registered_;
     std::uint64_t jobs_read_ = 0;         // the position in the view's changed jobs
     std::uint64_t registered_as_of_ = 0;  // the last change that the registered part follows
+    RegistrationReader reader_;
     std::shared_ptr<Names*> alive_ = std::make_shared<Names*>(this);
 };
 

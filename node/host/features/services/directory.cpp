@@ -1,8 +1,5 @@
 #include "node/host/features/services/directory.h"
 
-#include "node/agent/all_logs.h"
-#include "node/agent/facts.h"
-#include "node/catalog/revocations.h"
 #include "node/host/core/node_names.h"
 #include "node/host/router/answers.h"
 
@@ -11,7 +8,6 @@
 namespace shoal::host {
 namespace {
 
-constexpr std::size_t kLargeListing = 200;  // instances, which take about 10 ms to render
 constexpr std::size_t kResponseBytesMax = std::size_t{16} * 1024 * 1024;
 
 }  // namespace
@@ -29,17 +25,8 @@ ListedNode listed_node(const ClusterView& cluster, const NodeId& id) {
     return out;
 }
 
-Listing::Listing(const ClusterView& cluster)
-    : registrations_(
-          agent::facts_below(cluster.store(), cluster.self(), std::string{agent::kServicePrefix})) {
+Listing::Listing(const ClusterView& cluster) : registrations_(cluster) {
     const auto& view = cluster.view();
-    view_.self = view.self;
-    view_.peers = view.peers;
-    view_.facts = view.facts;
-    view_.plain_names = view.plain_names;
-    for (const auto& [name, job] : view.jobs) {
-        if (job.spec && !registrations_.empty()) view_.jobs[name].spec.emplace();
-    }
     catalog::Sources sources{.view = view};
     for (const auto& member : cluster.membership().members()) {
         const NodeId& id = member.claim.about;
@@ -47,18 +34,18 @@ Listing::Listing(const ClusterView& cluster)
         if (member.standing != Standing::Left) sources.addresses[id] = member.claim.endpoint.ip;
     }
     nodes_.try_emplace(self(), listed_node(cluster, self()));
-    for (const auto& [node, value] : registrations_) {
+    for (const auto& [node, value] : registrations_.facts) {
         if (!nodes_.contains(node)) nodes_[node] = listed_node(cluster, node);
     }
     services_ = catalog::services(sources);
-    is_large_ = registrations_.size() + view.claims.size() > kLargeListing;
+    is_large_ = registrations_.facts.size() + view.claims.size() > kInstancesOnLoopMax;
 }
 
 const Services& Listing::services() const {
     std::call_once(decoded_, [this] {
-        catalog::add_registered(
-            {.view = view_, .leases = catalog::leases_in_force(view_, registrations_)}, services_);
-        drop_hidden_by_jobs(view_, services_);
+        catalog::add_registered({.view = registrations_.view, .leases = registrations_.in_force()},
+                                services_);
+        drop_hidden_by_jobs(registrations_.view, services_);
     });
     return services_;
 }
@@ -107,7 +94,7 @@ void Directory::render_waiting() {
         renders[key] = std::move(request.render);
     }
     const auto listing = current();
-    node_.member()->birth().disks->run(
+    threads_.run(
         {.place = "services", .what = "listing the services"},
         [listing, renders = std::move(renders)]() -> Result<Responses> {
             Responses out;
@@ -116,9 +103,8 @@ void Directory::render_waiting() {
             }
             return out;
         },
-        [alive = std::weak_ptr{alive_}, listing,
-         requests = std::exchange(waiting_, {})](const Result<Responses>& made) {
-            if (const auto self = alive.lock()) (*self)->finish(*listing, requests, made);
+        [this, listing, requests = std::exchange(waiting_, {})](const Result<Responses>& made) {
+            finish(*listing, requests, made);
         });
 }
 

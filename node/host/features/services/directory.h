@@ -3,6 +3,7 @@
 #pragma once
 
 #include "node/host/features/services/known_services.h"
+#include "node/host/features/services/registrations.h"
 #include "node/host/http/message.h"
 
 #include <cstddef>
@@ -36,13 +37,12 @@ public:
 
     [[nodiscard]] const std::map<NodeId, ListedNode>& nodes() const { return nodes_; }
 
-    [[nodiscard]] const NodeId& self() const { return view_.self; }
+    [[nodiscard]] const NodeId& self() const { return registrations_.view.self; }
 
     [[nodiscard]] bool is_large() const { return is_large_; }
 
 private:
-    placement::View view_;  // only the nodes, and the names of the jobs
-    std::vector<std::pair<NodeId, Blob>> registrations_;
+    Registrations registrations_;
     std::map<NodeId, ListedNode> nodes_;
     bool is_large_ = false;
     mutable std::once_flag decoded_;
@@ -55,7 +55,7 @@ public:
     using Respond = std::function<void(http::Response)>;
 
     // `node` must outlive it.
-    explicit Directory(Node& node) : node_(node) {}
+    Directory(asio::io_context& loop, Node& node) : node_(node), threads_(loop.get_executor()) {}
 
     // The node must be in a cluster.
     [[nodiscard]] std::shared_ptr<const Listing> current();
@@ -86,7 +86,7 @@ private:
     std::size_t response_bytes_ = 0;
     Requests waiting_;  // for the thread, which takes all of them at once
     bool is_rendering_ = false;
-    std::shared_ptr<Directory*> alive_ = std::make_shared<Directory*>(this);
+    Disks threads_;  // not the member's, which drop their callbacks when the node leaves
 };
 
 }  // namespace shoal::host

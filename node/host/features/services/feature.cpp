@@ -30,7 +30,10 @@ constexpr auto kServiceRoutes = std::to_array<Route>({
 }  // namespace
 
 ServicesFeature::ServicesFeature(asio::io_context& loop, Node& node)
-    : Feature(kServiceRoutes, kServiceShapes), node_(node), directory_(node), leases_(loop, node) {}
+    : Feature(kServiceRoutes, kServiceShapes),
+      node_(node),
+      directory_(loop, node),
+      leases_(loop, node) {}
 
 void ServicesFeature::begin(Member& /*member*/) {
     leases_.begin();

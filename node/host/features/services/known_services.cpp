@@ -3,7 +3,6 @@
 #include "node/agent/all_logs.h"
 #include "node/agent/facts.h"
 #include "node/base/ascii.h"
-#include "node/catalog/revocations.h"
 #include "node/host/http/text.h"
 #include "node/job/plain_name.h"
 
@@ -17,12 +16,6 @@ namespace shoal::host {
 std::vector<catalog::Lease> leases_in(const ClusterView& cluster, const std::string& id) {
     return catalog::leases_in(agent::facts_below(cluster.store(), cluster.self(),
                                                  std::string{agent::kServicePrefix} + id));
-}
-
-std::vector<catalog::Lease> leases_in_force(const ClusterView& cluster) {
-    return catalog::leases_in_force(
-        cluster.view(),
-        agent::facts_below(cluster.store(), cluster.self(), std::string{agent::kServicePrefix}));
 }
 
 void drop_hidden_by_jobs(const placement::View& view, Services& services) {

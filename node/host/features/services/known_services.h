@@ -20,9 +20,6 @@ using Services = std::vector<catalog::Service>;
 [[nodiscard]] std::vector<catalog::Lease> leases_in(const ClusterView& cluster,
                                                     const std::string& id = "");
 
-// The registrations that have not been revoked.
-[[nodiscard]] std::vector<catalog::Lease> leases_in_force(const ClusterView& cluster);
-
 // Removes the registered services that have the name of a job.
 void drop_hidden_by_jobs(const placement::View& view, Services& services);
 

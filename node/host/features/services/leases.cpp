@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -30,7 +31,7 @@ std::string key_of(const std::string& id) {
     return std::string{agent::kServicePrefix} + id;
 }
 
-catalog::ServiceFacts service_facts(const ClusterView& agent, const std::string& id = "") {
+catalog::ServiceFacts service_facts(const ClusterView& agent, const std::string& id) {
     return agent::facts_below(agent.store(), agent.self(), key_of(id));
 }
 
@@ -65,9 +66,35 @@ void keep_maintenance(catalog::Registration& wish, const catalog::Registration* 
     wish.reason = last->reason;
 }
 
+// The IDs of the services that a takeover plan would change.
+std::set<std::string> ids_to_share(Instant now, bool settled, const Registrations& all) {
+    std::map<std::string, catalog::Registration> own;
+    for (const auto& [node, value] : all.facts) {
+        if (node != all.view.self) continue;
+        if (const auto what = catalog::decode_registration(value.view())) own[what->id] = *what;
+    }
+    const auto find = [&](const std::string& id) {
+        return own.contains(id) ? &own.at(id) : nullptr;
+    };
+    const auto plan = catalog::plan_takeover(
+        now, all.view, all.facts,
+        {.settled = settled, .find = find, .is_host_bound = checks_loopback});
+    std::set<std::string> out{plan.release.begin(), plan.release.end()};
+    const auto add = [&](const auto& steps) {
+        for (const auto& step : steps) {
+            out.insert(step.id);
+        }
+    };
+    add(plan.reclaim);
+    add(plan.withdraw);
+    add(plan.adopt);
+    return out;
+}
+
 }  // namespace
 
-Leases::Leases(asio::io_context& loop, Node& node) : node_(node), checker_(loop), alarm_(loop) {}
+Leases::Leases(asio::io_context& loop, Node& node)
+    : node_(node), checker_(loop), alarm_(loop), reader_(loop, "planning a takeover") {}
 
 Result<std::string> Leases::take(catalog::Registration wish) {
     if (node_.member() == nullptr) return fail(Errc::Unavailable, "this node is in no cluster");
@@ -225,15 +252,32 @@ void Leases::resume() {
 // Takes over what lost nodes had, and gives up what others went on with while this one was away.
 void Leases::share() {
     auto* member = node_.member();
-    if (member == nullptr) return;
+    if (member == nullptr || is_planning_) return;
     const bool settled = member->cluster().settled();
     const auto now = node_.clock().now();
     const auto number =
         node_.changes().last({std::string{agent::kServicePrefix}, std::string{kNodes}});
     if (!takeover_.is_due(now, settled, number)) return;
+    is_planning_ = true;
+    reader_.read(
+        member->cluster(),
+        [now, settled](const Registrations& all) { return ids_to_share(now, settled, all); },
+        [this](const Result<std::set<std::string>>& ids) {
+            is_planning_ = false;
+            if (!ids || node_.member() == nullptr) return;
+            for (const auto& id : *ids) {
+                share(id);
+            }
+        });
+}
+
+// Plans again for the IDs with this prefix, because the state may have changed since it was read.
+void Leases::share(const std::string& prefix) {
+    auto* member = node_.member();
+    const auto& cluster = member->cluster();
     auto plan =
-        catalog::plan_takeover(now, member->cluster().view(), service_facts(member->cluster()),
-                               {.settled = settled,
+        catalog::plan_takeover(node_.clock().now(), cluster.view(), service_facts(cluster, prefix),
+                               {.settled = cluster.settled(),
                                 .find = [this](const std::string& id) { return find(id); },
                                 .is_host_bound = checks_loopback});
     for (auto& what : plan.reclaim) {

@@ -6,6 +6,7 @@
 #include "node/catalog/takeover.h"
 #include "node/host/core/node.h"
 #include "node/host/features/services/checker.h"
+#include "node/host/features/services/registrations.h"
 #include "node/host/sys/alarm.h"
 
 #include <asio/io_context.hpp>
@@ -87,6 +88,7 @@ private:
     void keep(catalog::Registration what);
     [[nodiscard]] bool has_room(const catalog::Registration& what) const;
     void share();
+    void share(const std::string& prefix);
     bool publish_revocations(const std::vector<catalog::Revocation>& revocations);
     void resume();
     void judge(Lease& lease, std::size_t check, Finding finding);
@@ -97,6 +99,8 @@ private:
     Alarm alarm_;
     catalog::TakeoverSchedule takeover_;
     std::map<std::string, Lease> all_;
+    bool is_planning_ = false;
+    RegistrationReader reader_;
 };
 
 }  // namespace shoal::host
