@@ -2,8 +2,9 @@
 # The deep tests: what takes minutes and seldom finds anything new. Each run of `./dev test` has one part.
 
 # A part takes at most ten minutes with all that it compiles beyond the release build. Split one that outgrows that.
-deep_parts=(daemon package host clang1 sim faces threads clang2 stacks containers cli clang3 seeds
-    mutants demo clang4 traces clang5 operations clang6 soak databases clang7 data clang8 scale simulator fuzz together)
+deep_parts=(daemon1 package host clang1 sim faces threads clang2 stacks containers cli clang3 seeds
+    mutants demo clang4 traces daemon2 clang5 operations clang6 soak databases clang7 data clang8 scale simulator fuzz
+    together)
 asked_parts=(tidy consul docker compose s3 arm64) # never in the gate
 
 # deep [PART..]: without any, all of them.
@@ -26,9 +27,12 @@ deep() {
 # The tests of real processes, with the daemon's own code under the sanitizers. Two of them are about the allocator,
 # which a sanitizer replaces: `mishaps` makes it fail, and `contents` bounds the memory that it keeps.
 # `many_instances` does not finish within its ten minutes on two cores with unoptimised agents.
-deep_daemon() {
-    with_sanitized_agent shoal-sanitized-daemon -R '^process\.' -E '^process\.(contents|many_instances|mishaps)$'
+daemon_half() {
+    with_sanitized_agent shoal-sanitized-daemon -R '^process\.' -E '^process\.(contents|many_instances|mishaps)$' -I "$1,,2"
 }
+
+deep_daemon1() { daemon_half 1; }
+deep_daemon2() { daemon_half 2; }
 
 # Tests with real containers, with the clients of containerd, of registries and of the kernel under the sanitizers.
 deep_containers() {

@@ -14,6 +14,13 @@ rotating_part() {
     echo "${deep_parts[counter % ${#deep_parts[@]}]}"
 }
 
+# The two halves of the sanitized process tests take turns.
+daemon_part() {
+    local counter
+    counter=$(landing_counter) || exit
+    echo "daemon$((counter % 2 + 1))"
+}
+
 # Prints a line for each stage: its name, then `run` or `skip`, then a remark.
 plan() {
     local base changed stage part skips=''
@@ -31,8 +38,8 @@ plan() {
         else
             say "$stage run deep part $part"
             # The time of the skipped stages goes to the code that did change.
-            if [ -n "$skips" ] && [ "$part" != daemon ] && grep -qE '^node/host/.*\.(h|cpp)$' <<<"$changed"; then
-                say 'daemon run in place of the skipped stages'
+            if [ -n "$skips" ] && [[ $part != daemon? ]] && grep -qE '^node/host/.*\.(h|cpp)$' <<<"$changed"; then
+                say "daemon run deep part $(daemon_part), in place of the skipped stages"
             fi
         fi
     done

@@ -134,7 +134,7 @@ stage_rotation() {
     soak_minutes=8 together_minutes=6 first_seed=$((10000000 + 10000 * $(landing_counter))) deep "$part"
 }
 
-stage_daemon() { deep daemon; }
+stage_daemon() { deep "$(daemon_part)"; }
 
 # What exists as source and is not registered would be missing without a word: look first.
 stage_ctest() {

@@ -55,6 +55,15 @@ class Plan(Checkout):
         self.write("node/host/faces/consul/consul.cpp", "changed\n")
         self.assertEqual(self.plan()["daemon"][0], "run")
 
+    def test_the_halves_of_the_sanitized_daemon_take_turns(self):
+        halves = set()
+        for _ in range(2):
+            self.write("node/host/faces/consul/consul.cpp", f"changed {len(halves)}\n")
+            halves.add(self.plan()["daemon"][1].split()[2])
+            self.commit()
+            self.dev("landed")
+        self.assertEqual(halves, {"daemon1,", "daemon2,"})
+
     def test_nothing_is_skipped_after_a_change_that_may_concern_them(self):
         for path in ("store/store.cpp", "node/catalog/new.h", "chaos/world.cpp", "tests/support/arbitrary.h",
                      "tests/fuzz/store_rows_fuzz.cpp", "cmake/flags.cmake", "CMakeLists.txt", "trust/new.cpp"):
