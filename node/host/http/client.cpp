@@ -31,7 +31,7 @@ public:
             if (!error)
                 self->give_up(fail(Errc::TimedOut, "the other node did not answer in time"));
         });
-        write_pieces(pipe_, std::move(request),
+        write_pieces(pipe_, std::move(request), {},
                      [self = shared_from_this()](const Result<void>& written) {
                          // A failed write is no verdict: the answer may have come before the end of
                          // the request, and if not, reading fails as well.

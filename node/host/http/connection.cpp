@@ -51,9 +51,10 @@ public:
     // Later, as we may be inside the handler or deep in somebody's destructor.
     void answer(Response response) {
         if (std::exchange(used_, true) || connection_.expired()) return;
-        asio::post(loop_, [to = connection_, turn = turn_, response = std::move(response)] {
-            if (const auto self = to.lock()) self->answer(turn, response);
-        });
+        asio::post(loop_,
+                   [to = connection_, turn = turn_, response = std::move(response)]() mutable {
+                       if (const auto self = to.lock()) self->answer(turn, std::move(response));
+                   });
     }
 
 private:
@@ -196,13 +197,14 @@ void Connection::hand_over() {
     }
 }
 
-void Connection::answer(std::uint64_t turn, const Response& response) {
+void Connection::answer(std::uint64_t turn, Response response) {
     if (state_ != State::Answering || turn != turn_) return;
     sending_ = response.until_sent;
-    if (head_only_ && is_streamed(response)) return send(response, Ending::Close);
-    send(response, response.upgrade ? Ending::Upgrade
-                   : keep_alive_    ? Ending::KeepAlive
-                                    : Ending::Close);
+    if (head_only_ && is_streamed(response)) return send(std::move(response), Ending::Close);
+    const auto ending = response.upgrade ? Ending::Upgrade
+                        : keep_alive_    ? Ending::KeepAlive
+                                         : Ending::Close;
+    send(std::move(response), ending);
 }
 
 void Connection::refuse(const Refusal& refusal) {
@@ -210,7 +212,7 @@ void Connection::refuse(const Refusal& refusal) {
     send(to_response(refusal), Ending::Close);
 }
 
-void Connection::send(const Response& response, Ending ending) {
+void Connection::send(Response response, Ending ending) {
     ++turn_;
     state_ = State::Writing;
     ending_ = ending;
@@ -218,9 +220,12 @@ void Connection::send(const Response& response, Ending ending) {
     account();
     set_deadline(server_->limits.send_timeout);
     const auto weak = weak_from_this();
+    const auto upgrade = response.upgrade;
+    auto [head, body] =
+        encode_response(std::move(response), ending, head_only_ ? Part::HeadOnly : Part::All);
     write_pieces(
-        pipe_, encode_response(response, ending, head_only_ ? Part::HeadOnly : Part::All),
-        [weak, upgrade = response.upgrade](const Result<void>& written) {
+        pipe_, std::move(head), std::move(body),
+        [weak, upgrade](const Result<void>& written) {
             if (const auto self = weak.lock()) self->on_sent(written, upgrade);
         },
         [weak] {

@@ -87,9 +87,9 @@ private:
     void on_head();
     void go_on();
     void hand_over();
-    void answer(std::uint64_t turn, const Response& response);
+    void answer(std::uint64_t turn, Response response);
     void refuse(const Refusal& refusal);
-    void send(const Response& response, Ending ending);
+    void send(Response response, Ending ending);
     void on_sent(const Result<void>& written, const std::shared_ptr<const Upgrade>& upgrade);
     void next_request();
     void close_gently();

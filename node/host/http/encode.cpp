@@ -42,7 +42,7 @@ bool has_content(int status) {
 
 }  // namespace
 
-Bytes encode_response(const Response& response, Ending ending, Part part) {
+Encoded encode_response(Response response, Ending ending, Part part) {
     std::string out = "HTTP/1.1 " + std::to_string(response.status) + ' ' +
                       http_status_str(static_cast<http_status>(response.status)) + "\r\n";
     const bool content = has_content(response.status);
@@ -61,16 +61,7 @@ Bytes encode_response(const Response& response, Ending ending, Part part) {
         add_header(out, "Connection", ending == Ending::KeepAlive ? "keep-alive" : "close");
     }
     out.append("\r\n");
-    const auto body =
-        content && part == Part::All ? std::string_view{response.body} : std::string_view{};
-    Bytes all;
-    all.reserve(out.size() + body.size());
-    // By pointers: a body may be large, and this way it is copied as a whole.
-    for (const std::string_view text : {std::string_view{out}, std::string_view{body}}) {
-        const auto* begin = reinterpret_cast<const std::uint8_t*>(text.data());
-        all.insert(all.end(), begin, begin + text.size());
-    }
-    return all;
+    return {to_bytes(out), content && part == Part::All ? std::move(response.body) : std::string{}};
 }
 
 Bytes encode_request(const Request& request) {

@@ -8,11 +8,13 @@
 
 #include <functional>
 #include <memory>
+#include <string>
 
 namespace shoal::host::http {
 
-// Both called later; `done` once, `progress` (may be empty) after each piece but the last.
-void write_pieces(std::shared_ptr<Pipe> pipe, Bytes bytes, Pipe::Written done,
+// Writes `head`, then `body`. Both callbacks are called later: `done` once, `progress` (may be
+// empty) after each piece but the last.
+void write_pieces(std::shared_ptr<Pipe> pipe, Bytes head, std::string body, Pipe::Written done,
                   std::function<void()> progress);
 
 }  // namespace shoal::host::http

@@ -19,6 +19,11 @@
 namespace shoal::host::http::tests {
 namespace {
 
+std::string encoded(const Response& response, Part part) {
+    const auto [head, body] = encode_response(response, Ending::Close, part);
+    return std::string{to_text(head)} + body;
+}
+
 using namespace std::string_literals;  // NOLINT(google-build-using-namespace): ""s
 
 MessageLimits small() {
@@ -268,7 +273,7 @@ TEST(AnswerParser, ReadsWhatWasEncoded) {
     response.headers = {{"x-a", "b"}};
     AnswerParser parser{"GET", 100};
     EXPECT_FALSE(parser.push(to_text(encode_continue())));
-    const auto answer = parser.push(to_text(encode_response(response, Ending::Close, Part::All)));
+    const auto answer = parser.push(encoded(response, Part::All));
     ASSERT_TRUE(answer && *answer);
     EXPECT_EQ((*answer)->status, 404);
     EXPECT_EQ((*answer)->body, response.body);
@@ -280,8 +285,7 @@ TEST(AnswerParser, ExpectsNoBodyAfterAHead) {
     Response response{};
     response.body = "0123456789";
     AnswerParser parser{"HEAD", 100};
-    const auto answer =
-        parser.push(to_text(encode_response(response, Ending::Close, Part::HeadOnly)));
+    const auto answer = parser.push(encoded(response, Part::HeadOnly));
     ASSERT_TRUE(answer && *answer);
     EXPECT_EQ((*answer)->body, "");
 }
@@ -349,7 +353,7 @@ TEST(Encode, LetsNoHeaderBreakTheFraming) {
     response.headers = {
         {"X-A", "b\r\nContent-Length: 0"}, {"Content-Length", "9"},          {"Bad Name", "v"},
         {"Connection", "keep-alive"},      {"Transfer-Encoding", "chunked"}, {"X-Fine", "yes"}};
-    const auto text = to_text(encode_response(response, Ending::Close, Part::All));
+    const auto text = encoded(response, Part::All);
     EXPECT_EQ(text,
               "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: 1\r\n"
               "X-Fine: yes\r\nConnection: close\r\n\r\nx");

@@ -77,13 +77,13 @@ void Directory::answer(const std::string& key, Render render, Respond respond) {
     render_waiting();
 }
 
-void Directory::remember(const std::string& key, const http::Response& response) {
+void Directory::remember(const std::string& key, http::Response response) {
     const auto bytes = key.size() + sizeof response + response.body.size();
     if (response_bytes_ + bytes > kResponseBytesMax) {
         responses_.clear();
         response_bytes_ = 0;
     }
-    if (responses_.try_emplace(key, response).second) response_bytes_ += bytes;
+    if (responses_.try_emplace(key, std::move(response)).second) response_bytes_ += bytes;
 }
 
 void Directory::render_waiting() {
@@ -103,18 +103,17 @@ void Directory::render_waiting() {
             }
             return out;
         },
-        [this, listing, requests = std::exchange(waiting_, {})](const Result<Responses>& made) {
-            finish(*listing, requests, made);
+        [this, listing, requests = std::exchange(waiting_, {})](Result<Responses> made) {
+            finish(*listing, requests, std::move(made));
         });
 }
 
-void Directory::finish(const Listing& listing, const Requests& requests,
-                       const Result<Responses>& made) {
+void Directory::finish(const Listing& listing, const Requests& requests, Result<Responses> made) {
     for (const auto& [key, request] : requests) {
-        if (made && &listing == listing_.get()) remember(key, made->at(key));
         for (const Respond& respond : request.clients) {
             respond(made ? made->at(key) : error(made.error()));
         }
+        if (made && &listing == listing_.get()) remember(key, std::move(made->at(key)));
     }
     // Those who have asked meanwhile may want what has just been made.
     for (auto& [key, request] : std::exchange(waiting_, {})) {

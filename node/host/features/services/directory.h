@@ -75,9 +75,9 @@ private:
     using Requests = std::map<std::string, Request>;
     using Responses = std::map<std::string, http::Response>;
 
-    void remember(const std::string& key, const http::Response& response);
+    void remember(const std::string& key, http::Response response);
     void render_waiting();
-    void finish(const Listing& listing, const Requests& requests, const Result<Responses>& made);
+    void finish(const Listing& listing, const Requests& requests, Result<Responses> made);
 
     Node& node_;
     std::uint64_t change_ = 0;  // the last one that the listing has
