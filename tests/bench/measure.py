@@ -79,6 +79,9 @@ class Bench:
         say(row(f"create the first of {count}, bare", [one.created for one in bare], "s"))
         say(row(f"submit -> {count} running, shoal", [one.running for one in shoal], "s"))
         say(row(f"start {count}, bare containerd calls", [one.running for one in bare], "s"))
+        for who, samples in (("agents", shoal), ("bare", bare)):
+            say(row(f"CPU time for {count}, {who}", [one.cpu["own"] for one in samples], "s"))
+            say(row(f"idle cores meanwhile, {who}", [usage.idle_share(one.cpu) * 100 for one in samples], "%"))
         median = [pick(sorted(one.running for one in samples), 0.5) for samples in (shoal, bare)]
         say(f"{'':38} shoal - bare {(median[0] - median[1]) * 1000:.0f} ms, bare / shoal {median[1] / median[0]:.2f}"
             " (medians)")

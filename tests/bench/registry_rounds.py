@@ -22,6 +22,7 @@ import time
 from agents import Failed, _end_with_parent
 from listing import longest_waits
 from registries import NODES, Etcd, Registry, Shoal
+from usage import Meter, idle_share
 
 KEYS = 1000
 VALUE = "x" * 256
@@ -92,12 +93,6 @@ def sync_seconds(folder):
     return statistics.median(took)
 
 
-def idle_seconds():
-    """Of all cores together, including the time in which they waited for a disk."""
-    with open("/proc/stat", encoding="ascii") as file:
-        return sum(map(int, file.readline().split()[4:6])) / os.sysconf("SC_CLK_TCK")
-
-
 class Watchers:
     """So many connections that wait for a change."""
 
@@ -151,9 +146,13 @@ class Watchers:
 def one_round(registry, told):
     yield "two syncs in a row and nothing else, 1/s", 1 / (2 * sync_seconds(registry.folder))
     for callers in (1, 16, 64):
-        idle = idle_seconds()
-        yield f"durable writes/s, {callers} callers", writes(registry, callers, told.seconds)
-        yield f"idle cores with {callers} callers, %", (idle_seconds() - idle) / told.seconds / os.cpu_count() * 100
+        meter = Meter()
+        rate = writes(registry, callers, told.seconds)
+        used = meter.read()
+        yield f"durable writes/s, {callers} callers", rate
+        yield f"idle cores with {callers} callers, %", idle_share(used) * 100
+        for kind in ("kernel", "programs"):
+            yield f"CPU of a write, {callers} callers, {kind}, µs", used[kind] / told.seconds / rate * 1e6
     for count in (10, 100, 500):
         watchers = Watchers(registry, count)
         for number in range(told.changes):
@@ -219,8 +218,8 @@ def main():
                     samples["change -> known on ten nodes, p99, ms"][kind.name].append(took * 1000)
             for who, value in names(folder, told.seconds):
                 samples["names/s"][who].append(value)
-        for api, seconds in longest_waits(tempfile.mkdtemp(dir=folder), random.randint(1, 254), 3 * told.rounds):
-            samples[f"longest wait beside a {api} list, ms"]["shoal"].append(seconds * 1000)
+        for when, seconds in longest_waits(tempfile.mkdtemp(dir=folder), random.randint(1, 254), 3 * told.rounds):
+            samples[f"longest wait {when}, ms"]["shoal"].append(seconds * 1000)
     print(f"medians; {os.cpu_count()} cores for all nodes and their callers together\n")
     for row, values in samples.items():
         medians = {who: statistics.median(value) for who, value in values.items()}

@@ -8,10 +8,11 @@ import threading
 import time
 
 from harness import until
+from usage import Meter
 
 JOB = "bench"
-# Seconds until the first container is created, and until the last one runs.
-Sample = collections.namedtuple("Sample", "created running")
+# Seconds until the first container is created, and until the last one runs; the CPU time of Meter.read().
+Sample = collections.namedtuple("Sample", "created running cpu")
 
 
 class Events:
@@ -45,9 +46,9 @@ class Events:
         until(lambda: len(self.after(since, name_spaces)) >= count, f"{count} containers have started")
         return self.after(since, name_spaces)[count - 1]
 
-    def sample(self, count, since, name_spaces):
+    def sample(self, count, since, name_spaces, meter):
         running = self.last_of(count, since, name_spaces)
-        return Sample(min(at for at in list(self.creations) if at >= since) - since, running - since)
+        return Sample(min(at for at in list(self.creations) if at >= since) - since, running - since, meter.read())
 
 
 class Bare:
@@ -75,13 +76,14 @@ def shares(count, parts):
 
 
 def bare_seconds(events, bares, count, sample):
+    meter = Meter([bare.process.pid for bare in bares])
     since = time.time()
     used = [(bare, share) for bare, share in zip(bares, shares(count, len(bares))) if share]
     for bare, share in used:
         bare.tell(f"start {share} {sample}")
     for bare, _ in used:
         bare.answer("started")
-    out = events.sample(count, since, {bare.name_space for bare in bares})
+    out = events.sample(count, since, {bare.name_space for bare in bares}, meter)
     for bare, _ in used:
         bare.tell("stop 0 0")
     for bare, _ in used:
@@ -94,10 +96,11 @@ def shoal_seconds(events, cluster, count, image):
     through = cluster.members[2]
     job = {"name": JOB, "image": image, "command": ["sleep", "1000"], "replicas": count, "ports": ["8000"],
            "memory": "64MiB", "stop_grace_ms": 1}
+    meter = Meter([member.agent.process.pid for member in cluster.members])
     since = time.time()
     status, answer = through.agent.api("PUT", f"/v1/jobs/{JOB}", job)
     if status != 200 or answer["acked"] != 3:
         raise OSError(f"the job was not taken by all three: {status} {answer}")
-    out = events.sample(count, since, {member.name_space for member in cluster.members})
+    out = events.sample(count, since, {member.name_space for member in cluster.members}, meter)
     through.shoal("rm", JOB, "-y")
     return out
