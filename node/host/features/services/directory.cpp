@@ -83,7 +83,8 @@ void Directory::remember(const std::string& key, http::Response response) {
         responses_.clear();
         response_bytes_ = 0;
     }
-    if (responses_.try_emplace(key, std::move(response)).second) response_bytes_ += bytes;
+    if (!responses_.contains(key)) response_bytes_ += bytes;
+    responses_[key] = std::move(response);
 }
 
 void Directory::render_waiting() {

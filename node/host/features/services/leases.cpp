@@ -265,8 +265,12 @@ void Leases::share() {
         [this](const Result<std::set<std::string>>& ids) {
             is_planning_ = false;
             if (!ids || node_.member() == nullptr) return;
+            const std::string* last = nullptr;
             for (const auto& id : *ids) {
+                // No ID is planned twice: the log shows the first plan only when it is on disk.
+                if (last != nullptr && id.starts_with(*last)) continue;
                 share(id);
+                last = &id;
             }
         });
 }
