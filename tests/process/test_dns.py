@@ -1,6 +1,6 @@
 """Resolvers find services by name. What containers see is in containerd/test_name_server.py."""
 from faces import FacesTest
-from harness import main, until
+from harness import free_port, main, until
 
 
 class Dns(FacesTest):
@@ -53,6 +53,17 @@ class Dns(FacesTest):
         self.assertEqual(self.dig(a, "NS", "shoal.internal"), ["a.node.shoal.internal."])
         for name, ports in (("_billing._tcp", ["9000", "9002"]), ("_billing._v1", ["9000"])):
             self.assertEqual([place.split()[2] for place in self.dig(a, "SRV", name + ".service.consul")], ports)
+
+    def test_a_node_without_a_cluster_reports_no_name_as_missing(self):
+        a = self.node("a")
+        a.dns = free_port()
+        a.start("--face", f"dns=127.0.0.1:{a.dns}")
+
+        def header():
+            return " ".join(self.dig(a, "+noshort", "+noall", "+comments", "nothing.shoal.internal"))
+        until(lambda: "status: SERVFAIL" in header(), "resolvers are sent to another server", a)
+        self.assertEqual(a.cli("init").code, 0)
+        until(lambda: "status: NXDOMAIN" in header(), "a member knows that the name does not exist", a)
 
     def test_names_go_with_their_job(self):
         a, = self.with_faces("a")

@@ -88,6 +88,7 @@ public:
 
     [[nodiscard]] Bytes bytes() {
         if (has_newer_edns()) return bad_version();
+        if (!is_there() && !known_.has_cluster) return server_failure();
         if (is_there()) collect();
         const auto rcode = is_there() ? LDNS_RCODE_NOERROR : LDNS_RCODE_NXDOMAIN;
         const std::size_t most = room();
@@ -155,6 +156,13 @@ private:
     [[nodiscard]] Bytes bad_version() const {
         const auto out = begin_answer(question_, LDNS_RCODE_NOERROR);
         ldns_pkt_set_edns_extended_rcode(out.get(), 1);
+        return bytes_of(out);
+    }
+
+    // A resolver then asks its next server.
+    [[nodiscard]] Bytes server_failure() const {
+        const auto out = begin_answer(question_, LDNS_RCODE_SERVFAIL);
+        ldns_pkt_set_aa(out.get(), false);
         return bytes_of(out);
     }
 

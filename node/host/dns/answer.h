@@ -14,8 +14,9 @@ namespace shoal::host::dns {
 
 struct Known {
     catalog::ZoneIndex zone{};
-    std::string domain{};  // all below it is ours, whether it is there or not
-    std::string node{};    // the name of this one, which is the zone's name server
+    std::string domain{};     // all below it is ours, whether it is there or not
+    std::string node{};       // the name of this one, which is the zone's name server
+    bool has_cluster = true;  // false: the zone is unknown, so no name is reported as missing
 };
 
 struct Asked {

@@ -59,6 +59,7 @@ Names::Names(asio::io_context& loop, Node& node, dns::Server& server)
       pause_(loop),
       options_{.domain = node.options().domain, .plain_name = plain_name},
       reader_(loop, "reading the registered names") {
+    server_.show(begin_zone());
     begin_update();
 }
 
@@ -158,7 +159,7 @@ void Names::keep(catalog::SelfRegistered by_job, std::set<std::string>& jobs) {
 }
 
 dns::Known Names::begin_zone() const {
-    dns::Known out{.domain = options_.domain};
+    dns::Known out{.domain = options_.domain, .has_cluster = !nodes_.names.empty()};
     if (const auto own = nodes_.names.find(nodes_.self); own != nodes_.names.end()) {
         out.node = lower(own->second);
     }
