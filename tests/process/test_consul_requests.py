@@ -49,6 +49,25 @@ class Requests(FacesTest):
         self.assertIn("\n    ", self.ask(a.consul, "GET", "/v1/catalog/services?pretty")[1])
         self.assertEqual(self.get(a, "agent/self")["Config"]["Version"], "1.20.0")
 
+    def test_a_node_without_services_has_its_own_check(self):
+        a, _ = self.with_faces("a", "b")
+        self.register(a, "api")
+
+        def checks(path):
+            return [(one["Node"], one["CheckID"]) for one in self.send(a.consul, "GET", "/v1/health/" + path)]
+        until(lambda: checks("node/b") == [("b", "serfHealth")], "the empty node has a check", a)
+        self.assertEqual(checks("state/passing"), [("a", "serfHealth"), ("a", "service:api"), ("b", "serfHealth")])
+        self.assertEqual(checks("state/any?near=b")[0], ("b", "serfHealth"))
+        self.assertEqual(checks("state/critical"), [])
+
+    def test_a_head_request_for_a_critical_service_is_no_refusal(self):
+        a, = self.with_faces("a")
+        self.send(a.consul, "PUT", "/v1/agent/service/register", {"Name": "api", "Check": {"TTL": "1h"}})
+        self.assertEqual(self.ask(a.consul, "HEAD", "/v1/agent/health/service/id/api")[0], 503)
+        self.send(a.consul, "POST", "/v1/catalog/nodes", status=405)
+        until(lambda: "refused POST" in a.read_log(), "a later refusal is logged", a)
+        self.assertNotIn("refused HEAD", a.read_log())
+
     def test_consistent_is_refused_only_in_a_minority(self):
         a, b, c = self.with_faces("a", "b", "c")
         self.put(a, "kv/k", "1")

@@ -47,8 +47,8 @@ http::Respond logging_refusals(const Node& node, const std::shared_ptr<LimitedLo
             respond = std::move(respond)](http::Response response) {
         // 404, 429 and 503 to a read say how a service is.
         const int status = response.status;
-        if (status >= 400 && status != 404 &&
-            !(what.starts_with("GET ") && (status == 429 || status == 503))) {
+        const bool is_read = what.starts_with("GET ") || what.starts_with("HEAD ");
+        if (status >= 400 && status != 404 && !(is_read && (status == 429 || status == 503))) {
             const auto kind = std::to_string(status);
             log->say(clock.now(), kind,
                      std::string{face} + ": refused " + in_one_line(what) + " from " +

@@ -46,6 +46,11 @@ json check_json(const json& node, const std::string& id, const std::string& name
             {"ModifyIndex", 1}};
 }
 
+json node_check(const json& node, bool is_silent) {
+    return check_json(node, "serfHealth", "Serf Health Status", is_silent ? "critical" : "passing",
+                      is_silent ? "the node does not answer" : "the node is a member", nullptr);
+}
+
 json service_json(const catalog::Service& service, const catalog::Instance& instance,
                   const json& tags) {
     const bool registered = is_registered(instance);
@@ -99,9 +104,7 @@ json checks_json(const catalog::Instance& instance, const Entry& entry) {
     const std::string id = entry.service["ID"];
     const auto name = "Service '" + entry.service["Service"].get<std::string>() + "' check";
     const bool is_silent = is_registered(instance) && what.is_well() && !instance.answers;
-    json out = json::array({check_json(
-        entry.node, "serfHealth", "Serf Health Status", is_silent ? "critical" : "passing",
-        is_silent ? "the node does not answer" : "the node is a member", nullptr)});
+    json out = json::array({node_check(entry.node, is_silent)});
     if (what.check.kind != Check::Kind::None) {
         const auto checks = what.checks();
         const auto results = what.check_results();
@@ -199,6 +202,21 @@ std::vector<Entry> entries_of(const Listing& listing, const Selection& selection
     if (selection.near.empty()) return out;
     std::stable_partition(out.begin(), out.end(),
                           [&](const Entry& one) { return is_named(one.node, selection.near); });
+    return out;
+}
+
+std::vector<Entry> entries_of_nodes(const Listing& listing, const Selection& selection) {
+    auto out = entries_of(listing, selection);
+    std::set<std::string> listed;
+    for (const auto& entry : out) {
+        listed.insert(entry.node["ID"].get<std::string>());
+    }
+    for (const auto& node : nodes_of(listing)) {
+        if (listed.contains(node["ID"].get<std::string>()) || !is_selected(node, selection))
+            continue;
+        const auto place = is_named(node, selection.near) ? out.begin() : out.end();
+        out.insert(place, {.node = node, .checks = json::array({node_check(node, false)})});
+    }
     return out;
 }
 

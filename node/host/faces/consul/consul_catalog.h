@@ -34,6 +34,10 @@ struct Selection {
 // By the name of the service, and then always in the same order.
 [[nodiscard]] std::vector<Entry> entries_of(const Listing& listing, const Selection& selection);
 
+// The same, and an entry with only the node's check for each selected node that has no instance.
+[[nodiscard]] std::vector<Entry> entries_of_nodes(const Listing& listing,
+                                                  const Selection& selection);
+
 // The names of all services on the selected nodes, with the tags that any instance has.
 [[nodiscard]] nlohmann::json names_of(const Listing& listing, const Selection& selection);
 

@@ -79,11 +79,13 @@ json service_checks(const Query& query) {
 }
 
 json checks_in_state(const Query& query) {
-    return checks_of(query.entries(""), true, query.name);
+    return checks_of(entries_of_nodes(query.listing, query.selection), true, query.name);
 }
 
 json node_checks(const Query& query) {
-    return checks_of(query.entries("", query.name), true);
+    auto selection = query.selection;
+    selection.node = query.name;
+    return checks_of(entries_of_nodes(query.listing, selection), true);
 }
 
 json list_nodes(const Query& query) {
