@@ -90,6 +90,18 @@ class Registered(FacesTest):
         a.start()
         until(lambda: not self.services(a), "also after a restart", a)
 
+    def test_what_was_taken_over_has_only_its_new_port_after_a_change(self):
+        a, b = self.with_faces("a", "b")
+        self.register(b, "api", port=80)
+
+        def listed():
+            return [(one["Node"], one["ServicePort"]) for one in self.send(a.consul, "GET", "/v1/catalog/service/api")]
+        until(lambda: listed() == [("b", 80)], "the other node knows it", a)
+        b.kill()
+        until(lambda: listed() == [("a", 80)], "and takes it over", a)
+        self.register(a, "api", port=81)
+        until(lambda: listed() == [("a", 81)], "the former port is gone", a)
+
     def changes(self, node):
         """Ways to change a service, each with the state that it has afterwards; None: it is gone."""
         def consul(what, body=None):

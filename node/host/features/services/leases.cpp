@@ -122,6 +122,8 @@ Result<std::string> Leases::take(catalog::Registration wish) {
     keep_maintenance(wish, before != nullptr ? before : last_word_on(wish, others));
     wish.moves = catalog::moves_of(agent.self(), others, wish);
     wish.is_complete = true;
+    // Otherwise the lost node's lease on the former address would count again.
+    if (before != nullptr && !catalog::is_same_instance(*before, wish)) revoke(*before);
     if (before == nullptr || *before != wish) keep(wish);
     return wish.id;
 }
