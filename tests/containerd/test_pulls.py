@@ -223,14 +223,25 @@ class Pulls(PullTest):
         return f"{name}:1"
 
     def test_layers_are_unpacked_while_others_come(self):
+        self.check_early_unpacking(pulls_first=False)
+
+    def test_a_replica_that_joins_a_download_has_the_layers_unpacked_that_have_arrived(self):
+        self.check_early_unpacking(pulls_first=True)
+
+    def check_early_unpacking(self, pulls_first):
         registry = self.registry()
         name = self.made_image(registry, "test/large",
                                lambda tar: make_image.add(tar, "large", random.Random(1).randbytes(4 << 20)))
         slow = SlowWay(registry.host, pause=0, hold_after=3 << 20)  # That is within the large layer.
         self.addCleanup(slow.close)
         a, = self.cluster("a")
-        self.assertEqual(a.cli("run", "-d", "--name", "web", f"{slow.host}/{name}").code, 0)
         store = self.stores["a"]
+        if pulls_first:
+            status, answer = a.api("POST", "/v1/pulls", {"image": f"{slow.host}/{name}"})
+            self.assertLess(status, 300, answer)
+            until(lambda: len(store.ctr("content", "list", "-q").split()) >= 3,
+                  "the manifest, the configuration and the first layer have arrived", a)
+        self.assertEqual(a.cli("run", "-d", "--name", "web", f"{slow.host}/{name}").code, 0)
         until(lambda: "Committed" in store.ctr("snapshots", "list"), "the first layer is unpacked", a)
         self.assertEqual(store.ctr("images", "list", "-q"), "", "all had come")
         slow.released.set()

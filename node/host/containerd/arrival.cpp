@@ -2,6 +2,7 @@
 
 #include "node/host/containerd/unpack.h"
 
+#include <chrono>
 #include <utility>
 
 namespace shoal::host::ctrd {
@@ -16,7 +17,9 @@ Awaitable<void> unpack_arriving(Site& site, Client client, std::string digest,
         const auto& layer = manifest.layers[i];
         while (arrival->under_way > 0 &&
                !(arrival->here.contains(layer.digest) && site.to_run.contains(digest))) {
-            co_await arrival->changed.wait();
+            // Nothing opens the gate when a replica begins to wait for the image.
+            co_await arrival->changed.wait_until(std::chrono::steady_clock::now() +
+                                                 std::chrono::seconds{1});
         }
         if (arrival->under_way == 0 || !arrival->done || !arrival->wanted()) co_return;
         const auto place = co_await site.unpacks.enter();
