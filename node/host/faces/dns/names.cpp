@@ -76,10 +76,11 @@ Names::Nodes Names::nodes_of(const ClusterView& cluster) {
     return out;
 }
 
-Names::Registered Names::read(const catalog::ZoneOptions& options, const Registrations& all) {
-    const catalog::Sources sources{.view = all.view, .leases = all.in_force()};
+Names::Registered Names::read(const catalog::ZoneOptions& options, const placement::View& view,
+                              const catalog::ServiceFacts& all) {
+    const catalog::Sources sources{.view = view, .leases = catalog::leases_in_force(view, all)};
     auto services = catalog::registered(sources);
-    drop_hidden_by_jobs(all.view, services);
+    drop_hidden_by_jobs(view, services);
     return {catalog::zone_of_services(options, services), catalog::self_registered(sources)};
 }
 
@@ -98,7 +99,10 @@ void Names::begin_update() {
         return finish_update(std::move(update));
     }
     reader_.read(
-        cluster, [options = options_](const Registrations& all) { return read(options, all); },
+        cluster,
+        [options = options_](const placement::View& view, const catalog::ServiceFacts& all) {
+            return read(options, view, all);
+        },
         [this, update = std::move(update)](Result<Registered> registered) mutable {
             if (registered) {
                 update.registered = std::move(*registered);

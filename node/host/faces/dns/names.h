@@ -49,7 +49,8 @@ private:
 
     [[nodiscard]] static Nodes nodes_of(const ClusterView& cluster);
     [[nodiscard]] static Registered read(const catalog::ZoneOptions& options,
-                                         const Registrations& all);
+                                         const placement::View& view,
+                                         const catalog::ServiceFacts& all);
 
     void begin_update();
     void finish_update(Update update);

@@ -25,7 +25,8 @@ ListedNode listed_node(const ClusterView& cluster, const NodeId& id) {
     return out;
 }
 
-Listing::Listing(const ClusterView& cluster) : registrations_(cluster) {
+Listing::Listing(const ClusterView& cluster)
+    : registrations_(registrations_in(cluster)), view_(view_for(registrations_, cluster.view())) {
     const auto& view = cluster.view();
     catalog::Sources sources{.view = view};
     for (const auto& member : cluster.membership().members()) {
@@ -34,18 +35,18 @@ Listing::Listing(const ClusterView& cluster) : registrations_(cluster) {
         if (member.standing != Standing::Left) sources.addresses[id] = member.claim.endpoint.ip;
     }
     nodes_.try_emplace(self(), listed_node(cluster, self()));
-    for (const auto& [node, value] : registrations_.facts) {
+    for (const auto& [node, value] : registrations_) {
         if (!nodes_.contains(node)) nodes_[node] = listed_node(cluster, node);
     }
     services_ = catalog::services(sources);
-    is_large_ = registrations_.facts.size() + view.claims.size() > kInstancesOnLoopMax;
+    is_large_ = registrations_.size() + view.claims.size() > kInstancesOnLoopMax;
 }
 
 const Services& Listing::services() const {
     std::call_once(decoded_, [this] {
-        catalog::add_registered({.view = registrations_.view, .leases = registrations_.in_force()},
-                                services_);
-        drop_hidden_by_jobs(registrations_.view, services_);
+        catalog::add_registered(
+            {.view = view_, .leases = catalog::leases_in_force(view_, registrations_)}, services_);
+        drop_hidden_by_jobs(view_, services_);
     });
     return services_;
 }

@@ -37,12 +37,13 @@ public:
 
     [[nodiscard]] const std::map<NodeId, ListedNode>& nodes() const { return nodes_; }
 
-    [[nodiscard]] const NodeId& self() const { return registrations_.view.self; }
+    [[nodiscard]] const NodeId& self() const { return view_.self; }
 
     [[nodiscard]] bool is_large() const { return is_large_; }
 
 private:
-    Registrations registrations_;
+    catalog::ServiceFacts registrations_;
+    placement::View view_;  // only the nodes, and the names of the jobs
     std::map<NodeId, ListedNode> nodes_;
     bool is_large_ = false;
     mutable std::once_flag decoded_;

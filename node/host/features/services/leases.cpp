@@ -67,18 +67,18 @@ void keep_maintenance(catalog::Registration& wish, const catalog::Registration* 
 }
 
 // The IDs of the services that a takeover plan would change.
-std::set<std::string> ids_to_share(Instant now, bool settled, const Registrations& all) {
+std::set<std::string> ids_to_share(Instant now, bool settled, const placement::View& view,
+                                   const catalog::ServiceFacts& all) {
     std::map<std::string, catalog::Registration> own;
-    for (const auto& [node, value] : all.facts) {
-        if (node != all.view.self) continue;
+    for (const auto& [node, value] : all) {
+        if (node != view.self) continue;
         if (const auto what = catalog::decode_registration(value.view())) own[what->id] = *what;
     }
     const auto find = [&](const std::string& id) {
         return own.contains(id) ? &own.at(id) : nullptr;
     };
     const auto plan = catalog::plan_takeover(
-        now, all.view, all.facts,
-        {.settled = settled, .find = find, .is_host_bound = checks_loopback});
+        now, view, all, {.settled = settled, .find = find, .is_host_bound = checks_loopback});
     std::set<std::string> out{plan.release.begin(), plan.release.end()};
     const auto add = [&](const auto& steps) {
         for (const auto& step : steps) {
@@ -263,7 +263,9 @@ void Leases::share() {
     is_planning_ = true;
     reader_.read(
         member->cluster(),
-        [now, settled](const Registrations& all) { return ids_to_share(now, settled, all); },
+        [now, settled](const placement::View& view, const catalog::ServiceFacts& all) {
+            return ids_to_share(now, settled, view, all);
+        },
         [this](const Result<std::set<std::string>>& ids) {
             is_planning_ = false;
             if (!ids || node_.member() == nullptr) return;

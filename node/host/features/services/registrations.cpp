@@ -5,19 +5,22 @@
 
 namespace shoal::host {
 
-Registrations::Registrations(const ClusterView& cluster)
-    : facts(
-          agent::facts_below(cluster.store(), cluster.self(), std::string{agent::kServicePrefix})) {
-    const auto& whole = cluster.view();
-    view.self = whole.self;
-    if (facts.empty()) return;
-    view.peers = whole.peers;
-    view.facts = whole.facts;
-    view.older = whole.older;
-    view.plain_names = whole.plain_names;
-    for (const auto& [name, job] : whole.jobs) {
-        if (job.spec) view.jobs[name].spec.emplace();
+catalog::ServiceFacts registrations_in(const ClusterView& cluster) {
+    return agent::facts_below(cluster.store(), cluster.self(), std::string{agent::kServicePrefix});
+}
+
+placement::View view_for(const catalog::ServiceFacts& registrations, const placement::View& view) {
+    placement::View out;
+    out.self = view.self;
+    if (registrations.empty()) return out;
+    out.peers = view.peers;
+    out.facts = view.facts;
+    out.older = view.older;
+    out.plain_names = view.plain_names;
+    for (const auto& [name, job] : view.jobs) {
+        if (job.spec) out.jobs[name].spec.emplace();
     }
+    return out;
 }
 
 }  // namespace shoal::host

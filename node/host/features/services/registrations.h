@@ -10,26 +10,20 @@
 
 #include <cstddef>
 #include <string>
-#include <type_traits>
 #include <utility>
-#include <vector>
 
 namespace shoal::host {
 
 // The most instances that are handled on the event loop. They take about 10 ms to render.
 inline constexpr std::size_t kInstancesOnLoopMax = 200;
 
-// The registrations at one moment. It does not refer to the cluster, so any thread may read it.
-struct Registrations {
-    explicit Registrations(const ClusterView& cluster);
+// The records of all registrations, not yet decoded.
+[[nodiscard]] catalog::ServiceFacts registrations_in(const ClusterView& cluster);
 
-    [[nodiscard]] std::vector<catalog::Lease> in_force() const {
-        return catalog::leases_in_force(view, facts);
-    }
-
-    placement::View view;  // only the nodes, and the names of the jobs
-    catalog::ServiceFacts facts;
-};
+// A copy of what interprets registrations, for another thread: the nodes, and the names of the
+// jobs.
+[[nodiscard]] placement::View view_for(const catalog::ServiceFacts& registrations,
+                                       const placement::View& view);
 
 class RegistrationReader {
 public:
@@ -37,17 +31,20 @@ public:
     RegistrationReader(asio::io_context& loop, std::string purpose)
         : purpose_(std::move(purpose)), threads_(loop.get_executor()) {}
 
-    // Calls `read` with the current registrations, and `done` on the loop with a Result of what it
-    // returned. With few registrations, both are called at once. `read` must own all that it uses.
-    // `done` is not called after the reader has been destroyed.
+    // Calls `read` with a view and the registrations, and `done` on the loop with a Result of what
+    // it returned. With few registrations, both are called at once. `read` must own all that it
+    // uses. `done` is not called after the reader has been destroyed.
     template <class Read, class Done>
     void read(const ClusterView& cluster, Read read, Done done) {
-        using Out = Result<std::invoke_result_t<Read&, const Registrations&>>;
-        Registrations all{cluster};
-        if (all.facts.size() <= kInstancesOnLoopMax) return done(Out{read(all)});
+        auto all = registrations_in(cluster);
+        using Out = Result<decltype(read(cluster.view(), all))>;
+        if (all.size() <= kInstancesOnLoopMax) return done(Out{read(cluster.view(), all)});
+        auto view = view_for(all, cluster.view());
         threads_.run(
             {.place = purpose_, .what = purpose_},
-            [all = std::move(all), read = std::move(read)]() -> Out { return read(all); },
+            [view = std::move(view), all = std::move(all), read = std::move(read)]() -> Out {
+                return read(view, all);
+            },
             std::move(done));
     }
 
