@@ -140,7 +140,9 @@ class Bench:
         pids = [member.agent.process.pid for member in self.cluster.members]
         say(row("agent, PSS", [usage.memory_mib(pid, "Pss") for pid in pids], "MiB"))
         say(row("agent, RSS", [usage.memory_mib(pid, "Rss") for pid in pids], "MiB"))
-        say(row(f"agent, idle for {IDLE_SECONDS} s, of a core", usage.idle_percent(pids, IDLE_SECONDS), "%"))
+        # One of the spans has the flush of the database that follows a change.
+        shares = [share for _ in range(5) for share in usage.idle_percent(pids, IDLE_SECONDS)]
+        say(row(f"agent, idle for {IDLE_SECONDS} s, of a core", shares, "%"))
         self.cluster.members[2].shoal("rm", JOB, "-y")
         self.quiet()
 

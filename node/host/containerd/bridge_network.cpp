@@ -6,6 +6,7 @@
 #include "node/host/containerd/service_names.h"
 #include "node/host/network/files.h"
 #include "node/host/sys/contain.h"
+#include "node/host/sys/period.h"
 
 #include <asio/post.hpp>
 #include <asio/steady_timer.hpp>
@@ -24,8 +25,8 @@
 namespace shoal::host::ctrd {
 namespace {
 
-constexpr std::chrono::seconds kWatchEvery{3};
 constexpr std::chrono::milliseconds kLookEvery{400};
+constexpr std::chrono::milliseconds kWatchEvery = 8 * kLookEvery;
 // Looks for silent replicas take at most one in so many parts of a core: on a host with many flows
 // they come more rarely.
 constexpr int kLookShare = 50;
@@ -136,7 +137,7 @@ public:
 
     void run() {
         watch_later();
-        look_after(kLookEvery);
+        look_at(period_end(kLookEvery));
     }
 
     void stop() {
@@ -325,24 +326,27 @@ private:
     }
 
     void watch_later() {
-        timer_.expires_after(kWatchEvery);
+        timer_.expires_at(period_end(kWatchEvery));
         timer_.async_wait([this](const std::error_code& error) {
             if (error) return;
             contain("monitoring the network", [this] { watch(); });
+            report();
             watch_later();
         });
     }
 
-    void look_after(std::chrono::steady_clock::duration wait) {
-        looks_.expires_after(wait);
+    void look_at(std::chrono::steady_clock::time_point time) {
+        looks_.expires_at(time);
         looks_.async_wait([this](const std::error_code& error) {
             if (error) return;
             const auto begun = worked();
-            contain("monitoring unresponsive replicas", [this] { network_->look(); });
-            const auto took = worked() - begun;
-            report();
-            look_after(
-                std::max<std::chrono::steady_clock::duration>(kLookEvery, took * kLookShare));
+            bool is_tunnel_changed = false;
+            contain("monitoring unresponsive replicas",
+                    [&] { is_tunnel_changed = network_->look(); });
+            const auto earliest =
+                std::chrono::steady_clock::now() + (worked() - begun) * kLookShare;
+            if (is_tunnel_changed) report();
+            look_at(std::max(period_end(kLookEvery), earliest));
         });
     }
 

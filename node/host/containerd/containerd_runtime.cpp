@@ -12,6 +12,7 @@
 #include "node/host/containerd/socket_mounts.h"
 #include "node/host/containerd/tasks.h"
 #include "node/host/oci/health.h"
+#include "node/host/sys/period.h"
 
 #include <asio/co_spawn.hpp>
 #include <spdlog/spdlog.h>
@@ -35,9 +36,9 @@ using placement::ContainerState;
 
 constexpr std::chrono::milliseconds kReconnect{200};
 constexpr std::size_t kTroubleMax = 400;
-// Two answers missed: in less than 5 s nobody sends work here any more.
-constexpr std::chrono::milliseconds kAskAgain{1000};
-constexpr std::chrono::milliseconds kAnswers{1500};
+// After two missed answers, which is within 5 s of a hang, this node gets no more work.
+constexpr std::chrono::milliseconds kAskAgain{2000};
+constexpr std::chrono::milliseconds kAnswers{1400};
 constexpr unsigned kMissedMax = 2;
 
 // runc keeps a folder for each container there is, where nothing outlives the host's last boot.
@@ -174,7 +175,7 @@ private:
         const auto self = shared_from_this();
         const auto link = ++links_;
         for (unsigned missed = 0; !site_->closed;) {
-            if (missed == 0) co_await pause(site_->executor, kAskAgain);
+            if (missed == 0) co_await pause_until(site_->executor, period_end(kAskAgain));
             const auto version = co_await site_->client.version(kAnswers);
             if (site_->closed || !site_->connected || link != links_) co_return;
             missed = version ? 0 : missed + 1;

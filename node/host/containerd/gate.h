@@ -18,10 +18,14 @@ namespace shoal::host::ctrd {
 
 using Moment = std::chrono::steady_clock::time_point;
 
-inline Awaitable<void> pause(asio::any_io_executor executor, std::chrono::milliseconds time) {
-    asio::steady_timer timer{executor, time};
+inline Awaitable<void> pause_until(asio::any_io_executor executor, Moment end) {
+    asio::steady_timer timer{executor, end};
     asio::error_code ignored;
     co_await timer.async_wait(asio::redirect_error(asio::use_awaitable, ignored));
+}
+
+inline Awaitable<void> pause(asio::any_io_executor executor, std::chrono::milliseconds time) {
+    return pause_until(std::move(executor), std::chrono::steady_clock::now() + time);
 }
 
 // A coroutine that waits goes on at the next open(), or when its time is over. It then has to look

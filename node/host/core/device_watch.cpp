@@ -2,6 +2,7 @@
 
 #include "node/host/oci/devices.h"
 #include "node/host/oci/vendor.h"
+#include "node/host/sys/period.h"
 
 #include <algorithm>
 #include <chrono>
@@ -36,7 +37,7 @@ void DeviceWatch::look() {
                     const auto self = weak.lock();
                     if (!self) return;
                     auto& watch = **self;
-                    watch.alarm_.set_in(kEvery, [&watch] { watch.look(); });
+                    watch.alarm_.set_at(period_end(kEvery), [&watch] { watch.look(); });
                     if (!found || watch.told_ == *found) return;
                     watch.told_ = *found;
                     watch.tell_(*found);

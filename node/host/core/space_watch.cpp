@@ -1,5 +1,7 @@
 #include "node/host/core/space_watch.h"
 
+#include "node/host/sys/period.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -68,7 +70,7 @@ void SpaceWatch::begin() {
         if (!folder.path.empty()) ask(folder, now);
     }
     judge(now);
-    alarm_.set_in(kEvery, [this] { begin(); });
+    alarm_.set_at(period_end(kEvery), [this] { begin(); });
 }
 
 void SpaceWatch::ask(const WatchedFolder& folder, Moment now) {

@@ -41,10 +41,10 @@ public:
         std::function<std::optional<Moment>()> oldest_write{};
     };
 
-    static constexpr std::chrono::seconds kEvery{1};
-    // How long a disk may take to answer. With the time between two looks, the node gets no further
-    // work 5 s after its disk has died.
-    static constexpr std::chrono::seconds kPatience{2};
+    static constexpr std::chrono::seconds kEvery{2};
+    // How long a disk may take to answer. It is just under the interval, so that the next check
+    // notices it, and the node gets no further work within 5 s after its disk has died.
+    static constexpr std::chrono::milliseconds kPatience{1900};
     static constexpr double kLowPercent = 5;
     static constexpr double kEnoughPercent = 6;  // higher, so that the state does not flutter
     static constexpr double kShortPercent = 10;  // unused images may be removed
@@ -52,7 +52,7 @@ public:
 
     SpaceWatch(asio::io_context& loop, std::shared_ptr<Disks> disks, World world);
 
-    // Looks at once, and every second.
+    // Checks at once, and then periodically.
     void begin();
 
     // Judges what is known at this moment.

@@ -3,6 +3,7 @@
 #include "node/api/image_name.h"
 #include "node/base/rendezvous.h"
 #include "node/host/images/records.h"
+#include "node/host/sys/period.h"
 #include "node/job/pod.h"
 #include "node/os/architecture.h"
 
@@ -100,7 +101,7 @@ Copier::Copier(asio::io_context& loop, const ClusterView& cluster, Images& image
 
 void Copier::begin() {
     look();
-    alarm_.set_in(settings_.look_every, [this] { begin(); });
+    alarm_.set_at(period_end(settings_.look_every), [this] { begin(); });
 }
 
 std::uint64_t Copier::rate(const std::string& image) const {

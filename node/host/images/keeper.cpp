@@ -2,6 +2,7 @@
 
 #include "node/api/image_name.h"
 #include "node/host/images/records.h"
+#include "node/host/sys/period.h"
 
 #include <algorithm>
 #include <set>
@@ -60,7 +61,7 @@ void Keeper::begin() {
 }
 
 void Keeper::look_later() {
-    alarm_.set_in(settings_.look_every, [this] { begin(); });
+    alarm_.set_at(period_end(settings_.look_every), [this] { begin(); });
 }
 
 void Keeper::look(std::function<void()> then) {
@@ -79,8 +80,8 @@ void Keeper::look(std::function<void()> then) {
 
 void Keeper::tell_changes() {
     std::map<std::string, ImageRecord> said;
-    for (auto& holder : all_held(cluster_)) {
-        if (holder.node == cluster_.self()) said[holder.record.digest] = std::move(holder.record);
+    for (const auto& record : held_in(cluster_.store().own_log())) {
+        said[record.digest] = record;
     }
     agent::HostFacts news;
     for (const auto& image : held_) {
@@ -139,6 +140,13 @@ void Keeper::collect() {
     const auto now = steady_clock::now();
     const bool is_short = world_.is_short_of_space();
     const auto patience = is_short ? settings_.keep_at_least : settings_.keep_unused;
+    // Finding the unused images reads all jobs, so it is not repeated on the same state.
+    const auto& store = cluster_.store();
+    const State state{store.map_fingerprint(), store.logs_fingerprint(), is_short};
+    const auto is_due = [&](const auto& one) { return now - one.second >= patience; };
+    if (std::exchange(collected_, state) == state && std::ranges::none_of(unused_since_, is_due)) {
+        return;
+    }
     std::vector<HeldImage> doomed;
     std::map<std::string, Moment> unused;
     for (auto& image : unneeded(held_, is_short)) {

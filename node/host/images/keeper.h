@@ -13,10 +13,12 @@
 #include <asio/io_context.hpp>
 
 #include <chrono>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
 #include <string>
+#include <tuple>
 #include <vector>
 
 namespace shoal::host::images {
@@ -70,6 +72,9 @@ public:
     void prune(Images::Done<Pruned> done);
 
 private:
+    // The fingerprints of the shared map and of the logs, and whether the disk is short of space.
+    using State = std::tuple<std::uint64_t, std::uint64_t, bool>;
+
     void look_later();
     [[nodiscard]] std::int64_t alone_in(const HeldImage& image) const;
     void tell_changes();
@@ -89,6 +94,7 @@ private:
     std::vector<HeldImage> held_;
     bool blind_ = true;                           // the last look failed
     std::map<std::string, Moment> unused_since_;  // by digest
+    State collected_{};                           // the state for which unused_since_ was computed
     bool removing_ = false;
     std::shared_ptr<Keeper*> alive_;
 };

@@ -166,18 +166,24 @@ std::map<NodeId, std::int64_t> disk_use(const ClusterView& cluster) {
     return out;
 }
 
+std::vector<ImageRecord> held_in(const store::OriginLog& log) {
+    std::vector<ImageRecord> out;
+    const auto& records = log.records();
+    for (auto at = records.lower_bound(std::string{agent::kImagePrefix});
+         at != records.end() && is_image_key(at->first); ++at) {
+        const auto& fact = at->second.record;
+        if (fact.tombstone) continue;
+        auto record = decode_record(fact.value.view());
+        if (record && image_key(record->digest) == at->first) out.push_back(std::move(*record));
+    }
+    return out;
+}
+
 std::vector<Holder> all_held(const ClusterView& cluster) {
     std::vector<Holder> out;
     const auto take = [&](const NodeId& node, const store::OriginLog& log) {
-        const auto& records = log.records();
-        for (auto at = records.lower_bound(std::string{agent::kImagePrefix});
-             at != records.end() && is_image_key(at->first); ++at) {
-            const auto& fact = at->second.record;
-            if (fact.tombstone) continue;
-            auto record = decode_record(fact.value.view());
-            if (record && image_key(record->digest) == at->first) {
-                out.push_back({node, std::move(*record)});
-            }
+        for (auto& record : held_in(log)) {
+            out.push_back({node, std::move(record)});
         }
     };
     take(cluster.self(), cluster.store().own_log());

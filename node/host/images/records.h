@@ -87,6 +87,9 @@ struct NamedImage {
 
 [[nodiscard]] std::vector<NamedImage> all_named(const ClusterView& cluster);
 
+// The images that the log's node holds.
+[[nodiscard]] std::vector<ImageRecord> held_in(const store::OriginLog& log);
+
 struct Holder {
     NodeId node{};
     ImageRecord record{};

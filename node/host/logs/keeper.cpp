@@ -4,6 +4,7 @@
 #include "node/host/logs/layout.h"
 #include "node/host/logs/log_stream.h"
 #include "node/host/sys/contain.h"
+#include "node/host/sys/period.h"
 
 #include <asio/post.hpp>
 
@@ -171,7 +172,7 @@ Keeper::~Keeper() {
 }
 
 void Keeper::arm() {
-    alarm_.set_in(birth_.note_every, [this] {
+    alarm_.set_at(period_end(birth_.note_every), [this] {
         look_after();
         arm();
     });

@@ -319,11 +319,12 @@ Result<void> Network::translate(const std::string& leaving) {
     return translator_.translate(firewall_, ways, entrances_.open(), tunnel_.routed());
 }
 
-void Network::look() {
+bool Network::look() {
     const std::lock_guard lock{mutex_};
     const bool other_ways = tunnel_.sound();
     // The watch tries again where the rules are refused.
     if (translator_.look() || other_ways) (void)translate();
+    return other_ways;
 }
 
 std::optional<Ipv4> Network::service_address(const std::string& project,

@@ -109,8 +109,9 @@ public:
 
     // Leads connections past replicas that let them wait, and past a tunnel that is silent. For a
     // few times a second; costs a walk of the kernel over its flows while a service has replicas to
-    // choose from and the host forwards packets, and else nothing.
-    void look();
+    // choose from and the host forwards packets, and else nothing. Returns true if tunnel() has
+    // changed.
+    bool look();
 
     // Restores what others removed or reset. While nothing changes, it runs no program and lists
     // neither links nor routes.

@@ -36,13 +36,14 @@ protected:
     asio::io_context loop_;
     agent::Lone lone_;
     FakeImages images_;
+    bool is_short_ = false;
     Keeper keeper_{loop_,
                    lone_.agent(),
                    images_,
-                   {},
+                   {.keep_at_least = std::chrono::milliseconds{0}},
                    {.tell = [this](agent::HostFacts news) { (void)lone_.synced(lone_.step(news)); },
                     .log = [](const std::string& /*line*/) {},
-                    .is_short_of_space = [] { return false; }}};
+                    .is_short_of_space = [this] { return is_short_; }}};
 };
 
 TEST_F(DiskUse, FreesWhatTheDiskHeldOfWhatNobodyNeeds) {
@@ -52,6 +53,14 @@ TEST_F(DiskUse, FreesWhatTheDiskHeldOfWhatNobodyNeeds) {
     EXPECT_THAT(pruned.digests, UnorderedElementsAre(digest_of('a'), digest_of('c')));
     EXPECT_EQ(pruned.bytes, 25) << "what the third has as well stays";
     EXPECT_EQ(on_disk(), 1302);
+}
+
+TEST_F(DiskUse, RemovesUnusedImagesOnceTheDiskIsShortAlthoughTheClusterIsUnchanged) {
+    keeper_.begin();
+    EXPECT_EQ(images_.held.size(), 3U);
+    is_short_ = true;
+    keeper_.begin();
+    EXPECT_EQ(images_.held.size(), 0U);
 }
 
 TEST_F(DiskUse, FreesWhatImagesShareWithTheLastOfThem) {

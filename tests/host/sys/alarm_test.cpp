@@ -1,5 +1,7 @@
 #include "node/host/sys/alarm.h"
 
+#include "node/host/sys/period.h"
+
 #include <gtest/gtest.h>
 
 #include <optional>
@@ -24,6 +26,15 @@ TEST_F(AlarmTest, CallsOnceAndMayBeSetAnewMeanwhile) {
     });
     loop.run();
     EXPECT_EQ(calls, 2);
+}
+
+TEST(Period, EndsTogetherWithThePeriodsThatDivideIt) {
+    const auto start = std::chrono::steady_clock::now();
+    const auto second = period_end(std::chrono::seconds{1});
+    const auto minute = period_end(std::chrono::minutes{1});
+    EXPECT_GT(second, start);
+    EXPECT_LE(minute, std::chrono::steady_clock::now() + std::chrono::minutes{1});
+    EXPECT_EQ(((minute - second) % std::chrono::seconds{1}).count(), 0);
 }
 
 // Both have come due when the first is heard: that is what makes it more than asio's own timer.

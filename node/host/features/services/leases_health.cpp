@@ -1,5 +1,6 @@
 // The part of Leases that runs the checks and takes their results.
 #include "node/host/features/services/leases.h"
+#include "node/host/sys/period.h"
 
 #include <algorithm>
 #include <utility>
@@ -51,7 +52,7 @@ void Leases::tend() {
     for (const auto& id : gone) {
         drop(id);
     }
-    alarm_.set_in(kTendEvery, [this] { tend(); });
+    alarm_.set_at(period_end(kTendEvery), [this] { tend(); });
 }
 
 void Leases::tend(Lease& lease, std::size_t check, Time now) {
