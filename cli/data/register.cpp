@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -85,30 +86,37 @@ Outcome<Exit> register_service(Context& context, const Wish& wish) {
     return Exit::Ok;
 }
 
-// The node that has it; a service of another node can only be forgotten there.
-Outcome<std::string> node_of(Context& context, const std::string& id, const std::string& wanted) {
-    const auto answer = context.client.call({.wanted = wanted, .path = "/v1/services"});
-    if (!answer) return failed(answer.error());
-    for (const auto& service : items_at(answer->body, "services")) {
+// Returns the node that holds the instance, or an empty string. If several nodes hold one with this
+// ID, `preferred` decides.
+std::string holder_of(const Json& list, const std::string& id, const std::string& preferred) {
+    std::string out;
+    for (const auto& service : items_at(list, "services")) {
         if (!is_set(service, "registered")) continue;
         for (const auto& one : items_at(service, "instances")) {
-            if (text_at(one, "replica") == id) return text_at(one, "node");
+            const auto node = text_at(one, "node");
+            if (text_at(one, "replica") == id && (out.empty() || node == preferred)) out = node;
         }
     }
-    return failed({Exit::Failed, wanted, "no service instance is registered with this ID",
-                   "shoal service ls"});
+    return out;
 }
 
 Outcome<Exit> deregister(Context& context, const std::string& id) {
     const auto wanted = "deregister service '" + id + "'";
-    const auto node = node_of(context, id, wanted);
-    if (!node) return failed(node.error());
-    const auto answer = context.client.call({.wanted = wanted,
-                                             .method = "DELETE",
-                                             .path = "/v1/services/" + url_escaped(id),
-                                             .query = {{"node", *node}}});
+    const auto list = context.client.call({.wanted = wanted, .path = "/v1/services"});
+    if (!list) return failed(list.error());
+    const auto holder = holder_of(list->body, id, context.flags.node);
+    if (holder.empty()) {
+        return failed({Exit::Failed, wanted, "no service instance is registered with this ID",
+                       "shoal service ls"});
+    }
+    const bool is_absent = std::ranges::count(texts_at(list->body, "silent"), holder) > 0;
+    Request request{
+        .wanted = wanted, .method = "DELETE", .path = "/v1/services/" + url_escaped(id)};
+    if (is_absent) request.query = {{"absent_node", holder}};
+    const auto answer = context.client.call_at(is_absent ? context.flags.node : holder, request);
     if (!answer) return failed(answer.error());
-    print(View{answer->body, {id}, fmt::format("'{}' deregistered\n", printable(id)), {}},
+    const auto until = is_absent ? " until node " + printable(holder) + " returns" : "";
+    print(View{answer->body, {id}, fmt::format("'{}' deregistered{}\n", printable(id), until), {}},
           context.flags.shape, context.world.out);
     return Exit::Ok;
 }

@@ -139,7 +139,7 @@ public:
 private:
     [[nodiscard]] std::vector<std::string> registrations() const {
         std::vector<std::string> ids;
-        for (const auto& lease : host::leases_in(node_->member()->cluster())) {
+        for (const auto& lease : host::leases_in(node_->member()->cluster(), "")) {
             ids.push_back(lease.what.id);
         }
         return ids;

@@ -67,6 +67,10 @@ class Registered(FacesTest):
             self.register(b, name, address="192.0.2.1")
         until(lambda: self.dig(a, "s209.shoal.internal") == ["192.0.2.1"], "the last one has a name", a)
 
+        self.apply(a, name="s7", image="example/s7")
+        until(lambda: "job s7 hides the registered service" in a.cli("status").out, "status has read them", a)
+        self.assertEqual(a.cli("rm", "s7").code, 0)
+
         def holders():
             return [one["node"] for service in a.api("GET", "/v1/services")[1]["services"]
                     for one in service["instances"] if service["registered"]]
@@ -89,6 +93,31 @@ class Registered(FacesTest):
         a.kill()
         a.start()
         until(lambda: not self.services(a), "also after a restart", a)
+
+    def test_a_service_with_a_ttl_is_deregistered_while_its_node_is_absent(self):
+        a, b = self.cluster("a", "b")
+        self.register(b, "api", check={"kind": "ttl", "every_ms": 600000})
+        until(lambda: self.services(a), "the other node knows it", a)
+        self.assertEqual(a.api("DELETE", "/v1/services/api?absent_node=b")[0], 409, "its node is present")
+        b.kill()
+        self.all_see([a], b, "agent-down")
+        self.assertEqual(a.api("DELETE", "/v1/services/other?absent_node=b")[0], 404)
+        self.shows(a, ("service", "deregister", "api"), "'api' deregistered until node b returns")
+        self.assertEqual(self.services(a), {})
+        b.start()
+        until(lambda: self.services(a), "its node still holds it", a, b)
+
+    def test_the_node_option_selects_among_services_with_one_id(self):
+        a, b = self.cluster("a", "b")
+
+        def holders():
+            return [one["node"] for one in a.api("GET", "/v1/services")[1]["services"][0]["instances"]]
+        for removed, kept in ((a, b), (b, a)):
+            self.register(a, "api", port=80)
+            self.register(b, "api", port=81)
+            until(lambda: len(holders()) == 2, "both are known", a)
+            self.assertEqual(a.cli("--node", removed.name, "service", "deregister", "api").code, 0)
+            until(lambda: holders() == [kept.name], "the other one stays", a)
 
     def test_what_was_taken_over_has_only_its_new_port_after_a_change(self):
         a, b = self.with_faces("a", "b")

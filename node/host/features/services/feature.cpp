@@ -21,17 +21,26 @@ constexpr auto kServiceRoutes = std::to_array<Route>({
     {"GET", "/v1/services", Who::Member, "", "", "as_of:text silent:[text] services:[Service]", "lists the services and their endpoints", list_services},
     {"POST", "/v1/services/{id}/health", Who::Member, "", "health:text output?:text", "id:text", "reports the health of a registered service", tell_health, true},
     {"PUT", "/v1/services/{id}", Who::Member, "", "name:text address?:text port?:number tags?:[text] labels?:{text} weight?:number check?:Check", "id:text", "registers an external service with this node", register_service},
-    {"DELETE", "/v1/services/{id}", Who::Member, "", "", "id:text", "deregisters a service from this node", deregister_service},
+    {"DELETE", "/v1/services/{id}", Who::Member, "absent_node:text", "", "id:text", "deregisters a service from this node", deregister_service},
     {"GET", "/v1/watch", Who::Member, "prefix:text prefixes:text since:text wait_ms:number|text", "", "next:text reset:flag changed:[text] as_of:text silent:[text]", "lists the keys that have changed since an earlier response", watch_registry},
 });
 
 // clang-format on
+
+ServicesFeature::Names names_in(const catalog::ServiceFacts& all) {
+    ServicesFeature::Names out;
+    for (const auto& lease : catalog::leases_in(all)) {
+        out.emplace(lease.what.name, lease.what.job);
+    }
+    return out;
+}
 
 }  // namespace
 
 ServicesFeature::ServicesFeature(asio::io_context& loop, Node& node)
     : Feature(kServiceRoutes, kServiceShapes),
       node_(node),
+      reader_(loop, "reading the names of services"),
       directory_(loop, node),
       leases_(loop, node) {}
 
@@ -43,15 +52,19 @@ void ServicesFeature::end() {
     leases_.end();
     directory_.clear();
     read_at_.reset();
+    registered_.clear();
 }
 
 std::vector<std::string> ServicesFeature::warnings(const Member& member) const {
     const auto change = node_.changes().last({std::string{agent::kServicePrefix}});
-    if (std::exchange(read_at_, change) != change) {
-        registered_.clear();
-        for (const auto& lease : leases_in(member.cluster())) {
-            registered_.emplace(lease.what.name, lease.what.job);
-        }
+    // Many registrations are read on a thread, so that a later call shows the result.
+    if (!is_reading_ && std::exchange(read_at_, change) != change) {
+        is_reading_ = true;
+        const auto read = [](const auto& /*view*/, const auto& all) { return names_in(all); };
+        reader_.read(member.cluster(), read, [this](Result<Names> names) {
+            is_reading_ = false;
+            if (names && read_at_) registered_ = std::move(*names);
+        });
     }
     std::vector<std::string> out;
     for (const auto& [name, own_job] : registered_) {

@@ -17,6 +17,9 @@ namespace shoal::host {
 
 class ServicesFeature : public Feature {
 public:
+    // The names of registered services, each with the job that has registered it, if any.
+    using Names = std::set<std::pair<std::string, std::string>>;
+
     ServicesFeature(asio::io_context& loop, Node& node);
 
     void begin(Member& member) override;
@@ -29,9 +32,10 @@ public:
 
 private:
     Node& node_;
-    // The names of registered services, each with the job that has registered it, if any.
-    mutable std::set<std::pair<std::string, std::string>> registered_;
-    mutable std::optional<std::uint64_t> read_at_;  // the last change that `registered_` has
+    mutable Names registered_;
+    mutable std::optional<std::uint64_t> read_at_;  // the last change for which they were read
+    mutable bool is_reading_ = false;
+    mutable RegistrationReader reader_;
     Directory directory_;
     Leases leases_;
 };

@@ -16,9 +16,9 @@ using Services = std::vector<catalog::Service>;
 // Below these, a change may be one of services.
 [[nodiscard]] std::vector<std::string> service_prefixes();
 
-// All that was registered with any node, as these say it; or what has that id alone.
+// The registrations of all nodes whose ID starts with `id`.
 [[nodiscard]] std::vector<catalog::Lease> leases_in(const ClusterView& cluster,
-                                                    const std::string& id = "");
+                                                    const std::string& id);
 
 // Removes the registered services that have the name of a job.
 void drop_hidden_by_jobs(const placement::View& view, Services& services);

@@ -3,6 +3,7 @@
 #include "node/api/quantities.h"
 #include "node/base/ascii.h"
 #include "node/host/core/changes.h"
+#include "node/host/core/node_names.h"
 #include "node/host/features/services/feature.h"
 #include "node/host/features/services/kept.h"
 #include "node/host/features/services/known_services.h"
@@ -13,6 +14,7 @@
 #include "node/host/router/requests.h"
 #include "node/host/sys/clock.h"
 
+#include <algorithm>
 #include <chrono>
 #include <map>
 #include <optional>
@@ -142,6 +144,25 @@ void confirm_service(const Call& call, const std::string& id) {
     answer_when_kept(call.node, id, answer({{"id", call.name}}), call.respond);
 }
 
+void deregister_absent(const Call& call, const std::string& node_name) {
+    const auto& cluster = call.member().cluster();
+    const auto node = find_node(cluster, node_name);
+    if (!node) return call.respond(error(node.error()));
+    if (standing_of(cluster, *node) == Standing::Alive) {
+        return call.respond(error(Errc::Conflict, "node " + node_name + " is not absent",
+                                  "deregister the service on that node"));
+    }
+    const auto leases = leases_of(call).elsewhere(call.name);
+    const auto lease = std::ranges::find(leases, *node, &catalog::Lease::node);
+    if (lease == leases.end()) {
+        return call.respond(
+            not_found("node " + node_name + " holds no service '" + call.name + "'"));
+    }
+    const auto revoked = services::revoke(leases_of(call), call.caller, lease->what);
+    if (!revoked) return call.respond(error(revoked.error()));
+    confirm_service(call, catalog::name_of({.node = lease->node, .id = lease->what.id}));
+}
+
 void list_services(const Call& call) {
     const auto render = [](const Listing& listing) {
         json services = json::array();
@@ -192,6 +213,8 @@ void tell_health(const Call& call) {
 }
 
 void deregister_service(const Call& call) {
+    if (const auto node = call.request.query.find("absent_node"); node != call.request.query.end())
+        return deregister_absent(call, node->second);
     const auto id = service_id(call);
     const auto removed = services::remove(leases_of(call), call.caller, id);
     if (!removed) return call.respond(error(removed.error()));

@@ -27,8 +27,7 @@ std::string declared_location(const catalog::Service& service) {
     return label_of(service, kOpenApiLabel);
 }
 
-bool shows_api(const Call& call, const catalog::Service& service) {
-    const access::Grant& grant = call.caller.grant;
+bool shows_api(const access::Grant& grant, const catalog::Service& service) {
     return !declared_location(service).empty() &&
            (service.registered ? grant.projects.empty() : grant.covers_job(service.name));
 }
@@ -115,20 +114,25 @@ void fetch_from_instance(const Call& call, const catalog::Service& service,
 }  // namespace
 
 void list_apis(const Call& call) {
-    json out = json::array();
-    const auto listing = call.features.get<ServicesFeature>().directory().current();
-    for (const auto& service : listing->services()) {
-        if (shows_api(call, service))
-            out.push_back({{"name", service.name}, {"location", declared_location(service)}});
-    }
-    call.respond(answer(out));
+    const access::Grant& grant = call.caller.grant;
+    const auto render = [grant](const Listing& listing) {
+        json out = json::array();
+        for (const auto& service : listing.services()) {
+            if (shows_api(grant, service))
+                out.push_back({{"name", service.name}, {"location", declared_location(service)}});
+        }
+        return answer(out);
+    };
+    const json key{static_cast<int>(grant.role), grant.projects};
+    call.features.get<ServicesFeature>().directory().answer("apis " + key.dump(), render,
+                                                            call.respond);
 }
 
 void fetch_api(const Call& call) {
     const auto listing = call.features.get<ServicesFeature>().directory().current();
     const auto& services = listing->services();
     const auto service = std::ranges::find(services, call.name, &catalog::Service::name);
-    if (service == services.end() || !shows_api(call, *service)) {
+    if (service == services.end() || !shows_api(call.caller.grant, *service)) {
         return call.respond(not_found("'" + call.name + "' has no label shoal.openapi"));
     }
     const auto rank = [self = call.member().cluster().self()](const catalog::Instance& one) {
