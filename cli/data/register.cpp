@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -31,6 +32,12 @@ struct Wish {
 };
 
 Outcome<Json> check_of(const Wish& wish, const std::string& wanted) {
+    const std::array checks{wish.http, wish.tcp, wish.ttl};
+    if (std::ranges::count(checks, "") < 2) {
+        return failed({Exit::Usage, wanted,
+                       "--check-http, --check-tcp and --ttl cannot be used together",
+                       "choose one check"});
+    }
     const auto kind = !wish.http.empty()  ? "http"
                       : !wish.tcp.empty() ? "tcp"
                       : !wish.ttl.empty() ? "ttl"
@@ -38,7 +45,7 @@ Outcome<Json> check_of(const Wish& wish, const std::string& wanted) {
     const auto& text = wish.ttl.empty() ? wish.every : wish.ttl;
     const auto every = parse_duration(text);
     if (!every) {
-        return failed({Exit::Usage, wanted, "'" + text + "' is not a duration",
+        return failed({Exit::Usage, wanted, "'" + text + "' is not a duration of 1s or more",
                        "a duration such as 10s or 1m"});
     }
     if (wish.http.empty() && (wish.insecure || !wish.headers.empty())) {
@@ -79,46 +86,65 @@ Outcome<Exit> register_service(Context& context, const Wish& wish) {
     if (text_at(*check, "kind") == "ttl") {
         text += fmt::format(
             "It is critical unless it reports its health to this node at least every {}:\n"
-            "  POST /v1/services/{}/health with {{\"health\": \"passing\"}}\n",
+            "  POST /v1/services/{}/health with {{\"health\": \"passing\"}} as application/json\n",
             printable(wish.ttl), url_escaped(id));
     }
     print(View{answer->body, {id}, text, {}}, context.flags.shape, context.world.out);
     return Exit::Ok;
 }
 
-// Returns the node that holds the instance, or an empty string. If several nodes hold one with this
-// ID, `preferred` decides.
-std::string holder_of(const Json& list, const std::string& id, const std::string& preferred) {
-    std::string out;
+// The nodes that hold an instance with this ID. The list leaves out those of dead nodes.
+std::vector<std::string> holders_of(const Json& list, const std::string& id) {
+    std::vector<std::string> out;
     for (const auto& service : items_at(list, "services")) {
         if (!is_set(service, "registered")) continue;
         for (const auto& one : items_at(service, "instances")) {
-            const auto node = text_at(one, "node");
-            if (text_at(one, "replica") == id && (out.empty() || node == preferred)) out = node;
+            if (text_at(one, "replica") == id) out.push_back(text_at(one, "node"));
         }
     }
     return out;
 }
 
-Outcome<Exit> deregister(Context& context, const std::string& id) {
-    const auto wanted = "deregister service '" + id + "'";
-    const auto list = context.client.call({.wanted = wanted, .path = "/v1/services"});
-    if (!list) return failed(list.error());
-    const auto holder = holder_of(list->body, id, context.flags.node);
-    if (holder.empty()) {
-        return failed({Exit::Failed, wanted, "no service instance is registered with this ID",
-                       "shoal service ls"});
+Outcome<Answer> delete_instance(Context& context, Request request, const std::string& node,
+                                bool is_absent) {
+    if (is_absent) request.query = {{"absent_node", node}};
+    return context.client.call_at(is_absent ? "" : node, request);
+}
+
+std::string deregistered_text(const std::string& id, const std::string& node, bool is_absent,
+                              std::vector<std::string> holders) {
+    auto out = "'" + printable(id) + "' deregistered";
+    out += is_absent ? " until node " + printable(node) + " returns\n" : "\n";
+    std::erase(holders, node);
+    for (const auto& other : holders) {
+        out += "Node " + printable(other) + " holds another instance with this ID.\n";
     }
-    const bool is_absent = std::ranges::count(texts_at(list->body, "silent"), holder) > 0;
-    Request request{
-        .wanted = wanted, .method = "DELETE", .path = "/v1/services/" + url_escaped(id)};
-    if (is_absent) request.query = {{"absent_node", holder}};
-    const auto answer = context.client.call_at(is_absent ? context.flags.node : holder, request);
-    if (!answer) return failed(answer.error());
-    const auto until = is_absent ? " until node " + printable(holder) + " returns" : "";
-    print(View{answer->body, {id}, fmt::format("'{}' deregistered{}\n", printable(id), until), {}},
-          context.flags.shape, context.world.out);
-    return Exit::Ok;
+    return out;
+}
+
+Outcome<Exit> deregister(Context& context, const std::string& id) {
+    const Request request{.wanted = "deregister service '" + id + "'",
+                          .method = "DELETE",
+                          .path = "/v1/services/" + url_escaped(id)};
+    const auto list =
+        context.client.call_at("", {.wanted = request.wanted, .path = "/v1/services"});
+    if (!list) return failed(list.error());
+    const auto holders = holders_of(list->body, id);
+    const auto absent = texts_at(list->body, "silent");
+    auto candidates = holders.empty() ? absent : holders;
+    if (!context.flags.node.empty()) candidates = {context.flags.node};
+    const bool is_search = holders.empty() && context.flags.node.empty();
+    for (const auto& node : candidates) {
+        const bool is_absent = std::ranges::count(absent, node) > 0;
+        const auto answer = delete_instance(context, request, node, is_absent);
+        if (!answer && is_search && answer.error().exit == Exit::Failed) continue;
+        if (!answer) return failed(answer.error());
+        print(View{answer->body, {id}, deregistered_text(id, node, is_absent, holders), {}},
+              context.flags.shape, context.world.out);
+        return Exit::Ok;
+    }
+    return failed({Exit::Failed, request.wanted, "no service instance is registered with this ID",
+                   "shoal service ls"});
 }
 
 }  // namespace

@@ -87,10 +87,8 @@ private:
                                "no node can run the job\n" + reasons_.tables(),
                                {}});
             }
-            if (context_.flags.timeout && now() - begun >= *context_.flags.timeout) {
-                return failed(
-                    {Exit::TimedOut, wanted(), "the command did not exit within the timeout", {}});
-            }
+            if (context_.flags.timeout && now() - begun >= *context_.flags.timeout)
+                return timed_out();
             if (!context_.world.pause(busy ? milliseconds{0} : kRunPoll))
                 return exit_after_signal();
         }
@@ -133,12 +131,26 @@ private:
                            [this](const Json& slot) { return has_ended(slot); });
     }
 
-    [[nodiscard]] bool is_hopeless(milliseconds begun) {
+    [[nodiscard]] bool is_pending() const {
         const auto& slots = items_at(job_, "slots");
-        const bool waits = std::any_of(slots.begin(), slots.end(), [](const Json& slot) {
-            return text_at(slot, "state") == "pending";
-        });
-        if (!waits || context_.flags.timeout || now() - begun < kExplainAfter) return false;
+        return std::any_of(slots.begin(), slots.end(),
+                           [](const Json& slot) { return text_at(slot, "state") == "pending"; });
+    }
+
+    Outcome<Exit> timed_out() {
+        if (!is_pending()) {
+            return failed(
+                {Exit::TimedOut, wanted(), "the command did not exit within the timeout", {}});
+        }
+        reasons_.refresh({job_});
+        return failed({Exit::NotPlaced,
+                       wanted(),
+                       "the job was not placed within the timeout\n" + reasons_.tables(),
+                       {}});
+    }
+
+    [[nodiscard]] bool is_hopeless(milliseconds begun) {
+        if (!is_pending() || context_.flags.timeout || now() - begun < kExplainAfter) return false;
         reasons_.refresh({job_});
         return now() - begun >= kHopeless && reasons_.nobody_bids();
     }

@@ -41,19 +41,24 @@ std::string move_wait_reason(const View& view, const GroupRecord& group, const V
 
 // The volume has no present holder, and `copies` is not empty.
 std::string use_wait_reason(const View& view, const VolumeId& volume,
-                            const std::vector<Published<CopyRecord>>& copies) {
+                            std::vector<Published<CopyRecord>> copies) {
     const auto holder = view.holder(volume);
     const auto name = to_string(volume);
+    auto text = holder ? view.name_of(*holder) + ", which holds volume " + name + " and is away"
+                       : "volume " + name + ", which no node holds";
+    // A copy on the holder is older than its volume, and is available no sooner.
+    std::erase_if(copies, [&](const auto& copy) { return copy.node == holder; });
+    if (copies.empty()) return text;
     const auto present = std::find_if(copies.begin(), copies.end(),
                                       [&](const auto& copy) { return view.is_present(copy.node); });
     const auto& best = present == copies.end() ? copies.front() : *present;
     const auto node = view.name_of(best.node);
-    auto text = holder ? view.name_of(*holder) + ", which holds volume " + name + " and is away"
-                       : "volume " + name + ", which no node holds";
     if (!best->takeover_obstacle.empty()) {
         text += "; there is no automatic takeover because " + best->takeover_obstacle;
     }
-    text += "; to use the copy on " + node + ", run: shoal volume use " + name + " --node " + node;
+    const bool is_older = holder && best->state == CopyState::Kept;
+    text += is_older ? "; to go back to the older data that is kept on " : "; to use the copy on ";
+    text += node + ", run: shoal volume use " + name + " --node " + node;
     if (holder) return is_agent_down(view, *holder) ? text + " --force" : text;
     return text + "; to start empty instead: shoal volume rm " + name + " --node " + node +
            (copies.size() == 1 ? " --kept" : " --kept, and likewise for its other copies");

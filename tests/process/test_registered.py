@@ -4,6 +4,7 @@ import http.client
 import http.server
 import json
 import resource
+import signal
 import socket
 import ssl
 import threading
@@ -37,6 +38,9 @@ class Registered(FacesTest):
         ran = a.cli("service", "register", "x", "--check-http", "127.0.0.1:9")
         self.assertEqual(ran.code, 1, ran)
         self.assertIn("--check-http: expected a URL", ran.err)
+        ran = a.cli("service", "register", "x", "--check-tcp", "127.0.0.1:9", "--ttl", "2s")
+        self.assertEqual(ran.code, 2, ran)
+        self.assertIn("cannot be used together", ran.err)
 
     def test_another_node_goes_on_with_what_a_lost_one_had(self):
         a, b = self.begin()
@@ -104,8 +108,19 @@ class Registered(FacesTest):
         self.assertEqual(a.api("DELETE", "/v1/services/other?absent_node=b")[0], 404)
         self.shows(a, ("service", "deregister", "api"), "'api' deregistered until node b returns")
         self.assertEqual(self.services(a), {})
+        self.assertIn("no service instance is registered", a.cli("service", "deregister", "api").err)
         b.start()
         until(lambda: self.services(a), "its node still holds it", a, b)
+
+    def test_a_service_of_a_dead_node_is_deregistered_although_it_is_not_listed(self):
+        a, b, c = self.cluster("a", "b", "c")
+        self.register(b, "api", check={"kind": "ttl", "every_ms": 600000})
+        until(lambda: self.services(a), "the other node knows it", a)
+        b.signal(signal.SIGSTOP)
+        self.addCleanup(b.signal, signal.SIGCONT)
+        self.all_see([a, c], b, "dead")
+        self.assertEqual(self.services(a), {})
+        self.assertEqual(a.cli("service", "deregister", "api").out, "'api' deregistered until node b returns\n")
 
     def test_the_node_option_selects_among_services_with_one_id(self):
         a, b = self.cluster("a", "b")
@@ -116,8 +131,16 @@ class Registered(FacesTest):
             self.register(a, "api", port=80)
             self.register(b, "api", port=81)
             until(lambda: len(holders()) == 2, "both are known", a)
-            self.assertEqual(a.cli("--node", removed.name, "service", "deregister", "api").code, 0)
+            command = ("--node", removed.name, "service", "deregister", "api")
+            self.assertIn(f"Node {kept.name} holds another instance", a.cli(*command).out)
             until(lambda: holders() == [kept.name], "the other one stays", a)
+            self.assertEqual(a.cli(*command).code, 1, "a repetition does not remove the other one")
+        self.register(b, "api", port=81, check={"kind": "ttl", "every_ms": 600000})
+        until(lambda: len(holders()) == 2, "both are known", a)
+        b.kill()
+        self.all_see([a], b, "agent-down")
+        self.assertEqual(a.cli("--node", "b", "service", "deregister", "api").code, 0)
+        self.assertEqual(holders(), ["a"])
 
     def test_what_was_taken_over_has_only_its_new_port_after_a_change(self):
         a, b = self.with_faces("a", "b")

@@ -251,6 +251,18 @@ TEST_F(RunsOnce, NoNodeTakesIt) {
     expect_removed();
 }
 
+TEST_F(RunsOnce, SaysWhyItIsStillPendingAtTheTimeout) {
+    becomes("pending");
+    writes("");
+    node_.answers("GET /v1/jobs/job/explain",
+                  R"({"name": "job", "coordinator": "a", "wanted": 1, "healthy": 0,
+                      "pending": [{"index": 0, "sentence": "no node has room"}], "nodes": []})");
+    const auto ran = once({"--timeout", "3s"});
+    EXPECT_EQ(ran.exit, Exit::NotPlaced);
+    EXPECT_THAT(ran.err, HasSubstr("no node has room"));
+    expect_removed();
+}
+
 TEST_F(RunsOnce, WhatContradictsItIsRefused) {
     const auto ran = once({"--restart", "always"});
     EXPECT_EQ(ran.exit, Exit::Usage);

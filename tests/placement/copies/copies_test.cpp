@@ -103,6 +103,18 @@ TEST_F(CopyRequests, AreNotAdvisedWhileACopyIsBeingInstalled) {
               "volume data.0, which is being replaced by a copy");
 }
 
+TEST_F(CopyRequests, AreNotAdvisedForACopyThatTheAbsentHolderKeeps) {
+    const auto id = standby().id;
+    CopyRecord kept = standby();
+    kept.state = CopyState::Kept;
+    world.dies(0, Standing::Unreachable);
+    world.sees(1, CopyFactSeen{world.id(1), copy_key(id), Blob{encode_copy(kept)}});
+    EXPECT_NE(copy_wait_reason(world[1].view(), data).find("the older data"), std::string::npos);
+    world.sees(1, CopyFactSeen{world.id(1), copy_key(id), std::nullopt});
+    world.sees(1, CopyFactSeen{world.id(0), copy_key(id), Blob{encode_copy(kept)}});
+    EXPECT_TRUE(copy_wait_reason(world[1].view(), data).ends_with("data.0 and is away"));
+}
+
 TEST_F(CopyRequests, OnlyAStandbyGetsARoundAndOnlyOneThatWasOffered) {
     const CopyRecord copy = standby();
     EXPECT_FALSE(plan_round(world[0].view(), kCarol, copy.history, copy.round));

@@ -1,5 +1,6 @@
 #include "node/host/features/services/service_routes.h"
 
+#include "node/agent/all_logs.h"
 #include "node/api/quantities.h"
 #include "node/base/ascii.h"
 #include "node/host/core/changes.h"
@@ -152,8 +153,12 @@ void deregister_absent(const Call& call, const std::string& node_name) {
         return call.respond(error(Errc::Conflict, "node " + node_name + " is not absent",
                                   "deregister the service on that node"));
     }
-    const auto leases = leases_of(call).elsewhere(call.name);
-    const auto lease = std::ranges::find(leases, *node, &catalog::Lease::node);
+    const auto prefix = std::string{agent::kServicePrefix} + catalog::portable_prefix(call.name);
+    const auto leases = catalog::leases_in_force(
+        cluster.view(), agent::facts_below(cluster.store(), cluster.self(), prefix));
+    const auto lease = std::ranges::find_if(leases, [&](const catalog::Lease& one) {
+        return one.node == *node && one.what.client_id() == call.name;
+    });
     if (lease == leases.end()) {
         return call.respond(
             not_found("node " + node_name + " holds no service '" + call.name + "'"));
