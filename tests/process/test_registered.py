@@ -73,7 +73,7 @@ class Registered(FacesTest):
 
         self.apply(a, name="s7", image="example/s7")
         until(lambda: "job s7 hides the registered service" in a.cli("status").out, "status has read them", a)
-        self.assertEqual(a.cli("rm", "s7").code, 0)
+        self.assertEqual(a.cli("rm", "-y", "s7").code, 0)
 
         def holders():
             return [one["node"] for service in a.api("GET", "/v1/services")[1]["services"]
@@ -106,7 +106,7 @@ class Registered(FacesTest):
         b.kill()
         self.all_see([a], b, "agent-down")
         self.assertEqual(a.api("DELETE", "/v1/services/other?absent_node=b")[0], 404)
-        self.shows(a, ("service", "deregister", "api"), "'api' deregistered until node b returns")
+        self.assertEqual(a.cli("service", "deregister", "api").out, "'api' deregistered until node b returns\n")
         self.assertEqual(self.services(a), {})
         self.assertIn("no service instance is registered", a.cli("service", "deregister", "api").err)
         b.start()
@@ -117,10 +117,11 @@ class Registered(FacesTest):
         self.register(b, "api", check={"kind": "ttl", "every_ms": 600000})
         until(lambda: self.services(a), "the other node knows it", a)
         b.signal(signal.SIGSTOP)
-        self.addCleanup(b.signal, signal.SIGCONT)
         self.all_see([a, c], b, "dead")
         self.assertEqual(self.services(a), {})
         self.assertEqual(a.cli("service", "deregister", "api").out, "'api' deregistered until node b returns\n")
+        b.signal(signal.SIGCONT)
+        until(lambda: self.services(a), "its node still holds it", a, b)
 
     def test_the_node_option_selects_among_services_with_one_id(self):
         a, b = self.cluster("a", "b")
