@@ -52,7 +52,8 @@ void Leases::tend() {
     for (const auto& id : gone) {
         drop(id);
     }
-    alarm_.set_at(period_end(kTendEvery), [this] { tend(); });
+    // A check is due a whole interval after the last one, which a shorter period would just miss.
+    alarm_.set_at(all_.empty() ? period_end(kTendEvery) : now + kTendEvery, [this] { tend(); });
 }
 
 void Leases::tend(Lease& lease, std::size_t check, Time now) {
