@@ -175,7 +175,9 @@ private:
         const auto self = shared_from_this();
         const auto link = ++links_;
         for (unsigned missed = 0; !site_->closed;) {
-            if (missed == 0) co_await pause_until(site_->executor, period_end(kAskAgain));
+            if (missed == 0) {
+                co_await pause_until(site_->executor, period_end(kAskAgain));
+            }
             const auto version = co_await site_->client.version(kAnswers);
             if (site_->closed || !site_->connected || link != links_) co_return;
             missed = version ? 0 : missed + 1;
