@@ -11,6 +11,7 @@ import urllib.request
 
 from gateway_fixture import GatewayTest, bearer, openssl, url_base64
 from harness import GATEWAY_PROGRAMS, free_port, main
+from unreliable_ca import UnreliableCa
 from webhook_receiver import Receiver
 
 
@@ -33,7 +34,7 @@ class Certificates(GatewayTest):
         self.addCleanup(process.kill)
 
     def start_pebble(self, node):
-        """Every name resolves to the node. Returns the URL of the directory, and the root certificate."""
+        """Every name resolves to the node. Returns the address of the ACME server, and the root certificate."""
         acme, management, dns = (f"127.0.0.1:{free_port()}" for _ in range(3))
         context = ssl.create_default_context(cadata=self.self_signed("pebble")[0])
         with open(os.path.join(self.root, "pebble.json"), "w", encoding="ascii") as file:
@@ -52,7 +53,7 @@ class Certificates(GatewayTest):
             return True
 
         self.until(fetch_root, "pebble responds")
-        return f"https://{acme}/dir", roots[0]
+        return acme, roots[0]
 
     def serials(self, host, ca):
         return {self.get(host, ca=ca, node=node).certificate["serialNumber"] for node in self.nodes}
@@ -65,11 +66,15 @@ class Certificates(GatewayTest):
         self.shows(self.first, ["route", "ls"], f"{hosts[0]} has no certificate")
         self.assertEqual([self.status(hosts[0]), self.status(hosts[0], "/api", bearer("t"))], [200, 503])
 
-        directory, root = self.start_pebble(self.nodes[2])
-        self.shoal("gateway", "set", f"acme-directory={directory}", f"acme-ca={self.root}/pebble.crt",
+        address, root = self.start_pebble(self.nodes[2])
+        ca = UnreliableCa(self, address, f"{self.root}/pebble.crt", f"{self.root}/pebble.key")
+        self.shoal("gateway", "set", f"acme-directory={ca.directory}", f"acme-ca={self.root}/pebble.crt",
                    "acme-email=ops@example.com")
         for host in hosts:
             self.everywhere(200, host, ca=root)
+        self.assertTrue(ca.has_failed.is_set())
+        for node in self.nodes:
+            self.assertNotIn("the CA reports", node.read_log())
         self.assertEqual(self.get(hosts[0], "/x?y").headers["location"], f"https://{hosts[0]}/x?y")
         self.assertEqual(self.status("other.example.com", "/.well-known/acme-challenge/token"), 404)
         old, = self.serials(hosts[0], root)

@@ -16,6 +16,7 @@ using registry::Question;
 
 constexpr std::chrono::seconds kConnectTimeout{10};
 constexpr std::chrono::seconds kOrderTimeout{120};
+constexpr std::chrono::seconds kServerErrorPause{1};
 
 const json& json_field(const json& object, const char* name) {
     static const json kMissing;
@@ -128,8 +129,20 @@ private:
             .dump();
     }
 
-    // A CA may refuse any nonce, and then sends a new one.
+    // An internal error of the CA can be transient. For example, it occurs when two nodes create
+    // the cluster's account at the same moment.
     Result<Answer> post(const std::string& url, const json& payload) {
+        auto answer = post_with_valid_nonce(url, payload);
+        for (int retry = 0; retry < 2 && answer && answer->status == 500; ++retry) {
+            std::this_thread::sleep_for(kServerErrorPause);
+            answer = post_with_valid_nonce(url, payload);
+        }
+        if (!answer || answer->status / 100 == 2) return answer;
+        return fail(ca_error(json_body(*answer), "HTTP " + std::to_string(answer->status)));
+    }
+
+    // A CA may refuse any nonce, and then sends a new one.
+    Result<Answer> post_with_valid_nonce(const std::string& url, const json& payload) {
         for (int attempts_left = 10;; --attempts_left) {
             if (nonce_.empty()) {
                 auto fresh = send(
@@ -140,10 +153,8 @@ private:
                                 .url = url,
                                 .headers = {"Content-Type: application/jose+json", "Expect:"},
                                 .form = signed_body(url, payload)});
-            if (!answer || answer->status / 100 == 2) return answer;
-            const json problem = json_body(*answer);
-            if (attempts_left > 0 && json_text(problem, "type").ends_with(":badNonce")) continue;
-            return fail(ca_error(problem, "HTTP " + std::to_string(answer->status)));
+            if (!answer || answer->status / 100 == 2 || attempts_left == 0) return answer;
+            if (!json_text(json_body(*answer), "type").ends_with(":badNonce")) return answer;
         }
     }
 
