@@ -58,9 +58,12 @@ std::string use_wait_reason(const View& view, const VolumeId& volume,
     }
     const bool is_older = holder && best->state == CopyState::Kept;
     text += is_older ? "; to go back to the older data that is kept on " : "; to use the copy on ";
-    text += node + ", run: shoal volume use " + name + " --node " + node;
+    auto choice = name + " --node " + node;
+    if (std::ranges::count(copies, best.node, &Published<CopyRecord>::node) > 1)
+        choice += " --copy " + show_copy_id(best->id);
+    text += node + ", run: shoal volume use " + choice;
     if (holder) return is_agent_down(view, *holder) ? text + " --force" : text;
-    return text + "; to start empty instead: shoal volume rm " + name + " --node " + node +
+    return text + "; to start empty instead: shoal volume rm " + choice +
            (copies.size() == 1 ? " --kept" : " --kept, and likewise for its other copies");
 }
 

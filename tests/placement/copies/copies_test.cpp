@@ -115,6 +115,21 @@ TEST_F(CopyRequests, AreNotAdvisedForACopyThatTheAbsentHolderKeeps) {
     EXPECT_TRUE(copy_wait_reason(world[1].view(), data).ends_with("data.0 and is away"));
 }
 
+TEST_F(CopyRequests, AreAdvisedWithAnIdIfTheNodeHasSeveralCopies) {
+    CopyRecord kept = standby();
+    kept.state = CopyState::Kept;
+    const auto option = "--copy " + show_copy_id(kept.id);
+    world.sees(1, VolumeSeen{world.id(0), data, std::nullopt});
+    world.sees(1, CopyFactSeen{world.id(1), copy_key(kept.id), std::nullopt});
+    world.sees(1, CopyFactSeen{world.id(0), copy_key(kept.id), Blob{encode_copy(kept)}});
+    EXPECT_EQ(copy_wait_reason(world[1].view(), data).find("--copy"), std::string::npos);
+    ++kept.id;
+    world.sees(1, CopyFactSeen{world.id(0), copy_key(kept.id), Blob{encode_copy(kept)}});
+    const auto reason = copy_wait_reason(world[1].view(), data);
+    EXPECT_NE(reason.find(option + "; to start empty"), std::string::npos) << reason;
+    EXPECT_NE(reason.find(option + " --kept"), std::string::npos) << reason;
+}
+
 TEST_F(CopyRequests, OnlyAStandbyGetsARoundAndOnlyOneThatWasOffered) {
     const CopyRecord copy = standby();
     EXPECT_FALSE(plan_round(world[0].view(), kCarol, copy.history, copy.round));
