@@ -29,6 +29,7 @@ struct Wish {
     std::string tcp{};
     std::string ttl{};
     std::string every = "10s";
+    bool has_every = false;
 };
 
 Outcome<Json> check_of(const Wish& wish, const std::string& wanted) {
@@ -82,6 +83,8 @@ Outcome<Exit> register_service(Context& context, const Wish& wish) {
                                              .body = std::move(body),
                                              .repeatable = true});
     if (!answer) return failed(answer.error());
+    if (wish.has_every && wish.http.empty() && wish.tcp.empty())
+        warn(context, "--every has no effect without --check-http or --check-tcp");
     auto text = fmt::format("'{}' registered with ID {}\n", printable(wish.name), printable(id));
     if (text_at(*check, "kind") == "ttl") {
         text += fmt::format(
@@ -105,9 +108,13 @@ std::vector<std::string> holders_of(const Json& list, const std::string& id) {
     return out;
 }
 
-Outcome<Answer> delete_instance(Context& context, Request request, const std::string& node,
-                                bool is_absent) {
-    if (is_absent) request.query = {{"absent_node", node}};
+Outcome<Answer> delete_instance(Context& context, const std::string& wanted, const std::string& id,
+                                const std::string& node, bool is_absent) {
+    Request request{
+        .wanted = wanted,
+        .method = "DELETE",
+        .path = (is_absent ? "/v1/absent-services/" : "/v1/services/") + url_escaped(id)};
+    if (is_absent) request.query = {{"holder", node}};
     return context.client.call_at(is_absent ? "" : node, request);
 }
 
@@ -123,11 +130,8 @@ std::string deregistered_text(const std::string& id, const std::string& node, bo
 }
 
 Outcome<Exit> deregister(Context& context, const std::string& id) {
-    const Request request{.wanted = "deregister service '" + id + "'",
-                          .method = "DELETE",
-                          .path = "/v1/services/" + url_escaped(id)};
-    const auto list =
-        context.client.call_at("", {.wanted = request.wanted, .path = "/v1/services"});
+    const auto wanted = "deregister service '" + id + "'";
+    const auto list = context.client.call_at("", {.wanted = wanted, .path = "/v1/services"});
     if (!list) return failed(list.error());
     const auto holders = holders_of(list->body, id);
     const auto absent = texts_at(list->body, "silent");
@@ -136,14 +140,14 @@ Outcome<Exit> deregister(Context& context, const std::string& id) {
     const bool is_search = holders.empty() && context.flags.node.empty();
     for (const auto& node : candidates) {
         const bool is_absent = std::ranges::count(absent, node) > 0;
-        const auto answer = delete_instance(context, request, node, is_absent);
+        const auto answer = delete_instance(context, wanted, id, node, is_absent);
         if (!answer && is_search && answer.error().exit == Exit::Failed) continue;
         if (!answer) return failed(answer.error());
         print(View{answer->body, {id}, deregistered_text(id, node, is_absent, holders), {}},
               context.flags.shape, context.world.out);
         return Exit::Ok;
     }
-    return failed({Exit::Failed, request.wanted, "no service instance is registered with this ID",
+    return failed({Exit::Failed, wanted, "no service instance is registered with this ID",
                    "shoal service ls"});
 }
 
@@ -170,7 +174,8 @@ void add_register_commands(Program& program, CLI::App& group) {
     registration.add_option("--ttl", wish->ttl,
                             "time within which the service must report its health again, with POST "
                             "/v1/services/ID/health (TTL check)");
-    registration.add_option("--every", wish->every, "interval between health checks (default 10s)");
+    registration.add_option("--every", wish->every, "interval between health checks (default 10s)")
+        .when_given([raw = wish.get()] { raw->has_every = true; });
 
     auto id = std::make_shared<std::string>();
     auto removal = program.command(group, "deregister", "remove a registered service instance",

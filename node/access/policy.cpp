@@ -45,6 +45,7 @@ constexpr auto kOwnApiPolicy = std::to_array<PolicyRow>({
     {"POST", "/v1/services/{id}/eureka", Permission::Register},
     {"PUT", "/v1/services/{id}", Permission::Register},
     {"DELETE", "/v1/services/{id}", Permission::Register},
+    {"DELETE", "/v1/absent-services/{id}", Permission::Register},
     {"GET", "/v1/watch", Permission::ViewState},
 
     {"GET", "/v1/openapi.json", Permission::ViewState},

@@ -118,6 +118,13 @@ TEST_F(Registering, WithATtlSaysHowToReportHealth) {
     EXPECT_EQ(run({"service", "register", "api"}).out, "'api' registered with ID api\n");
 }
 
+TEST_F(Registering, ReportsAnIntervalThatNoCheckUses) {
+    node_.answers("PUT /v1/services/api", R"({"id": "api"})");
+    EXPECT_THAT(run({"service", "register", "api", "--ttl", "5s", "--every", "2s"}).err,
+                HasSubstr("--every has no effect"));
+    EXPECT_EQ(run({"service", "register", "api", "--check-tcp", "a:1", "--every", "2s"}).err, "");
+}
+
 TEST_F(Everyday, ImagesArePrunedOnOneNodeHoweverItIsCalled) {
     node_.answers("GET /v1/nodes", R"([{"name": "a", "standing": "alive", "self": true},
                                        {"name": "b", "standing": "alive", "self": false}])");

@@ -208,6 +208,16 @@ class BesideTheSecondRelease(Mixed, ProcessTest):
                          (0, 32 << 20, True, "dnsrr"))
         self.assertEqual(generations(a)[1], before[1])
 
+    def test_a_released_agent_keeps_its_service_when_that_of_an_absent_node_is_meant(self):
+        a, b = self.mixed(self.released, AGENT)
+        for node in (a, b):
+            self.assertEqual(node.api("PUT", "/v1/services/api", {"name": "api"})[0], 200)
+        b.kill()
+        self.all_see([a], b, "agent-down")
+        ran = a.cli("service", "deregister", "api", "--node", "b")
+        self.assertNotEqual(ran.code, 0, ran)
+        self.assertEqual(a.api("DELETE", "/v1/services/api")[0], 200)
+
     def test_all_three_versions_share_a_cluster(self):
         nodes = self.mixed(releases.unpack("0.1.0", self.root), self.released, AGENT)
         for node in nodes:

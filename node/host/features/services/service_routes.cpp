@@ -145,29 +145,6 @@ void confirm_service(const Call& call, const std::string& id) {
     answer_when_kept(call.node, id, answer({{"id", call.name}}), call.respond);
 }
 
-void deregister_absent(const Call& call, const std::string& node_name) {
-    const auto& cluster = call.member().cluster();
-    const auto node = find_node(cluster, node_name);
-    if (!node) return call.respond(error(node.error()));
-    if (standing_of(cluster, *node) == Standing::Alive) {
-        return call.respond(error(Errc::Conflict, "node " + node_name + " is not absent",
-                                  "deregister the service on that node"));
-    }
-    const auto prefix = std::string{agent::kServicePrefix} + catalog::portable_prefix(call.name);
-    const auto leases = catalog::leases_in_force(
-        cluster.view(), agent::facts_below(cluster.store(), cluster.self(), prefix));
-    const auto lease = std::ranges::find_if(leases, [&](const catalog::Lease& one) {
-        return one.node == *node && one.what.client_id() == call.name;
-    });
-    if (lease == leases.end()) {
-        return call.respond(
-            not_found("node " + node_name + " holds no service '" + call.name + "'"));
-    }
-    const auto revoked = services::revoke(leases_of(call), call.caller, lease->what);
-    if (!revoked) return call.respond(error(revoked.error()));
-    confirm_service(call, catalog::name_of({.node = lease->node, .id = lease->what.id}));
-}
-
 void list_services(const Call& call) {
     const auto render = [](const Listing& listing) {
         json services = json::array();
@@ -218,12 +195,39 @@ void tell_health(const Call& call) {
 }
 
 void deregister_service(const Call& call) {
-    if (const auto node = call.request.query.find("absent_node"); node != call.request.query.end())
-        return deregister_absent(call, node->second);
     const auto id = service_id(call);
     const auto removed = services::remove(leases_of(call), call.caller, id);
     if (!removed) return call.respond(error(removed.error()));
     confirm_service(call, id);
+}
+
+// This has its own path, because a released agent ignores unknown parameters of the route above.
+void deregister_absent_service(const Call& call) {
+    const auto holder = call.request.query.find("holder");
+    if (holder == call.request.query.end()) {
+        return call.respond(error(Errc::Malformed, "holder: the name of the absent node"));
+    }
+    const auto& node_name = holder->second;
+    const auto& cluster = call.member().cluster();
+    const auto node = find_node(cluster, node_name);
+    if (!node) return call.respond(error(node.error()));
+    if (standing_of(cluster, *node) == Standing::Alive) {
+        return call.respond(error(Errc::Conflict, "node " + node_name + " is not absent",
+                                  "deregister the service on that node"));
+    }
+    const auto prefix = std::string{agent::kServicePrefix} + catalog::portable_prefix(call.name);
+    const auto leases = catalog::leases_in_force(
+        cluster.view(), agent::facts_below(cluster.store(), cluster.self(), prefix));
+    const auto lease = std::ranges::find_if(leases, [&](const catalog::Lease& one) {
+        return one.node == *node && one.what.client_id() == call.name;
+    });
+    if (lease == leases.end()) {
+        return call.respond(
+            not_found("node " + node_name + " holds no service '" + call.name + "'"));
+    }
+    const auto revoked = services::revoke(leases_of(call), call.caller, lease->what);
+    if (!revoked) return call.respond(error(revoked.error()));
+    confirm_service(call, catalog::name_of({.node = lease->node, .id = lease->what.id}));
 }
 
 void watch_registry(const Call& call) {

@@ -12,6 +12,7 @@ void list_services(const Call& call);
 void register_service(const Call& call);
 void tell_health(const Call& call);
 void deregister_service(const Call& call);
+void deregister_absent_service(const Call& call);
 void watch_registry(const Call& call);
 
 [[nodiscard]] Leases& leases_of(const Call& call);
