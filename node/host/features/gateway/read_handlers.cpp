@@ -1,3 +1,4 @@
+#include "node/base/ascii.h"
 #include "node/host/features/gateway/feature.h"
 #include "node/host/features/gateway/handlers.h"
 #include "node/host/features/gateway/views.h"
