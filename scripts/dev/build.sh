@@ -1,6 +1,9 @@
 # shellcheck shell=bash disable=SC2154  # root comes from ./dev
 # Configuring and building; the quick check; formatting and lint.
 
+# locked_cmake PRESET ARGUMENT..: commands that run in parallel must not write one build directory at the same time.
+locked_cmake() { flock "$root/build/$1.lock" cmake "${@:2}"; }
+
 # configure PRESET: with the test programs only when what they need is installed.
 configure() {
     local preset=$1 tests=ON log=$root/build/$1-configure.log
@@ -8,7 +11,7 @@ configure() {
         tests=OFF
     fi
     mkdir -p "$root/build"
-    cmake --preset "$preset" -DSHOAL_TESTS=$tests >"$log" 2>&1 || {
+    locked_cmake "$preset" --preset "$preset" -DSHOAL_TESTS=$tests >"$log" 2>&1 || {
         cat "$log" >&2
         die "configuring '$preset' failed"
     }
@@ -20,7 +23,7 @@ compile() {
     shift
     configure "$preset"
     [ $# -gt 0 ] || set -- all
-    cmake --build "$root/build/$preset" -j "$(jobs_count)" --target "$@"
+    locked_cmake "$preset" --build "$root/build/$preset" -j "$(jobs_count)" --target "$@"
 }
 
 # Asked of what a command printed, never of its pipe: grep -q leaves at the first hit, and the writer's

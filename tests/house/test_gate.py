@@ -100,6 +100,17 @@ class Plan(Checkout):
             self.assertRegex(summary, row)
 
 
+class Build(Checkout):
+    def test_no_other_command_can_use_a_build_directory_while_cmake_runs(self):
+        self.write("bin/cmake", """#!/bin/sh
+[ "$1" != --list-presets ] || exec echo '"release"'
+flock --nonblock build/release.lock true || echo "$1" >>locked
+""")
+        os.chmod(os.path.join(self.tree, "bin/cmake"), 0o755)
+        self.dev("build", "release", "shoal-sim", PATH=f"{self.tree}/bin:{os.environ['PATH']}")
+        self.assertEqual(self.command("cat", "locked").split(), ["--preset", "--build"])
+
+
 class Version(Checkout):
     def version(self, source=None):
         self.command("cmake", "-DRELEASE=0.2.0", f"-DSOURCE={source or self.tree}", f"-DOUTPUT={self.root}", "-P",
