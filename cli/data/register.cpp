@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <array>
+#include <chrono>
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -48,6 +49,13 @@ Outcome<Json> check_of(const Wish& wish, const std::string& wanted) {
     if (!every) {
         return failed({Exit::Usage, wanted, "'" + text + "' is not a duration of 1s or more",
                        "a duration such as 10s or 1m"});
+    }
+    if (*every < std::chrono::seconds{1} && std::ranges::count(checks, "") == 2) {
+        return failed({Exit::Failed,
+                       wanted,
+                       fmt::format("{}: '{}' is shorter than the minimum of 1s",
+                                   wish.ttl.empty() ? "--every" : "--ttl", text),
+                       {}});
     }
     if (wish.http.empty() && (wish.insecure || !wish.headers.empty())) {
         return failed({Exit::Usage, wanted,

@@ -41,6 +41,10 @@ class Registered(FacesTest):
         ran = a.cli("service", "register", "x", "--check-tcp", "127.0.0.1:9", "--ttl", "2s")
         self.assertEqual(ran.code, 2, ran)
         self.assertIn("cannot be used together", ran.err)
+        for flags in (["--ttl", "100ms"], ["--every", "100ms", "--check-tcp", "127.0.0.1:9"]):
+            ran = a.cli("service", "register", "x", *flags)
+            self.assertEqual(ran.code, 1, ran)
+            self.assertIn(f"{flags[0]}: '100ms' is shorter than the minimum of 1s", ran.err)
 
     def test_another_node_goes_on_with_what_a_lost_one_had(self):
         a, b = self.begin()
