@@ -114,7 +114,9 @@ std::string volume_note(const Json& volume) {
         parts.push_back(
             fmt::format("not moved to {}: {}", text_at(move, "to"), text_at(move, "error")));
     }
-    if (const auto kept = texts_of(items_at(volume, "kept"), "node"); !kept.empty()) {
+    if (auto kept = texts_of(items_at(volume, "kept"), "node"); !kept.empty()) {
+        std::ranges::sort(kept);
+        kept.erase(std::unique(kept.begin(), kept.end()), kept.end());
         parts.push_back("kept copy on " + join(kept, ", "));
     }
     return join(parts, "; ");

@@ -45,6 +45,7 @@ class BackupCatalog(BackupTest):
             self.assertEqual((self.counted(other), has_metric()), (first if counts else None, counts), target)
             self.assertEqual("exist only once: rows.0" in other.cli("status").out, not counts)
         until(lambda: other.standings()[holder.name] == "agent-down", "the holder is missed", other)
+        until(lambda: "instead: shoal backup restore rows.0" in str(self.job(other, "db")), "the job names it", other)
         self.assertRegex(other.cli("node", "forget", holder.name).err,
                          "rows.0 has no standby, so its data is lost; its backup is .* old: shoal backup restore")
         shutil.rmtree(renamed)

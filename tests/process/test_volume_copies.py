@@ -225,7 +225,8 @@ class VolumeCopies(ProcessTest):
         self.shows(b, ["status"], "the standby on b does not take over: only the holder's agent is down")
         self.shows(b, ["status"], "warning: volume data.0: the standby on b is late")
         self.says(b, "explain db", 0, "no automatic takeover because", "shoal volume use data.0 --node b --force")
-        self.says(b, "status", 0, "anyway: shoal volume use data.0 --node b --force")
+        copy = row(b)["standbys"][0]["id"]
+        self.says(b, "status", 0, f"anyway: shoal volume use data.0 --node b --force --copy {copy}")
         self.says(b, "node forget -y a", 0, "volume data.0 continues from the copy on b, which is")
         until(lambda: self.healthy_on(b, "db") == ["b"], "it runs on b", b)
         self.assertEqual(file_of(b).read_text(), "first")

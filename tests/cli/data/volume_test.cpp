@@ -101,5 +101,10 @@ TEST_F(VolumeCommands, TheListShowsLateStandbysAndFailingBackups) {
     EXPECT_THAT(run({"volume", "ls"}).out, HasSubstr("n2 5m late   5h failing"));
 }
 
+TEST_F(VolumeCommands, TheListNamesANodeWithSeveralKeptCopiesOnce) {
+    lists(R"({"kept": [{"node": "n3"}, {"node": "n2"}, {"node": "n3"}]})");
+    EXPECT_THAT(run({"volume", "ls"}).out, HasSubstr("kept copy on n2, n3\n"));
+}
+
 }  // namespace
 }  // namespace shoal::cli

@@ -1,6 +1,7 @@
 #include "node/host/features/jobs/volume_remarks.h"
 
 #include "node/host/core/node_names.h"
+#include "placement/copies/copy_index.h"
 #include "placement/copies/rules.h"
 #include "placement/pins.h"
 #include "placement/slots.h"
@@ -22,6 +23,16 @@ std::string advice_for_absent(const std::string& node, Standing standing, bool i
     return "if it is gone for good, 'shoal node forget " + node +
            (is_external ? "' lets you provide the volume on another node"
                         : "' lets it start elsewhere, with an empty one");
+}
+
+// Empty if no volume of the replica has a backup.
+std::string backup_advice(const placement::View& view, const job::Spec& spec, std::uint32_t index) {
+    for (const auto& id : job::volumes_of(spec.container.mounts, index)) {
+        const auto* backup = placement::backup_of(view, id);
+        if (backup == nullptr || backup->snapshot.empty()) continue;
+        return "; to continue from the backup instead: shoal backup restore " + to_string(id);
+    }
+    return {};
 }
 
 bool is_external_in(const job::Spec& spec, const job::VolumeId& id) {
@@ -125,9 +136,10 @@ std::string volume_away(const ClusterView& agent, const std::string& job, std::u
             return std::string{"waiting for "}.append(reason);
         }
         const auto standing = standing_of(agent, *holder);
-        return fmt::format("waiting for {}, which holds volume {} and is {}; {}", name,
+        return fmt::format("waiting for {}, which holds volume {} and is {}; {}{}", name,
                            to_string(id), to_string(standing),
-                           advice_for_absent(name, standing, is_external_in(*spec, id)));
+                           advice_for_absent(name, standing, is_external_in(*spec, id)),
+                           backup_advice(view, *spec, index));
     }
     return {};
 }

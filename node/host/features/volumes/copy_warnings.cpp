@@ -68,9 +68,10 @@ void warn_of_copy(const ClusterView& cluster, const NodeId& owner,
     if (!copy.takeover_obstacle.empty()) {
         out.push_back(fmt::format(
             "volume {0}: the standby on {1} does not take over: {2}; to use it anyway: shoal "
-            "volume use {0} --node {1}{3}",
+            "volume use {0} --node {1}{3} --copy {4}",
             name, node, copy.takeover_obstacle,
-            standing_of(cluster, copy.holder) == Standing::AgentDown ? " --force" : ""));
+            standing_of(cluster, copy.holder) == Standing::AgentDown ? " --force" : "",
+            placement::show_copy_id(copy.id)));
     }
 }
 
