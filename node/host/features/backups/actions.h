@@ -53,6 +53,11 @@ struct Report {
     [[nodiscard]] json to_json() const;
 };
 
+inline constexpr const char* kUnscheduledNote =
+    "no job asks for a backup of an existing volume, so nothing is scheduled, and 'shoal backup "
+    "now' "
+    "saves only jobs, values and secrets; set x-shoal: {backup: true}, or use run --backup";
+
 // catalog.cpp
 Result<json> init_target(const Task& task);
 Result<json> list_backups(const Task& task);

@@ -207,17 +207,25 @@ private:
     std::vector<Backup> saved_;
 };
 
+Result<json> back_up_state(const Task& task) {
+    const auto exports = task.exports().snapshots();
+    if (!exports) return fail(exports.error());
+    if (const auto done = export_cluster(task, *exports, {}); !done) return fail(done.error());
+    return Report{.notes = {kUnscheduledNote}}.to_json();
+}
+
 }  // namespace
 
 Result<json> back_up(const Task& task) {
     const auto all = plans_of(task);
     if (!all) return fail(all.error());
+    if (all->empty() && task.volume.empty()) return back_up_state(task);
     if (all->empty()) {
         if (const auto exists = check_volume_exists(task); !exists) return fail(exists.error());
         return fail(Errc::NotFound,
                     fmt::format("no job asks for a backup of {}; set x-shoal: {{backup: true}}, or "
                                 "use run --backup",
-                                task.volume.empty() ? "an existing volume" : task.volume));
+                                task.volume));
     }
     Report report;
     for (const auto& plan : *all) {

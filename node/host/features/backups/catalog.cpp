@@ -107,6 +107,16 @@ public:
         }
     }
 
+    void note_latest_export() {
+        if (!exports()) return;
+        const auto latest = std::ranges::find_if(*exports(), [&](const Snapshot& one) {
+            return !one.value("jobs").empty() && one.value("cluster") == task_.sources.front();
+        });
+        report_.note(latest == exports()->end() ? "the jobs, values and secrets have no backup"
+                                                : "the jobs, values and secrets were saved at " +
+                                                      show_time(latest->run()));
+    }
+
     // A task that fails has no report, so its error carries the notes.
     [[nodiscard]] auto fail_with_notes(Error error) const {
         for (const auto& note : report_.notes) {
@@ -174,6 +184,9 @@ Result<json> init_target(const Task& task) {
     if (!id) return fail(id.error());
     Report report;
     Catalog{task, report}.note_other_clusters();
+    const auto is_unscheduled = task.worker->on_loop<bool>(
+        [](Member& member) { return plans(member.cluster().view()).empty(); });
+    if (is_unscheduled.value_or(false)) report.note(kUnscheduledNote);
     Target target = task.target;
     target.id = *id;
     const auto saved = task.worker->write(agent::secret_key(kTargetSecret), encode_target(target));
@@ -190,6 +203,7 @@ Result<json> list_backups(const Task& task) {
     for (const auto& volume : *volumes) {
         report_backups(task, volume, catalog.backups_of(volume), report);
     }
+    if (task.volume.empty()) catalog.note_latest_export();
     catalog.note_other_clusters();
     if (report.backups.empty() && report.problems.empty()) {
         const auto exists = check_volume_exists(task);
@@ -247,8 +261,9 @@ Result<Backups> find_run(const Task& task, const VolumeId& volume, Report& repor
         return run;
     }
     return catalog.fail_with_notes(
-        {Errc::Io,
-         "the backup of " + name + " lacks another volume of its group; --as restores it alone"});
+        {Errc::Io, fmt::format("the backup of {} lacks another volume of its group; to restore it "
+                               "alone: shoal backup restore {} --as NAME",
+                               name, job::to_string(volume))});
 }
 
 }  // namespace shoal::host::backup

@@ -5,7 +5,7 @@
 #include "node/api/image_name.h"
 #include "node/api/stopped.h"
 #include "node/host/core/member_images.h"
-#include "node/host/features/gateway/stored.h"
+#include "node/host/features/gateway/backup_entries.h"
 #include "node/host/images/records.h"
 #include "node/host/router/field_reader.h"
 #include "node/job/pod.h"
@@ -32,14 +32,17 @@ bool is_exported_key(const std::string& key) {
 // Such a job must not run again on restored data, unless another job waits for it.
 bool has_run_once(const placement::View& view, const job::Spec& spec) {
     if (job::has_trigger(spec) || spec.global || view.dependents.contains(spec.name)) return false;
+    std::set<std::uint32_t> completed;
+    bool has_ended = false;
     for (const auto& [slot, claims] : view.claims_of_job(spec.name)) {
         for (const auto& [owner, claim] : claims) {
-            if (claim.state == placement::ClaimState::Complete) {
-                return placement::runs_once(view, spec);
-            }
+            const bool is_complete = claim.state == placement::ClaimState::Complete;
+            const bool is_over = placement::is_over(claim, spec);
+            has_ended = has_ended || is_complete || is_over;
+            if (is_complete && is_over && slot.index < spec.replicas) completed.insert(slot.index);
         }
     }
-    return false;
+    return placement::runs_once(view, spec) ? has_ended : completed.size() == spec.replicas;
 }
 
 void collect_job(const Member& member, job::Spec spec, ClusterExport& out) {
@@ -99,6 +102,7 @@ Result<ClusterExport> collect(const Member& member) {
         out.entries.erase(agent::secret_key(name));
         out.notes.push_back(fmt::format("secret {} was limited to some nodes; set it again", name));
     }
+    gateway::prepare_export(cluster, out.entries);
     return out;
 }
 

@@ -3,6 +3,7 @@
 #include "node/agent/secret_content.h"
 #include "node/base/ascii.h"
 #include "node/host/features/backups/cluster_export.h"
+#include "node/host/features/gateway/backup_entries.h"
 #include "node/host/features/jobs/operations.h"
 #include "node/job/stored_files.h"
 #include "placement/ledger.h"
@@ -26,6 +27,7 @@ bool is_same_job(job::Spec present, const job::Spec& saved) {
     present.template_gen = saved.template_gen;
     present.template_hash = saved.template_hash;
     present.expires = saved.expires;
+    present.route_state.since = saved.route_state.since;
     return portable_job(std::move(present)) == saved;
 }
 
@@ -34,10 +36,18 @@ std::string describe_entry(const std::string& key) {
     for (const auto& [prefix, kind] : {std::pair{agent::secret_key(""), "secret "},
                                        {std::string{agent::kKvPrefix}, "value "},
                                        {std::string{agent::kImagePrefix}, "image "},
+                                       {gateway::kBlockPrefix, "the block of "},
+                                       {gateway::kMaintenancePrefix, "the maintenance page of "},
                                        {volume_owner_key(""), "the owner of volume "}}) {
         if (key.starts_with(prefix)) return kind + key.substr(prefix.size());
     }
     return key;
+}
+
+// These entries are written just before the jobs, even if they exist. Files that no job uses would
+// be deleted meanwhile, and the gateway would make a new CA for settings that precede the old one.
+bool is_written_late(const std::string& key) {
+    return key.starts_with(job::kPiecePrefix) || key == gateway::kSettingsKey;
 }
 
 Result<Snapshot> choose_export(const Task& task, const std::vector<Snapshot>& known) {
@@ -67,7 +77,7 @@ public:
         for (const auto& image : state_.images) {
             note("image " + image, import_image(task_, image, known));
         }
-        write_entries(true, done);  // Files that no job uses would be deleted meanwhile.
+        write_entries(true, done);
         if (!done) return fail(done.error());
         for (const auto& spec : state_.jobs) {
             note(fmt::format("job {} was not restored", spec.name), restore_job(spec));
@@ -82,9 +92,9 @@ private:
         if (!result) report_.add(subject, fail(result.error()));
     }
 
-    void write_entries(bool files, Result<void>& done) const {
+    void write_entries(bool late, Result<void>& done) const {
         for (const auto& [key, value] : state_.entries) {
-            if (done && key.starts_with(job::kPiecePrefix) == files) {
+            if (done && is_written_late(key) == late) {
                 done = task_.worker->write(key, value);
             }
         }
@@ -97,12 +107,13 @@ private:
                          " differs from the backup, and is left as it is; to restore it, remove "
                          "it and repeat the command");
         };
+        for (const auto& text : gateway::prepare_restore(cluster, state_.entries)) {
+            report_.note(text);
+        }
         std::erase_if(state_.entries, [&](const auto& entry) {
             const auto& [key, value] = entry;
             const auto* version = cluster.store().find(key);
-            if (version == nullptr || version->tombstone || key.starts_with(job::kPiecePrefix)) {
-                return false;
-            }
+            if (version == nullptr || version->tombstone || is_written_late(key)) return false;
             if (version->body != value) differs(describe_entry(key));
             return true;
         });

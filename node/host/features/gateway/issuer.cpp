@@ -70,10 +70,8 @@ void Issuer::check(const Snapshot& snapshot, const Derived& derived) {
     delete_expired(snapshot);
 }
 
-// A revoked node knows all keys, so a revocation outdates them.
 std::string Issuer::tag_of(const std::string& settings) const {
-    const auto revoked = member_.cluster().trust().list().revoked().size();
-    return shoal::gateway::hash_text(settings) + "-" + std::to_string(revoked);
+    return shoal::gateway::hash_text(settings) + revocation_suffix(member_.cluster());
 }
 
 bool Issuer::takes_turn(const std::string& subject, std::chrono::seconds interval) {

@@ -11,12 +11,16 @@
 namespace shoal::host::gateway {
 namespace {
 
-// Returns the strings of the JSON object that is stored under the key.
-std::map<std::string, std::string> stored_texts(const ClusterView& cluster,
-                                                const std::string& key) {
+// Empty if the key is missing.
+Blob stored_body(const ClusterView& cluster, const std::string& key) {
     const auto* version = cluster.store().find(key);
-    if (version == nullptr || version->tombstone) return {};
-    const auto object = nlohmann::json::parse(to_text(version->body.view()), nullptr, false);
+    return version == nullptr || version->tombstone ? Blob{} : version->body;
+}
+
+// Returns the strings of a JSON object.
+std::map<std::string, std::string> decode_texts(const Blob& stored) {
+    if (stored.view().empty()) return {};
+    const auto object = nlohmann::json::parse(to_text(stored.view()), nullptr, false);
     std::map<std::string, std::string> out;
     for (const auto& [name, value] : object.items()) {
         if (value.is_string()) out[name] = value.get<std::string>();
@@ -32,8 +36,12 @@ Blob encode_texts(const std::map<std::string, std::string>& texts) {
 }  // namespace
 
 Settings read_settings(const ClusterView& cluster) {
+    return decode_settings(stored_body(cluster, kSettingsKey));
+}
+
+Settings decode_settings(const Blob& stored) {
     Settings out;
-    for (const auto& [name, value] : stored_texts(cluster, kSettingsKey)) {
+    for (const auto& [name, value] : decode_texts(stored)) {
         (void)shoal::gateway::apply_setting(out, name, value);  // It may be a newer node's.
     }
     return out;
@@ -73,7 +81,7 @@ std::string key_set_key(const std::string& url) {
 }
 
 KeySet read_key_set(const ClusterView& cluster, const std::string& url) {
-    auto texts = stored_texts(cluster, key_set_key(url));
+    auto texts = decode_texts(stored_body(cluster, key_set_key(url)));
     return {texts["body"], texts["error"]};
 }
 
@@ -96,6 +104,10 @@ Result<std::string> read_route_secret(const ClusterView& cluster, const std::str
 OwnSecret read_own_secret(const ClusterView& cluster, const std::string& name) {
     const auto record = agent::find_secret(cluster.store(), name);
     return record ? OwnSecret{to_text(record->value.view()), record->project} : OwnSecret{};
+}
+
+std::string revocation_suffix(const ClusterView& cluster) {
+    return "-" + std::to_string(cluster.trust().list().revoked().size());
 }
 
 void write_entry(Member& member, const std::string& key, std::optional<Blob> body,

@@ -28,6 +28,7 @@ inline constexpr const char* kCertificateSecretPrefix = "shoal/certificate/";  /
 
 [[nodiscard]] Settings read_settings(const ClusterView& cluster);
 [[nodiscard]] Blob encode_settings(const Settings& settings);
+[[nodiscard]] Settings decode_settings(const Blob& stored);
 
 // The values of all keys below the prefix, by the rest of the key.
 [[nodiscard]] std::map<std::string, std::string> read_entries(const ClusterView& cluster,
@@ -61,6 +62,9 @@ struct OwnSecret {
 };
 
 [[nodiscard]] OwnSecret read_own_secret(const ClusterView& cluster, const std::string& name);
+
+// The end of a current secret's tag. A revoked node knows all keys, so a revocation outdates them.
+[[nodiscard]] std::string revocation_suffix(const ClusterView& cluster);
 
 // Writes or deletes an entry on the gateway's own behalf. `done` may be empty.
 void write_entry(Member& member, const std::string& key, std::optional<Blob> body,

@@ -107,7 +107,9 @@ void write_job(Member& member, agent::ClientJob job, bool trusted, const WriteCa
     if (const auto good = gateway::admit_job(member, spec); !good) {
         return done(reject(good.error().code, good.error().detail, "shoal route ls"));
     }
-    job::carry_route_state(spec, view.spec(spec.name), job.wall);
+    // A job from the backup of another cluster brings its own weights.
+    const auto* before = view.spec(spec.name);
+    job::carry_route_state(spec, before != nullptr ? before : &spec, job.wall);
     // The digest of its image or an implied volume may have made the job too large.
     if (job.pieces.empty()) job.pieces = job::store_files(spec, member.sight().signer);
     if (!placement::stored_form(view, spec)) make_room_for_seal(job, member.sight().signer);
@@ -140,6 +142,7 @@ void submit_pinned(Member& member, agent::ClientJob job, bool trusted, const Sub
     if (auto refused = store_platforms(member.sight(), spec))
         return done(reject(std::move(*refused)), {});
     job::set_ttl(spec, spec.ttl_ms, member.clock().wall());
+    spec.route_state = {};
     if (before != nullptr) job::keep_port_notation(spec, *before);
     if (image) job::imply_ports(spec, image->exposed);
     const bool names_ports = !spec.routes.empty() || !spec.naming.services.empty();
