@@ -10,6 +10,7 @@
 #include "placement/publishing.h"
 #include "placement/releases/canary.h"
 #include "placement/reload/reload_rules.h"
+#include "placement/runs/run_rules.h"
 #include "placement/share_permits.h"
 
 #include <algorithm>
@@ -20,6 +21,15 @@ namespace {
 
 bool is_clean(const ContainerReport& report) {
     return report.state == ContainerState::Exited && report.exit_code == 0;
+}
+
+// Whether the replica was stopped although its slot is still wanted, and must not start again.
+bool is_stopped_for_good(const Promise& promise) {
+    const bool is_displaced = promise.reason == StopReason::DrainDeadline ||
+                              promise.reason == StopReason::Draining ||
+                              promise.reason == StopReason::VolumeMoved;
+    return promise.draining && is_displaced && is_never_repeated(promise.spec) &&
+           promise.attempts.phase == AttemptPhase::Running;
 }
 
 }  // namespace
@@ -403,6 +413,13 @@ void Executor::forget(const std::string& job, Effects& out) {
 
 void Executor::release(Instant now, const ContainerId& id, Effects& out) {
     if (Supervisor{*this, now, id, out}.winds_down_pod()) return;
+    const Promise* promise = ledger_.find(id);
+    if (promise != nullptr && is_stopped_for_good(*promise) && !given_up_.contains(id)) {
+        Run& run = runs_.change(id);
+        run.exit_code = kInterruptedExitCode;
+        run.detail = std::string{"was stopped: "}.append(to_string(promise->reason));
+        return give_up(now, id, ClaimState::Failed, true, out);
+    }
     end_promise(id, out);
     if (!runs_.find(id)->pod || !given_up_.contains(id))
         out.push_back(PublishClaim{id.slot, id.epoch, std::nullopt});

@@ -315,6 +315,37 @@ TEST(RunExecutors, StartOnlyARunThatTheyKnowAndOnlyAfterTheirClaim) {
     EXPECT_EQ(refused(lone.takes(spec, {{0, 2, {}}})).at(0).why, Refusal::Taken);
 }
 
+// Returns the last claim of a running replica that the deadline of a drain stops.
+std::optional<Claim> claim_after_eviction(OnPartition on_partition) {
+    LoneExecutor lone;
+    auto spec = every_ten_minutes();
+    spec.on_partition = on_partition;
+    (void)lone.starts();
+    (void)lone.learns(spec);
+    const Note note{.runs = only_run({.time_ms = kRunsBegin, .count = 1})};
+    spec.run = run_in_force(spec, note.runs);
+    lone.view().see(NoteSeen{kAnn, "web", note});
+    const ContainerId id{{"web", 0}, 1};
+    const Effects taken = lone.takes(spec, {{0, 1, {}}});
+    (void)lone.sees(kSelf, *last_said(taken, id)->claim);
+    (void)lone.reports(id, ContainerState::Running);
+    auto facts = facts_of("self");
+    facts.availability = {.mode = NodeMode::Drained, .evicting = true};
+    Effects stopping;
+    lone.machine().set_facts(kMorning, facts, stopping);
+    EXPECT_TRUE(has<StopContainer>(stopping));
+    const Effects stopped = lone.reports(id, ContainerState::Gone);
+    return last_said(stopped, id)->claim;
+}
+
+TEST(RunExecutors, GiveBackAnEvictedReplicaOnlyIfItMayRunTwice) {
+    EXPECT_FALSE(claim_after_eviction(OnPartition::Replace).has_value());
+    const auto kept = claim_after_eviction(OnPartition::Keep).value_or(Claim{});
+    EXPECT_EQ(kept.state, ClaimState::Failed);
+    EXPECT_EQ(kept.exit_code, kInterruptedExitCode);
+    EXPECT_TRUE(kept.of_node);
+}
+
 TEST(RunExecutors, EvictAGlobalBatchAtTheDeadlineOfADrain) {
     auto spec = every_ten_minutes();
     spec.global = true;
