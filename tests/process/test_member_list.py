@@ -158,6 +158,7 @@ class MemberList(FacesTest):
         until(lambda: self.healthy_on(a, "web") == ["a", "b"], "each node runs a replica", a)
         self.ok(a, "node", "revoke", "b", "-y")
         self.becomes(b, "revoked")
+        self.assertEqual([node.api("GET", "/v1/ready")[0] for node in (a, b)], [200, 503])
         for path in ("/v1/leave", "/v1/reset"):
             status, body = b.api("POST", path, {})
             self.assertEqual(status, 409, body)

@@ -44,6 +44,7 @@ std::string why_not_ready(const Node& node) {
     if (node.member() == nullptr) return "is in no cluster";
     if (node.leaving()) return "is leaving the cluster";
     const auto& cluster = node.member()->cluster();
+    if (cluster.trust().is_excluded()) return "is no longer a member of its cluster";
     const auto facts = cluster.view().facts.find(cluster.self());
     if (!cluster.settled() || facts == cluster.view().facts.end()) {
         return "has not received the cluster state yet";
