@@ -286,6 +286,25 @@ Outcome<void> move_volumes_away(Context& context, const std::string& wanted,
         {exit, wanted, join(errors, "\n"), "the node stays drained; see shoal volume ls"});
 }
 
+Outcome<void> await_moved_volumes(Context& context, const std::string& wanted,
+                                  const std::string& node_id, const std::vector<Json>& before) {
+    std::set<std::string> held;
+    for (const auto& volume : before) {
+        if (text_at(volume, "node_id") == node_id) held.insert(text_at(volume, "name"));
+    }
+    if (held.empty()) return {};
+    const auto volumes = main_volume_rows(context, wanted);
+    if (!volumes) return failed(volumes.error());
+    for (const auto& volume : *volumes) {
+        const auto name = text_at(volume, "name");
+        const auto holder = text_at(volume, "node_id");
+        if (!held.contains(name) || holder.empty() || holder == node_id) continue;
+        if (auto running = await_installed(context, wanted, name, holder, {}); !running)
+            return failed(running.error());
+    }
+    return {};
+}
+
 void add_volume_move_commands(Program& program, CLI::App& group) {
     auto arguments = std::make_shared<VolumeMoveArguments>();
     auto move = program.command(

@@ -4,6 +4,7 @@
 #include "cli/frame/program.h"
 
 #include <string>
+#include <vector>
 
 namespace shoal::cli {
 
@@ -11,6 +12,11 @@ namespace shoal::cli {
 // others.
 Outcome<void> move_volumes_away(Context& context, const std::string& wanted,
                                 const std::string& node_id);
+
+// Waits until the replicas are healthy whose volumes have left the node. `before` has the main rows
+// of all volumes from before the drain.
+Outcome<void> await_moved_volumes(Context& context, const std::string& wanted,
+                                  const std::string& node_id, const std::vector<Json>& before);
 
 void add_volume_move_commands(Program& program, CLI::App& group);
 

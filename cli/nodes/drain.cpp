@@ -2,6 +2,7 @@
 #include "cli/nodes/drain.h"
 
 #include "cli/data/volume_move.h"
+#include "cli/data/volume_wait.h"
 #include "cli/frame/write.h"
 #include "cli/jobs/job.h"
 #include "cli/jobs/replicas.h"
@@ -132,6 +133,22 @@ void warn_of_failed_stop_hooks(Context& context, const Json& node, const Json& e
     }
 }
 
+// The volume of a batch or a hook cannot move while that runs, so it moves afterwards.
+Outcome<void> move_volumes_after_runs(Context& context, const std::string& wanted,
+                                      const std::string& id) {
+    auto moved = move_volumes_away(context, wanted, id);
+    if (moved || moved.error().happened.find("would be interrupted") == std::string::npos) {
+        return moved;
+    }
+    Json before = Json::object();
+    const auto idle = await_node(context, wanted, id, context.flags.timeout, [&](const Json& now) {
+        print_drain_changes(context, std::exchange(before, now), now);
+        return text_at(now, "mode") != "drained" || !has_replica_in(now, {"running"});
+    });
+    if (!idle) return failed(idle.error());
+    return text_at(*idle, "mode") == "drained" ? move_volumes_away(context, wanted, id) : moved;
+}
+
 struct DrainArguments {
     std::string name{};
     std::string deadline{};
@@ -156,6 +173,9 @@ Outcome<Exit> run_node_drain(Context& context, const DrainArguments& arguments) 
     if (!node) return failed(node.error());
     const auto id = text_at(node->body, "id");
     const auto events = arguments.detach ? Json{} : events_of_node(context, node->body, 0);
+    const auto volumes =
+        arguments.detach ? Outcome<std::vector<Json>>{} : main_volume_rows(context, wanted);
+    if (!volumes) return failed(volumes.error());
     const auto answer = change_node(context, wanted, arguments.name, "drain", std::move(body));
     if (!answer) return failed(answer.error());
     if (arguments.detach) {
@@ -164,7 +184,7 @@ Outcome<Exit> run_node_drain(Context& context, const DrainArguments& arguments) 
         return Exit::Ok;
     }
     if (arguments.volumes) {
-        if (auto moved = move_volumes_away(context, wanted, id); !moved)
+        if (auto moved = move_volumes_after_runs(context, wanted, id); !moved)
             return failed(moved.error());
     }
     Json before = Json::object();
@@ -180,6 +200,8 @@ Outcome<Exit> run_node_drain(Context& context, const DrainArguments& arguments) 
         });
     warn_of_failed_stop_hooks(context, node->body, events);
     if (!status) return failed(status.error());
+    if (auto running = await_moved_volumes(context, wanted, id, *volumes); !running)
+        return failed(running.error());
     return conclude_drain(context, wanted, *status);
 }
 

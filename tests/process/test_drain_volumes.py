@@ -1,0 +1,74 @@
+"""What a drain waits for if replicas have volumes or are runs."""
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+from harness import ProcessTest, main, until
+
+MOUNTS = [{"type": "volume", "source": "data", "target": "/data"}]
+RARELY = [{"cron": "0 0 29 2 *"}]
+
+
+class DrainVolumes(ProcessTest):
+    def ok(self, node, *words):
+        ran = node.cli(*words)
+        self.assertEqual(ran.code, 0, ran)
+        return ran
+
+    def volume(self, node):
+        return next((one for one in node.api("GET", "/v1/volumes?sizes=false")[1] if one["holder"]), {})
+
+    def start_on_first(self, **job):
+        """Returns two nodes. The job runs on the first, and may move to the second."""
+        a, b = self.joined(self.node("a", flags=["--drain-on-shutdown", "0"]), self.node("b"))
+        self.ok(a, "node", "cordon", "b")
+        until(lambda: a.api("GET", "/v1/nodes/b/drain")[1]["applied"], "b is cordoned", a, b)
+        self.apply(a, name="work", image="example/work", **job)
+        if "schedule" in job:
+            self.ok(a, "job", "run", "work", "-d")
+        until(lambda: self.healthy_on(b, "work") == ["a"], "it runs on a", a, b)
+        self.ok(a, "node", "uncordon", "b")
+        until(lambda: a.api("GET", "/v1/nodes/b/drain")[1]["applied"], "b is open", a, b)
+        return a, b
+
+    def test_a_drain_ends_when_a_replica_is_healthy_with_its_moved_volume(self):
+        ready = Path(self.root, "ready")
+        ready.touch()
+        a, b = self.start_on_first(mounts=MOUNTS, standby={"copies": 1},
+                                   health={"test": ["CMD", "test", "-e", str(ready)], "interval_ms": 500,
+                                           "retries": 100})
+        until(lambda: [one["state"] for one in self.volume(a).get("standbys", [])] == ["ready"], "a standby", a, b)
+        ready.unlink()
+        with ThreadPoolExecutor() as pool:
+            drain = pool.submit(lambda: (a.cli("node", "drain", "a"), self.healthy_on(a, "work")))
+            until(lambda: self.volume(a).get("node") == "b" and not a.api("GET", "/v1/nodes/a/drain")[1]["replicas"],
+                  "the volume has moved", a, b)
+            until(lambda: "there is no" in str(self.job(a, "work")["slots"]), "a check has failed there", a, b)
+            ready.touch()
+            ran, healthy = drain.result()
+        self.assertEqual((ran.code, healthy), (0, ["b"]), ran)
+
+    def test_the_volume_of_a_run_moves_when_the_run_has_ended(self):
+        a, b = self.start_on_first(mounts=MOUNTS, schedule=RARELY, restart="never")
+        until(lambda: self.volume(a).get("used"), "the volume is in use", a)
+        with ThreadPoolExecutor() as pool:
+            drain = pool.submit(a.cli, "node", "drain", "a", "--volumes")
+            until(lambda: "would be interrupted" in str(self.volume(a)), "the first move is refused", a, b)
+            self.ok(a, "stop", "work")
+            ran = drain.result()
+        self.assertEqual((ran.code, self.volume(a)["node"]), (0, "b"), ran)
+
+    def test_a_deadline_loses_a_run_that_must_not_be_repeated(self):
+        a, b = self.start_on_first(schedule=RARELY, restart="never", on_partition="keep")
+        self.ok(a, "node", "drain", "a", "--deadline", "0")
+        until(lambda: "lost" in b.cli("history", "work").out, "the run is lost", a, b)
+        self.assertEqual(self.healthy_on(b, "work"), [])
+
+    def test_a_leave_loses_such_a_run_too(self):
+        a, b = self.start_on_first(schedule=RARELY, restart="never", on_partition="keep")
+        self.assertEqual(a.api("POST", "/v1/leave", {"deadline_ms": 1000})[0], 202)
+        until(lambda: "lost" in b.cli("history", "work").out, "the run is lost", b)
+        self.assertEqual(self.healthy_on(b, "work"), [])
+
+
+if __name__ == "__main__":
+    main()
