@@ -23,7 +23,7 @@ void replace_tag_suffix(BackupEntries& entries, const std::string& from, const s
         auto record = placement::decode_secret(value.view());
         if (!record) continue;
         auto& tag = record->project;
-        tag = tag.ends_with(from) ? tag.substr(0, tag.size() - from.size()) + to : "outdated";
+        tag = tag.ends_with(from) ? tag.substr(0, tag.size() - from.size()).append(to) : "outdated";
         value = Blob{placement::encode_secret(*record)};
     }
 }
