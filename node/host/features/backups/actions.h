@@ -55,8 +55,7 @@ struct Report {
 
 inline constexpr const char* kUnscheduledNote =
     "no job asks for a backup of an existing volume, so nothing is scheduled, and 'shoal backup "
-    "now' "
-    "saves only jobs, values and secrets; set x-shoal: {backup: true}, or use run --backup";
+    "now' saves only jobs, values and secrets; set x-shoal: {backup: true}, or use run --backup";
 
 // catalog.cpp
 Result<json> init_target(const Task& task);
