@@ -37,5 +37,9 @@ arm64_unit_tests() {
         CopyFiles.TheCopyOfAHostFileBecomesAVolume Process.ReportsAMissingProgram
         DockerLogin.GoesWithoutAHelperThatIsOfNoUseAndSaysSo)
     say "not run, because the emulator lacks their system calls: ${unsupported[*]}"
-    GTEST_FILTER=-$(IFS=: && echo "${unsupported[*]}") run_tests arm64 unit
+    local filter
+    filter=-$(IFS=: && echo "${unsupported[*]}")
+    GTEST_FILTER=$filter run_tests arm64 unit -E '^(cli|os)\.unit$'
+    # These two share a program, and ctest would replace the filter with their own.
+    GTEST_FILTER=$filter qemu-aarch64 -L "$sysroot" "$root/build/arm64/tests/cli/cli_tests" --gtest_brief=1
 }
