@@ -155,7 +155,13 @@ class Changes(Wired):
         self.assertEqual(call(OUTSIDE, self.second.host.address, 8080), REFUSED)
 
     def test_a_cluster_of_the_second_release_keeps_its_containers_and_connections_in_an_upgrade(self):
-        released = releases.unpack("0.2.0", self.first.agent.dir)
+        self.upgrade_keeps_containers_and_connections("0.2.0")
+
+    def test_a_cluster_of_the_third_release_keeps_its_containers_and_connections_in_an_upgrade(self):
+        self.upgrade_keeps_containers_and_connections("0.3.0")
+
+    def upgrade_keeps_containers_and_connections(self, version):
+        released = releases.unpack(version, self.first.agent.dir)
         for member in self.members:
             member.agent.program = released
         web, far = self.begin(released)

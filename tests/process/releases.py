@@ -4,8 +4,8 @@ import os
 import shlex
 
 FOLDER = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../fixtures/released")
-COMMITS = {"0.1.0": "3075345", "0.2.0": "6a1e761"}
-# They load libraries of Debian 12, which `./dev setup test` unpacks here.
+COMMITS = {"0.1.0": "3075345", "0.2.0": "6a1e761", "0.3.0": "e74303e"}
+# The first two load libraries of Debian 12, which `./dev setup test` unpacks here.
 LIBRARIES = os.path.join(os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache"),
                          "shoal/released/usr/lib/x86_64-linux-gnu")
 

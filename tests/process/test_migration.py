@@ -1,4 +1,5 @@
-"""The data directories of the releases are migrated to format 2, whenever the agent is killed, and can go back."""
+"""The data directories of the releases are opened or migrated, whenever the agent is killed, and can go back."""
+import hashlib
 import itertools
 import os
 import re
@@ -25,7 +26,7 @@ def restore_backup(node):
 
 
 class Migration:
-    """What holds for the data directory of every release."""
+    """What holds for the data directory of every release with format 1."""
     VERSION = None
 
     def unpacked(self, node):
@@ -156,6 +157,51 @@ class OfTheSecondRelease(Migration, ProcessTest):
         a.start("--init")
         self.assertEqual(a.api("GET", "/v1/status")[1]["id"], self.held["id"])
         self.assertEqual(clear_files_with(a.data, *self.secrets), [])
+
+
+class OfTheThirdRelease(ProcessTest):
+    """Its data directory has format 2, which is encrypted and needs no migration."""
+    VERSION = "0.3.0"
+
+    def setUp(self):
+        super().setUp()
+        self.a = self.node("a")
+        self.held, _ = version_fixtures.unpack(self.VERSION, self.a.dir)
+        self.held["running"] = [tuple(one) for one in self.held["running"]]
+        self.tokens = version_fixtures.tokens_of(self.VERSION)
+
+    def holds_everything(self, node):
+        until(lambda: version_fixtures.held_by(node) == self.held, f"it holds {self.held}", node)
+        self.assertEqual(node.api("GET", "/v1/status")[1]["trust"], "members")
+        bearer = {"Authorization": "Bearer " + self.tokens["access"]}
+        self.assertEqual(node.api("GET", "/v1/jobs/shop%2Fdb", headers=bearer)[0], 200)
+        self.assertEqual(node.api("DELETE", "/v1/jobs/web", headers=bearer)[0], 403)
+
+    def test_its_tokens_and_secrets_still_work_and_stay_encrypted(self):
+        a, b = self.a.start(), self.node("b").start()
+        self.holds_everything(a)
+        ran = b.cli("join", a.address, "--token-file", "-", stdin=self.tokens["join"].encode())
+        self.assertEqual(ran.code, 0, ran)
+        self.apply(a, name="shop/later", image="fake/files", mode="global", secrets=[{"source": "shop.key"}])
+        digest = hashlib.sha256(version_fixtures.SECRET).hexdigest()
+        until(lambda: a.cli("logs", "shop/later").out.count(digest) == 2, "both nodes mount the secret", a, b)
+        self.assertEqual([name for name in os.listdir(a.data) if name.startswith("backup-format")], [])
+        self.assertEqual(clear_files_with(a.data, b"hunter2", version_fixtures.SECRET), [])
+
+    def test_the_release_runs_again_with_what_was_written_since(self):
+        a = self.a.start()
+        self.holds_everything(a)
+        self.assertEqual(a.cli("kv", "put", "later", "kept").code, 0)
+        self.assertEqual(a.terminate(), 0)
+        a.program = releases.unpack(self.VERSION, self.root)
+        self.holds_everything(a.start())
+        self.assertEqual(a.cli("kv", "get", "later").out, "kept")
+
+    def test_its_key_is_required_and_can_be_kept_elsewhere(self):
+        a, key = self.a, os.path.join(self.root, "key")
+        os.rename(os.path.join(a.data, "disk.key"), key)
+        self.assertIn("disk.key is missing", self.refuses(a))
+        self.holds_everything(a.start("--disk-key", key))
 
 
 if __name__ == "__main__":

@@ -1,8 +1,9 @@
 """Nodes of a released shoal and of this one in one cluster, as while it is upgraded node by node."""
+import hashlib
 import subprocess
 
 import releases
-from harness import AGENT, ProcessTest, main, until
+from harness import AGENT, SHOAL, ProcessTest, main, until
 
 
 class Mixed:
@@ -15,7 +16,7 @@ class Mixed:
 
     def mixed(self, *programs):
         """a, b, c ... by these programs; the first founds the cluster."""
-        return self.joined(*(self.node(name, program=program) for name, program in zip("abc", programs)))
+        return self.joined(*(self.node(name, program=program) for name, program in zip("abcd", programs)))
 
     def holds(self, nodes, key, value):
         for node in nodes:
@@ -218,12 +219,73 @@ class BesideTheSecondRelease(Mixed, ProcessTest):
         self.assertNotEqual(ran.code, 0, ran)
         self.assertEqual(a.api("DELETE", "/v1/services/api")[0], 200)
 
-    def test_all_three_versions_share_a_cluster(self):
-        nodes = self.mixed(releases.unpack("0.1.0", self.root), self.released, AGENT)
+
+class BesideTheThirdRelease(Mixed, ProcessTest):
+    VERSION = "0.3.0"
+
+    def succeeds(self, node, *words, **options):
+        ran = node.cli(*words, **options)
+        self.assertEqual(ran.code, 0, ran)
+        return ran
+
+    def test_a_member_list_admits_and_revokes_nodes_of_both_versions(self):
+        for order, (own, other) in enumerate(((AGENT, self.released), (self.released, AGENT))):
+            with self.subTest(founder=own):
+                nodes = a, b, c = [self.node(f"{name}{order}", program=program).start()
+                                   for name, program in zip("abc", (own, other, other))]
+                self.succeeds(a, "init", "--secure")
+                for node in (b, c):
+                    self.succeeds(node, "join", a.address, "--token-file", "-", stdin=self.token_of(a).encode())
+                for node in nodes:
+                    self.all_see(nodes, node, "alive")
+                self.succeeds(a, "node", "revoke", c.name, "-y")
+                until(lambda: c.api("GET", "/v1/status")[1]["state"] == "revoked", "it is revoked", a, c)
+                self.assertEqual(a.api("PUT", "/v1/kv/after", {"value": "revocation"})[0], 200)
+                self.holds((a, b), "after", "revocation")
+
+    def test_secrets_and_access_tokens_of_either_version_work_on_both(self):
+        nodes = self.mixed(AGENT, self.released)
+        for writer, reader in (nodes, reversed(nodes)):
+            name = "from-" + writer.name
+            self.succeeds(writer, "secret", "put", name, stdin=name.encode())
+            self.apply(writer, name=name, image="fake/files", mode="global", secrets=[{"source": name}])
+            digest = hashlib.sha256(name.encode()).hexdigest()
+            until(lambda: reader.cli("logs", name).out.count(digest) == 2, "both nodes mount the secret", *nodes)
+            token = self.succeeds(writer, "access", "add", name, "--role", "read").out.strip()
+            bearer = {"Authorization": "Bearer " + token}
+            until(lambda: reader.api("GET", f"/v1/jobs?node={writer.name}", headers=bearer)[0] == 200,
+                  "the token is accepted and relayed", *nodes)
+            self.assertEqual(reader.api("DELETE", f"/v1/jobs/{name}", headers=bearer)[0], 403)
+
+    def test_a_project_of_the_release_is_unchanged_for_either_program_and_after_the_upgrade(self):
+        nodes = a, b = self.mixed(AGENT, self.released)
+        text = b"""{name: shop, volumes: {data: {}}, services: {
+            web: {image: example/web, restart: always, environment: {ID: '{{.Task.Slot}}'}, expose: [7000-7001],
+                  ports: ['9000-9002:9000-9002', '10000-20000:10000-20000/udp'], mem_reservation: 32m},
+            db: {image: example/db, restart: always, volumes: ['data:/data', /anonymous]}}}"""
+
+        def state(node):
+            return {job["name"]: job["generation"] for job in node.api("GET", "/v1/jobs")[1]}
+
+        self.succeeds(b, "up", "-y", "-", stdin=text, program=self.released)
+        before = state(b)
+        until(lambda: state(a) == before, "a has the jobs", a)
+        for node in nodes:
+            for program in (SHOAL, self.released):
+                self.assertIn("up to date", self.succeeds(node, "up", "-d", "-", stdin=text, program=program).out)
+        self.upgrade(b)
+        self.assertIn("up to date", self.succeeds(b, "up", "-d", "-", stdin=text).out)
+        for name in ("web", "db"):
+            self.runs(nodes, "shop%2F" + name, 1)
+        self.assertEqual(state(b), before)
+
+    def test_all_versions_share_a_cluster(self):
+        nodes = self.mixed(*(releases.unpack(version, self.root) for version in ("0.1.0", "0.2.0")),
+                           self.released, AGENT)
         for node in nodes:
             self.apply(node, name="from-" + node.name, image="example/web", mode="global")
         for node in nodes:
-            self.runs(nodes, "from-" + node.name, 3)
+            self.runs(nodes, "from-" + node.name, len(nodes))
 
 
 if __name__ == "__main__":

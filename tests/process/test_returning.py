@@ -1,4 +1,4 @@
-"""A node of a release comes back, or joins, when the cluster has jobs with fields that it does not know."""
+"""A node of a release comes back, or joins, when the cluster has jobs with fields that it may not know."""
 import os
 import pathlib
 
@@ -20,9 +20,8 @@ configs: {large: {file: large}, near: {file: near}}
 """
 
 
-class Returning:
+class OldAndNew:
     VERSION = None
-    FIELDS = None  # what the release does not know
 
     def setUp(self):
         super().setUp()
@@ -44,14 +43,18 @@ class Returning:
         until(lambda: self.healthy_on(self.new, name) == nodes,
               f"{name} runs on {nodes}: {self.job(self.new, name)}", self.new, self.old)
 
-    def is_sealed(self, name):
-        until(lambda: "a newer shoal" in str((self.job(self.old, name) or {}).get("constraints")),
-              f"the released node has the sealed {name}", self.new, self.old)
-
     def old_joins(self):
         token = self.token_of(self.new).encode()
         ran = self.old.start().cli("join", self.new.address, "--token-file", "-", stdin=token)
         self.assertEqual(ran.code, 0, ran)
+
+
+class Returning(OldAndNew):
+    FIELDS = None  # what the release does not know
+
+    def is_sealed(self, name):
+        until(lambda: "a newer shoal" in str((self.job(self.old, name) or {}).get("constraints")),
+              f"the released node has the sealed {name}", self.new, self.old)
 
     def replicas_on_old(self):
         return next(node["replicas"] for node in self.new.api("GET", "/v1/nodes")[1] if node["name"] == "old")
@@ -155,6 +158,36 @@ class SecondRelease(Returning, ProcessTest):
         ran = new.cli("up", "-y", str(file))
         self.assertEqual(ran.code, 0, ran)
         self.assertEqual(new.api("GET", "/v1/jobs")[1], before)
+
+
+class ThirdRelease(OldAndNew, ProcessTest):
+    """It knows every field of level 4, so it runs and coordinates such jobs."""
+    VERSION = "0.3.0"
+
+    def test_it_comes_back_after_a_day(self):
+        new, old = self.joined(self.new, self.old)
+        name = self.coordinated_by_old("web")
+        old.kill()
+        until(lambda: new.standings()["old"] not in ("alive", "suspect"), "it is away", new)
+        self.day.touch()
+        self.apply(new, name=name, image="example/web", **LEVEL_4)
+        self.apply(new, name="logs", image="example/web", mode="global", **LEVEL_4)
+        self.runs(name, ["new"])
+        old.start()
+        self.runs("logs", ["new", "old"])
+        until(lambda: self.healthy_on(old, name) == ["new"], "it has the changed job", new, old)
+        self.assertEqual(old.api("POST", f"/v1/jobs/{name}/scale", {"replicas": 2})[0], 200)
+        self.runs(name, ["new", "old"])
+        self.assertEqual(self.job(new, name)["memory_reservation"], 16 << 20)
+        self.assertNotIn("upgrade old", new.cli("status").out)
+
+    def test_it_joins(self):
+        new, = self.joined(self.new)
+        self.apply(new, name="logs", image="example/web", mode="global", **LEVEL_4)
+        self.old_joins()
+        self.runs("logs", ["new", "old"])
+        self.assertEqual(self.job(self.old, "logs")["memory_reservation"], 16 << 20)
+        self.assertNotIn("upgrade old", new.cli("status").out)
 
 
 if __name__ == "__main__":

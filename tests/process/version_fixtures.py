@@ -11,6 +11,9 @@ FOLDER = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "fixture
 # RocksDB's diary: it names the machine it was written on, and nobody reads it again.
 DIARY = ("LOG", "LOG.old")
 BINARY = bytes(range(256))
+# These releases have no member list, stored secrets or access tokens. The fixtures of all others use them.
+UNPROTECTED = ("0.1.0", "0.2.0")
+SECRET = b"stored-secret-7d1e"
 JOBS = [
     {"name": "web", "image": "example/web", "replicas": 2},
     {"name": "logs", "image": "example/logs", "mode": "global"},
@@ -35,18 +38,31 @@ def held_by(node):
             "volumes": sorted(v["name"] for v in node.api("GET", "/v1/volumes")[1])}
 
 
+def add_protected_state(test, node):
+    """Adds what release 0.3.0 introduced, and returns the access token."""
+    test.assertEqual(node.cli("secret", "put", "shop.key", stdin=SECRET).code, 0)
+    test.apply(node, name="shop/reader", image="fake/files", restart="always", memory_reservation="16MiB",
+               secrets=[{"source": "shop.key"}])
+    test.apply(node, name="report", image="example/report", schedule=[{"cron": "0 0 29 2 *", "missed_fires": "skip"}])
+    ran = node.cli("access", "add", "ci", "--role", "deploy", "--project", "shop")
+    test.assertEqual(ran.code, 0, ran)
+    return ran.out.strip()
+
+
 def make(test, name, program):
     """Of this program, under this name, in place of what is there."""
+    protected = name not in UNPROTECTED
     recording = os.path.join(test.root, "recording")
     node = test.node("a", program=program).start("--record", recording)
-    test.assertEqual(node.cli("init").code, 0)
+    test.assertEqual(node.cli("init", *(["--secure"] if protected else [])).code, 0)
     for job in JOBS:
         test.apply(node, **job)
     for key, value in (("greeting", b"hello"), ("shop/motd", b"first"), ("shop/motd", b"second"), ("bytes", BINARY),
                        ("gone", b"x")):
         test.assertEqual(node.cli("kv", "put", key, "-", stdin=value).code, 0)
     test.assertEqual(node.cli("kv", "rm", "gone", "-y").code, 0)
-    until(lambda: len(held_by(node)["running"]) == 5, "all of it runs", node)
+    tokens = {"access": add_protected_state(test, node), "join": test.token_of(node)} if protected else None
+    until(lambda: len(held_by(node)["running"]) == (6 if protected else 5), "all of it runs", node)
     held = held_by(node)
     test.assertEqual(node.terminate(), 0)
     folder = os.path.join(FOLDER, name)
@@ -55,6 +71,9 @@ def make(test, name, program):
     with open(os.path.join(folder, "held.json"), "w", encoding="utf-8") as out:
         json.dump(held, out, indent=1, sort_keys=True)
         out.write("\n")
+    if tokens:
+        with open(os.path.join(folder, "tokens.json"), "w", encoding="utf-8") as out:
+            print(json.dumps(tokens, indent=1), file=out)
     with open(recording, "rb") as source, gzip.open(os.path.join(folder, "recording.gz"), "wb") as out:
         shutil.copyfileobj(source, out)
 
@@ -65,6 +84,12 @@ def make(test, name, program):
 
     with tarfile.open(os.path.join(folder, "data.tar.gz"), "w:gz") as out:
         out.add(node.data, "data", filter=kept)
+
+
+def tokens_of(name):
+    """The access token and the join token that the release issued."""
+    with open(os.path.join(FOLDER, name, "tokens.json"), encoding="utf-8") as file:
+        return json.load(file)
 
 
 def unpack(name, into):

@@ -12,6 +12,7 @@
 namespace shoal::host {
 
 std::string version_of(const placement::NodeFacts& facts) {
+    if (facts.version == "0.2.0+1269.ge74303e") return "0.3.0";
     return facts.version == "0.1.0" && facts.level > kFirstLevel ? "0.2.0" : facts.version;
 }
 
