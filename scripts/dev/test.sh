@@ -3,14 +3,17 @@
 # failing command inside ends it and one stage can be repeated alone: ./dev test STAGE.
 
 test_stages=(style release sanitized sim mutants package demo rotation ctest)
-test_minutes_max=85
+# This limit only ends a stage that hangs: the longest needs about an hour on two slow cores with an empty cache.
+stage_seconds_max=${DEV_STAGE_SECONDS:-14400}
 tidy_seconds_max=${DEV_TIDY_SECONDS:-480}
 
 # What only computes: everything the simulator runs.
 pure_libraries=(base job membership store placement trust agent catalog gateway access)
 
 test_all() {
-    local stages stage action remark began result table='' failed=''
+    local stages stage action remark began result limit_reached table='' failed=''
+    [[ $stage_seconds_max:${DEV_TOTAL_SECONDS:-1} =~ ^[1-9][0-9]*:[1-9][0-9]*$ ]] ||
+        usage 'DEV_STAGE_SECONDS and DEV_TOTAL_SECONDS must be positive numbers'
     stages=$(plan) || exit
     describe_base
     need test
@@ -26,7 +29,8 @@ test_all() {
             # A pass says little if it does not mention what it has left out.
             [ "$stage" != style ] || remark=$(cat "$tidy_summary")
         else
-            result=FAILED failed=${failed:-$stage} remark="after $((SECONDS - began)) s${remark:+; $remark}"
+            result=FAILED failed=${failed:-$stage}
+            remark="after $((SECONDS - began)) s${limit_reached:+; $limit_reached}${remark:+; $remark}"
         fi
         table+=$(summary_row "$stage" "$result" "$remark")$'\n'
     done 3<<<"$stages"
@@ -36,14 +40,24 @@ test_all() {
 
 summary_row() { printf '%-9s %7s%s\n' "$1" "$2" "${3:+  $3}"; }
 
-# In time, or not at all: what hangs must not hang a machine for hours.
+# run_stage STAGE: if a time limit ends the stage, `limit_reached` says which.
 run_stage() {
-    local left=$((test_minutes_max * 60 - SECONDS)) foreground=''
-    [ "$left" -gt 0 ] || die "stopped: the tests took more than $test_minutes_max minutes"
-    [ ! -t 0 ] || foreground=--foreground
+    local seconds=$stage_seconds_max began=$SECONDS foreground=()
+    local limit="the limit of $seconds s for one stage (DEV_STAGE_SECONDS)"
+    if [ -n "${DEV_TOTAL_SECONDS:-}" ] && [ $((DEV_TOTAL_SECONDS - began)) -lt "$seconds" ]; then
+        seconds=$((DEV_TOTAL_SECONDS - began))
+        limit="the limit of $DEV_TOTAL_SECONDS s for all stages (DEV_TOTAL_SECONDS)"
+    fi
+    [ ! -t 0 ] || foreground=(--foreground)
+    limit_reached=''
     printf '\n== %s\n' "$1"
-    # shellcheck disable=SC2086
-    timeout $foreground "$left" "$root/dev" test "$1"
+    if [ "$seconds" -gt 0 ]; then
+        timeout "${foreground[@]}" --kill-after=60 "$seconds" "$root/dev" test "$1" && return
+        [ $((SECONDS - began)) -ge "$seconds" ] || return 1
+    fi
+    limit_reached="ended by $limit"
+    say "dev: stage '$1' was $limit_reached" >&2
+    return 1
 }
 
 is_stage() { [[ " ${test_stages[*]} daemon " == *" $1 "* ]]; }

@@ -100,6 +100,33 @@ class Plan(Checkout):
             self.assertRegex(summary, row)
 
 
+class Limits(Checkout):
+    def gate(self, release, code=1, clock=0, **limits):
+        """Runs a gate whose stages pass, except that `release` is the command of that stage. The gate's clock starts
+        at `clock` seconds."""
+        with open(os.path.join(self.tree, "scripts/dev/play.sh"), "a", encoding="utf-8") as last_script:
+            last_script.write("test_stages=(release ctest)\nstage_ctest() { :; }\n"
+                              f"stage_release() {{ {release}; }}\nneed() {{ SECONDS={clock}; }}\n")
+        return self.dev("test", code=code, **limits)
+
+    def test_the_whole_gate_has_no_limit_of_its_own(self):
+        self.assertRegex(self.gate(":", code=0, clock=100_000), r"ctest +\d+ s")
+
+    def test_the_summary_names_the_limit_that_has_ended_a_stage(self):
+        self.assertRegex(self.gate("sleep infinity", DEV_STAGE_SECONDS="1"),
+                         r"release +FAILED +after \d+ s; ended by the limit of 1 s for one stage")
+        self.assertRegex(self.gate("sleep infinity", clock=598, DEV_TOTAL_SECONDS="600"),
+                         r"release +FAILED +after \d+ s; ended by the limit of 600 s for all stages")
+        self.assertRegex(self.gate(":", clock=600, DEV_TOTAL_SECONDS="600"),
+                         r"release +FAILED +after \d+ s; ended by the limit of 600 s for all stages")
+
+    def test_a_stage_that_fails_by_itself_is_not_attributed_to_a_limit(self):
+        self.assertNotIn("limit", self.gate("exit 124", DEV_TOTAL_SECONDS="600"))
+
+    def test_a_limit_must_be_a_number(self):
+        self.assertIn("must be positive numbers", self.gate(":", code=2, DEV_TOTAL_SECONDS="1h"))
+
+
 class Build(Checkout):
     def test_no_other_command_can_use_a_build_directory_while_cmake_runs(self):
         self.write("bin/cmake", """#!/bin/sh
