@@ -173,8 +173,9 @@ private:
         return send(source.folder, {source.name}, real->folder, renaming(source.name, real->name));
     }
 
-    // The same as local_target(), in the container.
+    // The same as local_target(), in the container. Without sh, a link is replaced itself.
     [[nodiscard]] Outcome<PackedPath> remote_target(const PackedPath& named) const {
+        if (!shell_.has_sh) return named;
         const ScratchFile output;
         const auto ran = shell_.run({"sh", "-c", R"([ ! -L "$1" ] || readlink -f "$1")", "sh",
                                      named.folder + "/" + named.name},
@@ -226,15 +227,23 @@ private:
         const fs::path& source, const std::string& target, const std::vector<fs::path>& level,
         std::vector<std::string>& entries) const {
         std::vector<fs::path> existing;
+        std::vector<fs::path> asked;
         std::vector<std::string> paths;
         for (const auto& entry : level) {
-            paths.push_back(target + entry.string().substr(1));
+            std::error_code error;
+            // Without sh, a question about each file would take too long.
+            if (shell_.has_sh || fs::is_directory(fs::symlink_status(source / entry, error))) {
+                asked.push_back(entry);
+                paths.push_back(target + entry.string().substr(1));
+            } else {
+                entries.push_back(entry.string());
+            }
         }
         const auto kinds = shell_.kinds_of(paths);
         if (!kinds) return failed(kinds.error());
         for (std::size_t i = 0; i < paths.size(); ++i) {
             std::error_code error;
-            const auto& entry = level[i];
+            const auto& entry = asked[i];
             const auto status = fs::symlink_status(source / entry, error);
             const bool is_folder = fs::is_directory(status);
             // A link to a folder looks like a folder there, and may be that of an earlier copy.

@@ -29,6 +29,33 @@ void add_path_kinds(const std::string& letters, std::vector<PathKind>& kinds) {
     }
 }
 
+std::string lack_of(const std::string& program) {
+    return "its image has no '" + program + "'";
+}
+
+// Only a directory has the entry ".", and tar says why it cannot pack that entry.
+Outcome<PathKind> kind_by_tar(const RemoteShell& shell, const std::string& path) {
+    const ScratchFile ignored;
+    const auto ran = shell.run({"tar", "-cf", "-", "--no-recursion", "-C", path + "/.", "."}, -1,
+                               ignored.descriptor());
+    if (ran) return PathKind::Folder;
+    const auto& said = ran.error().happened;
+    if (said.find("Not a directory") != std::string::npos) return PathKind::Other;
+    if (said.find("No such file or directory") != std::string::npos) return PathKind::Missing;
+    return failed(ran.error());
+}
+
+Outcome<std::vector<PathKind>> kinds_by_tar(const RemoteShell& shell,
+                                            const std::vector<std::string>& paths) {
+    std::vector<PathKind> out;
+    for (const auto& path : paths) {
+        const auto kind = kind_by_tar(shell, path);
+        if (!kind) return failed(kind.error());
+        out.push_back(*kind);
+    }
+    return out;
+}
+
 }  // namespace
 
 ScratchFile::~ScratchFile() {
@@ -96,7 +123,7 @@ Outcome<void> RemoteShell::run(const std::vector<std::string>& command, int in, 
             failure.hint = "run the command again; the copy may be incomplete";
         }
         if (failure.exit == Exit::NoProgram) {
-            failure = {Exit::Failed, wanted, "its image has no '" + command.front() + "'",
+            failure = {Exit::Failed, wanted, lack_of(command.front()),
                        "shoal exec web cat FILE, or a volume"};
         }
         failure.wanted = wanted;
@@ -128,6 +155,7 @@ Outcome<void> RemoteShell::run(const std::vector<std::string>& command, int in, 
 }
 
 Outcome<std::vector<PathKind>> RemoteShell::kinds_of(const std::vector<std::string>& paths) const {
+    if (!has_sh) return kinds_by_tar(*this, paths);
     std::vector<PathKind> out;
     for (auto path = paths.begin(); path != paths.end();) {
         std::vector<std::string> command{"sh", "-c", kPrintKinds, "sh"};
@@ -136,7 +164,11 @@ Outcome<std::vector<PathKind>> RemoteShell::kinds_of(const std::vector<std::stri
             command.push_back(*path);
         }
         const ScratchFile kinds;
-        if (auto ran = run(command, -1, kinds.descriptor()); !ran) return failed(ran.error());
+        if (auto ran = run(command, -1, kinds.descriptor()); !ran) {
+            has_sh = ran.error().happened != lack_of("sh");
+            if (has_sh) return failed(ran.error());
+            return kinds_by_tar(*this, paths);
+        }
         add_path_kinds(kinds.text(), out);
     }
     if (out.size() == paths.size()) return out;

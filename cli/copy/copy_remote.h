@@ -1,4 +1,5 @@
-// The commands that `shoal cp` runs: tar on this machine, and tar and sh in a container.
+// The commands that `shoal cp` runs: tar on this machine, and tar in a container, with sh if
+// its image has one.
 #pragma once
 
 #include "cli/frame/context.h"
@@ -62,11 +63,12 @@ struct RemoteShell {
     Json replica{};
     std::string wanted{};
     std::string user{};
-    std::string container{};  // empty: the main container
+    std::string container{};     // empty: the main container
+    mutable bool has_sh = true;  // until kinds_of() finds that the image has none
 
     // Fails with what the command wrote to standard error, unless its status is 0.
     Outcome<void> run(const std::vector<std::string>& command, int in, int out) const;
-    // Links are followed.
+    // Links are followed. Without sh, each path takes a command of its own.
     [[nodiscard]] Outcome<std::vector<PathKind>> kinds_of(
         const std::vector<std::string>& paths) const;
 };

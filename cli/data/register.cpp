@@ -1,5 +1,6 @@
 #include "cli/data/register.h"
 
+#include "cli/client/older_agent.h"
 #include "cli/text/duration.h"
 #include "cli/text/text.h"
 #include "node/api/quantities.h"
@@ -8,7 +9,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <chrono>
 #include <cstdint>
 #include <memory>
@@ -33,30 +33,24 @@ struct Wish {
     bool has_every = false;
 };
 
-Outcome<Json> check_of(const Wish& wish, const std::string& wanted) {
-    const std::array checks{wish.http, wish.tcp, wish.ttl};
-    if (std::ranges::count(checks, "") < 2) {
-        return failed({Exit::Usage, wanted,
-                       "--check-http, --check-tcp and --ttl cannot be used together",
-                       "choose one check"});
-    }
-    const auto kind = !wish.http.empty()  ? "http"
-                      : !wish.tcp.empty() ? "tcp"
-                      : !wish.ttl.empty() ? "ttl"
-                                          : "none";
-    const auto& text = wish.ttl.empty() ? wish.every : wish.ttl;
-    const auto every = parse_duration(text);
+Outcome<Json> check_of(const std::string& kind, const std::string& target,
+                       const std::string& interval, const std::string& wanted) {
+    const auto every = parse_duration(interval);
     if (!every) {
-        return failed({Exit::Usage, wanted, "'" + text + "' is not a duration of 1s or more",
+        return failed({Exit::Usage, wanted, "'" + interval + "' is not a duration of 1s or more",
                        "a duration such as 10s or 1m"});
     }
-    if (*every < std::chrono::seconds{1} && std::ranges::count(checks, "") == 2) {
+    if (*every < std::chrono::seconds{1} && kind != "none") {
         return failed({Exit::Failed,
                        wanted,
                        fmt::format("{}: '{}' is shorter than the minimum of 1s",
-                                   wish.ttl.empty() ? "--every" : "--ttl", text),
+                                   kind == "ttl" ? "--ttl" : "--every", interval),
                        {}});
     }
+    return Json{{"kind", kind}, {"target", target}, {"every_ms", every->count()}};
+}
+
+Outcome<void> check_http_flags(const Wish& wish, const std::string& wanted) {
     if (wish.http.empty() && (wish.insecure || !wish.headers.empty())) {
         return failed({Exit::Usage, wanted,
                        "--check-header and --check-insecure require an HTTP check",
@@ -69,32 +63,57 @@ Outcome<Json> check_of(const Wish& wish, const std::string& wanted) {
                        "--check-http: expected a URL that begins with http:// or https://",
                        {}});
     }
-    return Json{{"kind", kind},
-                {"target", wish.http.empty() ? wish.tcp : wish.http},
-                {"every_ms", every->count()},
-                {"headers", wish.headers},
-                {"insecure", wish.insecure}};
+    return {};
+}
+
+// Returns one check for each flag, or one of the kind "none". An older agent runs only the first.
+Outcome<Json> checks_of(const Wish& wish, const std::string& wanted) {
+    std::vector<Outcome<Json>> read;
+    if (!wish.http.empty()) read.push_back(check_of("http", wish.http, wish.every, wanted));
+    if (!wish.tcp.empty()) read.push_back(check_of("tcp", wish.tcp, wish.every, wanted));
+    if (!wish.ttl.empty()) read.push_back(check_of("ttl", "", wish.ttl, wanted));
+    if (read.empty()) read.push_back(check_of("none", "", wish.every, wanted));
+    Json out = Json::array();
+    for (const auto& check : read) {
+        if (!check) return check;
+        out.push_back(*check);
+    }
+    if (auto good = check_http_flags(wish, wanted); !good) return failed(good.error());
+    out[0]["headers"] = wish.headers;
+    out[0]["insecure"] = wish.insecure;
+    return out;
 }
 
 Outcome<Exit> register_service(Context& context, const Wish& wish) {
     const auto wanted = "register service '" + wish.name + "'";
-    const auto check = check_of(wish, wanted);
-    if (!check) return failed(check.error());
+    auto checks = checks_of(wish, wanted);
+    if (!checks) return failed(checks.error());
     const auto port = parse_number<std::uint16_t>(wish.port.empty() ? "0" : wish.port);
     if (!port) return failed({Exit::Usage, wanted, "'" + wish.port + "' is not a port number", {}});
     const auto id = wish.id.empty() ? wish.name : wish.id;
-    Json body{{"name", wish.name}, {"port", *port}, {"tags", wish.tags}, {"check", *check}};
+    Json body{
+        {"name", wish.name}, {"port", *port}, {"tags", wish.tags}, {"check", checks->front()}};
+    checks->erase(0);
+    if (!checks->empty()) body["more_checks"] = *checks;
     if (!wish.address.empty()) body["address"] = wish.address;
     const auto answer = context.client.call({.wanted = wanted,
                                              .method = "PUT",
                                              .path = "/v1/services/" + url_escaped(id),
                                              .body = std::move(body),
                                              .repeatable = true});
-    if (!answer) return failed(answer.error());
+    if (!answer) {
+        const bool is_older = answer.error().happened.find("more_checks") != std::string::npos;
+        return failed(is_older ? older_agent_failure(wanted) : answer.error());
+    }
+    const bool has_all_checks = checks->empty() || answer->body.contains("checks");
+    if (!has_all_checks) {
+        warn(context, fmt::format("the agent runs an older shoal, which applies only {}",
+                                  wish.http.empty() ? "--check-tcp" : "--check-http"));
+    }
     if (wish.has_every && wish.http.empty() && wish.tcp.empty())
         warn(context, "--every has no effect without --check-http or --check-tcp");
     auto text = fmt::format("'{}' registered with ID {}\n", printable(wish.name), printable(id));
-    if (text_at(*check, "kind") == "ttl") {
+    if (!wish.ttl.empty() && has_all_checks) {
         text += fmt::format(
             "It is critical unless it reports its health to this node at least every {}:\n"
             "  POST /v1/services/{}/health with {{\"health\": \"passing\"}} as application/json\n",

@@ -3,6 +3,7 @@
 // It only ever makes a new job: what exists is changed by `job apply` and `scale`. A name not given
 // is made from the image and the submission's id, so that a retry at another node names the same.
 #include "cli/data/host_folders.h"
+#include "cli/deploy/flag_values.h"
 #include "cli/deploy/neighbours.h"
 #include "cli/deploy/protection_notes.h"
 #include "cli/deploy/run_job.h"
@@ -80,6 +81,18 @@ void warn_of_unused_names(Context& context, const RunWords& words, const Json& j
          "with --name PROJECT/NAME the job finds that project's services by their names");
 }
 
+// Release 0.2.0 mounted the host's socket for this flag. Any node may run the job, so the remark
+// does not depend on whether this machine has Docker.
+void explain_docker_socket(Context& context, const RunWords& words) {
+    for (const auto& word : words.flags.given("mounts")) {
+        const auto mount = parse_volume_flag(word);
+        if (!mount || text_at(*mount, "type") != "docker-socket") continue;
+        warn(context, fmt::format("-v {} mounts shoal's read-only Docker socket; for the socket of "
+                                  "a Docker on the node, use --mount type=bind,src={},dst={}",
+                                  word, word.substr(0, word.find(':')), text_at(*mount, "target")));
+    }
+}
+
 void warn_of_shared_ports(Context& context, const std::string& name, Json job) {
     if (items_at(job, "ports").empty()) return;
     auto answer = context.client.call({.wanted = "list the jobs", .path = "/v1/jobs"});
@@ -128,6 +141,7 @@ Outcome<Json> prepare_job(Context& context, const RunWords& words) {
     if (auto done = translate_placement(context, words.platform, *job); !done)
         return failed(done.error());
     warn_of_unused_names(context, words, *job);
+    explain_docker_socket(context, words);
     for (const auto& warning : unshared_ranges(*job)) {
         warn(context, warning);
     }

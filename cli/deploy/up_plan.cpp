@@ -71,6 +71,7 @@ Outcome<UpPlan> plan_up(Context& context, const ComposeFile& file, const Compose
     for (const auto& service : compose::services_to_deploy(project)) {
         auto job = with_stored_revision(compose::job_of(project, service, folder), *existing);
         job["ttl_ms"] = ttl.ms;
+        keep_host_docker_socket(context, job, *existing);
         if (!service.says_replicas) job = as_scaled(std::move(job), *existing, project.name);
         const auto kept = keep_written_files(context, service.travelling, owner, job);
         if (!kept) return failed(kept.error());

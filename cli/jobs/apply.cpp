@@ -4,6 +4,7 @@
 
 #include "cli/frame/write.h"
 #include "cli/jobs/job.h"
+#include "cli/jobs/project_plan.h"
 #include "cli/jobs/wait.h"
 #include "cli/text/files.h"
 #include "cli/text/place_in_file.h"
@@ -13,9 +14,11 @@
 #include "node/api/limits.h"
 #include "node/api/marathon_app.h"
 #include "node/base/ascii.h"
+#include "node/job/docker_socket.h"
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <memory>
 
 namespace shoal::cli {
@@ -66,6 +69,10 @@ Outcome<JobFile> converted_app(Context& context, JobFile file, const std::string
     file.job = api::to_json(app.spec, {});
     for (auto at = defaults.begin(); at != defaults.end(); ++at) {
         if (file.job[at.key()] == *at) file.job.erase(at.key());
+    }
+    if (std::ranges::any_of(app.spec.container.mounts, job::is_docker_socket)) {
+        const auto there = context.client.call({.wanted = wanted, .path = job_path(app.spec.name)});
+        if (there) keep_host_docker_socket(context, file.job, std::vector<Json>(1, there->body));
     }
     return file;
 }

@@ -65,13 +65,13 @@ bool matches_files(Context& context, compose::Source source, const Json& job) {
 }
 
 // Only a project that is named after its folder has the folder as a label. One that was named with
-// -p is recognized by its definition, unless the files name another project themselves.
+// -p is recognized by its definition.
 bool is_from_folder(Context& context, const ProjectName& project, const std::string& name) {
     const auto job = context.client.call({.path = job_path(name)});
     if (!job) return false;
     const auto folder = text_at(member(job->body, "labels"), compose::kFolderLabel);
     if (!folder.empty()) return folder == project.source->directory;
-    return !project.folder.empty() && matches_files(context, *project.source, job->body);
+    return matches_files(context, *project.source, job->body);
 }
 
 }  // namespace

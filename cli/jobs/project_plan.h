@@ -49,6 +49,10 @@ Outcome<void> check_folder(const std::vector<Json>& existing, const std::string&
 [[nodiscard]] Json as_scaled(Json wanted, const std::vector<Json>& existing,
                              const std::string& project);
 
+// Where the existing job mounts the host's Docker socket and `wanted` has the read-only one, keeps
+// the former with a warning. Files have one notation for both, which meant the host's in 0.2.0.
+void keep_host_docker_socket(Context& context, Json& wanted, const std::vector<Json>& existing);
+
 // `wanted`: jobs with every member said (compose::job_of). Refuses to change what is not the
 // project's.
 Outcome<std::vector<Step>> plan_project(const std::vector<Json>& wanted,

@@ -5,7 +5,10 @@
 #include "cli/text/port_text.h"
 #include "cli/text/text.h"
 #include "cli/text/tones.h"
+#include "node/base/ascii.h"
 
+#include <cstdint>
+#include <optional>
 #include <utility>
 
 namespace shoal::cli {
@@ -60,8 +63,25 @@ std::vector<std::string> names_of(const std::vector<Json>& slots) {
     return out;
 }
 
+// Turns "80", "81", "82" into "80-82".
+std::vector<std::string> joined_to_ranges(const std::vector<std::string>& ports) {
+    std::vector<std::string> out;
+    std::optional<std::uint64_t> previous;
+    for (const auto& text : ports) {
+        const auto number = parse_number(text);
+        if (previous && number == *previous + 1) {
+            out.back() = out.back().substr(0, out.back().find('-')) + "-" + text;
+        } else {
+            out.push_back(text);
+        }
+        previous = number;
+    }
+    return out;
+}
+
 std::string ports_of(const Json& item) {
-    return join(host_ports_of(item), ",");
+    const auto ports = host_ports_of(item);
+    return join(item.contains("port_ranges") ? joined_to_ranges(ports) : ports, ",");
 }
 
 std::string replica_table(const Context& context, const std::vector<Json>& slots) {

@@ -202,7 +202,9 @@ void add_cluster_commands(Program& program) {
                      "kill containers instead of moving and stopping them gracefully");
     leaving
         .add_option("--deadline", arguments->deadline,
-                    "maximum time for the containers that did not move to stop (default 30s)")
+                    "maximum time for the replicas to move (default: the agent's "
+                    "drain-on-shutdown), and again for the remaining containers to stop (default "
+                    "30s)")
         .type_name("DURATION");
     program.command(root, "reset",
                     "delete this node's cluster state so that it can join another cluster", reset);

@@ -205,6 +205,16 @@ std::vector<job::Mount> read_volumes(std::vector<Fields> volumes, const std::str
     return out;
 }
 
+bool is_host_docker_socket(const job::Mount& mount) {
+    return mount.kind == job::MountKind::Bind && job::is_docker_socket_path(mount.source);
+}
+
+// An app has one notation for the host's Docker socket and for the read-only one.
+bool stands_for(const job::Mount& written, const job::Mount& old) {
+    if (old.kind != job::MountKind::Bind) return written.kind == old.kind && !old.implied;
+    return job::is_docker_socket(written) && is_host_docker_socket(old);
+}
+
 // A volume stays even if the definition omits it, and it keeps its name and so its data.
 void replace_mounts(std::vector<job::Mount> wanted, job::Template& container) {
     for (const auto& old : container.mounts) {
@@ -213,7 +223,7 @@ void replace_mounts(std::vector<job::Mount> wanted, job::Template& container) {
         });
         if (same == wanted.end()) {
             if (old.kind == job::MountKind::Volume || !is_app_mount(old)) wanted.push_back(old);
-        } else if (old.kind != job::MountKind::Bind && same->kind == old.kind && !old.implied) {
+        } else if (stands_for(*same, old)) {
             const bool read_only = same->read_only;
             *same = old;
             same->read_only = read_only;
@@ -234,6 +244,10 @@ NamedPorts read_container(Fields& app, job::Spec& spec) {
         if (out.image.empty()) docker.refuse("image", "missing; shoal runs only container images");
         out.process.privileged = docker.flag("privileged");
         replace_mounts(read_volumes(container.objects("volumes"), spec.name), out);
+        if (std::ranges::any_of(out.mounts, is_host_docker_socket)) {
+            container.remark("volumes",
+                             "the job keeps the host's Docker socket instead of the read-only one");
+        }
     }
     read_network_mode(docker, "network", out.process);
     for (auto& network : app.objects("networks")) {

@@ -44,7 +44,8 @@ class Copy(OneNode):
         for case in (self.folders_in_the_container_keep_owner_and_mode, self.folders_here_keep_their_mode,
                      self.a_link_as_the_target_is_followed, self.a_mounted_file_is_named_as_such,
                      self.new_folders_are_made, self.a_link_with_a_slash_is_its_folder, self.a_dash_is_an_archive,
-                     self.files_and_folders_do_not_replace_one_another, self.a_user_without_capabilities_may_copy):
+                     self.files_and_folders_do_not_replace_one_another, self.a_user_without_capabilities_may_copy,
+                     self.tar_is_enough):
             with self.subTest(case.__name__):
                 case()
 
@@ -124,6 +125,20 @@ class Copy(OneNode):
         self.copy("web:/tmp/clash/empty", self.root + "/clash", "exists and is not a directory")
         os.mkfifo(self.root + "/pipe")
         self.copy("web:/etc/passwd", self.root + "/pipe", "is a device, pipe or socket")
+
+    def tar_is_enough(self):
+        self.begin("plain")
+        self.shell("busybox rm /bin/sh /bin/test", "plain")
+        self.make("tree/fish/deep/f")
+        self.make("tree/g")
+        for target in ("/tmp/", "/run/fish", "/tmp/named", "/tmp/named"):
+            self.copy(self.make("one"), "plain:" + target)
+        self.copy(self.root + "/tree/.", "plain:/run")
+        self.copy(self.root + "/tree", "plain:/tmp/named", "is not a directory")
+        self.copy(self.make("one"), "plain:/no/such/", "there is no directory")
+        ran = self.agent.cli("exec", "plain", "busybox", "sh", "-c", "busybox stat -c %u:%a /run/fish; "
+                             "cat /tmp/one /tmp/named /run/fish/one /run/fish/deep/f /run/g")
+        self.assertEqual(ran.out.split(), ["1234:750", "fish" * 5], ran)
 
     def a_user_without_capabilities_may_copy(self):
         self.begin("bare", process={"user": "fish", "cap_drop": ["ALL"]},

@@ -173,7 +173,7 @@ class Requests(FacesTest):
         a, = self.with_faces("a")
         self.apply(a, name="billing", image="example/billing", restart="always", process={"network": "host"})
         until(lambda: self.healthy_on(a, "billing"), "it runs", a)
-        self.assertEqual(self.get(a, "health/service/billing"), [], "it has no port")
+        self.assertEqual(self.get(a, "catalog/services"), {}, "it has no port")
         self.assertEqual(self.send(a.eureka, "GET", "/apps")["applications"]["application"], [])
         self.put(a, "agent/service/register", {"Name": "billing", "ID": "b1", "Port": 8080})
         self.send(a.eureka, "POST", "/apps/BILLING", {"instance": {"hostName": "b2", "port": 8081}}, 204)

@@ -38,9 +38,6 @@ class Registered(FacesTest):
         ran = a.cli("service", "register", "x", "--check-http", "127.0.0.1:9")
         self.assertEqual(ran.code, 1, ran)
         self.assertIn("--check-http: expected a URL", ran.err)
-        ran = a.cli("service", "register", "x", "--check-tcp", "127.0.0.1:9", "--ttl", "2s")
-        self.assertEqual(ran.code, 2, ran)
-        self.assertIn("cannot be used together", ran.err)
         for flags in (["--ttl", "100ms"], ["--every", "100ms", "--check-tcp", "127.0.0.1:9"]):
             ran = a.cli("service", "register", "x", *flags)
             self.assertEqual(ran.code, 1, ran)

@@ -1,11 +1,13 @@
 // Takes a node out of its cluster: leave, reset, and a stop that membership demands.
 #include "node/base/ascii.h"
+#include "node/host/core/leave_deadline.h"
 #include "node/host/core/node.h"
 #include "node/host/core/peers.h"
 #include "node/host/identity/unfinished.h"
 
 #include <spdlog/spdlog.h>
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -18,6 +20,15 @@ constexpr const char* kExcludedNodeRemedy =
     "it is not a member of its cluster. Run 'shoal join --again ADDR' and then 'shoal leave'; or "
     "detach it with 'shoal cluster recover', stop its replicas with 'shoal node drain NAME "
     "--deadline 1s', and run 'shoal reset'";
+
+// `how` is what the data directory records of a leave: "now", "default", or a deadline in
+// milliseconds.
+void begin_leaving(Member& member, const std::string& how, std::uint32_t drain_ms) {
+    constexpr std::uint32_t kDefaultGraceMs = 30'000;
+    const auto deadline_ms = parse_number<std::uint32_t>(how);
+    member.leave(how == "now", std::chrono::milliseconds{deadline_ms.value_or(kDefaultGraceMs)},
+                 std::min(drain_ms, deadline_ms.value_or(drain_ms)));
+}
 
 }  // namespace
 
@@ -58,11 +69,12 @@ Result<void> Node::leave(bool now, Duration deadline) {
     }
     leaving_ = true;
     const auto grace = std::chrono::duration_cast<std::chrono::milliseconds>(deadline).count();
-    const auto noted =
-        note_doing(data_.path(), Doing::Leaving, now ? "now" : std::to_string(grace));
+    const std::string limit = deadline == kNoLeaveDeadline ? "default" : std::to_string(grace);
+    const std::string how = now ? "now" : limit;
+    const auto noted = note_doing(data_.path(), Doing::Leaving, how);
     if (!noted)
         spdlog::warn("a restart would forget that this node leaves: {}", noted.error().detail);
-    member_->leave(now, deadline, options_.drain_on_shutdown_ms);
+    begin_leaving(*member_, how, options_.drain_on_shutdown_ms);
     return {};
 }
 
@@ -78,9 +90,7 @@ void Node::go_on_leaving() {
     leave_again_.set_in(kLeaveAgain, [this, how = *how] {
         if (!member_) return;
         if (member_->cluster().is_alone()) return go_on_leaving();
-        const auto grace = parse_number<std::uint32_t>(how);
-        member_->leave(how == "now", std::chrono::milliseconds{grace.value_or(30'000)},
-                       options_.drain_on_shutdown_ms);
+        begin_leaving(*member_, how, options_.drain_on_shutdown_ms);
     });
 }
 

@@ -87,7 +87,7 @@ TEST_F(BareNames, FindAProjectThatGotAnotherNameInThisFolder) {
     node_has({db_of("prod", "/srv/prod"), db_of("other")});
     EXPECT_THAT(requests_of({"stop", "-d", "db"}), HasSubstr("POST /v1/jobs/other%2Fdb/stop"));
     write("stage/compose.yaml", std::string{"name: stage\n"} + kDb);
-    EXPECT_THAT(requests_of({"stop", "-d", "db"}), Not(HasSubstr("POST")));
+    EXPECT_THAT(requests_of({"stop", "-d", "db"}), HasSubstr("POST /v1/jobs/other%2Fdb/stop"));
 }
 
 TEST_F(BareNames, YieldToAJobOfExactlyThatName) {

@@ -54,6 +54,7 @@ json node_check(const json& node, bool is_silent) {
 json service_json(const catalog::Service& service, const catalog::Instance& instance,
                   const json& tags) {
     const bool registered = is_registered(instance);
+    const bool registered_itself = registered && !service.registered;
     json meta = instance.labels;
     if (!registered) {
         meta = {{"project", std::string{job::project_of(service.name)}},
@@ -64,17 +65,18 @@ json service_json(const catalog::Service& service, const catalog::Instance& inst
         }
     }
     const auto* door = main_door(instance);
-    json out{{"ID", listed_id(service, instance)},
-             {"Service", registered ? instance.registration->client_name() : plain_name(service)},
-             {"Tags", registered ? json(instance.tags) : tags},
-             {"Address", instance.address},
-             {"Port", door == nullptr ? 0 : door->at},
-             {"Meta", std::move(meta)},
-             {"Weights", {{"Passing", instance.weight}, {"Warning", 1}}},
-             {"EnableTagOverride", false},
-             {"Datacenter", kDatacenter},
-             {"CreateIndex", 1},
-             {"ModifyIndex", 1}};
+    json out{
+        {"ID", listed_id(service, instance)},
+        {"Service", registered_itself ? instance.registration->client_name() : plain_name(service)},
+        {"Tags", registered ? json(instance.tags) : tags},
+        {"Address", instance.address},
+        {"Port", door == nullptr ? 0 : door->at},
+        {"Meta", std::move(meta)},
+        {"Weights", {{"Passing", instance.weight}, {"Warning", 1}}},
+        {"EnableTagOverride", false},
+        {"Datacenter", kDatacenter},
+        {"CreateIndex", 1},
+        {"ModifyIndex", 1}};
     const auto further = stored_fields(instance.registration->consul);
     for (const auto* name : {"Weights", "EnableTagOverride", "TaggedAddresses", "Locality"}) {
         if (further.contains(name)) out[name] = further[name];
@@ -99,7 +101,7 @@ void describe_check(const Check& check, json& out) {
 }
 
 // The node's check first. A replica, and a service without checks, has one that tells its state.
-json checks_json(const catalog::Instance& instance, const Entry& entry) {
+json checks_json(const catalog::Instance& instance, const Entry& entry, bool shows_output) {
     const auto& what = *instance.registration;
     const std::string id = entry.service["ID"];
     const auto name = "Service '" + entry.service["Service"].get<std::string>() + "' check";
@@ -115,9 +117,10 @@ json checks_json(const catalog::Instance& instance, const Entry& entry) {
             describe_check(checks[i], out.back());
         }
     } else if (!what.maintenance) {
+        const bool has_detail =
+            !instance.detail.empty() && (shows_output || is_registered(instance));
         out.push_back(check_json(entry.node, "service:" + id, name, entry.status,
-                                 instance.detail.empty() ? instance.state : instance.detail,
-                                 entry.service));
+                                 has_detail ? instance.detail : instance.state, entry.service));
     }
     if (!what.maintenance) return out;
     // Spring tells by this name that an instance is out of service, and `consul maint` by this id.
@@ -184,18 +187,20 @@ std::vector<Entry> entries_of(const Listing& listing, const Selection& selection
     SelectedNodes nodes{listing, selection};
     const auto name = lower(selection.service);
     std::vector<Entry> out;
-    for (const auto& service : listing.services()) {
-        if (!name.empty() && lower(plain_name(service)) != name) continue;
+    const auto add = [&](const catalog::Service& service) {
+        if (!name.empty() && lower(plain_name(service)) != name) return;
         const auto tags = tags_of(service);
-        for (const auto* instance : listed_instances(service)) {
+        for (const auto* instance : listed_instances(service, !name.empty())) {
             Entry entry{.node = nodes.of(instance->node), .status = health_of(*instance)};
             if (entry.node.is_null() || (selection.passing && entry.status != "passing")) continue;
             entry.service = service_json(service, *instance, tags);
             if (!has_tags(entry.service["Tags"], selection.tags)) continue;
-            entry.checks = checks_json(*instance, entry);
+            entry.checks = checks_json(*instance, entry, selection.shows_output);
             out.push_back(std::move(entry));
         }
-    }
+    };
+    std::ranges::for_each(listing.services(), add);
+    if (!name.empty()) std::ranges::for_each(listing.virtual_services(), add);
     std::stable_sort(out.begin(), out.end(), [](const Entry& a, const Entry& b) {
         return a.service["Service"] < b.service["Service"];
     });

@@ -8,7 +8,9 @@
 
 #include <spdlog/spdlog.h>
 
+#include <algorithm>
 #include <chrono>
+#include <iterator>
 #include <utility>
 
 namespace shoal::host {
@@ -31,6 +33,25 @@ catalog::Zone zone_of_job(const catalog::ZoneOptions& options, const catalog::So
         service.self_registered = own->second;
     }
     return catalog::zone_of_services(options, {&service, 1});
+}
+
+// A virtual address that is also the name of a registered service adds to that service.
+void add_virtual_services(const placement::View& view, const catalog::SelfRegistered& by_job,
+                          Services& services) {
+    const auto count = services.size();
+    for (const auto& [job, instances] : by_job) {
+        services.push_back({.name = job, .self_registered = instances});
+    }
+    auto more = virtual_services(view, services);
+    services.resize(count);
+    for (auto& service : more) {
+        const auto same = std::ranges::find(services, service.name, &catalog::Service::name);
+        if (same == services.end()) {
+            services.push_back(std::move(service));
+        } else {
+            std::ranges::move(service.instances, std::back_inserter(same->instances));
+        }
+    }
 }
 
 Result<void> listen_for_names(const Endpoint& at, const Node& node, const NameServer& names) {
@@ -81,7 +102,9 @@ Names::Registered Names::read(const catalog::ZoneOptions& options, const placeme
     const catalog::Sources sources{.view = view, .leases = catalog::leases_in_force(view, all)};
     auto services = catalog::registered(sources);
     drop_hidden_by_jobs(view, services);
-    return {catalog::zone_of_services(options, services), catalog::self_registered(sources)};
+    auto by_job = catalog::self_registered(sources);
+    add_virtual_services(view, by_job, services);
+    return {catalog::zone_of_services(options, services), std::move(by_job)};
 }
 
 void Names::begin_update() {

@@ -91,7 +91,9 @@ void read_eureka(const FaceCall& call, const std::string& root, const std::strin
     call.directory().answer(
         (as_json ? "eureka.json " : "eureka.xml ") + root + "/" + rest,
         [as_json, root, rest](const Listing& listing) {
-            const auto document = eureka_document(listing.services(), root, rest);
+            auto document = eureka_document(listing.services(), root, rest);
+            if (document.is_null())
+                document = eureka_document(listing.virtual_services(), root, rest);
             return document.is_null() ? http::Response{.status = 404} : shown(as_json, document);
         },
         [ignored = unknown_parameters(call, ""), respond = call.respond](http::Response response) {

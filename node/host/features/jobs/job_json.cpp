@@ -6,14 +6,18 @@
 #include "node/api/limits.h"
 #include "node/api/replicas.h"
 #include "node/host/sys/secret.h"
+#include "node/job/port_range.h"
 #include "node/job/shares.h"
 
+#include <algorithm>
 #include <string_view>
 
 namespace shoal::host {
 namespace {
 
 using nlohmann::json;
+
+constexpr const char* kLabelOfComposeProject = "shoal.project";
 
 static_assert(api::kReplicasMax == job::kReplicasMax);
 static_assert(api::kJobTextMax == job::kSpecTextMax);
@@ -39,10 +43,31 @@ void hide_mount_password(json& mount) {
     mount["digest"] = api::salted_digest_of(password, kSalt);
 }
 
+bool is_implied_port(const job::PortWish& wish) {
+    return wish.reach == job::PortReach::Implied;
+}
+
+job::Spec with_single_ports(job::Spec spec) {
+    std::erase_if(spec.container.ports, is_implied_port);
+    job::expand_port_ranges(spec);
+    return spec;
+}
+
 }  // namespace
 
+bool lists_single_ports(const job::Spec& spec) {
+    const auto& ports = spec.container.ports;
+    std::size_t count = 0;
+    for (const job::PortWish& wish : ports) {
+        if (!is_implied_port(wish)) count += job::port_count(wish);
+    }
+    return count <= job::kPortsMax && std::ranges::any_of(ports, job::is_range) &&
+           spec.container.labels.contains(kLabelOfComposeProject);
+}
+
 json to_json(const job::Spec& spec) {
-    json out = api::to_json(spec, tell_mark);
+    json out = lists_single_ports(spec) ? api::to_json(with_single_ports(spec), tell_mark)
+                                        : api::to_json(spec, tell_mark);
     for (json& mount : out["mounts"]) {
         hide_mount_password(mount);
     }

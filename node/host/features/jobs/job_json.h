@@ -9,6 +9,10 @@
 
 namespace shoal::host {
 
+// Whether answers list the job's port ranges one port at a time. They do so for a service of a
+// Compose file with up to kPortsMax ports, as release 0.2.0 did, which took ranges in no other way.
+[[nodiscard]] bool lists_single_ports(const job::Spec& spec);
+
 [[nodiscard]] nlohmann::json to_json(const job::Spec& spec);
 
 // With the digests of its stored files, as far as their content has arrived.

@@ -57,7 +57,23 @@ json view_ports(const placement::Claim& claim) {
     return out;
 }
 
-json view_claim(const ClusterView& agent, const Held& held) {
+// Has one text for each item of the job's "ports".
+json view_port_ranges(const placement::Claim& claim, const job::Spec* spec) {
+    const bool one_by_one = spec != nullptr && lists_single_ports(*spec);
+    auto out = json::array();
+    for (const auto& span : published_spans(claim)) {
+        if (!one_by_one || span.size() > job::kPortsMax) {
+            out.push_back(numbers_of(span));
+            continue;
+        }
+        for (std::uint32_t port = span.first; port <= span.last; ++port) {
+            out.push_back(std::to_string(port));
+        }
+    }
+    return out;
+}
+
+json view_claim(const ClusterView& agent, const job::Spec* spec, const Held& held) {
     const auto& claim = held.claim;
     json out{{"state", std::string{to_string(claim.state)}},
              {"node", display_name(agent, held.node)},
@@ -70,11 +86,7 @@ json view_claim(const ClusterView& agent, const Held& held) {
              {"health", to_word(claim.health)},
              {"check_failures", claim.check_failures},
              {"check_output", claim.check_output}};
-    if (!claim.host_port_counts.empty()) {
-        for (const auto& span : published_spans(claim)) {
-            out["port_ranges"].push_back(numbers_of(span));
-        }
-    }
+    if (!claim.host_port_counts.empty()) out["port_ranges"] = view_port_ranges(claim, spec);
     const bool ended = claim.state == ClaimState::Complete || claim.state == ClaimState::Failed;
     if (ended) out["exit_code"] = claim.exit_code;
     if (claim.canary) out["canary"] = true;
@@ -96,7 +108,7 @@ void tell_successor(const ClusterView& agent, const job::Spec& spec, std::vector
     std::erase_if(claims, [&](const Held& held) { return view.is_outdated(held.claim); });
     const Held* next = speaking_claim(agent, claims);
     if (next != nullptr && view.is_present(next->node)) {
-        slot["successor"] = view_claim(agent, *next);
+        slot["successor"] = view_claim(agent, &spec, *next);
         detail += next->claim.canary ? "; its canary on " : "; its replacement on ";
         detail += display_name(agent, next->node) + " " + progress_of_successor(next->claim.state);
         if (next->claim.on_trial && !next->claim.canary)
@@ -188,7 +200,7 @@ json view_slot(const ClusterView& agent, const std::string& job, std::uint32_t i
         describe_absent(agent, *held, volume_away(agent, job, index), out);
         return out;
     }
-    out.update(view_claim(agent, *held));
+    out.update(view_claim(agent, spec, *held));
     if (spec != nullptr && view.is_outdated(claim)) tell_successor(agent, *spec, claims, out);
     if (spec != nullptr) describe_reload(claim, *spec, out);
     const auto wrong = spec == nullptr ? std::string{} : out_of_place(agent, *spec, *held, beside);

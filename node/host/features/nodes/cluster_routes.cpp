@@ -1,5 +1,6 @@
 #include "node/host/features/nodes/cluster_routes.h"
 
+#include "node/host/core/leave_deadline.h"
 #include "node/host/core/node_names.h"
 #include "node/host/core/peers.h"
 #include "node/host/features/nodes/link_views.h"
@@ -69,12 +70,14 @@ void leave_cluster(const Call& call) {
             "run 'shoal leave' on that node"));
     }
     const auto now = call.body.value("now", json(false));
-    const auto deadline = milliseconds_in(call.body.value("deadline_ms", json(30'000U)));
+    const auto deadline = milliseconds_in(call.body.value("deadline_ms", json(0U)));
     if (!now.is_boolean() || !deadline || *deadline > 86'400'000) {
         return call.respond(error(
             Errc::Malformed, "expected {\"now\": true or false, \"deadline_ms\": up to a day}"));
     }
-    const auto left = call.node.leave(now.get<bool>(), std::chrono::milliseconds{*deadline});
+    const Duration limit = std::chrono::milliseconds{*deadline};
+    const auto left = call.node.leave(now.get<bool>(),
+                                      call.body.contains("deadline_ms") ? limit : kNoLeaveDeadline);
     call.respond(left ? answer({{"state", "leaving"}}, 202) : error(left.error()));
 }
 

@@ -47,8 +47,14 @@ const Services& Listing::services() const {
         catalog::add_registered(
             {.view = view_, .leases = catalog::leases_in_force(view_, registrations_)}, services_);
         drop_hidden_by_jobs(view_, services_);
+        virtual_services_ = host::virtual_services(view_, services_);
     });
     return services_;
+}
+
+const Services& Listing::virtual_services() const {
+    (void)services();
+    return virtual_services_;
 }
 
 std::shared_ptr<const Listing> Directory::current() {

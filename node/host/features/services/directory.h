@@ -34,6 +34,8 @@ public:
 
     // The first call decodes the registrations.
     [[nodiscard]] const Services& services() const;
+    // The further names that a request by name finds: see host::virtual_services().
+    [[nodiscard]] const Services& virtual_services() const;
 
     [[nodiscard]] const std::map<NodeId, ListedNode>& nodes() const { return nodes_; }
 
@@ -48,6 +50,7 @@ private:
     bool is_large_ = false;
     mutable std::once_flag decoded_;
     mutable Services services_;
+    mutable Services virtual_services_;
 };
 
 class Directory {

@@ -20,7 +20,7 @@ constexpr auto kServiceShapes = std::to_array<Shape>({
 constexpr auto kServiceRoutes = std::to_array<Route>({
     {"GET", "/v1/services", Who::Member, "", "", "as_of:text silent:[text] services:[Service]", "lists the services and their endpoints", list_services},
     {"POST", "/v1/services/{id}/health", Who::Member, "", "health:text output?:text", "id:text", "reports the health of a registered service", tell_health, true},
-    {"PUT", "/v1/services/{id}", Who::Member, "", "name:text address?:text port?:number tags?:[text] labels?:{text} weight?:number check?:Check", "id:text", "registers an external service with this node", register_service},
+    {"PUT", "/v1/services/{id}", Who::Member, "", "name:text address?:text port?:number tags?:[text] labels?:{text} weight?:number check?:Check more_checks?:[Check]", "id:text checks?:number", "registers an external service with this node", register_service},
     {"DELETE", "/v1/services/{id}", Who::Member, "", "", "id:text", "deregisters a service from this node", deregister_service},
     {"DELETE", "/v1/absent-services/{id}", Who::Member, "holder:text", "", "id:text", "deregisters a service of an absent node", deregister_absent_service},
     {"GET", "/v1/watch", Who::Member, "prefix:text prefixes:text since:text wait_ms:number|text", "", "next:text reset:flag changed:[text] as_of:text silent:[text]", "lists the keys that have changed since an earlier response", watch_registry},

@@ -4,6 +4,7 @@
 #include "node/agent/facts.h"
 #include "node/base/ascii.h"
 #include "node/host/http/text.h"
+#include "node/host/router/field_reader.h"
 #include "node/job/plain_name.h"
 
 #include <algorithm>
@@ -12,6 +13,18 @@
 #include <utility>
 
 namespace shoal::host {
+namespace {
+
+// Returns an empty string if the registration has no virtual address besides its name.
+std::string first_virtual_address(const catalog::Registration& what) {
+    if (what.eureka.find("\"vipAddress\"") == std::string::npos) return {};
+    const auto list = stored_fields(what.eureka).value("vipAddress", nlohmann::json{});
+    const auto text = list.is_string() ? list.get<std::string>() : std::string{};
+    auto first = lower(std::string{trim(std::string_view{text}.substr(0, text.find(',')))});
+    return first == lower(what.client_name()) ? std::string{} : first;
+}
+
+}  // namespace
 
 std::vector<catalog::Lease> leases_in(const ClusterView& cluster, const std::string& id) {
     return catalog::leases_in(agent::facts_below(cluster.store(), cluster.self(),
@@ -22,6 +35,22 @@ void drop_hidden_by_jobs(const placement::View& view, Services& services) {
     std::erase_if(services, [&](const catalog::Service& service) {
         return service.registered && !jobs_named(view, service.name).empty();
     });
+}
+
+Services virtual_services(const placement::View& view, const Services& services) {
+    std::map<std::string, std::vector<catalog::Instance>> by_name;
+    for (const auto& service : services) {
+        for (const auto& one : service.registered ? service.instances : service.self_registered) {
+            const auto name = first_virtual_address(*one.registration);
+            if (!name.empty()) by_name[name].push_back(one);
+        }
+    }
+    Services out;
+    for (auto& [name, instances] : by_name) {
+        out.push_back({.name = name, .registered = true, .instances = std::move(instances)});
+    }
+    drop_hidden_by_jobs(view, out);
+    return out;
 }
 
 std::set<std::string> jobs_named(const placement::View& view, const std::string& name) {
@@ -43,12 +72,13 @@ std::string plain_name(const catalog::Service& service) {
     return service.registered ? service.name : job::plain_name_of(service.name, service.labels);
 }
 
-std::vector<const catalog::Instance*> listed_instances(const catalog::Service& service) {
+std::vector<const catalog::Instance*> listed_instances(const catalog::Service& service,
+                                                       bool with_portless) {
     const bool of_job = !service.registered && service.self_registered.empty();
     std::vector<const catalog::Instance*> out;
     for (const auto& instance :
          service.self_registered.empty() ? service.instances : service.self_registered) {
-        if (!of_job || !instance.doors.empty()) out.push_back(&instance);
+        if (with_portless || !of_job || !instance.doors.empty()) out.push_back(&instance);
     }
     return out;
 }

@@ -23,6 +23,10 @@ using Services = std::vector<catalog::Service>;
 // Removes the registered services that have the name of a job.
 void drop_hidden_by_jobs(const placement::View& view, Services& services);
 
+// The instances of Eureka's clients under their first virtual address, where that is neither the
+// name of their application nor that of a job. A request by name finds these, and lists omit them.
+[[nodiscard]] Services virtual_services(const placement::View& view, const Services& services);
+
 // The jobs that are called so, here or by clients that know no projects.
 [[nodiscard]] std::set<std::string> jobs_named(const placement::View& view,
                                                const std::string& name);
@@ -32,9 +36,9 @@ void drop_hidden_by_jobs(const placement::View& view, Services& services);
 [[nodiscard]] std::string plain_name(const catalog::Service& service);
 
 // The instances that Consul's and Eureka's clients see. Those of a job are what its replicas have
-// registered, or else the replicas that have a port.
+// registered, or else the replicas. A replica without a port needs `with_portless`.
 [[nodiscard]] std::vector<const catalog::Instance*> listed_instances(
-    const catalog::Service& service);
+    const catalog::Service& service, bool with_portless = false);
 
 // Whether a client has registered the instance.
 [[nodiscard]] bool is_registered(const catalog::Instance& instance);

@@ -17,6 +17,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string_view>
@@ -69,6 +70,31 @@ catalog::Check check_in(FieldReader from) {
     return out;
 }
 
+// Adds the checks of "more_checks" to that of "check".
+void read_more_checks(FieldReader& from, std::string& error, catalog::Registration& out) {
+    const json& more = from.value("more_checks");
+    if (more.is_null() || more == json::array()) return;
+    if (!more.is_array() || !std::all_of(more.begin(), more.end(), std::mem_fn(&json::is_object))) {
+        return from.refuse("more_checks", "expected a list of checks");
+    }
+    auto all = out.checks();
+    for (const json& one : more) {
+        all.push_back(check_in(FieldReader{one, error, "more_checks."}));
+    }
+    if (std::ranges::count(all, catalog::Check::Kind::None, &catalog::Check::kind) > 0) {
+        return from.refuse("more_checks", "each check, also 'check', must be ttl, http or tcp");
+    }
+    out.set_checks(all, std::vector<catalog::CheckResult>(all.size()));
+}
+
+// A service reports to its first TTL check, or else to its first check.
+std::size_t reported_check(const catalog::Registration* known) {
+    if (known == nullptr) return 0;
+    const auto all = known->checks();
+    const auto ttl = std::ranges::find(all, catalog::Check::Kind::Ttl, &catalog::Check::kind);
+    return ttl == all.end() ? 0 : static_cast<std::size_t>(ttl - all.begin());
+}
+
 Result<catalog::Registration> registration_in(const json& body, const std::string& id) {
     std::string wrong;
     FieldReader from{body, wrong};
@@ -80,6 +106,7 @@ Result<catalog::Registration> registration_in(const json& body, const std::strin
                               .labels = from.text_map("labels"),
                               .weight = from.number("weight", UINT16_MAX, 1)};
     if (!from.value("check").is_null()) out.check = check_in(from.nested("check"));
+    read_more_checks(from, wrong, out);
     if (const auto own = from.text("id"); !own.empty() && own != id) {
         from.refuse("id", "expected the one in the path");
     }
@@ -175,9 +202,12 @@ void register_service(const Call& call) {
         const auto self = cluster.membership().find(cluster.self());
         if (self) wish->address = self->claim.endpoint.ip;
     }
+    json receipt{{"id", call.name}};
+    // An agent of release 0.2.0 ignores "more_checks", which a client can tell by this field.
+    if (!wish->more_checks.empty()) receipt["checks"] = wish->checks().size();
     const auto taken = services::add(leases_of(call), call.caller, std::move(*wish));
     if (!taken) return call.respond(error(taken.error()));
-    confirm_service(call, *taken);
+    answer_when_kept(call.node, *taken, answer(receipt), call.respond);
 }
 
 void tell_health(const Call& call) {
@@ -188,7 +218,8 @@ void tell_health(const Call& call) {
         if (health != std::string{to_string(one)} || !output.is_string()) continue;
         const auto id = service_id(call);
         const auto heard = services::report_health(leases_of(call), call.caller, id,
-                                                   {one, output.get<std::string>()});
+                                                   {one, output.get<std::string>()},
+                                                   reported_check(leases_of(call).find(id)));
         return heard ? confirm_service(call, id) : call.respond(error(heard.error()));
     }
     call.respond(error(Errc::Malformed, "health: passing, warning or critical"));
