@@ -4,6 +4,7 @@
 #include "node/agent/facts.h"
 #include "node/host/core/access.h"
 #include "node/host/router/answers.h"
+#include "node/host/router/public_text.h"
 #include "node/host/router/requests.h"
 
 #include <algorithm>
@@ -97,32 +98,102 @@ bool shows_event(const FilterScope& scope, const json& item) {
     return kind == "member" || kind == "node" || kind == "notice";
 }
 
+// These fields of a job or a replica can contain a password, or let the reader guess one.
+bool is_confidential_field(std::string_view field) {
+    return field == "environment" || field == "command" || field == "entrypoint" ||
+           field == "test" || field == "check" || field == "check_output" || field == "digest" ||
+           field == "request_headers";
+}
+
+void hide_confidential(json& value, bool is_confidential) {
+    if (is_confidential && value.is_string() && !value.get_ref<const std::string&>().empty()) {
+        value = std::string{kHiddenText};
+    }
+    if (!value.is_structured()) return;
+    for (auto at = value.begin(); at != value.end(); ++at) {
+        hide_confidential(
+            *at, is_confidential || (value.is_object() && is_confidential_field(at.key())));
+    }
+}
+
+// These fields of a replica, a run or a release can quote a command or its output.
+bool is_status_text_field(std::string_view field) {
+    return field == "detail" || field == "summary" || field == "reason" || field == "sentence";
+}
+
+void shorten_status_texts(json& value) {
+    if (!value.is_structured()) return;
+    for (auto at = value.begin(); at != value.end(); ++at) {
+        const auto field = value.is_object() ? std::string_view{at.key()} : std::string_view{};
+        if (is_status_text_field(field) && at->is_string()) {
+            *at = public_text(at->get_ref<const std::string&>());
+        } else if (field != "labels") {
+            shorten_status_texts(*at);
+        }
+    }
+}
+
+// `name` is that of a job or of one of its replicas.
+bool may_see_variables(const FilterScope& scope, const std::string& name) {
+    const auto job = name.substr(0, name.rfind('.'));
+    return access::check_job_name(scope.grant, scope.inventory.view, job).has_value();
+}
+
+// Redacts a job, or an item of a list that names its job or its replica.
+void redact_job(const FilterScope& scope, json& item) {
+    const char* field = item.contains("job") ? "job" : item.contains("slot") ? "slot" : "name";
+    if (may_see_variables(scope, item_field(item, field))) return;
+    hide_confidential(item, false);
+    shorten_status_texts(item);
+}
+
+// The text of these events is "SUBJECT: STATUS".
+void redact_event(const FilterScope& scope, json& event) {
+    const auto kind = item_field(event, "kind");
+    const auto subject = item_field(event, "subject");
+    if (kind != "slot" && kind != "run" && kind != "release") return;
+    if (may_see_variables(scope, subject)) return;
+    const auto text = item_field(event, "text");
+    const auto start = text.starts_with(subject + ": ") ? subject.size() + 2 : 0;
+    event["text"] = text.substr(0, start) + public_text(text.substr(start));
+}
+
+// The detail of an instance that a job runs can be the bare output of its health check.
+void redact_service(const FilterScope& scope, json& service) {
+    if (service.value("registered", false)) return;
+    if (may_see_variables(scope, item_field(service, "name"))) return;
+    for (auto& instance : service["instances"]) {
+        hide_confidential(instance["detail"], true);
+    }
+}
+
 struct ListFilter {
     std::string_view route;
     std::string_view list;  // the fields that lead to the list, each followed by a slash
     bool (*shows)(const FilterScope& scope, const json& item);
+    void (*redact)(const FilterScope& scope, json& item) = nullptr;
 };
 
 constexpr auto kListFilters = std::to_array<ListFilter>({
-    {"/v1/jobs", "", shows_named_job},
-    {"/v1/slots", "", shows_job},
+    {"/v1/jobs", "", shows_named_job, redact_job},
+    {"/v1/slots", "", shows_job, redact_job},
     {"/v1/stats", "containers/", shows_job},
-    {"/v1/status", "releases/", shows_job},
+    {"/v1/status", "releases/", shows_job, redact_job},
     {"/v1/status", "warnings/", shows_warning},
     {"/v1/status", "network/ports/", shows_job},
-    {"/v1/nodes/{name}", "slots/", shows_job},
+    {"/v1/nodes/{name}", "slots/", shows_job, redact_job},
     {"/v1/nodes/{name}/drain", "replicas/", shows_job},
     {"/v1/images", "jobs/", shows_job},
-    {"/v1/services", "services/", shows_service},
+    {"/v1/services", "services/", shows_service, redact_service},
     {"/v1/volumes", "", shows_volume},
-    {"/v1/volumes", "replicas/", shows_volume_replica},
+    {"/v1/volumes", "replicas/", shows_volume_replica, redact_job},
     {"/v1/kv", "", shows_key},
     {"/v1/secrets", "", shows_project},
     {"/v1/routes", "", shows_job},
     {"/v1/routes/logs", "requests/", shows_job},
     {"/v1/certificates", "", shows_job},
     {"/v1/watch", "changed/", shows_entry},
-    {"/v1/events", "events/", shows_event},
+    {"/v1/events", "events/", shows_event, redact_event},
 });
 
 void filter_list(const FilterScope& scope, const ListFilter& filter, std::string_view path,
@@ -135,65 +206,16 @@ void filter_list(const FilterScope& scope, const ListFilter& filter, std::string
     if (!value.is_array()) return;
     auto kept = json::array();
     for (auto& item : value) {
-        if (!path.empty()) filter_list(scope, filter, path, item);
-        if (!path.empty() || filter.shows(scope, item)) kept.push_back(std::move(item));
+        if (!path.empty()) {
+            filter_list(scope, filter, path, item);
+        } else if (!filter.shows(scope, item)) {
+            continue;
+        } else if (filter.redact != nullptr) {
+            filter.redact(scope, item);
+        }
+        kept.push_back(std::move(item));
     }
     value = std::move(kept);
-}
-
-// These fields of a job or a replica can contain a password, or let the reader guess one.
-bool is_confidential_field(std::string_view field) {
-    return field == "environment" || field == "command" || field == "entrypoint" ||
-           field == "test" || field == "check" || field == "check_output" || field == "digest" ||
-           field == "request_headers";
-}
-
-void hide_confidential(json& value, bool is_confidential) {
-    if (is_confidential && value.is_string() && !value.get_ref<const std::string&>().empty()) {
-        value = "(hidden)";
-    }
-    if (!value.is_structured()) return;
-    for (auto at = value.begin(); at != value.end(); ++at) {
-        hide_confidential(
-            *at, is_confidential || (value.is_object() && is_confidential_field(at.key())));
-    }
-}
-
-// Status texts and events end with the output of a command in the container, as in "its health
-// check failed 3 times: OUTPUT" and "post_start hook 1 failed: OUTPUT".
-void hide_command_output(json& value) {
-    if (value.is_structured()) {
-        for (auto& item : value) {
-            hide_command_output(item);
-        }
-    }
-    if (!value.is_string()) return;
-    auto& text = value.get_ref<std::string&>();
-    const auto cause = std::min(
-        {text.find("check failed"), text.find("post_start hook"), text.find("pre_stop hook")});
-    const auto colon = text.find(": ", cause);
-    if (colon != std::string::npos) text.erase(colon).append(": (hidden)");
-}
-
-// The detail of an instance that a job runs can be the bare output of its health check.
-void redact_services(const FilterScope& scope, json& services) {
-    for (auto& service : services) {
-        if (service.value("registered", false) ||
-            access::check_job_name(scope.grant, scope.inventory.view,
-                                   item_field(service, "name"))) {
-            continue;
-        }
-        for (auto& instance : service["instances"]) {
-            hide_confidential(instance["detail"], true);
-        }
-    }
-}
-
-void redact_job(const FilterScope& scope, const std::string& name, json& value) {
-    if (!access::check_job_name(scope.grant, scope.inventory.view, name)) {
-        hide_confidential(value, false);
-        hide_command_output(value);
-    }
 }
 
 }  // namespace
@@ -216,15 +238,7 @@ http::Response filter_response(const access::Grant& grant, const ClusterView& cl
             return not_found("there is no job '" + name + "' in the projects of this access token",
                              "shoal ls");
         }
-        redact_job(scope, name, body);
-    } else if (route == "/v1/slots") {
-        for (auto& replica : body) {
-            redact_job(scope, item_field(replica, "job"), replica);
-        }
-    } else if (route == "/v1/services") {
-        redact_services(scope, body["services"]);
-    } else if (route != "/v1/kv" && route != "/v1/watch" && route != "/v1/routes/logs") {
-        hide_command_output(body);
+        redact_job(scope, body);
     }
     response.body = answer(body).body;
     return response;

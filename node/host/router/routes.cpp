@@ -118,12 +118,14 @@ void Routes::handle(const Request& request, const Respond& to_client) {
     if (const auto refused = refuse_dry_run(request)) return stamping(respond)(*refused);
     const auto node = request.query.find("node");
     if (node == request.query.end()) return answer_here(caller, request, stamping(respond));
-    const auto admitted =
-        admit(node_, caller, request, features_.table().find(request.method, request.path), true);
+    const auto found = features_.table().find(request.method, request.path);
+    const auto admitted = admit(node_, caller, request, found, true);
     if (!admitted) return stamping(respond)(error(admitted.error()));
     Request without = request;
     without.query.erase("node");
-    relay(caller, std::move(without), node->second, respond);
+    // A node of an older release hides less in its answer.
+    relay(caller, std::move(without), node->second,
+          found.has_method ? filtering(caller, *found.route, respond) : respond);
 }
 
 Respond Routes::stamping(const Respond& respond) const {

@@ -25,7 +25,8 @@ struct Selection {
     std::vector<std::string> tags{};       // all of them
     std::vector<std::string> node_meta{};  // all of them, each as "KEY:VALUE"
     bool passing = false;
-    std::string near{};  // the node that comes first
+    std::string near{};         // the node that comes first
+    bool shows_output = false;  // the status texts of replicas, which can quote their commands
 };
 
 [[nodiscard]] bool is_named(const nlohmann::json& node, const std::string& name);

@@ -190,17 +190,23 @@ std::vector<std::string> all_values(const std::string& joined) {
     return out;
 }
 
+// Callers share the rendered answers, so there is no version for each project.
+bool may_see_output(const FaceCall& call) {
+    return call.caller.has_token && call.caller.grant.is_admin();
+}
+
 void answer_with(const FaceCall& call, const Read& read, const std::string& name) {
     const auto takes = [&](const char* parameter) {
         return read.parameters.find(parameter) != std::string_view::npos;
     };
-    Selection selection{.passing = takes("passing") && is_on(call, "passing")};
+    Selection selection{.passing = takes("passing") && is_on(call, "passing"),
+                        .shows_output = may_see_output(call)};
     if (takes("tag")) selection.tags = all_values(call.word("tag"));
     if (takes("node-meta")) selection.node_meta = all_values(call.word("node-meta"));
     if (takes("near")) selection.near = call.word("near");
     // What the answer depends on, besides the services.
-    const auto key = text_of(
-        {read.path, name, selection.passing, selection.tags, selection.node_meta, selection.near});
+    const auto key = text_of({read.path, name, selection.passing, selection.tags,
+                              selection.node_meta, selection.near, selection.shows_output});
     if (selection.near == "_agent")
         selection.near = display_name(call.cluster(), call.cluster().self());
     const auto render = [make = read.make, name, selection](const Listing& listing) {
@@ -224,8 +230,8 @@ http::Response health_response(bool as_text, const std::string& health, const js
 
 // For load balancers: the status code tells the worst health of the service on this node.
 http::Response local_health(const Listing& listing, const std::string& name, bool by_id,
-                            bool as_text) {
-    const Query query{listing};
+                            bool as_text, bool shows_output) {
+    const Query query{.listing = listing, .selection = {.shows_output = shows_output}};
     json all = json::array();
     std::string worst = "passing";
     for (auto& entry : query.entries(by_id ? "" : name, query.self())) {
@@ -245,9 +251,12 @@ void answer_local_health(const FaceCall& call, const std::string& name, bool by_
     const bool as_text =
         call.word("format") == "text" ||
         (accept != call.request.headers.end() && accept->second.starts_with("text/plain"));
+    const bool shows_output = may_see_output(call);
     call.directory().answer(
-        text_of({"/v1/agent/health", name, by_id, as_text}),
-        [=](const Listing& listing) { return local_health(listing, name, by_id, as_text); },
+        text_of({"/v1/agent/health", name, by_id, as_text, shows_output}),
+        [=](const Listing& listing) {
+            return local_health(listing, name, by_id, as_text, shows_output);
+        },
         call.respond);
 }
 

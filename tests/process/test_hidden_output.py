@@ -1,0 +1,170 @@
+"""Commands and their output reach nobody who may not see the variables of their job."""
+import json
+import re
+import urllib.parse
+
+import releases
+from faces import FacesTest
+from harness import AGENT, free_port, main, until
+from route_list import RouteList
+
+# The fake runtime answers `test -e FILE` with "there is no FILE". Parts of the name imitate shoal's own clauses.
+MARKER = "swordfish"
+FAILS = ["test", "-e", f"/{MARKER}; waiting for {MARKER}: container {MARKER}; release 1 failed: {MARKER} on a"]
+CHECK = {"test": ["CMD", *FAILS], "interval_ms": 200, "retries": 2}
+HOOK = [{"command": FAILS}]
+SIDECAR = {"name": "side", "role": "sidecar", "image": "example/side", "command": ["serve", MARKER]}
+STRICT = {"monitor_ms": 1000, "failure_action": "pause"}
+
+
+def probe(kind, **more):
+    return {"probes": [{"type": kind, **CHECK, **more}]}
+
+
+def reloading(content):
+    return {"files": [{"target": "/site", "content": content}],
+            "on_change": {"signal": "HUP", "check": ["CMD", "grep", "-q", MARKER, "/site"]}}
+
+
+# Each job, and what its events or its status still tell a reader.
+JOBS = {
+    "health": ({"health": CHECK, "restart": "never"}, "its health check failed 2 times: (hidden)"),
+    "readiness": ({**probe("readiness"), "mounts": [{"type": "volume", "source": "shop_data", "target": "/data"}]},
+                  "running; its readiness probe has not passed yet: (hidden)"),
+    "liveness": (probe("liveness"), "starts again on a: its liveness probe failed 2 times: (hidden)"),
+    "startup": (probe("startup"), "starts again on a: its startup probe failed 2 times: (hidden)"),
+    "sidecar": ({"containers": [SIDECAR], **probe("readiness", container="side")},
+                "container side: readiness probe has not passed yet: (hidden)"),
+    "sidecar-hook": ({"containers": [SIDECAR], "post_start": [{"command": FAILS, "container": "side"}]},
+                     "container side: post_start hook 1 failed: (hidden)"),
+    "post-start": ({"post_start": HOOK}, "has a failed hook on a: post_start hook 1 failed: (hidden)"),
+    "pre-stop": ({"pre_stop": HOOK}, "has a failed hook on a: pre_stop hook 1 failed: (hidden)"),
+    "reload": (reloading(MARKER), "could not reload its files on a: (hidden)"),
+    "run": ({"manual": "only", "restart": "never", **probe("liveness")},
+            "failed: shop/run.0 on a: its liveness probe failed 2 times: (hidden)"),
+    "release": ({"update": STRICT}, "release 2 failed: shop/release.0 on a: its startup probe failed"),
+}
+PROGRAMS = {
+    "command": ({"image": "fake/no-program", "command": [f"app --password {MARKER}"]}, "starts again on a: (hidden)"),
+    "entrypoint": ({"image": "fake/no-program", "entrypoint": [f"/{MARKER}"]}, "starts again on a: (hidden)"),
+    "init": ({"containers": [{"name": "first", "role": "init", "image": "fake/no-program", "command": [MARKER]}]},
+             "init container first: (hidden)"),
+}
+FACES = {"consul": ["/v1/health/state/any", "/v1/agent/checks", "/v1/health/node/a", "/v1/catalog/node/a",
+                    "/v1/health/service/shop-{}", "/v1/health/checks/shop-{}", "/v1/agent/health/service/name/shop-{}"],
+         "marathon": ["/v2/apps", "/v2/tasks", "/v2/deployments", "/v2/apps/shop/{}"],
+         "eureka": ["/eureka/apps"], "nacos": ["/nacos/v1/ns/instance/list?serviceName=shop-{}"],
+         "prometheus": ["/metrics", "/targets/all"]}
+
+
+class HiddenOutput(FacesTest):
+    def start(self, program=AGENT):
+        """The jobs run on node a, and node b answers the requests."""
+        self.a, self.b = self.node("a", program=program), self.node("b")
+        self.ports = {face: free_port() for face in FACES}
+        self.open_consul = free_port()
+        self.b.flags += [f"--face={face}=127.0.0.1:{port},token" for face, port in self.ports.items()]
+        self.b.flags += [f"--face=consul=127.0.0.1:{self.open_consul}"]
+        self.joined(self.a, self.b)
+        roles = {"admin": [], "deploy": ["--project", "shop"], "read": []}
+        self.tokens = {role: self.b.cli("access", "add", role, "--role", role, *flags).out.strip()
+                       for role, flags in roles.items()}
+
+    def bearer(self, role):
+        return {"Authorization": "Bearer " + self.tokens[role]}
+
+    def get(self, role, path):
+        return self.b.api("GET", path, headers=self.bearer(role))[1]
+
+    def deploy(self, name, fields):
+        self.apply(self.b, **{"name": "shop/" + name, "image": "example/web", "ports": ["80"],
+                              "constraints": ["node.name == a"], **fields})
+
+    def story(self, role, name):
+        """The job, and the events of its node about it."""
+        events = self.get(role, "/v1/events?node=a").get("events", [])
+        job = self.get(role, "/v1/jobs/shop/" + name)
+        texts = [one["text"] for one in events if one["subject"].split(".")[0] == "shop/" + name]
+        texts += [one["detail"] for one in job["slots"] + job.get("runs", [])]
+        return "\n".join(texts + [job["release"]["summary"]])
+
+    def provoke(self, jobs):
+        for name, (fields, _) in jobs.items():
+            self.deploy(name, fields)
+        for name in ("pre-stop", "reload", "release"):
+            until(lambda: self.job(self.b, "shop/" + name)["healthy"] == 1, f"{name} runs", self.a)
+        self.deploy("reload", reloading("changed"))
+        self.deploy("release", {"update": STRICT, **probe("startup")})
+        for action in ("pre-stop/stop", "run/run"):
+            self.assertEqual(self.b.api("POST", "/v1/jobs/shop/" + action, {})[0], 200)
+        for name, (_, shown) in jobs.items():
+            until(lambda: MARKER in self.story("admin", name), f"{name} fails", self.a)
+            until(lambda: shown.removesuffix("(hidden)") in self.story("admin", name), f"{name}: {shown}", self.a)
+
+    def responses(self, role, jobs):
+        """Every response to a read that the role can make, by its request."""
+        names = ["a", "shop", *("shop/" + name for name in jobs)]
+        operations = RouteList(self.b.api("GET", "/v1/openapi.json")[1]).operations
+        paths = {re.sub(r"\{\w+\}", urllib.parse.quote(name), operation.removeprefix("GET "))
+                 for operation in operations if operation.startswith("GET ") for name in names}
+        queries = ("", "?node=a", "?ending=1&show_values=1")
+        out = {path + query: self.get(role, path + query) for path in paths for query in queries}
+        for face, patterns in FACES.items():
+            for path in {pattern.format(name) for pattern in patterns for name in jobs}:
+                # Consul's answers are cached, and that of an administrator must not reach the next caller.
+                self.ask(self.ports[face], "GET", path, headers=self.bearer("admin"))
+                out[f"{face} {path}"] = self.ask(self.ports[face], "GET", path, headers=self.bearer(role))[1]
+        out["consul without a token"] = self.ask(self.open_consul, "GET", "/v1/health/state/any")[1]
+        return out
+
+    def check(self, jobs):
+        self.provoke(jobs)
+        leaks = [request for request, body in self.responses("read", jobs).items() if MARKER in json.dumps(body)]
+        self.assertEqual(sorted(leaks), [])
+        for name, (_, shown) in jobs.items():
+            self.assertIn(shown, self.story("read", name))
+            self.assertIn(MARKER, self.story("deploy", name))
+        for role in ("admin", "deploy"):
+            for path in ("/v1/jobs", "/v1/slots", "/v1/status", "/v1/nodes/a", "/v1/volumes", "/v1/services"):
+                self.assertIn(MARKER, json.dumps(self.get(role, path)), (role, path))
+        self.assertIn(MARKER, self.ask(self.ports["consul"], "GET", "/v1/health/state/any",
+                                       headers=self.bearer("admin"))[1])
+
+    def test_no_response_to_a_reader_quotes_a_command_or_its_output(self):
+        self.start()
+        self.check({**JOBS, **PROGRAMS})
+
+    def test_nor_does_one_about_the_replicas_of_an_earlier_release(self):
+        self.start(releases.unpack("0.3.0", self.root))
+        self.check(JOBS)
+
+    def test_the_name_of_a_job_does_not_make_its_output_public(self):
+        self.start()
+        self.apply(self.b, name="image", image="example/web", mode="global", manual="only", restart="never",
+                   **probe("liveness"))
+        self.assertEqual(self.b.api("POST", "/v1/jobs/image/run", {})[0], 200)
+        until(lambda: MARKER in json.dumps(self.get("admin", "/v1/jobs")), "the run fails", self.b)
+        self.assertRegex(self.get("read", "/v1/jobs")[0]["last_run"]["detail"],
+                         r"^image on [ab]: its liveness probe failed 2 times: \(hidden\)$")
+
+    def test_a_reader_sees_all_reasons_that_quote_nothing(self):
+        self.start()
+        jobs = {"exits": ({"image": "fake/exit:3", "restart": "never"}, "has failed on a: exited with status 3"),
+                "missing": ({"image": "fake/missing"}, "image fake/missing is nowhere to be found"),
+                "large": ({"memory": "1TiB"}, "1 of 1 not placed: "),
+                "waits": ({"after": [{"job": "shop/large"}]}, "waiting for shop/large"),
+                "stops": ({}, "stops on a: scaled down")}
+        for name, (fields, _) in jobs.items():
+            self.deploy(name, {**fields, "labels": {"summary": "a label"}})
+        until(lambda: self.healthy_on(self.b, "shop/stops"), "it runs", self.a)
+        self.assertEqual(self.b.cli("stop", "shop/stops").code, 0)
+
+        def seen():
+            events = [self.get("read", "/v1/events?node=" + node) for node in "ab"]
+            return json.dumps([events, *(self.get("read", f"/v1/jobs/shop/{name}") for name in jobs)])
+        until(lambda: all(shown in seen() for _, shown in jobs.values()), "a reader sees each reason", self.a)
+        self.assertNotIn("(hidden)", seen())
+
+
+if __name__ == "__main__":
+    main()
