@@ -4,18 +4,26 @@
 #include "node/job/route_rules.h"
 #include "placement/history/record.h"
 
+#include <algorithm>
+
 namespace shoal::gateway {
 namespace {
 
-// Returns the port of the gateway that the job takes on its nodes, or 0.
-std::uint16_t contested_port(const Settings& settings, const job::Spec& spec) {
-    if (spec.replicas == 0 && !spec.global) return 0;
-    for (const job::PortWish& wish : spec.container.ports) {
-        if (wish.reach != job::PortReach::Published || wish.host_port == 0) continue;
-        for (const auto port : {settings.http_port, settings.https_port}) {
-            const auto wanted = job::span_of(job::Protocol::Tcp, port);
-            if (job::span_at(wish.host_port, wish).overlaps(wanted)) return port;
-        }
+bool takes_port(const job::Spec& spec, std::uint16_t port) {
+    if (spec.replicas == 0 && !spec.global) return false;
+    const auto wanted = job::span_of(job::Protocol::Tcp, port);
+    return std::ranges::any_of(spec.container.ports, [&](const job::PortWish& wish) {
+        return wish.reach == job::PortReach::Published && wish.host_port != 0 &&
+               job::span_at(wish.host_port, wish).overlaps(wanted);
+    });
+}
+
+// Returns a port of the gateway that the job takes on its nodes and did not take `before`, or 0.
+std::uint16_t contested_port(const Settings& settings, const job::Spec& spec,
+                             const job::Spec* before = nullptr) {
+    for (const auto port : {settings.http_port, settings.https_port}) {
+        if (takes_port(spec, port) && (before == nullptr || !takes_port(*before, port)))
+            return port;
     }
     return 0;
 }
@@ -35,13 +43,15 @@ bool is_of_same_file(const job::Spec& spec, const std::string& other) {
                                   job::project_of(other) == job::project_of(spec.name));
 }
 
-Result<void> admit_published_ports(const Cluster& cluster, const job::Spec& spec) {
-    const auto port = contested_port(cluster.settings, spec);
+// `before` is null if a client submits the whole job. Otherwise no client has checked its file.
+Result<void> admit_published_ports(const Cluster& cluster, const job::Spec& spec,
+                                   const job::Spec* before) {
+    const auto port = contested_port(cluster.settings, spec, before);
     if (port == 0) return {};
     if (!spec.routes.empty()) return port_conflict(port, spec.name, "its routes");
     if (!cluster.settings.ui.empty()) return port_conflict(port, spec.name, "shoal's API");
     for (const auto& name : cluster.view.routed) {
-        if (is_of_same_file(spec, name)) continue;
+        if (before == nullptr ? is_of_same_file(spec, name) : name == spec.name) continue;
         return port_conflict(port, spec.name, "the routes of " + name);
     }
     return {};
@@ -67,10 +77,7 @@ Result<void> admit_route(const Cluster& cluster, const Table& table, const job::
                     " has this route; use another host or path, or remove it there");
 }
 
-}  // namespace
-
-Result<void> admit_job(const Cluster& cluster, const job::Spec& spec) {
-    if (auto good = admit_published_ports(cluster, spec); !good) return good;
+Result<void> admit_routes(const Cluster& cluster, const job::Spec& spec) {
     if (spec.routes.empty()) return {};
     const Table table = make_table(cluster);
     for (const job::Route& route : spec.routes) {
@@ -85,6 +92,19 @@ Result<void> admit_job(const Cluster& cluster, const job::Spec& spec) {
         if (port != 0) return port_conflict(port, name, "the routes of " + spec.name);
     }
     return {};
+}
+
+}  // namespace
+
+Result<void> admit_job(const Cluster& cluster, const job::Spec& spec) {
+    if (auto good = admit_published_ports(cluster, spec, nullptr); !good) return good;
+    return admit_routes(cluster, spec);
+}
+
+Result<void> admit_change(const Cluster& cluster, const job::Spec& before, const job::Spec& after) {
+    if (auto good = admit_published_ports(cluster, after, &before); !good) return good;
+    if (after.routes == before.routes) return {};
+    return admit_routes(cluster, after);
 }
 
 Result<void> admit_settings(const Cluster& cluster) {

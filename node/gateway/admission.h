@@ -9,6 +9,11 @@ namespace shoal::gateway {
 // job and the gateway need the same port. Malformed: a route cannot be served.
 [[nodiscard]] Result<void> admit_job(const Cluster& cluster, const job::Spec& spec);
 
+// Checks only what an action such as `scale` or `resume` adds to a stored job, so that a job that
+// is already in conflict can still be scaled, restarted and stopped.
+[[nodiscard]] Result<void> admit_change(const Cluster& cluster, const job::Spec& before,
+                                        const job::Spec& after);
+
 // Checks settings that are about to be written, and are those of `cluster`.
 [[nodiscard]] Result<void> admit_settings(const Cluster& cluster);
 

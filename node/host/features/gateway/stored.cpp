@@ -126,4 +126,9 @@ Result<void> admit_job(const Member& member, const job::Spec& spec) {
     return shoal::gateway::admit_job({member.cluster().view(), settings}, spec);
 }
 
+Result<void> admit_change(const Member& member, const job::Spec& before, const job::Spec& after) {
+    const auto settings = read_settings(member.cluster());
+    return shoal::gateway::admit_change({member.cluster().view(), settings}, before, after);
+}
+
 }  // namespace shoal::host::gateway

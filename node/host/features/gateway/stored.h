@@ -72,5 +72,7 @@ void write_entry(Member& member, const std::string& key, std::optional<Blob> bod
 
 // See node/gateway/admission.h.
 [[nodiscard]] Result<void> admit_job(const Member& member, const job::Spec& spec);
+[[nodiscard]] Result<void> admit_change(const Member& member, const job::Spec& before,
+                                        const job::Spec& after);
 
 }  // namespace shoal::host::gateway

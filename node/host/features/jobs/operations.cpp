@@ -282,15 +282,19 @@ OperationResult<job::Spec> runnable_spec(const placement::View& view, const job:
     return spec;
 }
 
+// A renewal or a weight starts from the job as it was written, and so keeps its release.
+bool keeps_release(Action action) {
+    return action == Action::Renew || action == Action::Weigh;
+}
+
 // Returns the job that a change starts from: the one in force, or after a failure the one that
-// `resume` tries again. A renewal or a weight starts from the job as it was written, and so keeps
-// its release.
+// `resume` tries again.
 OperationResult<job::Spec> spec_to_change(const Sight& sight, const job::Spec& in_force,
                                           Action action) {
     using placement::ReleaseState;
     const auto& view = sight.cluster.view();
     const auto& name = in_force.name;
-    if (action == Action::Renew || action == Action::Weigh) return *view.wish(name);
+    if (keeps_release(action)) return *view.wish(name);
     if (action == Action::Run) return runnable_spec(view, in_force);
     if (action == Action::Promote && !placement::report_release(view, in_force).canary) {
         return reject(Errc::Conflict, "job '" + name + "' has no canaries to promote");
@@ -383,6 +387,11 @@ void change(Member& member, const Caller& caller, const ChangeRequest& request,
                             : spec_to_change(member.sight(), *known, request.action);
     if (spec) spec = changed_spec(std::move(*spec), request, member.clock().wall());
     if (!spec) return done(reject(spec.error()));
+    if (!is_repeated && !keeps_release(request.action)) {
+        if (const auto good = gateway::admit_change(member, *known, *spec); !good) {
+            return done(reject(good.error().code, good.error().detail, "shoal route ls"));
+        }
+    }
     spec->release = agent::release_of(cluster.store(), *spec);
     member.submit(client_job(member, std::move(*spec), options),
                   completing(cluster, options.submission, subject_of(request.name), done));
