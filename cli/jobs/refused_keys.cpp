@@ -2,6 +2,7 @@
 
 #include "cli/text/text.h"
 #include "node/compose/first_release.h"
+#include "node/manifests/manifests.h"
 
 #include <fmt/format.h>
 
@@ -47,6 +48,12 @@ bool was_once_needed(const compose::Path& area) {
            compose::lies_within(area, {"networks"});
 }
 
+// Scripts still name the fields of a Helm hook that earlier releases deployed.
+bool is_named_by(const compose::Finding& finding, compose::Path area) {
+    if (manifests::is_skipped_hook(finding)) area.resize(1);
+    return compose::lies_within(finding.path, area);
+}
+
 // Who names these keys goes without them, as under 0.1.0. Beside a node of that release, nothing
 // else would be taken.
 void ignore_networks(const compose::Path& area, compose::Project& project) {
@@ -83,7 +90,7 @@ Outcome<void> judge_keys(ComposeFile& file, const ComposeWords& words) {
         if (finding.why == compose::kLeftOutAsBefore) ignore_networks(finding.path, file.project);
         bool is_allowed = false;
         for (auto& [area, used] : allowed) {
-            if (compose::lies_within(finding.path, area)) is_allowed = used = true;
+            if (is_named_by(finding, area)) is_allowed = used = true;
         }
         const bool refused = (is_refused(finding) || words.strict) && !is_allowed;
         (refused ? file.refused : file.ignored).push_back(finding);

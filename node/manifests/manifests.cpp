@@ -138,15 +138,22 @@ tl::expected<compose::Project, std::vector<compose::Problem>> load(const Source&
     report.report_unknown_keys();
     // Otherwise `up` would remove all jobs of the project.
     if (workloads.empty() && std::ranges::none_of(report.findings, compose::is_refused)) {
-        report.problems.add({},
-                            "the manifests have no workload; expected a Deployment, a StatefulSet, "
-                            "a DaemonSet, a Job, a CronJob or a Pod");
+        const std::string hooks = std::ranges::any_of(report.findings, is_skipped_hook)
+                                      ? " apart from Helm hooks that are left out"
+                                      : "";
+        report.problems.add({}, "the manifests have no workload" + hooks +
+                                    "; expected a Deployment, a StatefulSet, "
+                                    "a DaemonSet, a Job, a CronJob or a Pod");
     }
     compose::Project out{.name = named.name, .named_by = named.named_by};
     if (report.problems.empty()) add_services(workloads, report, out);
     if (!report.problems.empty()) return problems_of(report);
     add_report(report, out);
     return out;
+}
+
+bool is_skipped_hook(const compose::Finding& finding) {
+    return finding.why.starts_with(kSkippedHook);
 }
 
 tl::expected<compose::Named, std::vector<compose::Problem>> load_name(const Source& source) {

@@ -27,6 +27,9 @@ struct Source {
 [[nodiscard]] tl::expected<compose::Project, std::vector<compose::Problem>> load(
     const Source& source);
 
+// Whether the finding reports a Helm hook that is left out as a whole.
+[[nodiscard]] bool is_skipped_hook(const compose::Finding& finding);
+
 [[nodiscard]] tl::expected<compose::Named, std::vector<compose::Problem>> load_name(
     const Source& source);
 

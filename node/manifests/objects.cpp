@@ -13,6 +13,8 @@ constexpr std::size_t kLabelMax = 63;
 constexpr std::size_t kObjectNameMax = 253;
 constexpr std::string_view kNamespacedKinds =
     "Service ConfigMap Secret PersistentVolumeClaim Ingress HorizontalPodAutoscaler ServiceAccount";
+constexpr std::string_view kDeployEvents =
+    "pre-install post-install pre-upgrade post-upgrade crd-install";
 
 std::optional<Object> object_of(const Document& document, Report& report) {
     const Value& root = document.root;
@@ -37,6 +39,27 @@ std::optional<Object> object_of(const Document& document, Report& report) {
                   Field{report, root, {kind + "/" + name}, root.mark}};
 }
 
+// Returns the events of a Helm hook that neither an installation nor an upgrade runs. The result is
+// empty for every other object.
+std::string events_of_skipped_hook(const Object& object) {
+    if (!is_said(at(at(at(object.root.value(), "metadata"), "annotations"), "helm.sh/hook"))) {
+        return {};
+    }
+    const auto list =
+        lower(object.root.peek("metadata").peek("annotations").peek("helm.sh/hook").text());
+    std::vector<std::string> events;
+    for (const auto entry : split(list, ',')) {
+        const auto event = trim(entry, " \t\r\n");
+        if (is_listed(event, kDeployEvents)) return {};
+        if (!event.empty()) events.emplace_back(event);
+    }
+    return join(events, ", ");
+}
+
+bool is_deployed(const Object& object) {
+    return events_of_skipped_hook(object).empty();
+}
+
 // It decides the namespace if no workload has one.
 const Object* first_in_a_namespace(const std::vector<Object>& objects) {
     const auto found = std::ranges::find_if(objects, [](const Object& object) {
@@ -55,7 +78,7 @@ std::string namespace_of(const std::vector<Object>& objects) {
     for (const Object& object : objects) {
         if (object.name_space.empty() || !is_listed(object.kind, kWorkloadKinds)) continue;
         if (first == nullptr) first = &object;
-        if (object.name_space == first->name_space) continue;
+        if (object.name_space == first->name_space || !is_deployed(object)) continue;
         object.root.error("its namespace is " + shown(object.name_space) + ", but that of " +
                           shown(first->name) + " is " + shown(first->name_space) +
                           "; run one 'shoal up' for each namespace");
@@ -82,9 +105,16 @@ Objects read_objects(const Documents& documents, Report& report) {
     for (const Document& document : documents.all()) {
         if (auto object = object_of(document, report)) found.push_back(std::move(*object));
     }
+    // A skipped hook still names the namespace, and so the project, if no other object does.
+    std::stable_partition(found.begin(), found.end(), is_deployed);
     Objects out{.name_space = namespace_of(found)};
     std::map<std::vector<std::string>, std::size_t> positions;
     for (Object& object : found) {
+        if (const auto events = events_of_skipped_hook(object); !events.empty()) {
+            object.root.ignore(std::string{kSkippedHook} + shown(events) +
+                               ", and shoal deploys only the hooks of an install or an upgrade");
+            continue;
+        }
         if (object.name_space.empty()) object.name_space = out.name_space;
         if (object.name_space != out.name_space && is_listed(object.kind, kNamespacedKinds)) {
             object.root.warn("it is not in the namespace of the workloads, " +

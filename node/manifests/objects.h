@@ -12,6 +12,9 @@ namespace shoal::manifests {
 inline constexpr std::string_view kWorkloadKinds =
     "Deployment StatefulSet DaemonSet ReplicaSet ReplicationController Pod Job CronJob";
 
+// The finding about a Helm hook that is left out begins with these words.
+inline constexpr std::string_view kSkippedHook = "it is a Helm hook for ";
+
 struct Object {
     std::string kind;  // "KIND.GROUP" if the group is not one of Kubernetes' own
     std::string name;
@@ -28,7 +31,8 @@ struct Objects {
 };
 
 // As with `kubectl apply`, an object replaces an earlier one of the same kind and name, and an
-// object without a namespace joins that of the others.
+// object without a namespace joins that of the others. Helm's hooks for deletion, rollback and
+// tests are reported and left out.
 [[nodiscard]] Objects read_objects(const Documents& documents, Report& report);
 
 // Accepts the fields that all metadata may have.
