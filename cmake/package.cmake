@@ -91,6 +91,7 @@ install(TARGETS shoal RUNTIME DESTINATION /usr/bin)
 install(FILES ${parts}/shoal.service ${parts}/shoal-containers.service ${parts}/shoal-drain.service
     DESTINATION /usr/lib/systemd/system)
 install(FILES ${parts}/agent.yaml DESTINATION /etc/shoal)
+install(FILES ${parts}/needrestart.conf DESTINATION /etc/needrestart/conf.d RENAME shoal.conf)
 install(FILES ${made}/shoal.1.gz DESTINATION /usr/share/man/man1)
 install(FILES ${made}/copyright ${made}/changelog.Debian.gz ${made}/changelog.gz ${made}/third-party-notices.gz
     DESTINATION /usr/share/doc/shoal)
@@ -100,7 +101,7 @@ install(FILES ${made}/bash DESTINATION /usr/share/bash-completion/completions RE
 install(FILES ${made}/zsh DESTINATION /usr/share/zsh/vendor-completions RENAME _shoal)
 install(FILES ${made}/fish DESTINATION /usr/share/fish/vendor_completions.d RENAME shoal.fish)
 
-file(WRITE ${made}/conffiles "/etc/shoal/agent.yaml\n")
+file(WRITE ${made}/conffiles "/etc/shoal/agent.yaml\n/etc/needrestart/conf.d/shoal.conf\n")
 set(CPACK_INSTALL_PREFIX /usr)
 set(CPACK_SET_DESTDIR ON)
 set(CPACK_STRIP_FILES ON)

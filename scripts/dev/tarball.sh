@@ -38,6 +38,8 @@ check_tarball() {
     for file in etc/shoal/agent.yaml usr/lib/systemd/system/shoal{,-containers,-drain}.service usr/lib/shoal/{prerm,postrm}; do
         cmp "$top/files/$file" "cmake/package/${file##*/}" || die "the tarball has a wrong $file"
     done
+    cmp "$top/files/etc/needrestart/conf.d/shoal.conf" cmake/package/needrestart.conf ||
+        die 'the tarball has a wrong configuration for needrestart'
     versions=$(readelf --version-info "$top/files/usr/bin/shoal")
     [[ $versions == *GLIBC_2* && $versions != *CURL_* ]] ||
         die "the program asks for Debian's versions of the symbols of libcurl, which other distributions lack"
