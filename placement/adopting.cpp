@@ -55,7 +55,11 @@ void Executor::listed(Instant now, const std::vector<ContainerReport>& container
         reconsider(now, report.id, out);
     }
     for (const ContainerReport& report : containers) {
-        if (!report.id.name.empty()) review_pod_orphan(view_, orphans_, report.id, out);
+        if (report.id.name.empty()) continue;
+        if (report.state == ContainerState::Running || report.state == ContainerState::Exited) {
+            use_volumes(report.id, out);
+        }
+        review_pod_orphan(view_, orphans_, report.id, out);
     }
     std::vector<ContainerId> over;
     for (const auto& [id, run] : runs_.all()) {

@@ -244,7 +244,7 @@ void Executor::reported(Instant now, const ContainerReport& report, Effects& out
     if (!run->pod && report.id == id) return replica_reported(now, report, out);
     orphans_.erase(report.id);
     if (report.state == ContainerState::Running || report.state == ContainerState::Exited) {
-        use_volumes(id, out);
+        use_volumes(report.id, out);
     }
     Supervisor{*this, now, id, out}.step_pod(
         [&](Pod& pod, PodStep& step) { pod.reported(report, step); });

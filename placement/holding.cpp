@@ -28,6 +28,13 @@ std::string owner_of(const Promise& promise, const VolumeId& id) {
     return implied ? promise.slot.job : std::string{};
 }
 
+bool is_mounted_by(const Promise& promise, const ContainerId& container, const VolumeId& id) {
+    return std::ranges::any_of(promise.spec.container.mounts, [&](const Mount& mount) {
+        return mount.kind == MountKind::Volume && mount.source == id.name &&
+               mount.container == container.name;
+    });
+}
+
 // The lowest version of a copy that is created now. The records of a forgotten node are gone, so a
 // new copy cannot be numbered after them. The time of creation orders it after that node's copy.
 std::uint64_t version_at(WallTime now) {
@@ -190,14 +197,15 @@ void Executor::publish_volumes(const Promise& promise, Effects& out) const {
 }
 
 // Something runs with these volumes: from now on there may be data in them, newer than in
-// directories that were only found.
+// directories that were only found. A used volume is never created again, so a volume of a pod
+// stays unused until a container that mounts it has run.
 void Executor::use_volumes(const ContainerId& id, Effects& out) {
-    const Promise* promise = ledger_.find(id);
+    const Promise* promise = ledger_.find(replica_id(id));
     if (promise == nullptr) return;
     Batch rows;
     for (const VolumeId& volume : volumes_of(*promise)) {
         const VolumeRecord* known = volumes_.find(volume);
-        if (known == nullptr) continue;
+        if (known == nullptr || !(known->used || is_mounted_by(*promise, id, volume))) continue;
         VolumeRecord record = *known;
         record.used = true;
         if (record.version == kVersionFound) record.version = version_at(wall_);
@@ -241,7 +249,11 @@ void Executor::drop_volumes_of(const Promise& over, Effects& out) {
     if (!deleted) return;
     for (const VolumeId& id : volumes_of(over)) {
         const VolumeRecord* record = volumes_.find(id);
-        if (record != nullptr && !record->job.empty()) remove_volume(id, out);
+        if (record == nullptr) continue;
+        // Another job may mount the volume by its name, and may have outlived its owner.
+        const auto owner = view_.jobs.find(record->job);
+        const bool is_owner_deleted = owner != view_.jobs.end() && !owner->second.spec;
+        if (record->job == over.slot.job || is_owner_deleted) remove_volume(id, out);
     }
 }
 

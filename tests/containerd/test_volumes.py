@@ -124,6 +124,33 @@ class Volumes(ProcessTest):
         until(lambda: self.volumes() == [], "its volume is gone", self.agent)
         until(lambda: [name for name in self.folders() if not name.startswith(".")] == [], "and its folder", self.agent)
 
+    def test_only_the_removal_of_its_owner_deletes_an_anonymous_volume(self):
+        text = SHOP.replace("COMMAND", COUNTS).replace("test/busybox:1", "test/keeping:1")
+        self.up(text.replace('    volumes: ["data:/data"]\n', ""))
+        self.says("shop/db", "start\n")
+        (volume,) = self.volumes()
+        for words in (["stop", "shop"],
+                      ["run", "-d", "--name", "look", "--init", "-v", volume["volume"] + ":/x:ro", "test/busybox:1",
+                       "sleep", "600"],
+                      ["rm", "-y", "look"]):
+            ran = self.agent.cli(*words)
+            self.assertEqual(ran.code, 0, ran)
+        until(lambda: not self.agent.api("GET", "/v1/slots?ending=1")[1], "the other job has ended", self.agent)
+        self.assertEqual(self.agent.cli("start", "shop").code, 0)
+        self.assertEqual(self.agent.cli("exec", "shop/db", "cat", "/data/starts").out, "start\n" * 2)
+
+    def test_a_used_volume_whose_directory_is_missing_is_not_created_again(self):
+        self.up(SHOP.replace("COMMAND", COUNTS))
+        self.says("shop/db", "start\n")
+        disk = os.path.join(self.agent.data, "volumes")
+        os.rename(disk, disk + ".away")
+        (container,) = self.containerd.pids().values()
+        os.kill(container, 9)
+        self.shows(self.agent, ["ps", "shop/db"], "waits for volume shop_data.0")
+        self.assertFalse(os.path.exists(disk))
+        os.rename(disk + ".away", disk)
+        self.says("shop/db", "start\n" * 2)
+
     def test_a_new_volume_belongs_to_who_is_to_write_in_it(self):
         notes = "sh -c 'touch /srv/notes/log && ls -ln /srv && ls -ldn /run/fish; exec sleep 1000'"
         text = SHOP.replace("COMMAND", notes + '\n    user: "1234:77"').replace("data:/data", "data:/srv/notes")

@@ -135,6 +135,39 @@ TEST(ImpliedHolders, LetItGoThoughTheJobHasBeenMadeAnew) {
     EXPECT_EQ(all<DeleteVolume>(lone.reports(id, ContainerState::Gone)).size(), 1U);
 }
 
+TEST(ImpliedHolders, KeepItWhenAnotherJobThatMountsItIsDeleted) {
+    LoneExecutor lone;
+    (void)lone.starts();
+    const auto owner = implied(job());
+    (void)lone.learns(owner);
+    (void)lone.runs(owner);
+    auto stopped = owner;
+    stopped.replicas = 0;
+    (void)lone.learns(stopped, 2);
+    (void)lone.reports({{"web", 0}, 1}, ContainerState::Gone);
+    const auto reader = with_volume(job(1, 1, "look"));
+    (void)lone.learns(reader);
+    const auto id = lone.runs(reader);
+    ASSERT_EQ(lone.machine().ledger().with_volume(kData).size(), 1U);
+    EXPECT_TRUE(all<DeleteVolume>(lone.learns_of_deletion("look")).empty());
+    EXPECT_TRUE(all<DeleteVolume>(lone.reports(id, ContainerState::Gone)).empty());
+    EXPECT_EQ(all<DeleteVolume>(lone.learns_of_deletion("web")).size(), 1U);
+}
+
+TEST(ImpliedHolders, LetItGoWithTheLastJobThatMountsItOnceItsOwnerIsDeleted) {
+    LoneExecutor lone;
+    (void)lone.starts();
+    (void)lone.learns(implied(job()));
+    const auto owner = lone.runs(implied(job()));
+    const auto spec = with_volume(job(1, 1, "look"));
+    (void)lone.learns(spec);
+    const auto reader = lone.runs(spec);
+    (void)lone.learns_of_deletion("web");
+    EXPECT_TRUE(all<DeleteVolume>(lone.reports(owner, ContainerState::Gone)).empty());
+    (void)lone.learns_of_deletion("look");
+    EXPECT_EQ(all<DeleteVolume>(lone.reports(reader, ContainerState::Gone)).size(), 1U);
+}
+
 TEST(ImpliedHolders, LeaveNoFolderOfAStartThatFailed) {
     LoneExecutor lone;
     (void)lone.starts();

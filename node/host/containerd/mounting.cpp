@@ -186,7 +186,10 @@ Awaitable<Result<void>> make_source(Site& site, const placement::ContainerId& co
         const auto id = volume_of(mount, container);
         FirstContent content{.path = mount.target, .copy = mount.copy, .user = root.user};
         const auto make = [where = site.settings.volumes, id, folder, content = std::move(content),
-                           layers = root.layers] {
+                           layers = root.layers, must_exist = mount.external]() -> Result<void> {
+            if (must_exist && !volumes::is_there(where, id)) {
+                return fail(Errc::NotFound, "the directory " + folder + " is missing");
+            }
             return make_volume(where, id, folder, content, layers);
         };
         Disks::Errand errand{volumes::place_of(id), "creating a volume"};

@@ -68,6 +68,11 @@ Result<void> Containers::open() {
 
 void Containers::begin(const ClusterView& cluster, const Result<void>& opened) {
     cluster_ = cluster;
+    volume_guard_ = std::make_unique<VolumeGuard>(
+        loop_, *cluster_, world_.volume_root, world_.disks,
+        VolumeGuard::Listener{.start = std::bind_front(&Containers::start_with_volumes, this),
+                              .waits = std::bind_front(&Containers::report_waiting, this),
+                              .log_event = world_.log_volume_event});
     if (!opened) return try_again(opened.error().detail);
     go();
 }
@@ -132,7 +137,15 @@ void Containers::try_again(const std::string& why) {
 }
 
 void Containers::start(const agent::StartContainer& what) {
-    if (!runtime_) return;
+    if (runtime_) volume_guard_->start(what);
+}
+
+void Containers::report_waiting(const placement::ContainerId& id, const std::string& reason) const {
+    world_.feed(agent::RuntimeReported{
+        {.id = id, .state = placement::ContainerState::Pulling, .detail = reason}});
+}
+
+void Containers::start_with_volumes(const agent::StartContainer& what) {
     if (world_.wall &&
         catalog::awaits_variables(cluster_->view(), what.id.slot.job, world_.wall())) {
         awaiting_files_.insert_or_assign(what.id, what);
@@ -152,9 +165,7 @@ void Containers::start(const agent::StartContainer& what) {
     }
     if (!loaded) {
         awaiting_files_.insert_or_assign(what.id, what);
-        return world_.feed(agent::RuntimeReported{{.id = what.id,
-                                                   .state = placement::ContainerState::Pulling,
-                                                   .detail = loaded.error().detail}});
+        return report_waiting(what.id, loaded.error().detail);
     }
     if (const auto opened = open_docker_sockets(whole); !opened) {
         return world_.feed(agent::RuntimeReported{{.id = what.id,
@@ -199,6 +210,7 @@ void Containers::files_changed() {
 
 void Containers::stop(const agent::StopContainer& what) {
     awaiting_files_.erase(what.id);
+    if (volume_guard_) volume_guard_->cancel(what.id);
     if (services_) return services_->part(what, [this, what] { runtime_->stop(what); });
     if (runtime_) return runtime_->stop(what);
     if (!missing_.empty()) return unstopped_.push_back(what);

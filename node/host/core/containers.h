@@ -6,6 +6,7 @@
 #include "node/host/core/device_watch.h"
 #include "node/host/core/scratch_sweeper.h"
 #include "node/host/core/service_watch.h"
+#include "node/host/core/volume_guard.h"
 #include "node/host/runtime/runtime.h"
 #include "node/host/sys/alarm.h"
 #include "node/host/view/cluster_view.h"
@@ -44,6 +45,8 @@ public:
         std::string scratch_root{};
         std::function<WallTime()> wall{};
         OpenDockerSocket open_docker_socket{};
+        std::string volume_root{};
+        std::function<void(const std::string&)> log_volume_event{};
     };
 
     Containers(asio::io_context& loop, World world);
@@ -77,6 +80,8 @@ public:
     [[nodiscard]] const NetworkNews* network() const { return network_ ? &*network_ : nullptr; }
 
 private:
+    void start_with_volumes(const agent::StartContainer& what);
+    void report_waiting(const placement::ContainerId& id, const std::string& reason) const;
     [[nodiscard]] Result<void> open_docker_sockets(agent::StartContainer& request) const;
     void publish_network();
     void go();
@@ -86,6 +91,7 @@ private:
     World world_;
     ScratchSweeper scratch_;
     std::optional<ClusterView> cluster_;
+    std::unique_ptr<VolumeGuard> volume_guard_;
     std::unique_ptr<Runtime> runtime_;
     std::string missing_;                          // why there is none yet
     std::vector<agent::StopContainer> unstopped_;  // until there is one

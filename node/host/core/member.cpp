@@ -146,6 +146,10 @@ void Member::make_parts(const Secret& key, std::uint64_t boot) {
                             .node_name = birth_.facts.name,
                             .node_address = birth_.advertised.ip,
                             .scratch_root = birth_.data_dir + volumes::kScratchInData};
+    world.volume_root = birth_.volume_path;
+    world.log_volume_event = [this](const std::string& text) {
+        reporter_.tell("volume", "", text);
+    };
     world.wall = [this] { return clock().wall(); };
     world.decrypt_secret = [this](const std::string& name, const placement::SecretRecord& record) {
         return decrypt_secret(dependencies_.signer, name, record);

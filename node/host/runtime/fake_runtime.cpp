@@ -1,6 +1,7 @@
 #include "node/host/runtime/fake_runtime.h"
 
 #include "node/host/logs/layout.h"
+#include "node/host/oci/ending.h"
 #include "node/host/oci/image.h"
 #include "node/host/volumes/directories.h"
 
@@ -135,6 +136,22 @@ void FakeRuntime::start(const placement::StartContainer& request) {
              .detail = "image fake/missing is nowhere to be found"});
         return;
     }
+    if (image == "fake/no-program") {
+        const auto& container = request.container;
+        const auto& words = container.entrypoint.empty() ? container.command : container.entrypoint;
+        const auto error = "unable to start container process: exec: \"" +
+                           (words.empty() ? "" : words.front()) + "\": no such file or directory";
+        say({.id = request.id,
+             .state = ContainerState::StartFailed,
+             .detail = oci::describe_start_failure(error)});
+        return;
+    }
+    if (const auto written = write_to_volumes(request); !written) {
+        say({.id = request.id,
+             .state = ContainerState::StartFailed,
+             .detail = written.error().detail});
+        return;
+    }
     if (image.starts_with(kExits)) {
         const auto code = std::atoi(std::string{image.substr(kExits.size())}.c_str());
         print(places_.logs, request.id, "stderr",
@@ -154,12 +171,6 @@ void FakeRuntime::start(const placement::StartContainer& request) {
         print(places_.logs, request.id, "stderr", name + " has something to complain about\n");
     }
     if (image == "fake/files") print_files(places_.logs, request.id, request.container.files);
-    if (const auto written = write_to_volumes(request); !written) {
-        say({.id = request.id,
-             .state = ContainerState::StartFailed,
-             .detail = written.error().detail});
-        return;
-    }
     running_[request.id] = request.container.image;
     save(request.id);
     say(runs(request.id, image));

@@ -130,6 +130,29 @@ struct PodsAndProbes : testing::Test {
     Claim claim;
 };
 
+TEST_F(PodsAndProbes, AVolumeIsUsedOnlyOnceAContainerThatMountsItHasRun) {
+    auto spec = pod_job();
+    spec.container.mounts = {{.source = "of-setup", .target = "/a", .container = "setup"},
+                             {.source = "of-main", .target = "/b"},
+                             {.source = "of-logs", .target = "/c", .container = "logs"}};
+    const auto used = [&] {
+        Requests names;
+        for (const auto& [id, record] : lone.machine().volumes().all()) {
+            if (record.used) names.push_back(id.name);
+        }
+        return names;
+    };
+    place(spec);
+    report("proxy", ContainerState::Running);
+    EXPECT_EQ(used(), Requests{});
+    report("setup", ContainerState::Exited);
+    EXPECT_EQ(used(), Requests{"of-setup"});
+    report("", ContainerState::Running);
+    EXPECT_EQ(used(), (Requests{"of-main", "of-setup"}));
+    restart_agent(spec, {"", "proxy", "logs"});
+    EXPECT_EQ(used(), (Requests{"of-logs", "of-main", "of-setup"}));
+}
+
 TEST_F(PodsAndProbes, ReadinessRestartsNothing) {
     failing = {"ready"};
     run_all(with_probe(job(), ProbeType::Readiness, "ready"));
