@@ -1,6 +1,6 @@
 #include "chaos/awards.h"
 
-#include "placement/spread.h"
+#include "placement/rules/spread.h"
 
 #include <algorithm>
 

@@ -3,7 +3,7 @@
 
 #include "chaos/world.h"
 #include "node/catalog/services.h"
-#include "placement/view.h"
+#include "placement/model/view.h"
 
 #include <string>
 #include <vector>

@@ -2,9 +2,9 @@
 #include "chaos/oracles.h"
 #include "chaos/ports.h"
 #include "node/agent/node_settings.h"
-#include "placement/copies/queries.h"
-#include "placement/runs/run_rules.h"
-#include "placement/slots.h"
+#include "placement/rules/copy_queries.h"
+#include "placement/rules/run_rules.h"
+#include "placement/rules/slots.h"
 
 #include <algorithm>
 

@@ -2,8 +2,8 @@
 #include "chaos/oracles.h"
 #include "chaos/ports.h"
 #include "node/agent/grave.h"
-#include "placement/slots.h"
-#include "placement/waiting.h"
+#include "placement/rules/slots.h"
+#include "placement/rules/waiting.h"
 
 #include <algorithm>
 #include <set>

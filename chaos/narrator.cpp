@@ -1,7 +1,7 @@
 #include "chaos/narrator.h"
 
 #include "node/base/overloaded.h"
-#include "placement/copies/records.h"
+#include "placement/model/copy_records.h"
 
 #include <array>
 #include <cstdio>

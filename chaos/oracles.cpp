@@ -1,8 +1,8 @@
 #include "chaos/oracles.h"
 
 #include "chaos/catalog.h"
-#include "placement/implied.h"
-#include "placement/slots.h"
+#include "placement/rules/implied.h"
+#include "placement/rules/slots.h"
 
 #include <algorithm>
 #include <utility>

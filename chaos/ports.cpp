@@ -1,7 +1,7 @@
 #include "chaos/ports.h"
 
 #include "node/job/text.h"
-#include "placement/publishing.h"
+#include "placement/rules/publishing.h"
 
 #include <algorithm>
 #include <map>

@@ -25,7 +25,8 @@ struct RunOptions {
 };
 
 // How long after healing each liveness invariant may take to come true. L3 includes the delays
-// before a lost replica is replaced (placement/delays.h) and the 5 s for which a duplicate lingers.
+// before a lost replica is replaced (placement/model/delays.h) and the 5 s for which a duplicate
+// lingers.
 struct LivenessLimits {
     Duration l1 = std::chrono::seconds{10};
     // On top of l1 if a host was lost for good. The node that finds it silent may have been cut off

@@ -1,7 +1,7 @@
 // Invariants of health, of order, of what runs once and of leaving: S20, S21 and S28 to S32.
 #include "chaos/oracles.h"
-#include "placement/releases/rules.h"
-#include "placement/slots.h"
+#include "placement/rules/release_rules.h"
+#include "placement/rules/slots.h"
 #include "store/codec.h"
 
 #include <algorithm>

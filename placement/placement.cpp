@@ -2,14 +2,14 @@
 
 #include "node/base/mutant.h"
 #include "node/base/overloaded.h"
-#include "placement/alerts/alert_controller.h"
+#include "placement/controllers/alert_controller.h"
+#include "placement/controllers/expiry.h"
+#include "placement/controllers/release_controller.h"
+#include "placement/controllers/removal.h"
+#include "placement/controllers/run_controller.h"
 #include "placement/copies/copy_machine.h"
-#include "placement/copies/groups.h"
-#include "placement/expiry/expiry.h"
-#include "placement/releases/release_controller.h"
-#include "placement/removal/removal.h"
-#include "placement/runs/run_controller.h"
-#include "placement/slots.h"
+#include "placement/rules/copy_groups.h"
+#include "placement/rules/slots.h"
 
 #include <algorithm>
 #include <functional>

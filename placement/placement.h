@@ -8,13 +8,13 @@
 
 #include "node/base/random.h"
 #include "node/base/time.h"
-#include "placement/controller.h"
-#include "placement/coordinator.h"
-#include "placement/executor.h"
-#include "placement/notes/note_keeper.h"
-#include "placement/reload/reloader.h"
-#include "placement/types.h"
-#include "placement/view.h"
+#include "placement/controllers/controller.h"
+#include "placement/controllers/note_keeper.h"
+#include "placement/coordinator/coordinator.h"
+#include "placement/executor/executor.h"
+#include "placement/executor/reloader.h"
+#include "placement/model/types.h"
+#include "placement/model/view.h"
 
 #include <cstdint>
 #include <deque>

@@ -3,7 +3,7 @@
 #include "chaos/scenarios/scenario_run.h"
 #include "chaos/scenarios/scenarios.h"
 #include "node/agent/release_records.h"
-#include "placement/history/rollback.h"
+#include "placement/rules/rollback.h"
 
 #include <algorithm>
 #include <chrono>

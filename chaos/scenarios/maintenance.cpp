@@ -5,7 +5,7 @@
 #include "chaos/scenarios/scenario_run.h"
 #include "chaos/scenarios/scenarios.h"
 #include "node/agent/node_settings.h"
-#include "placement/maintenance/rebalance.h"
+#include "placement/rules/rebalance.h"
 
 #include <algorithm>
 #include <chrono>

@@ -4,8 +4,8 @@
 #include "chaos/scenarios/release_oracle.h"
 #include "chaos/scenarios/scenario_run.h"
 #include "chaos/scenarios/scenarios.h"
-#include "placement/rank.h"
-#include "placement/releases/canary.h"
+#include "placement/rules/canary.h"
+#include "placement/rules/rank.h"
 
 #include <algorithm>
 #include <array>

@@ -1,7 +1,7 @@
 // Runs of scheduled jobs and chains under faults (S85 to S89, L34, L35).
 #include "chaos/scenarios/scenario_run.h"
 #include "chaos/scenarios/scenarios.h"
-#include "placement/notes/note_keeper.h"
+#include "placement/controllers/note_keeper.h"
 
 #include <chrono>
 #include <map>

@@ -1,7 +1,7 @@
 // Users move, copy and replace volumes at random, and a fault strikes at a random step of each.
 #include "chaos/scenarios/volume_run.h"
 #include "node/agent/node_settings.h"
-#include "placement/copies/rules.h"
+#include "placement/rules/copy_rules.h"
 
 namespace shoal::chaos {
 namespace {

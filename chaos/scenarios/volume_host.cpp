@@ -1,6 +1,6 @@
 #include "chaos/scenarios/volume_host.h"
 
-#include "placement/copies/rules.h"
+#include "placement/rules/copy_rules.h"
 
 #include <algorithm>
 

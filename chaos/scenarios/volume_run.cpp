@@ -2,7 +2,7 @@
 
 #include "chaos/narrator.h"
 #include "chaos/nemesis.h"
-#include "placement/copies/copy_index.h"
+#include "placement/model/copy_index.h"
 
 #include <algorithm>
 

@@ -1,7 +1,7 @@
 // Scripted losses of a holder or of the target of a move. The script knows what really happened,
 // and so whether a copy may become current (D4) and which one must stay current (D7).
 #include "chaos/scenarios/volume_run.h"
-#include "placement/copies/copy_index.h"
+#include "placement/model/copy_index.h"
 
 #include <algorithm>
 #include <array>

@@ -78,7 +78,8 @@ bool has_port(const std::vector<PublishedPort>& ports, const PublishedPort& port
                        [&](const PublishedPort& one) { return overlap(one, port); });
 }
 
-// Whether any number of the job's replicas fit on a node, as placement/publishing.h will decide.
+// Whether any number of the job's replicas fit on a node, as placement/rules/publishing.h will
+// decide.
 bool shares_its_ports(const Json& job, const Json& nodes) {
     const auto publish = text_at(job, "publish");
     if (is_global(job) || publish == "host") return false;

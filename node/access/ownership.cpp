@@ -6,7 +6,7 @@
 #include "node/job/port_range.h"
 #include "node/job/route_rules.h"
 #include "node/job/shares.h"
-#include "placement/copies/copy_index.h"
+#include "placement/model/copy_index.h"
 
 #include <algorithm>
 #include <map>

@@ -4,7 +4,7 @@
 #pragma once
 
 #include "node/access/grant.h"
-#include "placement/view.h"
+#include "placement/model/view.h"
 
 #include <functional>
 #include <string>

@@ -12,10 +12,10 @@
 #include "node/base/overloaded.h"
 #include "node/job/pod.h"
 #include "node/job/sealed.h"
-#include "placement/copies/records.h"
-#include "placement/older_nodes.h"
-#include "placement/releases/accept.h"
-#include "placement/runs/run_rules.h"
+#include "placement/model/copy_records.h"
+#include "placement/rules/accept.h"
+#include "placement/rules/older_nodes.h"
+#include "placement/rules/run_rules.h"
 
 #include <algorithm>
 #include <optional>
@@ -304,7 +304,7 @@ void Agent::on(Instant /*now*/, const ClientWrite& write, Effects& out) {
                      write.only_if_absent, parse_grave(write.key).has_value()}});
 }
 
-// The accepting node completes the job (placement/releases/accept.h) before it writes it.
+// The accepting node completes the job (placement/rules/accept.h) before it writes it.
 void Agent::on(Instant now, const ClientJob& job, Effects& out) {
     if (!job.pieces.empty()) {
         errands_.push_back(store::Input{files_.submit(job)});

@@ -16,7 +16,7 @@
 #include "node/agent/types.h"
 #include "node/base/random.h"
 #include "node/base/signer.h"
-#include "placement/maintenance/node_maintenance.h"
+#include "placement/controllers/node_maintenance.h"
 #include "placement/placement.h"
 #include "store/store.h"
 #include "trust/trust.h"

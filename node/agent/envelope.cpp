@@ -1,7 +1,7 @@
 #include "node/agent/envelope.h"
 
 #include "membership/codec.h"
-#include "placement/codec.h"
+#include "placement/model/codec.h"
 #include "store/codec.h"
 #include "trust/codec.h"
 

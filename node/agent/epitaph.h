@@ -7,7 +7,7 @@
 
 #include "node/agent/grave.h"
 #include "node/base/bytes.h"
-#include "placement/view.h"
+#include "placement/model/view.h"
 #include "store/types.h"
 
 #include <string>

@@ -1,11 +1,11 @@
-// Where the shared map keeps the settings of a node (placement/maintenance/settings.h).
+// Where the shared map keeps the settings of a node (placement/model/node_settings.h).
 //
 // The mode, the labels and the move each have a key of their own, so a write of one cannot undo a
 // concurrent write of another. Each value is a NodeSettings of which only that part counts.
 #pragma once
 
 #include "node/base/id.h"
-#include "placement/maintenance/settings.h"
+#include "placement/model/node_settings.h"
 #include "store/store.h"
 
 #include <optional>

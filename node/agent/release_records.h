@@ -3,8 +3,8 @@
 #pragma once
 
 #include "node/agent/types.h"
-#include "placement/history/record.h"
-#include "placement/view.h"
+#include "placement/model/view.h"
+#include "placement/rules/release_record.h"
 #include "store/store.h"
 
 #include <cstddef>

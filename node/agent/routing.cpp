@@ -15,7 +15,7 @@
 #include "node/base/utf8.h"
 #include "node/base/wire.h"
 #include "node/job/sealed.h"
-#include "placement/copies/records.h"
+#include "placement/model/copy_records.h"
 
 #include <algorithm>
 #include <optional>

@@ -1,11 +1,11 @@
-// Reads secrets (placement/secrets/secret_record.h) from the shared map.
+// Reads secrets (placement/model/secret_record.h) from the shared map.
 #pragma once
 
 #include "node/base/bytes.h"
 #include "node/base/id.h"
 #include "node/base/result.h"
-#include "placement/container.h"
-#include "placement/secrets/secret_record.h"
+#include "placement/model/container.h"
+#include "placement/model/secret_record.h"
 #include "store/store.h"
 
 #include <functional>

@@ -6,7 +6,7 @@
 #pragma once
 
 #include "node/base/fields.h"
-#include "placement/view.h"
+#include "placement/model/view.h"
 #include "store/types.h"
 
 #include <cstdint>

@@ -9,7 +9,7 @@
 #include "node/base/journal.h"
 #include "node/base/time.h"
 #include "node/job/stored_files.h"
-#include "placement/types.h"
+#include "placement/model/types.h"
 #include "store/types.h"
 #include "trust/types.h"
 

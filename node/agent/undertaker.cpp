@@ -1,7 +1,7 @@
 #include "node/agent/undertaker.h"
 
 #include "node/base/rendezvous.h"
-#include "placement/copies/copy_index.h"
+#include "placement/model/copy_index.h"
 
 #include <algorithm>
 

@@ -8,7 +8,7 @@
 #include "membership/membership.h"
 #include "node/agent/grave.h"
 #include "node/base/time.h"
-#include "placement/view.h"
+#include "placement/model/view.h"
 #include "store/store.h"
 
 #include <vector>

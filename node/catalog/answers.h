@@ -1,7 +1,7 @@
 // Which replicas answer for a job, as far as this node knows.
 #pragma once
 
-#include "placement/view.h"
+#include "placement/model/view.h"
 
 #include <cstdint>
 #include <string>

@@ -1,6 +1,6 @@
 #include "node/catalog/services.h"
 
-#include "placement/releases/canary.h"
+#include "placement/rules/canary.h"
 
 #include <algorithm>
 #include <cstddef>

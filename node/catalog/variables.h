@@ -1,7 +1,7 @@
 // For programs that take the places of others from variables, as they do under Kubernetes.
 #pragma once
 
-#include "placement/view.h"
+#include "placement/model/view.h"
 
 #include <map>
 #include <string>

@@ -2,7 +2,7 @@
 
 #include "node/job/port_range.h"
 #include "node/job/route_rules.h"
-#include "placement/history/record.h"
+#include "placement/rules/release_record.h"
 
 #include <algorithm>
 

@@ -2,7 +2,7 @@
 
 #include "node/gateway/text.h"
 #include "node/job/route_rules.h"
-#include "placement/releases/canary.h"
+#include "placement/rules/canary.h"
 
 #include <algorithm>
 #include <cmath>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "node/gateway/settings.h"
-#include "placement/view.h"
+#include "placement/model/view.h"
 
 #include <cstdint>
 #include <map>

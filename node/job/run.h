@@ -1,5 +1,5 @@
 // The fields of a job with a trigger that the cluster sets. Users cannot submit them.
-// placement/runs/README.md explains how they are used.
+// placement/controllers/runs.md explains how they are used.
 #pragma once
 
 #include "node/base/fields.h"

@@ -1,7 +1,7 @@
 #include "placement/copies/copy_ledger.h"
 
 #include "node/base/mutant.h"
-#include "placement/copies/queries.h"
+#include "placement/rules/copy_queries.h"
 
 #include <algorithm>
 #include <utility>

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "node/base/random.h"
-#include "placement/copies/records.h"
-#include "placement/executor.h"
+#include "placement/executor/executor.h"
+#include "placement/model/copy_records.h"
 
 #include <map>
 #include <optional>

@@ -2,8 +2,8 @@
 
 #include "node/base/mutant.h"
 #include "placement/copies/promotion.h"
-#include "placement/copies/queries.h"
-#include "placement/level.h"
+#include "placement/model/level.h"
+#include "placement/rules/copy_queries.h"
 
 #include <algorithm>
 #include <utility>

@@ -2,10 +2,10 @@
 // when the facts that arrived together are all in the view.
 #pragma once
 
-#include "placement/copies/copy_index.h"
 #include "placement/copies/copy_ledger.h"
 #include "placement/copies/follower.h"
 #include "placement/copies/holder.h"
+#include "placement/model/copy_index.h"
 
 #include <deque>
 #include <set>

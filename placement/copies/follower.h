@@ -1,8 +1,8 @@
 // The side of a node that has copies: it decides the next task of each, and records the results.
 #pragma once
 
-#include "placement/copies/copy_index.h"
 #include "placement/copies/copy_ledger.h"
+#include "placement/model/copy_index.h"
 
 #include <map>
 #include <optional>

@@ -2,9 +2,9 @@
 
 #include "node/base/mutant.h"
 #include "placement/copies/promotion.h"
-#include "placement/copies/queries.h"
-#include "placement/copies/rules.h"
-#include "placement/copies/standby_choice.h"
+#include "placement/rules/copy_queries.h"
+#include "placement/rules/copy_rules.h"
+#include "placement/rules/standby_choice.h"
 
 #include <algorithm>
 

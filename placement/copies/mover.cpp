@@ -1,7 +1,7 @@
 #include "placement/copies/mover.h"
 
 #include "node/base/mutant.h"
-#include "placement/copies/queries.h"
+#include "placement/rules/copy_queries.h"
 
 namespace shoal::placement {
 namespace {

@@ -2,8 +2,8 @@
 #include "placement/copies/follower.h"
 #include "placement/copies/holder.h"
 #include "placement/copies/promotion.h"
-#include "placement/copies/queries.h"
-#include "placement/copies/standby_choice.h"
+#include "placement/rules/copy_queries.h"
+#include "placement/rules/standby_choice.h"
 
 #include <algorithm>
 

@@ -1,8 +1,8 @@
 #include "placement/copies/takeover.h"
 
 #include "node/base/mutant.h"
-#include "placement/copies/queries.h"
-#include "placement/delays.h"
+#include "placement/model/delays.h"
+#include "placement/rules/copy_queries.h"
 
 #include <algorithm>
 #include <tuple>

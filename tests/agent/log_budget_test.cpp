@@ -1,5 +1,5 @@
 // What placement publishes must fit into the budget of a node's log.
-#include "placement/notes/note_keeper.h"
+#include "placement/controllers/note_keeper.h"
 #include "store/own_log.h"
 #include "tests/agent/lone.h"
 

@@ -1,7 +1,7 @@
 // How releases are numbered and recorded, and what a rollback makes of the records.
 #include "node/agent/release_records.h"
 
-#include "placement/history/rollback.h"
+#include "placement/rules/rollback.h"
 #include "tests/agent/lone.h"
 
 #include <gmock/gmock.h>

@@ -1,10 +1,10 @@
 // What nodes write where everybody reads: claims and their keys, facts, specs; and promises, which
 // come back from a disk that may have gone bad.
-#include "placement/copies/records.h"
-#include "placement/history/record.h"
-#include "placement/ledger.h"
-#include "placement/maintenance/settings.h"
-#include "placement/secrets/secret_record.h"
+#include "placement/model/copy_records.h"
+#include "placement/model/ledger.h"
+#include "placement/model/node_settings.h"
+#include "placement/model/secret_record.h"
+#include "placement/rules/release_record.h"
 #include "tests/fuzz/feed.h"
 
 #include <algorithm>

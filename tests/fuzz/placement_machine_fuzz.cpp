@@ -1,8 +1,8 @@
 // One node of the market among coordinators and bidders that say anything, over a ledger that is
 // not always written and a runtime that does not always do as it is told.
-#include "placement/codec.h"
-#include "placement/copies/rules.h"
+#include "placement/model/codec.h"
 #include "placement/placement.h"
+#include "placement/rules/copy_rules.h"
 #include "tests/fuzz/feed.h"
 #include "tests/support/disk.h"
 

@@ -1,5 +1,5 @@
 // What the market's messages may be.
-#include "placement/codec.h"
+#include "placement/model/codec.h"
 #include "tests/fuzz/feed.h"
 
 using namespace shoal;  // NOLINT(google-build-using-namespace)

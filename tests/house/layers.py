@@ -71,6 +71,7 @@ HOST_ADAPTERS = ("copier sys", "dns http identity logs net network oci volumes",
                  "containerd copies images")
 FLOORS = {
     "node/host/": HOST_ADAPTERS + ("core", "router", "features/*", "faces", "faces/*", "daemon"),
+    "placement/": ("model", "rules", "coordinator executor", "controllers copies", ""),
     "cli/": ("text", "client", "frame", "data", "jobs", "copy images", "nodes", "gateway", "deploy", ""),
 }
 # The only includes within a floor: each of these may include those before it.
@@ -78,7 +79,7 @@ FEATURE_ORDER = ("features/gateway", "features/services", "features/ui",
                  "features/images", "features/jobs", "features/offers", "features/nodes", "features/backups")
 
 # The host reads the agent through ClusterView, so a private change in these headers recompiles only two sources.
-AGENT_HEADERS = ("node/agent/agent.h", "placement/placement.h", "placement/coordinator.h")
+AGENT_HEADERS = ("node/agent/agent.h", "placement/placement.h", "placement/coordinator/coordinator.h")
 AGENT_USERS = ("node/host/core/machine.cpp", "node/host/view/cluster_view.cpp")
 
 # The functions of Member and of Leases that change the cluster state.
@@ -89,7 +90,7 @@ _OWN_WRITES = {("node/host/core/member.cpp", "write"), ("node/host/core/machine.
                ("node/host/core/member_trust.cpp", "write"), ("node/host/core/access_tokens.cpp", "write")}
 
 FOLDER_SOURCES_MAX = 40
-LARGE_FOLDERS = ("placement/", "node/compose/") + tuple(
+LARGE_FOLDERS = ("node/compose/",) + tuple(
     f"node/host/{name}/" for name in " ".join(HOST_ADAPTERS).split())
 
 

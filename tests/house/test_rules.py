@@ -84,6 +84,8 @@ class Planted(unittest.TestCase):
                 ("node/host", "faces/new", "faces/consul", "faces"),
                 ("node/host", "faces/consul", "daemon", "features/values"),
                 ("node/host", "daemon", "new", "faces/new"),
+                ("placement", "model", "rules", "model"), ("placement", "rules", "executor", "model"),
+                ("placement", "coordinator", "executor", "rules"), ("placement", "controllers", "", "rules"),
                 ("cli", "text", "client", "text"), ("cli", "frame", "data", "client"),
                 ("cli", "jobs", "deploy", "data"), ("cli", "deploy", "", "nodes")):
             bad, good = (f'#include "{os.path.join(top, one, "b.h")}"\n' for one in (bad, good))
@@ -93,10 +95,10 @@ class Planted(unittest.TestCase):
 
     def test_the_host_does_not_include_the_agent(self):
         agent = '#include "node/agent/agent.h"\n'
-        self.expect(rules.agent_users, "node/host/core/member.h", agent, '#include "placement/view.h"\n')
+        self.expect(rules.agent_users, "node/host/core/member.h", agent, '#include "placement/model/view.h"\n')
         self.assertEqual([], self.complaints(rules.agent_users, "node/host/core/machine.cpp", agent))
         indirect = {"node/host/features/jobs/a.cpp": '#include "node/agent/b.h"\n',
-                    "node/agent/b.h": '#include "placement/coordinator.h"\n'}
+                    "node/agent/b.h": '#include "placement/coordinator/coordinator.h"\n'}
         self.assertEqual(1, len(self.complaints_of_tree(rules.agent_users, indirect)))
 
     def test_only_features_write(self):
@@ -107,7 +109,7 @@ class Planted(unittest.TestCase):
 
     def test_folder_sizes(self):
         for folder, count, wrong in (("cli/jobs", 40, 0), ("cli/jobs", 41, 1), ("node/host/core", 41, 1),
-                                     ("placement", 41, 0), ("node/host/containerd", 41, 0)):
+                                     ("placement", 41, 1), ("node/host/containerd", 41, 0)):
             texts = {f"{folder}/a{i}.cpp": "" for i in range(count)}
             self.assertEqual(wrong, len(self.complaints_of_tree(rules.folder_sizes, texts)), (folder, count))
 

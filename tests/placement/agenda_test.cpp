@@ -1,5 +1,5 @@
 // Things are found by when they are due, and nothing else is looked at.
-#include "placement/agenda.h"
+#include "placement/model/agenda.h"
 
 #include "tests/placement/words.h"
 

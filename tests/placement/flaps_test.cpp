@@ -1,5 +1,5 @@
 // Who comes and goes too often is damped, and not for ever.
-#include "placement/flaps.h"
+#include "placement/coordinator/flaps.h"
 
 #include "tests/placement/words.h"
 

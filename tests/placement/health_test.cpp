@@ -1,7 +1,7 @@
 // What a check is made of, when it is asked and what its answers amount to.
 #include "node/job/health.h"
 
-#include "placement/health_watch.h"
+#include "placement/executor/health_watch.h"
 #include "tests/placement/words.h"
 
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 // What a job gets without saying so: volumes for the folders its image wants kept.
-#include "placement/implied.h"
+#include "placement/rules/implied.h"
 
 #include "tests/placement/with_volumes.h"
 

@@ -1,8 +1,8 @@
 // What the ledger and the view find by their indexes equals what a walk over everything finds.
 #include "node/base/random.h"
-#include "placement/ledger.h"
-#include "placement/publishing.h"
-#include "placement/view.h"
+#include "placement/model/ledger.h"
+#include "placement/model/view.h"
+#include "placement/rules/publishing.h"
 #include "tests/support/seeds.h"
 
 #include <gtest/gtest.h>

@@ -1,7 +1,7 @@
 // What a job may be, and that it travels unharmed.
 #include "node/job/spec.h"
-#include "placement/codec.h"
-#include "placement/ledger.h"
+#include "placement/model/codec.h"
+#include "placement/model/ledger.h"
 #include "tests/placement/words.h"
 #include "tests/support/arbitrary.h"
 #include "tests/support/codec.h"

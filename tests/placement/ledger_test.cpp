@@ -1,5 +1,5 @@
 // The ledger never promises more than there is, and no port twice.
-#include "placement/ledger.h"
+#include "placement/model/ledger.h"
 
 #include "node/base/random.h"
 #include "tests/placement/words.h"

@@ -1,5 +1,5 @@
 // The oldest member of a cluster says what may be written in it.
-#include "placement/level.h"
+#include "placement/model/level.h"
 
 #include "tests/placement/words.h"
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "node/base/rendezvous.h"
-#include "placement/coordinator.h"
+#include "placement/coordinator/coordinator.h"
 #include "tests/placement/words.h"
 
 #include <algorithm>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "node/base/random.h"
-#include "placement/executor.h"
+#include "placement/executor/executor.h"
 #include "tests/placement/words.h"
 #include "tests/support/disk.h"
 

@@ -1,8 +1,8 @@
 // What services of one project call one another, and which ports they need of other nodes.
 #include "node/job/names.h"
 
-#include "placement/ledger.h"
-#include "placement/publishing.h"
+#include "placement/model/ledger.h"
+#include "placement/rules/publishing.h"
 #include "tests/placement/words.h"
 
 #include <gmock/gmock.h>

@@ -1,9 +1,9 @@
 // Which jobs are sealed, and which members are left out of them.
-#include "placement/older_nodes.h"
+#include "placement/rules/older_nodes.h"
 
 #include "node/job/sealed.h"
-#include "placement/executor.h"
-#include "placement/slots.h"
+#include "placement/executor/executor.h"
+#include "placement/rules/slots.h"
 #include "tests/placement/words.h"
 
 #include <gtest/gtest.h>

@@ -1,7 +1,7 @@
 // What --strict-permits ties to one template.
-#include "placement/permit.h"
+#include "placement/model/permit.h"
 
-#include "placement/view.h"
+#include "placement/model/view.h"
 #include "tests/support/signer.h"
 
 #include <gtest/gtest.h>

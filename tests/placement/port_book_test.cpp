@@ -1,6 +1,6 @@
 // Port ranges in the ledger, and chosen ports that give way to named ones.
 #include "node/job/text.h"
-#include "placement/publishing.h"
+#include "placement/rules/publishing.h"
 #include "tests/placement/lone_executor.h"
 
 #include <gmock/gmock.h>

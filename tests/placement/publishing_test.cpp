@@ -1,7 +1,7 @@
 // Which ports replicas share, and with whom.
-#include "placement/publishing.h"
+#include "placement/rules/publishing.h"
 
-#include "placement/implied.h"
+#include "placement/rules/implied.h"
 #include "tests/placement/lone_executor.h"
 
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 // The rules of an update, each as a sentence.
-#include "placement/rollout.h"
+#include "placement/rules/rollout.h"
 
 #include <gmock/gmock.h>
 

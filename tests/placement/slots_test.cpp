@@ -1,5 +1,5 @@
 // Which slots a job has, and how a global one gets a replica to each node.
-#include "placement/slots.h"
+#include "placement/rules/slots.h"
 
 #include "tests/placement/lone_coordinator.h"
 #include "tests/placement/lone_executor.h"

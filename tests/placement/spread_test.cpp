@@ -1,5 +1,5 @@
 // A job's replicas over zones and labels: a preference, which no price outweighs.
-#include "placement/spread.h"
+#include "placement/rules/spread.h"
 
 #include "tests/placement/lone_coordinator.h"
 

@@ -1,5 +1,5 @@
 // Jobs that come after others: what gates their first placement, and what does not.
-#include "placement/waiting.h"
+#include "placement/rules/waiting.h"
 
 #include "tests/placement/lone_coordinator.h"
 

@@ -1,6 +1,6 @@
 // Which of several claims of a slot counts: the same everywhere, whatever order they came in.
 #include "node/base/random.h"
-#include "placement/claim.h"
+#include "placement/model/claim.h"
 #include "tests/placement/words.h"
 
 #include <gtest/gtest.h>

@@ -1,7 +1,7 @@
 // The jobs, nodes and numbers the placement tests speak of.
 #pragma once
 
-#include "placement/types.h"
+#include "placement/model/types.h"
 #include "tests/support/effects.h"
 
 #include <chrono>

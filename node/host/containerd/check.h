@@ -2,7 +2,7 @@
 #pragma once
 
 #include "node/host/containerd/site.h"
-#include "placement/types.h"
+#include "placement/model/types.h"
 
 #include <memory>
 

@@ -7,7 +7,7 @@
 
 #include "node/base/id.h"
 #include "node/host/containerd/types.h"
-#include "placement/types.h"
+#include "placement/model/types.h"
 
 #include <optional>
 #include <string>

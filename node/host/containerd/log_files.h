@@ -5,7 +5,7 @@
 #pragma once
 
 #include "node/base/result.h"
-#include "placement/types.h"
+#include "placement/model/types.h"
 
 #include <string>
 

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "node/job/health.h"
-#include "placement/container.h"
+#include "placement/model/container.h"
 
 #include <cstddef>
 #include <functional>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "node/job/probes.h"
-#include "placement/container.h"
+#include "placement/model/container.h"
 
 #include <cstddef>
 #include <cstdint>

@@ -3,7 +3,7 @@
 
 #include "node/base/id.h"
 #include "node/host/sys/disks.h"
-#include "placement/container.h"
+#include "placement/model/container.h"
 
 #include <cstdint>
 #include <string>

@@ -3,7 +3,7 @@
 
 #include "node/base/result.h"
 #include "node/host/sys/pipe.h"
-#include "placement/copies/copy_types.h"
+#include "placement/model/copy_types.h"
 
 #include <cstdint>
 #include <functional>

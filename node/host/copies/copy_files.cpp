@@ -4,7 +4,7 @@
 #include "node/host/copier/copier.h"
 #include "node/host/sys/files.h"
 #include "node/host/volumes/directories.h"
-#include "placement/copies/records.h"
+#include "placement/model/copy_records.h"
 
 #include <algorithm>
 #include <cerrno>

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "node/base/result.h"
-#include "placement/copies/copy_types.h"
+#include "placement/model/copy_types.h"
 
 #include <set>
 #include <string>

@@ -3,8 +3,8 @@
 #include "node/host/http/upgrade.h"
 #include "node/host/runtime/images.h"
 #include "node/job/pod.h"
-#include "placement/copies/copy_index.h"
-#include "placement/copies/groups.h"
+#include "placement/model/copy_index.h"
+#include "placement/rules/copy_groups.h"
 
 #include <spdlog/spdlog.h>
 

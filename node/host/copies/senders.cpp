@@ -2,7 +2,7 @@
 
 #include "node/host/oci/image.h"
 #include "node/host/volumes/directories.h"
-#include "placement/copies/queries.h"
+#include "placement/rules/copy_queries.h"
 
 #include <algorithm>
 

@@ -3,7 +3,7 @@
 
 #include "node/host/copies/copy_files.h"
 #include "node/host/copies/worker.h"
-#include "placement/copies/rules.h"
+#include "placement/rules/copy_rules.h"
 
 #include <functional>
 #include <list>

@@ -6,7 +6,7 @@
 #include "node/base/level.h"
 #include "node/host/core/node_names.h"
 #include "node/host/http/admission.h"
-#include "placement/level.h"
+#include "placement/model/level.h"
 #include "trust/signed_entry.h"
 
 #include <sodium.h>

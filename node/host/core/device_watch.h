@@ -3,7 +3,7 @@
 
 #include "node/host/sys/alarm.h"
 #include "node/host/sys/disks.h"
-#include "placement/devices.h"
+#include "placement/model/devices.h"
 
 #include <asio/io_context.hpp>
 

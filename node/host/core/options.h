@@ -2,7 +2,7 @@
 #pragma once
 
 #include "node/base/endpoint.h"
-#include "placement/types.h"
+#include "placement/model/types.h"
 
 #include <cstdint>
 #include <map>
@@ -66,7 +66,7 @@ struct AgentOptions {
     std::string bridge_subnet{};    // "10.210.4.0/24"; empty: remembered, or chosen
     std::string service_subnet{};   // the same, for the addresses of services
     bool allow_privileged = false;  // run what could do something to the host
-    bool strict_permits = false;    // see placement/permit.h
+    bool strict_permits = false;    // see placement/model/permit.h
     bool allow_forwarding = false;  // where the agent lets the host forward, for others too
     bool token_to_group = false;    // tell the join token to whoever may use the socket
     std::string http{};             // ADDRESS:PORT of the TCP API; empty: none

@@ -5,7 +5,7 @@
 #include "node/host/core/node_names.h"
 #include "node/host/core/verdict.h"
 #include "node/host/sys/clock.h"
-#include "placement/maintenance/cordon.h"
+#include "placement/rules/cordon.h"
 #include "store/own_log.h"
 
 #include <spdlog/spdlog.h>

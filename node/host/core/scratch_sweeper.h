@@ -2,8 +2,8 @@
 #pragma once
 
 #include "node/host/sys/disks.h"
-#include "placement/container.h"
-#include "placement/ledger.h"
+#include "placement/model/container.h"
+#include "placement/model/ledger.h"
 
 #include <memory>
 #include <set>

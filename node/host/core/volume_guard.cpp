@@ -1,7 +1,7 @@
 #include "node/host/core/volume_guard.h"
 
 #include "node/host/volumes/directories.h"
-#include "placement/copies/rules.h"
+#include "placement/rules/copy_rules.h"
 
 #include <chrono>
 #include <utility>

@@ -5,7 +5,7 @@
 #include "node/host/sys/alarm.h"
 #include "node/host/sys/disks.h"
 #include "node/host/view/cluster_view.h"
-#include "placement/container.h"
+#include "placement/model/container.h"
 
 #include <asio/io_context.hpp>
 

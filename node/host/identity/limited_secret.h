@@ -7,7 +7,7 @@
 #include "node/base/result.h"
 #include "node/base/signer.h"
 #include "node/host/identity/sodium_signer.h"
-#include "placement/secrets/secret_record.h"
+#include "placement/model/secret_record.h"
 
 #include <map>
 #include <optional>

@@ -1,5 +1,5 @@
 // The folders that an image declares as volumes and that its job does not mount: for these the job
-// gets implied volumes (placement/implied.h).
+// gets implied volumes (placement/rules/implied.h).
 //
 // If the job mounts something above such a folder, that is enough. (Docker mounts another volume
 // there, so the data never reaches the one that was meant.)

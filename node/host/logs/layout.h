@@ -6,7 +6,7 @@
 // is ever removed as a tree.
 #pragma once
 
-#include "placement/types.h"
+#include "placement/model/types.h"
 
 #include <array>
 #include <functional>

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "node/host/logs/page.h"
-#include "placement/ledger.h"
+#include "placement/model/ledger.h"
 
 #include <cstdint>
 #include <optional>

@@ -5,7 +5,7 @@
 
 #include "node/host/logs/attachment.h"
 #include "node/host/logs/cursor.h"
-#include "placement/types.h"
+#include "placement/model/types.h"
 
 #include <cstddef>
 #include <cstdint>

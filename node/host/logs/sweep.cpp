@@ -1,7 +1,7 @@
 #include "node/host/logs/sweep.h"
 
 #include "node/host/logs/layout.h"
-#include "placement/runs/run_record.h"
+#include "placement/model/run_record.h"
 
 #include <algorithm>
 #include <cstdlib>

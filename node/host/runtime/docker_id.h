@@ -2,7 +2,7 @@
 #pragma once
 
 #include "node/host/oci/image.h"
-#include "placement/container.h"
+#include "placement/model/container.h"
 
 #include <string>
 

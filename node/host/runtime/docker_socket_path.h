@@ -3,7 +3,7 @@
 
 #include "node/base/hash.h"
 #include "node/base/id.h"
-#include "placement/container.h"
+#include "placement/model/container.h"
 
 #include <string>
 

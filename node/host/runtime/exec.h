@@ -4,7 +4,7 @@
 #include "node/api/exec_frame.h"
 #include "node/base/result.h"
 #include "node/host/sys/pipe.h"
-#include "placement/types.h"
+#include "placement/model/types.h"
 
 #include <functional>
 #include <memory>

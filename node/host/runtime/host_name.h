@@ -2,7 +2,7 @@
 #pragma once
 
 #include "node/base/hash.h"
-#include "placement/claim.h"
+#include "placement/model/claim.h"
 
 #include <string>
 #include <string_view>

@@ -11,7 +11,7 @@
 #include "node/host/runtime/images.h"
 #include "node/host/runtime/network_news.h"
 #include "node/host/runtime/service_table.h"
-#include "placement/types.h"
+#include "placement/model/types.h"
 
 #include <functional>
 #include <memory>

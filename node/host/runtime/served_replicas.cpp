@@ -4,7 +4,7 @@
 #include "node/host/runtime/host_name.h"
 #include "node/job/templates.h"
 #include "node/job/words.h"
-#include "placement/releases/canary.h"
+#include "placement/rules/canary.h"
 
 #include <algorithm>
 #include <map>

@@ -3,9 +3,9 @@
 #pragma once
 
 #include "node/agent/subnets.h"
-#include "placement/ledger.h"
-#include "placement/types.h"
-#include "placement/view.h"
+#include "placement/model/ledger.h"
+#include "placement/model/types.h"
+#include "placement/model/view.h"
 
 #include <cstdint>
 #include <functional>

@@ -6,9 +6,9 @@
 #include "membership/membership.h"
 #include "node/agent/facts.h"
 #include "node/agent/types.h"
-#include "placement/ledger.h"
-#include "placement/view.h"
-#include "placement/volume_book.h"
+#include "placement/model/ledger.h"
+#include "placement/model/view.h"
+#include "placement/model/volume_book.h"
 #include "store/store.h"
 #include "trust/trust.h"
 

@@ -4,7 +4,7 @@
 
 #include "node/base/result.h"
 #include "node/job/mounts.h"
-#include "placement/container.h"
+#include "placement/model/container.h"
 
 #include <string>
 #include <vector>

@@ -3,7 +3,7 @@
 
 #include "node/host/logs/layout.h"
 #include "node/host/logs/log_stream.h"
-#include "placement/types.h"
+#include "placement/model/types.h"
 
 #include <algorithm>
 #include <array>

@@ -1,6 +1,6 @@
 // Which alerts are raised, who sends them, and how they are retried.
-#include "placement/alerts/alert_controller.h"
-#include "placement/copies/copy_index.h"
+#include "placement/controllers/alert_controller.h"
+#include "placement/model/copy_index.h"
 #include "tests/placement/lone_coordinator.h"
 
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 // Batches: which replicas are placed, and how the executor retries and times out their attempts.
-#include "placement/batch/batch.h"
+#include "placement/rules/batch.h"
 
 #include "tests/placement/lone_coordinator.h"
 #include "tests/placement/lone_executor.h"

@@ -1,7 +1,7 @@
 // What the simulator's scenarios do not check: refusals, merged options and the choice of standbys.
-#include "placement/copies/queries.h"
-#include "placement/copies/rules.h"
-#include "placement/copies/standby_choice.h"
+#include "placement/rules/copy_queries.h"
+#include "placement/rules/copy_rules.h"
+#include "placement/rules/standby_choice.h"
 #include "tests/placement/world.h"
 
 #include <gtest/gtest.h>

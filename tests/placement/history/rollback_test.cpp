@@ -1,5 +1,5 @@
 // What the plan of a rollback does with secrets, hook jobs and failed releases.
-#include "placement/history/rollback.h"
+#include "placement/rules/rollback.h"
 
 #include "tests/placement/words.h"
 

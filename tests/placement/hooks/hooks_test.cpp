@@ -1,9 +1,9 @@
 // When hook jobs run and count, and how the executor runs the hooks of a container.
-#include "placement/hooks/hook_jobs.h"
-#include "placement/releases/accept.h"
-#include "placement/releases/release_controller.h"
-#include "placement/releases/rules.h"
-#include "placement/waiting.h"
+#include "placement/controllers/release_controller.h"
+#include "placement/rules/accept.h"
+#include "placement/rules/hook_jobs.h"
+#include "placement/rules/release_rules.h"
+#include "placement/rules/waiting.h"
 #include "tests/placement/lone_executor.h"
 
 #include <gtest/gtest.h>

@@ -1,9 +1,9 @@
 // Cordons, the progress of a drain, the drain before a shutdown, and the plan of a rebalance.
 #include "node/base/random.h"
-#include "placement/maintenance/cordon.h"
-#include "placement/maintenance/drain_status.h"
-#include "placement/maintenance/node_maintenance.h"
-#include "placement/maintenance/rebalance.h"
+#include "placement/controllers/node_maintenance.h"
+#include "placement/rules/cordon.h"
+#include "placement/rules/drain_status.h"
+#include "placement/rules/rebalance.h"
 #include "tests/placement/words.h"
 
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 // How notes are joined, and which nodes keep copies of them.
-#include "placement/notes/note_keeper.h"
+#include "placement/controllers/note_keeper.h"
 #include "tests/placement/lone_coordinator.h"
 
 #include <gtest/gtest.h>

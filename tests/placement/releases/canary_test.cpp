@@ -1,9 +1,9 @@
 // Which writes start canaries, which slots get one, and how long the executor keeps it on trial.
-#include "placement/releases/canary.h"
+#include "placement/rules/canary.h"
 
-#include "placement/releases/accept.h"
-#include "placement/releases/release_controller.h"
-#include "placement/releases/rules.h"
+#include "placement/controllers/release_controller.h"
+#include "placement/rules/accept.h"
+#include "placement/rules/release_rules.h"
 #include "tests/placement/lone_executor.h"
 
 #include <gtest/gtest.h>

@@ -1,9 +1,9 @@
 // What a write adds to a job, which template is in force, and how a release is judged.
 #include "node/job/route_rules.h"
 #include "node/job/sealed.h"
-#include "placement/releases/accept.h"
-#include "placement/releases/release_controller.h"
-#include "placement/releases/rules.h"
+#include "placement/controllers/release_controller.h"
+#include "placement/rules/accept.h"
+#include "placement/rules/release_rules.h"
 #include "tests/placement/words.h"
 
 #include <gtest/gtest.h>

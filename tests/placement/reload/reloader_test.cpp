@@ -1,8 +1,8 @@
 // Which replicas are reloaded, and the steps of a reload on the replica's node.
-#include "placement/reload/reloader.h"
+#include "placement/executor/reloader.h"
 
-#include "placement/releases/release_controller.h"
-#include "placement/reload/reload_rules.h"
+#include "placement/controllers/release_controller.h"
+#include "placement/rules/reload_rules.h"
 #include "tests/placement/lone_executor.h"
 
 #include <gmock/gmock.h>

@@ -1,10 +1,10 @@
 // Runs: their records, what the coordinator plans, and what the executor accepts.
-#include "placement/alerts/conditions.h"
-#include "placement/batch/batch.h"
-#include "placement/maintenance/cordon.h"
-#include "placement/runs/run_plan.h"
-#include "placement/runs/run_rules.h"
-#include "placement/waiting.h"
+#include "placement/controllers/alert_conditions.h"
+#include "placement/controllers/run_plan.h"
+#include "placement/rules/batch.h"
+#include "placement/rules/cordon.h"
+#include "placement/rules/run_rules.h"
+#include "placement/rules/waiting.h"
 #include "tests/placement/lone_executor.h"
 
 #include <gmock/gmock.h>

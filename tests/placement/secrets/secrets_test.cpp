@@ -1,7 +1,7 @@
 // Who may read a secret, and what follows from that for bids and slots.
 #include "node/job/newer.h"
-#include "placement/secrets/secret_index.h"
-#include "placement/slots.h"
+#include "placement/model/secret_index.h"
+#include "placement/rules/slots.h"
 #include "tests/placement/lone_executor.h"
 
 #include <gmock/gmock.h>

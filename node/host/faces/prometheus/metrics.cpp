@@ -5,11 +5,11 @@
 #include "node/host/features/jobs/views.h"
 #include "node/job/pod.h"
 #include "node/job/protection_rules.h"
-#include "placement/alerts/outbox.h"
-#include "placement/alerts/volume_conditions.h"
-#include "placement/copies/copy_index.h"
-#include "placement/copies/groups.h"
-#include "placement/releases/report.h"
+#include "placement/controllers/outbox.h"
+#include "placement/controllers/volume_conditions.h"
+#include "placement/model/copy_index.h"
+#include "placement/rules/copy_groups.h"
+#include "placement/rules/release_report.h"
 
 #include <fmt/format.h>
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "node/base/time.h"
-#include "placement/alerts/webhook.h"
+#include "placement/model/webhook.h"
 
 #include <string>
 #include <vector>

@@ -1,7 +1,7 @@
 #include "node/host/features/alerts/feature.h"
 
 #include "node/host/features/alerts/webhook_routes.h"
-#include "placement/alerts/outbox.h"
+#include "placement/controllers/outbox.h"
 
 #include <fmt/format.h>
 

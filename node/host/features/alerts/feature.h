@@ -1,4 +1,4 @@
-// Webhooks, and the delivery of the alerts that placement raises (placement/alerts/README.md).
+// Webhooks, and the delivery of the alerts that placement raises (placement/controllers/alerts.md).
 #pragma once
 
 #include "node/host/features/alerts/sender.h"

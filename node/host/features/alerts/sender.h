@@ -3,7 +3,7 @@
 
 #include "node/host/core/node.h"
 #include "node/host/registry/prober.h"
-#include "placement/alerts/webhook.h"
+#include "placement/model/webhook.h"
 
 #include <asio/io_context.hpp>
 

@@ -6,9 +6,9 @@
 #include "node/host/router/answers.h"
 #include "node/host/router/field_reader.h"
 #include "node/host/router/requests.h"
-#include "placement/alerts/conditions.h"
-#include "placement/alerts/outbox.h"
-#include "placement/level.h"
+#include "placement/controllers/alert_conditions.h"
+#include "placement/controllers/outbox.h"
+#include "placement/model/level.h"
 
 #include <fmt/format.h>
 

@@ -4,7 +4,7 @@
 #include "node/host/core/access.h"
 #include "node/host/features/backups/plan.h"
 #include "node/host/features/backups/restic.h"
-#include "placement/copies/records.h"
+#include "placement/model/copy_records.h"
 
 #include <functional>
 #include <string>

@@ -3,7 +3,7 @@
 #include "node/host/copies/copies.h"
 #include "node/host/features/backups/cluster_export.h"
 #include "node/host/volumes/directories.h"
-#include "placement/copies/copy_index.h"
+#include "placement/model/copy_index.h"
 
 #include <fmt/format.h>
 #include <spdlog/spdlog.h>

@@ -2,7 +2,7 @@
 #include "node/agent/secret_content.h"
 #include "node/host/features/backups/actions.h"
 #include "node/host/features/backups/cluster_export.h"
-#include "placement/copies/copy_index.h"
+#include "placement/model/copy_index.h"
 
 #include <fmt/format.h>
 

@@ -10,8 +10,8 @@
 #include "node/host/router/field_reader.h"
 #include "node/job/pod.h"
 #include "node/job/stored_files.h"
-#include "placement/copies/copy_index.h"
-#include "placement/slots.h"
+#include "placement/model/copy_index.h"
+#include "placement/rules/slots.h"
 
 #include <fmt/format.h>
 

@@ -6,9 +6,9 @@
 #include "node/host/features/gateway/backup_entries.h"
 #include "node/host/features/jobs/operations.h"
 #include "node/job/stored_files.h"
-#include "placement/ledger.h"
-#include "placement/maintenance/occupancy.h"
-#include "placement/slots.h"
+#include "placement/model/ledger.h"
+#include "placement/rules/occupancy.h"
+#include "placement/rules/slots.h"
 
 #include <fmt/format.h>
 

@@ -2,7 +2,7 @@
 
 #include "node/host/features/backups/tasks.h"
 #include "node/host/router/answers.h"
-#include "placement/copies/copy_index.h"
+#include "placement/model/copy_index.h"
 
 #include <fmt/format.h>
 

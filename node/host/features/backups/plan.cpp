@@ -2,8 +2,8 @@
 
 #include "node/host/features/jobs/time_zones.h"
 #include "node/job/cron.h"
-#include "placement/copies/copy_index.h"
-#include "placement/copies/groups.h"
+#include "placement/model/copy_index.h"
+#include "placement/rules/copy_groups.h"
 #include "store/shared_map.h"
 
 #include <algorithm>

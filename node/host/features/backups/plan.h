@@ -1,7 +1,7 @@
 // Which groups of volumes want backups, and when the next one is due.
 #pragma once
 
-#include "placement/view.h"
+#include "placement/model/view.h"
 
 #include <optional>
 #include <string>

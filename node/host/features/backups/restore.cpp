@@ -3,7 +3,7 @@
 #include "node/host/copies/copies.h"
 #include "node/host/features/backups/actions.h"
 #include "node/host/sys/files.h"
-#include "placement/copies/queries.h"
+#include "placement/rules/copy_queries.h"
 
 #include <fmt/format.h>
 

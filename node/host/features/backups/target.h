@@ -3,7 +3,7 @@
 
 #include "node/base/result.h"
 #include "node/host/view/cluster_view.h"
-#include "placement/copies/records.h"
+#include "placement/model/copy_records.h"
 
 #include <map>
 #include <nlohmann/json.hpp>

@@ -1,7 +1,7 @@
 #include "node/host/features/backups/tasks.h"
 
 #include "node/host/router/field_reader.h"
-#include "placement/level.h"
+#include "placement/model/level.h"
 
 #include <algorithm>
 

@@ -8,7 +8,7 @@
 #include "node/host/router/requests.h"
 #include "node/job/cidr.h"
 #include "node/job/route_rules.h"
-#include "placement/level.h"
+#include "placement/model/level.h"
 
 namespace shoal::host::gateway {
 namespace {

@@ -9,7 +9,7 @@
 #include "node/host/sys/secret.h"
 #include "node/job/pod.h"
 #include "node/os/architecture.h"
-#include "placement/platforms.h"
+#include "placement/rules/platforms.h"
 
 #include <spdlog/spdlog.h>
 

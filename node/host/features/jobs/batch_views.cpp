@@ -1,6 +1,6 @@
 #include "node/host/features/jobs/batch_views.h"
 
-#include "placement/batch/batch.h"
+#include "placement/rules/batch.h"
 
 #include <cstdint>
 #include <set>

@@ -3,7 +3,7 @@
 
 #include "node/base/time.h"
 #include "node/job/spec.h"
-#include "placement/view.h"
+#include "placement/model/view.h"
 
 #include <nlohmann/json.hpp>
 

@@ -8,7 +8,7 @@
 #include "node/host/features/jobs/run_routes.h"
 #include "node/host/features/jobs/time_zones.h"
 #include "node/host/features/jobs/volume_remarks.h"
-#include "placement/level.h"
+#include "placement/model/level.h"
 
 #include <array>
 #include <utility>

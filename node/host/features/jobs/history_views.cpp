@@ -7,7 +7,7 @@
 #include "node/host/core/node_names.h"
 #include "node/host/features/jobs/meant_job.h"
 #include "node/host/sys/clock.h"
-#include "placement/releases/report.h"
+#include "placement/rules/release_report.h"
 
 #include <algorithm>
 #include <iterator>

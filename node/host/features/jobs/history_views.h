@@ -3,8 +3,8 @@
 
 #include "node/host/core/operation.h"
 #include "node/host/view/cluster_view.h"
-#include "placement/history/record.h"
-#include "placement/history/rollback.h"
+#include "placement/rules/release_record.h"
+#include "placement/rules/rollback.h"
 
 #include <nlohmann/json.hpp>
 #include <string>

@@ -5,7 +5,7 @@
 #include "node/host/features/jobs/newer_job.h"
 #include "node/host/images/records.h"
 #include "node/job/pod.h"
-#include "placement/platforms.h"
+#include "placement/rules/platforms.h"
 
 #include <algorithm>
 

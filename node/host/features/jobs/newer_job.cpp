@@ -2,8 +2,8 @@
 
 #include "node/host/core/node_names.h"
 #include "node/job/newer.h"
-#include "placement/level.h"
-#include "placement/older_nodes.h"
+#include "placement/model/level.h"
+#include "placement/rules/older_nodes.h"
 
 #include <fmt/format.h>
 

@@ -2,7 +2,7 @@
 
 #include "node/agent/release_records.h"
 #include "node/host/core/node_names.h"
-#include "placement/releases/report.h"
+#include "placement/rules/release_report.h"
 
 #include <chrono>
 #include <cstddef>

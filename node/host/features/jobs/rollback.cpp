@@ -8,7 +8,7 @@
 #include "node/host/features/jobs/time_zones.h"
 #include "node/host/images/records.h"
 #include "node/job/pod.h"
-#include "placement/waiting.h"
+#include "placement/rules/waiting.h"
 
 #include <cstddef>
 #include <memory>

@@ -1,9 +1,9 @@
-// Carries out the plan of a rollback (placement/history/rollback.h).
+// Carries out the plan of a rollback (placement/rules/rollback.h).
 #pragma once
 
 #include "node/host/core/access.h"
 #include "node/host/core/member.h"
-#include "placement/history/rollback.h"
+#include "placement/rules/rollback.h"
 
 #include <functional>
 #include <string>

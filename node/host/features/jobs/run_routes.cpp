@@ -6,8 +6,8 @@
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
 #include "node/host/sys/clock.h"
-#include "placement/runs/run_result.h"
-#include "placement/runs/run_rules.h"
+#include "placement/rules/run_result.h"
+#include "placement/rules/run_rules.h"
 
 #include <algorithm>
 #include <string>

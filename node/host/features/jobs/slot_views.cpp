@@ -8,11 +8,11 @@
 #include "node/host/features/jobs/volume_remarks.h"
 #include "node/host/sys/clock.h"
 #include "node/job/port_range.h"
-#include "placement/claim.h"
-#include "placement/implied.h"
-#include "placement/reload/reload_rules.h"
-#include "placement/slots.h"
-#include "placement/waiting.h"
+#include "placement/model/claim.h"
+#include "placement/rules/implied.h"
+#include "placement/rules/reload_rules.h"
+#include "placement/rules/slots.h"
+#include "placement/rules/waiting.h"
 
 #include <algorithm>
 #include <cstdint>

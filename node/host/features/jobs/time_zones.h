@@ -7,7 +7,7 @@
 #include "node/base/result.h"
 #include "node/base/time.h"
 #include "node/job/spec.h"
-#include "placement/view.h"
+#include "placement/model/view.h"
 
 #include <string>
 #include <vector>

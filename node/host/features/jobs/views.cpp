@@ -16,9 +16,9 @@
 #include "node/host/sys/clock.h"
 #include "node/job/platform.h"
 #include "node/job/text.h"
-#include "placement/executor.h"
-#include "placement/older_nodes.h"
-#include "placement/slots.h"
+#include "placement/executor/executor.h"
+#include "placement/rules/older_nodes.h"
+#include "placement/rules/slots.h"
 
 #include <algorithm>
 #include <tuple>

@@ -1,10 +1,10 @@
 #include "node/host/features/jobs/volume_remarks.h"
 
 #include "node/host/core/node_names.h"
-#include "placement/copies/copy_index.h"
-#include "placement/copies/rules.h"
-#include "placement/pins.h"
-#include "placement/slots.h"
+#include "placement/model/copy_index.h"
+#include "placement/rules/copy_rules.h"
+#include "placement/rules/pins.h"
+#include "placement/rules/slots.h"
 
 #include <fmt/format.h>
 

@@ -8,9 +8,9 @@
 #include "node/host/router/answers.h"
 #include "node/host/router/field_reader.h"
 #include "node/host/router/requests.h"
-#include "placement/level.h"
-#include "placement/maintenance/occupancy.h"
-#include "placement/maintenance/rebalance.h"
+#include "placement/model/level.h"
+#include "placement/rules/occupancy.h"
+#include "placement/rules/rebalance.h"
 
 #include <fmt/format.h>
 

@@ -5,8 +5,8 @@
 #include "node/host/core/node_names.h"
 #include "node/host/router/answers.h"
 #include "node/host/sys/clock.h"
-#include "placement/maintenance/cordon.h"
-#include "placement/maintenance/drain_status.h"
+#include "placement/rules/cordon.h"
+#include "placement/rules/drain_status.h"
 
 #include <fmt/format.h>
 

@@ -7,7 +7,7 @@
 #include "node/host/features/nodes/link_views.h"
 #include "node/host/features/nodes/maintenance_views.h"
 #include "node/job/platform.h"
-#include "placement/level.h"
+#include "placement/model/level.h"
 
 #include <algorithm>
 #include <cstdint>

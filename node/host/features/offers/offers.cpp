@@ -4,7 +4,7 @@
 #include "node/host/core/node_names.h"
 #include "node/host/features/jobs/job_json.h"
 #include "node/host/router/answers.h"
-#include "placement/maintenance/cordon.h"
+#include "placement/rules/cordon.h"
 
 #include <algorithm>
 #include <map>

@@ -4,7 +4,7 @@
 #include "node/host/copies/copies.h"
 #include "node/host/http/upgrade.h"
 #include "node/host/router/answers.h"
-#include "placement/copies/records.h"
+#include "placement/model/copy_records.h"
 
 #include <array>
 

@@ -11,8 +11,8 @@
 #include "node/host/router/requests.h"
 #include "node/job/route_rules.h"
 #include "node/job/text.h"
-#include "placement/level.h"
-#include "placement/slots.h"
+#include "placement/model/level.h"
+#include "placement/rules/slots.h"
 
 #include <algorithm>
 #include <array>

@@ -4,7 +4,7 @@
 #include "node/host/features/volumes/volume_routes.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/field_reader.h"
-#include "placement/copies/copy_index.h"
+#include "placement/model/copy_index.h"
 
 #include <algorithm>
 #include <utility>

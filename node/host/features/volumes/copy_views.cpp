@@ -2,8 +2,8 @@
 
 #include "node/host/copies/copies.h"
 #include "node/host/core/node_names.h"
-#include "placement/copies/groups.h"
-#include "placement/copies/rules.h"
+#include "placement/rules/copy_groups.h"
+#include "placement/rules/copy_rules.h"
 
 #include <algorithm>
 #include <array>

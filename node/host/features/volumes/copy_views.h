@@ -2,7 +2,7 @@
 #pragma once
 
 #include "node/host/core/member.h"
-#include "placement/copies/records.h"
+#include "placement/model/copy_records.h"
 
 #include <nlohmann/json.hpp>
 #include <string>

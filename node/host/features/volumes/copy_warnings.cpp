@@ -1,6 +1,6 @@
 #include "node/host/core/node_names.h"
 #include "node/host/features/volumes/copy_views.h"
-#include "placement/copies/rules.h"
+#include "placement/rules/copy_rules.h"
 
 #include <fmt/format.h>
 

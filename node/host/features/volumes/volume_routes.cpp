@@ -4,7 +4,7 @@
 #include "node/host/features/volumes/volume_views.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
-#include "placement/copies/rules.h"
+#include "placement/rules/copy_rules.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>

@@ -2,8 +2,8 @@
 
 #include "node/host/core/node_names.h"
 #include "node/host/features/volumes/copy_views.h"
-#include "placement/copies/rules.h"
-#include "placement/slots.h"
+#include "placement/rules/copy_rules.h"
+#include "placement/rules/slots.h"
 
 #include <algorithm>
 #include <map>

@@ -1,0 +1,140 @@
+#include "placement/controllers/node_maintenance.h"
+
+#include "node/base/mutant.h"
+#include "node/base/utf8.h"
+#include "placement/rules/drain_status.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <utility>
+
+namespace shoal::placement {
+namespace {
+
+constexpr Duration kDepartureCheckEvery = std::chrono::milliseconds{100};
+
+constexpr std::uint64_t kDrainDeadlineMaxMs = 365ULL * 24 * 60 * 60 * 1000;
+
+bool has_open_peer(const View& view) {
+    return std::any_of(view.facts.begin(), view.facts.end(), [&](const auto& item) {
+        return item.first != view.self && accepts_replicas(view, item.first);
+    });
+}
+
+}  // namespace
+
+Result<void> check_labels(const LabelSettings& labels) {
+    if (labels.set.size() > kNodeLabelsMax || labels.removed.size() > kNodeLabelsMax) {
+        return fail(Errc::TooLarge,
+                    "at most " + std::to_string(kNodeLabelsMax) + " labels can be set on a node");
+    }
+    const auto is_bad_key = [](const std::string& key) {
+        return key.empty() || key.size() > kNodeLabelKeyMax || !is_utf8(key) ||
+               key.find('=') != std::string::npos;
+    };
+    const auto has_bad_key = [&](const auto& label) { return is_bad_key(label.first); };
+    if (std::any_of(labels.set.begin(), labels.set.end(), has_bad_key) ||
+        std::any_of(labels.removed.begin(), labels.removed.end(), is_bad_key)) {
+        return fail(Errc::Malformed, "the key of a label must have 1 to " +
+                                         std::to_string(kNodeLabelKeyMax) +
+                                         " bytes of UTF-8, without '='");
+    }
+    const auto bad = std::find_if(labels.set.begin(), labels.set.end(), [](const auto& label) {
+        return label.second.size() > kNodeLabelValueMax || !is_utf8(label.second);
+    });
+    if (bad == labels.set.end()) return {};
+    return fail(Errc::Malformed, "the value of label '" + bad->first + "' must have at most " +
+                                     std::to_string(kNodeLabelValueMax) + " bytes of UTF-8");
+}
+
+std::map<std::string, std::string> with_overrides(std::map<std::string, std::string> labels,
+                                                  const LabelSettings& overrides) {
+    for (const auto& key : overrides.removed) {
+        labels.erase(key);
+    }
+    for (const auto& [key, value] : overrides.set) {
+        labels[key] = value;
+    }
+    return labels;
+}
+
+void NodeMaintenance::start(Instant now, WallTime wall, NodeSettings stored) {
+    settings_.move = stored.move;
+    apply(now, wall, std::move(stored));
+    if (SHOAL_MUTANT(ForgetCordon)) state_.mode = NodeMode::Open;
+    changed_ = false;
+}
+
+void NodeMaintenance::apply(Instant now, WallTime wall, NodeSettings settings) {
+    if (settings == settings_) return;
+    if (settings.mode != settings_.mode) {
+        const ModeSetting& mode = settings.mode;
+        const bool evicts = mode.value == NodeMode::Drained && mode.deadline.has_value();
+        // The wall clock is read only here, so a later step of it does not move the deadline.
+        const Instant deadline =
+            evicts ? now + time_until(*mode.deadline, wall, kDrainDeadlineMaxMs) : kNever;
+        state_.mode = mode.value;
+        state_.evicting = deadline <= now;
+        evict_at_ = state_.evicting ? kNever : deadline;
+    }
+    if (settings.move != settings_.move) {
+        state_.move = settings.move;
+        move_expires_at_ = settings.move ? now + kMoveExpiresAfter : kNever;
+    }
+    settings_ = std::move(settings);
+    changed_ = true;
+}
+
+void NodeMaintenance::depart(Instant now, Duration limit) {
+    changed_ = true;
+    if (check_at_ != kNever) return;
+    state_.departure = Departure::Announced;
+    check_at_ = now;
+    moves_from_ = now + kAnnounceFor;
+    stalled_at_ = moves_from_ + kStalledAfter;
+    depart_by_ = now + limit;
+}
+
+Departure NodeMaintenance::next_phase(Instant now, const View& view) {
+    if (now >= depart_by_ || !has_open_peer(view) || older_peer(view)) return Departure::Finished;
+    if (now < moves_from_) return Departure::Announced;
+    bool pending = false;
+    for (const RemainingReplica& replica : drain_status(view, view.self)) {
+        if (is_in_progress(replica.state)) {
+            stalled_at_ = now + kStalledAfter;
+            return Departure::Moving;
+        }
+        pending = pending || replica.state == DrainState::Pending;
+    }
+    return pending && now < stalled_at_ ? Departure::Moving : Departure::Finished;
+}
+
+bool NodeMaintenance::advance(Instant now, const View& view) {
+    if (evict_at_ <= now) {
+        evict_at_ = kNever;
+        state_.evicting = changed_ = true;
+    }
+    if (move_expires_at_ <= now) {
+        move_expires_at_ = kNever;
+        state_.move.reset();
+        changed_ = true;
+    }
+    if (check_at_ <= now) {
+        const Departure phase = next_phase(now, view);
+        if (std::exchange(state_.departure, phase) != phase) changed_ = true;
+        check_at_ = phase == Departure::Finished ? kNever : now + kDepartureCheckEvery;
+    }
+    return std::exchange(changed_, false);
+}
+
+Instant NodeMaintenance::wakeup() const {
+    return std::min({evict_at_, move_expires_at_, check_at_});
+}
+
+NodeFacts NodeMaintenance::applied_to(NodeFacts configured) const {
+    configured.labels = with_overrides(std::move(configured.labels), settings_.labels);
+    configured.availability = state_;
+    return configured;
+}
+
+}  // namespace shoal::placement

@@ -1,0 +1,429 @@
+// The coordinator's market: whom to ask, what to take, what to do with the answers.
+#include "node/base/rendezvous.h"
+#include "node/job/pod.h"
+#include "node/job/text.h"
+#include "placement/coordinator/coordinator.h"
+#include "placement/model/share_permits.h"
+#include "placement/rules/cordon.h"
+#include "placement/rules/older_nodes.h"
+#include "placement/rules/platforms.h"
+#include "placement/rules/publishing.h"
+#include "placement/rules/reload_rules.h"
+#include "placement/rules/slots.h"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+namespace shoal::placement {
+namespace {
+
+// Each replica of the job a node already holds makes it this much dearer: more than any price of
+// fullness, so replicas of one job spread before nodes fill up.
+constexpr std::uint64_t kSpread = 10'000;
+constexpr std::uint32_t kSlotsPerAward = 64;
+
+// The most that is kept of a node's reasons, for each job and node; they are shown to people.
+constexpr std::size_t kReasonsKept = 16;
+constexpr std::size_t kDetailKept = 700;
+
+// The bids of one round, and the slots that each bidder has won so far.
+struct Auction {
+    const View& view;
+    const job::Spec& spec;
+    const std::map<NodeId, Bid>& bids;
+    std::optional<Instead> instead;  // the replica whose place the bids may count on
+    Spread spread;
+    std::set<NodeId> doubtful{};
+    std::map<NodeId, std::vector<AwardedSlot>> picks{};
+
+    [[nodiscard]] std::optional<NodeId> best_bidder(const Need& need,
+                                                    const std::optional<NodeId>& only) const {
+        if (need.stop_first && instead != Instead{need.index, need.replaces->epoch}) {
+            return std::nullopt;
+        }
+        std::optional<
+            std::tuple<bool, std::vector<std::uint64_t>, std::uint64_t, std::uint64_t, NodeId>>
+            best;
+        for (const auto& [node, bid] : bids) {
+            const auto taken = won_by(node);
+            if (taken >= bid.prices.size() || !may_take(node, need, only)) continue;
+            const std::uint64_t price = bid.prices[taken] + spread.keeps(node) * kSpread;
+            const auto tie = ~rendezvous_score(spec.name + std::to_string(need.index), node);
+            auto offer =
+                std::make_tuple(doubtful.contains(node), spread.crowd(node), price, tie, node);
+            if (!best || offer < *best) best = std::move(offer);
+        }
+        if (!best) return std::nullopt;
+        return std::get<NodeId>(*best);
+    }
+
+    void give(const NodeId& node, const Need& need, Epoch epoch) {
+        spread.took(node);
+        picks[node].push_back(
+            {need.index, epoch, need.replaces, need.stop_first || need.stop_elsewhere});
+    }
+
+    [[nodiscard]] std::size_t won_by(const NodeId& node) const {
+        const auto found = picks.find(node);
+        return found == picks.end() ? 0 : found->second.size();
+    }
+
+    [[nodiscard]] bool may_take(const NodeId& node, const Need& need,
+                                const std::optional<NodeId>& only) const {
+        if (!view.is_present(node)) return false;  // Lost since it bid.
+        if (only ? *only != node : !is_open_for(view, node, spec, need)) return false;
+        if (won_by(node) >= kSlotsPerAward) return false;
+        // A replica that takes the place of another does not raise their number.
+        return need.stop_first || spec.per_node_max == 0 || spread.has(node) < spec.per_node_max;
+    }
+};
+
+bool replaces_running_replicas(const std::vector<Need>& missing) {
+    return !missing.empty() && missing.front().replaces &&
+           missing.front().replaces->kind == ReplaceKind::Moved;
+}
+
+}  // namespace
+
+Duration Coordinator::retry_after(std::uint32_t failures) {
+    Duration wait = config_.retry_min;
+    for (std::uint32_t i = 0; i < failures && wait < config_.retry_max; ++i) {
+        wait *= 2;
+    }
+    wait = std::min(wait, config_.retry_max);
+    const auto half = static_cast<std::uint64_t>(wait.count()) / 2;
+    return wait - Duration{static_cast<Duration::rep>(random_.below(half + 1))};
+}
+
+std::vector<Reason> unfit_by_facts(const View& view, const NodeId& node, const job::Spec& spec) {
+    std::vector<Reason> out;
+    const NodeFacts& facts = view.facts.at(node);
+    if (!facts.runtime) out.push_back({Filter::NoRuntime, 0, 0, std::string{kNoRuntime}});
+    if (facts.draining) out.push_back({Filter::Draining, 0, 0, "is draining"});
+    if (is_too_old(view, node, spec.name)) {
+        out.push_back({Filter::Constraint, 0, 0, std::string{kNeedsUpgrade}});
+    }
+    if (!has_variant(spec, facts)) {
+        out.push_back({Filter::Constraint, 0, 0, missing_variant(spec, facts)});
+    }
+    for (const Constraint& constraint : spec.constraints) {
+        if (!holds(constraint, facts)) {
+            out.push_back({Filter::Constraint, 0, 0, "does not match " + to_string(constraint)});
+        }
+    }
+    for (auto& why :
+         view.secrets.obstacles(spec.name, job::secret_names(spec.container.secrets), node)) {
+        out.push_back({Filter::Constraint, 0, 0, std::move(why)});
+    }
+    if (needs_privilege(spec.container) && !facts.privileged && !view.permits.cover(spec, node)) {
+        out.push_back({Filter::Privilege, 0, 0, std::string{kNoPrivilege}});
+    } else if (lacks_strict_permit(view, spec, node)) {
+        out.push_back({Filter::Privilege, 0, 0, std::string{kNoStrictPermit}});
+    }
+    if (facts.runtime && !facts.routes && any_shared(spec.container.ports)) {
+        out.push_back({Filter::Constraint, 0, 0, std::string{kNoRoutes}});
+    }
+    if (const auto bind = forbidden_bind(spec.container.mounts, facts.binds); !bind.empty()) {
+        out.push_back(
+            {Filter::Bind, 0, 0,
+             "does not allow containers to mount " + bind + " (its agent's --allow-bind)"});
+    }
+    if (auto why = share_obstacle(view, spec, node, facts); !why.empty()) {
+        out.push_back({Filter::Bind, 0, 0, std::move(why)});
+    }
+    return out;
+}
+
+// Why a node is not even asked, by what is known of it here.
+std::vector<Reason> Coordinator::unfit(Instant now, const NodeId& node,
+                                       const job::Spec& spec) const {
+    std::vector<Reason> out;
+    if (!view_.is_present(node)) {
+        // Its claims may have come before membership has named it.
+        const auto peer = view_.peers.find(node);
+        const auto what =
+            peer == view_.peers.end() ? "not known here yet" : to_string(peer->second.standing);
+        out.push_back({Filter::Unreachable, 0, 0, "is " + std::string{what}});
+        return out;
+    }
+    if (!view_.facts.contains(node)) {
+        out.push_back({Filter::NotSettled, 0, 0, "has not reported its capacity yet"});
+        return out;
+    }
+    out = unfit_by_facts(view_, node, spec);
+    const auto failed = failed_on_.find({spec.name, spec.template_gen, node});
+    if (failed != failed_on_.end() && failed->second.until > now) {
+        out.push_back({Filter::Backoff, 0, 0, "failed to run it a moment ago"});
+    }
+    return out;
+}
+
+// Which nodes to ask for bids. Nodes that alone can take a slot are always among them, then others
+// at random. Doubtful ones (doubts_about) are asked when the others were not enough.
+std::vector<NodeId> Coordinator::candidates(Instant now, const job::Spec& spec, Job& job,
+                                            const std::vector<Need>& missing) {
+    std::set<NodeId> wanted;
+    for (const Need& need : missing) {
+        if (need.only) wanted.insert(*need.only);
+    }
+    const bool others_too =
+        std::any_of(missing.begin(), missing.end(), [](const Need& need) { return !need.only; });
+    std::vector<NodeId> fit;
+    std::vector<NodeId> doubtful;
+    const auto weigh = [&](const NodeId& node) {
+        auto reasons = unfit(now, node, spec);
+        add_closed_reason(view_, node, spec, missing, reasons);
+        if (spec.global && !wanted.contains(node)) {
+            if (reasons.empty())
+                reasons.push_back({Filter::PerNodeMax, 1, 1, "already has its replica"});
+        } else if (!others_too && !wanted.contains(node)) {
+            reasons.push_back({Filter::Volume, 0, 0, only_there(now, spec, missing.front())});
+        }
+        const bool is_fit = reasons.empty();
+        if (is_fit) reasons = doubts_about(now, node);
+        if (is_fit && (reasons.empty() || wanted.contains(node))) {
+            fit.push_back(node);
+            return;
+        }
+        if (is_fit) doubtful.push_back(node);
+        job.verdicts[node] = {node, false, 0, std::move(reasons), now};
+    };
+    weigh(view_.self);
+    for (const auto& [node, peer] : view_.peers) {
+        if (peer.standing != Standing::Left) weigh(node);
+    }
+    if (const auto places = places_for(spec.name, job); !places.empty()) {
+        const auto has_none = [&](const NodeId& node) { return !places.contains(node); };
+        std::erase_if(fit, has_none);
+        std::erase_if(doubtful, has_none);
+    }
+    random_.shuffle(std::span{fit});
+    const auto new_ones = std::partition(fit.begin(), fit.end(),
+                                         [&](const NodeId& node) { return wanted.contains(node); });
+    // More nodes after each round in vain, and first those that have not declined yet.
+    std::partition(new_ones, fit.end(),
+                   [&](const NodeId& node) { return !has_declined(job, node); });
+    const auto few = std::max<std::size_t>(config_.candidates_min, missing.size() * 2);
+    const auto most =
+        std::min<std::size_t>(few << std::min(job.failures, 8U), config_.candidates_max);
+    if (fit.size() > std::max(most, wanted.size())) fit.resize(std::max(most, wanted.size()));
+    if (!fit.empty() && job.failures == 0) return fit;
+    random_.shuffle(std::span{doubtful});
+    if (doubtful.size() > most) doubtful.resize(most);
+    fit.insert(fit.end(), doubtful.begin(), doubtful.end());
+    return fit;
+}
+
+// Forgets failures of all templates of the job but this one.
+void Coordinator::forget_failures(const std::string& job, std::uint64_t but) {
+    auto at = failed_on_.lower_bound({job, 0, NodeId{}});
+    while (at != failed_on_.end() && std::get<std::string>(at->first) == job) {
+        at = std::get<std::uint64_t>(at->first) == but ? std::next(at) : failed_on_.erase(at);
+    }
+}
+
+void Coordinator::solicit(Instant now, const job::Spec& spec, Job& job,
+                          const std::vector<Need>& missing, Effects& out) {
+    forget_failures(spec.name, spec.template_gen);
+    const auto fit = candidates(now, spec, job, missing);
+    Round round{.request = ++last_request_, .deadline = now + config_.bid_deadline};
+    // An update in place is asked for alone.
+    if (const Need& first = missing.front(); first.stop_first) {
+        round.instead = Instead{first.index, first.replaces->epoch};
+    }
+    const BidRequest request{.request = round.request,
+                             .job = spec.name,
+                             .template_gen = spec.template_gen,
+                             .slots = static_cast<std::uint32_t>(missing.size()),
+                             .need = reserved(spec),
+                             .ports = spec.container.ports,
+                             .constraints = spec.constraints,
+                             .per_node_max = spec.per_node_max,
+                             .privileged = needs_privilege(spec.container),
+                             .instead = round.instead,
+                             .image = spec.container.image,
+                             .devices = job::devices_of(spec.container),
+                             .secrets = job::secret_names(spec.container.secrets)};
+    for (const NodeId& node : fit) {
+        round.asked.insert(node);
+        job.verdicts[node] = {node, false, 0, {{Filter::NoAnswer, 0, 0, "has not answered"}}, now};
+        out.push_back(Send{node, request});
+    }
+    rounds_.emplace(round.request, spec.name);
+    job.round = std::move(round);
+    if (job.round->asked.empty()) clear(now, spec, job, out);
+}
+
+Coordinator::Job* Coordinator::asking(Request request) {
+    const auto name = rounds_.find(request);
+    return name == rounds_.end() ? nullptr : &jobs_.change(name->second);
+}
+
+void Coordinator::hear(Instant now, NodeId from, const Bid& bid) {
+    Job* job = asking(bid.request);
+    if (job == nullptr || job->round->asked.erase(from) == 0) return;
+    const std::uint32_t price = bid.prices.empty() ? 0 : bid.prices.front();
+    Verdict& verdict = job->verdicts[from] = {from, true, price, {}, now};
+    if (bid.lacks_image) {
+        verdict.reasons.push_back(
+            {Filter::Image, 0, 0, "has to fetch the image, which can raise its price"});
+    }
+    Bid& kept = job->round->bids[from];
+    kept = bid;
+    if (kept.prices.size() > kSlotsPerAward) kept.prices.resize(kSlotsPerAward);
+}
+
+void Coordinator::hear(Instant now, NodeId from, const NoBid& no) {
+    Job* job = asking(no.request);
+    if (job == nullptr || job->round->asked.erase(from) == 0) return;
+    auto reasons = no.reasons;
+    if (reasons.size() > kReasonsKept) reasons.resize(kReasonsKept);
+    for (Reason& reason : reasons) {
+        if (reason.detail.size() > kDetailKept) reason.detail.resize(kDetailKept);
+    }
+    job->verdicts[from] = {from, false, 0, std::move(reasons), now};
+}
+
+// The spread of the job's replicas over the nodes. Awarded slots count although their claims have
+// not come yet; replicas that are replaced now do not.
+Spread Coordinator::spread_of(Instant now, const job::Spec& spec, const Job& job,
+                              const std::vector<Need>& missing) const {
+    Spread out{view_, spec};
+    const auto is_seen = [&](std::uint32_t index, Epoch epoch) {
+        return view_.highest_epoch({spec.name, index}) >= epoch;
+    };
+    for (const auto& [request, open] : job.awards) {
+        for (const AwardedSlot& slot : open.award.slots) {
+            if (!is_seen(slot.index, slot.epoch)) out.took(open.to);
+        }
+    }
+    for (const auto& [index, taken] : job.accepted) {
+        if (!is_seen(index, taken.epoch) && taken.until > now) out.took(taken.by);
+    }
+    for (const Need& need : missing) {
+        const bool moves = need.replaces && need.replaces->kind == ReplaceKind::Moved;
+        if (moves) out.gives_up(need.replaces->node);
+    }
+    return out;
+}
+
+// One pass over the slots; each pick counts the picks before it.
+void Coordinator::clear(Instant now, const job::Spec& asked, Job& job, Effects& out) {
+    const Round round = std::move(*job.round);
+    job.round.reset();
+    rounds_.erase(round.request);
+    line_up(now);
+    Instant again = kNever;
+    auto missing = needs(now, *view_.spec(asked.name), job, again);
+    if (has_reloads(missing)) missing.clear();  // The next look requests them.
+    const job::Spec& spec = spec_to_place(view_, asked.name, missing);
+    if (!missing.empty() && !may_begin(spec, job, out)) {
+        job.look_at = again;  // Meanwhile a job that it comes after has changed.
+        return;
+    }
+    Auction auction{view_, spec, round.bids, round.instead, spread_of(now, spec, job, missing)};
+    for (const auto& [node, bid] : round.bids) {
+        if (!doubts_about(now, node).empty()) auction.doubtful.insert(node);
+    }
+    std::vector<Need> unplaced;
+    for (const Need& need : missing) {
+        // An earlier pick may have decided on which node this slot's volume is.
+        const auto only = need.only ? need.only : pins_.of(now, spec, need.index).only;
+        const auto taker = auction.best_bidder(need, only);
+        if (!taker) {
+            unplaced.push_back(need);
+            continue;
+        }
+        Epoch& issued = job.issued[need.index];
+        issued = std::max(issued, view_.highest_epoch({spec.name, need.index})) + 1;
+        issued = std::max(issued, spec.run.first_epoch);
+        auction.give(*taker, need, issued);
+        pins_.expect(now, *taker, spec, need.index);
+    }
+    for (auto& [node, slots] : auction.picks) {
+        award(now, spec, job, {node, round.bids.at(node).ticket, std::move(slots)}, out);
+    }
+    const bool changes = replaces_running_replicas(missing);
+    if (!unplaced.empty()) {
+        job.change_next = !changes;
+        explain_missing(spec, job, unplaced.size(), changes, out);
+        job.look_at = std::min(again, now + retry_after(job.failures++));
+        return rest(now, spec.name, job, std::move(unplaced));
+    }
+    (changes ? job.not_changed : job.not_placed).clear();
+    job.failures = 0;
+    // What was missing has come about meanwhile: the job is looked at as a whole.
+    job.look_at = missing.empty() ? now : again;
+}
+
+void Coordinator::award(Instant now, const job::Spec& spec, Job& job, const Winner& won,
+                        Effects& out) {
+    const auto& [to, ticket, slots] = won;
+    OpenAward open{
+        .to = to,
+        .award = {.request = ++last_request_, .ticket = ticket, .spec = spec, .slots = slots},
+        .expires = now + config_.award_life,
+        .resend_at = now + config_.award_resend};
+    std::string text = "placed on " + view_.name_of(to);
+    if (&spec != view_.spec(spec.name)) text += kWithFallback;
+    for (const AwardedSlot& slot : open.award.slots) {
+        out.push_back(
+            SlotDecided{{spec.name, slot.index},
+                        slot.replaces ? SlotDecided::What::Replacing : SlotDecided::What::Awarded,
+                        to,
+                        text});
+    }
+    out.push_back(Send{to, open.award});
+    job.awards[open.award.request] = std::move(open);
+}
+
+void Coordinator::tend_awards(Instant now, Job& job, Effects& out) {
+    std::erase_if(job.awards, [&](const auto& item) {
+        if (item.second.expires > now) return false;
+        job.look_at = now;  // No answer for as long as the ticket lived: the slots are open again.
+        return true;
+    });
+    for (auto& [request, open] : job.awards) {
+        if (open.resend_at > now) continue;
+        open.resend_at = now + config_.award_resend;
+        out.push_back(Send{open.to, open.award});
+    }
+}
+
+void Coordinator::hear(Instant now, NodeId from, const Awarded& answer) {
+    if (jobs_.find(answer.job) == nullptr) return;
+    Job& job = jobs_.change(answer.job);
+    const auto open = job.awards.find(answer.request);
+    if (open == job.awards.end() || open->second.to != from) return;
+    const auto& slots = open->second.award.slots;
+    // Slots that were not in the award are ignored.
+    const auto asked = [&](const auto& slot) {
+        return std::any_of(slots.begin(), slots.end(), [&](const AwardedSlot& one) {
+            return one.index == slot.index && one.epoch == slot.epoch;
+        });
+    };
+    for (const AcceptedSlot& slot : answer.accepted) {
+        if (!asked(slot)) continue;
+        job.accepted[slot.index] = {from, slot.epoch, now + config_.claim_wait};
+    }
+    bool taken = false;
+    for (const RefusedSlot& slot : answer.refused) {
+        if (!asked(slot)) continue;
+        Epoch& issued = job.issued[slot.index];
+        // A hostile answer must not leave us without epochs.
+        if (slot.highest_epoch < kEpochMax) issued = std::max(issued, slot.highest_epoch);
+        taken = taken || slot.why == Refusal::Taken || slot.why == Refusal::Volume;
+        pins_.expect_no_more(from, open->second.award.spec, slot.index);
+    }
+    job.awards.erase(open);
+    if (answer.refused.empty()) {
+        job.look_at = std::min(job.look_at, now + config_.claim_wait);
+        return;
+    }
+    // "Taken": that node knows a claim which has not reached this one. Give it time.
+    const Duration wait = taken ? config_.retry_max / 5 : retry_after(job.failures++);
+    job.look_at = std::min(job.look_at, now + wait);
+}
+
+}  // namespace shoal::placement

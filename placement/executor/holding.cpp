@@ -1,0 +1,330 @@
+// The executor and its volumes: it takes a volume together with the promise that wants it, tells
+// everybody, and keeps it for good once something has run with it. Also: replicas that cannot run
+// beside one another.
+#include "node/base/mutant.h"
+#include "placement/executor/executor.h"
+#include "placement/rules/copy_queries.h"
+#include "placement/rules/copy_rules.h"
+#include "placement/rules/implied.h"
+#include "placement/rules/release_rules.h"
+#include "placement/rules/run_rules.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace shoal::placement {
+namespace {
+
+std::vector<VolumeId> volumes_of(const Promise& promise) {
+    return volumes_of(promise.spec.container.mounts, promise.slot.index);
+}
+
+// The job that a volume of this promise goes with; empty for one that has a name of its own.
+std::string owner_of(const Promise& promise, const VolumeId& id) {
+    const auto& mounts = promise.spec.container.mounts;
+    const bool implied = std::any_of(mounts.begin(), mounts.end(), [&](const Mount& mount) {
+        return mount.implied && mount.source == id.name;
+    });
+    return implied ? promise.slot.job : std::string{};
+}
+
+bool is_mounted_by(const Promise& promise, const ContainerId& container, const VolumeId& id) {
+    return std::ranges::any_of(promise.spec.container.mounts, [&](const Mount& mount) {
+        return mount.kind == MountKind::Volume && mount.source == id.name &&
+               mount.container == container.name;
+    });
+}
+
+// The lowest version of a copy that is created now. The records of a forgotten node are gone, so a
+// new copy cannot be numbered after them. The time of creation orders it after that node's copy.
+std::uint64_t version_at(WallTime now) {
+    return std::min(static_cast<std::uint64_t>(std::max<std::int64_t>(now.ms, 1)), kVersionMax);
+}
+
+// Returns `least`, or the first version above those of all known copies on other nodes.
+std::uint64_t version_above_others(const View& view, const VolumeId& id, std::uint64_t least) {
+    const auto known = view.volumes.find(id);
+    if (known == view.volumes.end()) return least;
+    for (const auto& [node, other] : known->second) {
+        if (node == view.self || other.version >= kVersionMax) continue;
+        least = std::max(least, other.version + 1);
+    }
+    return least;
+}
+
+// While a copy of a volume is known, only its holder may use it: no node creates an empty one, or
+// returns to a stale one.
+bool is_barred_by_copies(const View& view, const VolumeBook& own, const job::Spec& spec,
+                         std::uint32_t index) {
+    const auto volumes = volumes_of(spec.container.mounts, index);
+    return mounts_locked_volume(view, spec, index) ||
+           std::any_of(volumes.begin(), volumes.end(), [&](const VolumeId& id) {
+               return has_copy(view, id) &&
+                      (own.find(id) == nullptr || view.holder(id) != view.self);
+           });
+}
+
+}  // namespace
+
+void Executor::start(const NodeFacts& facts, const std::vector<VolumeId>& volumes, Effects& out) {
+    facts_ = facts;
+    ledger_.set_capacity(facts.capacity);
+    ledger_.allow_port_moves(facts.routes);
+    Batch rows;
+    for (const VolumeId& id : volumes) {
+        // A directory without a record. Perhaps the ledger was lost or is older than the directory;
+        // then the data must not count as gone. Perhaps a failed start left it empty; then any node
+        // with a proper record of the volume counts as its holder instead.
+        if (volumes_.find(id) != nullptr) continue;
+        rows.push_back(volumes_.put(id, {.version = kVersionFound, .used = true}));
+    }
+    if (!rows.empty()) out.push_back(Persist{++last_token_, std::move(rows)});
+    for (const auto& [id, record] : volumes_.all()) {
+        out.push_back(PublishVolume{id, record});
+    }
+}
+
+// The store shows us what it holds of our own word. What we no longer hold is taken back.
+void Executor::own_volume_seen(const VolumeSeen& seen, Effects& out) const {
+    if (seen.record && volumes_.find(seen.volume) == nullptr) {
+        out.push_back(PublishVolume{seen.volume, std::nullopt});
+    }
+}
+
+void Executor::volume_moved(Instant now, const VolumeId& id, Effects& out) {
+    for (const Promise* promise : ledger_.with_volume(id)) {
+        reconsider(now, {promise->slot, promise->epoch}, out);
+    }
+}
+
+void Executor::remove_volume(const VolumeId& id, Effects& out) {
+    if (!ledger_.with_volume(id).empty() || volumes_.find(id) == nullptr) return;
+    if (view_.locked_volumes.contains(id)) return;
+    out.push_back(Persist{++last_token_, {volumes_.erase(id)}});
+    out.push_back(PublishVolume{id, std::nullopt});
+    out.push_back(DeleteVolume{id});
+}
+
+void Executor::set_volume_expiry(const VolumeId& id, WallTime expires, Effects& out) {
+    const VolumeRecord* known = volumes_.find(id);
+    if (known == nullptr || view_.locked_volumes.contains(id)) return;
+    VolumeRecord record = *known;
+    record.expires = expires;
+    out.push_back(Persist{++last_token_, {volumes_.put(id, record)}});
+    out.push_back(PublishVolume{id, record});
+}
+
+void Executor::hold_volume(const VolumeId& id, const std::string& path, Effects& out) {
+    if (view_.locked_volumes.contains(id)) return;
+    // Whatever is in the folder is data: the volume counts as used before anything ran with it.
+    VolumeRecord record{.used = true, .since = wall_, .path = path};
+    const VolumeRecord* own = volumes_.find(id);
+    const bool is_new = own == nullptr || own->version == kVersionFound;
+    record.version = version_above_others(view_, id, is_new ? version_at(wall_) : own->version);
+    out.push_back(Persist{++last_token_, {volumes_.put(id, record)}});
+    out.push_back(PublishVolume{id, record});
+}
+
+// Until the runtime has listed its containers, any of them may have the volume.
+bool Executor::may_be_mounted(const VolumeId& id) const {
+    return (facts_.runtime && !listed_) || !ledger_.with_volume(id).empty();
+}
+
+void Executor::record_volume(const VolumeId& id, const std::optional<VolumeRecord>& record,
+                             Effects& out) {
+    (void)(record ? volumes_.put(id, *record) : volumes_.erase(id));
+    out.push_back(PublishVolume{id, record});
+}
+
+// True if this node may not have a volume that the slot needs: another one counts for its holder
+// and is not given up, or it has to be there already and is not.
+bool Executor::must_not_have(const job::Spec& spec, std::uint32_t index) const {
+    if (SHOAL_MUTANT(IgnoreVolumes)) return false;
+    if (is_barred_by_copies(view_, volumes_, spec, index)) return true;
+    // What has to be there already is never made here, not even when no node has it any more.
+    for (const Mount& mount : spec.container.mounts) {
+        const VolumeId id{mount.source, mount.shared ? 0 : index};
+        const bool misses = mount.kind == MountKind::Volume && mount.external &&
+                            volumes_.find(id) == nullptr && !SHOAL_MUTANT(MakeMissing);
+        if (misses) return true;
+    }
+    for (const VolumeId& id : volumes_of(spec.container.mounts, index)) {
+        const auto known = view_.volumes.find(id);
+        if (known == view_.volumes.end()) continue;
+        const VolumeRecord* own = volumes_.find(id);
+        for (const auto& [node, record] : known->second) {
+            if (node == view_.self) continue;
+            const bool given_up = may_leave_behind(view_, spec, node, !record.job.empty());
+            const bool behind_ours =
+                own != nullptr &&
+                (view_.has_left(node) || holds_before(view_.self, *own, node, record));
+            if (!given_up && !behind_ours) return true;
+        }
+    }
+    return false;
+}
+
+void Executor::take_volumes(const Promise& promise, Batch& rows) {
+    for (const VolumeId& id : volumes_of(promise)) {
+        const VolumeRecord* own = volumes_.find(id);
+        VolumeRecord record = own != nullptr ? *own
+                                             : VolumeRecord{.version = version_at(wall_),
+                                                            .since = wall_,
+                                                            .expires = promise.spec.expires};
+        bool behind = own == nullptr;
+        if (record.job.empty()) {
+            record.job = owner_of(promise, id);
+            behind = behind || !record.job.empty();
+        }
+        if (const auto known = view_.volumes.find(id); known != view_.volumes.end()) {
+            for (const auto& [node, other] : known->second) {
+                if (node == view_.self || holds_before(view_.self, record, node, other)) continue;
+                // The other holder was given up. From now on the volume is the one on this node.
+                behind = true;
+                record.version = version_above_others(view_, id, version_at(wall_));
+            }
+        }
+        if (behind) rows.push_back(volumes_.put(id, record));
+    }
+}
+
+void Executor::publish_volumes(const Promise& promise, Effects& out) const {
+    for (const VolumeId& id : volumes_of(promise)) {
+        if (const VolumeRecord* record = volumes_.find(id)) {
+            out.push_back(PublishVolume{id, *record});
+        }
+    }
+}
+
+// Something runs with these volumes: from now on there may be data in them, newer than in
+// directories that were only found. A used volume is never created again, so a volume of a pod
+// stays unused until a container that mounts it has run.
+void Executor::use_volumes(const ContainerId& id, Effects& out) {
+    const Promise* promise = ledger_.find(replica_id(id));
+    if (promise == nullptr) return;
+    Batch rows;
+    for (const VolumeId& volume : volumes_of(*promise)) {
+        const VolumeRecord* known = volumes_.find(volume);
+        if (known == nullptr || !(known->used || is_mounted_by(*promise, id, volume))) continue;
+        VolumeRecord record = *known;
+        record.used = true;
+        if (record.version == kVersionFound) record.version = version_at(wall_);
+        mark_opened(view_, promise->spec, record);
+        if (record != *known) rows.push_back(volumes_.put(volume, record));
+    }
+    if (rows.empty()) return;
+    out.push_back(Persist{++last_token_, std::move(rows)});
+    publish_volumes(*promise, out);
+}
+
+// Gives up volumes that nothing has ever run with and that no other promise wants, so that they do
+// not tie the slot to this node.
+void Executor::drop_unused_volumes(const Promise& promise, Batch& rows, Effects& out) {
+    for (const VolumeId& id : volumes_of(promise)) {
+        const VolumeRecord* record = volumes_.find(id);
+        if (record == nullptr || record->used) continue;
+        if (!ledger_.with_volume(id).empty()) continue;
+        const bool goes = !record->job.empty();  // A failed start may have left a directory.
+        rows.push_back(volumes_.erase(id));
+        out.push_back(PublishVolume{id, std::nullopt});
+        if (goes) out.push_back(DeleteVolume{id});
+    }
+}
+
+// Deletes the volumes that go with a deleted job. If a replica still has one, it goes when that
+// replica has ended.
+void Executor::drop_volumes_of(const std::string& job, Effects& out) {
+    std::vector<VolumeId> gone;
+    for (const auto& [id, record] : volumes_.all()) {
+        if (record.job == job) gone.push_back(id);
+    }
+    for (const VolumeId& id : gone) {
+        remove_volume(id, out);
+    }
+}
+
+void Executor::drop_volumes_of(const Promise& over, Effects& out) {
+    const bool deleted =
+        view_.is_deleted(over.spec) || (over.draining && over.reason == StopReason::JobDeleted);
+    if (!deleted) return;
+    for (const VolumeId& id : volumes_of(over)) {
+        const VolumeRecord* record = volumes_.find(id);
+        if (record == nullptr) continue;
+        // Another job may mount the volume by its name, and may have outlived its owner.
+        const auto owner = view_.jobs.find(record->job);
+        const bool is_owner_deleted = owner != view_.jobs.end() && !owner->second.spec;
+        if (record->job == over.slot.job || is_owner_deleted) remove_volume(id, out);
+    }
+}
+
+// ---- ports
+
+// Gives replicas other host ports where a job names one that the node had chosen. They keep
+// running: the node's network follows the ledger, and other nodes follow the claim.
+void Executor::move_displaced_ports(Effects& out) {
+    if (!listed_ || SHOAL_MUTANT(KeepChosenPorts)) return;
+    for (const ContainerId& id : ledger_.displaced()) {
+        if (!is_synced(id) || !ledger_.move_ports(id)) continue;
+        out.push_back(Persist{++last_token_, {ledger_.row(*ledger_.find(id))}});
+        say(id, out);
+        tell(id, "gets another host port", "a job publishes the one that the node had chosen", out);
+    }
+}
+
+// ---- one after the other
+
+// The epoch of the replica of the same slot on this node that has to end before the new one starts:
+// the award says so, or both use a volume. 0: none.
+Epoch Executor::predecessor(const Award& award, const AwardedSlot& wanted) const {
+    const SlotId slot{award.spec.name, wanted.index};
+    if (wanted.stop_first && wanted.replaces && wanted.replaces->node == view_.self &&
+        ledger_.find({slot, wanted.replaces->epoch}) != nullptr) {
+        return wanted.replaces->epoch;
+    }
+    if (volumes_of(award.spec.container.mounts, wanted.index).empty()) return 0;
+    Epoch last = 0;
+    for (auto at = ledger_.all().lower_bound({slot, 0});
+         at != ledger_.all().end() && at->first.slot == slot; ++at) {
+        last = at->first.epoch;
+    }
+    return last;
+}
+
+// True if the replica has to wait for its own claim, or for its predecessor to end. That one is
+// then stopped.
+bool Executor::waits_for_another(Instant now, const ContainerId& id, Effects& out) {
+    const Promise* promise = ledger_.find(id);
+    const bool waits_for_claim = awaits_own_claim(view_, *promise);
+    runs_.change(id).waits_for_claim = waits_for_claim;
+    if (waits_for_claim) {
+        set_state(now, id, ClaimState::Awarded, "", out);
+        return true;
+    }
+    const bool waits_for_stop = predecessor_runs(view_, *promise);
+    runs_.change(id).waits_for_stop = waits_for_stop;
+    if (waits_for_stop) {
+        const auto node = view_.name_of(promise->replaces->node);
+        set_state(now, id, ClaimState::Awarded, "waits for the replica on " + node + " to stop",
+                  out);
+        return true;
+    }
+    const ContainerId before{id.slot, promise->after};
+    const Run* other = runs_.find(before);
+    if (promise->after == 0 || other == nullptr) return false;
+    if (SHOAL_MUTANT(StartBeside)) return false;
+    set_state(now, id, ClaimState::Awarded, "waits for the previous replica to stop", out);
+    if (!other->stopping) stop(now, before, StopReason::Replaced, out);
+    return true;
+}
+
+void Executor::start_successor(Instant now, const ContainerId& over, Effects& out) {
+    if (ledger_.find(over) != nullptr) return;  // It runs on, or starts again.
+    const Promise* next = ledger_.successor(over);
+    if (next == nullptr) return;
+    const ContainerId id{next->slot, next->epoch};
+    const Run* run = runs_.find(id);
+    if (run == nullptr || !run->synced || run->stopping) return;
+    launch(now, id, out);
+}
+
+}  // namespace shoal::placement

@@ -1,0 +1,312 @@
+#include "placement/executor/pod.h"
+
+#include "node/base/mutant.h"
+#include "node/job/pod.h"
+#include "placement/executor/executor.h"
+#include "placement/rules/batch.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+namespace shoal::placement {
+namespace {
+
+using job::ContainerRole;
+
+// A container gets this long to exit even if those before it have used up the grace period.
+constexpr Duration kLeastPodGrace = std::chrono::seconds{2};
+
+ContainerId id_in_pod(const PodStep& step, const std::string& name) {
+    return {step.promise.slot, step.promise.epoch, name};
+}
+
+std::string describe_container(const std::string& name, bool is_init, const std::string& what) {
+    return (is_init ? "init container " : "container ") + name + ": " + what;
+}
+
+std::string describe_end(const ContainerReport& report) {
+    if (!report.detail.empty()) return report.detail;
+    if (report.state != ContainerState::Exited) return "was removed";
+    return "exited with status " + std::to_string(report.exit_code);
+}
+
+}  // namespace
+
+Pod::Pod(const Promise& promise) : is_halted_(promise.draining) {
+    const auto add = [&](bool companions) {
+        for (const job::PodContainer& container : promise.spec.container.containers) {
+            if ((container.role == ContainerRole::Companion) != companions) continue;
+            members_.push_back({.name = container.name, .role = container.role});
+        }
+    };
+    add(false);
+    main_ = members_.size();
+    members_.emplace_back();
+    add(true);
+}
+
+// A replica that is adopted without a record may have containers that its job no longer lists. They
+// run until they exit or the replica stops.
+std::size_t Pod::index_of(const std::string& name) {
+    const auto found = std::ranges::find(members_, name, &Member::name);
+    const auto index = static_cast<std::size_t>(found - members_.begin());
+    if (found == members_.end()) members_.push_back({.name = name, .phase = Phase::Done});
+    return index;
+}
+
+// ---- starting
+
+void Pod::adopt(const std::string& name, Health before, PodStep& step) {
+    now_runs(index_of(name), before, step);
+}
+
+bool Pod::may_start(std::size_t index) const {
+    if (members_[index].phase != Phase::Down) return false;
+    if (index > main_) return members_[main_].phase == Phase::Running;
+    if (index >= next_) return wants_main_ && (index == next_ || SHOAL_MUTANT(StartPodAtOnce));
+    return has_begun_ && !members_[index].is_init();
+}
+
+void Pod::launch(std::size_t index, PodStep& step) {
+    Member& member = members_[index];
+    const ContainerId id = id_in_pod(step, member.name);
+    member.phase = Phase::Starting;
+    if (auto why = step.start_obstacle(); !why.empty()) {
+        return ended(index, {id, ContainerState::StartFailed, 0, std::move(why)}, step);
+    }
+    Promise own = step.promise;
+    own.spec.container = job::container_template(step.promise.spec.container, member.name);
+    step.out.push_back(StartContainer{id, container_to_start(own), own.host_ports, true});
+}
+
+void Pod::now_runs(std::size_t index, Health before, PodStep& step) {
+    Member& member = members_[index];
+    if (member.phase == Phase::Running || member.phase == Phase::Stopping) return;
+    member.phase = Phase::Running;
+    member.since = step.now;
+    // A container that runs shows that those before it have had their turn.
+    const bool is_ahead = index > next_ && !SHOAL_MUTANT(RepeatInit);
+    if (is_ahead) next_ = std::min(index, main_);
+    if (index == main_) {
+        wants_main_ = has_begun_ = true;
+        return;
+    }
+    if (before == Health::Starting) {
+        member.hooks = HookRunner::post_start(step.promise, step.now, {}, member.name);
+    }
+    if (member.hooks.is_active()) return;
+    member.probes.begin(step.now, step.promise.spec.container, member.name, before);
+}
+
+void Pod::advance(PodStep& step) {
+    if (shutdown_) continue_shutdown(false, step);
+    if (is_halted_) return;
+    const auto has_had_turn = [](const Member& member) {
+        if (member.is_init()) return member.phase == Phase::Done;
+        return member.phase == Phase::Running && !member.hooks.is_active() &&
+               member.probes.has_started();
+    };
+    while (next_ < main_ && has_had_turn(members_[next_])) {
+        ++next_;
+    }
+    for (std::size_t i = 0; i < members_.size(); ++i) {
+        Member& member = members_[i];
+        const ContainerId id = id_in_pod(step, member.name);
+        member.hooks.step(step.now, id, step.last_check, Drain::kNoLimit, step.out);
+        member.probes.step(step.now, id, step.last_check, step.out);
+        if (member.act_at > step.now) continue;
+        if (may_start(i)) {
+            launch(i, step);
+        } else if (member.phase == Phase::Stopping) {
+            stop_alone(member, StopReason::Unhealthy, step);
+        }
+    }
+}
+
+Instant Pod::due() const {
+    Instant out = kNever;
+    for (std::size_t i = 0; i < members_.size() && !is_halted_; ++i) {
+        const Member& member = members_[i];
+        out = std::min({out, member.hooks.due(), member.probes.due()});
+        if (member.phase == Phase::Stopping || may_start(i)) out = std::min(out, member.act_at);
+    }
+    return out;
+}
+
+// ---- reports
+
+void Pod::reported(const ContainerReport& report, PodStep& step) {
+    const std::size_t index = index_of(report.id.name);
+    Member& member = members_[index];
+    const bool is_starting = member.phase == Phase::Starting || member.phase == Phase::Pulling;
+    if (report.state == ContainerState::Running) {
+        now_runs(index, Health::Starting, step);
+        if (index == main_) step.report = report;
+    } else if (report.state == ContainerState::Pulling) {
+        if (!is_starting) return;
+        member.phase = Phase::Pulling;
+        member.detail = report.detail;
+    } else if (member.is_up()) {
+        // A container that exits while it is being stopped is reported a second time, as gone.
+        if (!is_starting || report.state != ContainerState::Gone) ended(index, report, step);
+    } else if (index == main_ && shutdown_ && shutdown_->releases_network) {
+        is_gone_ = true;
+        step.report = ContainerReport{.id = report.id, .state = ContainerState::Gone};
+    }
+}
+
+bool Pod::is_finished(std::size_t index, bool succeeded, const job::Spec& spec) const {
+    const Member& member = members_[index];
+    if (job::find_container(spec.container, member.name) == nullptr) return true;
+    if (member.is_init()) return succeeded || index != next_;
+    return succeeded && index > main_ && spec.restart != RestartPolicy::Always;
+}
+
+void Pod::ended(std::size_t index, const ContainerReport& report, PodStep& step) {
+    Member& member = members_[index];
+    const bool was_stopped = member.phase == Phase::Stopping;
+    if (!was_stopped) member.detail = describe_end(report);
+    if (member.phase != Phase::Running && !was_stopped) member.since = step.now;
+    member.phase = Phase::Down;
+    member.act_at = {};
+    member.hooks = {};
+    member.probes = {};
+    if (shutdown_) return;
+    if (index == main_) {
+        wants_main_ = false;
+        step.report = report;
+        return;
+    }
+    const bool succeeded =
+        !was_stopped && report.state == ContainerState::Exited && report.exit_code == 0;
+    if (is_finished(index, succeeded, step.promise.spec)) {
+        member.phase = Phase::Done;
+    } else if (index == next_ &&
+               (member.is_init() || report.state == ContainerState::StartFailed)) {
+        if (!std::exchange(wants_main_, false)) return;
+        step.report = {replica_id(report.id), report.state, report.exit_code,
+                       describe_container(member.name, member.is_init(), member.detail)};
+    } else if (!is_halted_) {
+        back_off(member, step);
+    }
+}
+
+void Pod::back_off(Member& member, PodStep& step) {
+    const ExecutorConfig& config = step.config;
+    if (step.now - member.since >= config.stable_after) member.fast_failures = 0;
+    Duration wait = config.backoff_min;
+    for (std::uint32_t i = 0; i < member.fast_failures && wait < config.backoff_max; ++i) {
+        wait *= 2;
+    }
+    ++member.fast_failures;
+    member.act_at = step.now + std::min(wait, config.backoff_max);
+    step.restarts.push_back(describe_container(member.name, false, member.detail));
+}
+
+void Pod::checked(const CheckReport& report, PodStep& step) {
+    const auto member = std::ranges::find(members_, report.id.name, &Member::name);
+    if (is_halted_ || member == members_.end()) return;
+    if (member->hooks.awaits(report)) {
+        member->hooks.finish(step.now, report);
+        member->detail = member->hooks.failure();
+        if (!member->hooks.is_active()) {
+            member->probes.begin(step.now, step.promise.spec.container, member->name,
+                                 Health::Starting);
+        }
+    } else if (member->probes.answer(step.now, report)) {
+        member->detail = member->probes.failure();
+    } else {
+        return;
+    }
+    if (!member->detail.empty()) stop_alone(*member, StopReason::Unhealthy, step);
+}
+
+// ---- stopping
+
+void Pod::stop_alone(Member& member, StopReason reason, PodStep& step) {
+    member.phase = Phase::Stopping;
+    member.probes.suspend();
+    // The executor repeats the stops that it has asked for.
+    const bool is_own = reason == StopReason::Unhealthy && !member.name.empty();
+    member.act_at = is_own ? step.now + step.config.stop_retry : kNever;
+    step.out.push_back(StopContainer{id_in_pod(step, member.name), reason,
+                                     step.promise.spec.container.stop_grace_ms, true});
+}
+
+void Pod::interrupt(StopReason reason, PodStep& step) {
+    Member& member = members_[runs_init_container() ? next_ : main_];
+    member.detail = to_string(reason);
+    stop_alone(member, reason, step);
+}
+
+void Pod::stop(StopReason reason, std::uint32_t grace_ms, PodStep& step) {
+    halt();
+    const Duration grace = std::chrono::milliseconds{grace_ms};
+    const Instant deadline = std::min(shutdown_ ? shutdown_->deadline : kNever, step.now + grace);
+    shutdown_ = Shutdown{reason, deadline, std::min(grace, kLeastPodGrace)};
+    continue_shutdown(true, step);
+}
+
+// The companions stop together. The others follow one by one, in the reverse order of their start.
+void Pod::continue_shutdown(bool repeats, PodStep& step) {
+    std::size_t end = members_.size();
+    while (end > 0 && !members_[end - 1].is_up()) {
+        --end;
+    }
+    if (SHOAL_MUTANT(LeaveSidecars) && end <= main_) end = 0;
+    const bool has_released = std::exchange(shutdown_->releases_network, end == 0);
+    if (end == 0) {
+        if (has_released) return;
+        step.out.push_back(StopContainer{id_in_pod(step, ""), shutdown_->reason, 0, false});
+        return;
+    }
+    Duration grace = shutdown_->deadline - step.now;
+    // A companion that ignores its signal must leave the main container time to exit.
+    if (end > main_ + 1 && members_[main_].is_up()) grace /= 2;
+    const auto grace_ms = static_cast<std::uint32_t>(std::max(grace, shutdown_->least_grace) /
+                                                     std::chrono::milliseconds{1});
+    const std::size_t first = SHOAL_MUTANT(StopPodAtOnce) ? 0 : std::min(end - 1, main_ + 1);
+    for (std::size_t i = first; i < end; ++i) {
+        Member& member = members_[i];
+        if (!member.is_up() || (member.phase == Phase::Stopping && !repeats)) continue;
+        member.phase = Phase::Stopping;
+        step.out.push_back(
+            StopContainer{id_in_pod(step, member.name), shutdown_->reason, grace_ms, true});
+    }
+}
+
+// ---- status
+
+bool Pod::runs(const std::string& name) const {
+    const auto member = std::ranges::find(members_, name, &Member::name);
+    return member != members_.end() && member->phase == Phase::Running;
+}
+
+bool Pod::runs_init_container() const {
+    return members_[next_].is_init() && members_[next_].is_up();
+}
+
+std::string Pod::status_of(const Member& member) {
+    std::string what = member.detail;
+    if (member.name.empty()) return member.phase == Phase::Pulling ? what : std::string{};
+    if (member.phase == Phase::Done) return {};
+    if (member.phase == Phase::Running) {
+        what = member.hooks.is_active() ? "running its post_start hooks" : member.probes.obstacle();
+        if (member.is_init()) what = "running";
+        if (what.empty()) return {};
+    } else if (member.phase == Phase::Starting || what.empty()) {
+        what = "starting";
+    }
+    return describe_container(member.name, member.is_init(), what);
+}
+
+std::string Pod::obstacle() const {
+    for (const Member& member : members_) {
+        if (member.is_init() || member.name.empty()) continue;
+        if (auto status = status_of(member); !status.empty()) return status;
+    }
+    return {};
+}
+
+}  // namespace shoal::placement

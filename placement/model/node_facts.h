@@ -1,0 +1,55 @@
+// The facts that a node publishes about itself.
+#pragma once
+
+#include "node/base/bytes.h"
+#include "node/base/endpoint.h"
+#include "node/base/fields.h"
+#include "node/base/level.h"
+#include "node/base/result.h"
+#include "placement/model/availability.h"
+#include "placement/model/job_words.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <string>
+#include <tuple>
+#include <vector>
+
+namespace shoal::placement {
+
+// What a node says of itself (fact "node/self" of its origin log).
+struct NodeFacts {
+    static constexpr std::size_t kReleasedFields = 13;  // see fields_in_use()
+
+    std::string name{};
+    std::string zone{};
+    std::string version{};
+    std::map<std::string, std::string> labels{};
+    Resources capacity{};
+    bool runtime = false;   // false: bids nothing (--runtime none)
+    bool draining = false;  // it leaves the cluster
+    std::vector<Endpoint> addresses{};
+    bool privileged = false;            // runs jobs that need privileges (--allow-privileged)
+    std::vector<std::string> binds{};   // folders that containers may mount, and all below them
+    std::uint32_t level = kFirstLevel;  // see node/base/level.h
+    // How often a device came that a job had lacked here: then others ask this node again.
+    std::uint64_t devices_came = 0;
+    bool routes = false;  // its containers have networks of their own, so they can share a port
+    Availability availability{};
+    bool strict_permits = false;               // see permit.h
+    std::vector<std::string> share_servers{};  // whose shares all jobs may mount (--allow-mount)
+    std::string architecture{};                // see node/job/platform.h
+    friend bool operator==(const NodeFacts&, const NodeFacts&) = default;
+};
+
+auto fields(Is<NodeFacts> auto& v) {
+    return std::tie(v.name, v.zone, v.version, v.labels, v.capacity, v.runtime, v.draining,
+                    v.addresses, v.privileged, v.binds, v.level, v.devices_came, v.routes,
+                    v.availability, v.strict_permits, v.share_servers, v.architecture);
+}
+
+[[nodiscard]] Bytes encode_facts(const NodeFacts& facts);
+[[nodiscard]] Result<NodeFacts> decode_facts(ByteView bytes);
+
+}  // namespace shoal::placement

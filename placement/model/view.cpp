@@ -1,0 +1,223 @@
+#include "placement/model/view.h"
+
+namespace shoal::placement {
+namespace {
+
+// Takes a job off the list that stands under `key`.
+void take_out(std::map<std::string, std::set<std::string>>& lists, const std::string& key,
+              const std::string& job) {
+    const auto list = lists.find(key);
+    if (list == lists.end()) return;
+    list->second.erase(job);
+    if (list->second.empty()) lists.erase(list);
+}
+
+void remove_from_indexes(View& view, const std::string& name, const job::Spec& spec) {
+    take_out(view.plain_names, job::plain_name_of(name, spec.container.labels), name);
+    for (const After& after : spec.after) {
+        take_out(view.dependents, after.job, name);
+    }
+    take_out(view.dependents, job::service_of_hook(spec), name);
+    for (const Mount& mount : spec.container.mounts) {
+        take_out(view.users, mount.source, name);
+    }
+    for (const auto& network : spec.naming.networks) {
+        take_out(view.networks, network, name);
+    }
+}
+
+}  // namespace
+
+void View::see(const JobChanged& job) {
+    changed_jobs.note(job.job);
+    secrets.see_job(job.job, job.spec);
+    JobView& known = jobs[job.job];
+    if (known.spec) remove_from_indexes(*this, job.job, *known.spec);
+    known = {job.gen, std::nullopt, job.sealed_at};
+    routed.erase(job.job);
+    if (!job.spec) return;
+    InForce current = in_force(*job.spec, notes.joined(job.job));
+    if (current.spec != *job.spec) known.wish = std::make_shared<const job::Spec>(*job.spec);
+    known.spec = std::move(current.spec);
+    known.release = std::move(current.release);
+    if (!known.spec->routes.empty()) routed.insert(job.job);
+    plain_names[job::plain_name_of(job.job, known.spec->container.labels)].insert(job.job);
+    for (const After& after : known.spec->after) {
+        dependents[after.job].insert(job.job);
+    }
+    if (job::is_hook(*known.spec)) {
+        dependents[job::service_of_hook(*known.spec)].insert(job.job);
+    }
+    for (const Mount& mount : known.spec->container.mounts) {
+        if (mount.kind == MountKind::Volume) users[mount.source].insert(job.job);
+    }
+    for (const auto& network : known.spec->naming.networks) {
+        networks[network].insert(job.job);
+    }
+}
+
+bool View::apply_note(const std::string& job) {
+    if (spec(job) == nullptr) return false;
+    const JobView& known = jobs.at(job);
+    see(JobChanged{job, known.gen, *wish(job), known.sealed_at});
+    return true;
+}
+
+bool View::forget(const std::string& job) {
+    const auto claimed = claims.lower_bound({job, 0});
+    if (spec(job) != nullptr || (claimed != claims.end() && claimed->first.job == job)) {
+        return false;
+    }
+    changed_jobs.note(job);
+    jobs.erase(job);
+    begun.erase(job);
+    expired.erase(job);
+    highest.erase(highest.lower_bound({job, 0}),
+                  highest.upper_bound({job, std::numeric_limits<std::uint32_t>::max()}));
+    return true;
+}
+
+void View::forget(const NodeId& peer) {
+    const auto known = peers.find(peer);
+    if (known == peers.end() || known->second.standing != Standing::Left) return;
+    if (!facts.contains(peer)) peers.erase(known);
+}
+
+void View::see(const ClaimSeen& seen) {
+    // No job has such a slot, or not for this node.
+    if (seen.slot.index >= job::kReplicasMax && seen.slot.index != slot_of(seen.node)) return;
+    changed_jobs.note(seen.slot.job);
+    auto& of_slot = claims[seen.slot];
+    if (seen.claim) {
+        of_slot.set({seen.node, seen.epoch}, *seen.claim);
+        // A claim of a job nobody knows costs its writer nothing: only so many are remembered.
+        if (highest.size() >= kSlotsRememberedMax && !jobs.contains(seen.slot.job)) return;
+        auto& top = highest[seen.slot];
+        if (seen.epoch > top && seen.epoch < kEpochMax) top = seen.epoch;
+        auto& newest = begun[seen.slot.job];
+        newest = std::max(newest, (*seen.claim)->template_gen);
+    } else {
+        of_slot.erase({seen.node, seen.epoch});
+        if (of_slot.empty()) claims.erase(seen.slot);
+    }
+}
+
+void View::see(const VolumeSeen& seen) {
+    if (seen.record) {
+        volumes[seen.volume][seen.node] = *seen.record;
+        return;
+    }
+    const auto found = volumes.find(seen.volume);
+    if (found == volumes.end()) return;
+    found->second.erase(seen.node);
+    if (found->second.empty()) volumes.erase(found);
+}
+
+void View::see(const FactsSeen& seen) {
+    if (older.erase(seen.node) != 0) ++roster_version;
+    if (!seen.facts) {
+        facts.erase(seen.node);
+        return;
+    }
+    facts[seen.node] = *seen.facts;
+    if (seen.node == self || seen.facts->level >= kLevel) return;
+    older[seen.node] = seen.facts->level;
+    ++roster_version;
+}
+
+void View::see(Instant now, const PeerChanged& changed) {
+    const auto [at, is_new] = peers.try_emplace(changed.peer);
+    PeerView& peer = at->second;
+    if (is_new || present(peer.standing) != present(changed.standing)) ++roster_version;
+    // The same standing may be told again, because of a new address for example: it is as old
+    // as it was.
+    const bool same =
+        !is_new && peer.standing == changed.standing && peer.announced == changed.announced;
+    if (!is_new && peer.standing != Standing::Left) --staying;
+    if (changed.standing != Standing::Left) ++staying;
+    peer = {changed.standing, same ? peer.since : now, changed.announced, changed.left_out,
+            changed.revoked};
+}
+
+std::vector<Held> View::claims_of(const SlotId& slot) const {
+    std::vector<Held> out;
+    const auto found = claims.find(slot);
+    if (found == claims.end()) return out;
+    for (const auto& [owner, claim] : found->second) {
+        out.push_back({owner.first, claim});
+    }
+    return out;
+}
+
+std::optional<NodeId> View::holder(const VolumeId& id) const {
+    const auto found = volumes.find(id);
+    if (found == volumes.end()) return std::nullopt;
+    const auto best = std::min_element(
+        found->second.begin(), found->second.end(), [this](const auto& a, const auto& b) {
+            // A node that left and joined again has a new id, and still has the directory.
+            const bool a_left = has_left(a.first);
+            if (a_left != has_left(b.first)) return !a_left;
+            return holds_before(a.first, a.second, b.first, b.second);
+        });
+    return best->first;
+}
+
+void View::prefer_holder(const job::Spec& spec, std::uint32_t index,
+                         std::vector<Held>& of_slot) const {
+    for (const VolumeId& id : volumes_of(spec.container.mounts, index)) {
+        const auto node = holder(id);
+        const auto has_it = [&](const Held& held) {
+            return node == held.node && held.claim.state == ClaimState::Healthy;
+        };
+        if (!node || std::none_of(of_slot.begin(), of_slot.end(), has_it)) continue;
+        std::erase_if(of_slot, [&](const Held& held) { return held.node != *node; });
+        return;
+    }
+}
+
+bool View::is_obsolete(const Claim& claim) const {
+    const job::Spec* known = claim.run == 0 ? nullptr : spec(claim.slot.job);
+    if (known != nullptr && job::has_trigger(*known)) {
+        return claim.run < known->run.last_ended_ms;
+    }
+    return is_outdated(claim) && !is_fallback(claim);
+}
+
+bool View::is_alone() const {
+    return std::none_of(peers.begin(), peers.end(),
+                        [](const auto& peer) { return present(peer.second.standing); });
+}
+
+std::string View::order_key(const std::string& job) const {
+    const job::Spec* known = spec(job);
+    if (known == nullptr) return job;
+    const std::string* first = nullptr;
+    for (const Mount& mount : known->container.mounts) {
+        if (mount.kind != MountKind::Volume || !mount.shared) continue;
+        if (first == nullptr || mount.source < *first) first = &mount.source;
+    }
+    return first == nullptr ? job : "volume/" + *first;
+}
+
+bool View::is_helped_by(const HostDevices& now) const {
+    return devices && std::any_of(jobs.begin(), jobs.end(), [&](const auto& job) {
+               if (!job.second.spec) return false;
+               const auto& wishes = job.second.spec->container.process.devices;
+               return !lacking(*devices, wishes).empty() && lacking(now, wishes).empty();
+           });
+}
+
+bool View::has_subject(const std::string& note) const {
+    if (const auto node = node_of_note(note)) {
+        return *node == self || (peers.contains(*node) && !has_left(*node));
+    }
+    const auto webhook = webhook_of_note(note);
+    return webhook ? webhooks.contains(*webhook) : spec(note) != nullptr;
+}
+
+std::string View::name_of(const NodeId& node) const {
+    const auto found = facts.find(node);
+    return found == facts.end() || found->second.name.empty() ? to_short(node) : found->second.name;
+}
+
+}  // namespace shoal::placement

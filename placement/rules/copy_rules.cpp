@@ -1,0 +1,154 @@
+#include "placement/rules/copy_rules.h"
+
+#include "node/base/mutant.h"
+#include "placement/rules/copy_queries.h"
+
+#include <algorithm>
+#include <tuple>
+
+namespace shoal::placement {
+namespace {
+
+// A move stops the replicas anyway, so its rounds may pause them for longer than a standby's.
+constexpr std::uint32_t kMovePauseMs = 60'000;
+constexpr std::int64_t kIntervalPerPause = 50;
+constexpr std::int64_t kRoundsUntilLate = 3;
+
+bool holds_data(const View& view, const Published<CopyRecord>& copy) {
+    if (view.has_left(copy.node) || copy->state == CopyState::Deleting) return false;
+    if (copy->state != CopyState::Standby) return true;
+    const auto group = copy_index(view).group(copy->history);
+    return copy->round != 0 && !(group && group->record->phase == GroupPhase::Ended);
+}
+
+bool is_agent_down(const View& view, const NodeId& node) {
+    const auto peer = view.peers.find(node);
+    return peer != view.peers.end() && peer->second.standing == Standing::AgentDown;
+}
+
+std::string move_wait_reason(const View& view, const GroupRecord& group, const VolumeId& volume) {
+    const NodeId& target = group.move.to;
+    const auto name = to_string(volume);
+    auto text = "volume " + name + ", which is moving to " + view.name_of(target);
+    const CopyRecord* copy = copy_index(view).standby_at(target, group);
+    const bool can_install = is_swapping_at(view, target, volume) ||
+                             (copy != nullptr && copy->round == group.round && copy->error.empty());
+    if (group.phase == GroupPhase::Sealed || (view.is_present(target) && can_install)) return text;
+    return text + "; that node cannot finish the move now; to undo it, run: shoal volume use " +
+           name + " --node " + view.name_of(group.move.from) +
+           (view.is_present(target) ? " --force" : "");
+}
+
+// The volume has no present holder, and `copies` is not empty.
+std::string use_wait_reason(const View& view, const VolumeId& volume,
+                            std::vector<Published<CopyRecord>> copies) {
+    const auto holder = view.holder(volume);
+    const auto name = to_string(volume);
+    auto text = holder ? view.name_of(*holder) + ", which holds volume " + name + " and is away"
+                       : "volume " + name + ", which no node holds";
+    // A copy on the holder is older than its volume, and is available no sooner.
+    std::erase_if(copies, [&](const auto& copy) { return copy.node == holder; });
+    if (copies.empty()) return text;
+    const auto present = std::find_if(copies.begin(), copies.end(),
+                                      [&](const auto& copy) { return view.is_present(copy.node); });
+    const auto& best = present == copies.end() ? copies.front() : *present;
+    const auto node = view.name_of(best.node);
+    if (!best->takeover_obstacle.empty()) {
+        text += "; there is no automatic takeover because " + best->takeover_obstacle;
+    }
+    const bool is_older = holder && best->state == CopyState::Kept;
+    text += is_older ? "; to go back to the older data that is kept on " : "; to use the copy on ";
+    auto choice = name + " --node " + node;
+    if (std::ranges::count(copies, best.node, &Published<CopyRecord>::node) > 1)
+        choice += " --copy " + show_copy_id(best->id);
+    text += node + ", run: shoal volume use " + choice;
+    if (holder) return is_agent_down(view, *holder) ? text + " --force" : text;
+    return text + "; to start empty instead: shoal volume rm " + choice +
+           (copies.size() == 1 ? " --kept" : " --kept, and likewise for its other copies");
+}
+
+}  // namespace
+
+Result<RoundPlan> plan_round(const View& view, const NodeId& peer, HistoryId history,
+                             std::uint64_t round) {
+    const auto group = copy_index(view).group(history);
+    if (!group || group->node != view.self || !receives_rounds(*group->record, peer) ||
+        round > group->record->round) {
+        return fail(Errc::Conflict, view.name_of(view.self) + " does not offer this round");
+    }
+    const job::StandbyOptions& options = group->record->options;
+    RoundPlan plan{.volumes = ids_of(group->record->volumes), .max_pause_ms = options.max_pause_ms};
+    for (const VolumeId& id : plan.volumes) {
+        const bool is_replaced =
+            group->record->phase == GroupPhase::Open && view.locked_volumes.contains(id);
+        if (is_replaced || view.holder(id) != view.self) {
+            return fail(Errc::Conflict, "volume " + to_string(id) + " is being moved or replaced");
+        }
+        if (std::count(options.exclude.begin(), options.exclude.end(), id.name) != 0) {
+            plan.excluded.push_back(id);
+        }
+    }
+    if (is_move_target(*group->record, peer)) {
+        plan.excluded.clear();
+        plan.max_pause_ms = std::max(plan.max_pause_ms, kMovePauseMs);
+    }
+    return plan;
+}
+
+std::vector<Published<CopyRecord>> usable_copies(const View& view, const VolumeId& volume) {
+    auto copies = copy_index(view).copies_of(volume);
+    std::erase_if(copies, [&](const auto& copy) {
+        return is_swapping(*copy.record) || !holds_data(view, copy);
+    });
+    std::sort(copies.begin(), copies.end(), [](const auto& a, const auto& b) {
+        return std::tie(a->state, b->as_of.ms, a->id, a.node) <
+               std::tie(b->state, a->as_of.ms, b->id, b.node);
+    });
+    return copies;
+}
+
+bool has_copy(const View& view, const VolumeId& volume) {
+    if (SHOAL_MUTANT(StartEmptyBesideCopy)) return false;
+    const auto copies = copy_index(view).copies_of(volume);
+    return std::any_of(copies.begin(), copies.end(),
+                       [&](const auto& copy) { return holds_data(view, copy); });
+}
+
+std::string copy_wait_reason(const View& view, const VolumeId& volume) {
+    const auto holder = view.holder(volume);
+    if (holder && view.is_present(*holder)) {
+        const GroupRecord* group = copy_index(view).group_at(*holder, volume);
+        if (group != nullptr && group->phase != GroupPhase::Open) {
+            return move_wait_reason(view, *group, volume);
+        }
+        if (!is_swapping_at(view, *holder, volume)) return {};
+    }
+    if (!has_copy(view, volume)) return {};
+    const auto copies = usable_copies(view, volume);
+    const bool is_being_installed =
+        std::ranges::any_of(copy_index(view).copies_of(volume), [&](const auto& copy) {
+            return copy->state == CopyState::Installing && view.is_present(copy.node);
+        });
+    if (copies.empty() || is_being_installed || (holder && view.is_present(*holder))) {
+        return "volume " + to_string(volume) + ", which is being replaced by a copy";
+    }
+    return use_wait_reason(view, volume, copies);
+}
+
+Duration round_interval(const job::StandbyOptions& options, std::uint32_t pause_ms) {
+    if (options.every_ms != 0) return std::chrono::milliseconds{options.every_ms};
+    return std::chrono::milliseconds{std::max<std::int64_t>(
+        job::kStandbyEveryDefaultMs, kIntervalPerPause * std::min(pause_ms, kMovePauseMs))};
+}
+
+StandbyHealth standby_health(const GroupRecord& group, const CopyRecord* copy, WallTime now) {
+    if (copy == nullptr || copy->round == 0) return StandbyHealth::Copying;
+    if (group.options.copies == 0) return StandbyHealth::Ready;
+    const auto interval = std::chrono::duration_cast<std::chrono::milliseconds>(
+        round_interval(group.options, copy->pause_ms));
+    const std::int64_t limit = kRoundsUntilLate * (interval.count() + copy->took_ms);
+    return now.ms > limit && copy->as_of.ms < now.ms - limit ? StandbyHealth::Late
+                                                             : StandbyHealth::Ready;
+}
+
+}  // namespace shoal::placement

@@ -1,0 +1,44 @@
+// What follows from the records of groups and copies, for the coordinator, the executor and hosts.
+#pragma once
+
+#include "placement/model/copy_index.h"
+#include "placement/model/view.h"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace shoal::placement {
+
+// What the holder sends in a round.
+struct RoundPlan {
+    std::vector<VolumeId> volumes{};
+    std::vector<VolumeId> excluded{};  // of those; they are sent as empty directories
+    std::uint32_t max_pause_ms = 0;
+};
+
+// The holder's host calls this when `peer` asks for a round, and sends nothing if it fails.
+[[nodiscard]] Result<RoundPlan> plan_round(const View& view, const NodeId& peer, HistoryId history,
+                                           std::uint64_t round);
+
+// The complete copies of a volume that `volume use` accepts: standbys first, then the newest.
+[[nodiscard]] std::vector<Published<CopyRecord>> usable_copies(const View& view,
+                                                               const VolumeId& volume);
+
+// True if a copy of the volume is known, so that no node may create an empty one.
+[[nodiscard]] bool has_copy(const View& view, const VolumeId& volume);
+
+// What a replica with that volume has to wait for because of a move or a copy; empty: nothing.
+[[nodiscard]] std::string copy_wait_reason(const View& view, const VolumeId& volume);
+
+// The time between two rounds, given the pause of the last one.
+[[nodiscard]] Duration round_interval(const job::StandbyOptions& options, std::uint32_t pause_ms);
+
+enum class StandbyHealth : std::uint8_t { Copying, Ready, Late };
+
+// `copy` is null if the standby has not begun. A copy is late after three missed rounds.
+[[nodiscard]] StandbyHealth standby_health(const GroupRecord& group, const CopyRecord* copy,
+                                           WallTime now);
+
+}  // namespace shoal::placement

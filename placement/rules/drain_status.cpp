@@ -1,0 +1,172 @@
+#include "placement/rules/drain_status.h"
+
+#include "node/base/ascii.h"
+#include "placement/rules/copy_queries.h"
+#include "placement/rules/occupancy.h"
+#include "placement/rules/slots.h"
+#include "placement/rules/standby_choice.h"
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+#include <map>
+#include <utility>
+
+namespace shoal::placement {
+namespace {
+
+constexpr std::size_t kObstaclesShown = 8;
+
+// Classifies the replicas of one node. What is the same for all replicas of a job is computed once.
+class DrainSurvey {
+public:
+    DrainSurvey(const View& view, const NodeId& node)
+        : view_(view), node_(node), occupancy_(view) {}
+
+    [[nodiscard]] RemainingReplica classify(const Claim& claim) {
+        const job::Spec* spec = view_.spec(claim.slot.job);
+        auto [state, detail] = spec == nullptr || claim.state == ClaimState::Draining
+                                   ? Finding{DrainState::Stopping, "it is stopping"}
+                                   : of_replica(*spec, claim);
+        return {claim.slot, claim.epoch, state, std::move(detail), claim.canary};
+    }
+
+    // A group that is on its way holds up the drain also while none of its replicas runs.
+    void add_moving_groups(std::vector<RemainingReplica>& out) const {
+        for (const auto& [key, group] : copy_index(view_).groups()) {
+            if (key.second != node_ || group.phase > GroupPhase::Transferred) continue;
+            const auto replicas = replicas_mounting(view_, ids_of(group.volumes));
+            const VolumeId& volume = group.volumes.front().id;
+            const SlotId slot = replicas.empty()
+                                    ? SlotId{volume.name, volume.index}
+                                    : SlotId{replicas.front().spec->name, replicas.front().index};
+            auto [state, detail] = of_group(&group);
+            const bool is_listed =
+                std::any_of(out.begin(), out.end(),
+                            [&](const RemainingReplica& one) { return one.slot == slot; });
+            if (state != DrainState::Volume && !is_listed)
+                out.push_back({slot, 0, state, std::move(detail)});
+        }
+    }
+
+private:
+    using Finding = std::pair<DrainState, std::string>;
+
+    [[nodiscard]] bool is_elsewhere(const NodeId& other) const {
+        return other != node_ && view_.is_present(other);
+    }
+
+    [[nodiscard]] Finding of_replica(const job::Spec& spec, const Claim& claim) {
+        if (spec.global && job::is_batch(spec))
+            return {DrainState::Running, "it runs to completion"};
+        if (spec.global) return {DrainState::Global, "it runs on every node"};
+        for (const auto& [owner, other] : view_.claims_at(claim.slot)) {
+            if (is_elsewhere(owner.first) && other.state <= ClaimState::Healthy &&
+                other.canary == claim.canary) {
+                return {DrainState::Moving,
+                        "its replacement is starting on " + view_.name_of(owner.first)};
+            }
+        }
+        if (!is_movable(view_, spec)) return {DrainState::Running, "it runs to completion"};
+        const auto volumes = job::volumes_of(spec.container.mounts, claim.slot.index);
+        if (!volumes.empty()) return of_group(copy_index(view_).group_at(node_, volumes.front()));
+        const auto [known, is_new] = jobs_.try_emplace(spec.name);
+        if (is_new) known->second = of_job(spec);
+        return known->second;
+    }
+
+    [[nodiscard]] Finding of_group(const GroupRecord* group) const {
+        if (group != nullptr && group->move.active) {
+            return {view_.is_present(group->move.to) ? DrainState::Moving : DrainState::Pending,
+                    "its volume is moving to " + view_.name_of(group->move.to)};
+        }
+        if (group == nullptr || !moves_with_drain(view_, node_, *group)) {
+            return {DrainState::Volume, "its volume is on " + view_.name_of(node_)};
+        }
+        const auto target = choose_move_target(view_, node_, *group);
+        if (!target) return {DrainState::NoPlace, target.error().detail};
+        if (group->move.error.empty())
+            return {DrainState::Moving, "its volume waits for its turn to move"};
+        return {DrainState::Pending,
+                "the last move of its volume has failed: " + group->move.error};
+    }
+
+    [[nodiscard]] Finding of_job(const job::Spec& spec) const {
+        if (auto obstacles = obstacles_to(spec)) {
+            return {DrainState::NoPlace, std::move(*obstacles)};
+        }
+        Finding out{DrainState::Pending, "no other node has taken it"};
+        for (const auto& [slot, claims] : view_.claims_of_job(spec.name)) {
+            for (const auto& [owner, claim] : claims) {
+                if (!is_elsewhere(owner.first) || !is_live(claim.state) || stands(claim)) continue;
+                if (claim.canary) continue;  // Moves do not wait for it.
+                if (claim.state <= ClaimState::Healthy) {
+                    return {DrainState::Moving, "other replicas of the job are starting first"};
+                }
+                out.second = to_string(claim.slot);
+                out.second.append(" is not healthy on ").append(view_.name_of(owner.first));
+            }
+        }
+        return out;
+    }
+
+    // Why each other node would decline the job. Returns nothing if one of them would accept it.
+    [[nodiscard]] std::optional<std::string> obstacles_to(const job::Spec& spec) const {
+        std::vector<std::string> all;
+        for (const auto& [other, facts] : view_.facts) {
+            if (!is_elsewhere(other)) continue;
+            const auto obstacle = occupancy_.obstacle(other, spec);
+            if (obstacle.empty()) return std::nullopt;
+            all.push_back(view_.name_of(other).append(" ").append(obstacle));
+        }
+        if (all.empty()) return "no other node is available";
+        std::sort(all.begin(), all.end());
+        if (all.size() > kObstaclesShown) {
+            all.resize(kObstaclesShown);
+            all.emplace_back("and others");
+        }
+        return shoal::join(all, "; ");
+    }
+
+    const View& view_;
+    NodeId node_;
+    Occupancy occupancy_;
+    std::map<std::string, Finding> jobs_;
+};
+
+}  // namespace
+
+std::string_view to_string(DrainState state) {
+    constexpr std::array<std::string_view, 7> kNames{"moving",   "stopping", "running", "pending",
+                                                     "no-place", "volume",   "global"};
+    return kNames.at(static_cast<std::size_t>(state));
+}
+
+std::vector<RemainingReplica> drain_status(const View& view, const NodeId& node) {
+    DrainSurvey survey{view, node};
+    std::vector<RemainingReplica> out;
+    for (const auto& [slot, claims] : view.claims) {
+        for (const auto& [owner, claim] : claims) {
+            const bool remains = is_live(claim.state) || claim.state == ClaimState::Draining;
+            if (owner.first == node && remains) out.push_back(survey.classify(claim));
+        }
+    }
+    survey.add_moving_groups(out);
+    return out;
+}
+
+bool accepts_replicas(const View& view, const NodeId& node) {
+    const auto found = view.facts.find(node);
+    if (found == view.facts.end() || !view.is_present(node)) return false;
+    const NodeFacts& facts = found->second;
+    return facts.runtime && !facts.draining && facts.availability.is_open();
+}
+
+std::optional<NodeId> older_peer(const View& view) {
+    for (const auto& [node, level] : view.older) {
+        if (level < kMaintenanceLevel && view.is_present(node)) return node;
+    }
+    return std::nullopt;
+}
+
+}  // namespace shoal::placement

@@ -1,0 +1,37 @@
+// Implied volumes: a job gets one for each folder that its image wants kept (VOLUME in a
+// Dockerfile), without saying so.
+//
+// Such a volume belongs to one slot, like a volume with a name, with two differences: it is deleted
+// with its job, and a slot does not wait for it for ever, since perhaps nobody meant to keep what
+// is in it.
+#pragma once
+
+#include "node/base/id.h"
+#include "placement/model/job_words.h"
+#include "placement/model/view.h"
+
+#include <string>
+#include <vector>
+
+namespace shoal::placement {
+
+// What imply() has to know about the write of a job.
+struct Writing {
+    const job::Spec* before = nullptr;   // null: the job is new
+    std::vector<std::string> folders{};  // wanted by the image, and not mounted by the job
+    SubmissionId submission{};           // the same when the write is tried again elsewhere
+};
+
+// Gives the job its implied volumes. A job that is written again unchanged stays as it is, even if
+// it was made under other rules: otherwise its containers would be replaced for nothing. A job that
+// changes keeps the implied volumes it has.
+void imply(job::Spec& spec, const Writing& writing);
+
+// Whether a slot may start on another node with an empty volume, although `node` holds one. While
+// the node is away, it may if the volume is implied or the job says `on_volume_node_loss:
+// recreate`. While the node is there, it may only if the volume is implied and the node no longer
+// meets the job's constraints. It never may while the node is left out of the member list.
+[[nodiscard]] bool may_leave_behind(const View& view, const job::Spec& spec, const NodeId& node,
+                                    bool implied);
+
+}  // namespace shoal::placement

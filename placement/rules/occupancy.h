@@ -1,0 +1,47 @@
+// What runs on each node according to the claims, and whether another replica would fit there.
+// This is an estimate for plans and reports: a node can still decline for a reason that only it
+// knows, such as a full disk.
+#pragma once
+
+#include "placement/model/view.h"
+
+#include <cstdint>
+#include <map>
+#include <string>
+
+namespace shoal::placement {
+
+class Occupancy {
+public:
+    // The view must outlive this object, and must not change meanwhile.
+    explicit Occupancy(const View& view);
+
+    void add(const NodeId& node, const std::string& job, Resources need);
+    void remove(const NodeId& node, const std::string& job, Resources need);
+
+    [[nodiscard]] std::uint32_t replicas(const NodeId& node, const std::string& job) const;
+
+    // The share of the node's CPUs or memory, whichever is larger, that would be reserved with
+    // `more`, in millionths. The node must have facts.
+    [[nodiscard]] std::uint64_t load(const NodeId& node, Resources more = {}) const;
+
+    // Why the node would decline one more replica of the job, as in "is cordoned". Empty if
+    // it would accept it. The node must have facts.
+    [[nodiscard]] std::string obstacle(const NodeId& node, const job::Spec& spec) const;
+
+private:
+    struct Usage {
+        std::uint64_t cpu_milli = 0;
+        std::uint64_t memory_bytes = 0;
+        std::map<std::string, std::uint32_t> jobs{};  // -> the number of replicas, never 0
+    };
+
+    [[nodiscard]] const Usage& usage_of(const NodeId& node) const;
+    [[nodiscard]] bool is_port_taken(const Usage& usage, const job::Spec& spec,
+                                     const PortWish& wish) const;
+
+    const View& view_;
+    std::map<NodeId, Usage> nodes_;
+};
+
+}  // namespace shoal::placement

@@ -1,0 +1,31 @@
+// Keeps jobs away from members that do not know all of their fields
+// (docs/decisions/older-nodes.md).
+#pragma once
+
+#include "node/base/id.h"
+#include "placement/model/view.h"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace shoal::placement {
+
+// Follows the name of a node in an explanation.
+inline constexpr std::string_view kNeedsUpgrade = "needs an upgrade of shoal to run this job";
+
+// The level that a node needs for the job. It is not computed, and is 0, if no member is older.
+[[nodiscard]] std::uint32_t level_needed(const View& view, const std::string& job);
+
+// Whether the node may neither run nor coordinate the job.
+[[nodiscard]] bool is_too_old(const View& view, const NodeId& node, const std::string& job);
+
+// Returns the form in which the job is stored: sealed if it has to be, else unchanged. Returns
+// nothing if it is too large to be sealed and no older node could run it.
+[[nodiscard]] std::optional<job::Spec> stored_form(const View& view, const job::Spec& spec);
+
+// Returns the sealed form of a job that is stored without a seal, if it needs one by now.
+[[nodiscard]] std::optional<job::Spec> late_seal(const View& view, const std::string& job);
+
+}  // namespace shoal::placement

@@ -1,0 +1,143 @@
+#include "placement/rules/pins.h"
+
+#include "node/base/mutant.h"
+#include "placement/rules/copy_rules.h"
+#include "placement/rules/implied.h"
+#include "placement/rules/slots.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+namespace shoal::placement {
+namespace {
+
+std::string in_minutes(Duration duration) {
+    return std::to_string(std::chrono::duration_cast<std::chrono::minutes>(duration).count()) +
+           " minutes";
+}
+
+// Job and holder both have to say that only an image asked for the volume. A node that has lost its
+// journal finds the directory again without knowing that, and no executor leaves such a one behind.
+bool is_implied(const View& view, const job::Spec& spec, const NodeId& holder, const VolumeId& id) {
+    if (const auto known = view.volumes.find(id); known != view.volumes.end()) {
+        const auto record = known->second.find(holder);
+        if (record != known->second.end() && record->second.job.empty()) return false;
+    }
+    const auto& mounts = spec.container.mounts;
+    return std::any_of(mounts.begin(), mounts.end(), [&](const Mount& mount) {
+        return mount.implied && mount.source == id.name;
+    });
+}
+
+}  // namespace
+
+Instant lost_at(const View& view, const Delays& delays, const NodeId& node, const job::Spec& spec) {
+    if (node == view.self) return kNever;
+    const auto peer = view.peers.find(node);
+    if (peer == view.peers.end()) return kNever;  // Never heard of: that proves nothing.
+    const Standing standing = peer->second.standing;
+    if (standing == Standing::Unreachable && spec.on_partition == OnPartition::Keep) return kNever;
+    if (may_run_unseen(view, standing, spec)) {
+        const bool kept = spec.on_partition == OnPartition::Keep;
+        return kept ? kNever : peer->second.since + delays.agent_down_once;
+    }
+    const Duration delay = delay_of(delays, standing, peer->second.announced, view.members());
+    if (delay == Duration::max() || SHOAL_MUTANT(ReplaceNobody)) return kNever;
+    return peer->second.since + delay;
+}
+
+std::optional<NodeId> Pins::holder_of(Instant now, const VolumeId& id) const {
+    if (auto holder = view_.holder(id)) return holder;
+    const auto expected = expected_.find(id);
+    if (expected == expected_.end() || expected->second.until <= now) return std::nullopt;
+    return expected->second.node;
+}
+
+// When a slot stops waiting for a volume on that node; kNever if it waits until something changes.
+Instant Pins::given_up_at(const NodeId& holder, const job::Spec& spec, const VolumeId& id) const {
+    const bool implied = is_implied(view_, spec, holder, id);
+    if (has_copy(view_, id) || !may_leave_behind(view_, spec, holder, implied)) return kNever;
+    if (view_.is_present(holder)) return Instant{};
+    const auto peer = view_.peers.find(holder);
+    if (peer == view_.peers.end()) return kNever;
+    const Instant lost = lost_at(view_, config_.delays, holder, spec);
+    const bool at_once = peer->second.standing == Standing::Left ||
+                         spec.on_volume_loss == OnVolumeLoss::Recreate || lost == kNever;
+    return at_once ? lost : std::max(lost, peer->second.since + config_.delays.implied_volume);
+}
+
+Pins::Pin Pins::of(Instant now, const job::Spec& spec, std::uint32_t index) const {
+    Pin out;
+    if (SHOAL_MUTANT(IgnoreVolumes)) return out;
+    for (const Mount& mount : spec.container.mounts) {
+        if (mount.kind != MountKind::Volume) continue;
+        const VolumeId id{mount.source, mount.shared ? 0 : index};
+        if (auto waits = copy_wait_reason(view_, id); !waits.empty())
+            return {.waits = std::move(waits)};
+        const auto holder = holder_of(now, id);
+        if (!holder) {
+            if (!mount.external || SHOAL_MUTANT(MakeMissing)) continue;
+            return {.waits =
+                        "volume " + to_string(id) + ", which is external and which no node holds"};
+        }
+        const auto name = view_.name_of(*holder);
+        const Instant given_up = given_up_at(*holder, spec, id);
+        if (given_up <= now) continue;
+        if (!view_.is_present(*holder)) {
+            const auto peer = view_.peers.find(*holder);
+            auto waits = name + ", which holds volume " + to_string(id) +
+                         (peer == view_.peers.end()
+                              ? std::string{}
+                              : " and is " + std::string{to_string(peer->second.standing)});
+            if (mount.implied && given_up != kNever) {
+                waits += "; " + in_minutes(config_.delays.implied_volume) +
+                         " after that it starts elsewhere with an empty one";
+            }
+            return {.waits = std::move(waits)};
+        }
+        if (out.only && *out.only != *holder) {
+            return {.waits = "one node with all its volumes: volume " + to_string(id) + " is on " +
+                             name + ", but " + out.why +
+                             "; to bring them together: shoal volume mv " + to_string(id) + " " +
+                             view_.name_of(*out.only)};
+        }
+        out.only = holder;
+        out.why = "volume " + to_string(id) + " is on " + name;
+    }
+    return out;
+}
+
+void Pins::expect(Instant now, const NodeId& node, const job::Spec& spec, std::uint32_t index) {
+    std::erase_if(expected_, [&](const auto& item) { return item.second.until <= now; });
+    for (const VolumeId& id : volumes_of(spec.container.mounts, index)) {
+        expected_[id] = {node, now + config_.award_life + config_.claim_wait};
+    }
+}
+
+Instant Pins::until(Instant now, const job::Spec& spec, std::uint32_t index) const {
+    Instant out = kNever;
+    for (const VolumeId& id : volumes_of(spec.container.mounts, index)) {
+        const auto found = expected_.find(id);
+        if (found != expected_.end() && found->second.until > now) {
+            out = std::min(out, found->second.until);
+        }
+    }
+    for (const Mount& mount : spec.container.mounts) {
+        if (mount.kind != MountKind::Volume || !mount.implied) continue;
+        const VolumeId id{mount.source, index};
+        const auto holder = view_.holder(id);
+        const Instant given_up = holder ? given_up_at(*holder, spec, id) : kNever;
+        if (given_up > now) out = std::min(out, given_up);
+    }
+    return out;
+}
+
+void Pins::expect_no_more(const NodeId& node, const job::Spec& spec, std::uint32_t index) {
+    for (const VolumeId& id : volumes_of(spec.container.mounts, index)) {
+        const auto found = expected_.find(id);
+        if (found != expected_.end() && found->second.node == node) expected_.erase(found);
+    }
+}
+
+}  // namespace shoal::placement

@@ -1,0 +1,38 @@
+// The plan of `shoal rebalance`, as a pure function of the view.
+//
+// First, no node keeps two replicas of a job more than another node that could run one. Then
+// replicas go from the fullest node to the emptiest, for as long as that narrows the gap. Each step
+// lowers the imbalance of a job, or keeps it and lowers the higher of two loads. So the planning
+// ends, and a second plan for the result is empty.
+#pragma once
+
+#include "placement/model/view.h"
+
+#include <set>
+#include <string>
+#include <vector>
+
+namespace shoal::placement {
+
+struct PlannedMove {
+    SlotId slot{};
+    Epoch epoch = 0;
+    NodeId from{};
+    NodeId to{};
+    friend bool operator==(const PlannedMove&, const PlannedMove&) = default;
+};
+
+struct RebalancePlan {
+    std::vector<PlannedMove> moves{};  // in the order in which they are to happen
+    bool truncated = false;            // the planning stopped at its limit of steps
+};
+
+// Why a rebalance never moves the job's replicas, as in "has a volume". Empty if it may move them.
+[[nodiscard]] std::string rebalance_obstacle(const View& view, const job::Spec& spec);
+
+// Moves only replicas of `jobs`, or of all jobs if that is empty. A job stays as it is unless all
+// its replicas are healthy and up to date. Only open nodes give and receive replicas.
+[[nodiscard]] RebalancePlan plan_rebalance(const View& view,
+                                           const std::set<std::string>& jobs = {});
+
+}  // namespace shoal::placement

@@ -1,0 +1,270 @@
+#include "placement/rules/rollback.h"
+
+#include "node/base/mutant.h"
+#include "node/job/protection_rules.h"
+#include "placement/rules/slots.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace shoal::placement {
+namespace {
+
+// Whether a write of the job would run a task such as a migration. runs_once() does not fit here:
+// it includes workers without a restart policy, which have to be rolled back.
+bool is_one_off_task(const View& view, const ReleaseRecord& version) {
+    const job::Spec& spec = version.spec;
+    if (job::has_trigger(spec) || SHOAL_MUTANT(RollbackMigrates)) return false;
+    if (job::is_batch(spec) || (version.completed && !says_it_serves(spec))) return true;
+    const auto dependents = view.dependents.find(spec.name);
+    if (dependents == view.dependents.end()) return false;
+    for (const auto& name : dependents->second) {
+        for (const job::After& after : view.spec(name)->after) {
+            if (after.job == spec.name && after.condition == job::After::Condition::Complete) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+// The secret as the version in force has it, or else as the written or the last good one has it.
+// The secrets of a failed release come last, because they may be what made it fail.
+const job::File* current_secret(const View& view, const std::string& name,
+                                const job::File& recorded) {
+    const job::Spec& wish = *view.wish(name);
+    std::vector<const job::Template*> containers{&view.spec(name)->container, &wish.container};
+    if (wish.before) {
+        const bool has_failed = view.release(name).phase == ReleasePhase::Failed;
+        containers.insert(has_failed ? containers.begin() : containers.end(),
+                          &wish.before->container);
+    }
+    for (const job::Template* container : containers) {
+        for (const job::File& file : container->files) {
+            if (file.secret && file.target == recorded.target &&
+                file.container == recorded.container)
+                return &file;
+        }
+    }
+    return nullptr;
+}
+
+// A dependency keeps its current form, because the job that it names may not be rolled back.
+std::vector<job::After> restored_dependencies(const View& view, const job::Spec& recorded) {
+    const auto& current = view.spec(recorded.name)->after;
+    std::vector<job::After> out;
+    for (const job::After& after : recorded.after) {
+        const auto same = std::find_if(current.begin(), current.end(),
+                                       [&](const job::After& one) { return one.job == after.job; });
+        if (same != current.end()) {
+            out.push_back(*same);
+        } else if (view.spec(after.job) != nullptr) {
+            out.push_back(after);
+        }
+    }
+    return out;
+}
+
+// The recorded job with the current number of replicas, time to live and secrets. It has no
+// canaries and waits for no hook job, because release_settings() resets both.
+Result<job::Spec> restored_job(const View& view, const job::Spec& recorded) {
+    const job::Spec& current = *view.spec(recorded.name);
+    job::Spec out = release_settings(recorded);
+    out.replicas = out.global == current.global ? current.replicas : recorded.replicas;
+    const auto stopped = current.container.labels.find(kStoppedJobLabel);
+    if (stopped != current.container.labels.end() && out.replicas == 0) {
+        out.container.labels.insert(*stopped);
+    }
+    out.ttl_ms = current.ttl_ms;
+    out.expires = current.expires;
+    job::keep_protection(out, current);
+    out.after = restored_dependencies(view, recorded);
+    for (job::File& file : out.container.files) {
+        if (!file.secret) continue;
+        const job::File* secret = current_secret(view, out.name, file);
+        if (secret == nullptr) {
+            return fail(Errc::Conflict, "release " + std::to_string(recorded.release.number) +
+                                            " of " + out.name + " needs the secret " + file.target +
+                                            ", and the history keeps no secrets");
+        }
+        file.content = secret->content;
+        file.stored = secret->stored;
+    }
+    return out;
+}
+
+// The release in which this version was first written.
+std::uint64_t original_number(const ReleaseRecord& version) {
+    const job::ReleaseInfo& release = version.spec.release;
+    return release.restores != 0 ? release.restores : release.number;
+}
+
+RollbackStep step_for_newer_job(const job::Spec& spec) {
+    const auto step = [&](RollbackAction action, const char* reason) {
+        return RollbackStep{.job = spec.name, .action = action, .reason = reason};
+    };
+    if (!spec.container.labels.contains(kComposeJobLabel)) {
+        return step(RollbackAction::Keep, "it was created later, but not by 'shoal up'");
+    }
+    if (job::volumes_of(spec.container.mounts, 0).empty()) {
+        return step(RollbackAction::Remove, "it was created later");
+    }
+    if (spec.global) {
+        return step(RollbackAction::Keep, "it has a volume, and a global job cannot be stopped");
+    }
+    return step(spec.replicas == 0 ? RollbackAction::Keep : RollbackAction::Stop,
+                "it was created later, and has a volume");
+}
+
+std::string remark_on_protection(const job::Spec& recorded, const job::Spec& restored) {
+    const bool is_same = recorded.standby == restored.standby &&
+                         recorded.backup == restored.backup &&
+                         recorded.on_volume_loss == restored.on_volume_loss;
+    return is_same ? "" : "it keeps its current standby and backup settings";
+}
+
+std::string remark_on_restore(const ReleaseRecord& wanted, bool restores_secrets,
+                              const std::string& more) {
+    std::string out;
+    if (wanted.outcome == RecordedOutcome::Failed ||
+        wanted.outcome == RecordedOutcome::RolledBack) {
+        out =
+            "warning: this version failed in release " + std::to_string(wanted.spec.release.number);
+    }
+    if (restores_secrets) {
+        out.append(out.empty() ? "" : "; ").append("it gets the secrets of its last good version");
+    }
+    if (!more.empty()) out.append(out.empty() ? "" : "; ").append(more);
+    return out;
+}
+
+Result<RollbackStep> rollback_step(const View& view, const JobHistory& history,
+                                   const job::ReleaseInfo& to) {
+    const ReleaseRecord& current = history.front();
+    const ReleaseRecord* wanted = version_at(history, to);
+    RollbackStep out{.job = current.spec.name};
+    if (wanted == &current) return out;
+    if (is_one_off_task(view, wanted == nullptr ? current : *wanted)) {
+        out.reason = "it runs once, and a rollback does not run it again";
+        return out;
+    }
+    if (wanted == nullptr) {
+        if (current.spec.release.first > to.number) return step_for_newer_job(*view.spec(out.job));
+        return fail(missing_version(out.job, to));
+    }
+    auto restored = restored_job(view, wanted->spec);
+    if (!restored) return fail(restored.error());
+    out.reason = remark_on_protection(wanted->spec, *restored);
+    const bool restores_secrets = differ_in_secrets(*restored, *view.wish(out.job));
+    if (!restores_secrets && current.spec.release.changes_secrets) {
+        out.reason.append(out.reason.empty() ? "" : "; ")
+            .append("secrets are not rolled back; restore their contents and run 'shoal up'");
+    }
+    if (!restores_secrets &&
+        without_secrets(release_settings(*restored)) == release_settings(current.spec)) {
+        return out;
+    }
+    out.reason = remark_on_restore(*wanted, restores_secrets, out.reason);
+    out.action = RollbackAction::Restore;
+    out.spec = std::move(*restored);
+    out.spec.release.restores = original_number(*wanted);
+    return out;
+}
+
+bool is_running_migration(const View& view, const job::Spec& hook) {
+    const auto& claims = view.claims_at({hook.name, 0});
+    return hook.hooks.kind == job::HookKind::PreStart &&
+           std::any_of(claims.begin(), claims.end(),
+                       [](const auto& item) { return is_live(item.second.state); });
+}
+
+// A restored service has no use for the hook jobs of the release that it leaves. A migration is
+// not interrupted, because it may leave its data half changed.
+void add_hook_steps(const View& view, const RollbackStep& service, std::vector<RollbackStep>& out) {
+    const bool is_removed = service.action == RollbackAction::Remove;
+    if (!is_removed && service.action != RollbackAction::Restore) return;
+    const auto dependents = view.dependents.find(service.job);
+    if (dependents == view.dependents.end()) return;
+    for (const auto& name : dependents->second) {
+        const job::Spec& hook = *view.spec(name);
+        if (job::service_of_hook(hook) != service.job) continue;
+        RollbackStep step{.job = name, .action = RollbackAction::Remove};
+        step.reason = is_removed ? "its service is removed" : "its release is rolled back";
+        if (!is_removed && is_running_migration(view, hook)) {
+            step.action = RollbackAction::Keep;
+            step.reason = "warning: this hook is still running; to stop it: shoal rm " + name;
+        }
+        out.push_back(std::move(step));
+    }
+}
+
+Result<RollbackPlan> rollback_plan_to(const View& view, const std::vector<JobHistory>& jobs,
+                                      const job::ReleaseInfo& from, const job::ReleaseInfo& to) {
+    RollbackPlan out{.from = from, .to = to};
+    for (const JobHistory& history : jobs) {
+        auto step = rollback_step(view, history, to);
+        if (!step) return fail(step.error());
+        add_hook_steps(view, *step, out.steps);
+        out.steps.push_back(std::move(*step));
+    }
+    // Jobs are stopped and removed last, because the current versions of others may need them.
+    std::sort(out.steps.begin(), out.steps.end(), [](const auto& a, const auto& b) {
+        return a.action != b.action ? a.action < b.action : a.job < b.job;
+    });
+    return out;
+}
+
+// False if that release would give some job a version that failed, was overwritten, or that a
+// rollback has left.
+bool is_default_target(const View& view, const std::vector<JobHistory>& jobs,
+                       const job::ReleaseInfo& release) {
+    return std::all_of(jobs.begin(), jobs.end(), [&](const JobHistory& history) {
+        const ReleaseRecord* wanted = version_at(history, release);
+        if (wanted == nullptr || wanted == &history.front()) return true;
+        if (is_overwritten(*wanted)) return false;
+        const bool goes_back = original_number(*wanted) <= original_number(history.front());
+        return (goes_back && wanted->outcome == RecordedOutcome::Good) ||
+               is_one_off_task(view, *wanted);
+    });
+}
+
+}  // namespace
+
+std::string_view to_string(RollbackAction action) {
+    switch (action) {
+        case RollbackAction::Restore:
+            return "restore";
+        case RollbackAction::Stop:
+            return "stop";
+        case RollbackAction::Remove:
+            return "remove";
+        case RollbackAction::Keep:
+            break;
+    }
+    return "keep";
+}
+
+Error missing_version(const std::string& job, const job::ReleaseInfo& release) {
+    return {Errc::Conflict, "the history no longer has the version that " + job +
+                                " had in release " + std::to_string(release.number)};
+}
+
+Result<RollbackPlan> plan_rollback(const View& view, const std::vector<JobHistory>& jobs,
+                                   const std::optional<job::ReleaseInfo>& to) {
+    job::ReleaseInfo from;
+    for (const JobHistory& history : jobs) {
+        const job::ReleaseInfo& release = history.front().spec.release;
+        if (release.number > from.number) from = release;
+    }
+    if (to) return rollback_plan_to(view, jobs, from, *to);
+    for (const job::ReleaseInfo& release : releases_of(jobs)) {
+        if (release.number >= from.number || !is_default_target(view, jobs, release)) continue;
+        auto plan = rollback_plan_to(view, jobs, from, release);
+        // Only a repeated rollback passes over a release that changes nothing.
+        const bool is_empty = plan && plan->steps.front().action == RollbackAction::Keep;
+        if (!is_empty || from.restores == 0) return plan;
+    }
+    return fail(Errc::Conflict, "the history has no earlier good release");
+}
+
+}  // namespace shoal::placement

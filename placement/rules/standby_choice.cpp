@@ -1,0 +1,128 @@
+#include "placement/rules/standby_choice.h"
+
+#include "node/base/ascii.h"
+#include "node/base/rendezvous.h"
+#include "placement/rules/copy_queries.h"
+#include "placement/rules/cordon.h"
+
+#include <algorithm>
+#include <tuple>
+
+namespace shoal::placement {
+namespace {
+
+constexpr Duration kStandbyAbsenceMax = std::chrono::hours{1};
+constexpr Duration kEmptyStandbyAbsenceMax = std::chrono::minutes{1};
+constexpr std::size_t kRefusingNodesShown = 8;
+
+// The other members, best first: those with a copy, then those of the holder's
+// architecture, because some programs' files depend on it, then those in another zone.
+std::vector<NodeId> rank_copy_nodes(const View& view, const NodeId& holder,
+                                    const GroupRecord& group) {
+    const auto own = view.facts.find(holder);
+    const auto key = to_string(group.volumes.front().id);
+    std::vector<std::tuple<bool, bool, bool, std::uint64_t, NodeId>> ranked;
+    for (const auto& [node, facts] : view.facts) {
+        if (node == holder || has_departed(view, node)) continue;
+        const bool shares_zone = own != view.facts.end() && own->second.zone == facts.zone;
+        const bool is_foreign =
+            own != view.facts.end() && own->second.architecture != facts.architecture;
+        ranked.emplace_back(!has_ready_copy(view, group, node), is_foreign, shares_zone,
+                            rendezvous_score(key, node), node);
+    }
+    std::sort(ranked.begin(), ranked.end());
+    std::vector<NodeId> out;
+    for (const auto& item : ranked) {
+        out.push_back(std::get<NodeId>(item));
+    }
+    return out;
+}
+
+// The first of the nodes for which `obstacle` returns nothing.
+Result<NodeId> first_without(const View& view, const std::vector<NodeId>& nodes,
+                             const auto& obstacle) {
+    std::vector<std::string> reasons;
+    for (const NodeId& node : nodes) {
+        const std::string reason = obstacle(node);
+        if (reason.empty()) return node;
+        if (reasons.size() == kRefusingNodesShown) continue;
+        reasons.push_back(view.name_of(node).append(" ").append(reason));
+    }
+    std::sort(reasons.begin(), reasons.end());
+    return fail(Errc::Refused,
+                reasons.empty() ? "there is no other node" : shoal::join(reasons, "; "));
+}
+
+std::string standby_obstacle(const View& view, const GroupRecord& group, const NodeId& node) {
+    auto unfit = unfit_for_group(view, node, ids_of(group.volumes));
+    if (!unfit.empty()) return unfit;
+    if (!view.is_present(node)) return "is not reachable";
+    const NodeFacts& facts = view.facts.at(node);
+    if (!facts.availability.is_open()) return closed_reason(facts);
+    return is_standby_of(group, node) ? "is a standby already" : "";
+}
+
+bool remains_standby(const View& view, Instant now, const GroupRecord& group, const NodeId& node) {
+    if (!unfit_for_group(view, node, ids_of(group.volumes)).empty()) return false;
+    if (view.facts.at(node).availability.mode == NodeMode::Drained) return false;
+    const Duration limit =
+        has_ready_copy(view, group, node) ? kStandbyAbsenceMax : kEmptyStandbyAbsenceMax;
+    if (view.is_present(node)) return true;
+    const PeerView& peer = view.peers.at(node);
+    return !peer.revoked && now - peer.since < limit;
+}
+
+}  // namespace
+
+void choose_standbys(const View& view, Instant now, const std::optional<NodeId>& retained,
+                     GroupRecord& group) {
+    std::erase_if(group.standbys, [&](const NodeId& node) { return has_departed(view, node); });
+    std::vector<NodeId> good = group.standbys;
+    std::erase_if(good,
+                  [&](const NodeId& node) { return !remains_standby(view, now, group, node); });
+    group.shortage.clear();
+    while (good.size() < group.options.copies) {
+        const auto next =
+            first_without(view, rank_copy_nodes(view, view.self, group),
+                          [&](const NodeId& node) { return standby_obstacle(view, group, node); });
+        if (!next) {
+            group.shortage = next.error().detail;
+            return;
+        }
+        good.push_back(*next);
+        group.standbys.push_back(*next);
+        ++group.round;  // An earlier record, which lacks the node, must not release its copy.
+    }
+    std::erase_if(good, [&](const NodeId& node) {
+        const CopyRecord* copy = copy_index(view).standby_at(node, group);
+        return copy == nullptr || copy->round != group.round || !view.is_present(node);
+    });
+    if (good.size() < group.options.copies) return;
+    good.resize(group.options.copies);
+    std::erase_if(group.standbys, [&](const NodeId& node) {
+        return node != retained && std::find(good.begin(), good.end(), node) == good.end();
+    });
+}
+
+Result<NodeId> choose_move_target(const View& view, const NodeId& holder,
+                                  const GroupRecord& group) {
+    const auto volumes = ids_of(group.volumes);
+    return first_without(view, rank_copy_nodes(view, holder, group), [&](const NodeId& node) {
+        return obstacle_for_group(view, node, volumes);
+    });
+}
+
+bool moves_with_drain(const View& view, const NodeId& holder, const GroupRecord& group) {
+    const auto facts = view.facts.find(holder);
+    if (facts == view.facts.end() || group.options.copies == 0) return false;
+    const Availability& availability = facts->second.availability;
+    if (availability.mode == NodeMode::Drained) return true;
+    if (availability.departure == Departure::None ||
+        availability.departure == Departure::Finished) {
+        return false;
+    }
+    // A takeover during a reboot would lose the writes since the last round.
+    return facts->second.draining || wants_takeover(view, ids_of(group.volumes));
+}
+
+}  // namespace shoal::placement

@@ -1,0 +1,207 @@
+#include "placement/rules/waiting.h"
+
+#include "placement/rules/hook_jobs.h"
+#include "placement/rules/run_rules.h"
+#include "placement/rules/slots.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+namespace shoal::placement {
+namespace {
+
+// So many jobs are followed when looking for a circle. Real ones are far smaller.
+constexpr std::size_t kJobsLookedAt = 10'000;
+
+// Whether the replica has run at some time. A status other than 0 says that it did.
+bool has_started(const Claim& claim) {
+    switch (claim.state) {
+        case ClaimState::Healthy:
+        case ClaimState::Unhealthy:
+        case ClaimState::Complete:
+            return true;
+        case ClaimState::Starting:
+            return claim.health != Health::None;
+        case ClaimState::Backoff:
+        case ClaimState::Failed:
+            return claim.exit_code != 0;
+        default:
+            return false;
+    }
+}
+
+bool is_met(const View& view, const Held& held, After::Condition condition) {
+    switch (condition) {
+        case After::Condition::Started:
+            return has_started(held.claim);
+        case After::Condition::Healthy:
+            return held.claim.state == ClaimState::Healthy && view.is_present(held.node);
+        case After::Condition::Complete:
+            return held.claim.state == ClaimState::Complete;
+    }
+    return false;
+}
+
+struct DependencyProgress {
+    std::uint32_t wanted = 0;
+    std::uint32_t met = 0;
+    std::uint32_t given_up = 0;  // not met, and no replica is trying
+};
+
+// Until the canaries are promoted, the other slots are as far as they can get.
+bool awaits_promotion(const job::Spec& spec, std::uint32_t index) {
+    return spec.hold.canary != 0 && index >= spec.hold.canary;
+}
+
+DependencyProgress progress_of(const View& view, const job::Spec& spec,
+                               After::Condition condition) {
+    DependencyProgress out;
+    for (const WantedSlot& slot : wanted_slots(view, spec)) {
+        ++out.wanted;
+        bool met = false;
+        bool failed = false;
+        bool live = false;
+        const bool stays_old = awaits_promotion(spec, slot.index);
+        for (const Held& held : view.claims_of({spec.name, slot.index})) {
+            if (view.is_outdated(held.claim) && !stays_old) continue;
+            met = met || is_met(view, held, condition);
+            failed = failed || held.claim.state == ClaimState::Failed;
+            live = live || is_live(held.claim.state);
+        }
+        if (met) ++out.met;
+        if (!met && failed && !live) ++out.given_up;
+    }
+    return out;
+}
+
+std::string_view aim_of(After::Condition condition) {
+    switch (condition) {
+        case After::Condition::Started:
+            return " to start";
+        case After::Condition::Healthy:
+            return " to be healthy";
+        case After::Condition::Complete:
+            return " to complete";
+    }
+    return "";
+}
+
+std::string_view state_of(After::Condition condition) {
+    switch (condition) {
+        case After::Condition::Started:
+            return "started";
+        case After::Condition::Healthy:
+            return "healthy";
+        case After::Condition::Complete:
+            return "complete";
+    }
+    return "";
+}
+
+std::optional<std::string> waits_for(const View& view, const After& after) {
+    const job::Spec* spec = view.spec(after.job);
+    if (spec == nullptr) {
+        if (!after.required) return std::nullopt;
+        return "waiting for " + after.job + std::string{aim_of(after.condition)} +
+               ": there is no such job";
+    }
+    const auto [wanted, met, given_up] = progress_of(view, *spec, after.condition);
+    if (met == wanted) return std::nullopt;
+    if (!after.required && given_up > 0) return std::nullopt;
+    auto text = "waiting for " + after.job + std::string{aim_of(after.condition)};
+    if (after.condition == After::Condition::Complete && spec->restart == RestartPolicy::Always) {
+        return text + ": it never will, because its restart policy is always";
+    }
+    if (wanted > 1) {
+        text += ": " + std::to_string(met) + " of " + std::to_string(wanted) + " " +
+                std::string{state_of(after.condition)};
+    }
+    if (given_up > 0) text += wanted > 1 ? ", some have failed" : ": it has failed";
+    return text;
+}
+
+// What the run `time_ms` waits for. A job with a trigger is a step of its chain, and runs for it.
+std::optional<std::string> run_waits_for(const View& view, const After& after,
+                                         std::int64_t time_ms) {
+    const job::Spec* step = view.spec(after.job);
+    if (step == nullptr) return waits_for(view, after);
+    if (!job::has_trigger(*step)) {
+        if (!after.required || !wanted_slots(view, *step).empty()) return waits_for(view, after);
+        return "waiting for " + after.job + std::string{aim_of(after.condition)} +
+               ": it has no replicas";
+    }
+    const RunRecord* run = run_of_step(view, after.job, time_ms);
+    if (run != nullptr && step->run.in_progress && step->run.time_ms == run->time_ms &&
+        after.condition != After::Condition::Complete) {
+        return waits_for(view, after);
+    }
+    const bool has_ended =
+        run == nullptr ? job::is_suspended(*step) : run->state != RunState::Running;
+    if ((run != nullptr && has_succeeded(*run)) || (has_ended && !after.required)) {
+        return std::nullopt;
+    }
+    return "waiting for " + after.job + std::string{aim_of(after.condition)};
+}
+
+}  // namespace
+
+std::optional<std::string> waits_for(const View& view, const job::Spec& spec) {
+    if (auto reason = waits_for_service(view, spec)) return reason;
+    if (spec.after.empty()) return std::nullopt;
+    const std::int64_t run = spec.run.time_ms;
+    if (run == 0 ? view.has_begun(spec) : is_past_dependencies(view, spec)) return std::nullopt;
+    // A rollback does not wait: the migration of the release that it undoes may have failed.
+    const job::ReleaseInfo& release = spec.release;
+    if (run == 0 && release.restores != 0 && release.template_gen == spec.template_gen) {
+        return std::nullopt;
+    }
+    std::string text;
+    for (const After& after : spec.after) {
+        auto one = run == 0 ? waits_for(view, after) : run_waits_for(view, after, run);
+        if (is_other_revision(view, spec, after)) {
+            one = std::string{"waiting for "}.append(after.job).append(" to run for this release");
+        }
+        if (one) text += (text.empty() ? "" : "; ") + *one;
+    }
+    if (text.empty()) return std::nullopt;
+    const auto circle = circle_through(view, spec);
+    if (!circle.empty()) text += "; they wait for each other";
+    return text;
+}
+
+std::vector<std::string> circle_through(const View& view, const job::Spec& spec) {
+    std::map<std::string, std::string> reached;  // -> from where
+    std::vector<std::string> next;
+    const auto follow = [&](const job::Spec& from) {
+        for (const After& after : from.after) {
+            if (reached.try_emplace(after.job, from.name).second) next.push_back(after.job);
+        }
+    };
+    follow(spec);
+    while (!next.empty() && !reached.contains(spec.name) && reached.size() < kJobsLookedAt) {
+        const std::string name = std::exchange(next.back(), {});
+        next.pop_back();
+        const job::Spec* known = view.spec(name);
+        if (known != nullptr) follow(*known);
+    }
+    if (!reached.contains(spec.name)) return {};
+    std::vector<std::string> out{spec.name};
+    do {
+        out.push_back(reached.at(out.back()));
+    } while (out.back() != spec.name);
+    std::reverse(out.begin(), out.end());
+    return out;
+}
+
+Result<void> check_order(const View& view, const job::Spec& spec) {
+    const auto circle = circle_through(view, spec);
+    if (circle.empty()) return {};
+    std::string way;
+    for (const auto& name : circle) {
+        way += (way.empty() ? "" : " -> ") + name;
+    }
+    return fail(Errc::Conflict, "after: these jobs would wait for each other: " + way);
+}
+
+}  // namespace shoal::placement
