@@ -2,7 +2,7 @@
 #include "cli/agent_command.h"
 #include "cli/frame/program.h"
 #include "cli/run.h"
-#include "node/host/containerd/share_child.h"
+#include "node/host/containerd/mounts/share_child.h"
 #include "node/host/copier/copier.h"
 
 int main(int count, char** words) {

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "cli/frame/world.h"
-#include "node/compose/build.h"
+#include "node/compose/fields/build.h"
 
 #include <string>
 #include <vector>

@@ -2,8 +2,8 @@
 
 #include "cli/deploy/flag_values.h"
 #include "node/base/ascii.h"
-#include "node/compose/reading.h"
-#include "node/compose/service_names.h"
+#include "node/compose/fields/service_names.h"
+#include "node/compose/yaml/reading.h"
 
 #include <algorithm>
 #include <array>

@@ -4,7 +4,7 @@
 
 #include "cli/data/volume_text.h"
 #include "cli/jobs/project_plan.h"
-#include "node/compose/mount_sources.h"
+#include "node/compose/fields/mount_sources.h"
 #include "node/compose/render.h"
 
 #include <fmt/format.h>

@@ -7,7 +7,7 @@
 #include "cli/text/files.h"
 #include "cli/text/text.h"
 #include "node/compose/hook_jobs.h"
-#include "node/compose/paths.h"
+#include "node/compose/loader/paths.h"
 #include "node/compose/render.h"
 #include "node/job/stored_files.h"
 

@@ -3,7 +3,7 @@
 #include "cli/jobs/manifest_files.h"
 #include "cli/text/files.h"
 #include "cli/text/text.h"
-#include "node/compose/env_file.h"
+#include "node/compose/yaml/env_file.h"
 
 #include <algorithm>
 #include <array>

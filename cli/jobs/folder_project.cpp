@@ -6,7 +6,7 @@
 #include "cli/jobs/manifest_files.h"
 #include "cli/jobs/project_plan.h"
 #include "node/compose/render.h"
-#include "node/compose/yaml.h"
+#include "node/compose/yaml/yaml.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,7 +1,7 @@
 #include "cli/jobs/manifest_files.h"
 
 #include "cli/text/files.h"
-#include "node/compose/yaml.h"
+#include "node/compose/yaml/yaml.h"
 #include "node/manifests/manifests.h"
 
 #include <fmt/format.h>

@@ -1,7 +1,7 @@
 #include "cli/text/place_in_file.h"
 
 #include "node/base/ascii.h"
-#include "node/compose/yaml.h"
+#include "node/compose/yaml/yaml.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>

@@ -1,7 +1,8 @@
 # Compose files: text in, a project out (README.md).
 find_package(nlohmann_json REQUIRED)
 find_package(valijson REQUIRED)
-shoal_library(compose TOGETHER COLD DEPENDS shoal::api shoal::job shoal::base nlohmann_json::nlohmann_json valijson external::yaml)
+shoal_library(compose TOGETHER COLD FOLDERS yaml loader fields labels
+    DEPENDS shoal::api shoal::job shoal::base nlohmann_json::nlohmann_json valijson external::yaml)
 
 # The schema becomes part of the program, in pieces that any compiler takes for a literal.
 set(schema ${CMAKE_CURRENT_SOURCE_DIR}/specification/compose-spec.json)
@@ -15,7 +16,7 @@ foreach(offset RANGE 0 ${size} 16000)
 endforeach()
 file(CONFIGURE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/schema_text.cpp CONTENT [[
 // Made by CMake from node/compose/specification/compose-spec.json.
-#include "node/compose/schema.h"
+#include "node/compose/loader/schema.h"
 
 #include <array>
 #include <string>

@@ -2,9 +2,9 @@
 #pragma once
 
 #include "node/base/result.h"
-#include "node/compose/findings.h"
-#include "node/compose/interpolate.h"
-#include "node/compose/reading.h"
+#include "node/compose/loader/findings.h"
+#include "node/compose/yaml/interpolate.h"
+#include "node/compose/yaml/reading.h"
 #include "node/job/files.h"
 #include "node/job/secrets.h"
 

@@ -1,6 +1,6 @@
 #include "node/compose/first_release.h"
 
-#include "node/compose/process.h"
+#include "node/compose/fields/process.h"
 #include "node/job/platform.h"
 
 #include <algorithm>

@@ -6,7 +6,7 @@
 // as 0.1.0 read it, and the commands that 0.2.0 accepted keep their meaning.
 #pragma once
 
-#include "node/compose/findings.h"
+#include "node/compose/loader/findings.h"
 #include "node/compose/project.h"
 
 #include <string_view>

@@ -2,10 +2,10 @@
 
 #include "node/api/quantities.h"
 #include "node/api/shell_word.h"
+#include "node/compose/fields/handing_over.h"
+#include "node/compose/fields/mount_sources.h"
 #include "node/compose/first_release.h"
-#include "node/compose/handing_over.h"
-#include "node/compose/mount_sources.h"
-#include "node/compose/paths.h"
+#include "node/compose/loader/paths.h"
 #include "node/compose/templates.h"
 #include "node/compose/volume_drivers.h"
 #include "node/job/docker_socket.h"

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "node/compose/files.h"
-#include "node/compose/findings.h"
-#include "node/compose/reading.h"
+#include "node/compose/loader/findings.h"
+#include "node/compose/yaml/reading.h"
 #include "node/job/files.h"
 #include "node/job/mounts.h"
 

@@ -1,7 +1,7 @@
 // By which names a service is found by the others of its project.
 #pragma once
 
-#include "node/compose/reading.h"
+#include "node/compose/yaml/reading.h"
 #include "node/job/names.h"
 
 #include <string>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "node/compose/project.h"
-#include "node/compose/reading.h"
+#include "node/compose/yaml/reading.h"
 
 namespace shoal::compose {
 

@@ -1,7 +1,7 @@
 // What services wait for: `depends_on` in its forms, and the order that comes of it.
 #pragma once
 
-#include "node/compose/reading.h"
+#include "node/compose/yaml/reading.h"
 #include "node/job/after.h"
 
 #include <cstddef>

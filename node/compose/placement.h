@@ -1,9 +1,9 @@
 // Where the replicas of a service may run and would best: "deploy.placement".
 #pragma once
 
-#include "node/compose/keys.h"
-#include "node/compose/reading.h"
+#include "node/compose/loader/keys.h"
 #include "node/compose/service.h"
+#include "node/compose/yaml/reading.h"
 
 #include <optional>
 #include <string>

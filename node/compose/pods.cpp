@@ -1,7 +1,7 @@
 #include "node/compose/pods.h"
 
+#include "node/compose/fields/probes.h"
 #include "node/compose/hook_jobs.h"
-#include "node/compose/probes.h"
 #include "node/compose/project.h"
 #include "node/job/docker_socket.h"
 #include "node/job/pod.h"

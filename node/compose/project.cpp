@@ -5,12 +5,12 @@
 #include "node/compose/companions.h"
 #include "node/compose/files.h"
 #include "node/compose/first_release.h"
-#include "node/compose/model.h"
+#include "node/compose/loader/model.h"
+#include "node/compose/loader/schema.h"
 #include "node/compose/project_services.h"
 #include "node/compose/proxy_labels.h"
 #include "node/compose/remarks.h"
 #include "node/compose/restart.h"
-#include "node/compose/schema.h"
 
 #include <algorithm>
 #include <map>

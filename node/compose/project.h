@@ -2,9 +2,9 @@
 // in.
 #pragma once
 
-#include "node/compose/findings.h"
-#include "node/compose/json.h"
+#include "node/compose/loader/findings.h"
 #include "node/compose/service.h"
+#include "node/compose/yaml/json.h"
 
 #include <cstdint>
 #include <set>

@@ -1,7 +1,7 @@
 #include "node/compose/project_services.h"
 
+#include "node/compose/fields/mount_sources.h"
 #include "node/compose/hook_jobs.h"
-#include "node/compose/mount_sources.h"
 #include "node/compose/mounts.h"
 #include "node/compose/networks.h"
 #include "node/compose/pods.h"

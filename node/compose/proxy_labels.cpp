@@ -1,8 +1,8 @@
 #include "node/compose/proxy_labels.h"
 
 #include "node/base/ascii.h"
-#include "node/compose/environment.h"
-#include "node/compose/label_translation.h"
+#include "node/compose/fields/environment.h"
+#include "node/compose/labels/label_translation.h"
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "node/compose/remarks.h"
 
-#include "node/compose/docker_socket.h"
+#include "node/compose/fields/docker_socket.h"
 #include "node/compose/files.h"
 #include "node/compose/templates.h"
 

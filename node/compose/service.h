@@ -1,11 +1,11 @@
 // One service of a file, and the job it becomes.
 #pragma once
 
-#include "node/compose/build.h"
-#include "node/compose/findings.h"
-#include "node/compose/interpolate.h"
+#include "node/compose/fields/build.h"
+#include "node/compose/loader/findings.h"
 #include "node/compose/order.h"
-#include "node/compose/reading.h"
+#include "node/compose/yaml/interpolate.h"
+#include "node/compose/yaml/reading.h"
 #include "node/job/spec.h"
 
 #include <map>

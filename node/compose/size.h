@@ -1,8 +1,8 @@
 // Whether a service fits into a job, which every node keeps a copy of.
 #pragma once
 
-#include "node/compose/reading.h"
 #include "node/compose/service.h"
+#include "node/compose/yaml/reading.h"
 
 namespace shoal::compose {
 

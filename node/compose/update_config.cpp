@@ -1,7 +1,7 @@
 #include "node/compose/update_config.h"
 
 #include "node/base/ascii.h"
-#include "node/compose/findings.h"
+#include "node/compose/loader/findings.h"
 
 #include <cstdint>
 #include <optional>

@@ -1,9 +1,9 @@
 // Reads `deploy.update_config`, `deploy.rollback_config` and `x-shoal.canary`.
 #pragma once
 
-#include "node/compose/keys.h"
-#include "node/compose/reading.h"
+#include "node/compose/loader/keys.h"
 #include "node/compose/service.h"
+#include "node/compose/yaml/reading.h"
 
 #include <vector>
 

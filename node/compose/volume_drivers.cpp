@@ -1,7 +1,7 @@
 #include "node/compose/volume_drivers.h"
 
 #include "node/compose/first_release.h"
-#include "node/compose/reading.h"
+#include "node/compose/yaml/reading.h"
 #include "node/job/shares.h"
 
 #include <string_view>

@@ -1,8 +1,8 @@
 // The `driver_opts` of a declared volume, which make it a folder of the host or a network share.
 #pragma once
 
-#include "node/compose/findings.h"
-#include "node/compose/value.h"
+#include "node/compose/loader/findings.h"
+#include "node/compose/yaml/value.h"
 #include "node/job/mounts.h"
 
 #include <string>

@@ -1,8 +1,8 @@
 #include "node/manifests/documents.h"
 
 #include "node/base/ascii.h"
-#include "node/compose/paths.h"
-#include "node/compose/yaml.h"
+#include "node/compose/loader/paths.h"
+#include "node/compose/yaml/yaml.h"
 #include "node/manifests/kustomize.h"
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 #include "node/manifests/field.h"
 
 #include "node/base/ascii.h"
-#include "node/compose/yaml.h"
+#include "node/compose/yaml/yaml.h"
 
 #include <algorithm>
 #include <array>

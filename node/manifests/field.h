@@ -3,8 +3,8 @@
 // opens.
 #pragma once
 
-#include "node/compose/findings.h"
-#include "node/compose/reading.h"
+#include "node/compose/loader/findings.h"
+#include "node/compose/yaml/reading.h"
 
 #include <cstddef>
 #include <cstdint>

@@ -2,7 +2,7 @@
 
 #include "node/api/encoding.h"
 #include "node/base/ascii.h"
-#include "node/compose/paths.h"
+#include "node/compose/loader/paths.h"
 #include "node/job/spec.h"
 
 #include <algorithm>

@@ -3,7 +3,7 @@
 #include "node/api/encoding.h"
 #include "node/base/ascii.h"
 #include "node/compose/render.h"
-#include "node/compose/yaml.h"
+#include "node/compose/yaml/yaml.h"
 #include "node/job/stored_files.h"
 #include "node/manifests/ingress.h"
 #include "node/manifests/scheduling.h"

@@ -5,10 +5,10 @@
 // Standard input tells what to do, a line each, and a word answers when it is done:
 //     start COUNT ROUND  ->  started
 //     stop               ->  stopped
-#include "node/host/containerd/client.h"
-#include "node/host/containerd/image_store.h"
-#include "node/host/containerd/labels.h"
-#include "node/host/containerd/log_files.h"
+#include "node/host/containerd/client/client.h"
+#include "node/host/containerd/common/labels.h"
+#include "node/host/containerd/common/log_files.h"
+#include "node/host/containerd/images/image_store.h"
 #include "node/host/network/network.h"
 #include "node/host/oci/spec.h"
 #include "node/host/runtime/host_name.h"

@@ -1,9 +1,9 @@
 // The 39 files of awesome-compose: what becomes of each of their keys, and the table of that.
 #include "node/base/random.h"
-#include "node/compose/keys.h"
+#include "node/compose/loader/keys.h"
+#include "node/compose/loader/schema.h"
 #include "node/compose/render.h"
-#include "node/compose/schema.h"
-#include "node/compose/yaml.h"
+#include "node/compose/yaml/yaml.h"
 #include "tests/compose/files.h"
 #include "tests/support/seeds.h"
 

@@ -1,7 +1,7 @@
-#include "node/compose/interpolate.h"
+#include "node/compose/yaml/interpolate.h"
 
-#include "node/compose/env_file.h"
-#include "node/compose/yaml.h"
+#include "node/compose/yaml/env_file.h"
+#include "node/compose/yaml/yaml.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

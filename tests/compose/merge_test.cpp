@@ -1,8 +1,8 @@
 // What two files say of one key becomes one value: each rule with an example of its own.
-#include "node/compose/merge.h"
+#include "node/compose/loader/merge.h"
 
-#include "node/compose/json.h"
-#include "node/compose/yaml.h"
+#include "node/compose/yaml/json.h"
+#include "node/compose/yaml/yaml.h"
 #include "tests/compose/files.h"
 
 #include <gmock/gmock.h>

@@ -1,5 +1,5 @@
 // Text to tree: what YAML 1.2 makes of words, where things stand, and what is refused.
-#include "node/compose/yaml.h"
+#include "node/compose/yaml/yaml.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 // What a program finds inside, and which images it can come from.
-#include "node/host/network/namespaces.h"
+#include "node/host/network/netlink/namespaces.h"
 #include "node/host/oci/cgroup_parent.h"
 #include "tests/containerd/containerd_fixture.h"
 

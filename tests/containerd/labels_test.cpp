@@ -1,8 +1,8 @@
 // What needs no containerd: names, labels, archives. In this folder for what it links.
-#include "node/host/containerd/labels.h"
+#include "node/host/containerd/common/labels.h"
 
-#include "node/host/containerd/image_archive.h"
-#include "node/host/containerd/log_files.h"
+#include "node/host/containerd/common/log_files.h"
+#include "node/host/containerd/images/image_archive.h"
 #include "node/host/runtime/host_name.h"
 
 #include <gmock/gmock.h>

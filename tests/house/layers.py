@@ -27,7 +27,7 @@ LAYERS = {
     "chaos/": ("chaos/", "node/agent/", "node/catalog/", "membership/", "store/", "placement/", "node/job/",
                "trust/", "node/base/"),
     "cli/": ("cli/", "node/api/", "node/compose/", "node/manifests/", "node/job/", "node/os/", "node/base/"),
-    "cli/main": ("cli/", "node/host/copier/copier.h", "node/host/containerd/share_child.h"),
+    "cli/main": ("cli/", "node/host/copier/copier.h", "node/host/containerd/mounts/share_child.h"),
     # The one command that starts the daemon; it knows no more of the host than that door, and hands
     # it the runtime the host does not link.
     "cli/agent_command": ("cli/", "node/base/", "node/host/daemon/", "node/host/containerd/make_"),
@@ -49,29 +49,32 @@ THIRD_PARTY = {
     "sodium": ("node/host/", "tests/"),
     "grpc": ("node/host/containerd/", "tests/containerd/fake_containerd.", "tests/containerd/probe_client_test."),
     # Generated at build time, and slow to compile.
-    "github.com/containerd/": tuple(f"node/host/containerd/{name}" for name in ("client", "stream", "stubs")),
+    "github.com/containerd/": tuple(f"node/host/containerd/client/{name}" for name in ("client", "stream", "stubs")),
     "google/protobuf": ("node/host/containerd/",),
-    "absl/": ("node/host/features/jobs/time_zones.cpp", "node/host/containerd/connection.cpp"),
-    "archive": ("node/host/containerd/archive.",),
+    "absl/": ("node/host/features/jobs/time_zones.cpp", "node/host/containerd/client/connection.cpp"),
+    "archive": ("node/host/containerd/images/archive.",),
     "spdlog/": ("node/host/", "cmake/libraries/spdlog.", "tests/fuzz/", "tests/host/core/access_test."),
     "ldns/": ("node/host/dns/records.",),
     "xxhash": ("node/host/copier/frames.cpp",),
     "http_parser": ("node/host/http/",),
     "yaml-cpp/": ("node/host/", "node/compose/", "cli/", "tests/"),
-    "valijson/": ("node/compose/schema.",),
+    "valijson/": ("node/compose/loader/schema.",),
     "nlohmann/": ("node/host/", "node/api/", "node/compose/", "cli/", "tests/"),
     "CLI/": ("cli/", "chaos/", "node/host/daemon/"),
-    "curl/": ("cli/", "node/host/registry/", "node/host/containerd/probe_"),
+    "curl/": ("cli/", "node/host/registry/", "node/host/containerd/common/probe_"),
     "toml++/": ("node/host/registry/toml.h",),
 }
 
-# The folders inside node/host and cli, from the lowest floor up. A folder includes only itself and lower floors, so
+# The folders inside each key of FLOORS, from the lowest floor up. A folder includes only itself and lower floors, so
 # no cycle is possible. "features/*" stands for each folder in features/, and "" for the top folder.
 HOST_ADAPTERS = ("copier sys", "dns http identity logs net network oci volumes", "registry runtime view",
                  "containerd copies images")
 FLOORS = {
     "node/host/": HOST_ADAPTERS + ("core", "router", "features/*", "faces", "faces/*", "daemon"),
     "placement/": ("model", "rules", "coordinator executor", "controllers copies", ""),
+    "node/host/containerd/": ("client helpers", "common", "images mounts", "exec names", ""),
+    "node/host/network/": ("rules", "netlink", ""),
+    "node/compose/": ("yaml", "loader", "fields labels", ""),
     "cli/": ("text", "client", "frame", "data", "jobs", "copy images", "nodes", "gateway", "deploy", ""),
 }
 # The only includes within a floor: each of these may include those before it.
@@ -90,8 +93,6 @@ _OWN_WRITES = {("node/host/core/member.cpp", "write"), ("node/host/core/machine.
                ("node/host/core/member_trust.cpp", "write"), ("node/host/core/access_tokens.cpp", "write")}
 
 FOLDER_SOURCES_MAX = 40
-LARGE_FOLDERS = ("node/compose/",) + tuple(
-    f"node/host/{name}/" for name in " ".join(HOST_ADAPTERS).split())
 
 
 def _includes(lines):
@@ -142,18 +143,16 @@ def _may_include(own, other):
 
 
 def floors(root):
-    """Inside node/host and cli, a folder includes only the floors below it."""
+    """A folder includes only the floors below it, in each folder of FLOORS that contains it."""
     for path, lines in files(root, SOURCES):
-        top = next((one for one in FLOORS if path.startswith(one)), None)
-        if top is None:
-            continue
-        own = _floor_of(top, path)
-        if own[1] is None:
-            yield f"{path}: its folder has no floor: give it one in tests/house/layers.py"
-            continue
-        for number, ours, header in _includes(lines):
-            if ours and header.startswith(top) and not _may_include(own, _floor_of(top, header)):
-                yield f"{path}:{number}: {header} is not on a lower floor: move what both need further down"
+        for top in (one for one in FLOORS if path.startswith(one)):
+            own = _floor_of(top, path)
+            if own[1] is None:
+                yield f"{path}: its folder has no floor: give it one in tests/house/layers.py"
+                continue
+            for number, ours, header in _includes(lines):
+                if ours and header.startswith(top) and not _may_include(own, _floor_of(top, header)):
+                    yield f"{path}:{number}: {header} is not on a lower floor: move what both need further down"
 
 
 def agent_users(root):
@@ -189,5 +188,5 @@ def writers(root):
 def folder_sizes(root):
     counts = collections.Counter(os.path.dirname(path) + "/" for path, _ in files(root, (".cpp",)))
     for folder, count in sorted(counts.items()):
-        if count > FOLDER_SOURCES_MAX and not within(folder, LARGE_FOLDERS):
+        if count > FOLDER_SOURCES_MAX:
             yield f"{folder}: has {count} sources (at most {FOLDER_SOURCES_MAX}): split it by subject"

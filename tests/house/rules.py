@@ -28,36 +28,35 @@ DETERMINISM = {
 # touch files at all. A new one is listed only if all its work on files goes through Disks
 # (node/host/sys/disks.h). Each with where it runs.
 ON_A_THREAD = """
-    containerd/blob_files.cpp containerd/name_files.cpp containerd/image_archive.cpp containerd/image_fetch.cpp
-    containerd/log_files.cpp containerd/root_files.cpp containerd/root_folder.cpp containerd/root_paths.cpp
-    core/member_images.cpp core/space_watch.cpp oci/blob_file.cpp images/downloads.cpp images/look_up.cpp
-    images/puller.cpp images/spool.cpp images/spool.h images/uploads.cpp logs/keeper.cpp logs/layout.cpp
-    logs/log_stream.cpp logs/rotation.cpp logs/sweep.cpp logs/time_index.cpp network/files.cpp
-    network/namespaces.cpp oci/vendor.cpp registry/endpoints.cpp registry/hosts_file.cpp
-    features/backups/backup.cpp features/backups/image_export.cpp features/backups/restic.cpp
-    features/backups/restore.cpp features/backups/worker.cpp
-    copies/copy_files.cpp core/audit_files.cpp volumes/directories.cpp volumes/host_paths.cpp
-    volumes/group_access.cpp volumes/scratch.cpp""".split()
+    containerd/images/blob_files.cpp containerd/names/name_files.cpp containerd/images/image_archive.cpp
+    containerd/images/image_fetch.cpp containerd/common/log_files.cpp containerd/mounts/root_files.cpp
+    containerd/mounts/root_folder.cpp containerd/mounts/root_paths.cpp core/member_images.cpp core/space_watch.cpp
+    oci/blob_file.cpp images/downloads.cpp images/look_up.cpp images/puller.cpp images/spool.cpp images/spool.h
+    images/uploads.cpp logs/keeper.cpp logs/layout.cpp logs/log_stream.cpp logs/rotation.cpp logs/sweep.cpp
+    logs/time_index.cpp network/netlink/files.cpp network/netlink/namespaces.cpp oci/vendor.cpp registry/endpoints.cpp
+    registry/hosts_file.cpp features/backups/backup.cpp features/backups/image_export.cpp features/backups/restic.cpp
+    features/backups/restore.cpp features/backups/worker.cpp copies/copy_files.cpp core/audit_files.cpp
+    volumes/directories.cpp volumes/host_paths.cpp volumes/group_access.cpp volumes/scratch.cpp""".split()
 # Before the loop turns, after it has, or when somebody changes which cluster a node is in.
 AT_A_START = """
     containerd/helper_files.cpp containerd/make_containerd_runtime.cpp containerd/parting.cpp daemon/agent_main.cpp
     core/journal.cpp core/node.cpp daemon/options_file.cpp http/unix_socket.cpp identity/data_directory.cpp
     sys/files.cpp sys/files.h identity/migration.cpp identity/token.cpp identity/unfinished.cpp
     identity/disk_encryption.cpp identity/disk_key.cpp identity/disk_key.h
-    net/advertise.cpp network/program.cpp network/wire.cpp oci/cgroup_parent.cpp""".split()
+    net/advertise.cpp network/netlink/program.cpp network/netlink/wire.cpp oci/cgroup_parent.cpp""".split()
 # Files that no disk has: /proc, /sys, /dev, /run. Or a path as a text.
 IN_MEMORY = """
-    containerd/containerd_runtime.cpp containerd/fifo.cpp containerd/mounting.cpp containerd/own_files.cpp
-    containerd/process_group.cpp containerd/tasks.cpp core/node_setup.cpp images/unkept.cpp oci/devices.cpp
-    features/gateway/directory.cpp oci/spec.cpp oci/usage.cpp containerd/socket_mounts.cpp
-    daemon/docker_sockets.cpp""".split()
+    containerd/containerd_runtime.cpp containerd/exec/fifo.cpp containerd/mounts/mounting.cpp
+    containerd/mounts/own_files.cpp containerd/exec/process_group.cpp containerd/client/tasks.cpp core/node_setup.cpp
+    images/unkept.cpp oci/devices.cpp features/gateway/directory.cpp oci/spec.cpp oci/usage.cpp
+    containerd/mounts/socket_mounts.cpp daemon/docker_sockets.cpp""".split()
 # On the loop all the same: to be mended, or for tests alone.
 ON_THE_LOOP = """
-    containerd/unpack.cpp core/recorder.cpp images/logins.cpp runtime/fake_runtime.cpp
+    containerd/images/unpack.cpp core/recorder.cpp images/logins.cpp runtime/fake_runtime.cpp
     runtime/fake_runtime.h""".split()
 # In a child process of the agent.
 IN_A_CHILD = """
-    containerd/share_child.cpp containerd/share_content.cpp""".split()
+    containerd/mounts/share_child.cpp containerd/mounts/share_content.cpp""".split()
 TOUCHES_FILES = {f"node/host/{name}" for name in ON_A_THREAD + AT_A_START + IN_MEMORY + ON_THE_LOOP + IN_A_CHILD}
 _FILE_WORK = re.compile(
     r"std::(filesystem|[io]?fstream)\b|\bfs::\w+\(|(?<!\w)::(access|chmod|chown|fdatasync|fstatat|fsync|ftruncate|link"

@@ -73,7 +73,10 @@ class Planted(unittest.TestCase):
         for top, folder, bad, good in (
                 ("node/host", "sys", "net", "sys"), ("node/host", "net", "http", "sys"),
                 ("node/host", "runtime", "images", "oci"), ("node/host", "images", "core", "registry"),
-                ("node/host", "containerd/helpers", "images", "containerd"),
+                ("node/host", "containerd/exec", "images", "containerd/client"),
+                ("node/host", "network/netlink", "containerd/names", "network/rules"),
+                ("node/host/containerd", "client", "images", "client"), ("node/host/containerd", "exec", "", "mounts"),
+                ("node/host/network", "rules", "netlink", "rules"), ("node/compose", "loader", "fields", "yaml"),
                 ("node/host", "core", "router", "images"), ("node/host", "router", "features/jobs", "core"),
                 ("node/host", "features/images", "features/jobs", "router"),
                 ("node/host", "features/jobs", "features/nodes", "features/images"),
@@ -90,7 +93,7 @@ class Planted(unittest.TestCase):
                 ("cli", "jobs", "deploy", "data"), ("cli", "deploy", "", "nodes")):
             bad, good = (f'#include "{os.path.join(top, one, "b.h")}"\n' for one in (bad, good))
             self.expect(rules.floors, f"{top}/{folder}/a.cpp", bad, good)
-        for path in ("node/host/new/a.cpp", "node/host/a.cpp", "cli/new/a.h"):
+        for path in ("node/host/new/a.cpp", "node/host/a.cpp", "node/host/network/new/a.cpp", "cli/new/a.h"):
             self.assertEqual(1, len(self.complaints(rules.floors, path, "")), path)
 
     def test_the_host_does_not_include_the_agent(self):
@@ -109,7 +112,7 @@ class Planted(unittest.TestCase):
 
     def test_folder_sizes(self):
         for folder, count, wrong in (("cli/jobs", 40, 0), ("cli/jobs", 41, 1), ("node/host/core", 41, 1),
-                                     ("placement", 41, 1), ("node/host/containerd", 41, 0)):
+                                     ("placement", 41, 1), ("node/host/containerd", 41, 1)):
             texts = {f"{folder}/a{i}.cpp": "" for i in range(count)}
             self.assertEqual(wrong, len(self.complaints_of_tree(rules.folder_sizes, texts)), (folder, count))
 

@@ -1,8 +1,8 @@
-#include "node/host/network/services.h"
+#include "node/host/network/rules/services.h"
 
 #include "node/host/network/hosts_file.h"
-#include "node/host/network/service_addresses.h"
-#include "node/host/network/service_rules.h"
+#include "node/host/network/rules/service_addresses.h"
+#include "node/host/network/rules/service_rules.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,7 +1,7 @@
 // Which way a replica on another node is reached, and what a change of the way ends.
-#include "node/host/network/flows.h"
-#include "node/host/network/soundings.h"
-#include "node/host/network/wireguard.h"
+#include "node/host/network/netlink/wireguard.h"
+#include "node/host/network/rules/flows.h"
+#include "node/host/network/rules/soundings.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

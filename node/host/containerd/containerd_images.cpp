@@ -1,9 +1,9 @@
 #include "node/host/containerd/containerd_images.h"
 
-#include "node/host/containerd/blob_files.h"
-#include "node/host/containerd/image_fetch.h"
-#include "node/host/containerd/image_variants.h"
-#include "node/host/containerd/import.h"
+#include "node/host/containerd/images/blob_files.h"
+#include "node/host/containerd/images/image_fetch.h"
+#include "node/host/containerd/images/image_variants.h"
+#include "node/host/containerd/images/import.h"
 #include "node/host/containerd/launch.h"
 #include "node/host/sys/contained.h"
 

@@ -1,8 +1,8 @@
 // The images of one node's namespace in containerd.
 #pragma once
 
-#include "node/host/containerd/image_fetch.h"
-#include "node/host/containerd/site.h"
+#include "node/host/containerd/common/site.h"
+#include "node/host/containerd/images/image_fetch.h"
 #include "node/host/runtime/images.h"
 
 #include <asio/thread_pool.hpp>

@@ -4,7 +4,7 @@
 // is not asked for anew after a restart of either side.
 #pragma once
 
-#include "node/host/containerd/site.h"
+#include "node/host/containerd/common/site.h"
 #include "node/host/runtime/runtime.h"
 
 #include <asio/io_context.hpp>

@@ -1,8 +1,8 @@
 #include "node/host/containerd/freezer.h"
 
-#include "node/host/containerd/labels.h"
+#include "node/host/containerd/client/tasks.h"
+#include "node/host/containerd/common/labels.h"
 #include "node/host/containerd/launch.h"
-#include "node/host/containerd/tasks.h"
 #include "node/host/copier/copier.h"
 #include "node/host/sys/files.h"
 

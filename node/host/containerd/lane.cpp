@@ -1,10 +1,10 @@
 #include "node/host/containerd/lane.h"
 
-#include "node/host/containerd/guarded.h"
-#include "node/host/containerd/image_fetch.h"
+#include "node/host/containerd/client/guarded.h"
+#include "node/host/containerd/client/tasks.h"
+#include "node/host/containerd/images/image_fetch.h"
 #include "node/host/containerd/launch.h"
 #include "node/host/containerd/reload.h"
-#include "node/host/containerd/tasks.h"
 #include "node/host/oci/ending.h"
 #include "node/host/oci/health.h"
 #include "node/job/shares.h"

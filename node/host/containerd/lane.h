@@ -6,8 +6,8 @@
 // not run is finished and can be forgotten.
 #pragma once
 
-#include "node/host/containerd/gate.h"
-#include "node/host/containerd/site.h"
+#include "node/host/containerd/client/gate.h"
+#include "node/host/containerd/common/site.h"
 #include "node/host/oci/ending.h"
 
 #include <cstdint>

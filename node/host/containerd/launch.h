@@ -1,9 +1,9 @@
 // Making one container run, and leaving nothing of it. Sequences of calls; no state.
 #pragma once
 
-#include "node/host/containerd/image_store.h"
-#include "node/host/containerd/labels.h"
-#include "node/host/containerd/site.h"
+#include "node/host/containerd/common/labels.h"
+#include "node/host/containerd/common/site.h"
+#include "node/host/containerd/images/image_store.h"
 
 #include <string>
 #include <vector>

@@ -1,10 +1,10 @@
 #include "node/host/containerd/make_containerd_runtime.h"
 
-#include "node/host/containerd/apparmor.h"
-#include "node/host/containerd/bridge_network.h"
+#include "node/host/containerd/common/apparmor.h"
 #include "node/host/containerd/containerd_runtime.h"
 #include "node/host/containerd/freezer.h"
 #include "node/host/containerd/helper_files.h"
+#include "node/host/containerd/names/bridge_network.h"
 #include "node/host/oci/cgroup_parent.h"
 #include "node/host/volumes/scratch.h"
 

@@ -2,13 +2,13 @@
 
 #include "node/api/quantities.h"
 #include "node/base/ascii.h"
-#include "node/host/containerd/check.h"
+#include "node/host/containerd/client/guarded.h"
+#include "node/host/containerd/client/tasks.h"
+#include "node/host/containerd/common/labels.h"
+#include "node/host/containerd/common/site.h"
+#include "node/host/containerd/exec/check.h"
 #include "node/host/containerd/freezer.h"
-#include "node/host/containerd/guarded.h"
-#include "node/host/containerd/labels.h"
 #include "node/host/containerd/launch.h"
-#include "node/host/containerd/site.h"
-#include "node/host/containerd/tasks.h"
 #include "node/host/oci/exec.h"
 
 #include <asio/co_spawn.hpp>

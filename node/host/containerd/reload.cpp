@@ -1,9 +1,9 @@
 #include "node/host/containerd/reload.h"
 
-#include "node/host/containerd/check.h"
-#include "node/host/containerd/labels.h"
-#include "node/host/containerd/mounting.h"
-#include "node/host/containerd/tasks.h"
+#include "node/host/containerd/client/tasks.h"
+#include "node/host/containerd/common/labels.h"
+#include "node/host/containerd/exec/check.h"
+#include "node/host/containerd/mounts/mounting.h"
 
 #include <utility>
 

@@ -1,7 +1,7 @@
 // Reloads a running container: writes its files in place, runs the check, and sends the signal.
 #pragma once
 
-#include "node/host/containerd/site.h"
+#include "node/host/containerd/common/site.h"
 #include "placement/model/types.h"
 
 #include <memory>

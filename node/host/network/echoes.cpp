@@ -1,6 +1,6 @@
 #include "node/host/network/echoes.h"
 
-#include "node/host/network/files.h"
+#include "node/host/network/netlink/files.h"
 #include "node/os/descriptor.h"
 
 #include <algorithm>

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "node/host/network/host_port.h"
-#include "node/host/network/services.h"
+#include "node/host/network/rules/services.h"
 
 #include <map>
 #include <string>

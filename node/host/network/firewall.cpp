@@ -1,7 +1,7 @@
 #include "node/host/network/firewall.h"
 
-#include "node/host/network/files.h"
-#include "node/host/network/nft.h"
+#include "node/host/network/netlink/files.h"
+#include "node/host/network/netlink/nft.h"
 
 #include <algorithm>
 #include <iterator>

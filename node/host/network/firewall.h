@@ -3,8 +3,8 @@
 // It keeps no list of what is published; the caller says so every time and remembers.
 #pragma once
 
-#include "node/host/network/listing.h"
-#include "node/host/network/rules.h"
+#include "node/host/network/rules/listing.h"
+#include "node/host/network/rules/rules.h"
 
 #include <cstdint>
 #include <optional>

@@ -1,6 +1,6 @@
 #include "node/host/network/host_port.h"
 
-#include "node/host/network/files.h"
+#include "node/host/network/netlink/files.h"
 #include "node/os/descriptor.h"
 
 #include <arpa/inet.h>

@@ -6,7 +6,7 @@
 #pragma once
 
 #include "node/base/result.h"
-#include "node/host/network/publication.h"
+#include "node/host/network/rules/publication.h"
 #include "node/os/descriptor.h"
 
 #include <vector>

@@ -1,6 +1,6 @@
 #include "node/host/network/hosts_file.h"
 
-#include "node/host/network/files.h"
+#include "node/host/network/netlink/files.h"
 
 #include <algorithm>
 #include <iterator>

@@ -1,9 +1,9 @@
 #include "node/host/network/name_sockets.h"
 
-#include "node/host/network/files.h"
-#include "node/host/network/ipv4.h"
-#include "node/host/network/name_redirect.h"
-#include "node/host/network/namespaces.h"
+#include "node/host/network/netlink/files.h"
+#include "node/host/network/netlink/name_redirect.h"
+#include "node/host/network/netlink/namespaces.h"
+#include "node/host/network/rules/ipv4.h"
 #include "node/os/descriptor.h"
 
 #include <arpa/inet.h>

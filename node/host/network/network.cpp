@@ -1,8 +1,8 @@
 #include "node/host/network/network.h"
 
-#include "node/host/network/conntrack.h"
-#include "node/host/network/namespaces.h"
-#include "node/host/network/subnet_choice.h"
+#include "node/host/network/netlink/conntrack.h"
+#include "node/host/network/netlink/namespaces.h"
+#include "node/host/network/rules/subnet_choice.h"
 #include "node/host/network/subnet_file.h"
 
 #include <algorithm>

@@ -21,11 +21,11 @@
 #include "node/host/network/firewall.h"
 #include "node/host/network/forwarding.h"
 #include "node/host/network/host_ports.h"
+#include "node/host/network/netlink/watch_state.h"
+#include "node/host/network/netlink/wire.h"
 #include "node/host/network/run_directory.h"
 #include "node/host/network/translator.h"
 #include "node/host/network/tunnel.h"
-#include "node/host/network/watch_state.h"
-#include "node/host/network/wire.h"
 
 #include <map>
 #include <memory>

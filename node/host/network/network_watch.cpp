@@ -1,6 +1,6 @@
 // What keeps the network as it should be, and what removes it.
-#include "node/host/network/conntrack.h"
-#include "node/host/network/files.h"
+#include "node/host/network/netlink/conntrack.h"
+#include "node/host/network/netlink/files.h"
 #include "node/host/network/network.h"
 
 #include <algorithm>

@@ -6,7 +6,7 @@
 #pragma once
 
 #include "node/base/result.h"
-#include "node/host/network/ipv4.h"
+#include "node/host/network/rules/ipv4.h"
 
 #include <string>
 #include <utility>

@@ -1,8 +1,8 @@
 #include "node/host/network/run_directory.h"
 
-#include "node/host/network/files.h"
-#include "node/host/network/names.h"
-#include "node/host/network/namespaces.h"
+#include "node/host/network/netlink/files.h"
+#include "node/host/network/netlink/namespaces.h"
+#include "node/host/network/rules/names.h"
 
 #include <set>
 

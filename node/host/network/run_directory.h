@@ -12,7 +12,7 @@
 #pragma once
 
 #include "node/base/id.h"
-#include "node/host/network/publication.h"
+#include "node/host/network/rules/publication.h"
 
 #include <optional>
 #include <string>

@@ -1,8 +1,8 @@
 #include "node/host/network/subnet_file.h"
 
-#include "node/host/network/files.h"
-#include "node/host/network/routes.h"
-#include "node/host/network/subnet_choice.h"
+#include "node/host/network/netlink/files.h"
+#include "node/host/network/netlink/routes.h"
+#include "node/host/network/rules/subnet_choice.h"
 
 #include <algorithm>
 #include <map>

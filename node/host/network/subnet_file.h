@@ -3,9 +3,9 @@
 // programs the answers they once got, so both must come back the same.
 #pragma once
 
-#include "node/host/network/links.h"
-#include "node/host/network/names.h"
-#include "node/host/network/publication.h"
+#include "node/host/network/netlink/links.h"
+#include "node/host/network/rules/names.h"
+#include "node/host/network/rules/publication.h"
 
 #include <cstdint>
 #include <string>

@@ -1,9 +1,9 @@
 #include "node/host/network/translator.h"
 
 #include "node/base/ascii.h"
-#include "node/host/network/conntrack.h"
-#include "node/host/network/files.h"
-#include "node/host/network/sockets.h"
+#include "node/host/network/netlink/conntrack.h"
+#include "node/host/network/netlink/files.h"
+#include "node/host/network/netlink/sockets.h"
 
 #include <algorithm>
 #include <iterator>

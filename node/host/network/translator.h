@@ -2,13 +2,13 @@
 // anybody to answer them.
 #pragma once
 
-#include "node/host/network/bridge.h"
 #include "node/host/network/firewall.h"
-#include "node/host/network/flows.h"
+#include "node/host/network/netlink/bridge.h"
+#include "node/host/network/netlink/wireguard.h"
+#include "node/host/network/rules/flows.h"
+#include "node/host/network/rules/service_addresses.h"
+#include "node/host/network/rules/service_rules.h"
 #include "node/host/network/run_directory.h"
-#include "node/host/network/service_addresses.h"
-#include "node/host/network/service_rules.h"
-#include "node/host/network/wireguard.h"
 
 #include <optional>
 #include <string>

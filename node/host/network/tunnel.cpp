@@ -1,8 +1,8 @@
 #include "node/host/network/tunnel.h"
 
-#include "node/host/network/bridge.h"
-#include "node/host/network/files.h"
-#include "node/host/network/subnet_choice.h"
+#include "node/host/network/netlink/bridge.h"
+#include "node/host/network/netlink/files.h"
+#include "node/host/network/rules/subnet_choice.h"
 
 #include <algorithm>
 #include <sstream>

@@ -3,9 +3,9 @@
 #pragma once
 
 #include "node/host/network/echoes.h"
-#include "node/host/network/routes.h"
-#include "node/host/network/soundings.h"
-#include "node/host/network/wireguard.h"
+#include "node/host/network/netlink/routes.h"
+#include "node/host/network/netlink/wireguard.h"
+#include "node/host/network/rules/soundings.h"
 
 #include <map>
 #include <optional>

@@ -1,5 +1,5 @@
 // Two nodes with a tunnel between them: the host and its neighbour.
-#include "node/host/network/namespaces.h"
+#include "node/host/network/netlink/namespaces.h"
 #include "tests/network/world/world.h"
 
 #include <chrono>

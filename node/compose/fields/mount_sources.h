@@ -1,0 +1,28 @@
+// The files and folders of the host that a Compose file mounts.
+#pragma once
+
+#include "node/compose/yaml/reading.h"
+
+#include <set>
+#include <string>
+#include <string_view>
+
+namespace shoal::compose {
+
+// Whether the source of a mount is a path, and not the name of a volume.
+[[nodiscard]] bool is_path(std::string_view source);
+
+// The path without "./" and without a slash at its end.
+[[nodiscard]] std::string plain_path(const std::string& path);
+
+// Whether one path is the other, or lies in it.
+[[nodiscard]] bool overlap(const std::string& a, const std::string& b);
+
+// The options of "SOURCE:TARGET:ro,z" as ",ro,z,".
+[[nodiscard]] std::string options_of(const std::string& text);
+
+// Files and folders of the host that some service of the file may write to, as paths from the
+// file's folder. Who reads there wants to see it.
+[[nodiscard]] std::set<std::string> written_places(const Value& root, const FileReader& read);
+
+}  // namespace shoal::compose

@@ -1,0 +1,20 @@
+// Ends connections on the caller's side.
+//
+// A client that has sent its request and waits for the answer sends nothing more. If the server is
+// gone without a word, only the client's own kernel can end the wait.
+#pragma once
+
+#include "node/base/result.h"
+#include "node/host/network/rules/flows.h"
+
+#include <string>
+#include <vector>
+
+namespace shoal::network {
+
+// `callers`: the network namespace in which these connections began; each of them fails there at
+// once. Flows of datagrams have no end to tell, and are passed over.
+[[nodiscard]] Result<void> end_connections(const std::string& callers,
+                                           const std::vector<Flow>& flows);
+
+}  // namespace shoal::network

@@ -1,0 +1,277 @@
+#include "node/host/network/rules/service_rules.h"
+
+#include "node/base/ascii.h"
+#include "node/host/network/rules/rules.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace shoal::network {
+namespace {
+
+std::string to_text(const Target& target, const char* between) {
+    return target.port == 0 ? to_string(target.address)
+                            : to_string(target.address) + between + std::to_string(target.port);
+}
+
+// The expression that picks one target by chance for each connection.
+std::string destination(const std::vector<Target>& targets) {
+    if (targets.size() == 1) return to_text(targets.front(), ":");
+    std::string out = "numgen random mod " + std::to_string(targets.size()) + " map { ";
+    for (std::size_t i = 0; i < targets.size(); ++i) {
+        out += (i == 0 ? "" : ", ") + std::to_string(i) + " : " + to_text(targets[i], " . ");
+    }
+    return out + " }";
+}
+
+// The targets of one rule, and the condition under which a connection takes that rule.
+struct TargetGroup {
+    std::string condition{};
+    std::vector<Target> targets{};
+};
+
+// Canaries get a rule of their own, which their share of the connections takes.
+std::vector<TargetGroup> groups_of(const std::vector<Target>& targets) {
+    TargetGroup canaries;
+    TargetGroup others;
+    for (const Target& target : targets) {
+        (target.is_canary() ? canaries : others).targets.push_back(target);
+    }
+    if (canaries.targets.empty() || others.targets.empty()) return {TargetGroup{{}, targets}};
+    canaries.condition =
+        " numgen random mod 100 < " + std::to_string(canaries.targets.front().canary_weight);
+    return {std::move(canaries), std::move(others)};
+}
+
+using Lines = std::vector<std::string>;
+
+std::string block(const std::string& head, const Lines& lines) {
+    std::string out = "  " + head + " {\n";
+    for (const std::string& line : lines) {
+        out.append("    ").append(line).append("\n");
+    }
+    return out + "  }\n";
+}
+
+std::string set_block(const std::string& head, const std::string& type, const Lines& elements) {
+    const auto all = join(elements, ", ");
+    Lines lines{"type " + type};
+    if (!all.empty()) lines.push_back("elements = { " + all + " }");
+    return block(head, lines);
+}
+
+std::string address_set(const std::string& name, const std::set<Ipv4>& addresses) {
+    Lines elements;
+    for (const Ipv4 address : addresses) {
+        elements.push_back(to_string(address));
+    }
+    return set_block("set " + name, "ipv4_addr", elements);
+}
+
+std::string project_set(std::size_t number) {
+    return "project_" + std::to_string(number);
+}
+
+// Consecutive ports that one rule translates.
+struct PortRun {
+    Port first{};
+    int count = 1;
+    std::vector<Target> targets{};
+
+    [[nodiscard]] std::string match() const {
+        return std::string{to_string(first.first)} + " dport " + ports_text(first.second, count);
+    }
+};
+
+// Returns the targets without their port if it is the same as `port` for all; else none.
+std::vector<Target> unshifted(std::vector<Target> targets, int port) {
+    for (Target& target : targets) {
+        if (target.port != 0 && target.port != port) return {};
+        target.port = 0;
+    }
+    return targets;
+}
+
+// Joins consecutive ports that lead to the same ports of the same replicas.
+std::vector<PortRun> runs_of(const Translation& one, const std::set<Port>& everywhere) {
+    std::vector<PortRun> out;
+    for (const auto& [port, targets] : one.ports) {
+        auto addresses = unshifted(targets, port.second);
+        PortRun* run = out.empty() ? nullptr : &out.back();
+        const bool continues = run != nullptr && !addresses.empty() &&
+                               run->first.first == port.first &&
+                               run->first.second + run->count == port.second &&
+                               everywhere.contains(run->first) == everywhere.contains(port) &&
+                               unshifted(run->targets, run->first.second) == addresses;
+        if (continues) {
+            ++run->count;
+            run->targets = std::move(addresses);
+        } else {
+            out.push_back({port, 1, targets});
+        }
+    }
+    return out;
+}
+
+std::string sets_text(const Routing& routing) {
+    std::string out;
+    std::set<Ipv4> in_projects;
+    Lines itself;
+    for (std::size_t number = 0; number < routing.projects.size(); ++number) {
+        out += address_set(project_set(number), routing.projects[number]);
+        for (const Ipv4 one : routing.projects[number]) {
+            if (!routing.subnet.contains(one) || !in_projects.insert(one).second) continue;
+            itself.push_back(to_string(one) + " . " + to_string(one));
+        }
+    }
+    Lines guarded;
+    Lines guarded_here;
+    for (const auto& [protocol, at] : routing.guarded) {
+        const auto port = std::string{to_string(protocol)} + " . " + std::to_string(at.port);
+        if (at.address.is_any()) {
+            guarded_here.push_back(port);
+        } else {
+            guarded.push_back(to_string(at.address) + " . " + port);
+        }
+    }
+    return out + address_set("in_projects", in_projects) +
+           address_set("internal", routing.internal) + address_set("gateways", routing.gateways) +
+           set_block("set itself", "ipv4_addr . ipv4_addr", itself) +
+           set_block("set guarded", "ipv4_addr . inet_proto . inet_service", guarded) +
+           set_block("set guarded_here", "inet_proto . inet_service", guarded_here);
+}
+
+Lines service_chain(const Translation& one) {
+    Lines out{"ip saddr != @" + project_set(one.project) + " return"};
+    const auto translate = [&](const std::string& match, const std::vector<Target>& targets) {
+        for (const TargetGroup& group : groups_of(targets)) {
+            out.push_back(match);
+            out.back()
+                .append(group.condition)
+                .append(" dnat ip to ")
+                .append(destination(group.targets));
+        }
+    };
+    for (const PortRun& run : runs_of(one, {})) {
+        translate(run.match(), run.targets);
+    }
+    if (!one.any.empty()) {
+        translate("meta l4proto { tcp, udp, icmp }", one.any);
+    } else if (!one.ports.empty()) {
+        // Without the tunnel, the node of a replica answers pings for it.
+        const Ipv4 node = one.ports.begin()->second.front().address;
+        out.push_back("meta l4proto icmp dnat ip to " + to_string(node));
+    }
+    return out;
+}
+
+std::string entrance_rule(std::string rule, const TargetGroup& group, const Routing& routing) {
+    // The kernel lets nothing that comes from loopback leave by a link that is not ours.
+    const Ipv4 first = group.targets.front().address;
+    const bool direct = routing.subnet.contains(first) || is_within(routing.tunnelled, first);
+    if (!direct) rule += " ip saddr != 127.0.0.0/8";
+    return rule + group.condition + " ct mark set ct mark | " + std::to_string(kEnteredMark) +
+           " dnat ip to " + destination(group.targets);
+}
+
+Lines entrance_chain(const Translation& all, const Routing& routing) {
+    Lines out;
+    for (const PortRun& run : runs_of(all, routing.everywhere)) {
+        std::string match = run.match();
+        if (!routing.everywhere.contains(run.first)) match += " ip daddr @known";
+        for (const TargetGroup& group : groups_of(run.targets)) {
+            out.push_back(entrance_rule(match, group, routing));
+        }
+    }
+    return out;
+}
+
+std::string translations_text(const Routing& routing) {
+    constexpr Ipv4 kLoopback{0x7f000001};
+    std::string out = address_set("known", {routing.self, routing.subnet.gateway(), kLoopback});
+    Lines ways;
+    Lines entrances;
+    for (const Translation& one : routing.translations) {
+        if (one.address.is_any()) {
+            entrances = entrance_chain(one, routing);
+            continue;
+        }
+        std::string name = "to_" + to_string(one.address);
+        std::ranges::replace(name, '.', '_');
+        out += block("chain " + name, service_chain(one));
+        ways.push_back(to_string(one.address) + " : goto " + name);
+    }
+    return out + set_block("map ways", "ipv4_addr : verdict", ways) +
+           block("chain entrances", entrances);
+}
+
+// For the first packet of what a container begins, on its own host and again on the other one.
+Lines who_reaches_whom(const Names& names, const Routing& routing) {
+    const std::string links = '"' + names.links + '"';
+    const std::string tunnel = '"' + names.tunnel + '"';
+    const std::string services = to_string(routing.services);
+    Lines out{
+        // There is no replica, or the service is not for this container.
+        "ip daddr " + services + " goto refuse", "oifname \"" + names.bridge + "\" goto refuse",
+        "ct status dnat ct original ip daddr " + services + " accept",
+        // An answer that was not translated back would make the caller reset its connection.
+        "oifname " + links + " ct state invalid drop"};
+    for (std::size_t number = 0; number < routing.projects.size(); ++number) {
+        out.push_back("ip saddr @" + project_set(number) + " ip daddr @" + project_set(number) +
+                      " accept");
+    }
+    out.insert(
+        out.end(),
+        {"ip saddr @internal goto refuse",
+         // The outside and published ports are for all others, and other hosts reach everybody.
+         "oifname != " + links + " accept", "ct status dnat accept", "ip saddr @gateways accept",
+         // It may be a sibling that is not known yet: without an answer it tries again.
+         "iifname " + tunnel + " drop", "oifname " + tunnel + " drop",
+         "ip saddr != @in_projects ip daddr != @in_projects accept", "goto refuse"});
+    return out;
+}
+
+std::string hooks_text(const Names& names, const Routing& routing) {
+    const std::string ours = "iifname \"" + names.links + "\" ";
+    const std::string mark = std::to_string(kEnteredMark);
+    const std::string entered = "ct status dnat ct mark & " + mark + " != 0 ";
+    const std::string enter = "fib daddr type local goto entrances";
+    // Before the chains of others, which might drop the packet without an answer.
+    Lines forward{"type filter hook forward priority -10; policy accept",
+                  entered + "meta mark set meta mark | " + mark};
+    for (const Subnet& dead : routing.dead) {
+        // A flow that is not answered yet is about to be forgotten: its caller tries again,
+        // elsewhere.
+        forward.push_back("ip daddr " + to_string(dead) + " ct status dnat ct state new drop");
+        forward.push_back("ip daddr " + to_string(dead) + " goto refuse");
+    }
+    forward.insert(forward.end(), {"ct state established,related accept", ours + "goto begun"});
+    return block(
+               "chain prerouting",
+               {"type nat hook prerouting priority -101; policy accept",
+                ours + "ip daddr vmap @ways",
+                ours + "ip daddr . meta l4proto . th dport @guarded drop",
+                ours + "meta l4proto . th dport @guarded_here fib daddr type local drop", enter}) +
+           block("chain output", {"type nat hook output priority -101; policy accept", enter}) +
+           block("chain input", {"type filter hook input priority -10; policy accept",
+                                 "ct state new ip saddr @internal goto refuse"}) +
+           block("chain forward", forward) +
+           block("chain postrouting",
+                 {"type nat hook postrouting priority 99; policy accept",
+                  // A container that reaches itself would drop a packet from its own address.
+                  "ip saddr . ip daddr @itself snat to " + to_string(routing.subnet.gateway()),
+                  entered + "oifname != \"" + names.links + "\" masquerade"});
+}
+
+}  // namespace
+
+std::string services_text(const Names& names, const Routing& routing) {
+    return "add table ip " + names.services + "\n" + delete_table_text(names.services) +
+           "table ip " + names.services + " {\n" + sets_text(routing) + translations_text(routing) +
+           block("chain refuse",
+                 {"meta l4proto tcp reject with tcp reset", "reject with icmp port-unreachable"}) +
+           block("chain begun", who_reaches_whom(names, routing)) + hooks_text(names, routing) +
+           "}\n";
+}
+
+}  // namespace shoal::network

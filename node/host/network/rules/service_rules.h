@@ -1,0 +1,36 @@
+// The text of the table that follows the cluster: where services and shared ports lead, and which
+// container reaches which. Pure, and one transaction as all texts here.
+//
+// A table of its own, so that it is replaced as a whole whenever a replica comes or goes, and stays
+// as it is while the agent restarts. Connections do not notice: the kernel asks once for each.
+#pragma once
+
+#include "node/host/network/rules/names.h"
+#include "node/host/network/rules/services.h"
+
+#include <set>
+#include <string>
+#include <vector>
+
+namespace shoal::network {
+
+struct Routing {
+    Subnet subnet{};
+    Subnet services{};
+    std::vector<Translation> translations{};
+    std::vector<std::set<Ipv4>> projects{};  // containers that reach one another, by number
+    std::set<Ipv4> internal{};               // containers that reach nothing else
+    std::set<Answerer> guarded{};  // ports of hosts that are closed to containers; any: this one
+    std::set<Ipv4> gateways{};     // of other nodes
+    std::vector<Subnet> dead{};
+    std::vector<Subnet> tunnelled{};
+    Ipv4 self{};  // where members know this node
+    std::set<Port>
+        everywhere{};  // entrances at all addresses; the others are at `self` and loopback
+};
+
+// In place of whatever was there. What is sent to an address of `services` and not translated is
+// refused at once.
+[[nodiscard]] std::string services_text(const Names& names, const Routing& routing);
+
+}  // namespace shoal::network
