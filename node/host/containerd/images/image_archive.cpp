@@ -21,7 +21,7 @@ using Json = nlohmann::json;
 
 constexpr std::size_t kEntriesMax = 100'000;
 constexpr std::size_t kDocumentsMax = 64U << 20U;  // bytes kept in memory
-constexpr std::string_view kBlobs = "blobs/sha256/";
+constexpr std::string_view kBlobPrefix = "blobs/sha256/";
 constexpr const char* kManifestType = "application/vnd.oci.image.manifest.v1+json";
 constexpr const char* kConfigType = "application/vnd.oci.image.config.v1+json";
 constexpr const char* kLayerType = "application/vnd.oci.image.layer.v1.tar";
@@ -122,8 +122,8 @@ void join_variants(std::vector<oci::Offer>& offers, ImageArchive& out) {
 
 Result<void> take_layout(const Contents& contents, ImageArchive& out) {
     for (const auto& [path, file] : contents.files) {
-        if (!path.starts_with(kBlobs)) continue;
-        if (file.digest != "sha256:" + path.substr(kBlobs.size())) {
+        if (!path.starts_with(kBlobPrefix)) continue;
+        if (file.digest != "sha256:" + path.substr(kBlobPrefix.size())) {
             return fail(Errc::Malformed, path + " does not match the digest in its name");
         }
         out.files[path] = {{"", file.digest, file.size}, collector_labels(file.text)};
@@ -201,7 +201,7 @@ constexpr int kHopsToConfig = 2;  // from an index to a manifest, and from there
 bool leads_to(const Contents& contents, const std::string& from, const std::string& config,
               int hops) {
     if (from == config) return true;
-    const auto* file = contents.find(std::string{kBlobs} + from.substr(from.find(':') + 1));
+    const auto* file = contents.find(std::string{kBlobPrefix} + from.substr(from.find(':') + 1));
     if (hops == 0 || file == nullptr) return false;
     const auto json = Json::parse(file->text, nullptr, false);
     const auto goes_on = [&](const Json& descriptor) {
