@@ -1,2 +1,2 @@
-# Each directory below this one is a controller, or the rules of one feature.
+# README.md describes the folders and their order.
 shoal_library(placement DEPENDS shoal::job shoal::base FOLDERS * PRECOMPILE <placement/model/view.h>)

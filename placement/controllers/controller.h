@@ -2,7 +2,7 @@
 // returns effects such as WriteJob and the time of its next wakeup. Every node runs every
 // controller, and a Rank (rank.h) tells which node acts for a job.
 //
-// To add a controller, give it a directory below placement/ and a line in the constructor of
+// To add a controller, give it a file in this folder and a line in the constructor of
 // Placement.
 #pragma once
 

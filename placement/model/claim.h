@@ -111,7 +111,7 @@ auto fields(Is<ServedPort> auto& v) {
     return std::tie(v.port, v.host_port, v.count);
 }
 
-// The template whose files a replica is loading, or has failed to load (placement/reload).
+// The template whose files a replica is loading, or has failed to load (executor/reload.md).
 struct ReloadStatus {
     std::uint64_t template_gen = 0;  // 0: there is none
     std::uint64_t template_hash = 0;

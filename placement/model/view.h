@@ -210,7 +210,7 @@ struct View {
                found->second.gen >= placed.template_gen;
     }
 
-    // True if the job's time to live has run out by this node's countdown (placement/expiry).
+    // True if the job's time to live has run out by this node's countdown (controllers/expiry.h).
     [[nodiscard]] bool is_expired(const job::Spec& spec) const {
         const auto found = expired.find(spec.name);
         return spec.ttl_ms != 0 && found != expired.end() && found->second == spec.expires;

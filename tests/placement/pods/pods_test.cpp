@@ -1,5 +1,6 @@
 // Pods and probes, as the executor runs them.
 #include "node/job/pod.h"
+#include "placement/rules/slots.h"
 #include "tests/placement/lone_executor.h"
 
 #include <gtest/gtest.h>
