@@ -1,5 +1,5 @@
 // What notes record about alerts: which ones were raised, and which webhooks have received them.
-// See README.md in this directory.
+// See controllers/alerts.md.
 #pragma once
 
 #include "node/base/fields.h"

@@ -1,4 +1,4 @@
-// The inputs and effects of the machine that copies and moves volumes (README.md).
+// The inputs and effects of the machine that copies and moves volumes (copies/README.md).
 #pragma once
 
 #include "node/base/bytes.h"

@@ -1,5 +1,5 @@
 // A note is what the cluster has found out about a job. Users write the job, and nodes write its
-// note, under "note/JOB" in their origin logs. See README.md in this directory.
+// note, under "note/JOB" in their origin logs. See controllers/notes.md.
 #pragma once
 
 #include "node/base/bytes.h"

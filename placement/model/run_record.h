@@ -1,4 +1,4 @@
-// What a job's note records about one run of the job. See README.md in this directory.
+// What a job's note records about one run of the job. See controllers/runs.md.
 #pragma once
 
 #include "node/base/fields.h"

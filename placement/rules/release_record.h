@@ -1,4 +1,4 @@
-// The record of one release of one job, and the history that these records form. See README.md in
+// The record of one release of one job, and the history that these records form. See history.md in
 // this directory.
 #pragma once
 

@@ -16,7 +16,6 @@
 #include "node/host/sys/clock.h"
 #include "node/job/platform.h"
 #include "node/job/text.h"
-#include "placement/executor/executor.h"
 #include "placement/rules/older_nodes.h"
 #include "placement/rules/slots.h"
 
