@@ -10,6 +10,7 @@
 #include "membership/inquiry.h"
 #include "membership/news.h"
 #include "membership/roster.h"
+#include "membership/roster_view.h"
 #include "membership/rota.h"
 #include "membership/types.h"
 #include "node/base/id.h"
@@ -24,20 +25,6 @@
 #include <vector>
 
 namespace shoal::membership {
-
-// What is believed of one node, for people and for the other machines.
-struct Member {
-    Claim claim{};
-    Standing standing = Standing::Alive;
-    Instant since{};               // when it got this standing, on our clock
-    Duration rtt{};                // smoothed round trip; zero = not measured
-    bool announced = false;        // it said it would restart
-    std::uint32_t health = 0;      // how unwell it last said it is: 0 well ... 8
-    Reach link = Reach::Answered;  // how our own last probe of it ended
-    Instant heard{};               // when it last spoke to us itself; the epoch = never
-    bool streams_blocked = false;  // it answers pings, but accepts no connection from here
-    Exclusion exclusion = Exclusion::None;
-};
 
 struct Config {
     Duration period = std::chrono::milliseconds{500};  // T', one probe each; see period()

@@ -1,7 +1,7 @@
 // Facts of one kind, out of the logs of all nodes.
 #pragma once
 
-#include "store/store.h"
+#include "store/store_view.h"
 
 #include <string>
 #include <utility>
@@ -10,7 +10,7 @@
 namespace shoal::agent {
 
 // Who says it and what, of every fact whose key begins with `prefix`.
-[[nodiscard]] inline std::vector<std::pair<NodeId, Blob>> facts_below(const store::Store& store,
+[[nodiscard]] inline std::vector<std::pair<NodeId, Blob>> facts_below(store::StoreView store,
                                                                       const NodeId& self,
                                                                       const std::string& prefix) {
     std::vector<std::pair<NodeId, Blob>> out;

@@ -6,7 +6,7 @@
 
 namespace shoal::agent {
 
-std::optional<Blob> stored_content(const job::StoredContent& content, const store::Store& store) {
+std::optional<Blob> stored_content(const job::StoredContent& content, store::StoreView store) {
     Bytes out;
     for (const auto& key : job::piece_keys(content)) {
         const store::Version* piece = store.find(key);
@@ -17,7 +17,7 @@ std::optional<Blob> stored_content(const job::StoredContent& content, const stor
     return Blob{std::move(out)};
 }
 
-Result<void> load_files(std::vector<job::File>& files, const store::Store& store,
+Result<void> load_files(std::vector<job::File>& files, store::StoreView store,
                         const Signer& signer) {
     for (job::File& file : files) {
         if (!file.is_stored()) continue;

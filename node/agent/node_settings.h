@@ -6,7 +6,7 @@
 
 #include "node/base/id.h"
 #include "placement/model/node_settings.h"
-#include "store/store.h"
+#include "store/store_view.h"
 
 #include <optional>
 #include <string>
@@ -43,7 +43,7 @@ inline constexpr std::string_view kLabelsSuffix = "/labels";
 }
 
 // A part that is missing or invalid has its default value.
-[[nodiscard]] inline placement::NodeSettings read_settings(const store::Store& store,
+[[nodiscard]] inline placement::NodeSettings read_settings(store::StoreView store,
                                                            const NodeId& node) {
     const auto read = [&](const std::string& key) {
         const store::Version* version = store.find(key);

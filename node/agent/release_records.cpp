@@ -26,7 +26,7 @@ struct StoredRecord {
 };
 
 template <class Visit>
-void each_live_entry(const store::Store& store, const std::string& prefix, const Visit& visit) {
+void each_live_entry(store::StoreView store, const std::string& prefix, const Visit& visit) {
     const auto& all = store.map().all();
     for (auto at = all.lower_bound(prefix); at != all.end() && at->first.starts_with(prefix);
          ++at) {
@@ -49,7 +49,7 @@ std::uint64_t take_key_number(std::string_view& text) {
 }
 
 // The newest first.
-std::vector<StoredRecord> all_records_of(const store::Store& store, const std::string& name) {
+std::vector<StoredRecord> all_records_of(store::StoreView store, const std::string& name) {
     const auto prefix = record_prefix(name);
     std::vector<StoredRecord> out;
     each_live_entry(store, prefix, [&](const std::string& key, const store::Version& version) {
@@ -64,7 +64,7 @@ std::vector<StoredRecord> all_records_of(const store::Store& store, const std::s
 }
 
 // The generation of the job's last deletion. Records up to it are those of an earlier job.
-std::uint64_t last_deletion_of(const store::Store& store, const std::string& name) {
+std::uint64_t last_deletion_of(store::StoreView store, const std::string& name) {
     std::uint64_t out = 0;
     const auto* held = store.map().held(job::key_of(name));
     if (held == nullptr) return out;
@@ -74,7 +74,7 @@ std::uint64_t last_deletion_of(const store::Store& store, const std::string& nam
     return out;
 }
 
-std::vector<StoredRecord> current_records_of(const store::Store& store, const std::string& name) {
+std::vector<StoredRecord> current_records_of(store::StoreView store, const std::string& name) {
     auto out = all_records_of(store, name);
     if (out.empty()) return out;
     const auto deleted = last_deletion_of(store, name);
@@ -82,7 +82,7 @@ std::vector<StoredRecord> current_records_of(const store::Store& store, const st
     return out;
 }
 
-std::uint64_t highest_recorded(const store::Store& store, const std::string& name) {
+std::uint64_t highest_recorded(store::StoreView store, const std::string& name) {
     std::uint64_t out = 0;
     for (const StoredRecord& record : current_records_of(store, name)) {
         out = std::max(out, record.number);
@@ -91,7 +91,7 @@ std::uint64_t highest_recorded(const store::Store& store, const std::string& nam
 }
 
 // The number that another job got from the same command, or else the next one of the project.
-std::uint64_t number_for_release(const store::Store& store, const placement::View& view,
+std::uint64_t number_for_release(store::StoreView store, const placement::View& view,
                                  const std::string& name, const SubmissionId& id) {
     const std::string project{job::project_of(name)};
     std::uint64_t highest = 0;
@@ -142,7 +142,7 @@ store::Write record_deletion(const StoredRecord& record, WallTime wall) {
 
 // Whether the winning version of a job was written without knowledge of the one in the view. The
 // winner can arrive before its ancestors; then the node that accepted the release assumes so.
-bool may_have_lost(const store::Store& store, const placement::View& view, const job::Spec& wish) {
+bool may_have_lost(store::StoreView store, const placement::View& view, const job::Spec& wish) {
     const auto key = job::key_of(wish.name);
     const auto& held = *store.map().held(key);
     const auto parent = held.versions.at(held.winner).parent;
@@ -158,7 +158,7 @@ bool may_have_lost(const store::Store& store, const placement::View& view, const
 
 }  // namespace
 
-job::ReleaseInfo release_of(const store::Store& store, const job::Spec& wish) {
+job::ReleaseInfo release_of(store::StoreView store, const job::Spec& wish) {
     const store::Version* version = store.find(job::key_of(wish.name));
     if (wish.release.number != 0 || version == nullptr) return wish.release;
     return {.number = highest_recorded(store, wish.name) + 1,
@@ -177,7 +177,7 @@ std::vector<std::string> released_jobs(const placement::View& view, const std::s
     return out;
 }
 
-placement::JobHistory read_history(const store::Store& store, const placement::View& view,
+placement::JobHistory read_history(store::StoreView store, const placement::View& view,
                                    const std::string& name) {
     const job::Spec& wish = *view.wish(name);
     placement::JobHistory out;
@@ -199,9 +199,8 @@ placement::JobHistory read_history(const store::Store& store, const placement::V
     return out;
 }
 
-std::optional<store::Write> record_overwritten(const store::Store& store,
-                                               const placement::View& view, const job::Spec& winner,
-                                               WallTime wall) {
+std::optional<store::Write> record_overwritten(store::StoreView store, const placement::View& view,
+                                               const job::Spec& winner, WallTime wall) {
     const job::Spec* wish = view.wish(winner.name);
     if (wish == nullptr || wish->release.id.is_zero() ||
         placement::is_same_release(wish->release, winner.release) ||
@@ -215,7 +214,7 @@ std::optional<store::Write> record_overwritten(const store::Store& store,
     return write;
 }
 
-std::optional<store::Write> assign_release(const store::Store& store, const placement::View& view,
+std::optional<store::Write> assign_release(store::StoreView store, const placement::View& view,
                                            const ClientJob& request, const job::Spec* stored,
                                            job::Spec& accepted) {
     std::optional<placement::ReleaseRecord> record;
@@ -250,7 +249,7 @@ Blob job_body(const placement::View& view, job::Spec stored) {
     return Blob{job::encode(stored)};
 }
 
-std::vector<store::Write> surplus_records(const store::Store& store, const std::string& name,
+std::vector<store::Write> surplus_records(store::StoreView store, const std::string& name,
                                           WallTime wall) {
     std::vector<store::Write> out;
     const auto records = all_records_of(store, name);
@@ -270,7 +269,7 @@ std::vector<store::Write> surplus_records(const store::Store& store, const std::
     return out;
 }
 
-std::vector<store::Write> surplus_records(const store::Store& store, WallTime wall) {
+std::vector<store::Write> surplus_records(store::StoreView store, WallTime wall) {
     std::set<std::string> names;
     const std::string prefix{kPastPrefix};
     each_live_entry(store, prefix, [&](const std::string& key, const store::Version& /*version*/) {
@@ -284,7 +283,7 @@ std::vector<store::Write> surplus_records(const store::Store& store, WallTime wa
     return out;
 }
 
-std::vector<std::string> recorded_pieces(const store::Store& store) {
+std::vector<std::string> recorded_pieces(store::StoreView store) {
     std::vector<std::string> out;
     const std::string prefix{kPastPrefix};
     each_live_entry(store, prefix, [&](const std::string& key, const store::Version& version) {

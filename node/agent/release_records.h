@@ -5,7 +5,7 @@
 #include "node/agent/types.h"
 #include "placement/model/view.h"
 #include "placement/rules/release_record.h"
-#include "store/store.h"
+#include "store/store_view.h"
 
 #include <cstddef>
 #include <optional>
@@ -19,20 +19,20 @@ inline constexpr std::string_view kPastPrefix = "past/";
 inline constexpr std::size_t kRecordsKept = 5;  // of each job, and that of its last good version
 
 // The release of a stored job. One that an older node has written follows the job's records.
-[[nodiscard]] job::ReleaseInfo release_of(const store::Store& store, const job::Spec& wish);
+[[nodiscard]] job::ReleaseInfo release_of(store::StoreView store, const job::Spec& wish);
 
 // The names of the project's jobs, except those that are removed after they have run.
 [[nodiscard]] std::vector<std::string> released_jobs(const placement::View& view,
                                                      const std::string& project);
 
 // The job must be in the view.
-[[nodiscard]] placement::JobHistory read_history(const store::Store& store,
+[[nodiscard]] placement::JobHistory read_history(store::StoreView store,
                                                  const placement::View& view,
                                                  const std::string& name);
 
 // Sets the release of `accepted`, which replaces `stored` or is new. Returns the write of the
 // record if the stored release ends.
-[[nodiscard]] std::optional<store::Write> assign_release(const store::Store& store,
+[[nodiscard]] std::optional<store::Write> assign_release(store::StoreView store,
                                                          const placement::View& view,
                                                          const ClientJob& request,
                                                          const job::Spec* stored,
@@ -40,7 +40,7 @@ inline constexpr std::size_t kRecordsKept = 5;  // of each job, and that of its 
 
 // Returns the write of the record if `winner`, which the store has and the view does not have yet,
 // overwrites a concurrent release.
-[[nodiscard]] std::optional<store::Write> record_overwritten(const store::Store& store,
+[[nodiscard]] std::optional<store::Write> record_overwritten(store::StoreView store,
                                                              const placement::View& view,
                                                              const job::Spec& winner,
                                                              WallTime wall);
@@ -49,11 +49,11 @@ inline constexpr std::size_t kRecordsKept = 5;  // of each job, and that of its 
 [[nodiscard]] Blob job_body(const placement::View& view, job::Spec stored);
 
 // The deletions of the records that one job, or any job, no longer keeps.
-[[nodiscard]] std::vector<store::Write> surplus_records(const store::Store& store,
+[[nodiscard]] std::vector<store::Write> surplus_records(store::StoreView store,
                                                         const std::string& name, WallTime wall);
-[[nodiscard]] std::vector<store::Write> surplus_records(const store::Store& store, WallTime wall);
+[[nodiscard]] std::vector<store::Write> surplus_records(store::StoreView store, WallTime wall);
 
 // The keys of the pieces of stored files that records refer to.
-[[nodiscard]] std::vector<std::string> recorded_pieces(const store::Store& store);
+[[nodiscard]] std::vector<std::string> recorded_pieces(store::StoreView store);
 
 }  // namespace shoal::agent

@@ -6,7 +6,7 @@ namespace shoal::agent {
 namespace {
 
 Result<Blob> secret_value(const std::string& name, const std::string& job_name,
-                          const store::Store& store, const NodeId& self,
+                          store::StoreView store, const NodeId& self,
                           const DecryptSecret& decrypt) {
     const auto waiting = [](const std::string& why) {
         return fail(Errc::Unavailable, "waiting, because this node " + why);
@@ -28,7 +28,7 @@ std::string secret_key(const std::string& name) {
     return std::string{placement::kSecretPrefix} + name;
 }
 
-std::optional<placement::SecretRecord> find_secret(const store::Store& store,
+std::optional<placement::SecretRecord> find_secret(store::StoreView store,
                                                    const std::string& name) {
     const store::Version* version = store.find(secret_key(name));
     if (version == nullptr || version->tombstone) return std::nullopt;
@@ -37,7 +37,7 @@ std::optional<placement::SecretRecord> find_secret(const store::Store& store,
     return std::move(*record);
 }
 
-Result<void> load_secrets(placement::StartContainer& request, const store::Store& store,
+Result<void> load_secrets(placement::StartContainer& request, store::StoreView store,
                           const NodeId& self, const DecryptSecret& decrypt) {
     for (const job::SecretMount& mount : request.container.secrets) {
         auto value = secret_value(mount.source, request.id.slot.job, store, self, decrypt);

@@ -6,7 +6,7 @@
 #include "node/base/result.h"
 #include "placement/model/container.h"
 #include "placement/model/secret_record.h"
-#include "store/store.h"
+#include "store/store_view.h"
 
 #include <functional>
 #include <optional>
@@ -17,7 +17,7 @@ namespace shoal::agent {
 [[nodiscard]] std::string secret_key(const std::string& name);
 
 // Returns nothing if the secret is missing, deleted or damaged.
-[[nodiscard]] std::optional<placement::SecretRecord> find_secret(const store::Store& store,
+[[nodiscard]] std::optional<placement::SecretRecord> find_secret(store::StoreView store,
                                                                  const std::string& name);
 
 // Returns the value of a limited secret, or nothing if this node cannot decrypt it.
@@ -27,8 +27,7 @@ using DecryptSecret =
 // Appends a file for each secret of the container. They follow its own files, so a reload, which
 // overwrites those by their index, leaves them alone. An error names the first secret that the
 // container has to wait for.
-[[nodiscard]] Result<void> load_secrets(placement::StartContainer& request,
-                                        const store::Store& store, const NodeId& self,
-                                        const DecryptSecret& decrypt);
+[[nodiscard]] Result<void> load_secrets(placement::StartContainer& request, store::StoreView store,
+                                        const NodeId& self, const DecryptSecret& decrypt);
 
 }  // namespace shoal::agent

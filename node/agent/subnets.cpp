@@ -75,7 +75,7 @@ std::optional<SubnetClaim> read_subnet_claim(ByteView bytes) {
     return std::move(*claim);
 }
 
-SubnetClaims subnet_claims(const store::Store& store, const NodeId& self) {
+SubnetClaims subnet_claims(store::StoreView store, const NodeId& self) {
     SubnetClaims out;
     for (const auto& [node, bytes] : facts_below(store, self, kSubnetFact)) {
         if (auto claim = read_subnet_claim(bytes.view())) out.emplace(node, std::move(*claim));
@@ -111,7 +111,7 @@ bool has_lost_subnet(const placement::View& view, const SubnetClaims& claims) {
     return claims.contains(view.self) && !subnet_owners(view, claims).contains(view.self);
 }
 
-std::vector<store::Fact> network_facts(const store::Store& store, const NodeId& self,
+std::vector<store::Fact> network_facts(store::StoreView store, const NodeId& self,
                                        SubnetClaim claim, const ContainerAddresses& addresses) {
     claim.rank = rank_for(claim, subnet_claims(store, self), self);
     std::map<std::string, Blob> wanted{{kSubnetFact, Blob{wire::encode(claim)}}};
@@ -136,7 +136,7 @@ std::vector<store::Fact> network_facts(const store::Store& store, const NodeId& 
     return out;
 }
 
-std::uint32_t container_address(const store::Store& store, const NodeId& self, const NodeId& node,
+std::uint32_t container_address(store::StoreView store, const NodeId& self, const NodeId& node,
                                 const placement::ContainerId& id) {
     const auto* log = node == self ? &store.own_log() : store.log(node);
     if (log == nullptr) return 0;

@@ -7,6 +7,7 @@
 
 #include "node/base/fields.h"
 #include "placement/model/view.h"
+#include "store/store_view.h"
 #include "store/types.h"
 
 #include <cstdint>
@@ -16,10 +17,6 @@
 #include <string>
 #include <tuple>
 #include <vector>
-
-namespace shoal::store {
-class Store;
-}
 
 namespace shoal::agent {
 
@@ -47,7 +44,7 @@ using ContainerAddresses = std::map<placement::ContainerId, std::uint32_t>;
 // Nothing: the bytes are no claim that a node could make.
 [[nodiscard]] std::optional<SubnetClaim> read_subnet_claim(ByteView bytes);
 
-[[nodiscard]] SubnetClaims subnet_claims(const store::Store& store, const NodeId& self);
+[[nodiscard]] SubnetClaims subnet_claims(store::StoreView store, const NodeId& self);
 
 // The nodes whose claims count. That of a dead node counts only while no living one wants the
 // subnet, so that callers are refused there; that of a node that left never does.
@@ -59,12 +56,12 @@ using ContainerAddresses = std::map<placement::ContainerId, std::uint32_t>;
 
 // What this node has to publish so that its log names this subnet and these addresses and no
 // others; the rank is chosen here. To be asked only after the first sync.
-[[nodiscard]] std::vector<store::Fact> network_facts(const store::Store& store, const NodeId& self,
+[[nodiscard]] std::vector<store::Fact> network_facts(store::StoreView store, const NodeId& self,
                                                      SubnetClaim claim,
                                                      const ContainerAddresses& addresses);
 
 // What `node` says of its container; 0: nothing.
-[[nodiscard]] std::uint32_t container_address(const store::Store& store, const NodeId& self,
+[[nodiscard]] std::uint32_t container_address(store::StoreView store, const NodeId& self,
                                               const NodeId& node, const placement::ContainerId& id);
 
 }  // namespace shoal::agent

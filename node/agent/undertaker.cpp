@@ -21,7 +21,7 @@ bool holds_volume(const placement::View& view, const NodeId& node) {
 
 // A node that left by itself is buried if its log is still here; any other if witnesses have
 // certified that it is gone, or if it was revoked. A node that is only left out may still run.
-bool is_to_be_buried(const membership::Member& member, const store::Store& store) {
+bool is_to_be_buried(const membership::Member& member, store::StoreView store) {
     if (member.claim.health == membership::Health::Left) {
         return store.log(member.claim.about) != nullptr;
     }
@@ -31,14 +31,14 @@ bool is_to_be_buried(const membership::Member& member, const store::Store& store
 
 }  // namespace
 
-Grave grave_of(const membership::Member& member, const store::Store& store) {
+Grave grave_of(const membership::Member& member, store::StoreView store) {
     const NodeId& node = member.claim.about;
     const auto* log = store.log(node);
     return {node, member.claim.incarnation, log == nullptr ? 0 : log->head().log_epoch};
 }
 
-std::vector<Grave> graves_due(Instant now, const membership::Membership& members,
-                              const store::Store& store, const placement::View& view) {
+std::vector<Grave> graves_due(Instant now, membership::RosterView members, store::StoreView store,
+                              const placement::View& view) {
     std::vector<Grave> out;
     const auto all = members.members();
     for (const membership::Member& one : all) {

@@ -5,11 +5,11 @@
 // left. One node gives them up for all.
 #pragma once
 
-#include "membership/membership.h"
+#include "membership/roster_view.h"
 #include "node/agent/grave.h"
 #include "node/base/time.h"
 #include "placement/model/view.h"
-#include "store/store.h"
+#include "store/store_view.h"
 
 #include <vector>
 
@@ -20,13 +20,13 @@ namespace shoal::agent {
 inline constexpr Duration kBuriedAfter = std::chrono::hours{24 * 7};
 
 // The grave that covers all that is known of the member now.
-[[nodiscard]] Grave grave_of(const membership::Member& member, const store::Store& store);
+[[nodiscard]] Grave grave_of(const membership::Member& member, store::StoreView store);
 
 // The nodes that this one has to give up now: for a week they have been certified gone, or gone by
 // their own word. Each is given up by the first of all present nodes in rendezvous order. A node
 // that holds a volume with a name is left for a person to give up, because replicas would start
 // without their data.
-[[nodiscard]] std::vector<Grave> graves_due(Instant now, const membership::Membership& members,
-                                            const store::Store& store, const placement::View& view);
+[[nodiscard]] std::vector<Grave> graves_due(Instant now, membership::RosterView members,
+                                            store::StoreView store, const placement::View& view);
 
 }  // namespace shoal::agent

@@ -82,7 +82,8 @@ FEATURE_ORDER = ("features/gateway", "features/services", "features/ui",
                  "features/images", "features/jobs", "features/offers", "features/nodes", "features/backups")
 
 # The host reads the agent through ClusterView, so a private change in these headers recompiles only two sources.
-AGENT_HEADERS = ("node/agent/agent.h", "placement/placement.h", "placement/coordinator/coordinator.h")
+AGENT_HEADERS = ("node/agent/agent.h", "placement/placement.h", "placement/coordinator/coordinator.h",
+                 "store/store.h", "store/acks.h", "membership/membership.h")
 AGENT_USERS = ("node/host/core/machine.cpp", "node/host/view/cluster_view.cpp")
 
 # The functions of Member and of Leases that change the cluster state.
@@ -171,7 +172,7 @@ def agent_users(root):
                 todo.append(path)
     for path, header in sorted(reached.items()):
         if path.startswith("node/host/") and path not in AGENT_USERS:
-            yield f"{path}: includes the agent or the coordinator through {header}: use ClusterView"
+            yield f"{path}: includes the agent or one of its machines through {header}: use ClusterView"
 
 
 def writers(root):

@@ -100,6 +100,9 @@ class Planted(unittest.TestCase):
         agent = '#include "node/agent/agent.h"\n'
         self.expect(rules.agent_users, "node/host/core/member.h", agent, '#include "placement/model/view.h"\n')
         self.assertEqual([], self.complaints(rules.agent_users, "node/host/core/machine.cpp", agent))
+        for bad, good in (("store/store.h", "store/store_view.h"), ("store/acks.h", "store/shared_map.h"),
+                          ("membership/membership.h", "membership/roster_view.h")):
+            self.expect(rules.agent_users, "node/host/core/member.h", f'#include "{bad}"\n', f'#include "{good}"\n')
         indirect = {"node/host/features/jobs/a.cpp": '#include "node/agent/b.h"\n',
                     "node/agent/b.h": '#include "placement/coordinator/coordinator.h"\n'}
         self.assertEqual(1, len(self.complaints_of_tree(rules.agent_users, indirect)))

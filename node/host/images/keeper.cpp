@@ -141,7 +141,7 @@ void Keeper::collect() {
     const bool is_short = world_.is_short_of_space();
     const auto patience = is_short ? settings_.keep_at_least : settings_.keep_unused;
     // Finding the unused images reads all jobs, so it is not repeated on the same state.
-    const auto& store = cluster_.store();
+    const auto store = cluster_.store();
     const State state{store.map_fingerprint(), store.logs_fingerprint(), is_short};
     const auto is_due = [&](const auto& one) { return now - one.second >= patience; };
     if (std::exchange(collected_, state) == state && std::ranges::none_of(unused_since_, is_due)) {

@@ -14,11 +14,11 @@ const placement::View& ClusterView::view() const {
     return agent_->placement().view();
 }
 
-const store::Store& ClusterView::store() const {
+store::StoreView ClusterView::store() const {
     return agent_->store();
 }
 
-const membership::Membership& ClusterView::membership() const {
+membership::RosterView ClusterView::membership() const {
     return agent_->membership();
 }
 

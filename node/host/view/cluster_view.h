@@ -3,13 +3,13 @@
 // change.
 #pragma once
 
-#include "membership/membership.h"
+#include "membership/roster_view.h"
 #include "node/agent/facts.h"
 #include "node/agent/types.h"
 #include "placement/model/ledger.h"
 #include "placement/model/view.h"
 #include "placement/model/volume_book.h"
-#include "store/store.h"
+#include "store/store_view.h"
 #include "trust/trust.h"
 
 #include <string>
@@ -30,9 +30,10 @@ public:
     [[nodiscard]] NodeId self() const;
     // The jobs, replicas, volumes and node facts of the whole cluster.
     [[nodiscard]] const placement::View& view() const;
-    [[nodiscard]] const store::Store& store() const;
+    // The shared map and the logs of all nodes.
+    [[nodiscard]] store::StoreView store() const;
     // The roster: all known members with their addresses and their status.
-    [[nodiscard]] const membership::Membership& membership() const;
+    [[nodiscard]] membership::RosterView membership() const;
     // The member list and the join tokens.
     [[nodiscard]] const trust::Trust& trust() const;
 

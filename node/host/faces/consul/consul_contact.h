@@ -1,7 +1,7 @@
 // How well this node is connected, in the terms of Consul's consistency modes. Pure.
 #pragma once
 
-#include "membership/membership.h"
+#include "membership/roster_view.h"
 
 #include <chrono>
 #include <vector>

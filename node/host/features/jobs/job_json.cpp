@@ -74,7 +74,7 @@ json to_json(const job::Spec& spec) {
     return out;
 }
 
-json to_json(job::Spec spec, const store::Store& store) {
+json to_json(job::Spec spec, store::StoreView store) {
     for (job::File& file : spec.container.files) {
         if (!file.is_stored()) continue;
         file.content = agent::stored_content(file.stored, store).value_or(Blob{});

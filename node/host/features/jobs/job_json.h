@@ -3,7 +3,7 @@
 #pragma once
 
 #include "node/job/spec.h"
-#include "store/store.h"
+#include "store/store_view.h"
 
 #include <nlohmann/json.hpp>
 
@@ -16,7 +16,7 @@ namespace shoal::host {
 [[nodiscard]] nlohmann::json to_json(const job::Spec& spec);
 
 // With the digests of its stored files, as far as their content has arrived.
-[[nodiscard]] nlohmann::json to_json(job::Spec spec, const store::Store& store);
+[[nodiscard]] nlohmann::json to_json(job::Spec spec, store::StoreView store);
 
 [[nodiscard]] nlohmann::json to_json(const job::Resources& resources);
 

@@ -1,7 +1,7 @@
 // How this node hears the others, as the JSON of docs/reference/api.md.
 #pragma once
 
-#include "membership/membership.h"
+#include "membership/roster_view.h"
 #include "node/host/core/sight.h"
 
 #include <nlohmann/json.hpp>

@@ -30,7 +30,7 @@ constexpr auto kValueRoutes = std::to_array<Route>({
 ValuesFeature::ValuesFeature() : Feature(kValueRoutes, kValueShapes) {}
 
 std::vector<std::string> ValuesFeature::warnings(const Member& member) const {
-    const auto& store = member.cluster().store();
+    const auto store = member.cluster().store();
     if (store.bytes() <= store.bytes_max() / 8 * 7) return {};
     return {"the cluster state is nearly full: " + std::to_string(store.bytes() >> 20U) + " of " +
             std::to_string(store.bytes_max() >> 20U) +
