@@ -5,19 +5,20 @@
 namespace shoal::placement {
 namespace {
 
-constexpr std::string_view kPrefix = "volume/";
+constexpr std::string_view kVolumeRecordPrefix = "volume/";
 
 }  // namespace
 
 std::string volume_key(const VolumeId& id) {
-    return std::string{kPrefix} + id.name + "/" + std::to_string(id.index);
+    return std::string{kVolumeRecordPrefix} + id.name + "/" + std::to_string(id.index);
 }
 
 std::optional<VolumeId> parse_volume_key(std::string_view key) {
-    if (!key.starts_with(kPrefix)) return std::nullopt;
+    if (!key.starts_with(kVolumeRecordPrefix)) return std::nullopt;
     const auto slash = key.rfind('/');
-    if (slash < kPrefix.size()) return std::nullopt;
-    VolumeId out{std::string{key.substr(kPrefix.size(), slash - kPrefix.size())}, 0};
+    if (slash < kVolumeRecordPrefix.size()) return std::nullopt;
+    VolumeId out{
+        std::string{key.substr(kVolumeRecordPrefix.size(), slash - kVolumeRecordPrefix.size())}, 0};
     const auto digits = key.substr(slash + 1);
     const auto* end = digits.data() + digits.size();
     const auto [stop, error] = std::from_chars(digits.data(), end, out.index);
