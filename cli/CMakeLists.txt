@@ -3,10 +3,11 @@
 find_package(CLI11 REQUIRED)
 find_package(nlohmann_json REQUIRED)
 
-shoal_library(cli TOGETHER COLD FOLDERS text client frame data jobs copy images nodes gateway deploy EXCLUDE main.cpp agent_command.cpp
+shoal_library(cli COLD FOLDERS text client frame data jobs copy images nodes gateway deploy EXCLUDE main.cpp agent_command.cpp
     DEPENDS shoal::base shoal::os shoal::job shoal::api shoal::compose shoal::manifests shoal::version CLI11::CLI11
     CURL::libcurl
     external::fmt nlohmann_json::nlohmann_json external::yaml
+    UNITS "(text|client|frame)/" "(data|copy|images|gateway)/" "deploy/|[^/]*$"
     PRECOMPILE <fmt/format.h> <nlohmann/json.hpp>)
 
 add_library(shoal_main OBJECT main.cpp agent_command.cpp)

@@ -63,7 +63,7 @@ function(shoal_containerd_protos target)
         PROPERTIES OBJECT_DEPENDS "${outputs}")
     target_include_directories(${target} SYSTEM PUBLIC ${generated})
     # Not our code: no warnings of ours, no optimising beyond what pays.
-    target_compile_options(${target} PRIVATE -O1 -w -Wno-error)
+    target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O1> -w -Wno-error)
     set_target_properties(${target} PROPERTIES CXX_CLANG_TIDY "" EXPORT_COMPILE_COMMANDS OFF)
     target_link_libraries(${target} PUBLIC external::grpc)
 endfunction()

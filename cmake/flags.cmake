@@ -24,7 +24,9 @@ target_compile_options(shoal_flags INTERFACE -Wall -Wextra -Wpedantic -Wshadow -
     -Wsign-conversion -Wold-style-cast -Wnon-virtual-dtor -Woverloaded-virtual -Wimplicit-fallthrough
     # g++ 12 cries wolf about std::variant and std::string at -O2 (GCC bug 105329 and its kin).
     $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized -Wno-restrict -Wno-stringop-overflow
-    -Wno-array-bounds -Wno-stringop-overread>)
+    -Wno-array-bounds -Wno-stringop-overread>
+    # g++ takes the sources of a unit for headers (units.cmake).
+    $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
 
 # arm64 computes as amd64 does, so that the nodes of a mixed cluster agree and a seed gives the same trace. By default
 # its `char` is unsigned, and it rounds a multiplication and an addition once instead of twice.

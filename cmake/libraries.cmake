@@ -31,19 +31,24 @@ shoal_external(sodium sodium)
 shoal_external(xxhash xxhash)
 shoal_external(yaml yaml-cpp)
 
-# containerd is reached over a UNIX socket, so gRPC needs no TLS. Abseil is dozens of archives, which
-# change with its version.
-pkg_check_modules(grpc REQUIRED QUIET grpc++_unsecure)
-list(FILTER grpc_STATIC_LIBRARIES INCLUDE REGEX "^absl_")
-list(REMOVE_DUPLICATES grpc_STATIC_LIBRARIES)
-shoal_external(grpc grpc++_unsecure grpc_unsecure gpr upb address_sorting cares protobuf ${grpc_STATIC_LIBRARIES}
+# shoal_abseil_libraries(RESULT MODULE): the archives of Abseil that a module of pkg-config needs. They are dozens, and
+# change with its version. `pkg_check_modules` would make a dozen queries, which take seconds each.
+function(shoal_abseil_libraries result module)
+    execute_process(COMMAND ${PKG_CONFIG_EXECUTABLE} --static --libs-only-l ${module}
+        OUTPUT_VARIABLE flags COMMAND_ERROR_IS_FATAL ANY)
+    string(REGEX MATCHALL "absl_[a-z0-9_]+" libraries "${flags}")
+    list(REMOVE_DUPLICATES libraries)
+    set(${result} ${libraries} PARENT_SCOPE)
+endfunction()
+
+# containerd is reached over a UNIX socket, so gRPC needs no TLS.
+shoal_abseil_libraries(abseil grpc++_unsecure)
+shoal_external(grpc grpc++_unsecure grpc_unsecure gpr upb address_sorting cares protobuf ${abseil}
     SHARED ZLIB::ZLIB Threads::Threads)
 
 # Time zones are read with Abseil too.
-pkg_check_modules(timezone REQUIRED QUIET absl_time)
-list(FILTER timezone_STATIC_LIBRARIES INCLUDE REGEX "^absl_")
-list(REMOVE_DUPLICATES timezone_STATIC_LIBRARIES)
-shoal_external(timezone ${timezone_STATIC_LIBRARIES} SHARED Threads::Threads)
+shoal_abseil_libraries(abseil absl_time)
+shoal_external(timezone ${abseil} SHARED Threads::Threads)
 
 # These two are compiled once from their headers.
 foreach(name fmt spdlog)

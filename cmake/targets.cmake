@@ -1,51 +1,13 @@
-# What nearly every source includes, compiled once a library: a third of g++'s time. The other compiler
-# goes without, so that a source which forgets an include is found.
-function(shoal_precompile target)
-    if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-        target_precompile_headers(${target} PRIVATE <algorithm> <chrono> <functional> <map> <memory> <optional>
-            <set> <sstream> <string> <tuple> <variant> <vector> ${ARGN})
-        # Without it the compiler cache does not see what a source came from.
-        target_compile_options(${target} PRIVATE -fpch-preprocess)
-        # After a change of a comment, ccache's preprocessor mode would return the old precompiled header,
-        # in which `#pragma once` does not recognise the changed file. Its depend mode compares the files.
-        if(SHOAL_CCACHE AND ARGN MATCHES "<(membership|placement|node)/")
-            set_target_properties(${target} PROPERTIES CXX_COMPILER_LAUNCHER
-                "env;CCACHE_DEPEND=1;CCACHE_NAMESPACE=depend;${CMAKE_CXX_COMPILER_LAUNCHER}")
-        endif()
-    endif()
-endfunction()
+include(${CMAKE_CURRENT_LIST_DIR}/units.cmake)
 
-# Most of g++'s time goes into headers, so neighbours in a folder are compiled in one go: half the time.
-# Where a group ends follows from the names alone, so a new file changes its own group and no other. The
-# presets `clang` and `tidy` take each source by itself, which finds what one of them only borrowed from another.
-function(shoal_together target)
-    if(NOT CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND NOT SHOAL_FUZZ)
-        return()
-    endif()
-    set(group "")
-    set(size 0)
-    foreach(source IN LISTS ARGN)
-        file(RELATIVE_PATH name ${PROJECT_SOURCE_DIR} ${source})
-        string(MD5 hash ${name})
-        string(SUBSTRING ${hash} 0 6 hash)
-        math(EXPR ends "0x${hash} % 10")
-        if(size EQUAL 0 OR size EQUAL 12 OR ends EQUAL 0)
-            string(MAKE_C_IDENTIFIER ${name} group)
-            set(size 0)
-        endif()
-        set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${group})
-        math(EXPR size "${size} + 1")
-    endforeach()
-    set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP)
-    # It takes the sources of a group for headers.
-    target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
-endfunction()
+# The libraries that the simulator runs. Only these have planted bugs.
+set(SHOAL_SIMULATED base job membership store placement trust agent catalog)
 
-# shoal_library(NAME [DEPENDS ...] [PRECOMPILE ...]): all .cpp files directly in this folder become
-# shoal::NAME. FOLDERS: also all below these. PRECOMPILE: more headers that most of them include. TOGETHER: see
-# above. COLD: it runs once for a command, so optimising it fully would cost minutes and save nothing noticeable.
+# shoal_library(NAME [DEPENDS ...] [FOLDERS ...] [EXCLUDE ...] [UNITS ...] [PRECOMPILE ...] [COLD]): all .cpp files in
+# this folder and below FOLDERS become shoal::NAME. For UNITS and PRECOMPILE, see units.cmake. COLD: the library runs
+# once for a command, so optimising it fully would cost minutes and save nothing noticeable.
 function(shoal_library name)
-    cmake_parse_arguments(ARG "COLD;TOGETHER" "" "DEPENDS;EXCLUDE;FOLDERS;PRECOMPILE" ${ARGN})
+    cmake_parse_arguments(ARG "COLD" "" "DEPENDS;EXCLUDE;FOLDERS;PRECOMPILE;UNITS" ${ARGN})
     file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp)
     foreach(folder IN LISTS ARG_FOLDERS)
         file(GLOB_RECURSE more CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/*.cpp)
@@ -57,17 +19,42 @@ function(shoal_library name)
     add_library(shoal_${name} STATIC ${sources})
     add_library(shoal::${name} ALIAS shoal_${name})
     target_link_libraries(shoal_${name} PUBLIC shoal_flags ${ARG_DEPENDS})
-    shoal_precompile(shoal_${name} ${ARG_PRECOMPILE})
-    # The other libraries have planted bugs, which replace single sources; no sanitized build has those.
-    if(ARG_TOGETHER OR CMAKE_CXX_FLAGS MATCHES "-fsanitize=")
-        shoal_together(shoal_${name} ${sources})
-    endif()
+    shoal_units(shoal_${name} SOURCES ${sources} UNITS ${ARG_UNITS} PRECOMPILE ${ARG_PRECOMPILE})
     # Only the simulator needs the speed, and optimising instrumented code takes most of the time.
-    if(ARG_TOGETHER AND SHOAL_FUZZ)
+    if(SHOAL_FUZZ AND NOT name IN_LIST SHOAL_SIMULATED AND NOT name MATCHES "^(chaos|crowd)$")
         target_compile_options(shoal_${name} PRIVATE -O0)
     elseif(ARG_COLD)
         target_compile_options(shoal_${name} PRIVATE $<$<CONFIG:Release>:-O1>)
     endif()
+    if(name IN_LIST SHOAL_SIMULATED)
+        shoal_mutated_objects(${name})
+    endif()
+endfunction()
+
+# shoal_mutated_objects(NAME): the units of shoal::NAME that have a planted bug (node/base/mutant.h), compiled with
+# those bugs as shoal_NAME_mutated.
+function(shoal_mutated_objects name)
+    get_target_property(sources shoal_${name} SOURCES)
+    foreach(source IN LISTS sources)
+        file(STRINGS ${source} bugs REGEX "SHOAL_MUTANT\\(")
+        get_source_file_property(unit ${source} UNITY_GROUP)
+        if(bugs)
+            list(APPEND mutated_units ${unit})
+        endif()
+        list(APPEND sources_of_${unit} ${source})
+    endforeach()
+    if(NOT mutated_units)
+        return()
+    endif()
+    list(REMOVE_DUPLICATES mutated_units)
+    set(copy shoal_${name}_mutated)
+    add_library(${copy} OBJECT EXCLUDE_FROM_ALL)
+    foreach(unit IN LISTS mutated_units)
+        target_sources(${copy} PRIVATE ${sources_of_${unit}})
+    endforeach()
+    target_link_libraries(${copy} PRIVATE shoal_${name})
+    target_compile_definitions(${copy} PRIVATE SHOAL_MUTANTS)
+    set_target_properties(${copy} PROPERTIES UNITY_BUILD ${SHOAL_UNITY} UNITY_BUILD_MODE GROUP EXPORT_COMPILE_COMMANDS OFF)
 endfunction()
 
 # Everything ctest runs is behind one target: a test program that was not built has no labels, so
@@ -75,11 +62,11 @@ endfunction()
 add_custom_target(test_programs)
 add_custom_target(fuzzers)
 
-# shoal_tests(NAME [LABEL unit] [RUNNER ...] [DEPENDS ...]): all *_test.cpp of this folder become
+# shoal_tests(NAME [LABEL unit] [RUNNER ...] [DEPENDS ...] [UNITS ...]): all *_test.cpp of this folder become
 # NAME_tests: one test of ctest for a program of unit tests, one a case for others. RUNNER: words of a
 # command that runs each case in some surroundings. RECURSE: the folders below are included.
 function(shoal_tests name)
-    cmake_parse_arguments(ARG "RECURSE" "LABEL" "DEPENDS;RUNNER" ${ARGN})
+    cmake_parse_arguments(ARG "RECURSE" "LABEL" "DEPENDS;RUNNER;UNITS" ${ARGN})
     set(glob GLOB)
     if(ARG_RECURSE)
         set(glob GLOB_RECURSE)
@@ -94,8 +81,7 @@ function(shoal_tests name)
     add_executable(${name}_tests ${sources})
     add_dependencies(test_programs ${name}_tests)
     target_link_libraries(${name}_tests PRIVATE ${ARG_DEPENDS} GTest::gmock GTest::gtest_main)
-    shoal_precompile(${name}_tests <gmock/gmock.h> <gtest/gtest.h>)
-    shoal_together(${name}_tests ${sources})
+    shoal_units(${name}_tests SOURCES ${sources} UNITS ${ARG_UNITS} PRECOMPILE <gmock/gmock.h> <gtest/gtest.h>)
     if(ARG_RUNNER)
         set_target_properties(${name}_tests PROPERTIES CROSSCOMPILING_EMULATOR "${ARG_RUNNER}")
     endif()

@@ -1,1 +1,1 @@
-shoal_library(membership DEPENDS shoal::base PRECOMPILE <membership/membership.h>)
+shoal_library(membership DEPENDS shoal::base)

@@ -1,2 +1,4 @@
-# README.md describes the folders and their order.
-shoal_library(placement DEPENDS shoal::job shoal::base FOLDERS * PRECOMPILE <placement/model/view.h>)
+# tests/house/layers.py checks the order of the folders.
+shoal_library(placement DEPENDS shoal::job shoal::base FOLDERS *
+    UNITS ".*/(codec|choices|release_record)\\.cpp" "(executor|copies)/" "(coordinator|controllers)/|[^/]*$"
+    PRECOMPILE <placement/model/view.h>)

@@ -1,1 +1,1 @@
-shoal_library(catalog DEPENDS shoal::placement PRECOMPILE <placement/model/view.h>)
+shoal_library(catalog DEPENDS shoal::placement)

@@ -1,1 +1,1 @@
-shoal_library(gateway TOGETHER DEPENDS shoal::catalog PRECOMPILE <placement/model/view.h>)
+shoal_library(gateway DEPENDS shoal::catalog)

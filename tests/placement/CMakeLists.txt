@@ -1,1 +1,1 @@
-shoal_tests(placement RECURSE DEPENDS shoal::placement rapidcheck)
+shoal_tests(placement RECURSE UNITS ".*/" DEPENDS shoal::placement rapidcheck)

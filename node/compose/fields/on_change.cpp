@@ -10,11 +10,11 @@ namespace {
 // health check's `test`.
 job::HealthCheck read_reload_check(const Value& value, Problems& problems) {
     constexpr const char* kKey = "on_change.check";
-    constexpr const char* kForms = "a shell command such as 'nginx -t', or [PROGRAM, ARG...]";
+    constexpr const char* kCheckForms = "a shell command such as 'nginx -t', or [PROGRAM, ARG...]";
     job::HealthCheck out;
     if (!is_said(value) || is_empty_text(value)) return out;
     if (value.kind == Value::Kind::Map) {
-        problems.unfit(value, kKey, kForms);
+        problems.unfit(value, kKey, kCheckForms);
         return out;
     }
     out.test = read_texts(value, kKey, problems);
@@ -22,7 +22,7 @@ job::HealthCheck read_reload_check(const Value& value, Problems& problems) {
     if (first == "CMD" || first == "CMD-SHELL") out.test.erase(out.test.begin());
     const bool is_shell = value.is_scalar() || first == "CMD-SHELL";
     out.kind = is_shell ? job::HealthCheck::Kind::Shell : job::HealthCheck::Kind::Program;
-    if (!job::validate(out)) problems.unfit(value, kKey, kForms);
+    if (!job::validate(out)) problems.unfit(value, kKey, kCheckForms);
     return out;
 }
 

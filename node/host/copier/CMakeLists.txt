@@ -1,2 +1,2 @@
 # Copies volumes, in child processes of the agent.
-shoal_library(copier TOGETHER DEPENDS shoal::base shoal::os external::xxhash Threads::Threads)
+shoal_library(copier DEPENDS shoal::base shoal::os external::xxhash Threads::Threads)

@@ -1,0 +1,49 @@
+# How sources are grouped into translation units. Most of a compiler's time goes into the templates of shared headers,
+# so the sources of a folder are compiled as one unit.
+option(SHOAL_UNITY "Compile the sources of a folder as one unit" ON)
+
+# shoal_units(TARGET SOURCES ... [UNITS ...] [PRECOMPILE ...])
+#
+# UNITS are regular expressions for paths below the current folder. The sources that match one form a unit instead of
+# their folders, and the first match counts. Use them to join small folders into units of 3,000 to 5,000 lines.
+# PRECOMPILE names headers that most units include.
+function(shoal_units target)
+    cmake_parse_arguments(ARG "" "" "SOURCES;UNITS;PRECOMPILE" ${ARGN})
+    foreach(source IN LISTS ARG_SOURCES)
+        file(RELATIVE_PATH path ${CMAKE_CURRENT_SOURCE_DIR} ${source})
+        get_filename_component(unit ${path} DIRECTORY)
+        foreach(pattern IN LISTS ARG_UNITS)
+            if(path MATCHES "^(${pattern})")
+                set(unit "of ${pattern}")
+                break()
+            endif()
+        endforeach()
+        string(REGEX MATCHALL "[a-z0-9]+" words "${target} ${unit}")
+        list(JOIN words _ unit)
+        set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${unit})
+        list(APPEND units ${unit})
+    endforeach()
+    set_target_properties(${target} PROPERTIES UNITY_BUILD ${SHOAL_UNITY} UNITY_BUILD_MODE GROUP)
+    list(REMOVE_DUPLICATES units)
+    list(LENGTH units count)
+    if(count GREATER 2)
+        shoal_precompile(${target} ${ARG_PRECOMPILE})
+    endif()
+endfunction()
+
+# Only g++ gets precompiled headers. Those of clang contain absolute paths, so clones could not share the cache.
+function(shoal_precompile target)
+    if(NOT CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+        return()
+    endif()
+    target_precompile_headers(${target} PRIVATE <algorithm> <chrono> <functional> <map> <memory> <optional>
+        <set> <sstream> <string> <tuple> <variant> <vector> ${ARGN})
+    # Without it the compiler cache does not see what a source came from.
+    target_compile_options(${target} PRIVATE -fpch-preprocess)
+    # After a change of a comment, ccache's preprocessor mode would return the old precompiled header,
+    # in which `#pragma once` does not recognise the changed file. Its depend mode compares the files.
+    if(SHOAL_CCACHE AND ARGN MATCHES "<(membership|placement|node)/")
+        set_target_properties(${target} PROPERTIES CXX_COMPILER_LAUNCHER
+            "env;CCACHE_DEPEND=1;CCACHE_NAMESPACE=depend;${CMAKE_CXX_COMPILER_LAUNCHER}")
+    endif()
+endfunction()
