@@ -77,7 +77,7 @@ class MissingVolumes(BackupTest):
         self.assertEqual(self.healthy_on(standby, "db"), [standby.name])
         self.assertEqual((self.path(standby, "data") / "file").read_text(), "rows")
         until(lambda: ready_standbys(standby) == [holder.name], "the former holder is the standby", *self.nodes)
-        self.assertEqual(volume(standby)["kept"], [])
+        until(lambda: volume(standby)["kept"] == [], "no copy without data is offered", *self.nodes)
         # The old data that returns with the disk is kept, and is not served.
         holder.kill()
         shutil.rmtree(Path(holder.data, "volumes"))
@@ -105,7 +105,7 @@ class MissingVolumes(BackupTest):
         self.waits(a, "data", "shoal backup restore data.0")
         for name in ("data", "files"):
             self.backup(a, "now", name, code=1)
-        self.assertEqual({one["id"] for one in self.backup(a, "ls", "-o", "json").json()["backups"]}, saved)
+        self.assertEqual({one["id"] for one in self.backup(a, "ls", "-o", "json").json()}, saved)
         self.backup(a, "restore", "-y", "data.0")
         until(lambda: self.healthy_on(a, "db"), "the replica runs", a)
         self.assertEqual((self.path(a, "data") / "file").read_text(), "rows")
@@ -115,16 +115,13 @@ class MissingVolumes(BackupTest):
         directory = Path(self.root, "photos")
         run = ["run", "-d", "--name", "db", "--restart", "always", "-v", f"{directory}:/data", "example/db"]
         self.shoal(a, *run)
-        name = self.row_names(a)[0].removesuffix(".0")
+        name = a.api("GET", "/v1/volumes")[1][0]["volume"]
         self.boot_without_disk(a)
         self.waits(a, name, f"which keeps {directory}")
         self.shoal(a, "rm", "-y", "db")
         until(lambda: a.cli("volume", "rm", "-y", name).code == 0, "the volume is removed", a)
         self.shoal(a, *run)
         self.assertEqual(len((directory / "starts").read_text().splitlines()), 2)
-
-    def row_names(self, node):
-        return [one["name"] for one in node.api("GET", "/v1/volumes")[1]]
 
 
 if __name__ == "__main__":

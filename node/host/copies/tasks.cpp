@@ -4,6 +4,8 @@
 #include "node/host/copies/gateway.h"
 #include "node/host/volumes/directories.h"
 
+#include <filesystem>
+
 namespace shoal::host::copies {
 namespace {
 
@@ -17,6 +19,22 @@ std::function<void(Result<void>)> continuing(std::weak_ptr<Worker> weak, Tasks::
         if (result && next) return next(worker);
         worker->end(result ? "" : result.error().detail);
     };
+}
+
+// Volumes whose directories were missing leave a copy without data, which must not be offered.
+void remove_if_empty(const Dependencies& dependencies, CopyId copy) {
+    const auto directory = copy_path(dependencies.volume_root, copy);
+    dependencies.disks->run(
+        {directory, "examining a copy"},
+        [directory]() -> Result<bool> {
+            std::error_code ignored;
+            return std::filesystem::is_empty(directory + "/volumes", ignored);
+        },
+        [&dependencies, copy](const Result<bool>& is_empty) {
+            if (!is_empty.value_or(false)) return;
+            dependencies.feed(
+                placement::CopyRequest{.action = placement::CopyAction::Remove, .copy = copy});
+        });
 }
 
 }  // namespace
@@ -42,9 +60,12 @@ void Tasks::carry_out(const placement::CopyTask& task) {
     }
     run(
         directory, [this, task](const auto& worker) { start(task, worker); },
-        [this, copy = task.copy](const copier::Event& result) {
+        [this, copy = task.copy, kind = task.kind](const copier::Event& result) {
             dependencies_.feed(
                 placement::CopyTaskDone{copy, result.error, result.pause_ms, result.size});
+            if (kind == CopyTaskKind::SetAside && result.error.empty()) {
+                remove_if_empty(dependencies_, copy);
+            }
         });
 }
 
