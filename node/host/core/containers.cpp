@@ -17,8 +17,6 @@ namespace {
 
 constexpr std::chrono::milliseconds kVariablesAgain{250};
 constexpr std::chrono::seconds kRuntimeAgain{5};
-constexpr std::chrono::milliseconds kPublishSoon{200};
-constexpr std::chrono::seconds kPublishAgain{10};
 
 job::ReplicaIdentity identity_of_replica(const ClusterView& cluster, const Containers::World& world,
                                          const placement::ContainerId& id) {
@@ -44,7 +42,7 @@ Containers::Containers(asio::io_context& loop, World world)
       scratch_(world_.scratch_root, world_.disks),
       again_(loop),
       variables_(loop),
-      publishing_(loop),
+      network_(loop, world_.feed),
       alive_(std::make_shared<Containers*>(this)) {}
 
 Containers::~Containers() {
@@ -85,8 +83,7 @@ void Containers::go() {
     runtime_->on_network([weak = std::weak_ptr{alive_}](NetworkNews news) {
         const auto self = weak.lock();
         if (!self) return;
-        (*self)->network_ = std::move(news);
-        (*self)->publish_network();
+        (*self)->network_.update(*(*self)->cluster_, std::move(news));
     });
     runtime_->list([weak = std::weak_ptr{alive_}](std::vector<placement::ContainerReport> all) {
         const auto self = weak.lock();
@@ -105,20 +102,6 @@ void Containers::go() {
     for (const auto& what : std::exchange(unstopped_, {})) {
         runtime_->stop(what);
     }
-}
-
-// A subnet is claimed only after the first sync, so that the claims of others are the older ones.
-// The log is compared again later: it shows a fact once that is on disk, and may have refused one.
-void Containers::publish_network() {
-    const bool settled = cluster_->settled();
-    agent::HostFacts news;
-    if (settled) {
-        news.facts = agent::network_facts(cluster_->store(), cluster_->self(), network_->claim,
-                                          network_->addresses);
-    }
-    publishing_.set_in(settled && news.facts.empty() ? kPublishAgain : kPublishSoon,
-                       [this] { publish_network(); });
-    if (!news.facts.empty()) world_.feed(std::move(news));
 }
 
 // What runs here is not known until then, so nothing is said of it.

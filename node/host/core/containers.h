@@ -4,6 +4,7 @@
 
 #include "node/agent/secret_content.h"
 #include "node/host/core/device_watch.h"
+#include "node/host/core/network_publisher.h"
 #include "node/host/core/scratch_sweeper.h"
 #include "node/host/core/service_watch.h"
 #include "node/host/core/volume_guard.h"
@@ -77,13 +78,12 @@ public:
     [[nodiscard]] Runtime* runtime() const { return runtime_.get(); }
 
     // Null: containers have no network of their own here, or it has not spoken yet.
-    [[nodiscard]] const NetworkNews* network() const { return network_ ? &*network_ : nullptr; }
+    [[nodiscard]] const NetworkNews* network() const { return network_.latest(); }
 
 private:
     void start_with_volumes(const agent::StartContainer& what);
     void report_waiting(const placement::ContainerId& id, const std::string& reason) const;
     [[nodiscard]] Result<void> open_docker_sockets(agent::StartContainer& request) const;
-    void publish_network();
     void go();
     void try_again(const std::string& why);
 
@@ -98,8 +98,7 @@ private:
     std::map<placement::ContainerId, agent::StartContainer> awaiting_files_;
     Alarm again_;
     Alarm variables_;  // retries the containers that wait for the other jobs of their release
-    std::optional<NetworkNews> network_;
-    Alarm publishing_;
+    NetworkPublisher network_;
     std::unique_ptr<ServiceWatch> services_;
     std::unique_ptr<DeviceWatch> devices_;
     // Answers of the runtime may come after this object has gone, so they hold it weakly.
