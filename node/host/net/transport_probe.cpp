@@ -13,7 +13,7 @@ namespace {
 
 using membership::Reach;
 
-constexpr std::chrono::milliseconds kRetryAfter{50};
+constexpr std::chrono::milliseconds kProbeRetryAfter{50};
 
 }  // namespace
 
@@ -47,7 +47,8 @@ void Transport::Impl::try_probe(const Probing& probing) {
 void Transport::Impl::probe_ended(const Probing& probing, const Stream& stream,
                                   const StreamEnd& end) {
     const bool busy = end.kind == EndKind::Rejected && end.reject == Reject::Busy;
-    if ((end.kind == EndKind::Broken || busy) && Clock::now() + kRetryAfter < probing.deadline) {
+    if ((end.kind == EndKind::Broken || busy) &&
+        Clock::now() + kProbeRetryAfter < probing.deadline) {
         return retry_probe(probing);
     }
     // If only an address was given (as by `join`), a person waits to hear why it did not work.
@@ -58,7 +59,7 @@ void Transport::Impl::probe_ended(const Probing& probing, const Stream& stream,
 }
 
 void Transport::Impl::retry_probe(const Probing& probing) {
-    const auto timer = std::make_shared<asio::steady_timer>(loop_, kRetryAfter);
+    const auto timer = std::make_shared<asio::steady_timer>(loop_, kProbeRetryAfter);
     timer->async_wait([weak = weak_from_this(), timer, probing](const std::error_code&) {
         const auto self = weak.lock();
         if (self && !self->stopped_) self->try_probe(probing);

@@ -18,7 +18,7 @@ using api::ExecKind;
 using std::chrono::steady_clock;
 
 constexpr std::size_t kPiece = 32U << 10U;
-constexpr std::chrono::seconds kGrace{5};  // from hanging up to the kill
+constexpr std::chrono::seconds kExecGrace{5};  // from hanging up to the kill
 constexpr std::chrono::seconds kGoodbye{2};
 constexpr std::chrono::milliseconds kAgain{200};
 // A process that the command leaves behind may keep the output open, and write for ever.
@@ -99,7 +99,7 @@ Awaitable<void> ExecSession::wait_for_end() {
 Awaitable<void> ExecSession::end_it() {
     const auto& container = command_.id.container;
     signal_group(command_.pid, container, SIGHUP);
-    for (const auto end = steady_clock::now() + kGrace; !ended_ && steady_clock::now() < end;) {
+    for (const auto end = steady_clock::now() + kExecGrace; !ended_ && steady_clock::now() < end;) {
         co_await changed_.wait_until(end);
     }
     if (!ended_) {
