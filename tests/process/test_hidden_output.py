@@ -1,11 +1,13 @@
 """Commands and their output reach nobody who may not see the variables of their job."""
+import contextlib
+import glob
 import json
 import re
 import urllib.parse
 
 import releases
 from faces import FacesTest
-from harness import AGENT, free_port, main, until
+from harness import AGENT, UnixConnection, free_port, main, until
 from route_list import RouteList
 
 # The fake runtime answers `test -e FILE` with "there is no FILE". Parts of the name imitate shoal's own clauses.
@@ -42,7 +44,7 @@ JOBS = {
     "reload": (reloading(MARKER), "could not reload its files on a: (hidden)"),
     "run": ({"manual": "only", "restart": "never", **probe("liveness")},
             "failed: shop/run.0 on a: its liveness probe failed 2 times: (hidden)"),
-    "release": ({"update": STRICT}, "release 2 failed: shop/release.0 on a: its startup probe failed"),
+    "release": ({"update": STRICT}, "failed: shop/release.0 on a: its startup probe failed 2 times: (hidden)"),
 }
 PROGRAMS = {
     "command": ({"image": "fake/no-program", "command": [f"app --password {MARKER}"]}, "starts again on a: (hidden)"),
@@ -55,6 +57,10 @@ FACES = {"consul": ["/v1/health/state/any", "/v1/agent/checks", "/v1/health/node
          "marathon": ["/v2/apps", "/v2/tasks", "/v2/deployments", "/v2/apps/shop/{}"],
          "eureka": ["/eureka/apps"], "nacos": ["/nacos/v1/ns/instance/list?serviceName=shop-{}"],
          "prometheus": ["/metrics", "/targets/all"]}
+
+
+def leaks_in(responses):
+    return sorted(request for request, body in responses.items() if MARKER in json.dumps(body))
 
 
 class HiddenOutput(FacesTest):
@@ -81,8 +87,8 @@ class HiddenOutput(FacesTest):
                               "constraints": ["node.name == a"], **fields})
 
     def story(self, role, name):
-        """The job, and the events of its node about it."""
-        events = self.get(role, "/v1/events?node=a").get("events", [])
+        """The job, and the events about it."""
+        events = [one for node in "ab" for one in self.get(role, "/v1/events?node=" + node)["events"]]
         job = self.get(role, "/v1/jobs/shop/" + name)
         texts = [one["text"] for one in events if one["subject"].split(".")[0] == "shop/" + name]
         texts += [one["detail"] for one in job["slots"] + job.get("runs", [])]
@@ -117,13 +123,25 @@ class HiddenOutput(FacesTest):
         out["consul without a token"] = self.ask(self.open_consul, "GET", "/v1/health/state/any")[1]
         return out
 
+    def docker_responses(self, jobs):
+        """The same for a replica with a Docker socket, which shows no variables by default."""
+        mount = {"type": "docker-socket", "target": "/socket"}
+        self.deploy("watcher", {"constraints": ["node.name == b"], "mounts": [mount]})
+        until(lambda: self.healthy_on(self.b, "shop/watcher"), "the socket is open", self.b)
+        socket, = glob.glob(self.b.dir + "/docker.d/*")
+        out = {}
+        for path in ("/containers/json?all=1", "/services", "/tasks", *(f"/containers/shop-{n}-0/json" for n in jobs)):
+            with contextlib.closing(UnixConnection(socket)) as connection:
+                connection.request("GET", path)
+                out["docker " + path] = connection.getresponse().read().decode()
+        self.assertIn("FailingStreak", out["docker /containers/shop-health-0/json"])
+        return out
+
     def check(self, jobs):
         self.provoke(jobs)
-        leaks = [request for request, body in self.responses("read", jobs).items() if MARKER in json.dumps(body)]
-        self.assertEqual(sorted(leaks), [])
+        self.assertEqual(leaks_in({**self.responses("read", jobs), **self.docker_responses(jobs)}), [])
         for name, (_, shown) in jobs.items():
             self.assertIn(shown, self.story("read", name))
-            self.assertIn(MARKER, self.story("deploy", name))
         for role in ("admin", "deploy"):
             for path in ("/v1/jobs", "/v1/slots", "/v1/status", "/v1/nodes/a", "/v1/volumes", "/v1/services"):
                 self.assertIn(MARKER, json.dumps(self.get(role, path)), (role, path))
@@ -133,6 +151,17 @@ class HiddenOutput(FacesTest):
     def test_no_response_to_a_reader_quotes_a_command_or_its_output(self):
         self.start()
         self.check({**JOBS, **PROGRAMS})
+        for name in (*JOBS, *PROGRAMS):
+            self.assertIn(MARKER, self.story("deploy", name))
+
+    def test_nor_does_one_about_a_compose_file_with_a_hook_job(self):
+        self.start()
+        web = {"image": "example/web", "restart": "always", "command": ["serve", MARKER],
+               "pre_start": [{"image": "fake/no-program", "command": [MARKER]}]}
+        ran = self.b.cli("up", "-y", "-d", "-p", "shop", "-", stdin=json.dumps({"services": {"web": web}}).encode())
+        self.assertEqual(ran.code, 0, ran)
+        until(lambda: MARKER in self.story("deploy", "web/pre-1"), "the hook fails", self.b)
+        self.assertEqual(leaks_in(self.responses("read", ["web", "web/pre-1"])), [])
 
     def test_nor_does_one_about_the_replicas_of_an_earlier_release(self):
         self.start(releases.unpack("0.3.0", self.root))
