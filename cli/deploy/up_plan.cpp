@@ -71,7 +71,6 @@ Outcome<UpPlan> plan_up(Context& context, const ComposeFile& file, const Compose
     for (const auto& service : compose::services_to_deploy(project)) {
         auto job = with_stored_revision(compose::job_of(project, service, folder), *existing);
         job["ttl_ms"] = ttl.ms;
-        keep_host_docker_socket(context, job, *existing);
         if (!service.says_replicas) job = as_scaled(std::move(job), *existing, project.name);
         const auto kept = keep_written_files(context, service.travelling, owner, job);
         if (!kept) return failed(kept.error());
@@ -87,6 +86,7 @@ Outcome<UpPlan> plan_up(Context& context, const ComposeFile& file, const Compose
     const auto digests = digests_for(context, *existing);
     if (!digests) return failed(digests.error());
     for (auto& job : wanted) {
+        keep_host_docker_socket(context, job, *existing);
         job = with_released_cpus(std::move(job), *existing);
         job = with_released_modes(std::move(job), project, *existing, *digests);
     }

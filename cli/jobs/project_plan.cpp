@@ -8,12 +8,11 @@
 #include "cli/text/port_text.h"
 #include "cli/text/text.h"
 #include "node/api/content.h"
+#include "node/api/host_socket.h"
 #include "node/api/stopped.h"
 #include "node/compose/render.h"
-#include "node/job/docker_socket.h"
 
 #include <algorithm>
-#include <filesystem>
 #include <utility>
 
 namespace shoal::cli {
@@ -140,12 +139,6 @@ Json with_socket_projects_of(Json wanted, const Json& existing) {
     return wanted;
 }
 
-bool mounts_host_docker_socket(const Json& mount) {
-    const std::filesystem::path source{text_at(mount, "source")};
-    return text_at(mount, "type") == "bind" &&
-           job::is_docker_socket_path(source.lexically_normal().string());
-}
-
 }  // namespace
 
 std::string_view to_string(Step::Kind kind) {
@@ -228,13 +221,14 @@ void keep_host_docker_socket(Context& context, Json& wanted, const std::vector<J
     const auto* there = find_job(existing, name);
     if (there == nullptr || !wanted.contains("mounts")) return;
     for (const Json& old : items_at(*there, "mounts")) {
-        if (!mounts_host_docker_socket(old)) continue;
+        if (!api::names_host_docker_socket(text_at(old, "source"))) continue;
         for (Json& mount : wanted["mounts"]) {
             const bool is_same_place = text_at(mount, "target") == text_at(old, "target") &&
                                        text_at(mount, "container") == text_at(old, "container");
             if (!is_same_place || text_at(mount, "type") != "docker-socket") continue;
-            mount["type"] = "bind";
-            mount["source"] = text_at(old, "source");
+            const bool read_only = is_set(mount, "read_only");
+            mount = old;
+            mount["read_only"] = read_only;
             warn(context, name + " keeps the host's Docker socket at " + text_at(old, "target") +
                               "; for the read-only one, remove the job and deploy it again");
         }

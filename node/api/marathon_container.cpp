@@ -1,4 +1,5 @@
 // The image, the network, the ports and the volumes of an app.
+#include "node/api/host_socket.h"
 #include "node/api/marathon_fields.h"
 #include "node/base/ascii.h"
 #include "node/job/docker_socket.h"
@@ -206,13 +207,13 @@ std::vector<job::Mount> read_volumes(std::vector<Fields> volumes, const std::str
 }
 
 bool is_host_docker_socket(const job::Mount& mount) {
-    return mount.kind == job::MountKind::Bind && job::is_docker_socket_path(mount.source);
+    return names_host_docker_socket(mount.source);
 }
 
 // An app has one notation for the host's Docker socket and for the read-only one.
 bool stands_for(const job::Mount& written, const job::Mount& old) {
-    if (old.kind != job::MountKind::Bind) return written.kind == old.kind && !old.implied;
-    return job::is_docker_socket(written) && is_host_docker_socket(old);
+    if (job::is_docker_socket(written) && is_host_docker_socket(old)) return true;
+    return old.kind != job::MountKind::Bind && written.kind == old.kind && !old.implied;
 }
 
 // A volume stays even if the definition omits it, and it keeps its name and so its data.

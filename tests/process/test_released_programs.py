@@ -62,32 +62,37 @@ class ReleasedPrograms(FacesTest):
         self.assertIn("read-only Docker socket", ran.err)
         self.assertIn(f"--mount type=bind,src={SOCKET},dst=/s", ran.err)
         self.assertEqual(self.mounts(a, "new"), [("docker-socket", "")])
-        for name, mount in (("bind", f"src={SOCKET},dst=/s"), ("docker-socket", "dst=/s")):
-            ran = self.shoal(a, "run", "-d", "--name", name, "--mount", f"type={name},{mount}", "example/web")
-            self.assertNotIn("Docker socket", ran.err)
-            self.assertEqual(self.mounts(a, name)[0][0], name)
+        ran = self.shoal(a, "run", "-d", "--name", "named", "--mount", "type=docker-socket,dst=/s", "example/web")
+        self.assertNotIn("Docker socket", ran.err)
+        self.assertEqual(self.mounts(a, "named"), [("docker-socket", "")])
 
     def test_a_job_keeps_the_docker_socket_of_its_host(self):
         a, port = self.node("a"), free_port()
-        a.flags += ["--face", f"marathon=127.0.0.1:{port},write", "--allow-privileged"]
+        a.flags += ["--face", f"marathon=127.0.0.1:{port},write"]
         self.joined(a)
-        mounts = [{"type": "bind", "source": SOCKET, "target": "/s"}]
-        self.apply(a, name="shop/ci", image="example/web", mounts=mounts, labels={"shoal.project": "shop"})
-        service = {"image": "example/web", "volumes": [f"{SOCKET}:/s"]}
-        ran = self.shoal(a, "up", "-y", "-d", "-", stdin=compose(ci=service, new=service))
-        self.assertIn("shop/ci keeps the host's Docker socket", ran.err)
-        self.assertEqual(self.mounts(a, "shop/ci"), [("bind", SOCKET)])
-        self.assertEqual(self.mounts(a, "shop/new"), [("docker-socket", "")])
-        self.assertIn("up to date", self.shoal(a, "up", "-d", "-", stdin=compose(ci=service, new=service)).out)
-
-        self.apply(a, name="ci", image="example/web", mounts=mounts)
-        app = {"id": "ci", "container": {"docker": {"image": "example/web:2"},
-                                         "volumes": [{"hostPath": SOCKET, "containerPath": "/s"}]}}
         token = self.shoal(a, "access", "add", "admin", "--role", "admin").out.strip()
-        status, text, _ = self.ask(port, "PUT", "/v2/apps/ci", json.dumps(app), {"Authorization": "Bearer " + token})
-        self.assertEqual((status, self.mounts(a, "ci")), (200, [("bind", SOCKET)]), text)
-        self.shoal(a, "job", "apply", "-", stdin=json.dumps(app).encode())
-        self.assertEqual(self.mounts(a, "ci"), [("bind", SOCKET)])
+        service = {"image": "example/web", "volumes": [f"{SOCKET}:/s"]}
+        file = compose(ci=service, new=service)
+        app = json.dumps({"id": "ci", "container": {"docker": {"image": "example/web:2"},
+                                                    "volumes": [{"hostPath": SOCKET, "containerPath": "/s"}]}})
+        # Unless a node allows the path to all jobs, `run` and `up` have made a volume of it.
+        for kind, source, more in (("bind", SOCKET, {}),
+                                   ("volume", "a..-var-run-docker.sock", {"shared": True, "external": True}),
+                                   ("volume", "shop.--run-docker.sock", {"shared": True, "external": True})):
+            mounts = [{"type": kind, "source": source, "target": "/s", **more}]
+            self.apply(a, name="shop/ci", image="example/web", mounts=mounts, labels={"shoal.project": "shop"})
+            ran = self.shoal(a, "up", "-y", "-d", "-", stdin=file)
+            self.assertIn("shop/ci keeps the host's Docker socket", ran.err)
+            self.assertEqual(self.mounts(a, "shop/ci"), [(kind, source)])
+            self.assertEqual(self.mounts(a, "shop/new"), [("docker-socket", "")])
+            self.assertIn("up to date", self.shoal(a, "up", "-d", "-", stdin=file).out)
+            self.shoal(a, "rm", "-y", "shop/ci")
+
+            self.apply(a, name="ci", image="example/web", mounts=mounts)
+            status, text, _ = self.ask(port, "PUT", "/v2/apps/ci", app, {"Authorization": "Bearer " + token})
+            self.assertEqual((status, self.mounts(a, "ci")), (200, [(kind, source)]), text)
+            self.shoal(a, "job", "apply", "-", stdin=app.encode())
+            self.assertEqual(self.mounts(a, "ci"), [(kind, source)])
 
         # A job file has a notation for each of the two.
         self.apply(a, name="ci", image="example/web", mounts=[{"type": "docker-socket", "target": "/s"}])
