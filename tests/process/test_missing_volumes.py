@@ -115,12 +115,14 @@ class MissingVolumes(BackupTest):
         directory = Path(self.root, "photos")
         run = ["run", "-d", "--name", "db", "--restart", "always", "-v", f"{directory}:/data", "example/db"]
         self.shoal(a, *run)
+        until(lambda: self.healthy_on(a, "db"), "the replica runs", a)
         name = a.api("GET", "/v1/volumes")[1][0]["volume"]
         self.boot_without_disk(a)
         self.waits(a, name, f"which keeps {directory}")
         self.shoal(a, "rm", "-y", "db")
         until(lambda: a.cli("volume", "rm", "-y", name).code == 0, "the volume is removed", a)
         self.shoal(a, *run)
+        until(lambda: self.healthy_on(a, "db"), "the replica runs again", a)
         self.assertEqual(len((directory / "starts").read_text().splitlines()), 2)
 
 

@@ -132,6 +132,11 @@ Result<void> install(const std::string& root, CopyId copy, const Volumes& ids, C
     return copier::remove_copy(copy_path(root, copy));
 }
 
+bool is_empty_copy(const std::string& root, CopyId copy) {
+    std::error_code error;
+    return fs::is_empty(copy_path(root, copy) + "/volumes", error) && !error;
+}
+
 std::vector<FoundCopy> list_copies(const std::string& root) {
     std::vector<FoundCopy> out;
     for (const auto& directory : entries_of(copies_path(root))) {

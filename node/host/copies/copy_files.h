@@ -35,6 +35,9 @@ struct FoundCopy {
     bool displaced = false;  // It was a `spare`, and may not be marked as complete yet.
 };
 
+// True if the copy is known to have no volume.
+[[nodiscard]] bool is_empty_copy(const std::string& root, CopyId copy);
+
 // The copies that have at least one volume.
 [[nodiscard]] std::vector<FoundCopy> list_copies(const std::string& root);
 

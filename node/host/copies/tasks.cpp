@@ -4,8 +4,6 @@
 #include "node/host/copies/gateway.h"
 #include "node/host/volumes/directories.h"
 
-#include <filesystem>
-
 namespace shoal::host::copies {
 namespace {
 
@@ -23,12 +21,10 @@ std::function<void(Result<void>)> continuing(std::weak_ptr<Worker> weak, Tasks::
 
 // Volumes whose directories were missing leave a copy without data, which must not be offered.
 void remove_if_empty(const Dependencies& dependencies, CopyId copy) {
-    const auto directory = copy_path(dependencies.volume_root, copy);
     dependencies.disks->run(
-        {directory, "examining a copy"},
-        [directory]() -> Result<bool> {
-            std::error_code ignored;
-            return std::filesystem::is_empty(directory + "/volumes", ignored);
+        {copy_path(dependencies.volume_root, copy), "examining a copy"},
+        [root = dependencies.volume_root, copy]() -> Result<bool> {
+            return is_empty_copy(root, copy);
         },
         [&dependencies, copy](const Result<bool>& is_empty) {
             if (!is_empty.value_or(false)) return;
