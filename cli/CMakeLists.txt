@@ -1,9 +1,8 @@
 # The command line. shoal::cli holds every command but `agent` and speaks to a node through the HTTP
 # API alone; the executable `shoal` adds the daemon.
 find_package(CLI11 REQUIRED)
-find_package(nlohmann_json REQUIRED)
 
-shoal_library(cli COLD FOLDERS text client frame data jobs copy images nodes gateway deploy EXCLUDE main.cpp agent_command.cpp
+shoal_library(cli EXTERN fmt json COLD FOLDERS text client frame data jobs copy images nodes gateway deploy EXCLUDE main.cpp agent_command.cpp
     DEPENDS shoal::base shoal::os shoal::job shoal::api shoal::compose shoal::manifests shoal::version CLI11::CLI11
     CURL::libcurl
     external::fmt nlohmann_json::nlohmann_json external::yaml

@@ -4,6 +4,7 @@
 # one name: libc, libstdc++, libcurl, OpenSSL and zlib. The rest is linked statically
 # (docs/decisions/licences.md). Where a distribution has no static build, the shared library is used.
 find_package(CURL REQUIRED)
+find_package(nlohmann_json REQUIRED)
 find_package(OpenSSL REQUIRED)
 find_package(PkgConfig REQUIRED)
 find_package(Threads REQUIRED)
@@ -50,13 +51,14 @@ shoal_external(grpc grpc++_unsecure grpc_unsecure gpr upb address_sorting cares 
 shoal_abseil_libraries(abseil absl_time)
 shoal_external(timezone ${abseil} SHARED Threads::Threads)
 
-# These two are compiled once from their headers.
-foreach(name fmt spdlog)
+# These are compiled once from their headers.
+foreach(name fmt json spdlog)
     add_library(external_${name} STATIC ${CMAKE_CURRENT_LIST_DIR}/libraries/${name}.cpp)
     add_library(external::${name} ALIAS external_${name})
     target_compile_options(external_${name} PRIVATE -w)
     set_target_properties(external_${name} PROPERTIES CXX_CLANG_TIDY "" EXPORT_COMPILE_COMMANDS OFF)
 endforeach()
+target_link_libraries(external_json PUBLIC nlohmann_json::nlohmann_json)
 target_compile_definitions(external_spdlog PUBLIC SPDLOG_COMPILED_LIB SPDLOG_FMT_EXTERNAL)
 target_link_libraries(external_spdlog PUBLIC external::fmt Threads::Threads)
 

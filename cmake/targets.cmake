@@ -3,11 +3,11 @@ include(${CMAKE_CURRENT_LIST_DIR}/units.cmake)
 # The libraries that the simulator runs. Only these have planted bugs.
 set(SHOAL_SIMULATED base job membership store placement trust agent catalog)
 
-# shoal_library(NAME [DEPENDS ...] [FOLDERS ...] [EXCLUDE ...] [UNITS ...] [PRECOMPILE ...] [COLD]): all .cpp files in
-# this folder and below FOLDERS become shoal::NAME. For UNITS and PRECOMPILE, see units.cmake. COLD: the library runs
-# once for a command, so optimising it fully would cost minutes and save nothing noticeable.
+# shoal_library(NAME [DEPENDS ...] [FOLDERS ...] [EXCLUDE ...] [UNITS ...] [PRECOMPILE ...] [EXTERN ...] [COLD]): all
+# .cpp files in this folder and below FOLDERS become shoal::NAME. For UNITS, PRECOMPILE and EXTERN, see units.cmake.
+# COLD: the library runs once for a command, so optimising it fully would cost minutes and save nothing noticeable.
 function(shoal_library name)
-    cmake_parse_arguments(ARG "COLD" "" "DEPENDS;EXCLUDE;FOLDERS;PRECOMPILE;UNITS" ${ARGN})
+    cmake_parse_arguments(ARG "COLD" "" "DEPENDS;EXCLUDE;EXTERN;FOLDERS;PRECOMPILE;UNITS" ${ARGN})
     file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp)
     foreach(folder IN LISTS ARG_FOLDERS)
         file(GLOB_RECURSE more CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/*.cpp)
@@ -19,7 +19,7 @@ function(shoal_library name)
     add_library(shoal_${name} STATIC ${sources})
     add_library(shoal::${name} ALIAS shoal_${name})
     target_link_libraries(shoal_${name} PUBLIC shoal_flags ${ARG_DEPENDS})
-    shoal_units(shoal_${name} SOURCES ${sources} UNITS ${ARG_UNITS} PRECOMPILE ${ARG_PRECOMPILE})
+    shoal_units(shoal_${name} SOURCES ${sources} UNITS ${ARG_UNITS} PRECOMPILE ${ARG_PRECOMPILE} EXTERN ${ARG_EXTERN})
     # Only the simulator needs the speed, and optimising instrumented code takes most of the time.
     if(SHOAL_FUZZ AND NOT name IN_LIST SHOAL_SIMULATED AND NOT name MATCHES "^(chaos|crowd)$")
         target_compile_options(shoal_${name} PRIVATE -O0)
@@ -66,7 +66,7 @@ add_custom_target(fuzzers)
 # NAME_tests: one test of ctest for a program of unit tests, one a case for others. RUNNER: words of a
 # command that runs each case in some surroundings. RECURSE: the folders below are included.
 function(shoal_tests name)
-    cmake_parse_arguments(ARG "RECURSE" "LABEL" "DEPENDS;RUNNER;UNITS" ${ARGN})
+    cmake_parse_arguments(ARG "RECURSE" "LABEL" "DEPENDS;EXTERN;RUNNER;UNITS" ${ARGN})
     set(glob GLOB)
     if(ARG_RECURSE)
         set(glob GLOB_RECURSE)
@@ -81,7 +81,8 @@ function(shoal_tests name)
     add_executable(${name}_tests ${sources})
     add_dependencies(test_programs ${name}_tests)
     target_link_libraries(${name}_tests PRIVATE ${ARG_DEPENDS} GTest::gmock GTest::gtest_main)
-    shoal_units(${name}_tests SOURCES ${sources} UNITS ${ARG_UNITS} PRECOMPILE <gmock/gmock.h> <gtest/gtest.h>)
+    shoal_units(${name}_tests SOURCES ${sources} UNITS ${ARG_UNITS} EXTERN ${ARG_EXTERN}
+        PRECOMPILE <gmock/gmock.h> <gtest/gtest.h>)
     if(ARG_RUNNER)
         set_target_properties(${name}_tests PROPERTIES CROSSCOMPILING_EMULATOR "${ARG_RUNNER}")
     endif()

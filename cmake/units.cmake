@@ -2,13 +2,14 @@
 # so the sources of a folder are compiled as one unit.
 option(SHOAL_UNITY "Compile the sources of a folder as one unit" ON)
 
-# shoal_units(TARGET SOURCES ... [UNITS ...] [PRECOMPILE ...])
+# shoal_units(TARGET SOURCES ... [UNITS ...] [PRECOMPILE ...] [EXTERN ...])
 #
 # UNITS are regular expressions for paths below the current folder. The sources that match one form a unit instead of
 # their folders, and the first match counts. Use them to join small folders into units of 3,000 to 5,000 lines.
-# PRECOMPILE names headers that most units include.
+# PRECOMPILE names headers that most units include. EXTERN names headers in libraries/, without `.h`. Each unit begins
+# with them, so it links their templates instead of compiling them.
 function(shoal_units target)
-    cmake_parse_arguments(ARG "" "" "SOURCES;UNITS;PRECOMPILE" ${ARGN})
+    cmake_parse_arguments(ARG "" "" "SOURCES;UNITS;PRECOMPILE;EXTERN" ${ARGN})
     foreach(source IN LISTS ARG_SOURCES)
         file(RELATIVE_PATH path ${CMAKE_CURRENT_SOURCE_DIR} ${source})
         get_filename_component(unit ${path} DIRECTORY)
@@ -24,6 +25,11 @@ function(shoal_units target)
         list(APPEND units ${unit})
     endforeach()
     set_target_properties(${target} PROPERTIES UNITY_BUILD ${SHOAL_UNITY} UNITY_BUILD_MODE GROUP)
+    foreach(library IN LISTS ARG_EXTERN)
+        set_property(TARGET ${target} APPEND_STRING PROPERTY UNITY_BUILD_CODE_BEFORE_INCLUDE
+            "#include \"cmake/libraries/${library}.h\"\n")
+        target_link_libraries(${target} PRIVATE external::${library})
+    endforeach()
     list(REMOVE_DUPLICATES units)
     list(LENGTH units count)
     if(count GREATER 2)

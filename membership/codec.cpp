@@ -21,3 +21,7 @@ Result<Claim> decode_claim(ByteView bytes) {
 }
 
 }  // namespace shoal::membership
+
+// node/agent/recording.cpp uses these too.
+template void shoal::wire::pack(Packer&, const membership::Message&);
+template void shoal::wire::unpack(const msgpack::object&, membership::Message&);

@@ -119,3 +119,7 @@ std::vector<Boot> decode_boots(ByteView bytes) {
 }
 
 }  // namespace shoal::store
+
+// node/agent/recording.cpp uses these too.
+template void shoal::wire::pack(Packer&, const store::Message&);
+template void shoal::wire::unpack(const msgpack::object&, store::Message&);

@@ -92,3 +92,7 @@ Signed sign_record(Record record, const Signer& signer) {
 }
 
 }  // namespace shoal::trust
+
+// node/agent/recording.cpp uses these too.
+template void shoal::wire::pack(Packer&, const trust::Message&);
+template void shoal::wire::unpack(const msgpack::object&, trust::Message&);

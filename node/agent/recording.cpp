@@ -1,12 +1,21 @@
 #include "node/agent/recording.h"
 
-#include "node/base/trace.h"
-#include "node/base/wire.h"
+#include "node/job/wire_codecs.h"
 
 #include <optional>
 #include <string>
 #include <utility>
 #include <variant>
+
+// The codec.cpp of each library compiles these.
+extern template void shoal::wire::pack(Packer&, const membership::Message&);
+extern template void shoal::wire::unpack(const msgpack::object&, membership::Message&);
+extern template void shoal::wire::pack(Packer&, const store::Message&);
+extern template void shoal::wire::unpack(const msgpack::object&, store::Message&);
+extern template void shoal::wire::pack(Packer&, const placement::Message&);
+extern template void shoal::wire::unpack(const msgpack::object&, placement::Message&);
+extern template void shoal::wire::pack(Packer&, const trust::Message&);
+extern template void shoal::wire::unpack(const msgpack::object&, trust::Message&);
 
 namespace shoal::agent {
 namespace {

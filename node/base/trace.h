@@ -34,19 +34,7 @@ public:
     void add_bytes(ByteView bytes) { add_word(siphash({bytes.size(), 0x73686f616cULL}, bytes)); }
 
     template <class T>
-    void add(const T& value) {
-        if constexpr (HasLaterFields<T>) {
-            each_field_in_use(value, [this](const auto& field) { this->add(field); });
-        } else if constexpr (HasFields<const T>) {
-            std::apply([this](const auto&... field) { (this->add(field), ...); }, fields(value));
-        } else if constexpr (std::is_enum_v<T>) {
-            add_word(static_cast<std::uint64_t>(value));
-        } else if constexpr (std::is_arithmetic_v<T>) {
-            add_word(static_cast<std::uint64_t>(value));
-        } else {
-            add_value(value);
-        }
-    }
+    void add(const T& value);
 
 private:
     void add_value(const std::string& text) {
@@ -126,5 +114,21 @@ private:
 
     std::uint64_t state_ = 0;
 };
+
+// It is not inline, so that `extern template` keeps other sources from compiling it.
+template <class T>
+void TraceHash::add(const T& value) {
+    if constexpr (HasLaterFields<T>) {
+        each_field_in_use(value, [this](const auto& field) { this->add(field); });
+    } else if constexpr (HasFields<const T>) {
+        std::apply([this](const auto&... field) { (this->add(field), ...); }, fields(value));
+    } else if constexpr (std::is_enum_v<T>) {
+        add_word(static_cast<std::uint64_t>(value));
+    } else if constexpr (std::is_arithmetic_v<T>) {
+        add_word(static_cast<std::uint64_t>(value));
+    } else {
+        add_value(value);
+    }
+}
 
 }  // namespace shoal

@@ -1,7 +1,6 @@
 # Compose files: text in, a project out (README.md).
-find_package(nlohmann_json REQUIRED)
 find_package(valijson REQUIRED)
-shoal_library(compose COLD FOLDERS yaml loader fields labels UNITS ".*/"
+shoal_library(compose EXTERN json COLD FOLDERS yaml loader fields labels UNITS ".*/"
     DEPENDS shoal::api shoal::job shoal::base nlohmann_json::nlohmann_json valijson external::yaml)
 
 # The schema becomes part of the program, in pieces that any compiler takes for a literal.

@@ -1,10 +1,9 @@
 # The sockets, keys and files around one agent, in two libraries: the client of registries uses the lower
 # one, and the upper one uses that client. tests/house/layers.py checks the order of the folders.
-find_package(nlohmann_json REQUIRED)
 find_path(SHOAL_ASIO_INCLUDE asio.hpp REQUIRED)
 set(precompiled <asio/io_context.hpp> <asio/ip/tcp.hpp> <asio/steady_timer.hpp> <nlohmann/json.hpp>)
 
-shoal_library(adapters FOLDERS sys identity net http dns logs volumes oci
+shoal_library(adapters EXTERN fmt json FOLDERS sys identity net http dns logs volumes oci
     DEPENDS shoal::base shoal::os shoal::agent shoal::catalog shoal::api shoal::version external::sodium
     nlohmann_json::nlohmann_json external::spdlog external::yaml external::http_parser external::ldns Threads::Threads
     OpenSSL::Crypto
@@ -17,7 +16,7 @@ target_compile_definitions(shoal_adapters PUBLIC ASIO_STANDALONE ASIO_NO_DEPRECA
     ASIO_SEPARATE_COMPILATION ASIO_HAS_STD_ALIGNED_ALLOC=1)
 shoal_sanitized_objects(adapters)
 
-shoal_library(host FOLDERS runtime view images copies core router features faces daemon
+shoal_library(host EXTERN fmt json FOLDERS runtime view images copies core router features faces daemon
     DEPENDS shoal::adapters shoal::access shoal::rocks shoal::registry shoal::copier shoal::gateway shoal::ui
     external::timezone OpenSSL::SSL
     UNITS "(runtime|view|images|copies)/" "(router|daemon)/" "features/(jobs|offers|replicas|images)/"

@@ -1,6 +1,5 @@
-#include "node/base/wire.h"
 #include "node/job/sealed.h"
-#include "node/job/spec.h"
+#include "node/job/wire_codecs.h"
 
 #include <utility>
 
@@ -37,3 +36,10 @@ Result<Spec> decode(ByteView bytes) {
 }
 
 }  // namespace shoal::job
+
+template void shoal::wire::pack(Packer&, const job::Spec&);
+template void shoal::wire::pack(Packer&, const job::Template&);
+template void shoal::wire::unpack(const msgpack::object&, job::Spec&);
+template void shoal::wire::unpack(const msgpack::object&, job::Template&);
+template void shoal::TraceHash::add(const job::Spec&);
+template void shoal::TraceHash::add(const job::Template&);

@@ -1,2 +1,2 @@
 # Kubernetes manifests: text in, a project out (README.md).
-shoal_library(manifests COLD DEPENDS shoal::compose)
+shoal_library(manifests EXTERN json COLD DEPENDS shoal::compose)

@@ -1,6 +1,6 @@
 #include "placement/model/codec.h"
 
-#include "node/base/wire.h"
+#include "node/job/wire_codecs.h"
 #include "placement/model/certificate.h"
 #include "placement/model/ledger.h"
 #include "placement/model/node_settings.h"
@@ -99,3 +99,7 @@ Result<Promise> decode_promise(ByteView bytes) {
 }
 
 }  // namespace shoal::placement
+
+// node/agent/recording.cpp uses these too.
+template void shoal::wire::pack(Packer&, const placement::Message&);
+template void shoal::wire::unpack(const msgpack::object&, placement::Message&);

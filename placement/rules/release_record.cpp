@@ -1,7 +1,7 @@
 #include "placement/rules/release_record.h"
 
 #include "node/base/mutant.h"
-#include "node/base/wire.h"
+#include "node/job/wire_codecs.h"
 #include "placement/model/in_force.h"
 
 #include <algorithm>

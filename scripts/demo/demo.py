@@ -29,9 +29,9 @@ def refuse_early(shoal: str) -> None:
                  "demo: without root, with simulated containers: scripts/three-nodes up")
     missing = {package for program, package in PROGRAMS.items() if not shutil.which(program)}
     if missing:
-        sys.exit(f"demo: not installed: {' '.join(sorted(missing))}. Run: ./dev setup test")
+        sys.exit(f"demo: not installed: {' '.join(sorted(missing))}. Run: ./dev setup run")
     if not os.access(shoal, os.X_OK):
-        sys.exit(f"demo: there is no {shoal}. Run: ./dev build")
+        sys.exit(f"demo: there is no {shoal}. Run: ./dev build dev")
 
 
 def verdict(figures: Mapping[str, float], left: int) -> tuple[bool, str]:
@@ -47,7 +47,7 @@ def verdict(figures: Mapping[str, float], left: int) -> tuple[bool, str]:
 
 
 def main() -> None:
-    shoal = os.environ.get("SHOAL", os.path.join(ROOT, "build/release/cli/shoal"))
+    shoal = os.environ.get("SHOAL", os.path.join(ROOT, "build/dev/cli/shoal"))
     refuse_early(shoal)
     world = World(os.environ.get("SHOAL_DEMO_RUN"))
     if world.swept:

@@ -42,10 +42,11 @@ build() {
     }
     case $preset in
         release) need build ;;
+        dev) need run ;;
         arm64) need arm64 ;;
         *) need test ;;
     esac
-    if [ $# -eq 0 ] && [[ $preset =~ ^(release|arm64)$ ]]; then set -- shoal; fi
+    if [ $# -eq 0 ] && [[ $preset =~ ^(dev|release|arm64)$ ]]; then set -- shoal; fi
     compile "$preset" "$@"
     local program
     for program in "$root/build/$preset/cli/shoal" "$root/build/$preset/chaos/shoal-sim"; do
@@ -64,14 +65,27 @@ run_tests() {
         --output-on-failure "$@"
 }
 
+# check [LIBRARY]: with a library, only its unit tests.
 check() {
     local started=$SECONDS
+    [ $# -le 1 ] || usage 'check takes at most one library'
+    [ $# -eq 0 ] || grep -qxF -- "$1" <(tested_libraries) ||
+        usage "no library '$1' has unit tests; these have: $(tested_libraries | xargs)"
     need test
-    check_format
-    compile release test_programs shoal-sim
-    run_tests release 'unit|house'
-    "$root/build/release/chaos/shoal-sim" --nodes 5 --seed 1
+    if [ $# -eq 1 ]; then
+        compile dev "$1_tests"
+        run_tests dev unit -R "^$1\.unit$"
+    else
+        check_format
+        compile dev test_programs shoal-sim
+        run_tests dev 'unit|house'
+        "$root/build/dev/chaos/shoal-sim" --nodes 5 --seed 1
+    fi
     say "check: all good after $((SECONDS - started)) s"
+}
+
+tested_libraries() {
+    find tests -name CMakeLists.txt -exec sed -n '/ LABEL /!s/^shoal_tests(\([a-z_]*\) .*/\1/p' {} + | sort
 }
 
 # By folder, not by git: an exported tree has no repository.

@@ -7,8 +7,8 @@ play() {
     "$root/scripts/play/play.py" --check "$@"
     have_root || die 'this creates real containers and networks, and needs root: sudo ./dev play. Without root: scripts/three-nodes up'
     if [ -z "${SHOAL:-}" ]; then
-        need test >&2
-        compile release shoal >&2
+        need run >&2
+        compile dev shoal >&2
     fi
     mkdir -p "$kept"  # before root does, and has it
     # Where `shoal up` looks for the files people name.
@@ -22,6 +22,7 @@ play() {
 # Pictures of every screen of the web page, with 3 and with 100 nodes. One of them is the README's.
 screenshots() {
     local directory=$root/build/screenshots
+    need test
     rm -rf "$directory" && mkdir -p "$directory"
     (play 3 -- node "$root/ui/tests/screenshots.mjs" "$directory")
     cp "$directory/broken-overview-light.png" "$root/docs/web-page.png"

@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154  # root comes from ./dev
-# Seven sets of packages, each fetched only by the verb that needs it. Nothing is ever removed, no
+# Eight sets of packages, each fetched only by the verb that needs it. Nothing is ever removed, no
 # service started, Docker never touched.
 
 build_packages=(g++ cmake ninja-build pkg-config ccache mold git esbuild
@@ -7,11 +7,11 @@ build_packages=(g++ cmake ninja-build pkg-config ccache mold git esbuild
     libexpected-dev libcli11-dev libyaml-cpp-dev nlohmann-json3-dev libvalijson-dev libhttp-parser-dev
     libcurl4-openssl-dev libssl-dev libldns-dev libarchive-dev liblzma-dev libtomlplusplus-dev libxxhash-dev
     libgrpc++-dev protobuf-compiler-grpc libprotobuf-dev protobuf-compiler)
-test_packages=(libgtest-dev libgmock-dev librapidcheck-dev python3 valgrind
-    openssl clang libclang-rt-dev clang-tidy binutils mmdebstrap debian-archive-keyring
-    shellcheck flake8 mypy rsync xfsprogs
-    nftables netbase tzdata wireguard-tools wireguard-go iproute2 iptables bind9-dnsutils curl e2fsprogs
-    containerd runc busybox-static musl-tools restic openssh-client procps
+# The demo and the playground: the compiler of the preset `dev`, and what their nodes run.
+run_packages=(clang python3 nftables netbase tzdata wireguard-tools wireguard-go iproute2 iptables curl procps
+    containerd runc busybox-static restic mmdebstrap debian-archive-keyring)
+test_packages=(libgtest-dev libgmock-dev librapidcheck-dev valgrind openssl libclang-rt-dev clang-tidy binutils
+    shellcheck flake8 mypy rsync xfsprogs bind9-dnsutils e2fsprogs musl-tools openssh-client
     chromium-headless-shell fonts-dejavu-core)
 bench_packages=(iproute2 python3)
 # Making and judging the Debian package; the root it is tried in.
@@ -65,13 +65,14 @@ warn_of_distribution() {
 packages_of() {
     case $1 in
         build) printf '%s\n' "${build_packages[@]}" ;;
-        test) printf '%s\n' "${build_packages[@]}" "${test_packages[@]}" ;;
+        run) printf '%s\n' "${build_packages[@]}" "${run_packages[@]}" ;;
+        test) packages_of run && printf '%s\n' "${test_packages[@]}" ;;
         package) printf '%s\n' "${build_packages[@]}" "${package_packages[@]}" ;;
         arm64) printf '%s\n' "${build_packages[@]}" "${package_packages[@]}" "${arm64_packages[@]}" ;;
         vm) printf '%s\n' "${build_packages[@]}" "${package_packages[@]}" "${vm_packages[@]}" ;;
         vm-arm64) packages_of arm64 && printf '%s\n' "${arm64_vm_packages[@]}" ;;
         bench) printf '%s\n' "${build_packages[@]}" "${bench_packages[@]}" ;;
-        *) usage "no set '$1'; there are build, test, package, arm64, vm, vm-arm64 and bench" ;;
+        *) usage "no set '$1'; there are build, run, test, package, arm64, vm, vm-arm64 and bench" ;;
     esac
 }
 
@@ -146,7 +147,7 @@ need() {
 }
 
 unpacked_for() {
-    page_packages
+    page_packages "$1"
     has_apt || return 0
     protos
     case $1 in
@@ -155,6 +156,7 @@ unpacked_for() {
             arm64_sysroot
             [ -x "$static_emulator" ] || unpack "$kept/emulator" "${emulator_packages[@]}"
             ;;
+        run) gateway_programs ;;
         bench)
             peers
             gateway_programs
@@ -233,23 +235,26 @@ gateway_programs() {
     chmod +x "$target/bin/haproxy"
 }
 
-# What the web page is made of and checked with: ui/package-lock.json.
+# page_packages SET: what the web page is made of (ui/package-lock.json). Only the set `test` needs its checkers.
 page_packages() {
-    local target
+    local target options=()
     target=$kept/ui-$(sha256sum <"$root/ui/package-lock.json" | cut -c1-16)
-    npm_packages "$root/ui" "$target" 'the packages of the web page'
+    if [ "$1" != test ] && [ ! -e "$target/whole" ]; then
+        target+=-build options=(--omit=dev)
+    fi
+    npm_packages "$root/ui" "$target" 'the packages of the web page' "${options[@]}"
     [ "$(readlink "$root/ui/node_modules")" = "$target/node_modules" ] ||
         ln -sfn "$target/node_modules" "$root/ui/node_modules"
 }
 
-# From the npm registry, with the exact versions of everything below them.
+# npm_packages SOURCE TARGET WHAT [OPTION..]: from the npm registry, with the exact versions of everything below them.
 npm_packages() {
     local wanted=$1 target=$2
     cmp -s "$wanted/package-lock.json" "$target/package-lock.json" && [ -e "$target/whole" ] && return
     if ! command -v npm >/dev/null && has_apt; then install_quietly nodejs npm; fi
     say "fetching into $target: $3"
     rm -rf "$target" && mkdir -p "$target" && cp "$wanted"/package*.json "$target"
-    (cd "$target" && npm ci --ignore-scripts --no-audit --no-fund >/dev/null) || die 'npm could not fetch them'
+    (cd "$target" && npm ci --ignore-scripts --no-audit --no-fund "${@:4}" >/dev/null) || die 'npm could not fetch them'
     touch "$target/whole"
 }
 

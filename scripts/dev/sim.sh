@@ -28,7 +28,7 @@ sim() {
 # How much a simulated node costs; --long adds the large cluster, which takes many minutes.
 bench() {
     case ${1:-} in
-        data | docker | first-light | gateway | membership | images | large | network | page | registry | \
+        build | data | docker | first-light | gateway | membership | images | large | network | page | registry | \
             schedulers | schedules)
             "bench_${1/-/_}" "${@:2}"
             return
@@ -39,6 +39,11 @@ bench() {
     bench_sim '5 nodes' --nodes 5 --seeds 40
     bench_sim '100 nodes, full stack' --nodes 100 --seeds 3
     [ "${1:-}" != --long ] || bench_sim '1000 nodes, 10 records each' --nodes 1000 --records 10 --seed 1 --duration 5
+}
+
+bench_build() {
+    need test
+    python3 -B scripts/dev/build_time/measure.py --jobs "$(jobs_count)" "$@"
 }
 
 # What standbys, a move and a takeover cost a real database.
@@ -223,7 +228,7 @@ fuzz_one() {
 # Does what README.md promises hold, with real containers? Said at once when it cannot be tried.
 demo() {
     have_root || die 'the demo creates real containers and networks, and needs root: sudo ./dev demo. Without root: scripts/three-nodes up'
-    need test
-    compile release shoal >&2
-    as_root 'the demo with real containers' scripts/demo/demo.py
+    need run
+    compile dev shoal >&2
+    as_root 'the demo with real containers' env SHOAL="${SHOAL:-$root/build/dev/cli/shoal}" scripts/demo/demo.py
 }

@@ -70,9 +70,9 @@ def refuse_early(shoal: str) -> None:
                "play: without root, with simulated containers: scripts/three-nodes up", 1)
     missing = {package for program, package in PROGRAMS.items() if not shutil.which(program)}
     if missing:
-        refuse(f"not installed: {' '.join(sorted(missing))}. Run: ./dev setup test", 1)
+        refuse(f"not installed: {' '.join(sorted(missing))}. Run: ./dev setup run", 1)
     if not os.access(shoal, os.X_OK):
-        refuse(f"there is no {shoal}. Run: ./dev build", 1)
+        refuse(f"there is no {shoal}. Run: ./dev build dev", 1)
 
 
 def servers_archive(make: bool) -> str:
@@ -92,7 +92,7 @@ def main(words: list[str]) -> int:
         parse(words[1:])
         return 0
     wish = parse(words)
-    shoal = os.environ.get("SHOAL") or os.path.join(ROOT, "build/release/cli/shoal")
+    shoal = os.environ.get("SHOAL") or os.path.join(ROOT, "build/dev/cli/shoal")
     refuse_early(shoal)
     archive = servers_archive(make=wish.servers)
     # What ssh does: a terminal where a person sits, and plain files for scripts.

@@ -1,4 +1,4 @@
-shoal_tests(cli RECURSE UNITS "(deploy|data|images)/" ".*" DEPENDS shoal::cli)
+shoal_tests(cli EXTERN json RECURSE UNITS "(deploy|data|images)/" ".*" DEPENDS shoal::cli)
 if(TARGET cli_tests)
     # A program of their own would cost more to compile than these tests.
     target_sources(cli_tests PRIVATE ${PROJECT_SOURCE_DIR}/tests/os/process_test.cpp)

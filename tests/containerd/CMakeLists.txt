@@ -9,7 +9,7 @@ add_custom_command(OUTPUT ${image} ${saved}
     DEPENDS make_image.py COMMENT "an image out of busybox" VERBATIM)
 add_custom_target(containerd_test_image DEPENDS ${image} ${saved})
 
-shoal_tests(containerd LABEL containerd RUNNER ${world} DEPENDS shoal::containerd)
+shoal_tests(containerd EXTERN json LABEL containerd RUNNER ${world} DEPENDS shoal::containerd)
 add_dependencies(containerd_tests containerd_test_image)
 target_sources(containerd_tests PRIVATE private_containerd.cpp fake_containerd.cpp)
 target_link_libraries(containerd_tests PRIVATE external::grpc)

@@ -1,1 +1,1 @@
-shoal_tests(host RECURSE UNITS "(net|http|dns)/" "(identity|logs|oci|sys|volumes)/" ".*" DEPENDS shoal::host rapidcheck)
+shoal_tests(host EXTERN json RECURSE UNITS "(net|http|dns)/" "(identity|logs|oci|sys|volumes)/" ".*" DEPENDS shoal::host rapidcheck)

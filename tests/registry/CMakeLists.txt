@@ -1,7 +1,6 @@
 # What only computes, and the client against real and false registries on loopback.
-find_package(nlohmann_json REQUIRED)
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
-shoal_tests(registry DEPENDS shoal::registry)
+shoal_tests(registry EXTERN json DEPENDS shoal::registry)
 
 # The client, one command a line: the tests in Python have it pull from servers of theirs.
 add_executable(registry_client client.cpp)

@@ -3,7 +3,7 @@
 include(${PROJECT_SOURCE_DIR}/cmake/containerd_protos.cmake)
 shoal_containerd_protos(shoal_containerd_api)
 
-shoal_library(containerd FOLDERS client common images mounts exec names
+shoal_library(containerd EXTERN fmt json FOLDERS client common images mounts exec names
     UNITS "(common|images|mounts)/" "(exec|names)/|[^/]*$"
     DEPENDS shoal::host shoal::network
     PRECOMPILE <asio/io_context.hpp> <asio/post.hpp> <filesystem> <nlohmann/json.hpp>)

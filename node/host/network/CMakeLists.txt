@@ -1,5 +1,4 @@
 # The container network of one node: a library of its own, without a loop, a thread or the daemon.
-find_package(nlohmann_json REQUIRED)
-shoal_library(network FOLDERS rules netlink UNITS ".*" DEPENDS shoal::base shoal::os)
+shoal_library(network EXTERN json FOLDERS rules netlink UNITS ".*" DEPENDS shoal::base shoal::os)
 target_link_libraries(shoal_network PRIVATE nlohmann_json::nlohmann_json Threads::Threads)
 shoal_sanitized_objects(network)

@@ -46,6 +46,17 @@ class Tidy:
         self.files = frozenset(files)
         self.lines = lines
 
+    def check(self, paths: Sequence[str]) -> Findings:
+        """What is found in these files, including the headers that a source borrows from others of its unit."""
+        found = self.look(paths)
+        for path in paths:
+            if len(paths) > 1 and path.endswith(".cpp") and path not in found:
+                flags = self.compiled.own.get(path, self.compiled.flags)
+                ran = self._run(COMPILER, "-fsyntax-only", "-w", *flags, path)
+                if ran.returncode != 0:
+                    found[path] = [f"{path} does not compile by itself:\n{ran.stdout[:2000]}"]
+        return found
+
     def look(self, paths: Sequence[str]) -> Findings:
         """What is found in these files."""
         apart: list[str] = []
@@ -142,7 +153,7 @@ def check(tidy: Tidy, paths: Sequence[str], verdicts: Verdicts) -> tuple[set[str
     wrong: set[str] = set()
     pool = concurrent.futures.ThreadPoolExecutor(AT_ONCE)
     try:
-        running = {pool.submit(tidy.look, batch): batch for batch in batches(paths)}
+        running = {pool.submit(tidy.check, batch): batch for batch in batches(paths)}
         for done in concurrent.futures.as_completed(running):
             try:
                 found = done.result()
