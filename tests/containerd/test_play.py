@@ -18,6 +18,7 @@ from test_demo import machine
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 DEV = os.path.join(ROOT, "dev")
 PROJECT = os.path.join(ROOT, "scripts/play/compose.yaml")
+PAGE = os.path.join(ROOT, "docs/start/playground.md")
 # Fails with what it saw last if a node never stands as it should.
 ACTS = """
 stands() {
@@ -101,9 +102,9 @@ class Play(unittest.TestCase):
         ran = play("1", "--", "no-such-program")
         self.assertEqual((ran.returncode, ran.stderr), (127, "play: no-such-program: No such file or directory\n"))
 
-    def test_the_project_that_the_readme_shows_comes_up(self):
-        with open(PROJECT, encoding="utf-8") as file, open(os.path.join(ROOT, "README.md"), encoding="utf-8") as readme:
-            self.assertIn(f"```yaml\n{file.read()}```", readme.read())
+    def test_the_project_that_the_manual_shows_comes_up(self):
+        with open(PROJECT, encoding="utf-8") as file, open(PAGE, encoding="utf-8") as page:
+            self.assertIn(f"```yaml\n{file.read()}```", page.read())
         ran = play("--", "sh", "-ec", f"""
             shoal up -y {PROJECT}
             until shoal logs -q shop/visitor | grep -x 'shop-web-[012]'; do sleep 0.1; done
