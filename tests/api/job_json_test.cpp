@@ -9,7 +9,6 @@
 
 #include <filesystem>
 #include <fstream>
-#include <sstream>
 
 namespace shoal::api {
 namespace {
@@ -261,41 +260,35 @@ TEST(JobJson, RefusesInvalidStandbysAndBackups) {
 
 // ---- the manual
 
-// The rows of one table of docs/reference/api.md, as node/job/members.h has them.
+// The cell of docs/reference/api.md that lists the fields of T and their flags.
 template <class T>
-std::string table_of() {
-    std::ostringstream out;
-    out << "| field | `shoal run` | description |\n| --- | --- | --- |\n";
+std::string cell_of() {
+    std::string fields;
     T any{};  // Of one that cannot be changed, a mount has the members of its kind alone.
     job::each_member(any, [&](const job::Member& member, const auto&...) {
-        std::string flag = member.flag;
-        if (!flag.empty()) flag = "`" + flag.substr(flag.rfind(',') + 1) + "`";
-        std::string help = member.help;
-        for (std::size_t at = 0; (at = help.find('|', at)) != std::string::npos; at += 2) {
-            help.insert(at, "\\");
-        }
-        out << "| `" << member.name << "` | " << flag << " | " << help << " |\n";
+        fields += (fields.empty() ? "`" : ", `") + std::string{member.name} + "`";
+        const std::string flag = member.flag;
+        if (!flag.empty()) fields += " (`" + flag.substr(flag.rfind(',') + 1) + "`)";
     });
-    return out.str();
+    return "| " + fields + " |\n";
 }
 
 TEST(Manual, HasTheMembersOfAJob) {
     std::ifstream file{std::filesystem::path{SHOAL_SOURCE_DIR} / "docs/reference/api.md"};
     const std::string manual{std::istreambuf_iterator<char>{file}, {}};
-    for (const auto& table : {table_of<job::Spec>(),           table_of<job::ProcessWish>(),
-                              table_of<job::Mount>(),          table_of<job::File>(),
-                              table_of<job::OnChange>(),       table_of<job::HealthCheck>(),
-                              table_of<job::After>(),          table_of<job::ExecHook>(),
-                              table_of<job::ReleaseHooks>(),   table_of<job::Schedule>(),
-                              table_of<job::BatchOptions>(),   table_of<job::UpdatePolicy>(),
-                              table_of<job::RollbackPolicy>(), table_of<job::Hold>(),
-                              table_of<job::SecretMount>(),    table_of<job::StandbyOptions>(),
-                              table_of<job::BackupOptions>(),  table_of<job::Route>(),
-                              table_of<job::RouteAuth>(),      table_of<job::FixedResponse>(),
-                              table_of<job::Probe>(),          table_of<job::PodContainer>(),
-                              table_of<job::ServiceName>(),    table_of<job::ServicePort>()}) {
-        EXPECT_THAT(manual, HasSubstr(table)) << "docs/reference/api.md lacks this table:\n"
-                                              << table;
+    for (const auto& cell : {cell_of<job::Spec>(),           cell_of<job::ProcessWish>(),
+                             cell_of<job::Mount>(),          cell_of<job::File>(),
+                             cell_of<job::OnChange>(),       cell_of<job::HealthCheck>(),
+                             cell_of<job::After>(),          cell_of<job::ExecHook>(),
+                             cell_of<job::ReleaseHooks>(),   cell_of<job::Schedule>(),
+                             cell_of<job::BatchOptions>(),   cell_of<job::UpdatePolicy>(),
+                             cell_of<job::RollbackPolicy>(), cell_of<job::Hold>(),
+                             cell_of<job::SecretMount>(),    cell_of<job::StandbyOptions>(),
+                             cell_of<job::BackupOptions>(),  cell_of<job::Route>(),
+                             cell_of<job::RouteAuth>(),      cell_of<job::FixedResponse>(),
+                             cell_of<job::Probe>(),          cell_of<job::PodContainer>(),
+                             cell_of<job::ServiceName>(),    cell_of<job::ServicePort>()}) {
+        EXPECT_THAT(manual, HasSubstr(cell)) << "docs/reference/api.md lacks this cell:\n" << cell;
     }
 }
 

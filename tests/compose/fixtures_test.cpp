@@ -260,8 +260,31 @@ std::string short_name(const Finding& finding) {
     return to_string(path);
 }
 
+// Names that share a table row because their other cells are equal, in order of first appearance.
+struct Group {
+    std::string cells;
+    std::string names;
+};
+
+void add_name(std::vector<Group>& groups, const std::string& cells, const std::string& name) {
+    const auto found = std::ranges::find(groups, cells, &Group::cells);
+    if (found == groups.end()) {
+        groups.push_back({cells, name});
+    } else {
+        found->names += ", " + name;
+    }
+}
+
+std::string rows_of(const std::vector<Group>& groups) {
+    std::string out;
+    for (const auto& group : groups) {
+        out += "| " + group.names + " | " + group.cells + " |\n";
+    }
+    return out;
+}
+
 std::string table_of_files() {
-    std::string out = "| file | `up` | unsupported | ignored |\n| --- | --- | --- | --- |\n";
+    std::vector<Group> groups;
     for (const auto& fixture : fixtures()) {
         const auto project = load(source_of(fixture));
         std::set<std::string> refused;
@@ -276,20 +299,44 @@ std::string table_of_files() {
                 (is_refused(finding) ? refused : ignored).insert(name);
             }
         }
-        out += "| " + fixture.name + " | " +
-               (!project           ? "error"
-                : !refused.empty() ? "refuses"
-                : privileged       ? "runs with privileges"
-                                   : "runs") +
-               " | " + cell(refused) + " | " + cell(ignored) + " |\n";
+        const std::string verdict = !project           ? "error"
+                                    : !refused.empty() ? "refuses"
+                                    : privileged       ? "runs with privileges"
+                                                       : "runs";
+        add_name(groups, verdict + " | " + cell(refused) + " | " + cell(ignored), fixture.name);
+    }
+    return "| files | `up` | unsupported | ignored |\n| --- | --- | --- | --- |\n" +
+           rows_of(groups);
+}
+
+std::string key_of(const KeyRule& rule) {
+    std::string key{rule.pattern};
+    if (key.ends_with(".**")) key.resize(key.size() - 3);
+    return key;
+}
+
+std::string table_of_supported_keys() {
+    std::vector<Group> groups;
+    for (const auto& rule : key_rules()) {
+        if (rule.pattern.empty() || rule.treatment != Treatment::Honoured) continue;
+        const auto key = key_of(rule);
+        const auto dot = key.rfind('.');
+        const auto name = key.substr(dot + 1);
+        if (name == "*" || name == kItem) continue;
+        add_name(groups, dot == std::string::npos ? "top level" : "`" + key.substr(0, dot) + "`",
+                 "`" + name + "`");
+    }
+    std::string out = "| parent | supported keys |\n| --- | --- |\n";
+    for (const auto& group : groups) {
+        out += "| " + group.cells + " | " + group.names + " |\n";
     }
     return out;
 }
 
-std::string table_of_keys() {
-    std::string out = "| key | status | notes |\n| --- | --- | --- |\n";
+std::string table_of_other_keys() {
+    std::vector<Group> groups;
     for (const auto& rule : key_rules()) {
-        if (rule.pattern.empty()) continue;
+        if (rule.pattern.empty() || rule.treatment == Treatment::Honoured) continue;
         std::string why{rule.why};
         if (!rule.as_is.empty()) {
             std::istringstream values{std::string{rule.as_is}};
@@ -301,11 +348,10 @@ std::string table_of_keys() {
         }
         if (!rule.harmless_as.empty())
             why += "; ignored without a warning as `" + std::string{rule.harmless_as} + "`";
-        std::string key{rule.pattern};
-        if (key.ends_with(".**")) key.resize(key.size() - 3);
-        out += "| `" + key + "` | " + std::string{to_string(rule.treatment)} + " | " + why + " |\n";
+        add_name(groups, std::string{to_string(rule.treatment)} + " | " + why,
+                 "`" + key_of(rule) + "`");
     }
-    return out;
+    return "| keys | status | notes |\n| --- | --- | --- |\n" + rows_of(groups);
 }
 
 void replace_between(std::string& text, const std::string& name, const std::string& table) {
@@ -322,7 +368,8 @@ TEST(Document, HasTheTablesOfThisCode) {
     const auto path = std::filesystem::path{SHOAL_SOURCE_DIR} / "docs/reference/compose.md";
     auto text = read_whole(path);
     replace_between(text, "files", table_of_files());
-    replace_between(text, "keys", table_of_keys());
+    replace_between(text, "keys", table_of_other_keys());
+    replace_between(text, "supported", table_of_supported_keys());
     expect_file(path, text);
 }
 

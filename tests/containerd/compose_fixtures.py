@@ -11,7 +11,7 @@ VARIABLE = re.compile(r"\$\{(\w+)")
 MISSING = re.compile(r": (/\S+): No such file or directory$", re.MULTILINE)
 REFUSED = re.compile(r":\d+:\d+: (?:unsupported|(not supported yet)): (.*)$", re.MULTILINE)
 EXPECTED = re.compile(r"^(?:unsupported|(not yet)): (.*)$", re.MULTILINE)
-ROW = re.compile(r"^\| (\S+) \| ([^|`]+) \|", re.MULTILINE)
+ROW = re.compile(r"^\| ([^|]+) \| ([^|`]+) \|", re.MULTILINE)
 
 
 class Fixture:
@@ -94,5 +94,5 @@ def documented():
     """name -> verdict, of the table for people; privileges aside, which are a node's to give."""
     with open(os.path.join(SOURCE, "docs/reference/compose.md"), encoding="utf-8") as file:
         table = file.read().partition("<!-- begin files -->")[2].partition("<!-- end files -->")[0]
-    return {name: said.strip().removesuffix(" with privileges") for name, said in ROW.findall(table)
-            if name not in ("file", "---")}
+    return {name: said.strip().removesuffix(" with privileges") for names, said in ROW.findall(table)
+            for name in names.split(", ") if name not in ("files", "---")}

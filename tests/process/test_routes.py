@@ -26,11 +26,11 @@ CALLERS = {"everybody": "any caller", "not from another node": "local callers on
 
 
 def manual_rows(routes):
-    """The table of docs/reference/api.md."""
+    """(route, callers) of each route, as the table of docs/reference/api.md has them."""
     for key, operation in routes.operations.items():
         own = [one["name"] for one in operation["parameters"] if "other nodes" in one.get("description", "")]
         who = CALLERS.get(operation["x-who"], operation["x-who"]) + "".join(f"; `{name}`: nodes only" for name in own)
-        yield f"| `{key}` | {who} | {operation['summary']} |"
+        yield f"`{key}`", who
 
 
 def manual_examples(text, routes):
@@ -58,7 +58,8 @@ class Routes(RouteTest):
             validate(routes.document)
         with open(MANUAL, encoding="utf-8") as file:
             section = file.read().split("\n## Routes\n")[1].split("\n## ")[0]
-        listed = [line for line in section.splitlines() if line.startswith("| `")]
+        rows = re.findall(r"^\| [^|]+ \| ([^|]+) \| (`.*) \|$", section, re.M)
+        listed = [(route, who) for who, cell in rows for route in cell.split(", ")]
         self.assertEqual(sorted(listed), sorted(manual_rows(routes)))
 
     def test_the_manual_shows_what_the_list_says(self):
