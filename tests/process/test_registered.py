@@ -214,13 +214,13 @@ class Registered(FacesTest):
             def do_GET(self):
                 self.send_response(200 if self.headers["X-Token"] == "sesame" else 401)
                 self.end_headers()
-            do_HEAD = do_GET
         url = f"https://127.0.0.1:{self.serve(Page, Certificates(self.root).sign('own'))}/"
         a, = self.with_faces("a")
         token = ("--check-header", "X-Token: sesame")
         for name, flags in (("both", (*token, "--check-insecure")), ("wary", token), ("mute", ("--check-insecure",))):
             ran = a.cli("service", "register", name, "--check-http", url, *flags)
             self.assertEqual(ran.code, 0, ran)
+        # The page does not support HEAD, so this check passes only with GET.
         check = {"HTTP": url, "Header": {"X-Token": ["sesame"]}, "TLSSkipVerify": True, "Method": "HEAD"}
 
         def register(**more):

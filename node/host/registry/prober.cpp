@@ -99,7 +99,7 @@ std::string failure_of(const RunningProbe& probe, CURLcode code) {
     return has_detail ? probe.error.data() : curl_easy_strerror(code);
 }
 
-// Reports the result of a hop. Returns true instead if a redirect is to be followed.
+// Reports the result of a hop. Returns true instead if another request is to follow.
 bool end_hop(RunningProbe& probe, CURLcode code) {
     constexpr int kProbeRedirectsMax = 10;
     ProbeResult result;
@@ -111,6 +111,10 @@ bool end_hop(RunningProbe& probe, CURLcode code) {
     const bool has_status = code == CURLE_RECV_ERROR && result.status >= 200;
     if (code != CURLE_OK && !has_status) {
         result.error = failure_of(probe, code);
+    } else if (probe.request.head && (result.status == 405 || result.status == 501)) {
+        // The server does not support HEAD. Release 0.2.0 sent GET for such a check, which passed.
+        probe.request.head = false;
+        return true;
     } else if (next != nullptr && probe.request.follow_redirects) {
         if (++probe.redirects > kProbeRedirectsMax) {
             result.error = "more than 10 redirects";
