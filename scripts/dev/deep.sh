@@ -3,9 +3,9 @@
 
 # A part takes at most ten minutes with all that it compiles beyond the release build. Split one that outgrows that.
 deep_parts=(daemon1 package host clang1 sim faces threads clang2 stacks containers cli clang3 seeds
-    mutants demo clang4 traces daemon2 clang5 operations clang6 soak databases clang7 data clang8 scale simulator fuzz
-    together)
-asked_parts=(tidy consul docker compose s3 arm64) # never in the gate
+    mutants demo clang4 traces released1 daemon2 clang5 operations clang6 released2 soak databases clang7 data clang8
+    released3 scale simulator fuzz together)
+asked_parts=(released tidy consul docker compose s3 arm64) # never in the gate
 
 # deep [PART..]: without any, all of them.
 deep() {
@@ -33,6 +33,29 @@ daemon_half() {
 
 deep_daemon1() { daemon_half 1; }
 deep_daemon2() { daemon_half 2; }
+
+# released_tests VERSION: the process tests of that release against today's programs. released_files selects some.
+released_tests() {
+    local built=$root/build/release
+    compile release shoal shoal-sim >&2
+    # shellcheck disable=SC2086  # a list of names
+    SHOAL=$built/cli/shoal SHOAL_SIM=$built/chaos/shoal-sim SHOAL_DAY_LATER=$built/tests/process/libday_later.so \
+        SHOAL_KILL_AT_STEP=$built/tests/process/libkill_at_step.so \
+        python3 -B scripts/dev/released/run.py --jobs $((2 * $(jobs_count))) "$1" ${released_files:-}
+}
+
+deep_released1() { released_tests 0.1.0; }
+deep_released2() { released_tests 0.2.0; }
+deep_released3() { released_tests 0.3.0; }
+
+# All releases. Each has its turn, whatever the others do.
+deep_released() {
+    local part failed=''
+    for part in "${deep_parts[@]}"; do
+        [[ $part != released* ]] || "$root/dev" test deep "$part" || failed+=" $part"
+    done
+    [ -z "$failed" ] || die "these parts failed:$failed"
+}
 
 # Tests with real containers, with the clients of containerd, of registries and of the kernel under the sanitizers.
 deep_containers() {
