@@ -53,24 +53,31 @@ std::optional<VolumeNames> volumes_in_files(Context& context, ComposeWords words
 }
 
 // The volumes that exist, without folders of the host and those that go with their job.
-Outcome<VolumeNames> stored_volumes(Context& context) {
-    const auto all = all_volumes(context, "find the volumes of the project");
-    if (!all) return failed(all.error());
+VolumeNames stored_volumes(const std::vector<Json>& volumes) {
     VolumeNames out;
-    for (const auto& volume : *all) {
+    for (const auto& volume : volumes) {
         if (volume.contains("path") || !text_at(volume, "job").empty()) continue;
         out.insert(text_at(volume, "volume"));
     }
     return out;
 }
 
-// Takes the volumes that other jobs mount out of `names`, and returns a line for each.
+// Takes the volumes that other jobs own or mount out of `names`, and returns a line for each.
 Outcome<std::vector<std::string>> spare_shared(Context& context, const std::vector<Json>& own,
+                                               const std::vector<Json>& volumes,
                                                VolumeNames& names) {
     const auto all = context.client.call({.wanted = "list the jobs", .path = "/v1/jobs"});
     if (!all) return failed(all.error());
     const auto own_names = texts_of(Json(own), "name");
     std::vector<std::string> out;
+    // The mounts of a job do not list its anonymous volumes.
+    for (const auto& volume : volumes) {
+        const auto owner = text_at(volume, "job");
+        const auto name = text_at(volume, "volume");
+        if (owner.empty() || std::ranges::count(own_names, owner) > 0 || names.erase(name) == 0)
+            continue;
+        out.push_back(fmt::format("volume {} stays, because it belongs to job '{}'", name, owner));
+    }
     for (const auto& name : texts_of(all->body, "name")) {
         if (names.empty() || std::count(own_names.begin(), own_names.end(), name) > 0) continue;
         const auto job = context.client.call({.wanted = "inspect " + name, .path = job_path(name)});
@@ -89,18 +96,18 @@ Outcome<std::vector<std::string>> spare_shared(Context& context, const std::vect
 
 Outcome<ProjectVolumes> project_volumes(Context& context, ComposeWords words,
                                         const ProjectName& project, const std::vector<Json>& jobs) {
-    const auto stored = stored_volumes(context);
-    if (!stored) return failed(stored.error());
+    const auto volumes = all_volumes(context, "find the volumes of the project");
+    if (!volumes) return failed(volumes.error());
     const auto declared = volumes_in_files(context, std::move(words), project);
     const auto mounted = volumes_of_jobs(jobs);
     VolumeNames names{mounted.begin(), mounted.end()};
     const auto prefix = project.name + "_";
     std::vector<std::string> unknown;
-    for (const auto& name : *stored) {
+    for (const auto& name : stored_volumes(*volumes)) {
         if (declared && declared->contains(name)) names.insert(name);
         if (!declared && !names.contains(name) && name.starts_with(prefix)) unknown.push_back(name);
     }
-    const auto shared = spare_shared(context, jobs, names);
+    const auto shared = spare_shared(context, jobs, *volumes, names);
     if (!shared) return failed(shared.error());
     ProjectVolumes out{.names = {names.begin(), names.end()}};
     const auto wanted = "remove all volumes of project '" + project.name + "'";

@@ -136,6 +136,11 @@ class Volumes(ProcessTest):
             ran = self.agent.cli(*words)
             self.assertEqual(ran.code, 0, ran)
         until(lambda: not self.agent.api("GET", "/v1/slots?ending=1")[1], "the other job has ended", self.agent)
+        self.up(SHOP.replace("COMMAND", "sleep 600").replace("name: shop", "name: guest")
+                .replace("{data: }", "{data: {name: %s}}" % volume["volume"]))
+        down = self.agent.cli("down", "-y", "-v", "-p", "guest")
+        self.assertEqual(down.code, 6, down)
+        self.assertIn("it belongs to job 'shop/db'", " ".join(down.err.split()))
         self.assertEqual(self.agent.cli("start", "shop").code, 0)
         self.assertEqual(self.agent.cli("exec", "shop/db", "cat", "/data/starts").out, "start\n" * 2)
 
