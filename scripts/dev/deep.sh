@@ -2,9 +2,9 @@
 # The deep tests: what takes minutes and seldom finds anything new. Each run of `./dev test` has one part.
 
 # A part takes at most ten minutes with all that it compiles beyond the release build. Split one that outgrows that.
-deep_parts=(daemon1 package host clang1 sim faces threads clang2 stacks containers cli clang3 seeds
-    mutants demo clang4 traces released1 daemon2 clang5 operations clang6 released2 soak databases clang7 data clang8
-    released3 scale simulator fuzz together)
+# Parts with real agents alternate with the others.
+deep_parts=(cli data mutants databases threads demo traces soak faces package simulator released2 scale daemon1 fuzz
+    released1 check released3 together host daemon2 operations sim containers seeds stacks)
 asked_parts=(released tidy consul docker compose s3 arm64) # never in the gate
 
 # deep [PART..]: without any, all of them.
@@ -127,24 +127,8 @@ deep_threads() {
     run_tests tsan network
 }
 
-# An eighth of all sources under the other compiler, each by itself: for its warnings, and for missing includes.
-clang_share() {
-    local objects
-    configure clang-debug
-    mapfile -t objects < <(ninja -C "$root/build/clang-debug" -t inputs all shoal-mutants | grep '\.cpp\.o$' |
-        awk -v share="$1" 'NR % 8 == share - 1')
-    [ ${#objects[@]} -gt 0 ] || die 'ninja has listed no sources'
-    ninja -C "$root/build/clang-debug" -j "$(jobs_count)" -k 0 "${objects[@]}"
-}
-
-deep_clang1() { clang_share 1; }
-deep_clang2() { clang_share 2; }
-deep_clang3() { clang_share 3; }
-deep_clang4() { clang_share 4; }
-deep_clang5() { clang_share 5; }
-deep_clang6() { clang_share 6; }
-deep_clang7() { clang_share 7; }
-deep_clang8() { clang_share 8; }
+# The loop for daily work, which also has clang's warnings about the tests.
+deep_check() { check; }
 
 # The other compiler's optimiser must not change the order of anything.
 deep_traces() { same_traces clang; }

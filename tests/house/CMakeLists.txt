@@ -21,6 +21,12 @@ foreach(name rules uniqueness purity licences lint gate package released)
     set_tests_properties(house.${name} PROPERTIES LABELS house TIMEOUT 900 ENVIRONMENT
         "SHOAL_SOURCE_DIR=${PROJECT_SOURCE_DIR};SHOAL_BINARY_DIR=${PROJECT_BINARY_DIR};SHOAL_CXX=${CMAKE_CXX_COMPILER};SHOAL_PROGRAMS=${programs};SHOAL_ARCHIVES=${archives};PYTHONDONTWRITEBYTECODE=1")
 endforeach()
+# The limits are those of the program that ships.
+if(TARGET shoal AND CMAKE_BUILD_TYPE STREQUAL "Release" AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    add_test(NAME house.build COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_build.py)
+    set_tests_properties(house.build PROPERTIES LABELS house TIMEOUT 900 ENVIRONMENT
+        "SHOAL_BINARY_DIR=${PROJECT_BINARY_DIR};SHOAL_CXX=${CMAKE_CXX_COMPILER};PYTHONDONTWRITEBYTECODE=1")
+endif()
 set_tests_properties(house.purity PROPERTIES LABELS "house;purity")
 foreach(library base membership store placement trust agent)
     add_dependencies(test_programs shoal_${library})

@@ -59,7 +59,7 @@ THIRD_PARTY = {
     "http_parser": ("node/host/http/",),
     "yaml-cpp/": ("node/host/", "node/compose/", "cli/", "tests/"),
     "valijson/": ("node/compose/loader/schema.",),
-    "nlohmann/": ("node/host/", "node/api/", "node/compose/", "cli/", "tests/"),
+    "nlohmann/": ("node/host/", "node/api/", "node/compose/", "cli/", "tests/", "cmake/libraries/json."),
     "CLI/": ("cli/", "chaos/", "node/host/daemon/"),
     "curl/": ("cli/", "node/host/registry/", "node/host/containerd/common/probe_"),
     "toml++/": ("node/host/registry/toml.h",),

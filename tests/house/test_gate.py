@@ -174,6 +174,16 @@ class Version(Checkout):
         self.command("sh", "-c", export)
         self.assertEqual(self.version(exported), "0.2.0")
 
+    def test_check_builds_and_tests_only_the_named_library(self):
+        self.write("tests/store/CMakeLists.txt", "shoal_tests(store DEPENDS shoal::store)\n")
+        for program in ("cmake", "ctest"):
+            self.write(f"bin/{program}", '#!/bin/sh\necho "$*" >>commands\n')
+            os.chmod(os.path.join(self.tree, "bin", program), 0o755)
+        self.assertIn("these have: store", self.dev("check", "stor", code=2))
+        self.dev("check", "store", PATH=f"{self.tree}/bin:{os.environ['PATH']}")
+        self.assertRegex(self.command("cat", "commands"),
+                         r"^--preset dev .*\n.* --target store_tests\n.*/build/dev .* -R \^store\\.unit\$$")
+
 
 class Setup(Checkout):
     def setup(self, release, **more):
@@ -188,6 +198,12 @@ class Setup(Checkout):
         said = self.setup('ID=ubuntu\nVERSION_ID="26.04"\n')
         for words in ("warning: this is ubuntu 26.04", "librocksdb-dev", "nothing is missing"):
             self.assertIn(words, said)
+
+    def test_the_demo_needs_no_package_that_only_tests_use(self):
+        self.write("os-release", 'ID=ubuntu\nVERSION_ID="26.04"\n')
+        listed = self.dev("setup", "run", DEV_OS_RELEASE=os.path.join(self.tree, "os-release")).split()
+        self.assertIn("containerd", listed)
+        self.assertFalse({"chromium-headless-shell", "valgrind", "clang-tidy", "libgtest-dev"} & set(listed))
 
     def test_without_apt_it_lists_and_installs_nothing(self):
         tools = os.path.join(self.root, "tools")

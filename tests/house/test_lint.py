@@ -64,6 +64,11 @@ class Lint(Checkout):
         self.assertNotIn("Old", said)
         self.assertNotIn("clang-diagnostic-error", said)
 
+    def test_a_source_must_not_borrow_declarations_from_another_of_its_unit(self):
+        for name, body in (("a", "1"), ("b", "in_a()"), ("c", "3"), ("d", "4")):
+            self.write(f"node/{name}.cpp", f"int in_{name}() {{ return {body}; }}\n")
+        self.assertIn("node/b.cpp does not compile by itself", self.lint(1))
+
     def test_only_what_changed_counts_and_is_looked_at_once(self):
         self.write("node/two.cpp", PROJECT["node/two.cpp"] + "int third() { return 3; }\n")
         self.commit()
