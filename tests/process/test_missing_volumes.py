@@ -98,7 +98,7 @@ class MissingVolumes(BackupTest):
     def test_no_backup_is_made_and_the_last_one_can_be_restored(self):
         a, = self.cluster("a")
         self.backup(a, "init", str(self.target))
-        self.run_job(a, "db", ["data"], {}, restart="always")
+        self.run_job(a, "db", ["data", "cache"], {"exclude": ["cache"]}, restart="always")
         self.run_job(a, "live", ["files"], {"from": "running"}, restart="always")
         saved = {self.saved(a, name, "rows")["id"] for name in ("data", "files")}
         self.boot_without_disk(a)
@@ -106,7 +106,7 @@ class MissingVolumes(BackupTest):
         for name in ("data", "files"):
             self.backup(a, "now", name, code=1)
         self.assertEqual({one["id"] for one in self.backup(a, "ls", "-o", "json").json()}, saved)
-        self.backup(a, "restore", "-y", "data.0")
+        self.assertIn("cache.0 is excluded from backups", self.backup(a, "restore", "-y", "data.0").err)
         until(lambda: self.healthy_on(a, "db"), "the replica runs", a)
         self.assertEqual((self.path(a, "data") / "file").read_text(), "rows")
 

@@ -3,6 +3,7 @@
 #include "node/host/copies/copies.h"
 #include "node/host/features/backups/actions.h"
 #include "node/host/sys/files.h"
+#include "node/host/volumes/directories.h"
 #include "placement/copies/queries.h"
 
 #include <fmt/format.h>
@@ -69,6 +70,26 @@ Result<Volumes> check_restore(const Task& task, const Snapshot& snapshot, const 
         if (emptied && task.as.empty()) add_lost_volumes(view, snapshot, *emptied);
         return emptied;
     });
+}
+
+// The excluded volumes of the group whose directories this node has lost. Replicas would wait for
+// them, because a used volume is never created again.
+Result<Volumes> missing_excluded_volumes(const Task& task, const Volumes& restored) {
+    std::string root;
+    auto excluded = task.worker->on_loop<Volumes>([&](Member& member) {
+        root = member.birth().volume_path;
+        const auto& view = member.cluster().view();
+        if (view.holder(restored.front()) != view.self) return Volumes{};
+        auto group = placement::group_around(view, view.self, restored.front());
+        std::erase_if(group, [&](const VolumeId& id) {
+            return !is_excluded(view, id) || std::ranges::count(restored, id) > 0;
+        });
+        return group;
+    });
+    if (excluded) {
+        std::erase_if(*excluded, [&](const VolumeId& id) { return volumes::is_there(root, id); });
+    }
+    return excluded;
 }
 
 // `attributes` is "UID GID MODE", or empty if the backup does not know the volume.
@@ -161,8 +182,11 @@ Result<json> restore_here(const Task& task, const std::vector<Backup>& run, Repo
         if (!done) return fail(done.error());
     }
     // The download may have taken hours.
-    const auto emptied = check_restore(task, run[0].snapshot, restored);
+    auto emptied = check_restore(task, run[0].snapshot, restored);
     if (!emptied) return fail(emptied.error());
+    const auto missing = missing_excluded_volumes(task, restored);
+    if (!missing) return fail(missing.error());
+    emptied->insert(emptied->end(), missing->begin(), missing->end());
     for (const auto& id : *emptied) {
         const auto name = job::to_string(id);
         const auto made = make_empty_root(parent + name, run[0].snapshot.value("excluded:" + name));
