@@ -4,20 +4,16 @@
 #include "store/store.h"
 
 #include <algorithm>
-#include <limits>
 #include <utility>
+#include <variant>
 
 namespace shoal::store {
 namespace {
 
 constexpr std::size_t kMiB = std::size_t{1024} * 1024;
-
-// In a tree, only the author's children acknowledge a write, and they may be cut off. A second wait
-// under this request ends after half the time, and then the write is sent to further members.
-constexpr std::uint64_t kResendRequest = std::numeric_limits<std::uint64_t>::max();
 constexpr std::size_t kResendMembers = 32;
 
-void resend(const WriteDone& write, const SharedMap& map, const NodeId& self,
+void resend(const Acks::Resend& write, const SharedMap& map, const NodeId& self,
             const std::vector<NodeId>& members, Effects& out) {
     const auto* held = map.held(write.key);
     if (held == nullptr) return;
@@ -171,19 +167,19 @@ void Store::await_acks(Instant now, const Write& write, VersionId version, std::
         .wanted = write.acks != 0 ? write.acks : count_members(peers_, config_.ack_copies),
         .demanded = write.acks != 0,
         .deadline = now + config_.ack_deadline};
-    acks_.wait(waiting);
-    if (!overlay_.is_tree() || write.acks > config_.ack_copies) return;
-    waiting.request = kResendRequest;
-    waiting.deadline = now + config_.ack_deadline / 2;
+    // In a tree, only the author's children acknowledge a write, and they may be cut off.
+    if (overlay_.is_tree() && write.acks <= config_.ack_copies) {
+        waiting.resend_at = now + config_.ack_deadline / 2;
+    }
     acks_.wait(std::move(waiting));
 }
 
 void Store::answer_finished(Instant now, Effects& out) {
-    for (auto& done : acks_.finished(now, peers_)) {
-        if (done.request != kResendRequest) {
-            out.push_back(std::move(done));
-        } else if (done.acked < done.wanted) {
-            resend(done, map_, self_, overlay_.present(), out);
+    for (auto& due : acks_.take_due(now, peers_)) {
+        if (auto* done = std::get_if<WriteDone>(&due)) {
+            out.push_back(std::move(*done));
+        } else {
+            resend(std::get<Acks::Resend>(due), map_, self_, overlay_.present(), out);
         }
     }
 }
