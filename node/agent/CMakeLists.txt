@@ -1,1 +1,1 @@
-shoal_library(agent DEPENDS shoal::membership shoal::store shoal::placement shoal::trust UNITS "choices|recording")
+shoal_library(agent DEPENDS shoal::membership shoal::store shoal::placement shoal::trust UNITS choices recording)
