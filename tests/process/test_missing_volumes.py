@@ -69,11 +69,12 @@ class MissingVolumes(BackupTest):
     def test_the_standby_keeps_the_data_and_can_take_over(self):
         holder, standby = self.with_standby("a", "b")
         disk = self.boot_without_disk(holder)
-        self.waits(standby, "data", f"shoal volume use data.0 --node {standby.name} --force")
+        remedy = f"volume use data.0 --node {standby.name} --copy {copy_directories(standby)[0].name} --force"
+        self.waits(standby, "data", remedy)
         self.shoal(holder, "volume", "sync", "data", code=1)
         self.shoal(holder, "volume", "mv", "data", standby.name, code=1)
         self.assert_standby_has_the_data(standby)
-        self.shoal(holder, "volume", "use", "data.0", "--node", standby.name, "--force", "-y")
+        self.shoal(holder, *remedy.split(), "-y")
         self.assertEqual(self.healthy_on(standby, "db"), [standby.name])
         self.assertEqual((self.path(standby, "data") / "file").read_text(), "rows")
         until(lambda: ready_standbys(standby) == [holder.name], "the former holder is the standby", *self.nodes)

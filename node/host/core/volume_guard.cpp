@@ -37,14 +37,18 @@ std::string remedy_for_lost_volume(const ClusterView& cluster, const job::Volume
                "', which keeps " + record->path + ", and deploy the job again";
     }
     for (const auto& copy : placement::usable_copies(view, id)) {
-        if (copy.node == view.self) continue;
-        return "if the data is lost, use the copy: shoal volume use " + name + " --node " +
-               view.name_of(copy.node) + " --force";
+        // A kept copy has older data, which only a person can judge.
+        if (copy.node == view.self || copy->state != placement::CopyState::Standby) continue;
+        return "if the data is lost, use the standby: shoal volume use " + name + " --node " +
+               view.name_of(copy.node) + " --copy " + placement::show_copy_id(copy->id) +
+               " --force";
     }
     const auto* backup = placement::backup_of(view, id);
     if (backup != nullptr && !backup->snapshot.empty()) {
         return "if the data is lost: shoal backup restore " + name;
     }
+    if (placement::has_copy(view, id))
+        return "'shoal volume inspect " + name + "' lists its copies";
     return "to start empty, remove the job" +
            (record != nullptr && !record->job.empty() ? ""
                                                       : ", run 'shoal volume rm " + name + "',") +
