@@ -77,7 +77,7 @@ void loss_40(Stage& stage) {
     lossy(stage, 40);
 }
 
-void known_in_seconds(Outcome& outcome) {
+void known_despite_loss(Outcome& outcome) {
     outcome.at_most("crash to all know, p99", percentile(outcome.all_verdict, 99), seconds{4});
     outcome.no_false_deaths();
     outcome.bytes_at_most(kLossyBytesMax);
@@ -110,16 +110,16 @@ std::vector<Scenario> bad_weather() {
         {"rapid-lossy", "1 % lose 80 % of what they send", "no oscillation", 1000, 1, 100,
          few_lossy, nothing_false},
         {"loss-0", "a calm minute, then hosts fall silent", "p99 4 s, 1500 B/s", 300, 2, 20, loss_0,
-         known_in_seconds},
+         known_despite_loss},
         {"loss-5", "the same, 5 % of all packets lost", "p99 4 s, 1500 B/s", 300, 2, 20, loss_5,
-         known_in_seconds},
+         known_despite_loss},
         {"loss-20", "the same, 20 % lost", "p99 4 s, 1500 B/s", 300, 2, 20, loss_20,
-         known_in_seconds},
+         known_despite_loss},
         {"loss-40", "the same, 40 % lost", "no false death", 300, 2, 20, loss_40, nothing_false},
         {"endurance", "an hour at 20 % loss for each seed", "no false death", 1000, 10, 20,
          endurance, nothing_false, true},
         {"ten-thousand", "10,000 nodes, and hosts fall silent", "p99 4 s", 10000, 1, 100, huge,
-         known_in_seconds, true},
+         known_despite_loss, true},
     };
 }
 

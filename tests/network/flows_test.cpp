@@ -13,7 +13,7 @@ using testing::SizeIs;
 const Ipv4 kService = *parse_ipv4("10.199.8.2");
 const Target kAnn{*parse_ipv4("192.0.2.1"), 20001};
 const Target kBob{*parse_ipv4("192.0.2.2"), 20001};
-const Target kLocal{*parse_ipv4("10.210.4.3"), 0};
+const Target kLocalTarget{*parse_ipv4("10.210.4.3"), 0};
 
 Translation sends_to(std::vector<Target> targets, std::set<Answerer> staying = {}) {
     Translation out{.address = kService, .staying = std::move(staying)};
@@ -56,10 +56,10 @@ TEST(Change, LeavesWhatStaysOpenAndSendsOthersElsewhere) {
 }
 
 TEST(Change, KnowsReplicasHereByAnyPort) {
-    Translation here{.address = kService, .any = {kLocal}};
+    Translation here{.address = kService, .any = {kLocalTarget}};
     const Change ended{{here}, {sends_to({kAnn})}};
-    EXPECT_TRUE(ended.ends(flow_to({kLocal.address, 8080})));
-    const Change same{{sends_to({{kLocal.address, 80}})}, {here}};
+    EXPECT_TRUE(ended.ends(flow_to({kLocalTarget.address, 8080})));
+    const Change same{{sends_to({{kLocalTarget.address, 80}})}, {here}};
     EXPECT_FALSE(same.ends_any());
 }
 

@@ -89,18 +89,18 @@ TEST(Ways, ASilentReplicaIsPassedOverAtAllItsPorts) {
 }
 
 TEST(Ways, AListedPortLeadsToTheTargetOfEachReplica) {
-    constexpr Port kDns{Protocol::Udp, 5353};
+    constexpr Port kDnsPort{Protocol::Udp, 5353};
     Replica there = kThere;
-    there.targets = {{kOutside, 80}, {kDns, 53}};
+    there.targets = {{kOutside, 80}, {kDnsPort, 53}};
     const Service web{"web", {there, {.container = "near", .targets = {{kOutside, 3000}}}}};
     const auto direct = translation_of(web, kByTunnel);
     const Target near{kOurs.at(2), 3000};
     EXPECT_THAT(direct.ports.at(kOutside), ElementsAre(Target{kTheirs.at(2), 80}, near));
-    EXPECT_THAT(direct.ports.at(kDns), ElementsAre(Target{kTheirs.at(2), 53}));
+    EXPECT_THAT(direct.ports.at(kDnsPort), ElementsAre(Target{kTheirs.at(2), 53}));
     EXPECT_THAT(direct.any, ElementsAre(Target{kTheirs.at(2), 0}, Target{kOurs.at(2), 0}));
     auto detour = translation_of(web, {kByTunnel.here});
     EXPECT_THAT(detour.ports.at(kOutside), ElementsAre(Target{kTheirHost, 20001}, near));
-    EXPECT_THAT(detour.ports.at(kDns), ElementsAre(Target{kTheirHost, 20002}));
+    EXPECT_THAT(detour.ports.at(kDnsPort), ElementsAre(Target{kTheirHost, 20002}));
     pass_over({{kTheirHost, 20001}}, detour);
     EXPECT_THAT(detour.ports.at(kOutside), ElementsAre(near));
     EXPECT_THAT(translation_of(web, {.tunnel_only = true}).ports, IsEmpty());
@@ -112,11 +112,11 @@ TEST(Ways, AListedPortLeadsToTheTargetOfEachReplica) {
 }
 
 TEST(Ways, AListedPortIsNotTheSamePortOfAReplicaUnlessThatListsNone) {
-    constexpr Port kHttp{Protocol::Tcp, 80};
+    constexpr Port kHttpPort{Protocol::Tcp, 80};
     Replica there = kThere;
-    there.targets = {{kHttp, 8080}};
-    EXPECT_FALSE(translation_of(Service{"web", {there}}, {}).ports.contains(kHttp));
-    EXPECT_THAT(translation_of(Service{"web", {there, {"near"}}}, kByTunnel).ports.at(kHttp),
+    there.targets = {{kHttpPort, 8080}};
+    EXPECT_FALSE(translation_of(Service{"web", {there}}, {}).ports.contains(kHttpPort));
+    EXPECT_THAT(translation_of(Service{"web", {there, {"near"}}}, kByTunnel).ports.at(kHttpPort),
                 ElementsAre(Target{kTheirs.at(2), 8080}, Target{kOurs.at(2), 80}));
 }
 

@@ -1,6 +1,7 @@
 // Bids with prices or with every reason there is; awards taken into the ledger before anything
 // starts.
 #include "node/job/text.h"
+#include "placement/rules/slots.h"
 #include "tests/placement/lone_executor.h"
 
 #include <gtest/gtest.h>

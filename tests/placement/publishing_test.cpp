@@ -18,7 +18,8 @@ job::Spec on_port_80(Publish where, const std::string& name = "web") {
     return spec;
 }
 
-job::Spec written(job::Spec spec, bool cluster_can = true, const job::Spec* before = nullptr) {
+job::Spec with_publishing(job::Spec spec, bool cluster_can = true,
+                          const job::Spec* before = nullptr) {
     imply(spec, {.before = before});
     share_ports(spec, before, cluster_can);
     return spec;
@@ -29,17 +30,17 @@ bool is_shared(const job::Spec& spec) {
 }
 
 TEST(Publishing, SharesAsTheJobSaysOrTheClusterCan) {
-    EXPECT_TRUE(is_shared(written(on_port_80(Publish::Usual))));
-    EXPECT_FALSE(is_shared(written(on_port_80(Publish::Usual), false)));
-    EXPECT_FALSE(is_shared(written(on_port_80(Publish::Host))));
-    EXPECT_TRUE(is_shared(written(on_port_80(Publish::Ingress), false)));
+    EXPECT_TRUE(is_shared(with_publishing(on_port_80(Publish::Usual))));
+    EXPECT_FALSE(is_shared(with_publishing(on_port_80(Publish::Usual), false)));
+    EXPECT_FALSE(is_shared(with_publishing(on_port_80(Publish::Host))));
+    EXPECT_TRUE(is_shared(with_publishing(on_port_80(Publish::Ingress), false)));
     auto spec = on_port_80(Publish::Usual);
     spec.global = true;
-    EXPECT_FALSE(is_shared(written(spec)));
+    EXPECT_FALSE(is_shared(with_publishing(spec)));
     spec.container.publish = Publish::All;
-    EXPECT_TRUE(is_shared(written(spec)));
+    EXPECT_TRUE(is_shared(with_publishing(spec)));
     spec.container.process.host_network = true;
-    EXPECT_FALSE(is_shared(written(spec)));
+    EXPECT_FALSE(is_shared(with_publishing(spec)));
 }
 
 TEST(Publishing, SharesOneNumberWithoutAnAddressAlone) {
@@ -47,23 +48,23 @@ TEST(Publishing, SharesOneNumberWithoutAnAddressAlone) {
     spec.container.ports = {{.container_port = 1},
                             {.host_ip = "127.0.0.1", .host_port = 2, .container_port = 2},
                             {.host_port = 3, .container_port = 3, .host_port_last = 9}};
-    EXPECT_FALSE(is_shared(written(spec)));
+    EXPECT_FALSE(is_shared(with_publishing(spec)));
 }
 
 TEST(Publishing, LeavesAJobThatIsOnlyScaled) {
     for (const bool could : {false, true}) {
         auto spec = on_port_80(Publish::Usual);
-        const auto before = written(spec, could);
+        const auto before = with_publishing(spec, could);
         spec.replicas = 7;
-        EXPECT_EQ(written(spec, !could, &before).container, before.container);
+        EXPECT_EQ(with_publishing(spec, !could, &before).container, before.container);
         spec.container.image = "other";
-        EXPECT_EQ(is_shared(written(spec, !could, &before)), !could);
+        EXPECT_EQ(is_shared(with_publishing(spec, !could, &before)), !could);
     }
 }
 
 TEST(Publishing, ReplacesContainersOnlyIfTheirPortsChange) {
     const auto hash = [](Publish where, bool can) {
-        return job::template_hash(written(on_port_80(where), can).container);
+        return job::template_hash(with_publishing(on_port_80(where), can).container);
     };
     EXPECT_EQ(hash(Publish::Usual, false), hash(Publish::Host, true));
     EXPECT_EQ(hash(Publish::Usual, true), hash(Publish::All, true));
@@ -101,8 +102,8 @@ struct SharedPorts : testing::Test {
     }
 
     LoneExecutor lone;
-    job::Spec shared = written(on_port_80(Publish::Usual));
-    job::Spec own = written(on_port_80(Publish::Host));
+    job::Spec shared = with_publishing(on_port_80(Publish::Usual));
+    job::Spec own = with_publishing(on_port_80(Publish::Host));
     std::string taken = "host port 80 is taken by web.0";
 };
 
@@ -121,7 +122,7 @@ TEST_F(SharedPorts, HoldSeveralReplicasEachWithAPortOfItsOwn) {
 TEST_F(SharedPorts, BelongToOneJob) {
     (void)lone.runs(shared);
     for (const auto where : {Publish::Usual, Publish::Host}) {
-        const auto other = written(on_port_80(where, "blog"));
+        const auto other = with_publishing(on_port_80(where, "blog"));
         EXPECT_EQ(why_not(other), taken);
         EXPECT_EQ(refused(lone.takes(other, {{0, 1, {}}})).at(0).why, Refusal::NoCapacity);
     }
