@@ -55,7 +55,9 @@ class Pauses(StandbyTest):
 
         sender = self.stop_sender_in_pause()
         agent.signal(signal.SIGSTOP)
+        os.waitid(os.P_PID, agent.process.pid, os.WSTOPPED)
         os.kill(sender, signal.SIGKILL)
+        agent.signal(signal.SIGKILL)  # kill() continues the agent first, which could then thaw the container.
         agent.kill()
         self.assertTrue(self.is_frozen())
         self.standby.agent.kill()  # Another round would thaw the container too.
