@@ -122,9 +122,7 @@ void TraceHash::add(const T& value) {
         each_field_in_use(value, [this](const auto& field) { this->add(field); });
     } else if constexpr (HasFields<const T>) {
         std::apply([this](const auto&... field) { (this->add(field), ...); }, fields(value));
-    } else if constexpr (std::is_enum_v<T>) {
-        add_word(static_cast<std::uint64_t>(value));
-    } else if constexpr (std::is_arithmetic_v<T>) {
+    } else if constexpr (std::is_enum_v<T> || std::is_arithmetic_v<T>) {
         add_word(static_cast<std::uint64_t>(value));
     } else {
         add_value(value);

@@ -360,7 +360,8 @@ class Routes(RouteTest):
 
     def services(self, a):
         check = {"kind": "ttl", "every_ms": 60_000}
-        self.ask(a, "PUT /v1/services/{id}", "billing-1", body={"name": "billing", "port": 9000, "check": check})
+        self.ask(a, "PUT /v1/services/{id}", "billing-1",
+                 body={"name": "billing", "port": 9000, "check": check, "more_checks": [check]})
         self.ask(a, "POST /v1/services/{id}/health", "billing-1", body={"health": "passing"})
         self.ask(a, "POST /v1/services/{id}/eureka", "billing-1", body={"change": "metadata", "parameters": {"a": "b"}})
         self.settles(a, "GET /v1/services", lambda known: any(one["registered"] for one in known["services"]))
