@@ -10,7 +10,7 @@ shoal_library(containerd EXTERN fmt json FOLDERS client common images mounts exe
 # g++ 12 sees a mismatch in how asio's coroutine frames are allocated; there is none.
 target_compile_options(shoal_containerd PUBLIC $<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
 target_link_libraries(shoal_containerd PRIVATE shoal_containerd_api external::archive CURL::libcurl)
-if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 15)
     # clang 14 has coroutines and does not say so to libstdc++ and asio.
     target_compile_definitions(shoal_containerd PUBLIC __cpp_impl_coroutine=201902L
         ASIO_HAS_CO_AWAIT=1 ASIO_HAS_STD_COROUTINE=1)
