@@ -59,6 +59,9 @@ class Released(Checkout):
     def test_a_whole_case_can_be_left_out(self):
         self.assertIn("0 amended, 1 left out", self.check(0, [WORDS], CODE="1"))
 
+    def test_a_case_with_a_race_may_pass_unchanged(self):
+        self.assertIn("1 amended, 0 left out", self.check(0, [WORDS, "import os", "import os, sys"], kind="race"))
+
     def test_an_exception_that_is_not_needed_fails(self):
         self.assertIn(f"{WORDS} passes unchanged", self.check(1, [WORDS]))
         for name in (WORDS + "_gone", "test_gone.Greeting.test_words"):

@@ -4,7 +4,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 PATH = Path("tests/fixtures/released/exceptions.toml")
-KINDS = ("corrected", "text", "internal", "superseded")
+KINDS = ("corrected", "text", "internal", "race", "superseded")
 
 
 class Unusable(Exception):
@@ -15,6 +15,7 @@ class Unusable(Exception):
 class Excepted:
     """What differs for one test case of one release."""
     whole: bool = False
+    must_fail: bool = False  # without its exception
     replacements: list[tuple[str, str]] = field(default_factory=list)
 
 
@@ -40,6 +41,7 @@ def read(releases: list[str]) -> dict[str, dict[str, Excepted]]:
                 if not isinstance(row, list) or len(row) not in (1, 3):
                     raise Unusable(f"{where}: {row} is neither [CASE] nor [CASE, OLD, NEW]")
                 excepted = found[release].setdefault(row[0], Excepted())
+                excepted.must_fail |= entry["kind"] != "race"
                 if len(row) == 1:
                     excepted.whole = True
                 else:

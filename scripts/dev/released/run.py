@@ -77,7 +77,8 @@ class Suite:
                 problems.append(f"the exception {name} names no test")
                 continue
             case = [name.partition(".")[2]]
-            runs.append(Run(f"{name}.unchanged", script, case, must_fail=True))
+            if excepted.must_fail:
+                runs.append(Run(f"{name}.unchanged", script, case, must_fail=True))
             text = script.read_text(encoding="utf-8")
             for old, new in excepted.replacements:
                 if old not in text:
@@ -133,7 +134,7 @@ def check(suite: Suite, exceptions: dict[str, Excepted], only: list[str], jobs: 
             runs += more_runs
             problems += more_problems
         unchanged = sum(len(run.cases) for run in runs if run.script.stem == run.name)
-        excepted = sum(run.must_fail for run in runs)
+        excepted = sum(name.partition(".")[0] in (only or modules) for name in exceptions)
         amended = sum(run.script.name.startswith("amended.") for run in runs)
         print(f"release {suite.release}: {unchanged} cases unchanged, {amended} amended, "
               f"{excepted - amended} left out", flush=True)
