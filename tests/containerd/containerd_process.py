@@ -82,11 +82,17 @@ class Containerd:
                     os.rmdir(folder)
         return True
 
+    def _mounts_are_gone(self):
+        with open("/proc/self/mounts", encoding="utf-8") as file:
+            mounts = [line.split()[1] for line in file]
+        mine = [m for m in mounts if m.startswith(self.root + "/")]
+        for mount in reversed(mine):
+            # A shim that was deleting its task may have unmounted it meanwhile.
+            subprocess.run(["umount", "-q", "-l", mount], check=False)
+        return not mine
+
     def remove(self):
         self.kill()
         until(self._cgroups_are_gone, "what ran is gone")
-        with open("/proc/self/mounts", encoding="utf-8") as file:
-            mounts = [line.split()[1] for line in file]
-        for mount in reversed([m for m in mounts if m.startswith(self.root + "/")]):
-            subprocess.run(["umount", "-l", mount], check=True)
+        until(self._mounts_are_gone, "its mounts are gone")
         shutil.rmtree(self.root, ignore_errors=True)
