@@ -7,6 +7,8 @@ const MARKUP = "<img src=/markup onerror=alert(1)>";
 process.env.MARKUP = MARKUP;
 
 async function confirm(page, label, command) {
+  // The event that ends the previous dialog comes a frame after it has closed, and would end this one too.
+  await page.locator("dialog[aria-labelledby=action-title]").waitFor({ state: "detached" });
   await page.getByRole("button", { name: label }).first().press("Enter");
   await page.getByRole("dialog").getByText(command).waitFor();
   await page.getByRole("dialog").getByRole("button", { name: label }).press("Enter");
