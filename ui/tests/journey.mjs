@@ -155,7 +155,11 @@ describe("the web page", () => {
     await show(other, "projects/shop");
     await other.getByRole("button", { name: "Logs of shop/web" }).click();
     await other.getByRole("searchbox").fill("cart");
+    const replaced = await other.getByRole("log").elementHandle();
     await other.getByRole("button", { name: "Logs of shop/api" }).click();
+    // A scroll event that arrives after its window was replaced must not cause an error.
+    await other.waitForFunction((lines) => !lines.isConnected, replaced);
+    await replaced.evaluate((lines) => lines.dispatchEvent(new Event("scroll")));
     await other.locator(".dock").getByRole("button", { name: "Logs of shop/web", exact: true }).click();
     assert.equal(await other.getByRole("searchbox").inputValue(), "cart");
     await other.getByRole("combobox").fill("scheduled");

@@ -65,7 +65,9 @@ function LineWindow({
     setTop(element.scrollTop);
   }, [lines, follows]);
   const onScroll = () => {
-    const { scrollTop, scrollHeight, clientHeight } = box.current as HTMLDivElement;
+    // The browser delivers a scroll event with the next frame, when this window may have been replaced.
+    if (!box.current) return;
+    const { scrollTop, scrollHeight, clientHeight } = box.current;
     const isAtEnd = scrollHeight - scrollTop - clientHeight < LINE_HEIGHT;
     if (isAtEnd || scrollTop < top) onFollow(isAtEnd);
     setTop(scrollTop);
