@@ -117,7 +117,11 @@ void Cluster::boot(Host host) {
     m.agent = std::make_unique<agent::Agent>(agent::Agent::Identity{m.id, m.boot}, options_.agent,
                                              random_.fork(), m.signer, m.disk.snapshot());
     const std::vector<job::VolumeId> volumes{m.volumes.begin(), m.volumes.end()};
-    step(m, agent::Start{m.endpoint, host != 0, m.facts, wall(m), volumes});
+    std::vector<placement::GroupVolume> records;
+    for (const auto& [id, record] : m.volume_records) {
+        if (m.volumes.contains(id)) records.push_back({id, record});
+    }
+    step(m, agent::Start{m.endpoint, host != 0, m.facts, wall(m), volumes, records});
     if (m.runs()) step(m, agent::HostFacts{.devices = m.devices});
     if (m.runs() && !m.low_disk.empty()) step(m, agent::DiskSpace{m.low_disk});
     if (m.runs() && !m.runtime_trouble.empty()) {

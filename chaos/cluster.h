@@ -170,6 +170,7 @@ private:
     void schedule(Instant at, What what);
     void dispatch(What& what);
     void started(const Started& event);
+    void delay_start(const Started& event);
     void stop(Machine& m, const agent::StopContainer& request);
     void reload(Machine& m, const agent::ReloadContainer& request);
     void stopped(const Stopped& event);

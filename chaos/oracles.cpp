@@ -189,7 +189,8 @@ void Oracles::effect(const Machine& m, const agent::Persist& e) {
         for (const auto& [node, record] : found->second) {
             if (node == m.id) continue;
             const auto* spec = record.job.empty() ? nullptr : view.spec(record.job);
-            if (spec != nullptr && placement::may_leave_behind(view, *spec, node, true)) continue;
+            if (spec != nullptr && placement::may_leave_behind(view, *spec, node, *id, true))
+                continue;
             fail("S19", m.facts.name + " takes volume " + to_string(*id) + ", which " +
                             to_short(node) + " holds");
         }

@@ -67,12 +67,25 @@ void Cluster::trouble_runtime(Host host, const std::string& why) {
     feed(host, agent::RuntimeTroubled{why});
 }
 
+// The agent's host repeats a start that waits for a volume, until the replica is stopped.
+void Cluster::delay_start(const Started& event) {
+    const Machine& m = machine(event.host);
+    feed(m.host, agent::RuntimeReported{
+                     {.id = event.request.id, .state = placement::ContainerState::Pulling}});
+    at(now_ + milliseconds{2'000}, [this, &m, event, instance = m.instance] {
+        if (!m.runs() || m.instance != instance) return;
+        const auto* promise = m.agent->placement().ledger().find(event.request.id);
+        if (promise != nullptr && !promise->draining) started(event);
+    });
+}
+
 void Cluster::started(const Started& event) {
     Machine& m = machine(event.host);
     if (m.power == Power::HostDown) return;
     const auto& id = event.request.id;
     const auto& container = event.request.container;
     const auto volumes = job::volumes_of(container.mounts, id.slot.index);
+    if (m.are_volumes_ready && !m.are_volumes_ready(volumes)) return delay_start(event);
     placement::ContainerReport report{.id = id};
     if (m.runtime_trouble.empty()) m.volumes.insert(volumes.begin(), volumes.end());
     if (!m.runtime_trouble.empty()) {

@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -77,6 +78,9 @@ struct Machine {
     // Ended while no agent looked, and with which status: the next is told, once.
     std::map<placement::ContainerId, std::int32_t> ended{};
     std::set<job::VolumeId> volumes{};  // directories; they outlive all else
+    std::map<job::VolumeId, placement::VolumeRecord> volume_records{};  // beside the directories
+    // In scenarios with contents: examines these volumes, and returns false if a start has to wait.
+    std::function<bool(const std::vector<job::VolumeId>&)> are_volumes_ready{};
     placement::HostDevices devices{};
     // A runtime does what it is asked about one container in the order it was asked.
     std::map<placement::ContainerId, Instant> runtime_busy_until{};

@@ -73,7 +73,6 @@ Effects Placement::step(Instant now, const Input& input) {
                    [&](const ImageSeen& seen) { executor_.images().seen(seen); },
                    [&](const ImageWeighed& weighed) { executor_.images().weighed(weighed); },
                    [&](const OwnFacts& own) { executor_.set_facts(now, own.facts, out); },
-                   [&](const CopyRequest& request) { copies_->request(now, request, out); },
                    [&](const CopyTaskDone& done) { copies_->task_done(now, done); },
                    [&](const NoteSeen& seen) {
                        changes_.jobs.insert(seen.job);
@@ -139,7 +138,7 @@ std::optional<NodeId> Placement::awaited_peer(Instant now) const {
 
 void Placement::on(Instant now, const Start& start, Effects& out) {
     copies_->start(out);
-    executor_.start(start.facts, start.volumes, out);
+    executor_.start(start, out);
     view_.facts[view_.self] = start.facts;
     if (start.alone) {
         settle(now, out);
@@ -182,6 +181,13 @@ void Placement::on(Instant now, const CheckReport& report, Effects& out) {
 }
 
 void Placement::on(Instant now, const JobChanged& changed, Effects& out) {
+    // The job may have been the one that forbade others to recreate a volume.
+    if (const job::Spec* before = view_.spec(changed.job)) {
+        for (const job::Spec* spec :
+             jobs_mounting(view_, volumes_of(before->container.mounts, 0))) {
+            if (spec->on_volume_loss == OnVolumeLoss::Recreate) coordinator_.wake(spec->name);
+        }
+    }
     view_.see(changed);
     executor_.job_changed(now, changed.job, out);
     copies_->job_changed(now, changed.job);
@@ -216,6 +222,7 @@ void Placement::on(Instant now, const VolumeSeen& seen, Effects& out) {
     if (users == view_.users.end()) return;
     for (const auto& name : users->second) {
         coordinator_.wake(name);
+        if (!view_.webhooks.empty()) changes_.jobs.insert(name);
     }
 }
 
@@ -232,6 +239,16 @@ void Placement::on(Instant /*now*/, const SetVolume& wish, Effects& out) {
     } else {
         executor_.hold_volume(wish.volume, wish.folder, out);
     }
+}
+
+void Placement::on(Instant /*now*/, const VolumeExamined& seen, Effects& out) {
+    if (seen.accepted) view_.unconfirmed_volumes.erase(seen.volume);
+    executor_.volume_examined(seen, out);
+}
+
+void Placement::on(Instant now, const CopyRequest& request, Effects& out) {
+    if (request.action == CopyAction::Distrust) executor_.mark_volumes_rewound(out);
+    copies_->request(now, request, out);
 }
 
 void Placement::on(Instant now, const PermitSeen& seen, Effects& /*out*/) {

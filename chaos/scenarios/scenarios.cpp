@@ -59,6 +59,7 @@ const std::vector<NamedScenario>& all_scenarios() {
         {"volume-conflicts", run_volume_level<VolumeFaults::Takeovers>, 16},
         {"volume-disks", run_volume_level<VolumeFaults::Disks>, 16},
         {"volume-takeovers", run_volume_takeovers, 42},
+        {"volume-identity", run_volume_identity, 20},
     };
     return kAll;
 }

@@ -1,6 +1,7 @@
 #include "chaos/scenarios/volume_host.h"
 
 #include "placement/rules/copy_rules.h"
+#include "placement/rules/volume_identity.h"
 
 #include <algorithm>
 
@@ -10,7 +11,33 @@ using placement::CopyTaskKind;
 
 VolumeHosts::VolumeHosts(Cluster& cluster, Oracles& oracles, VolumeOracle& contents, Random random)
     : cluster_(cluster), oracles_(oracles), contents_(contents), random_(random) {
+    for (const auto& m : cluster_.machines()) {
+        m->are_volumes_ready = [this, host = m->host](const auto& volumes) {
+            return examine(host, volumes);
+        };
+    }
     keep_writing();
+}
+
+bool VolumeHosts::examine(Host host, const std::vector<job::VolumeId>& volumes, bool accepted) {
+    Machine& m = cluster_.machine(host);
+    if (!m.runs() || m.paused) return false;
+    const HostFiles& files = contents_.files(host);
+    const auto& placement = m.agent->placement();
+    bool is_ready = true;
+    for (const job::VolumeId& id : volumes) {
+        const auto* record = placement.volumes().find(id);
+        if (record == nullptr || !record->used) continue;
+        agent::VolumeExamined seen{.volume = id, .version = record->version, .accepted = accepted};
+        if (files.volumes.contains(id))
+            seen.directory = {files.fingerprint, !files.volumes.at(id).empty()};
+        if (seen.directory == record->directory) m.volume_records[id] = *record;
+        cluster_.feed(host, seen);
+        record = placement.volumes().find(id);
+        if (record != nullptr && placement::delays_start(placement.view(), id, *record))
+            is_ready = false;
+    }
+    return is_ready;
 }
 
 void VolumeHosts::keep_writing() {
@@ -18,6 +45,7 @@ void VolumeHosts::keep_writing() {
         for (const auto& [id, container] : m->containers) {
             contents_.write(*m, container);
         }
+        if (random_.below(4) == 0) examine(m->host, {m->volumes.begin(), m->volumes.end()});
     }
     cluster_.at(cluster_.now() + std::chrono::milliseconds{700}, [this] { keep_writing(); });
 }
@@ -144,6 +172,10 @@ VolumeHosts::Outcome VolumeHosts::read_round(const Machine& m, Task& task) {
     const auto plan = placement::plan_round(holder->agent->placement().view(), m.id,
                                             task.order.history, task.order.round);
     if (!plan) return plan.error().detail;
+    examine(holder->host, plan->volumes);
+    const auto& source = holder->agent->placement();
+    auto obstacle = placement::round_obstacle(source.view(), source.volumes(), task.order.history);
+    if (!obstacle.empty()) return obstacle;
     const Directories& volumes = contents_.files(holder->host).volumes;
     task.round.emplace();
     for (const job::VolumeId& id : plan->volumes) {
@@ -211,6 +243,7 @@ VolumeHosts::Outcome VolumeHosts::rename_next(Machine& m, const Task& task) {
         oracles_.fail("D1", m.facts.name + " renames " + to_string(*id) + " while it is mounted");
     }
     to.insert(from.extract(*id));
+    m.volume_records.erase(*id);
     if (m.volumes.erase(*id) == 0) m.volumes.insert(*id);
     const auto* record = m.agent->placement().volumes().find(*id);
     copy.linked = copy.linked || (record != nullptr && !record->path.empty());

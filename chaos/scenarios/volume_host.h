@@ -35,6 +35,8 @@ public:
     [[nodiscard]] Conditions& conditions() { return conditions_; }
 
     void request(Host host, agent::CopyRequest request);
+    // Reports the directories to the agent. Returns false if a replica must not start with them.
+    bool examine(Host host, const std::vector<job::VolumeId>& volumes, bool accepted = false);
     [[nodiscard]] bool has_unanswered_request() const;
 
     void stepped(Instant now, const Machine& m, const agent::Input& input,

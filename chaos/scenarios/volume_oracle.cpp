@@ -23,7 +23,7 @@ void VolumeOracle::write(const Machine& m, const Container& container) {
     ++last_write_;
     for (const job::VolumeId& id : container.volumes) {
         Writes& writes = volumes[id];
-        if (writes.empty()) check_empty_start(m, id);
+        if (writes.empty() && !may_start_empty_) check_empty_start(m, id);
         const std::uint32_t latest = std::exchange(latest_[id], last_write_);
         const bool continues = latest == (writes.empty() ? 0 : writes.back());
         if (!continues && divergence_ != nullptr) {

@@ -30,6 +30,7 @@ struct CopyFiles {
 struct HostFiles {
     Directories volumes{};
     std::map<placement::CopyId, CopyFiles> copies{};
+    std::uint64_t fingerprint = 1;  // of all directories; another disk has another one
 };
 
 class VolumeOracle {
@@ -43,6 +44,9 @@ public:
     // The invariant that a write violates if its volume lacks an earlier write. It is null while
     // the scenario allows takeovers.
     void forbid_divergence(const char* invariant) { divergence_ = invariant; }
+
+    // A user has accepted the loss of the volumes. Their copies must still survive.
+    void allow_empty_start() { may_start_empty_ = true; }
 
     void write(const Machine& m, const Container& container);
     // D2: these directories were deleted or overwritten on that machine.
@@ -61,6 +65,7 @@ private:
     std::map<job::VolumeId, std::set<std::uint32_t>> excused_;
     std::map<job::VolumeId, std::uint32_t> latest_;
     std::uint32_t last_write_ = 0;
+    bool may_start_empty_ = false;
     const char* divergence_ = "D3";
 };
 

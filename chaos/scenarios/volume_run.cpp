@@ -35,7 +35,10 @@ void VolumeRun::deploy() {
     start(seconds{5});
     // The volumes begin on one node, where they may be host directories.
     const Host first = any_host();
-    if (random().below(3) == 0) cluster().feed(first, agent::SetVolume{kExtraVolume, "/srv/extra"});
+    if (random().below(3) == 0) {
+        contents_.files(first).volumes[kExtraVolume] = {};
+        cluster().feed(first, agent::SetVolume{kExtraVolume, "/srv/extra"});
+    }
     cluster().run_for(seconds{1});
     submit_jobs(first);
     expect("D9", "the first job does not start", [&] { return !replicas("db").empty(); });
@@ -174,6 +177,7 @@ void VolumeRun::restore_image(Host host, const DiskImage& image) {
     contents_.forbid_divergence(nullptr);
     contents_.files(host) = image.files;
     cluster().machine(host).volumes = image.volumes;
+    cluster().machine(host).volume_records.clear();
 }
 
 Host VolumeRun::holder(const job::VolumeId& volume) const {

@@ -1,6 +1,7 @@
 #include "cli/data/host_folders.h"
 
 #include "cli/data/volume.h"
+#include "cli/data/volume_text.h"
 #include "node/base/trace.h"
 #include "node/job/mounts.h"
 
@@ -100,6 +101,25 @@ Outcome<void> refuse_local_folders(const Context& context, const std::vector<Hos
     return {};
 }
 
+bool is_idle_folder(const Json& row) {
+    const auto condition = text_at(row, "condition");
+    return row.contains("path") && items_at(row, "slots").empty() && is_on_present_node(row) &&
+           (condition == "sound" || condition == "lost" || condition == "changed");
+}
+
+// If the node refuses, the replica waits with the reason.
+void accept_idle_folder(Context& context, const HostFolder& folder) {
+    Request request{.method = "POST", .path = "/v1/volumes/" + folder.volume + ".0/accept"};
+    request.body.emplace(Json::object());
+    const auto answer = context.client.call_at(folder.node, request);
+    if (!answer || !is_set(answer->body, "replaced")) return;
+    warn(context,
+         fmt::format(
+             "{} on {} {} since its last use; any standbys and backups keep the earlier data",
+             folder.path, folder.node,
+             is_set(answer->body, "empty") ? "has become empty" : "was replaced"));
+}
+
 class Settler {
 public:
     Settler(FolderOwner owner, const Json& nodes, const std::vector<Json>& volumes)
@@ -156,7 +176,7 @@ private:
         const auto there = is_held ? text_at(*holder, "path") : std::string{};
         out_.push_back({volume, there.empty() ? path : there,
                         is_held ? text_at(*holder, "node") : std::string{},
-                        is_held && !holder->contains("path")});
+                        is_held && !holder->contains("path"), is_held && is_idle_folder(*holder)});
     }
 
     FolderOwner owner_;
@@ -256,6 +276,7 @@ Outcome<std::vector<HostFolder>> settle_folders(Context& context, std::vector<Js
 
 Outcome<void> give_folders(Context& context, const std::vector<HostFolder>& folders) {
     for (const auto& folder : folders) {
+        if (folder.idle) accept_idle_folder(context, folder);
         if (!folder.is_new()) continue;
         const auto given = context.client.call({.wanted = "mount " + folder.path,
                                                 .method = "PUT",

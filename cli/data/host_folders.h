@@ -24,6 +24,7 @@ struct HostFolder {
     std::string path{};
     std::string node{};  // that has it; empty: nobody yet
     bool moved = false;  // Its data is in an ordinary volume or a copy now, and `path` is stale.
+    bool idle = false;   // No job mounts it, so its owner may have deleted or replaced it.
 
     [[nodiscard]] bool is_new() const { return node.empty() && !moved; }
 };
@@ -50,7 +51,8 @@ Outcome<std::vector<std::string>> keep_written_files(Context& context,
 Outcome<std::vector<HostFolder>> settle_folders(Context& context, std::vector<Json>& jobs,
                                                 FolderOwner owner);
 
-// Has the node that is asked keep those that nobody has. It makes those that are missing.
+// Has the node that is asked keep those that nobody has. It makes those that are missing. Idle
+// ones continue with whatever their path has now.
 Outcome<void> give_folders(Context& context, const std::vector<HostFolder>& folders);
 
 }  // namespace shoal::cli

@@ -3,6 +3,7 @@
 
 #include "cli/data/volume_copies.h"
 #include "cli/data/volume_move.h"
+#include "cli/data/volume_recovery.h"
 #include "cli/data/volume_text.h"
 #include "cli/frame/commands.h"
 #include "cli/text/human.h"
@@ -23,40 +24,21 @@ using std::chrono::milliseconds;
 
 constexpr milliseconds kVolumePoll{300};
 
-// Only the node that has one knows how large it is.
-void add_sizes(Context& context, std::vector<Json>& volumes) {
-    std::map<std::string, std::map<std::string, Json>> of_node;
-    for (auto& volume : volumes) {
-        const auto node = text_at(volume, "node");
-        if (volume.contains("size") || !is_on_present_node(volume)) continue;
-        if (!of_node.contains(node)) {
-            auto& known = of_node[node];
-            const auto answer = context.client.call_at(
-                node, {.wanted = "measure the volumes of " + node, .path = "/v1/volumes"});
-            if (!answer) continue;
-            for (const auto& one : answer->body) {
-                if (one.contains("size")) known[text_at(one, "name")] = one;
-            }
-        }
-        const auto found = of_node[node].find(text_at(volume, "name"));
-        if (found == of_node[node].end()) continue;
-        volume["size"] = found->second["size"];
-        volume["size_is_whole"] = found->second["size_is_whole"];
-    }
-}
-
-Outcome<View> volume_list(Context& context) {
-    auto volumes = all_volumes(context, "list the volumes");
+Outcome<View> volume_list(Context& context, bool only_deleted) {
+    auto volumes =
+        only_deleted ? deleted_volumes(context) : all_volumes(context, "list the volumes");
     if (!volumes) return failed(volumes.error());
     add_sizes(context, *volumes);
     Table table{{"VOLUME", "NODE", "SIZE", "SLOTS", "STANDBY", "BACKUP", "NOTE"}};
     table.wrap_last_column(context.width());
-    std::vector<std::string> names;
-    for (const auto& volume : *volumes) {
+    // Programs that read the JSON or the names expect only volumes that exist.
+    auto rows = *volumes;
+    if (const auto deleted = only_deleted ? std::vector<Json>{} : deleted_volumes(context))
+        rows.insert(rows.end(), deleted->begin(), deleted->end());
+    for (const auto& volume : rows) {
         const auto size = volume.contains("size") ? human_size(count_at(volume, "size")) : "";
-        const bool whole = !volume.contains("size") || is_set(volume, "size_is_whole");
-        names.push_back(text_at(volume, "name"));
-        table.row({{names.back()},
+        const bool whole = member(volume, "size_is_whole") != false;
+        table.row({{text_at(volume, "name")},
                    {text_at(volume, "node")},
                    {whole ? size : ">" + size},
                    {join(texts_at(volume, "slots"), ",")},
@@ -64,7 +46,7 @@ Outcome<View> volume_list(Context& context) {
                    backup_cell(volume),
                    {volume_note(volume), Tone::Warning}});
     }
-    return View{Json(*volumes), names, context.printed(table), {}};
+    return View{Json(*volumes), texts_of(Json(*volumes), "name"), context.printed(table), {}};
 }
 
 Outcome<std::vector<Json>> volumes_named(Context& context, const std::string& wanted,
@@ -72,6 +54,10 @@ Outcome<std::vector<Json>> volumes_named(Context& context, const std::string& wa
     auto volumes = all_volumes(context, wanted);
     if (!volumes) return failed(volumes.error());
     std::erase_if(*volumes, [&](const Json& volume) { return !is_volume_named(volume, name); });
+    if (volumes->empty()) {
+        volumes = deleted_volumes(context).value_or(std::vector<Json>{});
+        std::erase_if(*volumes, [&](const Json& volume) { return !is_volume_named(volume, name); });
+    }
     if (volumes->empty()) {
         return failed(
             {Exit::Failed, wanted, "there is no volume '" + name + "'", "shoal volume ls"});
@@ -243,6 +229,27 @@ Outcome<std::vector<Json>> all_volumes(Context& context, const std::string& want
     return std::vector<Json>(answer->body.begin(), answer->body.end());
 }
 
+void add_sizes(Context& context, std::vector<Json>& volumes) {
+    std::map<std::string, std::map<std::string, Json>> of_node;
+    for (auto& volume : volumes) {
+        const auto node = text_at(volume, "node");
+        if (volume.contains("size") || !is_on_present_node(volume)) continue;
+        if (!of_node.contains(node)) {
+            auto& known = of_node[node];
+            const auto answer = context.client.call_at(
+                node, {.wanted = "measure the volumes of " + node, .path = "/v1/volumes"});
+            if (!answer) continue;
+            for (const auto& one : answer->body) {
+                if (one.contains("size")) known[text_at(one, "name")] = one;
+            }
+        }
+        const auto found = of_node[node].find(text_at(volume, "name"));
+        if (found == of_node[node].end()) continue;
+        volume["size"] = found->second["size"];
+        volume["size_is_whole"] = found->second["size_is_whole"];
+    }
+}
+
 Outcome<void> remove_volume(Context& context, const Json& volume, milliseconds patience) {
     const auto name = text_at(volume, "name");
     const auto node = text_at(volume, "node");
@@ -313,8 +320,14 @@ Outcome<std::string> remove_volumes(Context& context, const std::vector<std::str
 
 void add_volume_commands(Program& program) {
     auto& group = program.group("volume", "manage volumes");
-    program.command(group, "ls", "list volumes, their nodes and the replicas that use them",
-                    [](Context& context) { return show(context, volume_list); }, {.watch = true});
+    auto deleted = std::make_shared<bool>(false);
+    auto list = program.command(
+        group, "ls", "list volumes, their nodes and the replicas that use them",
+        [deleted](Context& context) {
+            return show(context, [&](Context& c) { return volume_list(c, *deleted); });
+        },
+        {.watch = true});
+    list.add_flag("--deleted", *deleted, "list only the deleted volumes that can be restored");
 
     auto name = std::make_shared<std::string>();
     auto inspection = program.command(
@@ -341,6 +354,7 @@ void add_volume_commands(Program& program) {
         .type_name("ID");
     add_volume_move_commands(program, group);
     add_volume_use_command(program, group);
+    add_volume_recovery_commands(program, group);
 }
 
 }  // namespace shoal::cli

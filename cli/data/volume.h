@@ -12,6 +12,9 @@ namespace shoal::cli {
 // All volumes that one node knows of.
 Outcome<std::vector<Json>> all_volumes(Context& context, const std::string& wanted);
 
+// Asks the nodes that have these volumes for their sizes.
+void add_sizes(Context& context, std::vector<Json>& volumes);
+
 // Removes a volume. While a replica that is about to end still has it, the node is asked again, for
 // at most `patience`.
 Outcome<void> remove_volume(Context& context, const Json& volume,

@@ -1,5 +1,6 @@
 #include "cli/data/volume_copies.h"
 
+#include "cli/data/volume.h"
 #include "cli/data/volume_text.h"
 #include "cli/data/volume_wait.h"
 #include "cli/text/human.h"
@@ -67,6 +68,12 @@ std::string loss_by_use(const Json& volume, const Json& copy) {
             "missing afterwards, and stays on {0} as a kept copy",
             text_at(move, "to"), text_at(move, "to_standing"));
     }
+    if (!copy.contains("id")) {
+        return fmt::format(
+            "the replicas restart with the stale copy on {}, and the data on {} stays there as a "
+            "kept copy",
+            text_at(copy, "node"), text_at(volume, "node"));
+    }
     auto out = fmt::format("the replicas restart with {} of {}, which lacks all later writes",
                            describe_volume_copy(copy), join(texts_at(copy, "volumes"), ", "));
     const auto excluded = texts_at(member(volume, "group"), "excluded");
@@ -82,20 +89,40 @@ struct VolumeUseArguments {
     std::string volume{};
     std::string copy{};
     bool force = false;
+    bool stale = false;
 };
+
+// A stale copy is a row of the volume, and has no ID.
+Outcome<Json> copy_to_use(Context& context, const std::string& wanted, const Json& volume,
+                          const VolumeUseArguments& arguments) {
+    if (!arguments.stale) {
+        return choose_volume_copy(context, wanted, volume, arguments.copy,
+                                  [](const Json& one) { return is_set(one, "usable"); });
+    }
+    if (!arguments.copy.empty())
+        return failed({Exit::Usage, wanted, "--stale and --copy exclude each other", {}});
+    const auto rows = all_volumes(context, wanted);
+    if (!rows) return failed(rows.error());
+    const auto stale = std::ranges::find_if(*rows, [&](const Json& row) {
+        return text_at(row, "name") == text_at(volume, "name") && !is_main_row(row) &&
+               is_on_node(row, context.flags.node);
+    });
+    if (stale != rows->end()) return *stale;
+    return failed(
+        {Exit::Failed, wanted, context.flags.node + " has no stale copy", "shoal volume ls"});
+}
 
 Outcome<View> run_volume_use(Context& context, const VolumeUseArguments& arguments) {
     const auto wanted = "use a copy of volume " + arguments.volume;
     const auto volume = volume_for_copy(context, wanted, arguments.volume);
     if (!volume) return failed(volume.error());
     const auto name = text_at(*volume, "name");
-    const bool reopens = arguments.copy.empty() && is_on_node(*volume, context.flags.node) &&
+    const bool reopens = arguments.copy.empty() && !arguments.stale &&
+                         is_on_node(*volume, context.flags.node) &&
                          text_at(member(*volume, "group"), "phase") == "transferred";
     Json copy;
     if (!reopens) {
-        const auto chosen =
-            choose_volume_copy(context, wanted, *volume, arguments.copy,
-                               [](const Json& one) { return is_set(one, "usable"); });
+        const auto chosen = copy_to_use(context, wanted, *volume, arguments);
         if (!chosen) return failed(chosen.error());
         copy = *chosen;
         // The node would refuse this too, but only after the user has confirmed it.
@@ -155,7 +182,7 @@ Outcome<View> remove_volume_copy(Context& context, const std::string& name,
 void add_volume_use_command(Program& program, CLI::App& group) {
     auto arguments = std::make_shared<VolumeUseArguments>();
     auto command = program.command(
-        group, "use", "make the standby or kept copy on --node the current volume",
+        group, "use", "make the standby, kept or stale copy on --node the current volume",
         [arguments](Context& context) {
             return show(context, [&](Context& c) { return run_volume_use(c, *arguments); });
         });
@@ -163,6 +190,7 @@ void add_volume_use_command(Program& program, CLI::App& group) {
         .required();
     command.add_option("--copy", arguments->copy, "which copy, if the node has several")
         .type_name("ID");
+    command.add_flag("--stale", arguments->stale, "use the stale copy that the node has");
     command.add_flag("--force", arguments->force,
                      "also if the volume's node may still run the replicas");
 }

@@ -40,6 +40,10 @@ bool is_on_present_node(const Json& row) {
     return standing == "alive" || standing == "suspect";
 }
 
+bool may_have_data(const Json& volume) {
+    return is_set(volume, "used") && (!volume.contains("size") || count_at(volume, "size") != 0);
+}
+
 bool has_only_copies(const Json& volume) {
     return text_at(volume, "state") == "copies-only";
 }
@@ -108,7 +112,12 @@ Cell backup_cell(const Json& volume) {
 }
 
 std::string volume_note(const Json& volume) {
+    if (volume.contains("deleted"))
+        return "deleted; 'shoal volume restore' brings it back until " + text_at(volume, "expires");
     std::vector<std::string> parts;
+    if (volume.contains("condition") && text_at(volume, "condition") != "sound" &&
+        is_main_row(volume))
+        parts.push_back(text_at(volume, "condition") + ", see 'shoal status'");
     if (auto note = volume_state_note(volume); !note.empty()) parts.push_back(std::move(note));
     if (const auto& move = member(volume, "move"); !text_at(move, "error").empty()) {
         parts.push_back(

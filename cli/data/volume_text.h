@@ -12,6 +12,8 @@ namespace shoal::cli {
 // Whether the node of a volume or of a copy responds.
 [[nodiscard]] bool is_on_present_node(const Json& row);
 [[nodiscard]] bool has_only_copies(const Json& volume);
+// False if the volume is known to be unused or empty.
+[[nodiscard]] bool may_have_data(const Json& volume);
 // Whether the row has the copies and the move of its volume.
 [[nodiscard]] bool is_main_row(const Json& volume);
 // Whether `node` is the name of the row's node, or a prefix of its ID.

@@ -1,5 +1,8 @@
 // `shoal down [FILE]`: removes all jobs of a project, and waits until they have stopped.
 #include "cli/data/volume.h"
+#include "cli/data/volume_recovery.h"
+#include "cli/data/volume_text.h"
+#include "cli/data/volume_wait.h"
 #include "cli/deploy/project_volumes.h"
 #include "cli/deploy/project_writes.h"
 #include "cli/frame/commands.h"
@@ -10,6 +13,9 @@
 #include "cli/jobs/manifest_files.h"
 #include "cli/text/text.h"
 
+#include <fmt/format.h>
+
+#include <algorithm>
 #include <chrono>
 #include <memory>
 
@@ -23,6 +29,7 @@ struct DownArguments {
 };
 
 constexpr std::chrono::milliseconds kLongestGrace{120'000};
+constexpr std::chrono::milliseconds kRecordDelay{5'000};
 
 // Until what the removed jobs ran has stopped; then what it had in these volumes is free to go.
 Outcome<Exit> see_off(Context& context, const std::string& project, bool detach,
@@ -75,6 +82,40 @@ Outcome<Exit> take_down(Context& context, const std::string& project, bool detac
     return see_off(context, project, detach, volumes);
 }
 
+// Names the data that `down` deletes, and returns the anonymous volumes of the jobs.
+std::vector<Json> announce_deletions(Context& context, const std::vector<Json>& jobs,
+                                     const std::vector<std::string>& named, bool is_final) {
+    auto anonymous = anonymous_volumes_of(context, texts_of(Json(jobs), "name"));
+    if (!is_final) {
+        warn_of_deleted_data(context, anonymous);
+        return anonymous;
+    }
+    if (!context.talkative()) return anonymous;
+    auto volumes = main_volume_rows(context, "list the volumes").value_or(std::vector<Json>{});
+    std::erase_if(volumes, [&](const Json& one) {
+        return std::ranges::count(named, text_at(one, "volume")) == 0;
+    });
+    add_sizes(context, volumes);
+    volumes.insert(volumes.end(), anonymous.begin(), anonymous.end());
+    for (const auto& volume : volumes) {
+        if (may_have_data(volume))
+            context.world.err << "to delete: volume " << printable(volume_with_size(volume))
+                              << '\n';
+    }
+    return anonymous;
+}
+
+// The nodes have moved these volumes to their trash, or do so when the replicas have stopped.
+void purge_anonymous_volumes(Context& context, const std::vector<Json>& volumes, bool detach) {
+    for (const auto& volume : volumes) {
+        if (!is_set(volume, "recoverable")) continue;
+        const auto purged = remove_volume(context, volume, detach ? kLongestGrace : kRecordDelay);
+        if (purged || !may_have_data(volume)) continue;
+        warn(context, fmt::format("the data of volume {} may stay on disk for 7 days: {}",
+                                  volume_with_size(volume), purged.error().happened));
+    }
+}
+
 Outcome<Exit> down(Context& context, const DownArguments& arguments) {
     const auto& files = arguments.words.files;
     if (!files.empty() && is_service_argument(files.front()) &&
@@ -99,8 +140,11 @@ Outcome<Exit> down(Context& context, const DownArguments& arguments) {
                              ? project_volumes(context, arguments.words, *project, ours)
                              : Outcome<ProjectVolumes>{};
     if (!volumes) return failed(volumes.error());
+    const auto anonymous = announce_deletions(context, ours, volumes->names, arguments.volumes);
     auto done = take_down(context, project->name, arguments.detach, *steps, volumes->names);
-    if (done && *done == Exit::Ok && volumes->kept) return failed(*volumes->kept);
+    if (!done || *done != Exit::Ok) return done;
+    if (arguments.volumes) purge_anonymous_volumes(context, anonymous, arguments.detach);
+    if (volumes->kept) return failed(*volumes->kept);
     return done;
 }
 

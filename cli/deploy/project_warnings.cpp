@@ -1,5 +1,6 @@
 #include "cli/deploy/project_warnings.h"
 
+#include "cli/deploy/data_plan.h"
 #include "cli/deploy/neighbours.h"
 #include "cli/deploy/protection_notes.h"
 #include "cli/deploy/volume_plan.h"
@@ -57,6 +58,7 @@ void warn_of_plan(Context& context, const std::vector<Step>& all_steps) {
     auto steps = all_steps;
     std::erase_if(steps, [](const Step& step) { return !service_of_hook(step.job).empty(); });
     warn_of_missing_secrets(context, steps);
+    warn_of_abandoned_data(context, steps);
     std::vector<Json> jobs;
     for (const auto& step : steps) {
         if (step.kind != Step::Kind::Remove) jobs.push_back(step.job);

@@ -6,6 +6,7 @@
 #include "cli/data/host_folders.h"
 #include "cli/deploy/build.h"
 #include "cli/deploy/canary_flags.h"
+#include "cli/deploy/data_plan.h"
 #include "cli/deploy/dry_run.h"
 #include "cli/deploy/history.h"
 #include "cli/deploy/older_nodes.h"
@@ -136,7 +137,10 @@ void warn_of_unrecorded_message(Context& context, const UpArguments& arguments,
 Outcome<Exit> release_project(Context& context, const ComposeFile& file,
                               const UpArguments& arguments, const std::vector<Step>& steps,
                               const std::string& release_id) {
-    const auto done = carry_out(context, steps, {release_id, arguments.message});
+    auto ordered = steps;
+    std::stable_partition(ordered.begin(), ordered.end(),
+                          [&](const Step& step) { return hands_over_volume(step, steps); });
+    const auto done = carry_out(context, ordered, {release_id, arguments.message});
     if (!done) return failed(done.error());
     remove_unused_route_secrets(context, file.project.name, steps);
     warn_of_unrecorded_message(context, arguments, done->answers);
@@ -157,11 +161,15 @@ Outcome<Exit> release_or_roll_back(Context& context, const ComposeFile& file,
         }
         (step.kind == Step::Kind::Remove ? removals : writes).push_back(step);
     }
+    const auto stopped = stop_former_writers(context, steps);
+    if (!stopped) return failed(stopped.error());
     const auto id = context.world.draw_id();
     auto released = release_project(context, file, arguments, writes, id);
     // A conflict includes a release that a user has paused.
     if (!released && released.error().exit != Exit::Conflict) {
-        return failed(roll_back_project(context, file.project.name, id, released.error()));
+        auto failure = roll_back_project(context, file.project.name, id, released.error());
+        const auto started = resume_former_writers(context, steps);
+        return failed(started ? failure : started.error());
     }
     if (!released || *released != Exit::Ok) return released;
     const auto removed = carry_out(context, removals);

@@ -1,5 +1,6 @@
 // `shoal scale NAME=N...`, `stop`, `start`, `restart` and `rm NAME...`: how much of jobs runs, for
 // several at once, and waiting.
+#include "cli/data/volume_recovery.h"
 #include "cli/frame/commands.h"
 #include "cli/frame/write.h"
 #include "cli/jobs/batches.h"
@@ -250,6 +251,7 @@ Outcome<Exit> remove_job(Context& context, const ScaleArguments& arguments) {
     const auto wanted =
         (names.size() == 1 ? "delete job '" : "delete the jobs '") + join(names, "', '") + "'";
     context.flags.yes = context.flags.yes || arguments.force;
+    warn_of_deleted_data(context, anonymous_volumes_of(context, names));
     const auto sure = confirm(context, wanted, "all their replicas stop");
     if (!sure) return failed(sure.error());
     Written done;

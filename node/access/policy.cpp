@@ -114,6 +114,9 @@ constexpr auto kOwnApiPolicy = std::to_array<PolicyRow>({
     {"POST", "/v1/volumes/{name}/cancel-move", Permission::Administer},
     {"POST", "/v1/volumes/{name}/sync", Permission::Administer},
     {"POST", "/v1/volumes/{name}/use", Permission::Administer},
+    {"POST", "/v1/volumes/{name}/accept", Permission::Administer},
+    {"POST", "/v1/volumes/{name}/restore", Permission::Administer},
+    {"GET", "/v1/deleted-volumes", Permission::ViewState},
     {"GET", "/v1/rounds/{id}", Permission::Administer},
     {"DELETE", "/v1/copies/{id}", Permission::Administer},
 

@@ -87,6 +87,7 @@ Effects Agent::step(Instant now, const Input& input) {
         [&](const AlertSent& sent) { errands_.push_back(placement::Input{sent}); },
         [&](const CopyRequest& request) { errands_.push_back(placement::Input{request}); },
         [&](const CopyTaskDone& done) { errands_.push_back(placement::Input{done}); },
+        [&](const VolumeExamined& seen) { errands_.push_back(placement::Input{seen}); },
         [&](const Restarting& event) { errands_.push_back(membership::Input{event}); },
         [&](const Seek& event) { errands_.push_back(membership::Input{event}); },
         [&](const trust::Request& request) { errands_.push_back(trust::Input{request}); },
@@ -174,9 +175,9 @@ void Agent::on(Instant now, const Start& start, Effects& out) {
         membership::Input{membership::Start{start.advertised, start.has_seeds, start.facts.zone}});
     run_errands(now, out);  // Now membership has its incarnation and its old roster.
     maintenance_.start(now, wall_.time, read_settings(store_, self_));
-    errands_.push_back(placement::Input{
-        placement::Start{maintenance_.applied_to(start.facts),
-                         starts_alone(membership_, self_, start.has_seeds), start.volumes}});
+    errands_.push_back(placement::Input{placement::Start{
+        maintenance_.applied_to(start.facts), starts_alone(membership_, self_, start.has_seeds),
+        start.volumes, start.volume_records}});
     errands_.push_back(placement::Input{placement::Tick{wall_.time}});
     const auto boot = membership_.find(self_)->claim.boot;
     errands_.push_back(store::Input{store::Start{membership_.incarnation(), boot}});
@@ -440,7 +441,8 @@ void Agent::on(Instant /*now*/, const HostFacts& told, Effects& /*out*/) {
         const std::string_view key{fact.key};
         return !key.starts_with(kImagePrefix) && !key.starts_with(kLoginPrefix) &&
                !key.starts_with(kPermitPrefix) && !key.starts_with(kServicePrefix) &&
-               !key.starts_with(kNetworkPrefix) && !key.starts_with(placement::kBackupPrefix);
+               !key.starts_with(kNetworkPrefix) && !key.starts_with(placement::kBackupPrefix) &&
+               !key.starts_with(kTrashPrefix);
     });
     if (!publish.facts.empty()) errands_.push_back(store::Input{std::move(publish)});
     if (!told.devices) return;

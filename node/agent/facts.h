@@ -27,6 +27,9 @@ inline constexpr std::string_view kServicePrefix = "service/";
 // The subnet of the node and the addresses of its containers: node/agent/subnets.h.
 inline constexpr std::string_view kNetworkPrefix = "net/";
 
+// The size of a deleted volume that can be restored: node/host/core/volume_trash.h.
+inline constexpr std::string_view kTrashPrefix = "trash/";
+
 inline constexpr std::string_view kGravePrefix = "grave/";  // node/agent/grave.h
 
 }  // namespace shoal::agent

@@ -52,6 +52,7 @@ using placement::RuntimeListed;
 using placement::RuntimeReported;
 using placement::RuntimeTroubled;
 using placement::SetVolume;
+using placement::VolumeExamined;
 
 // First input of a boot; a node that is not in a cluster has no agent.
 struct Start {
@@ -59,11 +60,12 @@ struct Start {
     bool has_seeds = false;
     placement::NodeFacts facts{};
     WallTime wall{};
-    std::vector<job::VolumeId> volumes{};  // whose directories are on this host
+    std::vector<job::VolumeId> volumes{};                  // whose directories are on this host
+    std::vector<placement::GroupVolume> volume_records{};  // stored beside those directories
 };
 
 auto fields(Is<Start> auto& v) {
-    return std::tie(v.advertised, v.has_seeds, v.facts, v.wall, v.volumes);
+    return std::tie(v.advertised, v.has_seeds, v.facts, v.wall, v.volumes, v.volume_records);
 }
 
 struct Receive {
@@ -182,11 +184,12 @@ auto fields(Is<HostFacts> auto& v) {
 }
 
 // A new kind of input is added last: recordings name them by their place.
-using Input = Choice<
-    std::variant<Start, Receive, SeedsResolved, StreamBroken, StreamProbed, Persisted,
-                 PersistFailed, RuntimeListed, RuntimeReported, ClientWrite, ClientJob, Leave,
-                 Restarting, Tick, HostFacts, DiskSpace, RuntimeTroubled, SetVolume, CheckReported,
-                 Seek, PrepareShutdown, AlertSent, trust::Request, CopyRequest, CopyTaskDone>>;
+using Input =
+    Choice<std::variant<Start, Receive, SeedsResolved, StreamBroken, StreamProbed, Persisted,
+                        PersistFailed, RuntimeListed, RuntimeReported, ClientWrite, ClientJob,
+                        Leave, Restarting, Tick, HostFacts, DiskSpace, RuntimeTroubled, SetVolume,
+                        CheckReported, Seek, PrepareShutdown, AlertSent, trust::Request,
+                        CopyRequest, CopyTaskDone, VolumeExamined>>;
 
 // ---- effects, in the order they are to be carried out
 

@@ -156,6 +156,13 @@ enum class Mutant : std::uint8_t {
     UseIncompleteCopy,     // a standby takes over before its first round is complete
     SkipVerification,      // a copy is installed without finishing the round that was interrupted
     FollowRolledBack,      // a standby follows a holder whose disk has gone back in time
+    RecreateLostVolume,    // a missing directory is created again
+    AcceptRaisesVersion,   // an accepted directory continues the standbys of the lost one
+    IgnoreVolumeOwner,     // a clone has the same rank as the machine that it was made from
+    MinorityVolumeWins,    // a first volume of an isolated node outranks that of the majority
+    MinorityAbandons,      // an isolated node replaces the anonymous volumes of the others
+    PinAnonymousVolumes,   // a replica waits for the anonymous volume of a dead node forever
+    ServeUnconfirmed,      // a holder that boots alone serves data that a standby has taken over
     DeleteDiverged,        // the volumes of a holder that was taken over are deleted
     SkipLastRound,         // a move ends without a round after the replicas have stopped
     ReopenAfterTransfer,   // a holder reopens a transferred group when the target is absent

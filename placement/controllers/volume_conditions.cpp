@@ -4,6 +4,7 @@
 #include "node/job/protection_rules.h"
 #include "placement/rules/copy_rules.h"
 #include "placement/rules/slots.h"
+#include "placement/rules/volume_identity.h"
 
 #include <algorithm>
 #include <utility>
@@ -91,6 +92,8 @@ std::optional<VolumeProblem> volume_problem(const View& view, const job::Spec& s
     if (!is_wanted || !holder) return std::nullopt;
     const VolumeRecord& volume = view.volumes.at(id).at(*holder);
     if (!volume.used) return std::nullopt;
+    if (auto obstacle = copying_obstacle({{id, volume}}); !obstacle.empty())
+        return VolumeProblem{std::move(obstacle)};
     return is_standby ? standby_problem(view, copy_index(view).group_at(*holder, id), wall)
                       : backup_problem(spec, volume, backup_of(view, id), wall);
 }

@@ -2,6 +2,7 @@
 
 #include "node/base/mutant.h"
 #include "placement/copies/promotion.h"
+#include "placement/copies/takeover.h"
 #include "placement/model/level.h"
 #include "placement/rules/copy_queries.h"
 
@@ -35,9 +36,15 @@ void forget_histories(CopyStep& step) {
 CopyMachine::CopyMachine(View& view, Executor& executor, Random random, const Snapshot& rows)
     : view_(view), executor_(executor), random_(random), ledger_(view, executor, rows) {
     view.copies = &index_;
+    for (const auto& [history, group] : ledger_.groups()) {
+        if (group.standbys.empty() || SHOAL_MUTANT(ServeUnconfirmed)) continue;
+        const auto volumes = ids_of(group.volumes);
+        view.unconfirmed_volumes.insert(volumes.begin(), volumes.end());
+    }
 }
 
 std::optional<NodeId> CopyMachine::awaited_peer() const {
+    if (settled_ && !view_.unconfirmed_volumes.empty()) return view_.unsynced.latest();
     for (const auto& [id, copy] : ledger_.copies()) {
         if (copy.state != CopyState::Standby) continue;
         for (const GroupVolume& volume : copy.volumes) {
@@ -50,7 +57,7 @@ std::optional<NodeId> CopyMachine::awaited_peer() const {
 
 bool CopyMachine::is_active() const {
     return !ledger_.groups().empty() || !ledger_.copies().empty() || !requests_.empty() ||
-           !invitations_.empty() || !outranked_.empty() ||
+           !invitations_.empty() || !outranked_.empty() || !view_.unconfirmed_volumes.empty() ||
            (!jobs_with_standby_.empty() && !executor_.volumes().all().empty());
 }
 
@@ -61,7 +68,16 @@ void CopyMachine::wake(Instant now) {
 
 void CopyMachine::settle(Instant now) {
     settled_ = true;
+    confirm_volumes(now);
     wake(now);
+}
+
+void CopyMachine::confirm_volumes(Instant now) {
+    std::erase_if(view_.unconfirmed_volumes, [&](const VolumeId& id) {
+        if (is_outranked(view_, id)) return false;
+        const GroupRecord* group = ledger_.group_with(id);
+        return group == nullptr || !may_have_missed_takeover(view_, *group, now);
+    });
 }
 
 std::vector<VolumeId> CopyMachine::see(Instant now, const CopyFactSeen& seen, Effects& out) {
@@ -133,6 +149,7 @@ void CopyMachine::tick(Instant now, WallTime wall, Effects& out) {
     if (now < due_) return;
     due_ = kNever;
     if (ledger_.is_writing()) return ledger_.write(out);
+    confirm_volumes(now);
     CopyStep step{view_, executor_, ledger_, random_, now, wall};
     if (!view_.excluded) decide(step);
     ledger_.commit(std::move(step.change), out);

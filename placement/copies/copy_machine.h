@@ -41,10 +41,11 @@ public:
 private:
     [[nodiscard]] bool is_active() const;
     void wake(Instant now);
+    void confirm_volumes(Instant now);
     void decide(CopyStep& step);
     void handle(CopyStep& step, const CopyRequest& request);
 
-    const View& view_;
+    View& view_;
     const Executor& executor_;
     Random random_;
     CopyIndex index_;

@@ -162,8 +162,8 @@ bool CopyFollower::take_over(CopyStep& step, CopyRecord& copy, Progress& progres
     }
     copy.takeover_obstacle = verdict.obstacle;
     // A link that has only just returned must not count: the holder may be about to answer.
-    const Duration delay =
-        takeover_delay(step.view, copy) + (verdict.needs_gateway ? kCopyCheckLasts : Duration{});
+    const Duration delay = takeover_delay(step.view, copy) + verdict.patience +
+                           (verdict.needs_gateway ? kCopyCheckLasts : Duration{});
     if (progress.takeover.has_held(verdict.allowed, step.now, delay))
         promote(step, copy, progress, nullptr);
     return verdict.allowed;

@@ -5,6 +5,7 @@
 #include "placement/rules/copy_queries.h"
 #include "placement/rules/copy_rules.h"
 #include "placement/rules/standby_choice.h"
+#include "placement/rules/volume_identity.h"
 
 #include <algorithm>
 
@@ -66,7 +67,16 @@ void advance_transferred(CopyStep& step, const GroupRecord& group) {
     }
 }
 
+// True if the data on this node does not descend from that of the standbys.
+bool has_accepted_other_data(const CopyStep& step, const GroupRecord& group) {
+    return std::ranges::any_of(group.volumes, [&](const GroupVolume& volume) {
+        const VolumeRecord* own = step.executor.volumes().find(volume.id);
+        return own != nullptr && has_other_data(*own, volume.record);
+    });
+}
+
 void advance_replaced(CopyStep& step, GroupRecord group) {
+    if (!copying_obstacle(step.own_records(ids_of(group.volumes))).empty()) return;
     const auto is_exposed = [&](const GroupVolume& volume) {
         if (step.executor.volumes().find(volume.id) == nullptr) return false;
         const GroupRecord* next = step.ledger.group_with(volume.id);
@@ -119,7 +129,9 @@ void GroupHolder::advance(CopyStep& step) {
     for (const auto& [history, group] : step.ledger.groups()) {
         if (!step.is_published(ids_of(group.volumes))) continue;
         Progress& progress = progress_[history];
-        if (group.phase <= GroupPhase::Sealed) {
+        if (group.phase != GroupPhase::Transferred && has_accepted_other_data(step, group)) {
+            step.change.groups[history] = std::nullopt;  // The standbys keep their copies.
+        } else if (group.phase <= GroupPhase::Sealed) {
             advance_open(step, group, progress);
         } else if (group.phase == GroupPhase::Transferred) {
             advance_transferred(step, group);
@@ -143,6 +155,10 @@ void GroupHolder::advance_open(CopyStep& step, GroupRecord group, Progress& prog
     if (is_behind_others(view, group) || !holds_all(view, view.self, ids_of(records))) {
         step.change.groups[group.history] = std::nullopt;  // The standbys keep their copies.
         return;
+    }
+    if (const auto obstacle = copying_obstacle(records); !obstacle.empty()) {
+        Mover::abandon(step, group, obstacle);
+        return step.put(group);
     }
     if (!std::equal(records.begin(), records.end(), group.volumes.begin(), group.volumes.end(),
                     has_same_version) ||

@@ -2,6 +2,7 @@
 
 #include "node/base/mutant.h"
 #include "placement/rules/copy_queries.h"
+#include "placement/rules/volume_identity.h"
 
 #include <algorithm>
 
@@ -91,6 +92,7 @@ void begin_install(CopyStep& step, CopyRecord copy, const GroupRecord* moved) {
     begin_set_aside(step, ids_of(copy.volumes), nullptr);
     for (auto& [id, record] : copy.volumes) {
         if (!copy.linked) record.path.clear();
+        forget_directory(record);
         const VolumeRecord* current = holder_record(step.view, id);
         record.expires = current == nullptr ? WallTime{} : current->expires;
         if (current == nullptr) continue;
@@ -123,6 +125,15 @@ void reclaim_transferred(CopyStep& step, const GroupRecord& group) {
     }
     step.change.groups[group.history] = std::nullopt;
     step.log(ids_of(volumes), "this node's data is current again after an unfinished move");
+}
+
+void promote_stale(CopyStep& step, std::vector<GroupVolume> volumes) {
+    promote_records(step, volumes, false);
+    for (auto& [id, record] : volumes) {
+        forget_directory(record);
+        step.change.volumes[id] = record;
+    }
+    step.log(ids_of(volumes), "the stale copy on this node is now current");
 }
 
 bool is_outranked(const View& view, const VolumeId& volume) {

@@ -21,6 +21,9 @@ void finish_install(CopyStep& step, const CopyRecord& copy);
 // Takes over with this node's own directories of a group that it has transferred.
 void reclaim_transferred(CopyStep& step, const GroupRecord& group);
 
+// Takes over with this node's stale directories. The holder then sets its own ones aside.
+void promote_stale(CopyStep& step, std::vector<GroupVolume> volumes);
+
 // True if this node has used the volume, and a promoted one on another node outranks it.
 [[nodiscard]] bool is_outranked(const View& view, const VolumeId& volume);
 

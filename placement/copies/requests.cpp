@@ -4,6 +4,7 @@
 #include "placement/copies/promotion.h"
 #include "placement/rules/copy_queries.h"
 #include "placement/rules/standby_choice.h"
+#include "placement/rules/volume_identity.h"
 
 #include <algorithm>
 
@@ -36,6 +37,27 @@ void handle_transferred(CopyStep& step, const CopyRequest& request, const GroupR
     if (!risk.empty() && !request.force)
         return step.respond(request, CopyStatus::Conflict, std::move(risk));
     reclaim_transferred(step, group);
+    step.respond(request, CopyStatus::Accepted);
+}
+
+void use_stale_copy(CopyStep& step, const CopyRequest& request, const NodeId& holder) {
+    const View& view = step.view;
+    const auto volumes = group_around(view, holder, request.volumes.front());
+    auto records = step.own_records(volumes);
+    std::erase_if(records, [&](const GroupVolume& own) {
+        return !own.record.used || own.record.condition == VolumeCondition::Lost ||
+               view.locked_volumes.contains(own.id);
+    });
+    const auto node = view.name_of(view.self);
+    if (records.size() != volumes.size()) {
+        return step.respond(request, CopyStatus::Conflict,
+                            node + " has no stale copy of each of " + show_volumes(volumes));
+    }
+    auto risk = request.force ? "" : takeover_risk(view, holder, request.volumes.front());
+    if (!risk.empty()) return step.respond(request, CopyStatus::Conflict, std::move(risk));
+    if (const auto unfit = unfit_for_group(view, view.self, volumes); !unfit.empty())
+        return step.respond(request, CopyStatus::NoPlace, node + " " + unfit);
+    promote_stale(step, std::move(records));
     step.respond(request, CopyStatus::Accepted);
 }
 
@@ -111,7 +133,10 @@ void GroupHolder::handle(CopyStep& step, const CopyRequest& request) {
     const VolumeId volume = request.volumes.empty() ? VolumeId{} : request.volumes.front();
     const auto name = "volume " + to_string(volume);
     const VolumeRecord* own = step.executor.volumes().find(volume);
-    if (own == nullptr || !own->used || step.view.holder(volume) != step.view.self) {
+    const auto holder = step.view.holder(volume);
+    if (own != nullptr && request.action == CopyAction::Use && holder && holder != step.view.self)
+        return use_stale_copy(step, request, *holder);
+    if (own == nullptr || !own->used || holder != step.view.self) {
         return step.respond(request, CopyStatus::NotFound,
                             step.view.name_of(step.view.self) + " has no current data of " + name);
     }
@@ -119,6 +144,8 @@ void GroupHolder::handle(CopyStep& step, const CopyRequest& request) {
     auto group = known == nullptr ? new_group(step, volume) : Result<GroupRecord>{*known};
     if (!group) return step.respond(request, CopyStatus::Conflict, group.error().detail);
     if (group->phase == GroupPhase::Transferred) return handle_transferred(step, request, *group);
+    auto obstacle = copying_obstacle(step.own_records(ids_of(group->volumes)));
+    if (!obstacle.empty()) return step.respond(request, CopyStatus::NotFound, std::move(obstacle));
     if (request.action == CopyAction::Move) return handle_move(step, request, *group);
     if (request.action == CopyAction::Sync) return handle_sync(step, request, *group);
     if (request.action == CopyAction::Use) {

@@ -3,6 +3,7 @@
 #include "node/base/mutant.h"
 #include "placement/model/delays.h"
 #include "placement/rules/copy_queries.h"
+#include "placement/rules/volume_identity.h"
 
 #include <algorithm>
 #include <tuple>
@@ -13,8 +14,6 @@ namespace {
 // After a partition has healed, the holder needs a moment to refute its death.
 constexpr Duration kTakeoverSettles = std::chrono::seconds{2};
 constexpr Duration kTakeoverStagger = std::chrono::seconds{10};
-// Of many nodes that appear together, the store synchronizes with only a few at once.
-constexpr Duration kReturnedPeerCounts = std::chrono::seconds{30};
 
 // True if the holder was forgotten, and no node has a state of the volumes as new as the copy.
 bool is_orphaned(const View& view, const CopyRecord& copy) {
@@ -47,13 +46,9 @@ std::optional<Duration> holder_patience(const View& view, const GroupRecord& gro
 
 // Why this node may have missed another takeover; empty if it reaches most nodes.
 std::string doubt_about_view(const View& view, Instant now) {
-    const auto others = std::count_if(view.peers.begin(), view.peers.end(), [&](const auto& peer) {
-        const auto since = view.unsynced.since(peer.first);
-        return view.is_present(peer.first) && (!since || now - *since >= kReturnedPeerCounts);
-    });
-    const bool sees_most = 2 * static_cast<std::size_t>(others + 1) > view.members();
-    return sees_most || SHOAL_MUTANT(TakeOverInMinority) ? ""
-                                                         : "the standby does not reach most nodes";
+    return is_in_sync_with_majority(view, now) || SHOAL_MUTANT(TakeOverInMinority)
+               ? ""
+               : "the standby does not reach most nodes";
 }
 
 // Why the holder may still be running; empty if its loss is certain enough.
@@ -70,7 +65,8 @@ std::string doubt_about_loss(const View& view, Instant now, const PeerView& hold
 
 // Why the copy cannot replace the volumes; empty if it can.
 std::string doubt_about_copy(const CopyStep& step, const Published<GroupRecord>& group,
-                             const CopyRecord& copy, std::optional<Instant> fresh_at) {
+                             const CopyRecord& copy, std::optional<Instant> fresh_at,
+                             Instant lost_at) {
     const View& view = step.view;
     const auto volumes = ids_of(copy.volumes);
     if (group->phase == GroupPhase::Transferred) return "the volume was being moved";
@@ -84,12 +80,43 @@ std::string doubt_about_copy(const CopyStep& step, const Published<GroupRecord>&
             return "the standby has restarted since its last round, so the age of the copy is "
                    "unknown";
         }
-        const Duration loss = view.peers.at(group.node).since - *fresh_at;
+        const Duration loss = lost_at - *fresh_at;
         if (loss > std::chrono::milliseconds{group->options.max_loss_ms})
             return "the copy is older than max_loss";
     }
     const auto obstacle = obstacle_for_group(view, view.self, volumes);
     return obstacle.empty() ? "" : view.name_of(view.self) + " " + obstacle;
+}
+
+// True if the holder reports the loss of a volume that the standbys have, and runs no replica that
+// could still write to the group.
+bool has_lost_its_data(const View& view, const Published<GroupRecord>& group) {
+    const auto volumes = ids_of(group->volumes);
+    const auto is_lost = [&](const VolumeId& id) {
+        return view.holder(id) == group.node &&
+               view.volumes.at(id).at(group.node).condition == VolumeCondition::Lost &&
+               std::ranges::count(group->options.exclude, id.name) == 0;
+    };
+    const auto runs = [&](const GroupReplica& replica) {
+        const auto claims = view.claims_of({replica.spec->name, replica.index});
+        return std::ranges::any_of(claims, [&](const Held& held) {
+            return held.node == group.node && held.claim.state >= ClaimState::Starting &&
+                   held.claim.state <= ClaimState::Draining;
+        });
+    };
+    return std::ranges::any_of(volumes, is_lost) &&
+           std::ranges::none_of(replicas_mounting(view, volumes), runs);
+}
+
+// The verdict while the holder is present. Its own report of the loss needs no witness.
+TakeoverVerdict judge_lost_directory(const CopyStep& step, const Published<GroupRecord>& group,
+                                     const CopyRecord& copy, std::optional<Instant> fresh_at) {
+    const View& view = step.view;
+    if (!is_in_sync_with(view, group.node) || !has_lost_its_data(view, group)) return {};
+    const auto patience = holder_patience(view, *group.record);
+    if (!patience || !holds_all(view, group.node, ids_of(copy.volumes))) return {};
+    const auto doubt = doubt_about_copy(step, group, copy, fresh_at, step.now - *patience);
+    return {.allowed = doubt.empty(), .obstacle = doubt, .patience = *patience};
 }
 
 }  // namespace
@@ -110,7 +137,8 @@ TakeoverVerdict judge_takeover(const CopyStep& step, const CopyRecord& copy,
         return {.allowed = doubt.empty(), .obstacle = doubt};
     }
     const auto peer = view.peers.find(group->node);
-    if (peer == view.peers.end() || present(peer->second.standing)) return {};
+    if (peer == view.peers.end()) return {};
+    if (present(peer->second.standing)) return judge_lost_directory(step, *group, copy, fresh_at);
     const auto patience = holder_patience(view, *group->record);
     if (!patience || !holds_all(view, group->node, ids_of(copy.volumes))) return {};
     const PeerView& holder = peer->second;
@@ -118,7 +146,8 @@ TakeoverVerdict judge_takeover(const CopyStep& step, const CopyRecord& copy,
     out.needs_gateway = group->record->options.unwitnessed && view.members() == 2 &&
                         holder.standing == Standing::Unreachable && !holder.left_out;
     if (!out.needs_gateway) out.obstacle = doubt_about_loss(view, step.now, holder);
-    if (out.obstacle.empty()) out.obstacle = doubt_about_copy(step, *group, copy, fresh_at);
+    if (out.obstacle.empty())
+        out.obstacle = doubt_about_copy(step, *group, copy, fresh_at, holder.since);
     out.allowed = out.obstacle.empty() && step.now - holder.since >= *patience;
     return out;
 }
@@ -132,6 +161,15 @@ Duration takeover_delay(const View& view, const CopyRecord& copy) {
         return std::tie(other->round, other->id) > std::tie(copy.round, copy.id);
     });
     return kTakeoverSettles + kTakeoverStagger * ahead;
+}
+
+bool may_have_missed_takeover(const View& view, const GroupRecord& group, Instant now) {
+    const bool is_automatic =
+        holder_patience(view, group) && (view.members() > 2 || group.options.unwitnessed);
+    const bool has_heard_standbys = std::ranges::all_of(group.standbys, [&](const NodeId& node) {
+        return has_departed(view, node) || is_in_sync_with(view, node);
+    });
+    return is_automatic && !has_heard_standbys && !is_in_sync_with_majority(view, now);
 }
 
 }  // namespace shoal::placement

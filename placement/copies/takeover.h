@@ -12,6 +12,7 @@ struct TakeoverVerdict {
     bool allowed = false;
     bool needs_gateway = false;  // nobody has confirmed the loss, so this node checks its own link
     std::string obstacle{};      // why a takeover that the jobs want does not happen
+    Duration patience{};         // how much longer than usual it must have been allowed
 };
 
 // `fresh_at` is the start of the copy's last round, if that was since the agent started.
@@ -20,5 +21,9 @@ struct TakeoverVerdict {
 
 // How long a takeover must have been allowed. Standbys with a newer round go first.
 [[nodiscard]] Duration takeover_delay(const View& view, const CopyRecord& copy);
+
+// For a holder that has started: true while a standby may have taken over without its knowledge.
+[[nodiscard]] bool may_have_missed_takeover(const View& view, const GroupRecord& group,
+                                            Instant now);
 
 }  // namespace shoal::placement

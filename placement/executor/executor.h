@@ -58,8 +58,7 @@ public:
     Executor(const View& view, const ExecutorConfig& config, Random random, const Snapshot& rows);
     ~Executor();
 
-    // `volumes`: the volumes whose directories are there, whatever the ledger says of them.
-    void start(const NodeFacts& facts, const std::vector<VolumeId>& volumes, Effects& out);
+    void start(const Start& start, Effects& out);
     void listed(Instant now, const std::vector<ContainerReport>& containers, Effects& out);
     void settled(Instant now, Effects& out);
     void may_restart(Instant now, Effects& out);
@@ -79,6 +78,9 @@ public:
     void own_volume_seen(const VolumeSeen& seen, Effects& out) const;
     void remove_volume(const VolumeId& id, Effects& out);
     void set_volume_expiry(const VolumeId& id, WallTime expires, Effects& out);
+    void volume_examined(const VolumeExamined& seen, Effects& out);
+    // This node's database has gone back in time, and its volumes may have done so too.
+    void mark_volumes_rewound(Effects& out);
     // The folder `path` of this host is the volume from now on.
     void hold_volume(const VolumeId& id, const std::string& path, Effects& out);
     void set_facts(Instant now, const NodeFacts& facts, Effects& out);
@@ -204,6 +206,8 @@ private:
     void start_successor(Instant now, const ContainerId& over, Effects& out);
     bool waits_for_another(Instant now, const ContainerId& id, Effects& out);
     void move_displaced_ports(Effects& out);
+    void store_volume(const VolumeId& id, const VolumeRecord& record, Effects& out);
+    void delete_volume(const DeleteVolume& order, Effects& out);
     void take_volumes(const Promise& promise, Batch& rows);
     void use_volumes(const ContainerId& id, Effects& out);
     void drop_unused_volumes(const Promise& promise, Batch& rows, Effects& out);
@@ -240,6 +244,7 @@ private:
     Random random_;
     Ledger ledger_;
     VolumeBook volumes_;
+    std::set<VolumeId> remembered_volumes_;  // those that the ledger had at the start
     NodeFacts facts_{};
     WallTime wall_{};
     Agenda<ContainerId, Run> runs_;

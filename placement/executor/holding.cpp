@@ -8,12 +8,15 @@
 #include "placement/rules/implied.h"
 #include "placement/rules/release_rules.h"
 #include "placement/rules/run_rules.h"
+#include "placement/rules/volume_identity.h"
 
 #include <algorithm>
 #include <utility>
 
 namespace shoal::placement {
 namespace {
+
+constexpr Duration kDepartingWriterPoll = std::chrono::milliseconds{250};
 
 std::vector<VolumeId> volumes_of(const Promise& promise) {
     return volumes_of(promise.spec.container.mounts, promise.slot.index);
@@ -35,21 +38,29 @@ bool is_mounted_by(const Promise& promise, const ContainerId& container, const V
     });
 }
 
-// The lowest version of a copy that is created now. The records of a forgotten node are gone, so a
-// new copy cannot be numbered after them. The time of creation orders it after that node's copy.
-std::uint64_t version_at(WallTime now) {
-    return std::min(static_cast<std::uint64_t>(std::max<std::int64_t>(now.ms, 1)), kVersionMax);
+// The anonymous volumes of a job with a time to live expire with it, and skip the trash.
+DeleteVolume deletion_with_job(const VolumeId& id, const VolumeRecord& record) {
+    return {.volume = id, .recoverable = record.expires == WallTime{}};
 }
 
-// Returns `least`, or the first version above those of all known copies on other nodes.
-std::uint64_t version_above_others(const View& view, const VolumeId& id, std::uint64_t least) {
-    const auto known = view.volumes.find(id);
-    if (known == view.volumes.end()) return least;
-    for (const auto& [node, other] : known->second) {
-        if (node == view.self || other.version >= kVersionMax) continue;
-        least = std::max(least, other.version + 1);
+bool writes_to(const Promise& promise, const VolumeId& id) {
+    return std::ranges::any_of(promise.spec.container.mounts, [&](const Mount& mount) {
+        return mount.kind == MountKind::Volume && mount.source == id.name && !mount.read_only;
+    });
+}
+
+// A replica of a removed or stopped job that still writes to a volume of `next`, as after a service
+// was renamed. Returns null if there is none.
+const Promise* departing_writer(const Ledger& ledger, const Promise& next) {
+    for (const VolumeId& id : volumes_of(next)) {
+        for (const Promise* other : ledger.with_volume(id)) {
+            const bool departs = other->draining && other->slot.job != next.slot.job &&
+                                 (other->reason == StopReason::JobDeleted ||
+                                  other->reason == StopReason::ScaledDown);
+            if (departs && writes_to(*other, id) && writes_to(next, id)) return other;
+        }
     }
-    return least;
+    return nullptr;
 }
 
 // While a copy of a volume is known, only its holder may use it: no node creates an empty one, or
@@ -65,76 +76,6 @@ bool is_barred_by_copies(const View& view, const VolumeBook& own, const job::Spe
 }
 
 }  // namespace
-
-void Executor::start(const NodeFacts& facts, const std::vector<VolumeId>& volumes, Effects& out) {
-    facts_ = facts;
-    ledger_.set_capacity(facts.capacity);
-    ledger_.allow_port_moves(facts.routes);
-    Batch rows;
-    for (const VolumeId& id : volumes) {
-        // A directory without a record. Perhaps the ledger was lost or is older than the directory;
-        // then the data must not count as gone. Perhaps a failed start left it empty; then any node
-        // with a proper record of the volume counts as its holder instead.
-        if (volumes_.find(id) != nullptr) continue;
-        rows.push_back(volumes_.put(id, {.version = kVersionFound, .used = true}));
-    }
-    if (!rows.empty()) out.push_back(Persist{++last_token_, std::move(rows)});
-    for (const auto& [id, record] : volumes_.all()) {
-        out.push_back(PublishVolume{id, record});
-    }
-}
-
-// The store shows us what it holds of our own word. What we no longer hold is taken back.
-void Executor::own_volume_seen(const VolumeSeen& seen, Effects& out) const {
-    if (seen.record && volumes_.find(seen.volume) == nullptr) {
-        out.push_back(PublishVolume{seen.volume, std::nullopt});
-    }
-}
-
-void Executor::volume_moved(Instant now, const VolumeId& id, Effects& out) {
-    for (const Promise* promise : ledger_.with_volume(id)) {
-        reconsider(now, {promise->slot, promise->epoch}, out);
-    }
-}
-
-void Executor::remove_volume(const VolumeId& id, Effects& out) {
-    if (!ledger_.with_volume(id).empty() || volumes_.find(id) == nullptr) return;
-    if (view_.locked_volumes.contains(id)) return;
-    out.push_back(Persist{++last_token_, {volumes_.erase(id)}});
-    out.push_back(PublishVolume{id, std::nullopt});
-    out.push_back(DeleteVolume{id});
-}
-
-void Executor::set_volume_expiry(const VolumeId& id, WallTime expires, Effects& out) {
-    const VolumeRecord* known = volumes_.find(id);
-    if (known == nullptr || view_.locked_volumes.contains(id)) return;
-    VolumeRecord record = *known;
-    record.expires = expires;
-    out.push_back(Persist{++last_token_, {volumes_.put(id, record)}});
-    out.push_back(PublishVolume{id, record});
-}
-
-void Executor::hold_volume(const VolumeId& id, const std::string& path, Effects& out) {
-    if (view_.locked_volumes.contains(id)) return;
-    // Whatever is in the folder is data: the volume counts as used before anything ran with it.
-    VolumeRecord record{.used = true, .since = wall_, .path = path};
-    const VolumeRecord* own = volumes_.find(id);
-    const bool is_new = own == nullptr || own->version == kVersionFound;
-    record.version = version_above_others(view_, id, is_new ? version_at(wall_) : own->version);
-    out.push_back(Persist{++last_token_, {volumes_.put(id, record)}});
-    out.push_back(PublishVolume{id, record});
-}
-
-// Until the runtime has listed its containers, any of them may have the volume.
-bool Executor::may_be_mounted(const VolumeId& id) const {
-    return (facts_.runtime && !listed_) || !ledger_.with_volume(id).empty();
-}
-
-void Executor::record_volume(const VolumeId& id, const std::optional<VolumeRecord>& record,
-                             Effects& out) {
-    (void)(record ? volumes_.put(id, *record) : volumes_.erase(id));
-    out.push_back(PublishVolume{id, record});
-}
 
 // True if this node may not have a volume that the slot needs: another one counts for its holder
 // and is not given up, or it has to be there already and is not.
@@ -154,7 +95,7 @@ bool Executor::must_not_have(const job::Spec& spec, std::uint32_t index) const {
         const VolumeRecord* own = volumes_.find(id);
         for (const auto& [node, record] : known->second) {
             if (node == view_.self) continue;
-            const bool given_up = may_leave_behind(view_, spec, node, !record.job.empty());
+            const bool given_up = may_leave_behind(view_, spec, node, id, !record.job.empty());
             const bool behind_ours =
                 own != nullptr &&
                 (view_.has_left(node) || holds_before(view_.self, *own, node, record));
@@ -167,10 +108,11 @@ bool Executor::must_not_have(const job::Spec& spec, std::uint32_t index) const {
 void Executor::take_volumes(const Promise& promise, Batch& rows) {
     for (const VolumeId& id : volumes_of(promise)) {
         const VolumeRecord* own = volumes_.find(id);
-        VolumeRecord record = own != nullptr ? *own
-                                             : VolumeRecord{.version = version_at(wall_),
-                                                            .since = wall_,
-                                                            .expires = promise.spec.expires};
+        VolumeRecord record = own != nullptr
+                                  ? *own
+                                  : VolumeRecord{.version = new_volume_version(view_, id, wall_),
+                                                 .since = wall_,
+                                                 .expires = promise.spec.expires};
         bool behind = own == nullptr;
         if (record.job.empty()) {
             record.job = owner_of(promise, id);
@@ -181,7 +123,8 @@ void Executor::take_volumes(const Promise& promise, Batch& rows) {
                 if (node == view_.self || holds_before(view_.self, record, node, other)) continue;
                 // The other holder was given up. From now on the volume is the one on this node.
                 behind = true;
-                record.version = version_above_others(view_, id, version_at(wall_));
+                record.version = new_volume_version(view_, id, wall_);
+                record.owner = view_.self;
             }
         }
         if (behind) rows.push_back(volumes_.put(id, record));
@@ -208,7 +151,10 @@ void Executor::use_volumes(const ContainerId& id, Effects& out) {
         if (known == nullptr || !(known->used || is_mounted_by(*promise, id, volume))) continue;
         VolumeRecord record = *known;
         record.used = true;
-        if (record.version == kVersionFound) record.version = version_at(wall_);
+        if (record.version == kVersionFound && may_outrank(view_, volume, record, settled_)) {
+            record.version = version_at(wall_);
+            record.owner = view_.self;
+        }
         mark_opened(view_, promise->spec, record);
         if (record != *known) rows.push_back(volumes_.put(volume, record));
     }
@@ -234,12 +180,12 @@ void Executor::drop_unused_volumes(const Promise& promise, Batch& rows, Effects&
 // Deletes the volumes that go with a deleted job. If a replica still has one, it goes when that
 // replica has ended.
 void Executor::drop_volumes_of(const std::string& job, Effects& out) {
-    std::vector<VolumeId> gone;
+    std::vector<DeleteVolume> gone;
     for (const auto& [id, record] : volumes_.all()) {
-        if (record.job == job) gone.push_back(id);
+        if (record.job == job) gone.push_back(deletion_with_job(id, record));
     }
-    for (const VolumeId& id : gone) {
-        remove_volume(id, out);
+    for (const DeleteVolume& order : gone) {
+        delete_volume(order, out);
     }
 }
 
@@ -253,7 +199,8 @@ void Executor::drop_volumes_of(const Promise& over, Effects& out) {
         // Another job may mount the volume by its name, and may have outlived its owner.
         const auto owner = view_.jobs.find(record->job);
         const bool is_owner_deleted = owner != view_.jobs.end() && !owner->second.spec;
-        if (record->job == over.slot.job || is_owner_deleted) remove_volume(id, out);
+        if (record->job == over.slot.job || is_owner_deleted)
+            delete_volume(deletion_with_job(id, *record), out);
     }
 }
 
@@ -306,6 +253,13 @@ bool Executor::waits_for_another(Instant now, const ContainerId& id, Effects& ou
         const auto node = view_.name_of(promise->replaces->node);
         set_state(now, id, ClaimState::Awarded, "waits for the replica on " + node + " to stop",
                   out);
+        return true;
+    }
+    if (const Promise* writer = departing_writer(ledger_, *promise)) {
+        auto detail = "waits for " + to_string(writer->slot) + " to stop writing to its volume";
+        if (runs_.find(id)->detail != detail)
+            set_state(now, id, ClaimState::Awarded, std::move(detail), out);
+        runs_.change(id).act_at = now + kDepartingWriterPoll;
         return true;
     }
     const ContainerId before{id.slot, promise->after};

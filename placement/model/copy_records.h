@@ -24,16 +24,6 @@ inline constexpr std::string_view kGroupPrefix = "group/";    // and the history
 inline constexpr std::string_view kCopyPrefix = "copy/";      // and the copy in hexadecimal
 inline constexpr std::string_view kBackupPrefix = "backup/";  // and NAME/INDEX
 
-struct GroupVolume {
-    VolumeId id{};
-    VolumeRecord record{};  // as its holder had it
-    friend bool operator==(const GroupVolume&, const GroupVolume&) = default;
-};
-
-auto fields(Is<GroupVolume> auto& v) {
-    return std::tie(v.id, v.record);
-}
-
 enum class GroupPhase : std::uint8_t {
     Open = 0,
     Sealed = 1,       // the replicas stop for the last round of a move

@@ -34,7 +34,7 @@ enum class CopyAction : std::uint8_t {
     Move = 0,        // at the holder of volumes[0]; to `node`, or to the best node if that is zero
     CancelMove = 1,  // at the holder of volumes[0]
     Sync = 2,        // at the holder of volumes[0]: offer a round now
-    Use = 3,         // make `copy` current; if it is 0, reopen the transferred group of volumes[0]
+    Use = 3,         // make `copy` current; if it is 0, this node's own directory of volumes[0]
     Remove = 4,      // delete `copy`
     Register = 5,    // the directory of `copy` holds `volumes`: record it as kept if it is unknown
     Distrust = 6,    // this node's database was rolled back: its groups begin new histories

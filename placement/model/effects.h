@@ -69,11 +69,12 @@ auto fields(Is<PublishVolume> auto& v) {
 // Delete the volume's directory with all that is in it.
 struct DeleteVolume {
     VolumeId volume{};
+    bool recoverable = false;  // Nobody has named this data, so it goes to the trash.
     friend bool operator==(const DeleteVolume&, const DeleteVolume&) = default;
 };
 
 auto fields(Is<DeleteVolume> auto& v) {
-    return std::tie(v.volume);
+    return std::tie(v.volume, v.recoverable);
 }
 
 // For events and `explain`: the coordinator has decided something about a slot, or the executor has

@@ -34,12 +34,13 @@ namespace shoal::placement {
 
 struct Start {
     NodeFacts facts{};
-    bool alone = false;               // the roster holds no other member: coordinate at once
-    std::vector<VolumeId> volumes{};  // whose directories are there
+    bool alone = false;                  // the roster holds no other member: coordinate at once
+    std::vector<VolumeId> volumes{};     // whose directories are there
+    std::vector<GroupVolume> records{};  // those that are stored beside the directories
 };
 
 auto fields(Is<Start> auto& v) {
-    return std::tie(v.facts, v.alone, v.volumes);
+    return std::tie(v.facts, v.alone, v.volumes, v.records);
 }
 
 // The runtime's first complete list after boot. Until it came nothing is started or bid.
@@ -144,6 +145,19 @@ struct SetVolume {
 
 auto fields(Is<SetVolume> auto& v) {
     return std::tie(v.volume, v.folder);
+}
+
+// The host has examined the directory of a volume of this node.
+struct VolumeExamined {
+    VolumeId volume{};
+    std::uint64_t version = 0;  // of the record when the examination began
+    DirectoryState directory{};
+    std::string path{};     // the host directory that the volume links to, if any
+    bool accepted = false;  // A user wants to continue with the directory as it is.
+};
+
+auto fields(Is<VolumeExamined> auto& v) {
+    return std::tie(v.volume, v.version, v.directory, v.path, v.accepted);
 }
 
 // This node's log had no room for the last claim about a promise, so nobody has heard of it.
@@ -281,11 +295,12 @@ auto fields(Is<Forget> auto& v) {
     return std::tie(v.jobs, v.peers);
 }
 
-using Input = Choice<std::variant<
-    Start, RuntimeListed, RuntimeReported, JobChanged, ClaimsSeen, FactsSeen, PeerChanged,
-    SyncedWith, Receive, Drain, Persisted, PersistFailed, Tick, DiskSpace, RuntimeTroubled,
-    VolumeSeen, SetVolume, CheckReport, ImageSeen, LocalHealth, ClaimRefused, ImageWeighed, Forget,
-    PermitSeen, HostDevices, OwnFacts, NoteSeen, WebhookChanged, DrainChanged, AlertSent,
-    SelfExcluded, SecretChanged, CopyFactSeen, CopyRequest, CopyTaskDone, CertificateChanged>>;
+using Input = Choice<
+    std::variant<Start, RuntimeListed, RuntimeReported, JobChanged, ClaimsSeen, FactsSeen,
+                 PeerChanged, SyncedWith, Receive, Drain, Persisted, PersistFailed, Tick, DiskSpace,
+                 RuntimeTroubled, VolumeSeen, SetVolume, CheckReport, ImageSeen, LocalHealth,
+                 ClaimRefused, ImageWeighed, Forget, PermitSeen, HostDevices, OwnFacts, NoteSeen,
+                 WebhookChanged, DrainChanged, AlertSent, SelfExcluded, SecretChanged, CopyFactSeen,
+                 CopyRequest, CopyTaskDone, CertificateChanged, VolumeExamined>>;
 
 }  // namespace shoal::placement

@@ -133,8 +133,11 @@ void View::see(Instant now, const PeerChanged& changed) {
     // as it was.
     const bool same =
         !is_new && peer.standing == changed.standing && peer.announced == changed.announced;
+    if (!reaches_half()) minority_ended = now;
     if (!is_new && peer.standing != Standing::Left) --staying;
     if (changed.standing != Standing::Left) ++staying;
+    if (!is_new && present(peer.standing)) --present_peers;
+    if (present(changed.standing)) ++present_peers;
     peer = {changed.standing, same ? peer.since : now, changed.announced, changed.left_out,
             changed.revoked};
 }

@@ -81,6 +81,10 @@ struct View {
     std::set<VolumeId> locked_volumes{};
     std::set<std::string> routed{};                           // the jobs that have routes
     std::map<std::string, CertificateStatus> certificates{};  // by host
+    std::size_t present_peers = 0;
+    Instant minority_ended{};  // when this node last regained contact with half of the members
+    // Since this node started, it has not ruled out that a standby took these volumes over.
+    std::set<VolumeId> unconfirmed_volumes{};
 
     void see(const JobChanged& job);
 
@@ -118,6 +122,10 @@ struct View {
 
     // All members that have not left, this node included.
     [[nodiscard]] std::size_t members() const { return 1 + staying; }
+
+    [[nodiscard]] bool reaches_half() const { return 2 * (1 + present_peers) >= members(); }
+
+    [[nodiscard]] bool reaches_majority() const { return 2 * (1 + present_peers) > members(); }
 
     // Without a copy, for callers that look at all slots.
     [[nodiscard]] const SlotClaims& claims_at(const SlotId& slot) const {

@@ -22,24 +22,68 @@ namespace shoal::placement {
 inline constexpr std::uint64_t kVersionFound = 0;
 inline constexpr std::uint64_t kVersionMax = std::uint64_t{1} << 62U;
 
+// What a host finds in the place of a volume.
+struct DirectoryState {
+    std::uint64_t fingerprint = 0;  // of its inode and its birth time; 0 if it is missing
+    bool has_content = false;
+    bool is_in_memory = false;  // A reboot empties its file system.
+    friend bool operator==(const DirectoryState&, const DirectoryState&) = default;
+};
+
+auto fields(Is<DirectoryState> auto& v) {
+    return std::tie(v.fingerprint, v.has_content, v.is_in_memory);
+}
+
+// How the directory compares with the recorded one (rules/volume_identity.h).
+enum class VolumeCondition : std::uint8_t {
+    Sound = 0,
+    Lost = 1,     // It is missing, or an empty one has replaced it.
+    Changed = 2,  // Another directory has replaced it.
+    Reset = 3,    // Its loss was accepted, and the next start creates it.
+};
+
+[[nodiscard]] constexpr bool valid(VolumeCondition condition) {
+    return condition <= VolumeCondition::Reset;
+}
+
+[[nodiscard]] constexpr VolumeCondition if_unknown(VolumeCondition /*condition*/) {
+    return VolumeCondition::Changed;
+}
+
 // A node's statement that it holds a volume, in its origin log and in its ledger under
 // "volume/<name>/<index>". Only the node that has the directory writes it.
 struct VolumeRecord {
     std::uint64_t version = 1;  // above all others known when it was made
     bool used = false;          // something has run with it: there may be data in it
-    WallTime since{};
-    std::string job{};   // deleted with this job; empty: stays until a person removes it
+    WallTime since{};           // identifies the data: only a move preserves it
+    std::string job{};          // deleted with this job; empty: stays until a person removes it
     std::string path{};  // a folder of the host that counts for the volume; empty: one of shoal's
     WallTime expires{};  // if only jobs with a time to live have mounted it; 0: never
     // For each job, the generation of an unproven template that has used the volume.
     std::map<std::string, std::uint64_t> opened_by{};
     // It came from a move, a takeover or a restore. Nodes with a lower version set theirs aside.
     bool promoted = false;
+    // The remaining fields describe one node's directory. Nodes of 0.3.0 skip them.
+    NodeId owner{};  // the identity that the machine had when it last used the volume
+    DirectoryState directory{};
+    VolumeCondition condition = VolumeCondition::Sound;
+    bool rewound = false;  // The node's database has gone back in time, and perhaps the data too.
     friend bool operator==(const VolumeRecord&, const VolumeRecord&) = default;
 };
 
 auto fields(Is<VolumeRecord> auto& v) {
-    return std::tie(v.version, v.used, v.since, v.job, v.path, v.expires, v.opened_by, v.promoted);
+    return std::tie(v.version, v.used, v.since, v.job, v.path, v.expires, v.opened_by, v.promoted,
+                    v.owner, v.directory, v.condition, v.rewound);
+}
+
+struct GroupVolume {
+    VolumeId id{};
+    VolumeRecord record{};  // as its holder had it
+    friend bool operator==(const GroupVolume&, const GroupVolume&) = default;
+};
+
+auto fields(Is<GroupVolume> auto& v) {
+    return std::tie(v.id, v.record);
 }
 
 [[nodiscard]] std::string volume_key(const VolumeId& id);

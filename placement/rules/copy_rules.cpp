@@ -2,6 +2,7 @@
 
 #include "node/base/mutant.h"
 #include "placement/rules/copy_queries.h"
+#include "placement/rules/volume_identity.h"
 
 #include <algorithm>
 #include <tuple>
@@ -68,6 +69,19 @@ std::string use_wait_reason(const View& view, const VolumeId& volume,
 }
 
 }  // namespace
+
+std::string round_obstacle(const View& view, const VolumeBook& own, HistoryId history) {
+    const auto group = copy_index(view).group(history);
+    if (!group) return "the group has ended";
+    std::vector<GroupVolume> current;
+    for (const auto& [id, offered] : group->record->volumes) {
+        const VolumeRecord* record = own.find(id);
+        if (record == nullptr || has_other_data(*record, offered))
+            return "the data of the group was replaced";
+        current.push_back({id, *record});
+    }
+    return copying_obstacle(current);
+}
 
 Result<RoundPlan> plan_round(const View& view, const NodeId& peer, HistoryId history,
                              std::uint64_t round) {

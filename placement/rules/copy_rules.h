@@ -3,6 +3,7 @@
 
 #include "placement/model/copy_index.h"
 #include "placement/model/view.h"
+#include "placement/model/volume_book.h"
 
 #include <cstdint>
 #include <optional>
@@ -21,6 +22,11 @@ struct RoundPlan {
 // The holder's host calls this when `peer` asks for a round, and sends nothing if it fails.
 [[nodiscard]] Result<RoundPlan> plan_round(const View& view, const NodeId& peer, HistoryId history,
                                            std::uint64_t round);
+
+// The host also asks this, after it has examined the volumes of the plan. The result is empty if
+// they still have the data of that history. The ledger's records count, because the view lags.
+[[nodiscard]] std::string round_obstacle(const View& view, const VolumeBook& own,
+                                         HistoryId history);
 
 // The complete copies of a volume that `volume use` accepts: standbys first, then the newest.
 [[nodiscard]] std::vector<Published<CopyRecord>> usable_copies(const View& view,

@@ -1,6 +1,8 @@
 #include "placement/rules/implied.h"
 
+#include "node/base/mutant.h"
 #include "node/base/trace.h"
+#include "placement/rules/copy_groups.h"
 #include "placement/rules/slots.h"
 
 #include <algorithm>
@@ -81,13 +83,28 @@ void imply(job::Spec& spec, const Writing& writing) {
     }
 }
 
-bool may_leave_behind(const View& view, const job::Spec& spec, const NodeId& node, bool implied) {
+bool may_recreate(const View& view, const job::Spec& spec, const VolumeId& id) {
+    if (spec.on_volume_loss != OnVolumeLoss::Recreate) return false;
+    return std::ranges::all_of(jobs_mounting(view, {id}), [&](const job::Spec* other) {
+        return other->name == spec.name || job::is_hook(*other) ||
+               other->on_volume_loss == OnVolumeLoss::Recreate;
+    });
+}
+
+bool may_leave_behind(const View& view, const job::Spec& spec, const NodeId& node,
+                      const VolumeId& id, bool implied) {
     const auto peer = view.peers.find(node);
     if (peer != view.peers.end() && peer->second.left_out) return false;
-    if (!view.is_present(node)) return implied || spec.on_volume_loss == OnVolumeLoss::Recreate;
+    const bool recreates = may_recreate(view, spec, id);
+    if (!view.is_present(node)) {
+        const bool is_gone =
+            view.has_left(node) || view.reaches_half() || SHOAL_MUTANT(MinorityAbandons);
+        return recreates || (implied && is_gone && !SHOAL_MUTANT(PinAnonymousVolumes));
+    }
     const auto facts = view.facts.find(node);
     // An image that lacks a variant for the node is no reason to start without the data.
-    return implied && facts != view.facts.end() && !holds_all(spec.constraints, facts->second);
+    return implied && recreates && facts != view.facts.end() &&
+           !holds_all(spec.constraints, facts->second);
 }
 
 }  // namespace shoal::placement

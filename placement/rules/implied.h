@@ -27,11 +27,14 @@ struct Writing {
 // changes keeps the implied volumes it has.
 void imply(job::Spec& spec, const Writing& writing);
 
+// True if this job and all others that mount the volume say `on_volume_node_loss: recreate`.
+[[nodiscard]] bool may_recreate(const View& view, const job::Spec& spec, const VolumeId& id);
+
 // Whether a slot may start on another node with an empty volume, although `node` holds one. While
-// the node is away, it may if the volume is implied or the job says `on_volume_node_loss:
-// recreate`. While the node is there, it may only if the volume is implied and the node no longer
-// meets the job's constraints. It never may while the node is left out of the member list.
+// the node is away, that needs `recreate`, or an implied volume and contact with half of the
+// members. While the node is present, it needs both `recreate` and an implied volume, and the node
+// must fail the job's constraints. It is never allowed while the member list leaves the node out.
 [[nodiscard]] bool may_leave_behind(const View& view, const job::Spec& spec, const NodeId& node,
-                                    bool implied);
+                                    const VolumeId& id, bool implied);
 
 }  // namespace shoal::placement

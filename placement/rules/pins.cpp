@@ -17,6 +17,11 @@ std::string in_minutes(Duration duration) {
            " minutes";
 }
 
+// While only the agent is down, its containers keep writing.
+Duration anonymous_volume_delay(const Delays& delays, Standing standing) {
+    return standing == Standing::AgentDown ? delays.agent_down_once : delays.implied_volume;
+}
+
 // Job and holder both have to say that only an image asked for the volume. A node that has lost its
 // journal finds the directory again without knowing that, and no executor leaves such a one behind.
 bool is_implied(const View& view, const job::Spec& spec, const NodeId& holder, const VolumeId& id) {
@@ -57,14 +62,17 @@ std::optional<NodeId> Pins::holder_of(Instant now, const VolumeId& id) const {
 // When a slot stops waiting for a volume on that node; kNever if it waits until something changes.
 Instant Pins::given_up_at(const NodeId& holder, const job::Spec& spec, const VolumeId& id) const {
     const bool implied = is_implied(view_, spec, holder, id);
-    if (has_copy(view_, id) || !may_leave_behind(view_, spec, holder, implied)) return kNever;
+    if (has_copy(view_, id) || !may_leave_behind(view_, spec, holder, id, implied)) return kNever;
     if (view_.is_present(holder)) return Instant{};
     const auto peer = view_.peers.find(holder);
     if (peer == view_.peers.end()) return kNever;
     const Instant lost = lost_at(view_, config_.delays, holder, spec);
-    const bool at_once = peer->second.standing == Standing::Left ||
-                         spec.on_volume_loss == OnVolumeLoss::Recreate || lost == kNever;
-    return at_once ? lost : std::max(lost, peer->second.since + config_.delays.implied_volume);
+    const bool at_once =
+        peer->second.standing == Standing::Left || may_recreate(view_, spec, id) || lost == kNever;
+    if (at_once) return lost;
+    // After a partition, the others return one by one, so time in a minority does not count.
+    const Instant since = std::max(peer->second.since, view_.minority_ended);
+    return std::max(lost, since + anonymous_volume_delay(config_.delays, peer->second.standing));
 }
 
 Pins::Pin Pins::of(Instant now, const job::Spec& spec, std::uint32_t index) const {
@@ -91,7 +99,8 @@ Pins::Pin Pins::of(Instant now, const job::Spec& spec, std::uint32_t index) cons
                               ? std::string{}
                               : " and is " + std::string{to_string(peer->second.standing)});
             if (mount.implied && given_up != kNever) {
-                waits += "; " + in_minutes(config_.delays.implied_volume) +
+                waits += "; " +
+                         in_minutes(anonymous_volume_delay(config_.delays, peer->second.standing)) +
                          " after that it starts elsewhere with an empty one";
             }
             return {.waits = std::move(waits)};

@@ -106,6 +106,7 @@ TEST(ImpliedHolders, KeepItOverEndsAndUpdatesAndLetItGoWithTheJob) {
     over = lone.reports(id, ContainerState::Gone);
     ASSERT_EQ(all<DeleteVolume>(over).size(), 1U);
     EXPECT_EQ(all<DeleteVolume>(over)[0].volume, kData);
+    EXPECT_TRUE(all<DeleteVolume>(over)[0].recoverable);
     EXPECT_EQ(lone.machine().volumes().find(kData), nullptr);
 }
 
@@ -188,7 +189,9 @@ TEST(ImpliedHolders, AreLeftBehindByWhoMayNotWaitForThem) {
     lone.view().facts[kBob] = facts_of("bob");
     auto moved = spec;
     moved.constraints = {{"node.name", Constraint::Op::Equals, "self"}};
-    EXPECT_EQ(accepted(lone.takes(moved, {{0, 2, {}}})).size(), 1U) << "bob may not run it";
+    ASSERT_EQ(refused(lone.takes(moved, {{0, 2, {}}})).size(), 1U) << "a constraint is no consent";
+    moved.on_volume_loss = OnVolumeLoss::Recreate;
+    EXPECT_EQ(accepted(lone.takes(moved, {{0, 3, {}}})).size(), 1U) << "bob may not run it";
 }
 
 // ---- where their slots may go
@@ -210,11 +213,15 @@ TEST_F(Pinning, WaitsForAVolumeOfAnImageAsLongAsAHostNeedsToBoot) {
     EXPECT_EQ(asked_of(lone.waits(milliseconds{1200})), (std::vector{kBob, kSelf}));
 }
 
-TEST_F(Pinning, LeavesAVolumeOfAnImageBehindWhereTheJobMayNotRun) {
+TEST_F(Pinning, LeavesAVolumeOfAnImageBehindForAConstraintOnlyWithRecreate) {
     (void)lone.sees_volume(kAnn, kData, record_of(name));
     auto spec = implied(job(1, 1, name));
     spec.constraints = {{"node.name", Constraint::Op::Equals, "bob"}};
-    EXPECT_EQ(asked_of(lone.learns(spec)), (std::vector{kBob}));
+    EXPECT_THAT(asked_of(lone.learns(spec)), IsEmpty());
+    spec.on_volume_loss = OnVolumeLoss::Recreate;
+    auto effects = lone.learns(spec, 2);
+    LoneCoordinator::append(effects, lone.waits(seconds{1}));
+    EXPECT_THAT(asked_of(effects), testing::Contains(kBob));
 }
 
 // Every executor would refuse the slot, so asking them would never end.

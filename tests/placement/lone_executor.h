@@ -36,7 +36,7 @@ public:
                   const std::vector<ContainerReport>& found = {},
                   const std::vector<VolumeId>& directories = {}) {
         return told([&](Effects& out) {
-            machine_->start(facts, directories, out);
+            machine_->start({.facts = facts, .volumes = directories}, out);
             machine_->listed(now_, found, out);
         });
     }

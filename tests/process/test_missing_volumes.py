@@ -1,47 +1,13 @@
 """A node boots without the disk of its volumes: replicas wait, and the standbys and backups keep the data."""
-import os
 import shutil
 from pathlib import Path
 
-from backup_case import BackupTest
 from copy_fixtures import copy_directories, ready_standbys, volume
 from harness import main, until
+from volume_case import VolumeTest
 
-STANDBY = {"copies": 1, "every_ms": 5000}
 
-
-class MissingVolumes(BackupTest):
-    def shoal(self, node, *words, code=0):
-        ran = node.cli(*words)
-        self.assertEqual(ran.code, code, ran)
-        return ran
-
-    def boot_without_disk(self, node):
-        """Returns the place where the content of the disk is now."""
-        node.kill()
-        os.remove(Path(node.data, "state/fake-containers.json"))
-        away = Path(node.data, "volumes").rename(Path(node.dir, "disk"))
-        Path(node.data, "volumes").mkdir()
-        node.start()
-        return away
-
-    def waits(self, node, name, *texts):
-        self.shows(node, ["explain", "db"], f"waits for volume {name}.0, whose directory", "is missing", *texts)
-        self.assertEqual(self.healthy_on(node, "db"), [])
-
-    def with_standby(self, *names, **more):
-        """Returns the holder of the volume, which has a file, and its standby."""
-        self.cluster(*names)
-        holder = self.run_job(self.nodes[0], "db", ["data"], standby=STANDBY, restart="always", **more)
-        until(lambda: ready_standbys(holder), "the standby is ready", *self.nodes)
-        (self.path(holder, "data") / "file").write_text("rows")
-        self.shoal(holder, "volume", "sync", "data")
-        return holder, next(one for one in self.nodes if [one.name] == ready_standbys(holder))
-
-    def assert_standby_has_the_data(self, standby):
-        copy, = copy_directories(standby)
-        self.assertEqual((copy / "volumes/data.0/file").read_text(), "rows")
-
+class MissingVolumes(VolumeTest):
     def test_the_replica_waits_until_the_disk_is_mounted(self):
         a, = self.cluster("a")
         self.run_job(a, "db", ["data", "log"], restart="never")
@@ -49,7 +15,7 @@ class MissingVolumes(BackupTest):
         self.shoal(a, "stop", "db")
         disk = self.boot_without_disk(a)
         self.shoal(a, "start", "-d", "db")
-        self.waits(a, "data", "shoal volume rm data.0")
+        self.waits(a, "data", "shoal volume accept data.0")
         self.assertIn("waits for volume data.0", self.shoal(a, "events").out)
         self.assertEqual(list(Path(a.data).glob("volumes/*/data")), [])
         shutil.rmtree(Path(a.data, "volumes"))
@@ -91,9 +57,9 @@ class MissingVolumes(BackupTest):
         holder, standby = self.with_standby("a", "b", "c")
         self.boot_without_disk(holder)
         self.waits(standby, "data")
-        standby.cli("node", "drain", "-d", "-y", standby.name)
-        until(lambda: any(one["node"] != standby.name and one["error"] for one in volume(holder)["standbys"]),
-              "the round for the new standby has failed", *self.nodes)
+        self.shoal(holder, "node", "drain", "-d", "-y", standby.name)
+        self.shoal(holder, "volume", "sync", "data", code=1)
+        self.assertEqual([one["node"] for one in volume(holder)["standbys"]], [standby.name])
         self.assert_standby_has_the_data(standby)
 
     def test_no_backup_is_made_and_the_last_one_can_be_restored(self):
@@ -117,14 +83,8 @@ class MissingVolumes(BackupTest):
         run = ["run", "-d", "--name", "db", "--restart", "always", "-v", f"{directory}:/data", "example/db"]
         self.shoal(a, *run)
         until(lambda: self.healthy_on(a, "db"), "the replica runs", a)
-        name = a.api("GET", "/v1/volumes")[1][0]["volume"]
         self.boot_without_disk(a)
-        self.waits(a, name, f"which keeps {directory}")
-        self.shoal(a, "rm", "-y", "db")
-        until(lambda: a.cli("volume", "rm", "-y", name).code == 0, "the volume is removed", a)
-        self.shoal(a, *run)
-        until(lambda: self.healthy_on(a, "db"), "the replica runs again", a)
-        self.assertEqual(len((directory / "starts").read_text().splitlines()), 2)
+        until(lambda: len((directory / "starts").read_text().splitlines()) == 2, "it uses the directory again", a)
 
 
 if __name__ == "__main__":

@@ -3,8 +3,10 @@ import glob
 import json
 import os
 import re
+import time
 import urllib.request
 
+from copy_fixtures import volume_root
 from debian import PASSWORD, PASSWORDS, Registry
 from documents import Image
 from harness import UnixConnection, free_port, main, until
@@ -141,6 +143,7 @@ class Routes(RouteTest):
         self.ask(b, "POST /v1/join", body={"seeds": [a.address], "token": self.token_of(a)})
         self.jobs(a)
         self.volume_copies()
+        self.deleted_volumes()
         self.backups()
         self.batches(a)
         self.offers(a)
@@ -266,12 +269,22 @@ class Routes(RouteTest):
             return self.ask(node, "GET /v1/volumes")[0]["standbys"][0]
         holder, standby = nodes if ready_copy(nodes[0])["node"] == "w" else reversed(nodes)
         self.ask(standby, "DELETE /v1/copies/{id}", ready_copy(standby)["id"])
-        for verb in ("sync", "move"):
+        for verb in ("accept", "sync", "move"):
             self.ask(holder, f"POST /v1/volumes/{{name}}/{verb}", "rows.0", body={})
         self.settles(holder, "GET /v1/volumes", lambda volumes: "sealed" in volumes[0].get("move", {}))
         self.ask(holder, "POST /v1/volumes/{name}/cancel-move", "rows.0", body={})
         use = {"copy": ready_copy(standby)["id"], "force": True}
         self.ask(standby, "POST /v1/volumes/{name}/use", "rows.0", body=use)
+
+    def deleted_volumes(self):
+        node, = self.cluster("trash")
+        self.apply(node, name="db", image="x", mounts=[{"type": "volume", "source": "rows", "target": "/rows"}])
+        self.settles(node, "GET /v1/jobs/{name}", lambda job: job["healthy"], name="db")
+        node.kill()
+        (volume_root(node) / f".trash/old.0@{int(time.time() * 1000)}/rows").mkdir(parents=True)
+        self.settles(node.start(), "GET /v1/deleted-volumes", len)
+        self.ask(node, "POST /v1/volumes/{name}/restore", "old.0", body={"as": "new.0"})
+        node.kill()
 
     def backups(self):
         node, = self.cluster("saved")

@@ -63,8 +63,7 @@ Result<void> rename_durably(const fs::path& from, const fs::path& to) {
 Result<void> displace(const std::string& root, const job::VolumeId& id, CopyId spare) {
     const auto place = volumes::path_of(root, id);
     if (!is_occupied(place) || ::rmdir(place.c_str()) == 0) return {};
-    auto marked = make_durably(fs::path{copy_path(root, spare)} / kDisplacedMarker);
-    return marked ? rename_durably(place, copy_path(root, spare, id)) : marked;
+    return keep_as_copy(root, place, spare, id);
 }
 
 fs::path indexes_path(const std::string& root) {
@@ -100,11 +99,18 @@ Result<void> make_copies_directory(const std::string& root) {
     return {};
 }
 
+Result<void> keep_as_copy(const std::string& root, const std::string& directory, CopyId copy,
+                          const job::VolumeId& id) {
+    auto marked = make_durably(fs::path{copy_path(root, copy)} / kDisplacedMarker);
+    return marked ? rename_durably(directory, copy_path(root, copy, id)) : marked;
+}
+
 Result<void> set_aside(const std::string& root, CopyId copy, const Volumes& ids, CopyId spare) {
     if (auto made = make_durably(copy_path(root, copy) + "/volumes"); !made) return made;
     for (const auto& id : ids) {
         const fs::path from = volumes::path_of(root, id);
         const auto to = copy_path(root, copy, id);
+        ::unlink(volumes::record_path_of(root, id).c_str());
         if (!is_occupied(from)) continue;
         auto moved = is_occupied(to) ? displace(root, id, spare) : rename_durably(from, to);
         if (!moved) return moved;

@@ -48,4 +48,8 @@ struct FoundCopy {
 // Keeps the wanted indexes and those whose local copy exists. Returns true if any is left.
 [[nodiscard]] bool prune_indexes(const std::string& root, const std::set<std::string>& wanted);
 
+// Renames the directory into a copy that is registered as kept, at the latest by the next start.
+[[nodiscard]] Result<void> keep_as_copy(const std::string& root, const std::string& directory,
+                                        CopyId copy, const job::VolumeId& id);
+
 }  // namespace shoal::host::copies

@@ -11,6 +11,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 namespace shoal::host::copies {
 
@@ -24,6 +25,8 @@ struct Dependencies {
     std::function<void(agent::Input)> feed{};
     std::function<void(const NodeId&, const http::Request&, http::Forwarded)> ask{};
     std::function<void(const std::string&)> log_event{};
+    // See VolumeMonitor::examine().
+    std::function<void(std::vector<job::VolumeId>, std::function<void()>)> examine{};
 };
 
 }  // namespace shoal::host::copies

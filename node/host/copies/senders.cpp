@@ -125,6 +125,20 @@ void Senders::start_waiting() {
 
 void Senders::start(Sender& sender) {
     sender.started = true;
+    if (!sender.round.local_copy.empty()) return launch(sender);  // A backup checks its volumes.
+    dependencies_.examine(sender.round.plan.volumes,
+                          [this, &sender, weak = std::weak_ptr{sender.worker}] {
+                              const auto worker = weak.lock();
+                              if (!worker || worker->has_ended()) return;
+                              const auto& cluster = dependencies_.cluster();
+                              const auto obstacle = placement::round_obstacle(
+                                  cluster.view(), cluster.volumes(), sender.round.fetch.history);
+                              if (!obstacle.empty()) return worker->end(obstacle);
+                              launch(sender);
+                          });
+}
+
+void Senders::launch(Sender& sender) {
     has_indexes_ = true;
     Round& round = sender.round;
     dependencies_.disks->run(

@@ -45,6 +45,7 @@ private:
 
     void start_waiting();
     void start(Sender& sender);
+    void launch(Sender& sender);
 
     const Dependencies& dependencies_;
     std::list<Sender> senders_;

@@ -46,7 +46,7 @@ public:
         std::string scratch_root{};
         std::function<WallTime()> wall{};
         OpenDockerSocket open_docker_socket{};
-        std::string volume_root{};
+        VolumeMonitor* volume_monitor = nullptr;
         std::function<void(const std::string&)> log_volume_event{};
     };
 

@@ -10,8 +10,11 @@
 #include "node/host/core/member_images.h"
 #include "node/host/core/peers.h"
 #include "node/host/core/space_watch.h"
+#include "node/host/core/volume_monitor.h"
+#include "node/host/core/volume_trash.h"
 #include "node/host/identity/limited_secret.h"
 #include "node/host/sys/secret.h"
+#include "node/host/volumes/identity.h"
 #include "node/host/volumes/scratch.h"
 
 #include <asio/post.hpp>
@@ -63,8 +66,8 @@ Result<std::unique_ptr<Member>> Member::start(const Dependencies& dependencies, 
 // respond for a dead host, and would replace the node's replicas while it reads its journal.
 Result<void> Member::open(const Secret& key) {
     const auto boot = random_u64();
+    make_volume_parts();
     make_parts(key, boot);
-    make_copies();
     if (!birth_.returns) {
         if (auto listening = peers_->start(); !listening) return listening;
     }
@@ -96,10 +99,14 @@ Result<void> Member::open(const Secret& key) {
         if (auto listening = peers_->start(); !listening) return listening;
     }
     reporter_.set_remembering(true);
+    const auto found = volumes::list(birth_.volume_path);
     machine_->feed(agent::Start{birth_.advertised, !birth_.seeds.empty(), birth_.facts,
-                                dependencies_.clock.wall(), volumes::list(birth_.volume_path)});
+                                dependencies_.clock.wall(), found,
+                                volumes::stored_records(birth_.volume_path, found)});
     reporter_.set_remembering(false);
     volumes_.empty();
+    volume_monitor_->begin();
+    trash_->refresh();
     copies_->begin();
     space_->begin();
     images_->tidy();
@@ -146,7 +153,7 @@ void Member::make_parts(const Secret& key, std::uint64_t boot) {
                             .node_name = birth_.facts.name,
                             .node_address = birth_.advertised.ip,
                             .scratch_root = birth_.data_dir + volumes::kScratchInData};
-    world.volume_root = birth_.volume_path;
+    world.volume_monitor = volume_monitor_.get();
     world.log_volume_event = [this](const std::string& text) {
         reporter_.tell("volume", "", text);
     };
@@ -167,8 +174,8 @@ void Member::make_parts(const Secret& key, std::uint64_t boot) {
     containers_ = std::make_unique<Containers>(dependencies_.loop, std::move(world));
 }
 
-void Member::make_copies() {
-    copies_ = std::make_unique<copies::Copies>(copies::Dependencies{
+void Member::make_volume_parts() {
+    copies::Dependencies dependencies{
         .loop = dependencies_.loop,
         .volume_root = birth_.volume_path,
         .disks = birth_.disks,
@@ -176,8 +183,15 @@ void Member::make_copies() {
         .runtime = [this] { return runtime(); },
         .cluster = [this]() -> const ClusterView& { return cluster(); },
         .feed = [this](agent::Input input) { machine_->feed(std::move(input)); },
-        .ask = std::bind_front(&Peers::ask, peers_.get()),
-        .log_event = [this](const std::string& text) { reporter_.tell("volume", "", text); }});
+        .ask = [this](const NodeId& node, const http::Request& request,
+                      http::Forwarded done) { peers_->ask(node, request, std::move(done)); },
+        .log_event = [this](const std::string& text) { reporter_.tell("volume", "", text); }};
+    trash_ = std::make_unique<VolumeTrash>(dependencies, clock());
+    // The index of a backup's local copy describes the earlier directory.
+    volume_monitor_ = std::make_unique<VolumeMonitor>(
+        dependencies, [this](const job::VolumeId& id) { copies_->release(id); });
+    dependencies.examine = std::bind_front(&VolumeMonitor::examine, volume_monitor_.get());
+    copies_ = std::make_unique<copies::Copies>(std::move(dependencies));
 }
 
 void Member::space_changed(const std::string& wrong) {
@@ -283,6 +297,7 @@ void Member::carry(const agent::FactChanged& effect) {
         containers_->services_changed(effect.key);
     }
     copies_->fact_changed(effect.key);
+    volume_monitor_->fact_changed(effect.key);
     events_.changed(effect.key);
     reporter_.report(cluster(), effect);
 }
@@ -302,9 +317,14 @@ void Member::carry(const agent::ReloadContainer& effect) {
 
 void Member::carry(const agent::DeleteVolume& effect) {
     copies_->release(effect.volume);
-    volumes_.remove(effect.volume, [this, name = to_string(effect.volume)](Result<void> gone) {
+    const auto report = [this, name = to_string(effect.volume)](Result<void> gone) {
         if (gone) return reporter_.tell("volume", name, "volume " + name + " is removed");
         reporter_.warn("volume " + name, "volume " + name + ": " + gone.error().detail);
+    };
+    if (!effect.recoverable) return volumes_.remove(effect.volume, report);
+    trash_->add(effect.volume, [this, report](const Result<void>& gone) {
+        volumes_.empty();
+        report(gone);
     });
 }
 

@@ -35,6 +35,8 @@ class Machine;
 class MemberImages;
 class Peers;
 class SpaceWatch;
+class VolumeMonitor;
+class VolumeTrash;
 
 class Member {
 public:
@@ -126,6 +128,10 @@ public:
 
     [[nodiscard]] volumes::Keeper& volumes() { return volumes_; }
 
+    [[nodiscard]] VolumeMonitor& volume_monitor() const { return *volume_monitor_; }
+
+    [[nodiscard]] VolumeTrash& trash() const { return *trash_; }
+
     [[nodiscard]] copies::Copies& copies() const { return *copies_; }
 
     [[nodiscard]] store::RocksJournal& database() const { return *journal_; }
@@ -143,7 +149,7 @@ private:
 
     Result<void> open(const Secret& key);
     void make_parts(const Secret& key, std::uint64_t boot);
-    void make_copies();
+    void make_volume_parts();
     void space_changed(const std::string& wrong);
     void runtime_troubled(const std::string& why);
 
@@ -181,6 +187,8 @@ private:
     std::unique_ptr<MemberImages> images_;
     std::unique_ptr<Containers> containers_;
     std::unique_ptr<copies::Copies> copies_;
+    std::unique_ptr<VolumeMonitor> volume_monitor_;
+    std::unique_ptr<VolumeTrash> trash_;
     std::unique_ptr<Machine> machine_;
     PendingWrites writes_;
     // Callbacks from other threads hold this weakly: gone with the member.

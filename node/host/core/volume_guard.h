@@ -1,9 +1,7 @@
-// Delays the start of a container while the directory of one of its used volumes is missing. The
-// runtime would create an empty one, which would then replace the standbys and the backups.
+// Delays the start of a container while one of its volumes is lost, or may have been taken over.
 #pragma once
 
 #include "node/host/sys/alarm.h"
-#include "node/host/sys/disks.h"
 #include "node/host/view/cluster_view.h"
 #include "placement/model/container.h"
 
@@ -12,11 +10,17 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <optional>
 #include <string>
 #include <utility>
 
 namespace shoal::host {
+
+class VolumeMonitor;
+
+// What a user has to decide about a volume of that node, with the commands; empty if nothing.
+[[nodiscard]] std::string volume_decision(const placement::View& view, const NodeId& node,
+                                          const job::VolumeId& id,
+                                          const placement::VolumeRecord& record);
 
 class VolumeGuard {
 public:
@@ -27,11 +31,11 @@ public:
         std::function<void(const std::string&)> log_event{};
     };
 
-    // The cluster must outlive this object. `root` is the directory of the volumes.
-    VolumeGuard(asio::io_context& loop, const ClusterView& cluster, std::string root,
-                std::shared_ptr<Disks> disks, Listener listener);
+    // The cluster and the monitor must outlive this object.
+    VolumeGuard(asio::io_context& loop, const ClusterView& cluster, VolumeMonitor& monitor,
+                Listener listener);
 
-    // Passes the request on once all its used volumes exist, and at once if it has none.
+    // Passes the request on once its used volumes are ready, and at once if it has none.
     void start(placement::StartContainer request);
     void cancel(const placement::ContainerId& id);
 
@@ -48,12 +52,11 @@ private:
     using Pending = std::shared_ptr<PendingStart>;
 
     void check(const Pending& pending);
-    void finish_check(const Pending& pending, const std::optional<job::VolumeId>& missing);
+    void finish_check(const Pending& pending);
 
     asio::io_context& loop_;
     const ClusterView& cluster_;
-    std::string root_;
-    std::shared_ptr<Disks> disks_;
+    VolumeMonitor& monitor_;
     Listener listener_;
     std::map<placement::ContainerId, Pending> pending_;  // Callbacks hold these weakly.
 };

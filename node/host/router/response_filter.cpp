@@ -185,6 +185,7 @@ constexpr auto kListFilters = std::to_array<ListFilter>({
     {"/v1/nodes/{name}/drain", "replicas/", shows_job},
     {"/v1/images", "jobs/", shows_job},
     {"/v1/services", "services/", shows_service, redact_service},
+    {"/v1/deleted-volumes", "", shows_volume},
     {"/v1/volumes", "", shows_volume},
     {"/v1/volumes", "replicas/", shows_volume_replica, redact_job},
     {"/v1/kv", "", shows_key},

@@ -33,15 +33,6 @@ std::string half_of(const std::string& root, const VolumeId& id) {
     return folder_of(root, id) + "/" + kHalf + std::to_string(id.index);
 }
 
-std::vector<std::string> names_in(const std::string& folder) {
-    std::vector<std::string> out;
-    std::error_code error;
-    for (fs::directory_iterator at{folder, error}, end; !error && at != end; at.increment(error)) {
-        out.push_back(at->path().filename().string());
-    }
-    return out;
-}
-
 std::string aside(const std::string& root) {
     static std::atomic<std::uint64_t> count{0};
     return root + "/" + kGone + std::to_string(::getpid()) + "-" + std::to_string(++count);
@@ -56,6 +47,19 @@ Error failure(const std::string& doing, const std::string& path, const std::erro
 
 std::string path_of(const std::string& root, const VolumeId& id) {
     return folder_of(root, id) + "/" + std::to_string(id.index);
+}
+
+std::vector<std::string> names_in(const std::string& folder) {
+    std::vector<std::string> out;
+    std::error_code error;
+    for (fs::directory_iterator at{folder, error}, end; !error && at != end; at.increment(error)) {
+        out.push_back(at->path().filename().string());
+    }
+    return out;
+}
+
+std::string record_path_of(const std::string& root, const VolumeId& id) {
+    return folder_of(root, id) + "/.record-" + std::to_string(id.index);
 }
 
 std::string place_of(const VolumeId& id) {
@@ -123,26 +127,34 @@ Result<void> make(const std::string& root, const VolumeId& id, const Fill& fill)
 
 Result<void> link(const std::string& root, const VolumeId& id, const std::string& path) {
     const auto place = path_of(root, id);
-    if (linked_to(root, id) == path) return {};
-    if (is_there(root, id))
+    const bool is_linked = linked_to(root, id) == path;
+    if (!is_linked && is_there(root, id))
         return fail(Errc::Conflict, to_string(id) + " already refers to a different directory");
     std::error_code error;
     const bool there = fs::exists(path, error);
     if (!there && !error) fs::create_directories(path, error);
     if (error) return fail(failure("creating", path, error));
+    if (is_linked) return {};
     fs::create_directories(folder_of(root, id), error);
     if (!error) fs::create_symlink(path, place, error);
     if (error) return fail(failure("creating", place, error));
     return sync_directory(folder_of(root, id));
 }
 
-Result<void> remove(const std::string& root, const VolumeId& id) {
-    if (!is_there(root, id)) return {};
-    const auto gone = aside(root);
+Result<void> discard(const std::string& root, const std::string& path) {
     std::error_code error;
-    fs::rename(path_of(root, id), gone, error);
-    if (error) return fail(failure("removing", path_of(root, id), error));
-    fs::remove(folder_of(root, id), error);  // If that was the last one in it.
+    fs::rename(path, aside(root), error);
+    if (error) return fail(failure("removing", path, error));
+    return {};
+}
+
+Result<void> remove(const std::string& root, const VolumeId& id) {
+    if (is_there(root, id)) {
+        if (auto gone = discard(root, path_of(root, id)); !gone) return gone;
+    }
+    std::error_code ignored;
+    fs::remove(record_path_of(root, id), ignored);
+    fs::remove(folder_of(root, id), ignored);  // If that was the last one in it.
     return {};
 }
 
@@ -154,11 +166,15 @@ void empty(const std::string& root) {
 }
 
 Size size_of(const std::string& root, const VolumeId& id) {
+    return size_of(path_of(root, id));
+}
+
+Size size_of(const std::string& directory) {
     Size out;
     std::size_t files = 0;
     std::error_code error;
-    fs::recursive_directory_iterator at{path_of(root, id),
-                                        fs::directory_options::skip_permission_denied, error};
+    fs::recursive_directory_iterator at{directory, fs::directory_options::skip_permission_denied,
+                                        error};
     for (const fs::recursive_directory_iterator end; !error && at != end; at.increment(error)) {
         if (++files > kFilesMeasured) {
             out.whole = false;

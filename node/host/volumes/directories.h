@@ -13,6 +13,11 @@ namespace shoal::host::volumes {
 
 [[nodiscard]] std::string path_of(const std::string& root, const job::VolumeId& id);
 
+// The file beside the directory that repeats the volume's record (identity.h).
+[[nodiscard]] std::string record_path_of(const std::string& root, const job::VolumeId& id);
+
+[[nodiscard]] std::vector<std::string> names_in(const std::string& folder);
+
 // Also true for a folder of the host that is away, as with a disk that is not mounted: nothing else
 // may take its place.
 [[nodiscard]] bool is_there(const std::string& root, const job::VolumeId& id);
@@ -43,6 +48,9 @@ using Fill = std::function<Result<void>(const std::string& folder)>;
 // content. A folder of the host stays, with all that is in it.
 [[nodiscard]] Result<void> remove(const std::string& root, const job::VolumeId& id);
 
+// The same for any other directory below `root`.
+[[nodiscard]] Result<void> discard(const std::string& root, const std::string& path);
+
 // Deletes the content of removed volumes, which may take long.
 void empty(const std::string& root);
 
@@ -53,5 +61,6 @@ struct Size {
 
 // On disk. Looks at so many files at most, since it is asked in passing.
 [[nodiscard]] Size size_of(const std::string& root, const job::VolumeId& id);
+[[nodiscard]] Size size_of(const std::string& directory);
 
 }  // namespace shoal::host::volumes

@@ -138,7 +138,8 @@ bool has_to_stay(const placement::View& view, const job::Spec& spec, const Held&
         if (mount.kind != job::MountKind::Volume) return false;
         const auto index = mount.shared ? 0 : held.claim.slot.index;
         return view.holder({mount.source, index}) == held.node &&
-               !placement::may_leave_behind(view, spec, held.node, mount.implied);
+               !placement::may_leave_behind(view, spec, held.node, {mount.source, index},
+                                            mount.implied);
     });
 }
 

@@ -3,6 +3,7 @@
 #include "node/host/core/node_names.h"
 #include "placement/model/copy_index.h"
 #include "placement/rules/copy_rules.h"
+#include "placement/rules/implied.h"
 #include "placement/rules/pins.h"
 #include "placement/rules/slots.h"
 
@@ -90,7 +91,8 @@ void add_stale_copies(const ClusterView& cluster, const job::VolumeId& id,
         if (copy.second.used && view.volumes.at(id).at(*holder).promoted) continue;
         out.push_back(fmt::format(
             "volume {0} has a current copy on {1} and a stale copy on {2}; save any data that you "
-            "need from the stale copy, then run 'shoal volume rm {0} --node {2}'",
+            "need from the stale copy, then run 'shoal volume rm {0} --node {2}'; to continue with "
+            "it instead: shoal volume use {0} --node {2} --stale --force",
             to_string(id), display_name(cluster, *holder), display_name(cluster, copy.first)));
     }
 }
@@ -126,8 +128,7 @@ std::string volume_away(const ClusterView& agent, const std::string& job, std::u
                 "uncordon {0}",
                 name, to_string(id));
         }
-        if (view.is_present(*holder) || spec->on_volume_loss == job::OnVolumeLoss::Recreate)
-            continue;
+        if (view.is_present(*holder) || placement::may_recreate(view, *spec, id)) continue;
         if (agent.trust().is_excluded()) {
             return fmt::format("{} holds volume {}; this node is not a member, and cannot reach it",
                                name, to_string(id));

@@ -1,6 +1,7 @@
 #include "node/host/features/volumes/feature.h"
 
 #include "node/host/features/volumes/copy_views.h"
+#include "node/host/features/volumes/recovery.h"
 #include "node/host/features/volumes/volume_routes.h"
 
 #include <array>
@@ -11,12 +12,13 @@ namespace {
 // clang-format off
 
 constexpr auto kVolumeShapes = std::to_array<Shape>({
-    {"Volume", "name:text volume:text index:number node:text standing:text holder:flag used:flag since:text job:text slots:[text] path?:text expires?:text size?:number size_is_whole?:flag node_id:text state:text standbys:[VolumeCopy] kept:[VolumeCopy] tasks:[VolumeCopy] replicas:[VolumeReplica] group?:VolumeGroup move?:VolumeMove backup?:VolumeBackup"},
+    {"Volume", "name:text volume:text index:number node:text standing:text holder:flag used:flag since:text job:text slots:[text] path?:text target?:text expires?:text size?:number size_is_whole?:flag node_id:text state:text condition:text recoverable:flag standbys:[VolumeCopy] kept:[VolumeCopy] tasks:[VolumeCopy] replicas:[VolumeReplica] group?:VolumeGroup move?:VolumeMove backup?:VolumeBackup"},
     {"VolumeCopy", "id:text node:text node_id:text standing:text state:text volumes:[text] usable:flag round:number attempt:number pause_ms:number size:number error:text takeover_obstacle:text host_directories:[text] since?:text age_s?:number path?:text"},
     {"VolumeReplica", "slot:text state:text detail:text restarts:number since?:text"},
     {"VolumeGroup", "id:text volumes:[text] excluded:[text] copies:number phase:text round:number shortage:text"},
     {"VolumeMove", "group:text round:number from:text to:text to_id:text to_standing:text active:flag error:text sealed?:text"},
     {"VolumeBackup", "id:text error:text age_s?:number tried_age_s?:number"},
+    {"DeletedVolume", "name:text volume:text node:text node_id:text size:number deleted:text expires:text"},
     {"VolumeChange", "name:text group?:text round?:number to_id?:text"},
 });
 
@@ -26,6 +28,9 @@ constexpr auto kVolumeRoutes = std::to_array<Route>({
     {"POST", "/v1/volumes/{name}/cancel-move", Who::Member, "", "", "VolumeChange", "cancels the move of a volume of this node", cancel_volume_move},
     {"POST", "/v1/volumes/{name}/sync", Who::Member, "", "", "VolumeChange", "begins a round for the standbys of a volume of this node", sync_volume},
     {"POST", "/v1/volumes/{name}/use", Who::Member, "", "copy?:text force?:flag", "VolumeChange", "makes a copy on this node the current volume", use_volume_copy},
+    {"POST", "/v1/volumes/{name}/accept", Who::Member, "", "", "name:text replaced:flag empty:flag", "continues a volume of this node with the directory that it has now", accept_volume},
+    {"POST", "/v1/volumes/{name}/restore", Who::Member, "", "as?:text", "name:text copy:text", "makes a deleted or unused volume of this node current", restore_volume},
+    {"GET", "/v1/deleted-volumes", Who::Member, "", "", "[DeletedVolume]", "lists the deleted volumes that can be restored", list_deleted_volumes},
     {"PUT", "/v1/volumes/{name}", Who::Member, "", "path:text", "name:text node:text path:text", "uses a directory of this node as a volume", link_volume},
     {"DELETE", "/v1/volumes/{name}", Who::Member, "", "", "name:text removed:flag", "removes a volume of this node and its data", delete_volume},
     {"DELETE", "/v1/copies/{id}", Who::Member, "", "", "VolumeChange", "removes a kept or standby copy of this node", delete_volume_copy},
@@ -38,7 +43,10 @@ constexpr auto kVolumeRoutes = std::to_array<Route>({
 VolumesFeature::VolumesFeature() : Feature(kVolumeRoutes, kVolumeShapes) {}
 
 std::vector<std::string> VolumesFeature::warnings(const Member& member) const {
-    return volume_copy_warnings(member);
+    auto out = volume_recovery_warnings(member);
+    const auto of_copies = volume_copy_warnings(member);
+    out.insert(out.end(), of_copies.begin(), of_copies.end());
+    return out;
 }
 
 }  // namespace shoal::host

@@ -1,6 +1,7 @@
 #include "node/host/features/volumes/volume_routes.h"
 
 #include "node/host/core/node_names.h"
+#include "node/host/core/volume_trash.h"
 #include "node/host/features/volumes/volume_views.h"
 #include "node/host/router/answers.h"
 #include "node/host/router/requests.h"
@@ -19,14 +20,26 @@ namespace {
 using http::Response;
 using job::VolumeId;
 
+Response no_such_volume(const std::string& name) {
+    return not_found("this node holds no volume '" + name + "'",
+                     "shoal volume ls shows its node; select that node with --node NAME");
+}
+
+void purge_deleted_volume(const Call& call, const VolumeId& id) {
+    call.member().trash().purge(id, [&member = call.member(), name = call.name,
+                                     respond = call.respond](const Result<void>& purged) {
+        member.volumes().empty();
+        if (purged) return respond(answer({{"name", name}, {"removed", true}}));
+        respond(purged.error().code == Errc::NotFound ? no_such_volume(name)
+                                                      : error(purged.error()));
+    });
+}
+
 // Why a volume of this node stays.
 std::optional<Response> refuse_to_remove(const ClusterView& cluster, const std::string& name,
                                          const std::optional<VolumeId>& id) {
     const auto* own = id ? cluster.volumes().find(*id) : nullptr;
-    if (own == nullptr) {
-        return not_found("this node holds no volume '" + name + "'",
-                         "shoal volume ls shows its node; select that node with --node NAME");
-    }
+    if (own == nullptr) return no_such_volume(name);
     if (is_volume_moving(cluster.view(), cluster.self(), *id)) {
         return error(Errc::Conflict, "volume " + name + " is being moved",
                      "wait for the move, or run: shoal volume mv " + name + " --cancel");
@@ -131,6 +144,8 @@ void link_volume(const Call& call) {
 // Removes a volume of this node. Others are asked through the node that has them.
 void delete_volume(const Call& call) {
     const auto id = parse_volume_name(call.name);
+    if (id && call.member().cluster().volumes().find(*id) == nullptr)
+        return purge_deleted_volume(call, *id);
     if (const auto refused = refuse_to_remove(call.member().cluster(), call.name, id)) {
         return call.respond(*refused);
     }

@@ -4,6 +4,7 @@
 #include "node/host/features/volumes/copy_views.h"
 #include "placement/rules/copy_rules.h"
 #include "placement/rules/slots.h"
+#include "placement/rules/volume_identity.h"
 
 #include <algorithm>
 #include <map>
@@ -31,6 +32,14 @@ const char* volume_state(const ClusterView& cluster, const NodeId& node, const V
     return may_be_holders_directory(cluster, node, id) ? "unconfirmed" : "stale";
 }
 
+std::string_view volume_condition(const placement::View& view, const NodeId& node,
+                                  const VolumeId& id, const VolumeRecord& record) {
+    const auto condition = to_string(record.condition);
+    if (condition != to_string(placement::VolumeCondition::Sound)) return condition;
+    if (node == view.self && view.unconfirmed_volumes.contains(id)) return "isolated";
+    return record.rewound ? "rewound" : condition;
+}
+
 json view_volume(const ClusterView& cluster, const VolumeId& id, const NodeId& node,
                  const VolumeRecord& record) {
     const auto& view = cluster.view();
@@ -43,6 +52,7 @@ json view_volume(const ClusterView& cluster, const VolumeId& id, const NodeId& n
                 {"standing", std::string{to_string(standing)}},
                 {"node_id", to_hex(node)},
                 {"state", volume_state(cluster, node, id)},
+                {"condition", volume_condition(view, node, id, record)},
                 {"holder", view.holder(id) == node},
                 {"used", record.used},
                 {"since", show_time(record.since)},
@@ -50,6 +60,14 @@ json view_volume(const ClusterView& cluster, const VolumeId& id, const NodeId& n
                 {"slots", slots_using(cluster, id)}};
     for (const char* list : {"standbys", "kept", "tasks", "replicas"}) {
         out[list] = json::array();
+    }
+    // A node of 0.3.0 has no trash, and records no owner.
+    out["recoverable"] =
+        !record.job.empty() && !record.owner.is_zero() && record.expires == WallTime{};
+    if (const auto* owner = view.spec(record.job)) {
+        for (const auto& mount : owner->container.mounts) {
+            if (mount.implied && mount.source == id.name) out["target"] = mount.target;
+        }
     }
     if (!record.path.empty()) out["path"] = record.path;
     if (record.expires != WallTime{}) out["expires"] = show_time(record.expires);

@@ -1,0 +1,180 @@
+#include "cli/data/volume_recovery.h"
+
+#include "cli/client/older_agent.h"
+#include "cli/data/volume.h"
+#include "cli/data/volume_text.h"
+#include "cli/data/volume_wait.h"
+#include "cli/text/human.h"
+#include "cli/text/text.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <memory>
+#include <set>
+
+namespace shoal::cli {
+namespace {
+
+// The node reads the restored directory once before it answers.
+constexpr std::chrono::milliseconds kRestoreAnswerTimeout{600'000};
+
+Outcome<View> run_volume_accept(Context& context, const std::string& argument) {
+    const auto wanted = "accept the directory of volume " + argument;
+    const auto volume = find_one_volume(context, wanted, argument);
+    if (!volume) return failed(volume.error());
+    const auto name = text_at(*volume, "name");
+    const auto node = text_at(*volume, "node");
+    const auto sure =
+        confirm(context, wanted,
+                printable(text_at(*volume, "condition") == "lost"
+                              ? "its replicas start empty on " + node +
+                                    ", and its standbys and backups are kept"
+                              : "it continues with the data that is on " + node + " now"));
+    if (!sure) return failed(sure.error());
+    const auto done = ask_volume_holder(context, wanted, *volume, "accept");
+    if (!done) return failed(done.error());
+    const auto shown = await_volume(context, wanted, name, [](const Json& now) -> Outcome<bool> {
+        return !now.contains("condition") || text_at(now, "condition") == "sound";
+    });
+    if (!shown) return failed(shown.error());
+    const auto text =
+        fmt::format("{} continues on {} with {}", name, node,
+                    is_set(*done, "empty") ? "an empty directory" : "the data that is there");
+    return View{*done, {name}, printable(text) + "\n", {}};
+}
+
+struct VolumeRestoreArguments {
+    std::string volume{};
+    std::string as{};
+};
+
+// A deleted volume of that name, or else an existing one.
+Outcome<Json> find_restore_source(Context& context, const std::string& wanted,
+                                  const std::string& name) {
+    auto rows = deleted_volumes(context);
+    if (!rows) return failed(rows.error());
+    const auto& node = context.flags.node;
+    std::erase_if(*rows, [&](const Json& row) {
+        return !is_volume_named(row, name) || (!node.empty() && !is_on_node(row, node));
+    });
+    if (rows->empty()) return find_one_volume(context, wanted, name);
+    std::set<std::string> choices;
+    for (const auto& row : *rows) {
+        choices.insert(fmt::format("{} --node {}", text_at(row, "name"), text_at(row, "node")));
+    }
+    if (choices.size() == 1) return rows->back();
+    return failed({Exit::Usage, wanted, "several deleted volumes have this name",
+                   "choose one of " + join(std::vector(choices.begin(), choices.end()), ", ")});
+}
+
+// Returns the full name of the target, after a confirmation if that volume exists.
+Outcome<std::string> choose_restore_target(Context& context, const std::string& wanted,
+                                           const std::string& as) {
+    auto rows = main_volume_rows(context, wanted);
+    if (!rows) return failed(rows.error());
+    if (std::ranges::none_of(*rows, [&](const Json& row) { return is_volume_named(row, as); })) {
+        const auto last = as.find_last_not_of("0123456789");
+        const bool has_index = last < as.size() - 1 && as[last] == '.';
+        return has_index ? as : as + ".0";
+    }
+    const auto target = find_one_volume(context, wanted, as);
+    if (!target) return failed(target.error());
+    const auto sure = confirm(
+        context, wanted,
+        printable("the replicas of " + text_at(*target, "name") +
+                  " restart with the restored data, and their present data stays as a kept copy"));
+    if (!sure) return failed(sure.error());
+    return text_at(*target, "name");
+}
+
+Outcome<View> run_volume_restore(Context& context, const VolumeRestoreArguments& arguments) {
+    const auto wanted = "restore volume " + arguments.volume;
+    const auto source = find_restore_source(context, wanted, arguments.volume);
+    if (!source) return failed(source.error());
+    if (has_only_copies(*source)) {
+        return failed({Exit::Conflict, wanted, "only copies of it are left",
+                       "shoal volume use " + arguments.volume + " --node NODE"});
+    }
+    const auto name = text_at(*source, "name");
+    const auto target = arguments.as.empty() ? Outcome<std::string>{name}
+                                             : choose_restore_target(context, wanted, arguments.as);
+    if (!target) return failed(target.error());
+    Request request{.wanted = wanted,
+                    .method = "POST",
+                    .path = "/v1/volumes/" + url_escaped(name) + "/restore"};
+    request.body.emplace(Json{{"as", *target}});
+    request.timeout = context.flags.timeout.value_or(kRestoreAnswerTimeout);
+    const auto node = text_at(*source, "node_id");
+    const auto begun = context.client.call_at(node, request);
+    if (!begun) return failed(naming_older_agent(begun.error()));
+    const auto now = await_installed(context, wanted, *target, node, text_at(begun->body, "copy"));
+    if (!now) return failed(now.error());
+    const auto text =
+        fmt::format("{} is restored as {} on {}", name, *target, text_at(*now, "node"));
+    return View{*now, {*target}, printable(text) + "\n", {}};
+}
+
+}  // namespace
+
+Outcome<std::vector<Json>> deleted_volumes(Context& context) {
+    const auto answer =
+        context.client.call({.wanted = "list the deleted volumes", .path = "/v1/deleted-volumes"});
+    if (answer) return std::vector<Json>(answer->body.begin(), answer->body.end());
+    if (naming_older_agent(answer.error()) != answer.error()) return std::vector<Json>{};
+    return failed(answer.error());
+}
+
+std::vector<Json> anonymous_volumes_of(Context& context, const std::vector<std::string>& jobs) {
+    if (jobs.empty()) return {};
+    auto volumes = main_volume_rows(context, "list the volumes").value_or(std::vector<Json>{});
+    std::erase_if(volumes, [&](const Json& volume) {
+        return std::ranges::count(jobs, text_at(volume, "job")) == 0;
+    });
+    add_sizes(context, volumes);
+    return volumes;
+}
+
+std::string volume_with_size(const Json& volume) {
+    auto text = text_at(volume, "name") + " on " + text_at(volume, "node");
+    if (!volume.contains("size")) return text;
+    const bool is_partial = member(volume, "size_is_whole") == false;
+    return fmt::format("{} ({}{})", text, is_partial ? "over " : "",
+                       human_size(count_at(volume, "size")));
+}
+
+void warn_of_deleted_data(Context& context, const std::vector<Json>& volumes) {
+    for (const auto& volume : volumes) {
+        if (!may_have_data(volume)) continue;
+        auto text = fmt::format("removing {} deletes its anonymous volume {}",
+                                text_at(volume, "job"), volume_with_size(volume));
+        if (is_set(volume, "recoverable")) {
+            text += fmt::format("; for up to 7 days, 'shoal volume restore {}' brings it back",
+                                text_at(volume, "name"));
+        }
+        warn(context, text);
+    }
+}
+
+void add_volume_recovery_commands(Program& program, CLI::App& group) {
+    auto name = std::make_shared<std::string>();
+    auto accept = program.command(
+        group, "accept", "continue a lost or changed volume with the directory that it has now",
+        [name](Context& context) {
+            return show(context, [&](Context& c) { return run_volume_accept(c, *name); });
+        });
+    accept.add_option("VOLUME", *name, "volume name, such as shop_data or shop_data.0").required();
+
+    auto arguments = std::make_shared<VolumeRestoreArguments>();
+    auto restore = program.command(
+        group, "restore", "bring back a volume that was deleted with its job or left behind",
+        [arguments](Context& context) {
+            return show(context, [&](Context& c) { return run_volume_restore(c, *arguments); });
+        });
+    restore.add_option("VOLUME", arguments->volume, "volume name, as in 'shoal volume ls'")
+        .required();
+    restore.add_option("--as", arguments->as, "the new or existing volume that gets the data")
+        .type_name("VOLUME");
+}
+
+}  // namespace shoal::cli

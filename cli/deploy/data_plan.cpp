@@ -1,0 +1,131 @@
+#include "cli/deploy/data_plan.h"
+
+#include "cli/data/volume.h"
+#include "cli/data/volume_recovery.h"
+#include "cli/data/volume_text.h"
+#include "cli/data/volume_wait.h"
+#include "cli/frame/write.h"
+#include "cli/jobs/job.h"
+#include "cli/jobs/settling.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace shoal::cli {
+namespace {
+
+bool has_mount_with(const Json& job, const char* key, const std::string& value) {
+    const auto& mounts = items_at(job, "mounts");
+    return std::any_of(mounts.begin(), mounts.end(),
+                       [&](const Json& mount) { return text_at(mount, key) == value; });
+}
+
+bool writes_to_volume(const Json& job, const std::string& volume) {
+    const auto& mounts = items_at(job, "mounts");
+    return std::any_of(mounts.begin(), mounts.end(), [&](const Json& mount) {
+        return text_at(mount, "type") == "volume" && text_at(mount, "source") == volume &&
+               !is_set(mount, "read_only");
+    });
+}
+
+bool changes_mounts(const Step& step) {
+    return step.kind == Step::Kind::Remove ||
+           (step.kind == Step::Kind::Change &&
+            items_at(step.there, "mounts") != items_at(step.job, "mounts"));
+}
+
+bool is_left_behind_by(const std::vector<Step>& steps, const Json& volume) {
+    const auto name = text_at(volume, "volume");
+    bool is_dropped = false;
+    for (const auto& step : steps) {
+        if (step.kind != Step::Kind::Remove && has_mount_with(step.job, "source", name))
+            return false;
+        const bool is_covered = step.name == text_at(volume, "job") &&
+                                has_mount_with(step.job, "target", text_at(volume, "target"));
+        is_dropped = is_dropped || is_covered || has_mount_with(step.there, "source", name);
+    }
+    return is_dropped;
+}
+
+std::vector<Step> running_former_writers(const std::vector<Step>& steps) {
+    auto out = steps;
+    std::erase_if(out, [&](const Step& step) {
+        const bool runs = is_global(step.there) || count_at(step.there, "replicas") > 0;
+        return !runs || !hands_over_volume(step, steps);
+    });
+    return out;
+}
+
+// `verb` is "stop" or "start".
+Outcome<void> switch_jobs(Context& context, const std::vector<Step>& steps, const char* verb) {
+    for (const auto& step : steps) {
+        Request request{.wanted = fmt::format("{} job '{}'", verb, step.name),
+                        .method = "POST",
+                        .path = fmt::format("{}/{}", job_path(step.name), verb)};
+        request.body.emplace(Json::object());
+        if (const auto sent = send(context, request); !sent) return failed(sent.error());
+    }
+    return {};
+}
+
+}  // namespace
+
+void warn_of_abandoned_data(Context& context, const std::vector<Step>& steps) {
+    if (std::ranges::none_of(steps, changes_mounts)) return;
+    std::vector<std::string> removed;
+    for (const auto& step : steps) {
+        if (step.kind == Step::Kind::Remove) removed.push_back(step.name);
+    }
+    warn_of_deleted_data(context, anonymous_volumes_of(context, removed));
+    auto volumes = main_volume_rows(context, "list the volumes").value_or(std::vector<Json>{});
+    std::erase_if(volumes, [&](const Json& volume) { return !is_left_behind_by(steps, volume); });
+    add_sizes(context, volumes);
+    for (const auto& volume : volumes) {
+        if (!may_have_data(volume)) continue;
+        auto text = fmt::format("the data in volume {} stays on disk, and is no longer mounted",
+                                volume_with_size(volume));
+        if (!volume.contains("path")) {
+            text +=
+                fmt::format("; to carry it over afterwards: shoal volume restore {} --as VOLUME",
+                            text_at(volume, "name"));
+        }
+        warn(context, text);
+    }
+}
+
+bool hands_over_volume(const Step& removal, const std::vector<Step>& steps) {
+    if (removal.kind != Step::Kind::Remove) return false;
+    for (const auto& volume : texts_of(items_at(removal.job, "mounts"), "source")) {
+        const auto adds_writer = [&](const Step& step) {
+            return step.kind != Step::Kind::Remove && writes_to_volume(step.job, volume) &&
+                   !writes_to_volume(step.there, volume);
+        };
+        if (writes_to_volume(removal.job, volume) && std::ranges::any_of(steps, adds_writer))
+            return true;
+    }
+    return false;
+}
+
+Outcome<void> stop_former_writers(Context& context, const std::vector<Step>& steps) {
+    return switch_jobs(context, running_former_writers(steps), "stop");
+}
+
+Outcome<void> resume_former_writers(Context& context, const std::vector<Step>& steps) {
+    const auto former = running_former_writers(steps);
+    if (former.empty()) return {};
+    const auto jobs = context.client.call({.wanted = "list the jobs", .path = "/v1/jobs"});
+    if (!jobs) return failed(jobs.error());
+    const auto existing = texts_of(jobs->body, "name");
+    auto successors = steps;
+    std::erase_if(successors, [&](const Step& step) {
+        return step.kind != Step::Kind::Create || std::ranges::count(existing, step.name) == 0 ||
+               std::ranges::none_of(
+                   former, [&](const Step& old) { return hands_over_volume(old, {step}); });
+    });
+    return switch_jobs(context, successors, "stop").and_then([&] {
+        return switch_jobs(context, former, "start");
+    });
+}
+
+}  // namespace shoal::cli

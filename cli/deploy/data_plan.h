@@ -1,0 +1,22 @@
+// The data that a plan deletes, leaves behind, or hands from one job to another.
+#pragma once
+
+#include "cli/jobs/project_plan.h"
+
+#include <string>
+#include <vector>
+
+namespace shoal::cli {
+
+// Names each volume with data that the steps delete or stop mounting, with its size.
+void warn_of_abandoned_data(Context& context, const std::vector<Step>& steps);
+
+// True if the step removes a job that writes to a volume to which another step adds a writer, as
+// when a service is renamed. That job has to stop before the other one starts.
+[[nodiscard]] bool hands_over_volume(const Step& removal, const std::vector<Step>& steps);
+
+// `up --rollback` only stops such jobs. After a failure, it stops their successors and starts them.
+Outcome<void> stop_former_writers(Context& context, const std::vector<Step>& steps);
+Outcome<void> resume_former_writers(Context& context, const std::vector<Step>& steps);
+
+}  // namespace shoal::cli

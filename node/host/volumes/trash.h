@@ -1,0 +1,38 @@
+// The directories of deleted volumes that can still be restored: ROOT/.trash/NAME.INDEX@TIME.
+#pragma once
+
+#include "node/base/result.h"
+#include "node/base/time.h"
+#include "node/job/mounts.h"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace shoal::host::volumes {
+
+inline constexpr std::int64_t kTrashKeptMs = std::int64_t{7} * 24 * 3'600'000;
+
+struct TrashEntry {
+    job::VolumeId volume{};
+    WallTime deleted{};
+
+    [[nodiscard]] std::string name() const;
+    [[nodiscard]] std::string path(const std::string& root) const;
+    [[nodiscard]] static std::optional<TrashEntry> parse(std::string_view name);
+    // After an hour, an entry gives way while less than a fifth of its disk is free.
+    [[nodiscard]] bool is_due(WallTime now, double free_fraction) const;
+};
+
+// The oldest entry comes first.
+[[nodiscard]] std::vector<TrashEntry> list_trash(const std::string& root);
+
+// Removes the volume, and keeps its directory if that has content.
+[[nodiscard]] Result<void> move_to_trash(const std::string& root, const TrashEntry& entry);
+
+// Deletes the entries that are due, and returns them.
+std::vector<TrashEntry> prune_trash(const std::string& root, WallTime now);
+
+}  // namespace shoal::host::volumes

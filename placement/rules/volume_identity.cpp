@@ -1,0 +1,169 @@
+#include "placement/rules/volume_identity.h"
+
+#include "node/base/mutant.h"
+#include "placement/rules/copy_queries.h"
+#include "placement/rules/copy_rules.h"
+#include "placement/rules/implied.h"
+
+#include <algorithm>
+
+namespace shoal::placement {
+namespace {
+
+// Provisional versions lie below every time in milliseconds, and above the counters of 0.2.0.
+// They fall by one each second, so that the older of two provisional volumes is current.
+constexpr std::uint64_t kProvisionalMax = std::uint64_t{1} << 36U;
+constexpr std::uint64_t kProvisionalMin = kProvisionalMax / 2;
+// Of many nodes that appear together, the store synchronizes with only a few at once.
+constexpr Duration kReturnedPeerCounts = std::chrono::seconds{30};
+
+bool has_rival(const View& view, const VolumeId& id) {
+    const auto known = view.volumes.find(id);
+    return known != view.volumes.end() && known->second.size() > known->second.count(view.self);
+}
+
+VolumeCondition compare_directory(const VolumeRecord& record, const DirectoryState& found) {
+    const DirectoryState& known = record.directory;
+    if (found.fingerprint == 0) {
+        const bool is_reset = record.condition == VolumeCondition::Reset;
+        return is_reset || SHOAL_MUTANT(RecreateLostVolume) ? VolumeCondition::Reset
+                                                            : VolumeCondition::Lost;
+    }
+    // A directory that was missing at its first examination has no fingerprint either.
+    const bool was_lost = record.condition == VolumeCondition::Lost;
+    if (known.fingerprint == 0)
+        return was_lost && !found.has_content ? VolumeCondition::Lost : VolumeCondition::Sound;
+    if (known.fingerprint == found.fingerprint) return VolumeCondition::Sound;
+    return known.has_content && !found.has_content ? VolumeCondition::Lost
+                                                   : VolumeCondition::Changed;
+}
+
+// Nobody has to decide if no copy or backup is at stake, and no data is missed.
+bool needs_no_consent(const View& view, const VolumeRecord& record, const VolumeExamined& seen) {
+    const VolumeId& id = seen.volume;
+    if (view.holder(id) != view.self || has_copy(view, id) || backup_of(view, id) != nullptr)
+        return false;
+    if (record.condition == VolumeCondition::Changed) return true;
+    if (!record.path.empty() && seen.directory.fingerprint == 0) return false;
+    const auto jobs = jobs_mounting(view, {id});
+    return (!record.path.empty() && record.directory.is_in_memory) ||
+           std::ranges::any_of(jobs,
+                               [&](const auto* spec) { return may_recreate(view, *spec, id); });
+}
+
+bool is_lost_or_changed(const VolumeRecord& record) {
+    return record.condition == VolumeCondition::Lost ||
+           record.condition == VolumeCondition::Changed;
+}
+
+// The new `since` turns the standbys into kept copies, and exempts the backups from pruning.
+void accept_directory(VolumeRecord& record, const DirectoryState& found, WallTime now) {
+    record.since.ms = std::max(now.ms, record.since.ms + 1000);
+    if (SHOAL_MUTANT(AcceptRaisesVersion)) ++record.version;
+    record.directory = found;
+    record.condition = found.fingerprint == 0 ? VolumeCondition::Reset : VolumeCondition::Sound;
+}
+
+// A provisional volume gets its ordinary rank once a majority knows of no other.
+void confirm_version(const View& view, const VolumeId& id, VolumeRecord& record) {
+    const bool is_provisional =
+        record.version >= kProvisionalMin && record.version <= kProvisionalMax;
+    if (!is_provisional || is_lost_or_changed(record) || has_rival(view, id)) return;
+    // A new version ends the group, and would abandon its move.
+    if (copy_index(view).group_at(view.self, id) != nullptr) return;
+    if (view.reaches_majority() && !view.unsynced.latest())
+        record.version = version_at(record.since);
+}
+
+}  // namespace
+
+std::uint64_t version_at(WallTime now) {
+    return std::min(static_cast<std::uint64_t>(std::max<std::int64_t>(now.ms, 1)), kVersionMax);
+}
+
+std::uint64_t new_volume_version(const View& view, const VolumeId& id, WallTime now) {
+    std::uint64_t version = version_at(now);
+    if (!has_rival(view, id)) {
+        if (view.reaches_majority() || SHOAL_MUTANT(MinorityVolumeWins)) return version;
+        return kProvisionalMax - std::min(version / 1000, kProvisionalMin);
+    }
+    for (const auto& [node, other] : view.volumes.at(id)) {
+        if (node == view.self || other.version >= kVersionMax) continue;
+        version = std::max(version, other.version + 1);
+    }
+    return version;
+}
+
+VolumeRecord inherit_record(VolumeRecord record, const NodeId& self) {
+    if (record.owner.is_zero() || record.owner == self || SHOAL_MUTANT(IgnoreVolumeOwner))
+        return record;
+    record.version = kVersionFound;
+    record.promoted = false;
+    record.expires = {};
+    return record;
+}
+
+bool may_outrank(const View& view, const VolumeId& id, const VolumeRecord& record,
+                 bool is_settled) {
+    if (record.owner.is_zero() || record.owner == view.self || view.has_left(record.owner))
+        return true;
+    return is_settled && !(has_rival(view, id) && view.volumes.at(id).contains(record.owner));
+}
+
+VolumeRecord after_examination(const View& view, VolumeRecord record, const VolumeExamined& seen,
+                               WallTime now, bool is_settled) {
+    // Earlier releases stored no owner, and found directories without a time or a path.
+    if (record.owner.is_zero()) record.owner = view.self;
+    if (record.since == WallTime{}) record.since = now;
+    if (record.path.empty() && record.directory.fingerprint == 0) record.path = seen.path;
+    if (seen.accepted) record.rewound = false;
+    record.condition = compare_directory(record, seen.directory);
+    if (!is_lost_or_changed(record)) {
+        const bool had_content = record.directory.has_content;
+        record.directory = seen.directory;
+        record.directory.has_content = had_content || seen.directory.has_content;
+    } else if (seen.accepted || (is_settled && needs_no_consent(view, record, seen))) {
+        accept_directory(record, seen.directory, now);
+    }
+    if (is_settled) confirm_version(view, seen.volume, record);
+    return record;
+}
+
+void forget_directory(VolumeRecord& record) {
+    record.owner = {};
+    record.directory = {};
+    record.condition = VolumeCondition::Sound;
+    record.rewound = false;
+}
+
+bool has_other_data(const VolumeRecord& record, const VolumeRecord& earlier) {
+    return record.version == earlier.version && record.since != earlier.since &&
+           earlier.since != WallTime{};
+}
+
+bool delays_start(const View& view, const VolumeId& id, const VolumeRecord& record) {
+    return record.condition == VolumeCondition::Lost || view.unconfirmed_volumes.contains(id);
+}
+
+std::string copying_obstacle(const std::vector<GroupVolume>& volumes) {
+    const auto unsound = std::ranges::find_if(volumes, is_lost_or_changed, &GroupVolume::record);
+    if (unsound == volumes.end()) return {};
+    const bool is_lost = unsound->record.condition == VolumeCondition::Lost;
+    return "the directory of volume " + to_string(unsound->id) +
+           (is_lost ? " is missing or empty" : " was replaced") + "; see 'shoal status'";
+}
+
+bool is_in_sync_with_majority(const View& view, Instant now) {
+    const auto others = std::count_if(view.peers.begin(), view.peers.end(), [&](const auto& peer) {
+        const auto since = view.unsynced.since(peer.first);
+        return view.is_present(peer.first) && (!since || now - *since >= kReturnedPeerCounts);
+    });
+    return 2 * static_cast<std::size_t>(others + 1) > view.members();
+}
+
+std::string_view to_string(VolumeCondition condition) {
+    if (condition == VolumeCondition::Lost) return "lost";
+    return condition == VolumeCondition::Changed ? "changed" : "sound";
+}
+
+}  // namespace shoal::placement

@@ -1,0 +1,51 @@
+// Whether a directory still is the volume that its record describes, and what waits if it is not.
+#pragma once
+
+#include "placement/model/view.h"
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace shoal::placement {
+
+// The records of a forgotten node are gone, so only the time orders a new volume after its one.
+[[nodiscard]] std::uint64_t version_at(WallTime now);
+
+// The version of a volume that this node creates or takes now. It is above all known copies. A
+// first volume that is created without a majority ranks below the rivals that it cannot see.
+[[nodiscard]] std::uint64_t new_volume_version(const View& view, const VolumeId& id, WallTime now);
+
+// The record as it counts after a start. One that another identity wrote ranks as found, because
+// this machine may be a clone.
+[[nodiscard]] VolumeRecord inherit_record(VolumeRecord record, const NodeId& self);
+
+// Whether a found volume may rise above the others when a replica uses it. It must not while the
+// identity that wrote its record may still use the volume on another machine.
+[[nodiscard]] bool may_outrank(const View& view, const VolumeId& id, const VolumeRecord& record,
+                               bool is_settled);
+
+// The record after an examination. Before the node `is_settled`, it may not know of all copies.
+[[nodiscard]] VolumeRecord after_examination(const View& view, VolumeRecord record,
+                                             const VolumeExamined& seen, WallTime now,
+                                             bool is_settled);
+
+// Makes the next examination adopt the directory that it finds.
+void forget_directory(VolumeRecord& record);
+
+// True if a user has accepted other data in place of the `earlier` data.
+[[nodiscard]] bool has_other_data(const VolumeRecord& record, const VolumeRecord& earlier);
+
+// The host asks this before it starts a container, just after an examination.
+[[nodiscard]] bool delays_start(const View& view, const VolumeId& id, const VolumeRecord& record);
+
+// Why these volumes must not overwrite or release a copy; empty if they may.
+[[nodiscard]] std::string copying_obstacle(const std::vector<GroupVolume>& volumes);
+
+// True if this node has synchronized with most members, or has reached them for long enough.
+[[nodiscard]] bool is_in_sync_with_majority(const View& view, Instant now);
+
+[[nodiscard]] std::string_view to_string(VolumeCondition condition);
+
+}  // namespace shoal::placement

@@ -1,0 +1,91 @@
+"""Renamed and removed services with real containers: their data can be restored, and has one writer."""
+import itertools
+import os
+from pathlib import Path
+
+from containerd_process import Containerd
+from harness import ProcessTest, main, until
+
+# The program ignores its stop signal, and so keeps writing during the grace period.
+SHOP = """
+name: shop
+volumes: {data: }
+services:
+  NAME:
+    image: test/keeping:1
+    restart: always
+    stop_grace_period: 2s
+    command: sh -c 'while :; do echo NAME >>/data/lines; sleep 0.05; done'
+"""
+NAMED = '    volumes: ["data:/data"]\n'
+
+
+class VolumeRecovery(ProcessTest):
+    def setUp(self):
+        super().setUp()
+        containerd = Containerd()
+        self.addCleanup(containerd.remove)
+        containerd.start()
+        self.agent = self.node("a", flags=[*containerd.flags(), "--network", "host"])
+        self.agent.start()
+        self.shoal("init")
+        self.shoal("image", "load", os.environ["SHOAL_TEST_IMAGE"])
+
+    def shoal(self, *words, code=0, **more):
+        ran = self.agent.cli(*words, timeout=120, **more)
+        self.assertEqual(ran.code, code, ran)
+        return ran
+
+    def up(self, name, more="", *flags, code=0):
+        return self.shoal("up", "-y", "-", *flags, stdin=(SHOP + more).replace("NAME", name).encode(), code=code).err
+
+    def has_writers(self, service, *names):
+        def writers():
+            lines = self.agent.cli("exec", f"shop/{service}", "cat", "/data/lines").out.split()
+            return [name for name, _ in itertools.groupby(lines)]
+        until(lambda: writers()[-1:] == [service], f"{service} writes", self.agent)
+        self.assertEqual(writers(), list(names))
+
+    def volumes(self, *flags):
+        return self.shoal("volume", "ls", "-q", *flags).out.split()
+
+    def test_the_anonymous_volume_of_a_renamed_service_is_restored_and_then_gets_a_name(self):
+        self.up("w")
+        self.has_writers("w", "w")
+        old, = self.volumes()
+        self.assertIn(f"deletes its anonymous volume {old} on a", self.up("db"))
+        until(lambda: self.volumes("--deleted") == [old], "it is in the trash", self.agent)
+        self.assertIn(old, self.shoal("volume", "ls").out)
+        new, = self.volumes()
+        self.shoal("volume", "restore", old, "--as", new, "-y")
+        self.has_writers("db", "w", "db")
+        self.assertIn("is in use", self.shoal("volume", "restore", new, "--as", "other", code=6).err)
+        self.assertIn(f"shoal volume restore {new} --as", self.up("db", NAMED))
+        self.shows(self.agent, ["status"], f"volume {new}: its job no longer mounts this data")
+        self.shoal("volume", "restore", new, "--as", "shop_data", "-y")
+        self.has_writers("db", "w", "db")
+
+    def test_only_down_with_volumes_deletes_at_once(self):
+        for flags in ([], ["-v"]):
+            self.up("w")
+            self.has_writers("w", "w")
+            name, = self.volumes()
+            self.assertIn(f"volume {name} on a", self.shoal("down", "-y", "-p", "shop", *flags).err)
+            if not flags:
+                until(lambda: self.volumes("--deleted") == [name], "it is in the trash", self.agent)
+                self.shoal("volume", "restore", name)
+                self.assertEqual(len(list(Path(self.agent.data).glob("volumes/*/shop_w*/0/lines"))), 1)
+                self.shoal("volume", "rm", "-y", name)
+            self.assertEqual(list(Path(self.agent.data).glob("volumes/*/.trash/*")), [])
+
+    def test_a_renamed_service_starts_after_the_former_one_has_stopped(self):
+        self.up("w", NAMED)
+        self.up("db", NAMED)
+        self.has_writers("db", "w", "db")
+        sick = '    healthcheck: {test: ["CMD", "false"], interval: 1s, retries: 1}\n'
+        self.up("bad", NAMED + sick, "--rollback", code=4)
+        self.has_writers("db", "w", "db", "bad", "db")
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,97 @@
+// What an examination of a directory means, and which of two volumes of one name is current.
+#include "placement/rules/volume_identity.h"
+
+#include "placement/rules/implied.h"
+#include "tests/placement/with_volumes.h"
+
+#include <gtest/gtest.h>
+
+namespace shoal::placement {
+namespace {
+
+struct VolumeIdentity : testing::Test {
+    static constexpr WallTime kCreated{1'800'000'000'000};
+
+    VolumeCondition examine(const DirectoryState& found, bool is_settled = true) {
+        view.see(VolumeSeen{kSelf, kData, record});
+        record = after_examination(view, record, {.volume = kData, .directory = found},
+                                   WallTime{kCreated.ms + 60'000}, is_settled);
+        return record.condition;
+    }
+
+    job::Spec mount(const std::string& name, OnVolumeLoss policy) {
+        auto spec = with_volume(job(1, 1, name));
+        spec.on_volume_loss = policy;
+        view.see(JobChanged{name, 1, spec});
+        return spec;
+    }
+
+    View view{.self = kSelf};
+    VolumeRecord record{.used = true, .since = kCreated, .directory = {7, true}};
+};
+
+TEST_F(VolumeIdentity, AMissingOrEmptyDirectoryIsLostUntilTheOriginalReturns) {
+    EXPECT_EQ(examine({}), VolumeCondition::Lost);
+    EXPECT_EQ(examine({8, false}), VolumeCondition::Lost);
+    EXPECT_EQ(examine({7, true}), VolumeCondition::Sound);
+    EXPECT_EQ(record.since, kCreated);
+}
+
+TEST_F(VolumeIdentity, ACopiedDirectoryIsAcceptedOnlyOnceAllCopiesAreKnown) {
+    EXPECT_EQ(examine({8, true}, false), VolumeCondition::Changed);
+    EXPECT_EQ(examine({8, true}), VolumeCondition::Sound);
+    EXPECT_NE(record.since, kCreated);
+}
+
+TEST_F(VolumeIdentity, AnUpgradeAdoptsTheDirectoryAndKeepsTheVersion) {
+    record = {.version = 1, .used = true};
+    const auto stored = record;
+    EXPECT_EQ(examine({7, false}), VolumeCondition::Sound);
+    EXPECT_EQ(record.version, 1U);
+    EXPECT_NE(record.since, WallTime{});
+    EXPECT_FALSE(has_other_data(record, stored));
+}
+
+TEST_F(VolumeIdentity, AVolumeIsRecreatedOnlyIfAllItsJobsSaySo) {
+    const auto web = mount("web", OnVolumeLoss::Recreate);
+    mount("db", OnVolumeLoss::Wait);
+    view.see(kMorning, PeerChanged{kAnn, Standing::Dead});
+    EXPECT_FALSE(may_leave_behind(view, web, kAnn, kData, false));
+    EXPECT_EQ(examine({}), VolumeCondition::Lost);
+    mount("db", OnVolumeLoss::Recreate);
+    EXPECT_TRUE(may_leave_behind(view, web, kAnn, kData, false));
+    EXPECT_EQ(examine({}), VolumeCondition::Reset);
+    EXPECT_EQ(examine({8, false}), VolumeCondition::Sound);
+}
+
+TEST_F(VolumeIdentity, AHostDirectoryInMemoryMayBeEmptyAfterAReboot) {
+    record.path = "/run/sockets";
+    record.directory.is_in_memory = true;
+    EXPECT_EQ(examine({8, false, true}), VolumeCondition::Sound);
+}
+
+TEST_F(VolumeIdentity, WithoutAMajorityTheOlderVolumeWinsUntilOneIsConfirmed) {
+    view.see(kMorning, PeerChanged{kAnn, Standing::Unreachable});
+    record.version = new_volume_version(view, kData, kCreated);
+    EXPECT_GT(record.version, new_volume_version(view, kData, WallTime{kCreated.ms + 1000}));
+    examine({7, true});
+    EXPECT_LT(record.version, version_at(WallTime{kCreated.ms / 2}));
+    view.see(kMorning, PeerChanged{kAnn, Standing::Alive});
+    examine({7, true});
+    EXPECT_EQ(record.version, version_at(kCreated));
+}
+
+TEST_F(VolumeIdentity, ACloneStaysBehindItsOriginalUntilThatHasLeft) {
+    record.owner = kAnn;
+    const auto inherited = inherit_record(record, kSelf);
+    EXPECT_EQ(inherited.version, kVersionFound);
+    EXPECT_EQ(inherited.since, kCreated);
+    EXPECT_FALSE(may_outrank(view, kData, inherited, false));
+    view.see(VolumeSeen{kAnn, kData, record});
+    EXPECT_FALSE(may_outrank(view, kData, inherited, true));
+    view.see(kMorning, PeerChanged{kAnn, Standing::Left});
+    EXPECT_TRUE(may_outrank(view, kData, inherited, true));
+}
+
+}  // namespace
+}  // namespace shoal::placement

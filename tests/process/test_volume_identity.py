@@ -1,0 +1,146 @@
+"""No other directory is taken for a volume: real agents with replaced, cloned and rewound disks."""
+import shutil
+from pathlib import Path
+
+from copy_fixtures import ready_standbys, volume, volume_root
+from harness import DEADLINE, main, until
+from volume_case import VolumeTest
+
+
+class VolumeIdentity(VolumeTest):
+    def has_condition(self, node, condition):
+        until(lambda: volume(node).get("condition") == condition, f"the volume is {condition}", *self.nodes)
+
+    def warnings(self, node):
+        return [one for one in node.api("GET", "/v1/status")[1]["warnings"] if one.startswith("volume ")]
+
+    def await_stored_record(self, node, name="data"):
+        until(lambda: list(Path(node.data).glob(f"volumes/*/{name}/.record-0")), "the record is stored", node)
+
+    def boot_with_other_directory(self, node, is_copy):
+        self.await_stored_record(node)
+        self.power_off(node)
+        place = self.path(node, "data")
+        original = place.rename(Path(node.dir, "original"))
+        shutil.copytree(original, place) if is_copy else place.mkdir()
+        node.start()
+        return original
+
+    def test_an_empty_mount_point_waits_and_accepting_it_keeps_the_standby(self):
+        holder, standby = self.with_standby("a", "b")
+        since = volume(holder)["since"]
+        self.boot_with_other_directory(holder, is_copy=False)
+        self.waits(standby, "data")
+        self.has_condition(standby, "lost")
+        warning, = self.warnings(standby)
+        self.assertIn("shoal volume use data.0", warning)
+        self.shoal(standby, "volume", "mv", "data", standby.name, code=1)
+        self.assertIn("start empty", self.shoal(standby, "volume", "accept", "data", code=2).err)
+        self.shoal(standby, "volume", "accept", "data", "-y")
+        until(lambda: self.healthy_on(standby, "db") and volume(standby)["kept"] and ready_standbys(standby),
+              "it runs, with a new standby beside the kept one", *self.nodes)
+        self.assertNotEqual(volume(standby)["since"], since)
+        self.assertEqual(Path(volume(standby)["kept"][0]["path"], "file").read_text(), "rows")
+
+    def test_a_copied_directory_runs_and_overwrites_no_standby_until_the_original_returns(self):
+        holder, standby = self.with_standby("a", "b")
+        original = self.boot_with_other_directory(holder, is_copy=True)
+        self.has_condition(standby, "changed")
+        (self.path(holder, "data") / "file").write_text("other")
+        until(lambda: self.healthy_on(holder, "db"), "the replica runs", holder)
+        self.assertIn("was replaced", self.shoal(holder, "volume", "sync", "data", code=1).err)
+        self.assert_standby_has_the_data(standby)
+        self.power_off(holder)
+        place = self.path(holder, "data")
+        shutil.rmtree(place)
+        original.rename(place)
+        self.has_condition(holder.start(), "sound")
+        self.assertEqual(volume(holder)["kept"], [])
+
+    def test_a_copied_directory_without_copies_or_backups_needs_no_decision(self):
+        a, = self.cluster("a")
+        self.run_job(a, "db", ["data"], restart="always")
+        self.boot_with_other_directory(a, is_copy=True)
+        self.shows(a, ["events"], "it continues with another directory")
+        self.has_condition(a, "sound")
+
+    def test_an_empty_mount_point_is_not_backed_up_and_a_changed_directory_is(self):
+        a, = self.cluster("a")
+        self.backup(a, "init", str(self.target))
+        self.run_job(a, "db", ["data"], {"from": "running"}, restart="always")
+        self.saved(a, "data", "rows")
+        self.boot_with_other_directory(a, is_copy=False)
+        self.refused(a, ["now", "data"], "is missing or empty")
+        self.saved(a, "data", "restored by hand")
+        self.has_condition(a, "changed")
+
+    def test_a_standby_takes_over_from_a_lost_disk_in_a_cluster_of_two(self):
+        holder, standby = self.with_standby("a", "b", on_volume_node_loss="standby")
+        self.boot_without_disk(holder)
+        until(lambda: self.healthy_on(standby, "db") == [standby.name], "the standby takes over", *self.nodes)
+        self.assertEqual((self.path(standby, "data") / "file").read_text(), "rows")
+
+    def test_the_record_outlives_the_database(self):
+        a, = self.cluster("a")
+        self.run_job(a, "db", ["data"], restart="always")
+        since = volume(a)["since"]
+        self.await_stored_record(a)
+        self.power_off(a)
+        shutil.rmtree(Path(a.data, "state/db"))
+        self.has_condition(a.start(), "sound")
+        self.assertEqual(volume(a)["since"], since)
+
+    def test_a_node_that_returns_to_an_earlier_state_is_reported(self):
+        a, b = self.cluster("a", "b")
+        self.run_job(a, "db", ["data"], restart="always", constraints=["node.name == a"])
+        self.await_stored_record(a)
+        self.power_off(a)
+        database = Path(a.data, "state/db")
+        snapshot = shutil.copytree(database, Path(a.dir, "snapshot"))
+        a.start()
+        self.run_job(b, "later", ["more"], restart="always", constraints=["node.name == a"])
+        self.power_off(a)
+        shutil.rmtree(database)
+        snapshot.rename(database)
+        a.start()
+        self.warns(b, "volume data.0: a has returned to an earlier state")
+        self.shoal(a, "volume", "accept", "data", "-y")
+        self.has_condition(b, "sound")
+
+    def test_a_stale_copy_can_become_current(self):
+        a, b = self.cluster("a", "b")
+        old = self.run_job(a, "db", ["data"], restart="always", on_volume_node_loss="recreate")
+        new = b if old is a else a
+        (self.path(old, "data") / "file").write_text("rows")
+        until(lambda: volume(new).get("used") and self.job(new, "db"), "both know the volume", a, b)
+        self.power_off(old)
+        until(lambda: self.healthy_on(new, "db") == [new.name], "it is recreated", new)
+        old.start()
+        command = f"volume use data.0 --node {old.name} --stale --force"
+        self.warns(old, command)
+        until(lambda: old.api("GET", "/v1/status")[1]["settled"], "it has settled", old)
+        self.shoal(old, *command.split(), "-y")
+        self.assertEqual((self.path(old, "data") / "file").read_text(), "rows")
+        until(lambda: [one["node"] for one in volume(old)["kept"]] == [new.name], "the other data is kept", a, b)
+
+    def test_up_accepts_a_host_directory_that_was_deleted_after_down(self):
+        a, = self.cluster("a")
+        file = Path(self.root, "compose.yaml")
+        file.write_text('name: shop\nservices: {db: {image: example/db, restart: always, volumes: ["./data:/d"]}}')
+        self.shoal(a, "up", "-y", str(file))
+        self.shoal(a, "down", "-y", str(file))
+        shutil.rmtree(file.with_name("data"))
+        self.assertIn("has become empty", self.shoal(a, "up", "-y", str(file)).err)
+
+    def test_the_volumes_of_an_earlier_cluster_are_reported(self):
+        a, = self.cluster("a")
+        self.run_job(a, "db", ["data"], restart="always")
+        earlier = volume_root(a)
+        self.shoal(a, "leave", "-y", "--now")
+        a.process.wait(DEADLINE)
+        self.shoal(a.start(), "init")
+        self.warns(a, f"an earlier cluster in {earlier}")
+
+
+if __name__ == "__main__":
+    main()
