@@ -4,7 +4,6 @@
 #include "placement/copies/promotion.h"
 #include "placement/rules/copy_queries.h"
 #include "placement/rules/standby_choice.h"
-#include "placement/rules/volume_identity.h"
 
 #include <algorithm>
 
@@ -144,8 +143,6 @@ void GroupHolder::handle(CopyStep& step, const CopyRequest& request) {
     auto group = known == nullptr ? new_group(step, volume) : Result<GroupRecord>{*known};
     if (!group) return step.respond(request, CopyStatus::Conflict, group.error().detail);
     if (group->phase == GroupPhase::Transferred) return handle_transferred(step, request, *group);
-    auto obstacle = copying_obstacle(step.own_records(ids_of(group->volumes)));
-    if (!obstacle.empty()) return step.respond(request, CopyStatus::NotFound, std::move(obstacle));
     if (request.action == CopyAction::Move) return handle_move(step, request, *group);
     if (request.action == CopyAction::Sync) return handle_sync(step, request, *group);
     if (request.action == CopyAction::Use) {

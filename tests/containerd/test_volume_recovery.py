@@ -53,6 +53,7 @@ class VolumeRecovery(ProcessTest):
         self.up("w")
         self.has_writers("w", "w")
         old, = self.volumes()
+        self.assertEqual(self.agent.api("GET", "/v1/volumes")[1][0]["target"], "/data")
         self.assertIn(f"deletes its anonymous volume {old} on a", self.up("db"))
         until(lambda: self.volumes("--deleted") == [old], "it is in the trash", self.agent)
         self.assertIn(old, self.shoal("volume", "ls").out)

@@ -169,6 +169,7 @@ class Routes(RouteTest):
         self.assertEqual(self.routes.operations.keys() - self.routes.asked, set(), "give an example of it here")
         told = self.routes.told(one for one in self.routes.operations if self.routes.who(one) != WITH_CONTAINERS)
         unseen = {one for one in told - self.routes.seen if "." not in one[0] and one[0] not in ELSEWHERE}
+        unseen.remove(("Volume", "target"))  # It needs an image with a VOLUME: see test_volume_recovery.py.
         self.assertEqual(unseen, set(), "no answer has had these members")
 
     def jobs(self, a):

@@ -3,16 +3,13 @@ import shutil
 from pathlib import Path
 
 from copy_fixtures import ready_standbys, volume, volume_root
-from harness import DEADLINE, main, until
+from harness import main, until
 from volume_case import VolumeTest
 
 
 class VolumeIdentity(VolumeTest):
     def has_condition(self, node, condition):
         until(lambda: volume(node).get("condition") == condition, f"the volume is {condition}", *self.nodes)
-
-    def warnings(self, node):
-        return [one for one in node.api("GET", "/v1/status")[1]["warnings"] if one.startswith("volume ")]
 
     def await_stored_record(self, node, name="data"):
         until(lambda: list(Path(node.data).glob(f"volumes/*/{name}/.record-0")), "the record is stored", node)
@@ -32,8 +29,7 @@ class VolumeIdentity(VolumeTest):
         self.boot_with_other_directory(holder, is_copy=False)
         self.waits(standby, "data")
         self.has_condition(standby, "lost")
-        warning, = self.warnings(standby)
-        self.assertIn("shoal volume use data.0", warning)
+        self.warns(standby, "mount its disk, or use the standby: shoal volume use data.0")
         self.shoal(standby, "volume", "mv", "data", standby.name, code=1)
         self.assertIn("start empty", self.shoal(standby, "volume", "accept", "data", code=2).err)
         self.shoal(standby, "volume", "accept", "data", "-y")
@@ -136,9 +132,9 @@ class VolumeIdentity(VolumeTest):
         a, = self.cluster("a")
         self.run_job(a, "db", ["data"], restart="always")
         earlier = volume_root(a)
-        self.shoal(a, "leave", "-y", "--now")
-        a.process.wait(DEADLINE)
-        self.shoal(a.start(), "init")
+        self.shoal(a, "rm", "-y", "db")
+        self.shoal(a, "reset", "-y")
+        self.shoal(a, "init")
         self.warns(a, f"an earlier cluster in {earlier}")
 
 

@@ -103,6 +103,11 @@ Result<Copies::Connect> Copies::serve(const NodeId& peer, const placement::CopyT
                                      fetch.round);
     };
     if (const auto plan = make_plan(); !plan) return fail(plan.error());
+    // The sender checks again, but only this response can give the reason to the other node.
+    const auto& cluster = parts_->dependencies.cluster();
+    const auto obstacle =
+        placement::round_obstacle(cluster.view(), cluster.volumes(), fetch.history);
+    if (!obstacle.empty()) return fail(Errc::Conflict, obstacle);
     return [this, weak = std::weak_ptr{parts_->alive}, make_plan, peer,
             fetch](const std::shared_ptr<Pipe>& pipe) {
         if (weak.expired()) return pipe->close();

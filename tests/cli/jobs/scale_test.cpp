@@ -62,6 +62,7 @@ TEST_F(Everyday, OneWriteThatFailsDoesNotStopTheOthers) {
 }
 
 TEST_F(Everyday, RmAsksOnceForAll) {
+    node_.overlooks("GET /v1/volumes");
     node_.answers("DELETE /v1/jobs/db", write_answer("db"));
     node_.answers("DELETE /v1/jobs/web", write_answer("web"));
     const auto blind = run({"rm", "db", "web"});

@@ -1,7 +1,6 @@
 #include "node/host/core/node_names.h"
 #include "node/host/features/volumes/copy_views.h"
 #include "placement/rules/copy_rules.h"
-#include "placement/rules/volume_identity.h"
 
 #include <fmt/format.h>
 
@@ -12,17 +11,6 @@ using placement::CopyState;
 using placement::GroupPhase;
 
 constexpr std::int64_t kTransferPatienceMs = 60'000;
-
-// The warning about the directory explains why the standbys are late, and has the command.
-bool waits_for_directory(const placement::View& view,
-                         const std::vector<placement::GroupVolume>& volumes) {
-    return std::ranges::any_of(volumes, [&](const placement::GroupVolume& volume) {
-        const auto holder = view.holder(volume.id);
-        return holder && view.is_present(*holder) &&
-               !placement::copying_obstacle({{volume.id, view.volumes.at(volume.id).at(*holder)}})
-                    .empty();
-    });
-}
 
 void warn_of_group(const Member& member, const NodeId& holder, const placement::GroupRecord& group,
                    std::vector<std::string>& out) {
@@ -37,7 +25,7 @@ void warn_of_group(const Member& member, const NodeId& holder, const placement::
             "volume use {0} --node {2}",
             name, display_name(cluster, group.move.to), display_name(cluster, holder)));
     }
-    if (group.options.copies == 0 || waits_for_directory(cluster.view(), group.volumes)) return;
+    if (group.options.copies == 0) return;
     if (!group.shortage.empty()) {
         out.push_back(fmt::format("volume {}: a standby is missing: {}", name, group.shortage));
     }
@@ -63,8 +51,6 @@ std::string describe_kept_copy(const placement::CopyRecord& copy) {
 
 void warn_of_copy(const ClusterView& cluster, const NodeId& owner,
                   const placement::CopyRecord& copy, std::vector<std::string>& out) {
-    if (copy.state == CopyState::Standby && waits_for_directory(cluster.view(), copy.volumes))
-        return;
     const auto node = display_name(cluster, owner);
     const auto name = to_string(copy.volumes.front().id);
     if (copy.state == CopyState::Kept) {
@@ -80,11 +66,12 @@ void warn_of_copy(const ClusterView& cluster, const NodeId& owner,
             copy.state == CopyState::Standby ? "the standby" : "work on a copy", node, copy.error));
     }
     if (!copy.takeover_obstacle.empty()) {
+        const bool may_run = cluster.view().is_present(copy.holder) ||
+                             standing_of(cluster, copy.holder) == Standing::AgentDown;
         out.push_back(fmt::format(
             "volume {0}: the standby on {1} does not take over: {2}; to use it anyway: shoal "
             "volume use {0} --node {1}{3} --copy {4}",
-            name, node, copy.takeover_obstacle,
-            standing_of(cluster, copy.holder) == Standing::AgentDown ? " --force" : "",
+            name, node, copy.takeover_obstacle, may_run ? " --force" : "",
             placement::show_copy_id(copy.id)));
     }
 }
