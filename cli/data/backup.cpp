@@ -38,6 +38,46 @@ void add_credential_options(Command& command, BackupArguments& arguments) {
     add("--known-hosts", arguments.known_hosts, "for SFTP: the host key of the server");
 }
 
+void add_backup_choice(Command& command, BackupArguments& arguments, const std::string& verb) {
+    const auto id =
+        command.add_option("--id", arguments.id, "backup to " + verb + " (default: the newest)")
+            .type_name("ID");
+    command
+        .add_option("--at", arguments.at,
+                    "ignore backups after this time, or younger than this duration")
+        .type_name("TIME")
+        .not_with(id);
+}
+
+void add_restore_options(Command& restore, BackupArguments& arguments) {
+    const auto all = restore.add_flag("--all", arguments.all,
+                                      "restore all missing volumes, jobs, values and secrets");
+    const auto volume =
+        restore.add_option("VOLUME", arguments.volume, "NAME or NAME.INDEX").not_with(all);
+    add_backup_choice(restore, arguments, "restore");
+    const auto as =
+        restore.add_option("--as", arguments.as, "restore only this volume, as a new one")
+            .type_name("NAME")
+            .not_with(all);
+    const auto select = [&](const char* flag, std::vector<std::string>& names, const char* help) {
+        restore.add_option(flag, names, help)
+            .type_name("NAME")
+            .one_value()
+            .not_with(all)
+            .not_with(volume)
+            .not_with(as);
+    };
+    select("--job", arguments.jobs,
+           "restore a deleted job or project, with its volumes and secrets");
+    select("--value", arguments.values, "restore a deleted value");
+    select("--secret", arguments.secrets, "restore a deleted secret");
+    restore.add_option("--from", arguments.target, "the target of another cluster; not with VOLUME")
+        .type_name("TARGET");
+    add_credential_options(restore, arguments);
+    restore.add_flag("--allow-empty", arguments.allow_empty,
+                     "also start jobs whose volumes or bind mounts have no backup");
+}
+
 }  // namespace
 
 void add_backup_commands(Program& program) {
@@ -59,34 +99,22 @@ void add_backup_commands(Program& program) {
                                running({"now", "complete the backup", "saved"}));
     auto list = program.command(group, "ls", "list the backups in the target",
                                 running({"list", "list the backups"}));
-    for (auto* command : {&now, &list}) {
-        command->add_option("VOLUME", arguments->volume, "NAME or NAME.INDEX (default: all)");
-    }
+    const char* volume_help = "NAME or NAME.INDEX (default: all)";
+    now.add_option("VOLUME", arguments->volume, volume_help);
+    const auto volume = list.add_option("VOLUME", arguments->volume, volume_help);
+    list.add_flag("--state", arguments->state, "list the backups of jobs, values and secrets")
+        .not_with(volume);
     auto test =
         program.command(group, "try", "restore a backup into a temporary directory, and verify it",
                         running({"try", "verify the backup", "verified"}));
     test.add_option("VOLUME", arguments->volume, "NAME or NAME.INDEX").required();
-    test.add_option("--id", arguments->id, "backup to verify (default: the newest)")
-        .type_name("ID");
+    add_backup_choice(test, *arguments, "verify");
 
     auto restore = program.command(
-        group, "restore", "restore a volume on its node or on --node, or a whole cluster",
+        group, "restore",
+        "restore a volume on its node or on --node, a deleted job, or a whole cluster",
         [=](Context& context) { return run_backup_restore(context, *arguments); });
-    const auto all =
-        restore.add_flag("--all", arguments->all,
-                         "restore the volumes, jobs, values and secrets of another cluster");
-    restore.add_option("VOLUME", arguments->volume, "NAME or NAME.INDEX").not_with(all);
-    restore.add_option("--id", arguments->id, "backup to restore (default: the newest)")
-        .type_name("ID")
-        .not_with(all);
-    restore.add_option("--as", arguments->as, "restore only this volume, as a new one")
-        .type_name("NAME")
-        .not_with(all);
-    restore.add_option("--from", arguments->target, "with --all: the other cluster's target")
-        .type_name("TARGET");
-    add_credential_options(restore, *arguments);
-    restore.add_flag("--allow-empty", arguments->allow_empty,
-                     "with --all: also start jobs whose volumes have no backup");
+    add_restore_options(restore, *arguments);
     for (auto* command : {&list, &test, &restore}) {
         command->add_option("--cluster", arguments->cluster, "read the backups of this cluster")
             .type_name("ID");

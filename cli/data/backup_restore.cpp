@@ -14,16 +14,68 @@
 namespace shoal::cli {
 namespace {
 
-Outcome<Exit> run_cluster_restore(Context& context, const BackupArguments& arguments) {
-    const BackupTask task{"restore-all", "restore the whole cluster", "restored",
-                          "the cluster is restored; shoal ls shows its jobs\n"};
-    if (arguments.target.empty() || arguments.password_file.empty()) {
-        return failed({Exit::Usage, task.wanted, "--all needs --from and --password-file", {}});
+bool has_selection(const BackupArguments& arguments) {
+    return !arguments.jobs.empty() || !arguments.values.empty() || !arguments.secrets.empty();
+}
+
+bool has_target_flags(const BackupArguments& arguments) {
+    return !(arguments.target + arguments.password_file + arguments.env_file + arguments.ssh_key +
+             arguments.known_hosts)
+                .empty();
+}
+
+// Some of what a running cluster lacks was deleted on purpose.
+Outcome<void> confirm_cluster_restore(Context& context, const BackupTask& task,
+                                      const BackupArguments& arguments, Json body) {
+    body["dry_run"] = true;
+    const auto started = start_backup_task(context, task, arguments, std::move(body));
+    if (!started) return failed(started.error());
+    const auto planned = await_backup_task(context, task.wanted, *started);
+    if (!planned) return failed(planned.error());
+    auto names = texts_at(*planned, "restored");
+    for (const auto& volume : texts_of(items_at(*planned, "backups"), "volume")) {
+        names.push_back("volume " + volume);
     }
-    const auto target = read_backup_target(context, arguments);
-    if (!target) return failed(target.error());
-    return run_backup_task(context, task, arguments,
-                           {{"target", *target}, {"allow_empty", arguments.allow_empty}});
+    if (names.empty()) return {};
+    return confirm(context, task.wanted, printable("this brings back " + join(names, ", ")));
+}
+
+BackupTask cluster_restore_task(const BackupArguments& arguments) {
+    if (arguments.all && has_target_flags(arguments)) {
+        return {"restore-all", "restore the whole cluster", "restored",
+                "the cluster is restored; shoal ls shows its jobs\n"};
+    }
+    return {.action = "restore-all",
+            .wanted = "restore from the backup",
+            .verb = "restored",
+            .if_nothing = "nothing was restored\n"};
+}
+
+Outcome<Exit> run_cluster_restore(Context& context, BackupArguments arguments) {
+    const auto task = cluster_restore_task(arguments);
+    // The question and the restore must mean the same time.
+    const auto at = backup_moment(context, arguments.at);
+    if (!at) return failed(at.error());
+    arguments.at = *at;
+    Json body{{"allow_empty", arguments.allow_empty},
+              {"jobs", arguments.jobs},
+              {"values", arguments.values},
+              {"secrets", arguments.secrets}};
+    if (has_target_flags(arguments) || (arguments.all && at->empty() && arguments.id.empty())) {
+        if (arguments.target.empty() || arguments.password_file.empty()) {
+            return failed(
+                {Exit::Usage, task.wanted,
+                 "another cluster's backup needs --from and --password-file",
+                 "for what this cluster has deleted: shoal backup restore --all --at TIME"});
+        }
+        const auto target = read_backup_target(context, arguments);
+        if (!target) return failed(target.error());
+        body["target"] = *target;
+    } else if (arguments.all && !context.flags.yes) {
+        const auto agreed = confirm_cluster_restore(context, task, arguments, body);
+        if (!agreed) return failed(agreed.error());
+    }
+    return run_backup_task(context, task, arguments, std::move(body));
 }
 
 // `before` are the rows of all volumes from before the restore.
@@ -102,15 +154,12 @@ Outcome<std::string> confirm_restore(Context& context, const BackupTask& task,
 }  // namespace
 
 Outcome<Exit> run_backup_restore(Context& context, BackupArguments arguments) {
-    if (arguments.all) return run_cluster_restore(context, arguments);
+    if (arguments.all || has_selection(arguments)) return run_cluster_restore(context, arguments);
     BackupTask task{"restore", "restore volume '" + arguments.volume + "'", "restored"};
-    const auto of_all = arguments.target + arguments.password_file + arguments.env_file +
-                        arguments.ssh_key + arguments.known_hosts;
-    if (arguments.volume.empty() || !of_all.empty() || arguments.allow_empty) {
-        return failed({Exit::Usage,
-                       "restore a backup",
+    if (arguments.volume.empty() || has_target_flags(arguments) || arguments.allow_empty) {
+        return failed({Exit::Usage, "restore a backup",
                        "expected either VOLUME, or --all with --from and its credentials",
-                       {}});
+                       "--job, --value and --secret restore what was deleted"});
     }
     if (arguments.as.empty()) {
         const auto before = main_volume_rows(context, task.wanted);
@@ -119,6 +168,7 @@ Outcome<Exit> run_backup_restore(Context& context, BackupArguments arguments) {
             const auto id = confirm_restore(context, task, arguments, *before);
             if (!id) return failed(id.error());
             arguments.id = *id;
+            arguments.at.clear();
         }
         task.await = [&context, before](const auto& restored) {
             return await_restored(context, *before, restored);

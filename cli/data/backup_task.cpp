@@ -2,10 +2,13 @@
 
 #include "cli/client/older_agent.h"
 #include "cli/frame/commands.h"
+#include "cli/text/duration.h"
 #include "cli/text/files.h"
 #include "cli/text/human.h"
 #include "cli/text/text.h"
+#include "node/api/values.h"
 
+#include <fmt/chrono.h>
 #include <fmt/format.h>
 
 #include <utility>
@@ -26,6 +29,25 @@ Json parse_backup_environment(const std::string& text) {
     return out;
 }
 
+std::string backup_age(const Context& context, const std::string& time) {
+    constexpr std::int64_t kSkewMs = 60'000;
+    const auto now = context.world.wall();
+    return api::parse_time(time).value_or(now).ms > now.ms + kSkewMs ? "unknown"
+                                                                     : age_of(time, now);
+}
+
+View saved_states_view(const Context& context, const Json& states) {
+    Table table{{"ID", "TIME", "AGE", "JOBS"}};
+    for (const auto& state : states) {
+        const auto time = text_at(state, "time");
+        table.row({{text_at(state, "id")},
+                   {time},
+                   {backup_age(context, time)},
+                   {std::to_string(count_at(state, "jobs"))}});
+    }
+    return {states, texts_of(states, "id"), context.printed(table), {}};
+}
+
 std::string backup_text(const Context& context, const BackupTask& task, const Json& backups) {
     Table table{{"VOLUME", "ID", "TIME", "AGE", "VOLUME SINCE"}};
     std::string lines;
@@ -34,7 +56,7 @@ std::string backup_text(const Context& context, const BackupTask& task, const Js
         table.row({{text_at(backup, "volume")},
                    {text_at(backup, "id")},
                    {time},
-                   {age_of(time, context.world.wall())},
+                   {backup_age(context, time)},
                    {text_at(backup, "since")}});
         lines += printable(fmt::format("{} {}: backup {} of {}", task.verb,
                                        text_at(backup, "volume"), text_at(backup, "id"), time));
@@ -43,7 +65,30 @@ std::string backup_text(const Context& context, const BackupTask& task, const Js
     return task.verb.empty() ? context.printed(table) : lines;
 }
 
+View backup_view(const Context& context, const BackupTask& task, const Json& result) {
+    const Json& backups = items_at(result, "backups");
+    auto text = backup_text(context, task, backups);
+    for (const auto& name : texts_at(result, "restored")) {
+        text += printable("restored " + name) + '\n';
+    }
+    if (items_at(result, "problems").empty())
+        text += text.empty() ? task.if_nothing + task.summary : task.summary;
+    return {task.verb.empty() ? backups : result, texts_of(backups, "id"), text, {}};
+}
+
 }  // namespace
+
+Outcome<std::string> backup_moment(const Context& context, const std::string& at) {
+    if (at.empty()) return at;
+    const auto ms = parse_moment(at, context.world.wall());
+    if (!ms) {
+        return failed({Exit::Usage, "choose a backup",
+                       "--at " + at + ": neither a duration nor a time",
+                       "--at 2d, or --at 2026-01-31T10:00:00Z"});
+    }
+    return fmt::format("{:%FT%T}.{:03}Z", fmt::gmtime(static_cast<std::time_t>(*ms / 1000)),
+                       *ms % 1000);
+}
 
 Outcome<Json> read_backup_target(Context& context, const BackupArguments& arguments) {
     Json out = {{"url", arguments.target}};
@@ -84,8 +129,12 @@ Outcome<Json> await_backup_task(Context& context, const std::string& wanted,
 
 Outcome<std::string> start_backup_task(Context& context, const BackupTask& task,
                                        const BackupArguments& arguments, Json body) {
+    const auto at = backup_moment(context, arguments.at);
+    if (!at) return failed(at.error());
+    if (arguments.state) body["state"] = true;
     for (const auto& [field, value] : {std::pair{"volume", arguments.volume},
                                        {"id", arguments.id},
+                                       {"at", *at},
                                        {"as", arguments.as},
                                        {"cluster", arguments.cluster}}) {
         if (!value.empty()) body[field] = value;
@@ -124,8 +173,8 @@ Outcome<Exit> run_backup_task(Context& context, const BackupTask& task,
     if (!task.password.empty()) (*result)["password"] = task.password;
     const auto problems = texts_at(*result, "problems");
     const Json& backups = items_at(*result, "backups");
-    const auto text = backup_text(context, task, backups) + (problems.empty() ? task.summary : "");
-    print(View{task.verb.empty() ? backups : *result, texts_of(backups, "id"), text, {}},
+    print(arguments.state ? saved_states_view(context, items_at(*result, "states"))
+                          : backup_view(context, task, *result),
           context.flags.shape, context.world.out);
     print_backup_notes(context, *result);
     if (!problems.empty()) return failed({Exit::Failed, task.wanted, join(problems, "\n"), {}});

@@ -12,6 +12,7 @@ namespace shoal::cli {
 struct BackupArguments {
     std::string volume{};
     std::string id{};
+    std::string at{};
     std::string as{};
     std::string cluster{};
     std::string target{};
@@ -19,6 +20,10 @@ struct BackupArguments {
     std::string env_file{};
     std::string ssh_key{};
     std::string known_hosts{};
+    std::vector<std::string> jobs{};
+    std::vector<std::string> values{};
+    std::vector<std::string> secrets{};
+    bool state = false;
     bool replace = false;
     bool all = false;
     bool allow_empty = false;
@@ -27,14 +32,18 @@ struct BackupArguments {
 struct BackupTask {
     std::string action{};
     std::string wanted{};
-    std::string verb{};      // what has happened to each backup of the result; empty: list them
-    std::string summary{};   // printed after a success
-    std::string password{};  // a new one, which the user has to see
+    std::string verb{};        // what has happened to each backup of the result; empty: list them
+    std::string summary{};     // printed after a success
+    std::string password{};    // a new one, which the user has to see
+    std::string if_nothing{};  // printed after a success that has changed nothing
     std::function<Outcome<void>(const std::vector<std::string>& volumes)> await{};
 };
 
 // Reads the files that the arguments name.
 Outcome<Json> read_backup_target(Context& context, const BackupArguments& arguments);
+
+// Turns the value of --at into a time of the API. An empty one stays empty.
+Outcome<std::string> backup_moment(const Context& context, const std::string& at);
 
 // Returns the ID of the task.
 Outcome<std::string> start_backup_task(Context& context, const BackupTask& task,

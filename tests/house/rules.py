@@ -35,7 +35,8 @@ ON_A_THREAD = """
     images/uploads.cpp logs/keeper.cpp logs/layout.cpp logs/log_stream.cpp logs/rotation.cpp logs/sweep.cpp
     logs/time_index.cpp network/netlink/files.cpp network/netlink/namespaces.cpp oci/vendor.cpp registry/endpoints.cpp
     registry/hosts_file.cpp features/backups/backup.cpp features/backups/image_export.cpp features/backups/restic.cpp
-    features/backups/restore.cpp features/backups/worker.cpp copies/copy_files.cpp core/audit_files.cpp
+    features/backups/restore.cpp features/backups/source.cpp features/backups/worker.cpp
+    copies/copy_files.cpp core/audit_files.cpp
     volumes/directories.cpp volumes/host_paths.cpp volumes/group_access.cpp volumes/scratch.cpp""".split()
 # Before the loop turns, after it has, or when somebody changes which cluster a node is in.
 AT_A_START = """

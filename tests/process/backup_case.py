@@ -19,6 +19,19 @@ class BackupTest(ProcessTest):
         self.assertEqual(ran.code, code, ran)
         return ran
 
+    def init(self, node, target, *flags):
+        return self.backup(node, "init", target, "--password-file", "-", *flags)
+
+    def remove(self, node, job, *volumes):
+        for words in (["rm", job], *(["volume", "rm", name] for name in volumes)):
+            until(lambda: node.cli(*words, "-y").code == 0, " ".join(words), node)
+        until(lambda: not any(self.row(node, name) for name in volumes), "the volumes are gone", node)
+
+    def shifted_node(self, name, day):
+        """A node whose wall clock is 25 hours ahead while the file `day` exists."""
+        return self.node(name, inside=["env", "LD_PRELOAD=" + os.environ["SHOAL_DAY_LATER"], f"DAY_LATER_FILE={day}",
+                                       "DAY_LATER_WALL=1"])
+
     def refused(self, node, words, text, code=1, **more):
         error = " ".join(self.backup(node, *words, code=code, **more).err.split())
         self.assertIn(text, error)

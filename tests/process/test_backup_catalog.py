@@ -13,14 +13,6 @@ from sftp_server import SftpServer
 
 
 class BackupCatalog(BackupTest):
-    def init(self, node, target, *flags):
-        return self.backup(node, "init", target, "--password-file", "-", *flags)
-
-    def remove(self, node, job, *volumes):
-        for words in (["rm", job], *(["volume", "rm", name] for name in volumes)):
-            until(lambda: node.cli(*words, "-y").code == 0, " ".join(words), node)
-        until(lambda: not any(self.row(node, name) for name in volumes), "the volumes are gone", node)
-
     def counted(self, node):
         return self.row(node, "rows").get("backup", {}).get("id")
 
@@ -54,8 +46,7 @@ class BackupCatalog(BackupTest):
 
     def test_a_backup_that_the_new_target_lacks_is_made_and_tested(self):
         day = Path(self.root, "day")
-        shifted = ["env", "LD_PRELOAD=" + os.environ["SHOAL_DAY_LATER"], f"DAY_LATER_FILE={day}", "DAY_LATER_WALL=1"]
-        a, = self.joined(self.node("a", inside=shifted))
+        a, = self.joined(self.shifted_node("a", day))
         self.init(a, Path(self.root, "first"))
         self.run_job(a, "db", ["rows"], {"schedule": f"0 {(time.gmtime().tm_hour + 12) % 24} * * *"})
         a.kill()

@@ -100,8 +100,7 @@ class Backups(BackupTest):
 
     def test_a_missed_backup_of_a_host_directory_is_made_and_restored(self):
         day, photos = Path(self.root, "day"), Path(self.root, "photos")
-        shifted = ["env", "LD_PRELOAD=" + os.environ["SHOAL_DAY_LATER"], f"DAY_LATER_FILE={day}", "DAY_LATER_WALL=1"]
-        a, = self.joined(self.node("a", inside=shifted))
+        a, = self.joined(self.shifted_node("a", day))
         ready = Path(self.root, "ready")
         ready.touch()
         self.refused(a, ["init", ready], "the target is not a directory")

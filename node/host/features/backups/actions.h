@@ -7,10 +7,20 @@
 #include "placement/model/copy_records.h"
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
 namespace shoal::host::backup {
+
+// The parts of an export that are restored. Without any name, all of it is.
+struct Selection {
+    Words jobs{};  // or projects
+    Words values{};
+    Words secrets{};
+
+    [[nodiscard]] bool empty() const { return jobs.empty() && values.empty() && secrets.empty(); }
+};
 
 struct Task {
     std::shared_ptr<Worker> worker{};
@@ -23,7 +33,14 @@ struct Task {
     Words sources{};        // the clusters whose backups are read, in the order of preference
     bool here = false;      // on this node, and not on the volume's
     bool allow_empty = false;
-    bool dry_run = false;  // A restore only reports the backups that it would use.
+    bool dry_run = false;          // A restore only reports the backups that it would use.
+    bool state = false;            // A list shows the exports instead of the backups of volumes.
+    std::optional<WallTime> at{};  // Later backups are ignored.
+    Selection selection{};
+
+    [[nodiscard]] bool admits(const Snapshot& snapshot) const {
+        return (id.empty() || snapshot.id == id) && (!at || snapshot.run() <= *at);
+    }
 
     [[nodiscard]] Repository exports() const { return {*worker, target}; }
 
@@ -42,10 +59,15 @@ struct Backup {
 // The result of a task. It has done only a part of its work if there are problems.
 struct Report {
     json backups = json::array();
+    json states = json::array();  // the exports that were listed or read
+    Words restored{};             // besides volumes, as "job NAME"
     Words notes{};
     Words problems{};
 
     void add(const Backup& backup);
+    void add_export(const Snapshot& snapshot);
+    // Adds a note if the snapshot is dated in the future.
+    void check_date(const Snapshot& snapshot);
     // Adds a note unless it is there already.
     void note(const std::string& text);
     // Adds the result of another task, or its failure as a problem.
@@ -54,8 +76,9 @@ struct Report {
 };
 
 inline constexpr const char* kUnscheduledNote =
-    "no job asks for a backup of an existing volume, so nothing is scheduled, and 'shoal backup "
-    "now' saves only jobs, values and secrets; set x-shoal: {backup: true}, or use run --backup";
+    "no job asks for a backup of an existing volume, so nothing is scheduled for volumes, and the "
+    "daily backup saves only jobs, values and secrets; set x-shoal: {backup: true}, or use run "
+    "--backup";
 
 // catalog.cpp
 Result<json> init_target(const Task& task);
@@ -64,7 +87,7 @@ Result<json> list_backups(const Task& task);
 [[nodiscard]] Result<void> check_volume_exists(const Task& task);
 // The one volume that the task names. It need not exist.
 [[nodiscard]] Result<VolumeId> named_volume(const Task& task);
-// The snapshots of the newest complete run of the volume's latest lineage, or of the run with
+// The snapshots of the newest complete run of the volume's current lineage, or of the run with
 // task.id. That of the volume is first. NotFound: it has no backup at all. The report gets notes
 // about the backups that the user may have wanted instead.
 [[nodiscard]] Result<std::vector<Backup>> find_run(const Task& task, const VolumeId& volume,
@@ -72,6 +95,7 @@ Result<json> list_backups(const Task& task);
 
 // backup.cpp
 Result<json> back_up(const Task& task);
+Result<json> back_up_state(const Task& task);
 Result<json> try_backup(const Task& task);
 // Removes the local copies that no plan of this node reads.
 Result<json> remove_unwanted_copies(const Task& task);

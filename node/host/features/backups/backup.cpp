@@ -2,6 +2,10 @@
 #include "node/host/copier/copier.h"
 #include "node/host/copies/copies.h"
 #include "node/host/features/backups/cluster_export.h"
+#include "node/host/features/backups/history.h"
+#include "node/host/features/backups/source.h"
+#include "node/host/features/backups/state_schedule.h"
+#include "node/host/sys/files.h"
 #include "node/host/volumes/directories.h"
 #include "placement/model/copy_index.h"
 
@@ -18,7 +22,7 @@ namespace {
 using placement::BackupRecord;
 using Records = std::map<VolumeId, BackupRecord>;
 
-constexpr std::int64_t kTestEveryMs = std::int64_t{30} * 86'400'000;
+constexpr std::int64_t kTestEveryMs = 30 * kDayMs;
 constexpr const char* kTestFailed = "the test restore failed: ";
 
 Result<std::vector<Plan>> plans_of(const Task& task) {
@@ -49,7 +53,7 @@ void publish_records(const Task& task, Records records, const std::string& failu
         for (auto& [id, record] : records) {
             if (!failure.empty()) spdlog::warn("backup of {}: {}", job::to_string(id), failure);
             record.attempted.ms = std::max(record.attempted.ms + 1, member.clock().wall().ms);
-            record.error = failure.substr(0, std::min<std::size_t>(failure.find('\n'), 300));
+            record.error = public_part(failure);
             out.facts.push_back(
                 {placement::backup_key(id), Blob{placement::encode_backup(record)}});
         }
@@ -93,16 +97,19 @@ public:
         const auto exports = task_.exports().snapshots();
         if (!exports) return fail(exports.error());
         auto done = prepare_source();
+        if (done) done = open_repositories();
         if (!done) return done;
         done = save();
         if (!done) discard();
+        if (!done) return done;
+        const auto exported = export_cluster(task_, *exports, plan_.volumes);
+        done = check_repositories();
         if (!done) return done;
         for (const auto& backup : saved_) {
             records_[backup.volume].snapshot = backup.snapshot.id;
             records_[backup.volume].time = time_;
             report.add(backup);
         }
-        const auto exported = export_cluster(task_, *exports, plan_.volumes);
         done = test_and_prune();
         if (!done || exported) return done;
         return fail(Errc::Io, "the export of the cluster failed: " + exported.error().detail);
@@ -118,10 +125,42 @@ private:
     }
 
     Result<void> prepare_source() {
-        return task_.worker->await<void>([&](Member& member, const Reply<void>& reply) {
+        auto done = task_.worker->on_loop<void>([&](Member& member) {
             time_ = member.clock().wall();
             volume_root_ = member.birth().volume_path;
-            if (plan_.options.from == job::BackupSource::Running) return reply({});
+            return Result<void>{};
+        });
+        for (const auto& id : plan_.volumes) {
+            if (done) done = check_no_mounts_below(volumes::path_of(volume_root_, id));
+        }
+        if (!done || plan_.options.from == job::BackupSource::Running) return done;
+        if (!keep_only_complete_copy()) done = check_room_for_copy();
+        if (done) done = update_copy();
+        if (!done) (void)keep_only_complete_copy();
+        return done;
+    }
+
+    // An incomplete copy takes the room that the service and its standbys need. Returns whether
+    // there is a complete one.
+    [[nodiscard]] bool keep_only_complete_copy() const {
+        if (exists(local_copy() + "/state")) return true;
+        (void)copier::remove_copy(local_copy());
+        return false;
+    }
+
+    [[nodiscard]] Result<void> check_room_for_copy() const {
+        std::uint64_t bytes = 0;
+        for (const auto& id : plan_.volumes) {
+            bytes += allocated_bytes(volumes::path_of(volume_root_, id));
+        }
+        const auto room = check_room(task_.worker->directory, bytes);
+        if (room) return {};
+        return fail(room.error().code, "the local copy failed: " + room.error().detail);
+    }
+
+    Result<void> update_copy() {
+        return task_.worker->await<void>([&](Member& member, const Reply<void>& reply) {
+            time_ = member.clock().wall();
             member.copies().copy_locally(
                 plan_.volumes, local_copy(), plan_.max_pause_ms, [reply](const auto& round) {
                     if (round) return reply({});
@@ -145,7 +184,41 @@ private:
         return tags;
     }
 
+    Result<void> open_repositories() {
+        for (const auto& id : plan_.volumes) {
+            const auto known = repository(id).snapshots();
+            earlier_[id] = known.value_or(std::vector<Snapshot>{});
+            if (known) continue;
+            if (known.error().code != Errc::NotFound && known.error().code != Errc::Malformed) {
+                return fail(known.error());
+            }
+            // The backup that the record names is gone, and so is the value of its test.
+            records_[id] = {.attempted = records_[id].attempted, .target = task_.target.id};
+            if (auto created = repository(id).create(); !created) return created;
+        }
+        return {};
+    }
+
+    // restic does not upload data that its index lists, even if the target has lost it. The new
+    // snapshots stay after a failure, because the damage may concern only older ones.
+    [[nodiscard]] Result<void> check_repositories() const {
+        for (const auto& [id, earlier] : earlier_) {
+            if (earlier.empty() && is_test_due(id)) continue;
+            if (auto checked = repository(id).check(); !checked) return checked;
+        }
+        return {};
+    }
+
+    [[nodiscard]] bool is_test_due(const VolumeId& id) const {
+        const WallTime tried = records_.at(id).tried;
+        return tried.ms <= time_.ms - kTestEveryMs || is_in_future(tried, time_);
+    }
+
     Result<void> save() {
+        std::int64_t order = time_.ms;
+        for (const auto& [id, earlier] : earlier_) {
+            order = next_order(earlier, order);
+        }
         for (std::size_t i = 0; i < plan_.volumes.size(); ++i) {
             const VolumeId& id = plan_.volumes[i];
             const auto path = plan_.options.from == job::BackupSource::Running
@@ -153,14 +226,8 @@ private:
                                   : fmt::format("{}/volumes/{}", local_copy(), job::to_string(id));
             auto tags = group_tags();
             tags.push_back("since=" + show_time(plan_.lineages[i]));
-            auto made = repository(id).save(path, time_, tags);
-            if (!made &&
-                (made.error().code == Errc::NotFound || made.error().code == Errc::Malformed)) {
-                // The backup that the record names is gone, and so is the value of its test.
-                records_[id] = {.attempted = records_[id].attempted, .target = task_.target.id};
-                if (auto created = repository(id).create(); !created) return created;
-                made = repository(id).save(path, time_, tags);
-            }
+            tags.push_back(fmt::format("order={}", order));
+            const auto made = repository(id).save(path, time_, tags);
             if (!made) return fail(made.error());
             tags.push_back(fmt::format("run={}", time_.ms));
             saved_.push_back({id, task_.worker->cluster, {*made, tags}});
@@ -183,17 +250,14 @@ private:
     Result<void> test_and_prune() {
         for (const auto& backup : saved_) {
             BackupRecord& record = records_[backup.volume];
-            if (time_.ms - kTestEveryMs < record.tried.ms) continue;
+            if (!is_test_due(backup.volume)) continue;
             if (auto tested = test_restore(task_, backup, record); !tested) return tested;
         }
         for (const auto& backup : saved_) {
-            const auto pruned =
-                repository(backup.volume)
-                    .run({"forget", "--prune", "--host=shoal", "--group-by=host",
-                          "--keep-within=24h", "--tag=since=" + backup.snapshot.value("since"),
-                          fmt::format("--keep-daily={}", plan_.options.keep_daily),
-                          fmt::format("--keep-weekly={}", plan_.options.keep_weekly),
-                          fmt::format("--keep-monthly={}", plan_.options.keep_monthly)});
+            const auto command =
+                retention_command(earlier_[backup.volume], backup.snapshot, plan_.options);
+            if (command.empty()) continue;
+            const auto pruned = repository(backup.volume).run(command);
             if (!pruned) return fail(pruned.error());
         }
         return {};
@@ -204,17 +268,19 @@ private:
     Records& records_;
     WallTime time_{};
     std::string volume_root_;
+    std::map<VolumeId, std::vector<Snapshot>> earlier_;
     std::vector<Backup> saved_;
 };
 
+}  // namespace
+
 Result<json> back_up_state(const Task& task) {
     const auto exports = task.exports().snapshots();
-    if (!exports) return fail(exports.error());
-    if (const auto done = export_cluster(task, *exports, {}); !done) return fail(done.error());
-    return Report{.notes = {kUnscheduledNote}}.to_json();
+    const auto done = exports ? export_cluster(task, *exports, {}) : fail(exports.error());
+    if (done) return Report{.notes = {kUnscheduledNote}}.to_json();
+    publish_export_result(task, done.error().detail);
+    return fail(done.error());
 }
-
-}  // namespace
 
 Result<json> back_up(const Task& task) {
     const auto all = plans_of(task);

@@ -2,6 +2,7 @@
 #include "node/agent/secret_content.h"
 #include "node/host/features/backups/actions.h"
 #include "node/host/features/backups/cluster_export.h"
+#include "node/host/features/backups/history.h"
 #include "placement/model/copy_index.h"
 
 #include <fmt/format.h>
@@ -12,6 +13,18 @@ namespace shoal::host::backup {
 namespace {
 
 using Backups = std::vector<Backup>;
+
+std::string describe_other_data(const Snapshot& chosen, const Snapshot& other) {
+    const auto since = other.value("since");
+    if (since.empty() || since > chosen.value("since")) {
+        return fmt::format("has backups that may hold other data than {}; the newest of them",
+                           chosen.id);
+    }
+    return fmt::format(
+        "was created again or replaced at {}, before its backup {}; the newest backup of its "
+        "earlier data (since {})",
+        chosen.value("since"), chosen.id, since);
+}
 
 // Reads each repository at most once, and notes in the report what the user would not expect.
 class Catalog {
@@ -76,17 +89,14 @@ public:
         const auto name = job::to_string(chosen.volume);
         std::set<std::string> seen{chosen.snapshot.value("since")};
         for (const auto& one : *backups_of(chosen.volume)) {
-            if (one.snapshot.value("since") > chosen.snapshot.value("since")) continue;
+            if (!task_.admits(one.snapshot)) continue;
             if (seen.size() > kEarlierMax || !seen.insert(one.snapshot.value("since")).second) {
                 continue;
             }
             report_.note(fmt::format(
-                "volume {0} was created again or replaced at {1}, before its backup {2}; the "
-                "newest backup of its earlier data (since {3}) is from {4}: shoal backup restore "
-                "{0} --id {5}{6}",
-                name, chosen.snapshot.value("since"), chosen.snapshot.id,
-                one.snapshot.value("since"), show_time(one.snapshot.run()), one.snapshot.id,
-                task_.cluster.empty() ? "" : " --cluster " + task_.cluster));
+                "volume {0} {1} is from {2}: shoal backup restore {0} --id {3}{4}", name,
+                describe_other_data(chosen.snapshot, one.snapshot), show_time(one.snapshot.run()),
+                one.snapshot.id, task_.cluster.empty() ? "" : " --cluster " + task_.cluster));
         }
     }
 
@@ -110,7 +120,7 @@ public:
     void note_latest_export() {
         if (!exports()) return;
         const auto latest = std::ranges::find_if(*exports(), [&](const Snapshot& one) {
-            return !one.value("jobs").empty() && one.value("cluster") == task_.sources.front();
+            return one.is_export() && one.value("cluster") == task_.sources.front();
         });
         report_.note(latest == exports()->end() ? "the jobs, values and secrets have no backup"
                                                 : "the jobs, values and secrets were saved at " +
@@ -168,12 +178,31 @@ void report_backups(Task task, const VolumeId& volume, const Result<Backups>& fo
 }
 
 // The side of a partition that has lost the volume may have made the newest backup.
-void prefer_latest_lineage(const Task& task, Backups& backups) {
-    std::stable_sort(backups.begin(), backups.end(), [&](const Backup& a, const Backup& b) {
-        if (a.cluster == b.cluster) return a.snapshot.value("since") > b.snapshot.value("since");
-        return std::ranges::find(task.sources, a.cluster) <
-               std::ranges::find(task.sources, b.cluster);
+void prefer_current_lineage(const Task& task, const VolumeId& volume, Backups& backups) {
+    const auto present = task.worker->on_loop<std::string>([&](Member& member) {
+        const auto& view = member.cluster().view();
+        const auto holder = view.holder(volume);
+        return show_time(holder ? view.volumes.at(volume).at(*holder).since : WallTime{});
     });
+    for (auto begin = backups.begin(), end = begin; begin != backups.end(); begin = end) {
+        std::vector<Snapshot> of_cluster;
+        for (; end != backups.end() && end->cluster == begin->cluster; ++end) {
+            of_cluster.push_back(end->snapshot);
+        }
+        const auto displaced = displaced_backups(of_cluster, present.value_or(""));
+        std::stable_partition(
+            begin, end, [&](const Backup& one) { return !displaced.contains(one.snapshot.id); });
+    }
+}
+
+Result<json> list_exports(const Task& task) {
+    const auto known = task.exports().snapshots();
+    if (!known) return fail(known.error());
+    Report report;
+    for (const auto& one : *known) {
+        if (one.is_export() && one.value("cluster") == task.sources.front()) report.add_export(one);
+    }
+    return report.to_json();
 }
 
 }  // namespace
@@ -195,6 +224,7 @@ Result<json> init_target(const Task& task) {
 }
 
 Result<json> list_backups(const Task& task) {
+    if (task.state) return list_exports(task);
     Report report;
     Catalog catalog{task, report};
     const auto volumes = catalog.volumes(true);
@@ -242,14 +272,18 @@ Result<Backups> find_run(const Task& task, const VolumeId& volume, Report& repor
         catalog.note_other_clusters();
         return catalog.fail_with_notes({Errc::NotFound, name + " has no backup"});
     }
-    if (!task.id.empty()) {
-        std::erase_if(*all, [&](const Backup& one) { return one.snapshot.id != task.id; });
-        if (all->empty()) {
-            return fail(Errc::NotFound,
-                        name + " has no backup with that ID; copy a whole ID from shoal backup ls");
-        }
+    const auto oldest = all->back().snapshot.run();
+    std::erase_if(*all, [&](const Backup& one) { return !task.admits(one.snapshot); });
+    if (all->empty() && task.at) {
+        return fail(Errc::NotFound,
+                    fmt::format("{} has no backup from {} or before; the oldest is from {}", name,
+                                show_time(*task.at), show_time(oldest)));
     }
-    prefer_latest_lineage(task, *all);
+    if (all->empty()) {
+        return fail(Errc::NotFound,
+                    name + " has no backup with that ID; copy a whole ID from shoal backup ls");
+    }
+    prefer_current_lineage(task, volume, *all);
     for (const auto& backup : *all) {
         auto run = task.as.empty() ? catalog.complete_run(backup) : Backups{backup};
         if (!run && run.error().code == Errc::NotFound) {

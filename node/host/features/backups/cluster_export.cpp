@@ -5,6 +5,8 @@
 #include "node/api/image_name.h"
 #include "node/api/stopped.h"
 #include "node/host/core/member_images.h"
+#include "node/host/features/backups/history.h"
+#include "node/host/features/backups/state_schedule.h"
 #include "node/host/features/gateway/backup_entries.h"
 #include "node/host/images/records.h"
 #include "node/host/router/field_reader.h"
@@ -163,30 +165,26 @@ std::string encode_export(const ClusterExport& state) {
 
 Result<void> export_cluster(const Task& task, const std::vector<Snapshot>& known,
                             const std::vector<VolumeId>& saved) {
-    constexpr std::int64_t kWeekMs = std::int64_t{7} * 86'400'000;
     if (auto listed = list_volumes(task, known, saved); !listed) return listed;
     auto state = task.worker->on_loop<ClusterExport>(collect);
     if (!state) return fail(state.error());
     state->origins = task.target.origins;
     const auto now = Clock{}.wall();
+    auto own = known;
+    std::erase_if(
+        own, [&](const Snapshot& one) { return one.value("cluster") != task.worker->cluster; });
+    Words command{"backup", "--host=shoal", "--stdin", "--stdin-filename=cluster.json",
+                  fmt::format("--tag=run={},order={},cluster={},jobs={}", now.ms,
+                              next_order(own, now.ms), task.worker->cluster, state->jobs.size())};
+    for (const auto& image : state->images) {
+        command.push_back("--tag=uses=" + image_mark(image));
+    }
     // The secrets pass through memory only.
-    const auto exported =
-        task.exports().run({"backup", "--host=shoal", "--stdin", "--stdin-filename=cluster.json",
-                            fmt::format("--tag=run={},cluster={},jobs={}", now.ms,
-                                        task.worker->cluster, state->jobs.size())},
-                           encode_export(*state));
+    const auto exported = task.exports().run(command, encode_export(*state));
     if (!exported) return fail(exported.error());
-    Words forget{"forget", "--prune"};
-    bool is_prune_due = false;  // It locks out the other nodes, so it runs about once a week.
-    for (const auto& snapshot : known) {
-        const bool is_permanent = !snapshot.value("volume").empty();
-        if (snapshot.value("cluster") != task.worker->cluster || is_permanent ||
-            state->images.erase(snapshot.value("image")) != 0) {
-            continue;
-        }
-        const auto age = now.ms - snapshot.run().ms;
-        if (age > kWeekMs && forget.size() < 10'000) forget.push_back(snapshot.id);
-        is_prune_due = is_prune_due || age > 2 * kWeekMs;
+    auto expired = expired_exports(own, state->images, now);
+    for (const auto& snapshot : own) {
+        state->images.erase(snapshot.value("image"));
     }
     Result<void> result;
     for (const auto& image : state->images) {
@@ -195,7 +193,12 @@ Result<void> export_cluster(const Task& task, const std::vector<Snapshot>& known
         result = fail(Errc::Io,
                       fmt::format("an image was not saved\n{}: {}", image, done.error().detail));
     }
-    if (is_prune_due) (void)task.exports().run(forget);  // The next export tries it again.
+    if (auto checked = task.exports().check(); !checked) return checked;
+    if (!expired.empty()) {
+        expired.insert(expired.begin(), {"forget", "--prune"});
+        (void)task.exports().run(expired);  // The next export tries it again.
+    }
+    if (result) publish_export_result(task, {});
     return result;
 }
 
@@ -240,7 +243,7 @@ std::vector<Snapshot> other_exports(const Task& task, const std::vector<Snapshot
     std::set<std::string> seen{task.worker->cluster};
     std::vector<Snapshot> out;
     for (const auto& snapshot : known) {
-        if (snapshot.value("jobs").empty()) continue;
+        if (!snapshot.is_export()) continue;
         if (seen.insert(snapshot.value("cluster")).second) out.push_back(snapshot);
     }
     return out;

@@ -1,11 +1,12 @@
-// Restores another cluster's export: entries, volumes, images, and at last the jobs whose data is
-// there. It overwrites nothing, so it can be repeated after a failure.
+// Restores an export of this or another cluster: entries, volumes, images, and at last the jobs
+// whose data is there. It overwrites nothing, so it can be repeated after a failure.
 #include "node/agent/secret_content.h"
 #include "node/base/ascii.h"
-#include "node/host/features/backups/cluster_export.h"
+#include "node/host/features/backups/selection.h"
 #include "node/host/features/gateway/backup_entries.h"
 #include "node/host/features/jobs/operations.h"
 #include "node/job/stored_files.h"
+#include "placement/model/copy_index.h"
 #include "placement/model/ledger.h"
 #include "placement/rules/occupancy.h"
 #include "placement/rules/slots.h"
@@ -17,11 +18,6 @@
 namespace shoal::host::backup {
 namespace {
 
-bool mounts_volume(const job::Spec& spec, const VolumeId& id) {
-    const auto mounted = job::volumes_of(spec.container.mounts, id.index);
-    return std::find(mounted.begin(), mounted.end(), id) != mounted.end();
-}
-
 // The fields that the accepting node sets do not count.
 bool is_same_job(job::Spec present, const job::Spec& saved) {
     present.template_gen = saved.template_gen;
@@ -31,56 +27,57 @@ bool is_same_job(job::Spec present, const job::Spec& saved) {
     return portable_job(std::move(present)) == saved;
 }
 
-// "secret NAME" for the key "secret/NAME".
-std::string describe_entry(const std::string& key) {
-    for (const auto& [prefix, kind] : {std::pair{agent::secret_key(""), "secret "},
-                                       {std::string{agent::kKvPrefix}, "value "},
-                                       {std::string{agent::kImagePrefix}, "image "},
-                                       {gateway::kBlockPrefix, "the block of "},
-                                       {gateway::kMaintenancePrefix, "the maintenance page of "},
-                                       {volume_owner_key(""), "the owner of volume "}}) {
-        if (key.starts_with(prefix)) return kind + key.substr(prefix.size());
-    }
-    return key;
-}
-
 // These entries are written just before the jobs, even if they exist. Files that no job uses would
 // be deleted meanwhile, and the gateway would make a new CA for settings that precede the old one.
 bool is_written_late(const std::string& key) {
     return key.starts_with(job::kPiecePrefix) || key == gateway::kSettingsKey;
 }
 
-Result<Snapshot> choose_export(const Task& task, const std::vector<Snapshot>& known) {
-    const auto all = other_exports(task, known);
-    if (all.empty()) return fail(Errc::NotFound, "the target has no backup of another cluster");
-    Words choices;
-    for (const auto& one : all) {
-        if (task.cluster.empty() ? all.size() == 1 : task.cluster == one.value("cluster"))
-            return one;
-        choices.push_back(describe_export(one));
-    }
-    return fail(Errc::Conflict, "choose one with --cluster ID:\n" + shoal::join(choices, "\n"));
+// A running cluster has ended its blocks and maintenance pages on purpose, and renews its own keys.
+bool is_only_for_new_cluster(const std::string& key) {
+    return key.starts_with(gateway::kStatePrefix) ||
+           key.starts_with(agent::secret_key(std::string{job::kReservedSecretPrefix}));
+}
+
+bool has_standby_copy(const placement::View& view, const VolumeId& id) {
+    return std::ranges::any_of(placement::copy_index(view).copies_of(id), [](const auto& copy) {
+        return copy->state == placement::CopyState::Standby;
+    });
 }
 
 class ClusterRestore {
 public:
-    ClusterRestore(Task task, ClusterExport state)
-        : task_(std::move(task)), state_(std::move(state)), report_{.notes = state_.notes} {}
+    ClusterRestore(Task task, ClusterExport state, const Snapshot& source)
+        : task_(std::move(task)),
+          state_(std::move(state)),
+          report_{.notes = state_.notes},
+          is_own_(source.value("cluster") == task_.worker->cluster) {
+        report_.add_export(source);
+    }
 
     Result<json> run(const std::vector<Snapshot>& known) {
-        auto done = task_.worker->on_loop<void>(
-            [&](Member& member) { return skip_existing(member.cluster()); });
-        state_.entries[agent::secret_key(kTargetSecret)] = encode_target(task_.target);
+        auto done = task_.worker->on_loop<void>([&](Member& member) {
+            skip_existing_volumes(member.cluster());
+            skip_existing_entries(member.cluster());
+            skip_existing_jobs(member.cluster().view());
+            return Result<void>{};
+        });
+        if (done && !is_own_ && !task_.dry_run) {
+            done =
+                task_.worker->write(agent::secret_key(kTargetSecret), encode_target(task_.target));
+        }
         write_entries(false, done);
         if (!done) return fail(done.error());
         restore_volumes();
         for (const auto& image : state_.images) {
-            note("image " + image, import_image(task_, image, known));
+            if (!task_.dry_run) note("image " + image, import_image(task_, image, known));
         }
         write_entries(true, done);
         if (!done) return fail(done.error());
         for (const auto& spec : state_.jobs) {
-            note(fmt::format("job {} was not restored", spec.name), restore_job(spec));
+            done = restore_job(spec);
+            if (done) report_.restored.push_back("job " + spec.name);
+            note(fmt::format("job {} was not restored", spec.name), done);
         }
         return report_.to_json();
     }
@@ -92,46 +89,88 @@ private:
         if (!result) report_.add(subject, fail(result.error()));
     }
 
-    void write_entries(bool late, Result<void>& done) const {
+    void write_entries(bool late, Result<void>& done) {
         for (const auto& [key, value] : state_.entries) {
-            if (done && is_written_late(key) == late) {
-                done = task_.worker->write(key, value);
-            }
+            if (!done || is_written_late(key) != late) continue;
+            if (!task_.dry_run) done = task_.worker->write(key, value);
+            if (!late && !is_only_for_new_cluster(key))
+                report_.restored.push_back(describe_entry(key));
         }
     }
 
-    Result<void> skip_existing(const ClusterView& cluster) {
-        const auto& view = cluster.view();
-        const auto differs = [&](const std::string& subject) {
-            report_.note(subject +
-                         " differs from the backup, and is left as it is; to restore it, remove "
-                         "it and repeat the command");
-        };
+    void report_difference(const std::string& subject, bool is_selected) {
+        (is_selected ? report_.problems : report_.notes)
+            .push_back(subject +
+                       " differs from the backup, and is left as it is; to restore it, remove it "
+                       "and repeat the command");
+    }
+
+    void skip_existing_entries(const ClusterView& cluster) {
+        std::erase_if(state_.entries, [&](const auto& entry) {
+            return is_own_ && is_only_for_new_cluster(entry.first);
+        });
         for (const auto& text : gateway::prepare_restore(cluster, state_.entries)) {
             report_.note(text);
         }
+        const auto selected = selected_keys(task_.selection);
         std::erase_if(state_.entries, [&](const auto& entry) {
             const auto& [key, value] = entry;
             const auto* version = cluster.store().find(key);
             if (version == nullptr || version->tombstone || is_written_late(key)) return false;
-            if (version->body != value) differs(describe_entry(key));
+            if (version->body != value) {
+                report_difference(describe_entry(key), std::ranges::count(selected, key) != 0);
+            }
             return true;
         });
+    }
+
+    void skip_existing_jobs(const placement::View& view) {
         std::erase_if(state_.jobs, [&](const job::Spec& spec) {
             const job::Spec* present = view.spec(spec.name);
-            if (present != nullptr && !is_same_job(*present, spec)) differs("job " + spec.name);
+            if (present != nullptr && !is_same_job(*present, spec)) {
+                report_difference("job " + spec.name,
+                                  std::ranges::count(task_.selection.jobs, spec.name) != 0);
+            }
             return present != nullptr;
         });
+        if (!state_.jobs.empty()) return;
+        std::erase_if(state_.entries,
+                      [](const auto& entry) { return entry.first.starts_with(job::kPiecePrefix); });
+    }
+
+    [[nodiscard]] bool has_other_owner(const ClusterView& cluster, const VolumeId& id) const {
+        const auto saved = state_.entries.find(volume_owner_key(id.name));
+        const auto present = inventory_of(cluster).volume_owner(id.name);
+        if (present.empty() && !cluster.view().holder(id)) return false;
+        return present != (saved == state_.entries.end() ? "" : to_text(saved->second.view()));
+    }
+
+    void skip_existing_volumes(const ClusterView& cluster) {
+        const auto& view = cluster.view();
         for (const auto& id : state_.volumes) {
             const auto holder = view.holder(id);
+            const auto name = job::to_string(id);
             if (holder) existing_.insert(id);
-            if (holder && view.volumes.at(id).at(*holder).promoted) {
-                report_.note("volume " + job::to_string(id) + " exists, and is left as it is");
+            if (is_own_ && has_other_owner(cluster, id)) {
+                refused_[id] = fmt::format(
+                    "the name of volume {0} has another owner now; shoal backup restore {0} --as "
+                    "NAME",
+                    name);
+            } else if (is_own_ && !holder && has_standby_copy(view, id)) {
+                refused_[id] = fmt::format(
+                    "volume {0} has a standby, which may be newer; shoal volume use {0}, or shoal "
+                    "backup restore {0}",
+                    name);
+            } else if (holder && (is_own_ || view.volumes.at(id).at(*holder).promoted)) {
+                report_.note("volume " + name + " exists, and is left as it is");
             } else {
                 missing_.insert(id);
             }
         }
-        return {};
+        for (const auto& [id, reason] : refused_) {
+            report_.note(reason);
+            state_.entries.erase(volume_owner_key(id.name));
+        }
     }
 
     [[nodiscard]] Jobs jobs_of(const std::vector<Backup>& group) const {
@@ -174,6 +213,7 @@ private:
 
     Result<json> restore_run(const std::vector<Backup>& group) {
         for (const auto& one : group) {
+            if (refused_.contains(one.volume)) return fail(Errc::Conflict, refused_.at(one.volume));
             if (!existing_.contains(one.volume)) continue;
             return fail(Errc::Conflict,
                         fmt::format("{} exists already; to replace it: shoal backup restore {}",
@@ -183,10 +223,16 @@ private:
         const auto node = task_.worker->on_loop<NodeId>(
             [&](Member& member) { return choose_node(member.cluster().view(), jobs); });
         if (!node) return fail(node.error());
-        auto result = task_.worker->run_at(*node, "restore",
-                                           {{"volume", job::to_string(group[0].volume)},
-                                            {"id", group[0].snapshot.id},
-                                            {"cluster", group[0].cluster}});
+        Report planned;
+        for (const auto& one : group) {
+            planned.add(one);
+        }
+        auto result = task_.dry_run
+                          ? Result<json>{planned.to_json()}
+                          : task_.worker->run_at(*node, "restore",
+                                                 {{"volume", job::to_string(group[0].volume)},
+                                                  {"id", group[0].snapshot.id},
+                                                  {"cluster", group[0].cluster}});
         if (!result) return result;
         for (const job::Spec* spec : jobs) {
             placed_.emplace(*node, spec);
@@ -209,7 +255,7 @@ private:
             const auto group = find_run(one, id, found);
             if (group) {
                 report_.add(one.volume, found.to_json());
-                runs.emplace(group->front().snapshot.run().ms, *group);
+                runs.emplace(group->front().snapshot.order(), *group);
             } else if (group.error().code == Errc::NotFound) {
                 report_.notes.push_back(group.error().detail);
                 unsaved_.insert(id);
@@ -217,7 +263,7 @@ private:
                 report_.add(one.volume, fail(group.error()));
             }
         }
-        for (const auto& [time, group] : runs) {
+        for (const auto& [order, group] : runs) {
             const auto& id = group[0].volume;
             if (missing_.contains(id)) report_.add(job::to_string(id), restore_run(group));
         }
@@ -228,7 +274,8 @@ private:
         for (const auto& id : state_.volumes) {
             if (!mounts_volume(spec, id)) continue;
             const auto name = job::to_string(id);
-            if (unsaved_.contains(id) || (spec.global && id.index != 0)) {
+            if (refused_.contains(id)) return fail(Errc::Conflict, refused_.at(id));
+            if (unsaved_.contains(id) || (!is_own_ && spec.global && id.index != 0)) {
                 if (task_.allow_empty) continue;
                 return fail(Errc::Conflict,
                             fmt::format("it would start without the data of {}; to accept that, "
@@ -244,6 +291,7 @@ private:
 
     // The record of a volume on another node has to spread before its job does.
     [[nodiscard]] bool await_volume(const VolumeId& id) const {
+        if (task_.dry_run) return true;
         for (int attempt = 0; attempt < 300; ++attempt) {
             const auto is_known = task_.worker->on_loop<bool>(
                 [&](Member& member) { return member.cluster().view().holder(id).has_value(); });
@@ -255,6 +303,17 @@ private:
 
     Result<void> restore_job(job::Spec spec) {
         if (auto ready = check_data(spec); !ready) return ready;
+        // The nodes of the same cluster still have their directories.
+        if (const auto binds = unsaved_binds(spec);
+            !binds.empty() && !is_own_ && !task_.allow_empty) {
+            return fail(
+                Errc::Conflict,
+                fmt::format(
+                    "it would start without the data of {}, because a bind mount has no backup; "
+                    "copy the data to the nodes, and repeat the command with --allow-empty",
+                    shoal::join(binds, ", ")));
+        }
+        if (task_.dry_run) return {};
         return task_.worker->await<void>([&](Member& member, const Reply<void>& reply) {
             if (const auto node = choose_node(member.cluster().view(), {&spec}); !node) {
                 report_.notes.push_back("job " + spec.name + " waits: " + node.error().detail);
@@ -271,10 +330,12 @@ private:
     Task task_;
     ClusterExport state_;
     Report report_;
+    bool is_own_;  // The export is of this cluster.
     SubmissionId release_ = WriteOptions{}.submission;
-    std::set<VolumeId> existing_;  // in this cluster
-    std::set<VolumeId> missing_;   // not restored yet
-    std::set<VolumeId> unsaved_;   // without any backup
+    std::set<VolumeId> existing_;              // in this cluster
+    std::set<VolumeId> missing_;               // not restored yet
+    std::set<VolumeId> unsaved_;               // without any backup
+    std::map<VolumeId, std::string> refused_;  // with the reason
     std::multimap<NodeId, const job::Spec*> placed_;
 };
 
@@ -287,12 +348,19 @@ Result<json> restore_cluster(const Task& task) {
     if (!chosen) return fail(chosen.error());
     auto state = read_export(task, *chosen);
     if (!state) return fail(state.error());
+    if (const auto kept = keep_selected(task.selection, *state); !kept) {
+        return fail(Errc::NotFound, fmt::format("the backup from {} {}; choose another with --at "
+                                                "or --id from shoal backup ls --state",
+                                                show_time(chosen->run()), kept.error().detail));
+    }
     const auto id = task.exports().id();
     if (!id) return fail(id.error());
     Task adopted = task;
     adopted.cluster.clear();
+    adopted.id.clear();
+    if (!task.id.empty()) adopted.at = chosen->run();
     adopted.target.id = *id;
-    // This cluster may have saved an empty volume of the same name, so it is not a source.
+    // A new cluster may have saved an empty volume of the same name, so it is not a source.
     adopted.sources = state->origins;
     adopted.sources.insert(adopted.sources.begin(), chosen->value("cluster"));
     auto& origins = adopted.target.origins;
@@ -300,7 +368,7 @@ Result<json> restore_cluster(const Task& task) {
                   [&](const auto& one) { return std::ranges::count(adopted.sources, one) != 0; });
     origins.insert(origins.begin(), adopted.sources.begin(), adopted.sources.end());
     state->notes.insert(state->notes.begin(), "the source is " + describe_export(*chosen));
-    return ClusterRestore{std::move(adopted), std::move(*state)}.run(*known);
+    return ClusterRestore{std::move(adopted), std::move(*state), *chosen}.run(*known);
 }
 
 }  // namespace shoal::host::backup

@@ -30,17 +30,18 @@ void show_backup_task(const Call& call) {
 constexpr auto kBackupShapes = std::to_array<Shape>({
     {"BackupTarget", "url:text password:text environment?:{text} ssh_key?:text known_hosts?:text"},
     {"BackupSnapshot", "volume:text id:text time:text since:text cluster:text"},
-    {"BackupReport", "backups:[BackupSnapshot] notes:[text] problems:[text]"},
+    {"BackupState", "id:text time:text jobs:number cluster:text"},
+    {"BackupReport", "backups:[BackupSnapshot] states:[BackupState] restored:[text] notes:[text] problems:[text]"},
 });
 
 constexpr auto kBackupRoutes = std::to_array<Route>({
     {"GET", "/v1/backup", Who::Member, "", "", "configured:flag", "tells whether the cluster has a backup target", show_backup_target},
     {"POST", "/v1/backup/init", Who::Member, "", "target:BackupTarget replace?:flag", "id:text", "starts to set up the backup target", start_backup_task},
     {"POST", "/v1/backup/now", Who::Member, "", "volume?:text here?:flag", "id:text", "starts a backup", start_backup_task},
-    {"POST", "/v1/backup/list", Who::Member, "", "volume?:text cluster?:text", "id:text", "starts to list the backups in the target", start_backup_task},
-    {"POST", "/v1/backup/try", Who::Member, "", "volume:text id?:text cluster?:text here?:flag", "id:text", "starts a test restore", start_backup_task},
-    {"POST", "/v1/backup/restore", Who::Member, "", "volume:text id?:text cluster?:text as?:text here?:flag dry_run?:flag", "id:text", "starts to restore a volume and its group", start_backup_task},
-    {"POST", "/v1/backup/restore-all", Who::Member, "", "target:BackupTarget cluster?:text allow_empty?:flag", "id:text", "starts to restore another cluster into this one", start_backup_task},
+    {"POST", "/v1/backup/list", Who::Member, "", "volume?:text cluster?:text state?:flag", "id:text", "starts to list the backups in the target", start_backup_task},
+    {"POST", "/v1/backup/try", Who::Member, "", "volume:text id?:text at?:text cluster?:text here?:flag", "id:text", "starts a test restore", start_backup_task},
+    {"POST", "/v1/backup/restore", Who::Member, "", "volume:text id?:text at?:text cluster?:text as?:text here?:flag dry_run?:flag", "id:text", "starts to restore a volume and its group", start_backup_task},
+    {"POST", "/v1/backup/restore-all", Who::Member, "", "target?:BackupTarget cluster?:text id?:text at?:text jobs?:[text] values?:[text] secrets?:[text] allow_empty?:flag dry_run?:flag", "id:text", "starts to restore another cluster, or what this one has deleted", start_backup_task},
     {"GET", "/v1/backup/tasks/{id}", Who::Member, "", "", "id:text result?:BackupReport", "returns the result of a backup task of this node", show_backup_task},
 });
 
@@ -61,16 +62,18 @@ void BackupsFeature::begin(Member& member) {
     };
     scheduler_ = std::make_shared<backup::Scheduler>(loop_, member, worker_);
     scheduler_->watch(node_.changes());
+    state_schedule_ = std::make_shared<backup::StateSchedule>(loop_, member, worker_);
+    state_schedule_->watch(node_.changes());
 }
 
 void BackupsFeature::end() {
     if (worker_) worker_->stop();
     scheduler_.reset();
+    state_schedule_.reset();
     tasks_.clear();
 }
 
 std::vector<std::string> BackupsFeature::warnings(const Member& member) const {
-    constexpr std::int64_t kOverdueMs = std::int64_t{6} * 3'600'000;
     const auto& view = member.cluster().view();
     const auto now = member.clock().wall();
     const auto plans = backup::plans(view);
@@ -79,20 +82,21 @@ std::vector<std::string> BackupsFeature::warnings(const Member& member) const {
     }
     std::vector<std::string> out;
     for (const auto& plan : plans) {
-        const auto due = backup::due_at(view, plan, now, 0);
+        const auto due = backup::due_at(view, plan, now, 0, now);
         for (const auto& id : plan.volumes) {
             const auto* record = placement::backup_of(view, id);
             if (record != nullptr && !record->error.empty()) {
                 out.push_back(
                     fmt::format("volume {0}: its backup failed: {1}; shoal backup now {0}",
                                 job::to_string(id), record->error));
-            } else if (now.ms - due.ms > kOverdueMs) {
+            } else if (now.ms - due.ms > backup::kOverdueMs) {
                 out.push_back(fmt::format("volume {}: its backup on {} has been due since {}",
                                           job::to_string(id), view.name_of(plan.holder),
                                           show_time(due)));
             }
         }
     }
+    if (auto warning = backup::export_warning(member)) out.push_back(std::move(*warning));
     return out;
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "node/host/features/backups/scheduler.h"
+#include "node/host/features/backups/state_schedule.h"
 #include "node/host/router/feature.h"
 
 #include <list>
@@ -35,6 +36,7 @@ private:
     Node& node_;
     std::shared_ptr<backup::Worker> worker_;
     std::shared_ptr<backup::Scheduler> scheduler_;
+    std::shared_ptr<backup::StateSchedule> state_schedule_;
     std::list<std::shared_ptr<Started>> tasks_;  // oldest first
 };
 

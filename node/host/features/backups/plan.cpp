@@ -101,18 +101,18 @@ std::vector<Plan> plans(const placement::View& view, const std::string& volume) 
     return out;
 }
 
-WallTime due_at(const placement::View& view, const Plan& plan, WallTime now,
-                std::int64_t retry_ms) {
-    constexpr std::int64_t kClockErrorMs = 3'600'000;
+WallTime due_at(const placement::View& view, const Plan& plan, WallTime now, std::int64_t retry_ms,
+                WallTime last_attempt) {
     WallTime oldest = now;
     for (std::size_t i = 0; i < plan.volumes.size(); ++i) {
         const auto* record = placement::backup_of(view, plan.volumes[i]);
         const WallTime last = record == nullptr ? plan.lineages[i] : record->time;
         if (record != nullptr && !record->error.empty()) {
-            const WallTime failed{std::clamp<std::int64_t>(record->attempted.ms, 0, now.ms)};
+            const WallTime attempted = record->attempted > now ? last_attempt : record->attempted;
+            const WallTime failed{std::clamp<std::int64_t>(attempted.ms, 0, now.ms)};
             return {std::min(failed.ms + retry_ms, scheduled_after(view, plan, failed).ms)};
         }
-        if (last.ms > now.ms + kClockErrorMs) return now;
+        if (is_in_future(last, now)) return now;
         oldest.ms = std::clamp<std::int64_t>(last.ms, 0, oldest.ms);
     }
     return scheduled_after(view, plan, oldest);

@@ -11,6 +11,15 @@ namespace shoal::host::backup {
 
 using job::VolumeId;
 
+inline constexpr std::int64_t kHourMs = 3'600'000;
+inline constexpr std::int64_t kDayMs = 24 * kHourMs;
+inline constexpr std::int64_t kOverdueMs = 6 * kHourMs;
+
+// Whether only a wrong clock explains the time.
+[[nodiscard]] inline bool is_in_future(WallTime time, WallTime now) {
+    return time.ms > now.ms + kHourMs;
+}
+
 struct Plan {
     NodeId holder{};
     std::vector<VolumeId> volumes{};  // those that are saved; sorted, and never empty
@@ -35,7 +44,8 @@ struct Plan {
 [[nodiscard]] std::vector<Plan> plans(const placement::View& view, const std::string& volume = {});
 
 // The time is in the past if a backup was missed. A failure is tried again after `retry_ms`.
+// `last_attempt` stands in for the time of a failure that is dated in the future.
 [[nodiscard]] WallTime due_at(const placement::View& view, const Plan& plan, WallTime now,
-                              std::int64_t retry_ms);
+                              std::int64_t retry_ms, WallTime last_attempt);
 
 }  // namespace shoal::host::backup

@@ -44,8 +44,12 @@ constexpr auto kKnownFailures = std::to_array<KnownFailure>({
 });
 
 // What restic prints if it cannot read stored data, or if the data is not what it has written.
-constexpr std::array kDamageSigns{"ciphertext verification failed", "not found in repository",
-                                  "invalid data returned", "wrong data returned", "Load(<data/"};
+constexpr std::array kDamageSigns{"ciphertext verification failed",
+                                  "not found in repository",
+                                  "invalid data returned",
+                                  "wrong data returned",
+                                  "Load(<data/",
+                                  "repository contains errors"};
 
 std::string cure_by_moving(const Repository& repository) {
     return fmt::format("move {}/{} away, and run {}'shoal backup now'", repository.target.url,
@@ -255,6 +259,14 @@ WallTime Snapshot::run() const {
     return {parse_number<std::int64_t>(value("run")).value_or(0)};
 }
 
+std::int64_t Snapshot::order() const {
+    return std::min(parse_number<std::int64_t>(value("order")).value_or(run().ms), INT64_MAX - 1);
+}
+
+std::string public_part(const std::string& failure) {
+    return failure.substr(0, std::min<std::size_t>(failure.find('\n'), 300));
+}
+
 Result<std::string> Repository::run(const Words& arguments, const std::string& input,
                                     const std::string& directory) const {
     for (int attempt = 0;; ++attempt) {
@@ -310,7 +322,7 @@ Result<std::vector<Snapshot>> Repository::snapshots() const {
         if (snapshot.run().ms > 0) out.push_back(std::move(snapshot));
     }
     std::sort(out.begin(), out.end(),
-              [](const Snapshot& a, const Snapshot& b) { return a.run().ms > b.run().ms; });
+              [](const Snapshot& a, const Snapshot& b) { return a.order() > b.order(); });
     return out;
 }
 
@@ -320,7 +332,7 @@ Result<std::string> Repository::save(const std::string& path, WallTime time,
     const auto real = std::filesystem::canonical(path, failure);
     if (failure) return fail(Errc::Io, "the data cannot be read: " + failure.message());
     const auto output = run(
-        {"backup", "--json", "--host=shoal", "--one-file-system",
+        {"backup", "--json", "--host=shoal",
          "--time=" + show_time(time).substr(0, 19).replace(10, 1, " "),
          fmt::format("--tag=run={},{}", time.ms, shoal::join(tags, ",")), "--", real.filename()},
         {}, real.parent_path());
@@ -328,6 +340,12 @@ Result<std::string> Repository::save(const std::string& path, WallTime time,
     auto id = last_json_line(*output).value("snapshot_id", "").substr(0, kShortId);
     if (id.empty()) return fail(Errc::Io, "restic has not reported a snapshot");
     return id;
+}
+
+// The lock would keep other nodes out, so it is only taken to rule out a concurrent change.
+Result<void> Repository::check() const {
+    if (run({"check", "--with-cache", "--no-lock"})) return {};
+    return run({"check"}).map([](const auto&) {});
 }
 
 Result<void> Repository::restore(const std::string& id, const std::string& path) const {

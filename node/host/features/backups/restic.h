@@ -22,7 +22,14 @@ struct Snapshot {
     [[nodiscard]] std::string value(const std::string& name) const;
     // The tag "run": the time that all snapshots of one backup share.
     [[nodiscard]] WallTime run() const;
+    // The tag "order", which grows with each backup whatever the clocks say. Without it, run().
+    [[nodiscard]] std::int64_t order() const;
+
+    [[nodiscard]] bool is_export() const { return !value("jobs").empty(); }
 };
+
+// The part of an error that every role may read.
+[[nodiscard]] std::string public_part(const std::string& failure);
 
 struct Repository {
     Worker& worker;
@@ -43,6 +50,8 @@ struct Repository {
     // Saves a directory or a file with its own attributes, and returns the ID of the snapshot.
     [[nodiscard]] Result<std::string> save(const std::string& path, WallTime time,
                                            const Words& tags) const;
+    // Fails if a snapshot needs a pack file that is missing or has the wrong size.
+    [[nodiscard]] Result<void> check() const;
     // Creates `path` from what save() has saved, and verifies it against the snapshot.
     [[nodiscard]] Result<void> restore(const std::string& id, const std::string& path) const;
 };

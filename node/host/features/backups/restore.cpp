@@ -211,6 +211,7 @@ Result<json> run_at_holder(const Task& task, const VolumeId& volume, const std::
     if (!node) return fail(node.error());
     json body{{"volume", job::to_string(volume)}, {"id", task.id}, {"cluster", task.cluster}};
     if (!task.as.empty()) body["as"] = task.as;
+    if (task.at) body["at"] = show_time(*task.at);
     if (task.dry_run) body["dry_run"] = true;
     return task.worker->run_at(*node, action, std::move(body));
 }

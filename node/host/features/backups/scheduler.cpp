@@ -48,9 +48,11 @@ void Scheduler::check() {
     const auto now = member_.clock().wall();
     std::map<std::int64_t, const Plan*> by_time;
     for (const auto& plan : own) {
-        const auto failed = failures_.find(plan.key());
-        const unsigned doublings = failed == failures_.end() ? 0 : std::min(failed->second - 1, 8U);
-        by_time.emplace(due_at(view, plan, now, kMinuteMs << doublings).ms, &plan);
+        const auto found = failures_.find(plan.key());
+        const auto failed = found == failures_.end() ? Failures{.count = 1} : found->second;
+        const auto retry_ms = kMinuteMs << std::min(failed.count - 1, 8U);
+        const auto last = failed.last > now ? WallTime{} : failed.last;
+        by_time.emplace(due_at(view, plan, now, retry_ms, last).ms, &plan);
     }
     if (by_time.empty()) return;
     const auto wait = by_time.begin()->first - now.ms;
@@ -90,8 +92,10 @@ void Scheduler::start(const Plan& plan) {
                  counts = !task.target.url.empty()](const Result<json>& result) {
         const auto self = weak.lock();
         if (!self) return;
-        ++self->failures_[key];
-        if (!counts || (result && result->at("problems").empty())) self->failures_.erase(key);
+        ++self->failures_[key].count;
+        self->failures_[key].last = self->member_.clock().wall();
+        if (!counts) self->failures_[key].count = 1;
+        if (result && result->at("problems").empty()) self->failures_.erase(key);
         // The new records reach the view once they are on disk.
         self->alarm_.set_in(std::chrono::seconds{2}, [scheduler = self.get()] {
             scheduler->is_busy_ = false;

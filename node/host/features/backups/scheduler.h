@@ -23,6 +23,11 @@ public:
     void watch(Changes& changes);
 
 private:
+    struct Failures {
+        unsigned count = 0;
+        WallTime last{};
+    };
+
     bool is_any_job_asking();
     void check();
     void tidy(const std::vector<Plan>& own);
@@ -35,7 +40,7 @@ private:
     std::uint64_t position_ = 0;                // in View::changed_jobs
     std::set<std::string> asking_;              // the jobs that want backups
     std::optional<Words> local_copies_;         // that were wanted at the last tidy()
-    std::map<std::string, unsigned> failures_;  // in a row, by Plan::key()
+    std::map<std::string, Failures> failures_;  // in a row, by Plan::key()
 };
 
 }  // namespace shoal::host::backup

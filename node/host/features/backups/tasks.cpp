@@ -1,5 +1,6 @@
 #include "node/host/features/backups/tasks.h"
 
+#include "node/api/values.h"
 #include "node/host/router/field_reader.h"
 #include "placement/model/level.h"
 
@@ -51,6 +52,47 @@ void check_names(const Task& task, bool needs_volume, FieldReader& body) {
     }
 }
 
+void read_choice(FieldReader& body, Task& task) {
+    task.id = body.text("id");
+    const auto at = body.text("at");
+    if (at.empty()) return;
+    task.at = api::parse_time(at);
+    if (!task.at || task.at->ms <= 0)
+        body.refuse("at", "expected a time after 1970, such as 2026-01-31T10:00:00Z");
+    if (!task.id.empty()) body.refuse("at", "it cannot be combined with id");
+}
+
+void read_cluster_restore(const Member& member, FieldReader& body, Task& task) {
+    read_choice(body, task);
+    task.allow_empty = body.flag("allow_empty");
+    task.dry_run = body.flag("dry_run");
+    task.selection = {body.texts("jobs"), body.texts("values"), body.texts("secrets")};
+    for (const auto& name : task.selection.secrets) {
+        if (const auto why = job::secret_name_error(name); !why.empty())
+            body.refuse("secrets", why);
+    }
+    if (!body.value("target").is_null()) return;
+    if (!task.at && task.id.empty() && task.selection.empty()) {
+        body.refuse("target", "it is required without at, id, jobs, values or secrets");
+    }
+    if (task.cluster.empty()) task.cluster = to_hex(member.birth().cluster);
+}
+
+void read_volume_task(const std::string& action, FieldReader& body, Task& task) {
+    task.volume = body.text("volume");
+    if (action == "list") {
+        task.state = body.flag("state");
+        if (task.state && !task.volume.empty())
+            body.refuse("state", "it cannot be combined with volume");
+        return;
+    }
+    task.here = body.flag("here");
+    if (action != "now") read_choice(body, task);
+    if (action != "restore") return;
+    task.as = body.text("as");
+    task.dry_run = body.flag("dry_run");
+}
+
 }  // namespace
 
 void Report::add(const Backup& backup) {
@@ -59,6 +101,21 @@ void Report::add(const Backup& backup) {
                        {"time", show_time(backup.snapshot.run())},
                        {"since", backup.snapshot.value("since")},
                        {"cluster", backup.cluster}});
+    check_date(backup.snapshot);
+}
+
+void Report::add_export(const Snapshot& snapshot) {
+    states.push_back({{"id", snapshot.id},
+                      {"time", show_time(snapshot.run())},
+                      {"jobs", parse_number<std::uint32_t>(snapshot.value("jobs")).value_or(0)},
+                      {"cluster", snapshot.value("cluster")}});
+    check_date(snapshot);
+}
+
+void Report::check_date(const Snapshot& snapshot) {
+    if (!is_in_future(snapshot.run(), Clock{}.wall())) return;
+    note("backup " + snapshot.id +
+         " is dated in the future, so a clock was or is wrong, and its age is unknown");
 }
 
 void Report::add(const std::string& subject, const Result<json>& result) {
@@ -79,7 +136,11 @@ void Report::note(const std::string& text) {
 }
 
 json Report::to_json() const {
-    return {{"backups", backups}, {"notes", notes}, {"problems", problems}};
+    return {{"backups", backups},
+            {"states", states},
+            {"restored", restored},
+            {"notes", notes},
+            {"problems", problems}};
 }
 
 Result<Task> parse_task(const Member& member, const Caller& caller, const std::string& action,
@@ -91,18 +152,13 @@ Result<Task> parse_task(const Member& member, const Caller& caller, const std::s
     FieldReader reader{body, wrong};
     Task task{.caller = caller};
     task.caller.audit.reset();  // The request's entry is written before the task ends.
-    if (!is_init && !is_all) task.volume = reader.text("volume");
+    if (!is_init && !is_all) read_volume_task(action, reader, task);
     if (!is_init && action != "now") task.cluster = reader.text("cluster");
-    if (reads_one) task.id = reader.text("id");
-    if (action == "restore") {
-        task.as = reader.text("as");
-        task.dry_run = reader.flag("dry_run");
-    }
-    if (reads_one || action == "now") task.here = reader.flag("here");
-    if (is_all) task.allow_empty = reader.flag("allow_empty");
-    auto target = is_init || is_all ? new_target(member, caller, reader.value("target"),
-                                                 is_init && reader.flag("replace"), is_all)
-                                    : find_target(member.cluster());
+    if (is_all) read_cluster_restore(member, reader, task);
+    const bool brings_target = is_init || (is_all && !reader.value("target").is_null());
+    auto target = brings_target ? new_target(member, caller, reader.value("target"),
+                                             is_init && reader.flag("replace"), is_all)
+                                : find_target(member.cluster());
     check_names(task, reads_one, reader);
     reader.refuse_unread();
     if (!wrong.empty()) return fail(Errc::Malformed, wrong);
@@ -115,10 +171,10 @@ Result<Task> parse_task(const Member& member, const Caller& caller, const std::s
 void run_task(const Member& member, const std::string& action, Task task, Reply<json> done) {
     // Tasks of one queue run in order. One that only passes work on waits in none.
     static const std::map<std::string, std::pair<Result<json> (*)(const Task&), std::string>> kAll{
-        {"init", {init_target, "target"}},      {"restore-all", {restore_cluster, "target"}},
-        {"list", {list_backups, "list"}},       {"now", {back_up, "backup"}},
-        {"try", {try_backup, "backup"}},        {"tidy", {remove_unwanted_copies, "backup"}},
-        {"restore", {restore_group, "restore"}}};
+        {"init", {init_target, "target"}},       {"restore-all", {restore_cluster, "target"}},
+        {"list", {list_backups, "list"}},        {"now", {back_up, "backup"}},
+        {"try", {try_backup, "backup"}},         {"tidy", {remove_unwanted_copies, "backup"}},
+        {"restore", {restore_group, "restore"}}, {"export", {back_up_state, "backup"}}};
     const auto& known = kAll.at(action);
     const bool waits = task.here || known.second == "target" || known.second == "list";
     member.birth().disks->run(

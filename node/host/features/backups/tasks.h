@@ -12,7 +12,7 @@ namespace shoal::host::backup {
 [[nodiscard]] Result<Task> parse_task(const Member& member, const Caller& caller,
                                       const std::string& action, const json& body);
 
-// `action` may also be "tidy". `done` is not called if the member goes away first.
+// `action` may also be "tidy" or "export". `done` is not called if the member goes away first.
 void run_task(const Member& member, const std::string& action, Task task, Reply<json> done);
 
 }  // namespace shoal::host::backup

@@ -1,0 +1,92 @@
+"""Jobs, values and secrets are saved on schedule, and return from a chosen time."""
+import shutil
+from pathlib import Path
+
+from backup_case import BackupTest
+from harness import free_port, main, until
+
+
+class BackupState(BackupTest):
+    def states(self, node):
+        return self.backup(node, "ls", "--state", "-o", "json").json()
+
+    def test_what_was_deleted_returns_to_this_cluster_or_a_new_one(self):
+        address = f"127.0.0.1:{free_port()}"
+        a, = self.joined(self.node("a", flags=["--http", address]))
+        self.init(a, self.target)
+        entries = ["/v1/kv/colour", "/v1/kv/size", "/v1/secrets/key", "/v1/secrets/other"]
+        for path in entries:
+            a.api("PUT", path, {"value": "saved"})
+        self.run_job(a, "db", ["rows"], {}, secrets=[{"source": "key", "target": "/key"}])
+        self.apply(a, name="shop/web", image="example/web", mounts=[
+            {"type": "bind", "source": self.root + "/uploads", "target": "/uploads"},
+            {"type": "bind", "source": self.root + "/config", "target": "/config", "read_only": True}])
+        early = self.saved(a, "rows", "early")
+        self.remove(a, "shop/web")
+        self.saved(a, "rows", "late")
+        last, first = self.states(a)
+        self.assertEqual((first["jobs"], last["jobs"]), (2, 1))
+        self.refused(a, ["restore", "rows", "--at", first["time"]], f"backup {early['id']} of rows.0", code=2)
+        self.remove(a, "db", "rows")
+        for path in entries:
+            self.assertEqual(a.api("DELETE", path)[0], 200)
+
+        self.refused(a, ["restore", "--job", "shop"], "has no job shop")
+        self.refused(a, ["restore", "--all", "--at", "30d"], "the oldest is from " + first["time"])
+        self.refused(a, ["restore", "--all", "--at", "soon"], "neither a duration nor a time", code=2)
+        self.refused(a, ["restore", "rows", "--job", "db"], "--job", code=2)
+        self.assertEqual(a.api("POST", "/v1/backup/restore-all", {})[0], 400)
+        restored = self.backup(a, "restore", "--job", "db", "--value", "colour", "--id", first["id"], "-o", "json")
+        self.assertEqual(restored.json()["restored"], ["value colour", "secret key", "job db"])
+        until(lambda: self.healthy_on(a, "db"), "the job runs", a)
+        self.assertEqual((self.path(a, "rows") / "file").read_text(), "early")
+        a.api("PUT", "/v1/kv/colour", {"value": "present"})
+        self.refused(a, ["restore", "--value", "colour", "--secret", "other"], "value colour differs")
+
+        (self.path(a, "rows") / "file").write_text("present")
+        self.remove(a, "db")
+        everything = ["restore", "--all", "--at", first["time"]]
+        self.refused(a, everything, "brings back value size, job db, job shop/web;", code=2)
+        self.assertEqual((a.api("GET", "/v1/jobs")[1], a.api("GET", "/v1/kv/size")[0]), ([], 404))
+        self.assertIn("restored job shop/web", self.backup(a, *everything, "-y").out)
+        self.assertEqual((self.path(a, "rows") / "file").read_text(), "present")
+        self.assertEqual([a.api("GET", path)[1]["value"] for path in entries[:2]], ["present", "saved"])
+
+        self.remove(a, "db", "rows")
+        token = a.cli("access", "add", "blog", "--role", "deploy", "--project", "blog").out.strip()
+        ran = a.cli("run", "-d", "--name", "blog/db", "-v", "rows:/rows", "example/db",
+                    env={"SHOAL_ADDR": "http://" + address, "SHOAL_API_TOKEN": token})
+        self.assertEqual(ran.code, 0, ran)
+        self.refused(a, ["restore", "--job", "db"], "job db was not restored: the name of volume rows.0 has another")
+
+        new, = self.cluster("new")
+        everything += ["--from", self.target, "--password-file", "-"]
+        self.refused(new, everything, f"shop/web was not restored: it would start without the data of {self.root}"
+                                      "/uploads, because")
+        self.assertIsNone(self.job(new, "shop/web"))
+        self.assertEqual((self.path(new, "rows") / "file").read_text(), "early")
+        self.backup(new, *everything, "--allow-empty")
+        self.assertIsNotNone(self.job(new, "shop/web"))
+
+    def test_a_cluster_without_volumes_is_saved_by_a_node_that_can(self):
+        day = Path(self.root, "day")
+        a, b = (self.shifted_node(name, day) for name in "ab")
+        restic_of_a = Path(self.root, "restic")
+        restic_of_a.symlink_to(shutil.which("restic"))
+        a.inside.append("PATH=" + self.root)
+        self.joined(a, b)
+        self.init(a, self.target)
+        self.backup(a, "now")
+        self.apply(a, name="web", image="example/web")
+        until(lambda: self.job(b, "web"), "both nodes have the job", b)
+        restic_of_a.unlink()
+        day.touch()
+        b.kill()  # A change of the members makes the other node read its clock.
+        self.warns(a, "the backup of jobs, values and secrets failed on a: restic cannot be started")
+        b.start()
+        until(lambda: "backup" not in str(a.api("GET", "/v1/status")[1]["warnings"]), "b stands in", a, b, deadline=120)
+        self.assertEqual([one["jobs"] for one in self.states(b)], [1, 0])
+
+
+if __name__ == "__main__":
+    main()
