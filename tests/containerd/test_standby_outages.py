@@ -28,6 +28,15 @@ class Outages(StandbyTest):
         self.writes_on(self.standby)
         self.assertEqual(set(rows(self.acks)) - set(rows(self.data(self.standby))), set())
 
+    def test_a_volume_moves_off_a_disk_without_any_room(self):
+        self.boot(2)
+        self.holder.shoal("stop", "db")
+        (self.data(self.holder) / "last").write_text("write")
+        with self.assertRaises(OSError):
+            (volume_root(self.holder.agent) / ".filler").write_bytes(bytes(300 << 20))
+        self.holder.shoal("volume", "mv", "data", self.standby.name)
+        self.assertEqual((self.data(self.standby) / "last").read_text(), "write")
+
     def test_a_link_that_is_cut_in_a_pause_does_not_prolong_it(self):
         self.boot(2)
         sender = self.stop_sender_in_pause()

@@ -60,15 +60,18 @@ class VolumeIdentity(VolumeTest):
         self.shows(a, ["events"], "it continues with another directory")
         self.has_condition(a, "sound")
 
-    def test_an_empty_mount_point_is_not_backed_up_and_a_changed_directory_is(self):
+    def test_an_empty_mount_point_is_not_backed_up_and_a_changed_directory_prunes_nothing(self):
         a, = self.cluster("a")
         self.backup(a, "init", str(self.target))
-        self.run_job(a, "db", ["data"], {"from": "running"}, restart="always")
-        self.saved(a, "data", "rows")
+        self.run_job(a, "db", ["data"], {"keep_daily": 1, "keep_weekly": 0, "keep_monthly": 0}, restart="always")
+        since = self.saved(a, "data", "rows")["since"]
+        self.restic("data", "backup", "--stdin", "--host=shoal", "--time=2020-01-01 00:00:00",
+                    f"--tag=run=1577836800000,since={since}")
         self.boot_with_other_directory(a, is_copy=False)
         self.refused(a, ["now", "data"], "is missing or empty")
         self.saved(a, "data", "restored by hand")
         self.has_condition(a, "changed")
+        self.assertIn(b"2020-01-01", self.restic("data", "snapshots"))
 
     def test_a_standby_takes_over_from_a_lost_disk_in_a_cluster_of_two(self):
         holder, standby = self.with_standby("a", "b", on_volume_node_loss="standby")

@@ -40,7 +40,7 @@ public:
         : options_(options),
           sink_(std::move(sink)),
           bypassed_(bypasses_spool(options)),
-          file_(anonymous_file(options.spool_directory)),
+          file_(bypassed_ ? Descriptor{} : anonymous_file(options.spool_directory)),
           steps_(file_.get()) {
         if (!bypassed_) require_space(options_.spool_directory, kMaxPayload);
     }
@@ -79,6 +79,7 @@ public:
     }
 
     void drain() {
+        if (bypassed_) return;
         steps_.flush();
         for (std::uint64_t step = 1; step <= count_; ++step) {
             sink_(steps_.next());
@@ -120,7 +121,11 @@ public:
             must(::getrandom(&hello_.token, sizeof hello_.token, 0) > 0, "get a random number");
             unsaved_ = true;
         }
-        if (unsaved_) save_index();
+        // A move also works off a full disk, because the receiver can replace the index.
+        const auto saved = attempt([&] {
+            if (unsaved_) save_index();
+        });
+        if (!saved && !options_.may_bypass_spool) throw Failure{saved.error().detail};
         channel_.put(
             {Tag::Close, 0, wire::encode(Closing{hello_.token, shape_of(top_), pause_ms})});
         return {EventKind::Done, {}, pause_ms, answer(Tag::Applied)};

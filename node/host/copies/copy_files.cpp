@@ -160,9 +160,13 @@ std::vector<FoundCopy> list_copies(const std::string& root) {
     return out;
 }
 
+std::string index_path(const std::string& root, const std::string& name) {
+    return indexes_path(root) / name;
+}
+
 Result<std::string> make_index(const std::string& root, const std::string& name, const Volumes& ids,
                                const std::string& local_copy) {
-    const auto directory = indexes_path(root) / name;
+    const fs::path directory = index_path(root, name);
     for (const auto& id : ids) {
         if (auto made = make_durably(directory / marker_of(id)); !made) return fail(made.error());
     }

@@ -52,4 +52,7 @@ struct FoundCopy {
 [[nodiscard]] Result<void> keep_as_copy(const std::string& root, const std::string& directory,
                                         CopyId copy, const job::VolumeId& id);
 
+// The directory that make_index() creates.
+[[nodiscard]] std::string index_path(const std::string& root, const std::string& name);
+
 }  // namespace shoal::host::copies

@@ -145,15 +145,17 @@ void Senders::launch(Sender& sender) {
         {kIndexesPlace, "creating the index of a copy"},
         [root = dependencies_.volume_root, name = index_name(round), ids = round.plan.volumes,
          local_copy = round.local_copy] { return make_index(root, name, ids, local_copy); },
-        [this, &round, weak = std::weak_ptr{sender.worker}](const Result<std::string>& directory) {
+        [this, &round, weak = std::weak_ptr{sender.worker}](const Result<std::string>& made) {
             const auto worker = weak.lock();
             if (!worker) return;
-            if (!directory) {
-                dependencies_.log_event("volumes cannot be copied: " + directory.error().detail);
-                return worker->end(directory.error().detail);
+            const auto options = send_options(
+                dependencies_, round, index_path(dependencies_.volume_root, index_name(round)));
+            if (!made && !options.may_bypass_spool) {
+                dependencies_.log_event("volumes cannot be copied: " + made.error().detail);
+                return worker->end(made.error().detail);
             }
             const auto stream = std::move(round.stream);
-            worker->start(send_options(dependencies_, round, *directory), stream.get());
+            worker->start(options, stream.get());
         });
 }
 

@@ -1,6 +1,7 @@
 // Backs up a group on its holder, tests the result, and publishes the records.
 #include "node/host/copier/copier.h"
 #include "node/host/copies/copies.h"
+#include "node/host/core/volume_monitor.h"
 #include "node/host/features/backups/cluster_export.h"
 #include "node/host/features/backups/history.h"
 #include "node/host/features/backups/source.h"
@@ -8,6 +9,7 @@
 #include "node/host/sys/files.h"
 #include "node/host/volumes/directories.h"
 #include "placement/model/copy_index.h"
+#include "placement/rules/volume_identity.h"
 
 #include <fmt/format.h>
 #include <spdlog/spdlog.h>
@@ -84,6 +86,19 @@ Result<void> test_on_request(const Task& task, const Backup& backup) {
     return done;
 }
 
+// Fails if a volume is lost. Returns false if older backups may have data that a volume lacks.
+Result<bool> are_volumes_sound(const ClusterView& cluster, const std::vector<VolumeId>& ids) {
+    bool is_sound = true;
+    for (const auto& id : ids) {
+        const auto* record = cluster.volumes().find(id);
+        if (record == nullptr) continue;
+        const auto obstacle = placement::copying_obstacle({{id, *record}});
+        if (record->condition == placement::VolumeCondition::Lost) return fail(Errc::Io, obstacle);
+        is_sound = is_sound && obstacle.empty() && !record->rewound;
+    }
+    return is_sound;
+}
+
 class GroupBackup {
 public:
     GroupBackup(const Task& task, const Plan& plan, Records& records)
@@ -125,11 +140,17 @@ private:
     }
 
     Result<void> prepare_source() {
-        auto done = task_.worker->on_loop<void>([&](Member& member) {
+        const auto is_sound = task_.worker->await<bool>([&](Member& member,
+                                                            const Reply<bool>& reply) {
             time_ = member.clock().wall();
             volume_root_ = member.birth().volume_path;
-            return Result<void>{};
+            member.volume_monitor().examine(plan_.volumes, [&member, ids = plan_.volumes, reply] {
+                reply(are_volumes_sound(member.cluster(), ids));
+            });
         });
+        if (!is_sound) return fail(is_sound.error());
+        may_prune_ = *is_sound;
+        Result<void> done;
         for (const auto& id : plan_.volumes) {
             if (done) done = check_no_mounts_below(volumes::path_of(volume_root_, id));
         }
@@ -256,7 +277,7 @@ private:
         for (const auto& backup : saved_) {
             const auto command =
                 retention_command(earlier_[backup.volume], backup.snapshot, plan_.options);
-            if (command.empty()) continue;
+            if (command.empty() || !may_prune_) continue;
             const auto pruned = repository(backup.volume).run(command);
             if (!pruned) return fail(pruned.error());
         }
@@ -270,6 +291,7 @@ private:
     std::string volume_root_;
     std::map<VolumeId, std::vector<Snapshot>> earlier_;
     std::vector<Backup> saved_;
+    bool may_prune_ = false;
 };
 
 }  // namespace
