@@ -3,6 +3,7 @@
 // It only ever makes a new job: what exists is changed by `job apply` and `scale`. A name not given
 // is made from the image and the submission's id, so that a retry at another node names the same.
 #include "cli/data/host_folders.h"
+#include "cli/deploy/docker_guard.h"
 #include "cli/deploy/flag_values.h"
 #include "cli/deploy/neighbours.h"
 #include "cli/deploy/protection_notes.h"
@@ -129,6 +130,18 @@ Outcome<void> check_run_words(const RunWords& words) {
     return {};
 }
 
+// Assigns the job's host directories, unless Docker still writes to the job's data.
+Outcome<void> claim_data(Context& context, const RunWords& words, const Json& job,
+                         const std::vector<HostFolder>& folders) {
+    if (!words.ignore_docker) {
+        std::vector<Step> steps(1);
+        steps.front().job = job;
+        auto safe = guard_against_docker(context, {"run the job"}, steps, folders);
+        if (!safe) return safe;
+    }
+    return give_folders(context, folders);
+}
+
 // Returns the job as it is to be submitted, once its image is known and its folders are in place.
 Outcome<Json> prepare_job(Context& context, const RunWords& words) {
     if (auto usable = check_run_words(words); !usable) return failed(usable.error());
@@ -155,7 +168,7 @@ Outcome<Json> prepare_job(Context& context, const RunWords& words) {
     const auto folders = settle_folders(context, jobs, {});
     if (!folders) return failed(folders.error());
     warn_of_stale_folders(context, {}, jobs, *folders);
-    const auto given = give_folders(context, *folders);
+    const auto given = claim_data(context, words, jobs.front(), *folders);
     if (!given) return failed(given.error());
     warn_of_unmet_protection(context, jobs);
     if (const auto note = share_protection_note(jobs.front()); !note.empty()) warn(context, note);
@@ -236,6 +249,7 @@ void add_options(Command& command, RunWords& words) {
     command.add_flag("--routes-from-labels", words.routes_from_labels,
                      "turn labels of Traefik or Caddy, and variables of nginx-proxy, into routes");
     command.add_flag("--pull", words.pull, "check the registry for a newer image with this tag");
+    command.add_flag("--ignore-docker", words.ignore_docker, kIgnoreDockerHelp);
     command.add_flag("--rm", words.remove,
                      "run the job once: print its output, exit with its exit code and remove it; "
                      "with -d, the job is removed automatically one minute after it exits");

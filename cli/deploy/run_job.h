@@ -28,6 +28,7 @@ struct RunWords {
     bool detach = false;
     bool remove = false;        // run once, and remove the job afterwards
     std::string completions{};  // the replicas of a batch
+    bool ignore_docker = false;
 };
 
 // What has a port, or is wanted more than once, is there to serve: it is started again whatever it

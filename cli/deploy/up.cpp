@@ -6,6 +6,7 @@
 #include "cli/data/host_folders.h"
 #include "cli/deploy/build.h"
 #include "cli/deploy/canary_flags.h"
+#include "cli/deploy/docker_guard.h"
 #include "cli/deploy/dry_run.h"
 #include "cli/deploy/history.h"
 #include "cli/deploy/older_nodes.h"
@@ -50,6 +51,7 @@ struct UpArguments {
     bool has_ttl = false;
     std::string message{};
     bool rollback = false;
+    bool ignore_docker = false;
     CanaryFlags canary{};
 };
 
@@ -94,6 +96,17 @@ Outcome<ComposeFile> load_for_up(Context& context, const UpArguments& arguments)
     warn_of_ignored_keys(context, *file);
     warn_of_project(context, file->project);
     return file;
+}
+
+// The plan, unless it would start a job on data that Docker still writes to.
+Outcome<UpPlan> guarded_plan(Context& context, const ComposeFile& file,
+                             const UpArguments& arguments) {
+    auto planned = plan_up(context, file, arguments.words, arguments.canary);
+    if (!planned || arguments.ignore_docker) return planned;
+    const DockerGuard guard{bringing_up(file), {file.project.name, file.folder}, arguments.dry_run};
+    const auto safe = guard_against_docker(context, guard, planned->steps, planned->folders);
+    if (!safe) return failed(safe.error());
+    return planned;
 }
 
 void show_plan(Context& context, const ComposeFile& file, const UpPlan& planned,
@@ -172,7 +185,7 @@ Outcome<Exit> release_or_roll_back(Context& context, const ComposeFile& file,
 
 Outcome<Exit> dry_run_up(Context& context, const ComposeFile& file, const UpArguments& arguments,
                          const std::vector<std::string>& privileges) {
-    const auto planned = plan_up(context, file, arguments.words, arguments.canary);
+    const auto planned = guarded_plan(context, file, arguments);
     if (!planned) return failed(planned.error());
     if (context.talkative()) tell_what_is_ignored(context, file);
     for (const auto& line : privileges) {
@@ -216,7 +229,7 @@ Outcome<Exit> up(Context& context, UpArguments arguments) {
     if (!known) return failed(known.error());
     const auto built = build_images(context, *file, arguments.build);
     if (!built) return failed(built.error());
-    const auto planned = plan_up(context, *file, arguments.words, arguments.canary);
+    const auto planned = guarded_plan(context, *file, arguments);
     if (!planned) return failed(planned.error());
     const auto& steps = planned->steps;
     // After `node forget`, a host directory has to be assigned again although no job changes.
@@ -276,6 +289,7 @@ void add_up_command(Program& program) {
         .type_name("TIME")
         .when_given([raw = arguments.get()] { raw->has_ttl = true; });
     add_canary_flags(raising, arguments->canary);
+    raising.add_flag("--ignore-docker", arguments->ignore_docker, kIgnoreDockerHelp);
     raising.add_flag("--build", arguments->build, "rebuild images even if a node already has them");
     raising.add_flag("--pull", arguments->pull,
                      "check the registries for newer images with the same tags");

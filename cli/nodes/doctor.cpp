@@ -2,6 +2,7 @@
 #include "cli/frame/commands.h"
 #include "cli/nodes/checks.h"
 #include "cli/nodes/docker_settings.h"
+#include "cli/nodes/docker_writers.h"
 #include "cli/nodes/network_words.h"
 #include "cli/nodes/programs.h"
 #include "cli/text/human.h"
@@ -126,6 +127,10 @@ Outcome<Exit> doctor(Context& context, const DoctorArguments& arguments) {
     checks.insert(checks.end(), ports.begin(), ports.end());
     const auto docker = docker_settings_checks(patient.facts);
     checks.insert(checks.end(), docker.begin(), docker.end());
+    if (!patient.silence) {
+        const auto writers = docker_writer_checks(context);
+        checks.insert(checks.end(), writers.begin(), writers.end());
+    }
     print(view_of(context, checks), context.flags.shape, context.world.out);
     const bool sick = std::any_of(checks.begin(), checks.end(), [](const Check& check) {
         return check.state == Check::State::Failed;

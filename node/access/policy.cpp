@@ -117,6 +117,8 @@ constexpr auto kOwnApiPolicy = std::to_array<PolicyRow>({
     {"GET", "/v1/rounds/{id}", Permission::Administer},
     {"DELETE", "/v1/copies/{id}", Permission::Administer},
 
+    {"POST", "/v1/docker/check", Permission::Administer},
+
     {"GET", "/v1/images", Permission::ViewState},
     {"GET", "/v1/images/disk", Permission::ViewState},
     {"POST", "/v1/images/prune", Permission::Administer},

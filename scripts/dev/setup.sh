@@ -34,7 +34,7 @@ released_packages=(librocksdb7.8 libfmt9 libspdlog1.10 libyaml-cpp0.7 libabsl202
     libgrpc29 libgrpc++1.51 libprotobuf32)
 # What shoal is measured beside. Installed, it would listen from the machine's next start on.
 peer_packages=(serf etcd-server wrk libluajit-5.1-2 dnsperf unbound libunbound8 libevent-2.1-7 libhiredis0.14 libnghttp2-14)
-# The engine under Swarm and Nomad, which shoal is measured beside; likewise.
+# Docker, for the tests of the guard against its containers and the benchmarks of Swarm and Nomad; likewise.
 engine_packages=('?and(?name(^docker),?depends(?name(^containerd$)))' libdevmapper1.02.1) # the daemon, not its tools
 # What images are pulled from in tests; likewise.
 registry_packages=(docker-registry)
@@ -167,6 +167,7 @@ unpacked_for() {
             registry_server
             sftp_server
             image_builder
+            docker_engine
             service_clients
             gateway_programs
             ;;

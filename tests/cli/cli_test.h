@@ -31,7 +31,11 @@ inline std::ostream& operator<<(std::ostream& out, Exit exit) {
 
 class CliTest : public ::testing::Test {
 protected:
-    CliTest() { environment_["SHOAL_ADDR"] = node_.address(); }
+    CliTest() {
+        environment_["SHOAL_ADDR"] = node_.address();
+        node_.overlooks("POST /v1/docker/check");
+        node_.answers("POST /v1/docker/check", R"({"found": false})");
+    }
 
     Ran run(std::vector<std::string> words, const std::string& input = {}) {
         std::istringstream in{input};

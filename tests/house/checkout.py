@@ -30,7 +30,7 @@ class Checkout(unittest.TestCase):
             self.write(os.path.join(protos, path), "")
         # `./dev` would fetch these tools of other tests anew for each case.
         os.makedirs(os.path.join(self.root, "cache/shoal"))
-        for name in ("registry", "buildah", "clients", "npm", "formatter", "released",
+        for name in ("registry", "buildah", "clients", "npm", "formatter", "released", "engine",
                      *glob.glob("ui-*", root_dir=KEPT)):
             os.symlink(os.path.join(KEPT, name), os.path.join(self.root, "cache/shoal", name))
         self.environment = {name: value for name, value in os.environ.items() if not name.startswith("DEV_")}

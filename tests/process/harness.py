@@ -117,6 +117,7 @@ class Node:
         """`limits`: {resource.RLIMIT_X: (soft, hard)}, set in the new process."""
         environment = {k: v for k, v in os.environ.items() if not k.startswith("SHOAL_")}
         environment["PATH"] = f"{GATEWAY_PROGRAMS}/bin:{environment.get('PATH', os.defpath)}"
+        environment["SHOAL_DOCKER_CONFIG"] = "none"  # The agent must never look at this machine's Docker.
         environment.update(env or {})
         self.log = open(self.log_path, "ab")
         self.process = subprocess.Popen(self.command(*extra), stdin=subprocess.DEVNULL, stdout=self.log,

@@ -21,8 +21,8 @@ STATUS = re.compile(r"GET /v1/(openapi.json|version|status|ready|events|watch|li
                     r"|apis.*|ui/.*|offers)|\w+ /v1/sessions.*")
 DEPLOY = re.compile(r"\w+ /v1/(jobs.*|diffs/.*|rollbacks/.*|logs.*|slots/.*|kv.*|history/.*|pulls.*|uploads.*"
                     r"|secrets.*|routes/.*|offers/.*)|DELETE /v1/volumes/.*")
-# These routes admit and revoke nodes, which no token may do.
-SOCKET_ONLY = re.compile(r"\w+ /v1/(token.*|cluster/.*)")
+# These routes admit and revoke nodes, or inspect the host, which no token may do.
+SOCKET_ONLY = re.compile(r"\w+ /v1/(token.*|cluster/.*|docker/.*)")
 # An administrator's request would end the test's cluster.
 NOT_FOR_ADMIN = re.compile(r"\w+ /v1/(leave|reset|shutdown/.*)")
 # It takes a code instead of a token.

@@ -8,6 +8,7 @@ import urllib.request
 from debian import PASSWORD, PASSWORDS, Registry
 from documents import Image
 from harness import UnixConnection, free_port, main, until
+from mock_docker import CONTAINERS, MockDocker, container
 from route_list import IN_A_CLUSTER, WITH_CONTAINERS, RouteTest
 from test_ui import serve_documents
 from webhook_receiver import Receiver
@@ -153,6 +154,7 @@ class Routes(RouteTest):
         self.secrets(a)
         self.services(a)
         self.gateway()
+        self.docker_check()
         self.images()
         self.member_list()
         self.maintenance(a, b, c)
@@ -352,6 +354,12 @@ class Routes(RouteTest):
         self.ask(a, "GET /v1/apis")
         self.ask(a, "GET /v1/apis/{name}", "orders")
         self.routes.asked.add("GET /v1/ui/connection")  # See test_ui.py.
+
+    def docker_check(self):
+        docker = MockDocker(self)
+        docker.answers[CONTAINERS] = [container("old", self.root)]
+        node = self.node("beside").start(env=docker.environment)
+        self.ask(node, "POST /v1/docker/check", body={"paths": [self.root]})
 
     def secrets(self, a):
         self.ask(a, "PUT /v1/secrets/{name}", "key", "?project=shop", {"value": "x", "constraints": ["node.name == a"]})

@@ -15,6 +15,7 @@
 #include "node/host/features/backups/feature.h"
 #include "node/host/features/gateway/feature.h"
 #include "node/host/features/images/feature.h"
+#include "node/host/features/imports/feature.h"
 #include "node/host/features/jobs/feature.h"
 #include "node/host/features/members/feature.h"
 #include "node/host/features/nodes/feature.h"
@@ -51,6 +52,7 @@ std::unique_ptr<Features> make_features(asio::io_context& loop, Node& node) {
     all.push_back(std::make_unique<UiFeature>());
     all.push_back(std::make_unique<VolumesFeature>());
     all.push_back(std::make_unique<RoundsFeature>());
+    all.push_back(std::make_unique<ImportsFeature>(loop, node.options()));
     for (const Face* face : all_faces()) {
         all.push_back(std::make_unique<Feature>(face->routes));
     }

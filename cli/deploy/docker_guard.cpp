@@ -1,0 +1,102 @@
+#include "cli/deploy/docker_guard.h"
+
+#include "cli/jobs/hooks.h"
+#include "cli/jobs/settling.h"
+#include "cli/nodes/docker_writers.h"
+#include "cli/text/text.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+namespace shoal::cli {
+namespace {
+
+// The job's volumes, and the host directories that it writes to. A stopped job has none.
+std::set<std::string> data_sources(const Json& job, const std::vector<HostFolder>& folders) {
+    std::set<std::string> sources;
+    if (!is_global(job) && member(job, "replicas") == 0) return sources;
+    for (const auto& mount : items_at(job, "mounts")) {
+        const auto type = text_at(mount, "type");
+        if (type != "bind" && type != "volume") continue;
+        const auto source = text_at(mount, "source");
+        const bool is_directory =
+            type == "bind" || std::ranges::count(folders, source, &HostFolder::volume) > 0;
+        if (!is_directory || !is_set(mount, "read_only")) sources.insert(source);
+    }
+    return sources;
+}
+
+void add_new_sources(const Step& step, const std::vector<HostFolder>& folders, Json& query) {
+    auto in_use = data_sources(step.there, folders);
+    if (step.kind == Step::Kind::Start) in_use.clear();
+    for (const auto& source : data_sources(step.job, folders)) {
+        const auto folder = std::ranges::find(folders, source, &HostFolder::volume);
+        if (folder != folders.end() && folder->is_new()) {
+            query["paths"].push_back(folder->path);
+        } else if (!in_use.contains(source)) {
+            query[source.starts_with('/') ? "paths" : "volumes"].push_back(source);
+        }
+    }
+}
+
+Json docker_query(const FolderOwner& owner, const std::vector<Step>& steps,
+                  const std::vector<HostFolder>& folders) {
+    Json query{{"project", owner.project}, {"directory", owner.base}};
+    for (const auto& step : steps) {
+        // A hook job has the mounts of its service, and runs again with each release.
+        if (step.kind == Step::Kind::Remove || !service_of_hook(step.job).empty()) continue;
+        add_new_sources(step, folders, query);
+    }
+    return query;
+}
+
+void warn_of_unchecked_docker(Context& context, const std::string& problem) {
+    if (!problem.empty()) warn(context, "Docker's containers were not fully checked: " + problem);
+}
+
+void warn_of_idle_volumes(Context& context, const Json& volumes) {
+    for (const auto& volume : volumes.items()) {
+        warn(context, fmt::format("Docker's volume {} has data that shoal's volume of that name "
+                                  "lacks; it is not copied, and stays in {}",
+                                  volume.key(), text_at(volumes, volume.key().c_str())));
+    }
+}
+
+}  // namespace
+
+Outcome<void> guard_against_docker(Context& context, const DockerGuard& guard,
+                                   const std::vector<Step>& steps,
+                                   const std::vector<HostFolder>& folders) {
+    const auto query = docker_query(guard.owner, steps, folders);
+    if (!query.contains("paths") && !query.contains("volumes")) return {};
+    const auto report = ask_about_docker(context, query);
+    if (!report) {
+        // The node may have no Docker at all, and only a host directory can get a second writer.
+        if (query.contains("paths") || !folders.empty()) {
+            warn_of_unchecked_docker(context, report.error().happened);
+        }
+        return {};
+    }
+    warn_of_unchecked_docker(context, text_at(*report, "problem"));
+    warn_of_idle_volumes(context, member(*report, "idle_volumes"));
+    auto blocking = Json::array();
+    std::vector<std::string> lines;
+    for (const auto& writer : items_at(*report, "writers")) {
+        const auto line = describe_docker_writer(writer);
+        if (!is_set(writer, "blocks")) {
+            warn(context, line);
+        } else if (guard.dry_run) {
+            warn(context, "'up' would be refused: " + line);
+        } else {
+            blocking.push_back(writer);
+            lines.push_back(line);
+        }
+    }
+    if (blocking.empty()) return {};
+    return failed({Exit::Conflict, guard.wanted, join(lines, "\n"),
+                   docker_stop_commands(blocking) + "; or, if both may run, add --ignore-docker"});
+}
+
+}  // namespace shoal::cli
