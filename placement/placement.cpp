@@ -33,7 +33,9 @@ Placement::Placement(NodeId self, const Config& config, Random random, const Sna
         coordinator_.wake(spec.name);
     };
     actions.set_volume_expiry = std::bind_front(&Executor::set_volume_expiry, &executor_);
-    actions.remove_volume = std::bind_front(&Executor::remove_volume, &executor_);
+    actions.remove_volume = [this](const VolumeId& id, Effects& out) {
+        executor_.remove_volume({.volume = id}, out);
+    };
     controllers_.push_back(std::make_unique<ExpiryController>(
         view_, executor_.volumes(), config.coordinator, std::move(actions)));
     controllers_.push_back(std::make_unique<ReleaseController>(view_, notes_));
@@ -73,6 +75,11 @@ Effects Placement::step(Instant now, const Input& input) {
                    [&](const ImageSeen& seen) { executor_.images().seen(seen); },
                    [&](const ImageWeighed& weighed) { executor_.images().weighed(weighed); },
                    [&](const OwnFacts& own) { executor_.set_facts(now, own.facts, out); },
+                   [&](const VolumeExamined& seen) {
+                       copies_->examined(seen);
+                       executor_.volume_examined(seen, out);
+                   },
+                   [&](const CopyRequest& request) { copies_->request(now, request, out); },
                    [&](const CopyTaskDone& done) { copies_->task_done(now, done); },
                    [&](const NoteSeen& seen) {
                        changes_.jobs.insert(seen.job);
@@ -235,20 +242,10 @@ void Placement::on(Instant now, const CopyFactSeen& seen, Effects& out) {
 
 void Placement::on(Instant /*now*/, const SetVolume& wish, Effects& out) {
     if (wish.folder.empty()) {
-        executor_.remove_volume(wish.volume, out);
+        executor_.remove_volume({.volume = wish.volume}, out);
     } else {
         executor_.hold_volume(wish.volume, wish.folder, out);
     }
-}
-
-void Placement::on(Instant /*now*/, const VolumeExamined& seen, Effects& out) {
-    if (seen.accepted) view_.unconfirmed_volumes.erase(seen.volume);
-    executor_.volume_examined(seen, out);
-}
-
-void Placement::on(Instant now, const CopyRequest& request, Effects& out) {
-    if (request.action == CopyAction::Distrust) executor_.mark_volumes_rewound(out);
-    copies_->request(now, request, out);
 }
 
 void Placement::on(Instant now, const PermitSeen& seen, Effects& /*out*/) {

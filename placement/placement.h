@@ -100,8 +100,6 @@ private:
     void on(Instant now, const VolumeSeen& seen, Effects& out);
     void on(Instant now, const CopyFactSeen& seen, Effects& out);
     void on(Instant now, const SetVolume& wish, Effects& out);
-    void on(Instant now, const VolumeExamined& seen, Effects& out);
-    void on(Instant now, const CopyRequest& request, Effects& out);
     void on(Instant now, const PermitSeen& seen, Effects& out);
     void on(Instant now, const SecretChanged& changed, Effects& out);
     void on(Instant now, const PeerChanged& changed, Effects& out);

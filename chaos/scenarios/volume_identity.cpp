@@ -82,7 +82,7 @@ public:
     void isolated_node_deploys_too() {
         start(seconds{5});
         cluster().network().partition({{2, 1}});
-        cluster().run_for(seconds{30});
+        run_up_to(30'000);
         run_cache(0, false);
         first_ = holder(kExtraVolume);
         contents().forbid_divergence(nullptr);

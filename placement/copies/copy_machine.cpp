@@ -36,6 +36,9 @@ void forget_histories(CopyStep& step) {
 CopyMachine::CopyMachine(View& view, Executor& executor, Random random, const Snapshot& rows)
     : view_(view), executor_(executor), random_(random), ledger_(view, executor, rows) {
     view.copies = &index_;
+    for (const auto& [id, record] : executor.volumes().all()) {
+        remembered_.push_back(id);
+    }
     for (const auto& [history, group] : ledger_.groups()) {
         if (group.standbys.empty() || SHOAL_MUTANT(ServeUnconfirmed)) continue;
         const auto volumes = ids_of(group.volumes);
@@ -108,11 +111,18 @@ void CopyMachine::job_changed(Instant now, const std::string& job) {
     if (jobs_with_standby_.contains(job)) wake(now);
 }
 
+void CopyMachine::examined(const VolumeExamined& seen) {
+    if (seen.accepted) view_.unconfirmed_volumes.erase(seen.volume);
+}
+
 void CopyMachine::container_changed(Instant now) {
     if (!view_.locked_volumes.empty()) wake(now);
 }
 
 void CopyMachine::request(Instant now, const CopyRequest& request, Effects& out) {
+    // A database that was lost altogether says nothing about the volumes, and remembers none.
+    if (request.action == CopyAction::Distrust)
+        executor_.mark_rewound(std::exchange(remembered_, {}), out);
     std::string trouble;
     if (!settled_) trouble = " has just started, and has not reached another node yet";
     if (view_.excluded) trouble = " is excluded from the member list";

@@ -25,6 +25,7 @@ public:
     std::vector<VolumeId> see(Instant now, const CopyFactSeen& seen, Effects& out);
     void volume_changed(Instant now, const VolumeId& volume);
     void job_changed(Instant now, const std::string& job);
+    void examined(const VolumeExamined& seen);
     void container_changed(Instant now);
     void request(Instant now, const CopyRequest& request, Effects& out);
     void task_done(Instant now, const CopyTaskDone& done);
@@ -46,7 +47,7 @@ private:
     void handle(CopyStep& step, const CopyRequest& request);
 
     View& view_;
-    const Executor& executor_;
+    Executor& executor_;
     Random random_;
     CopyIndex index_;
     CopyLedger ledger_;
@@ -57,6 +58,7 @@ private:
     std::set<std::string> jobs_with_standby_;
     std::set<HistoryId> invitations_;  // the histories that send rounds to this node
     std::set<VolumeId> outranked_;
+    std::vector<VolumeId> remembered_;  // the volumes that the ledger had at the start
     Instant due_ = kNever;
     bool settled_ = false;
     bool write_failed_ = false;

@@ -150,7 +150,7 @@ void GroupHolder::advance_open(CopyStep& step, GroupRecord group, Progress& prog
     const auto volumes = ids_of(group.volumes);
     const auto records = step.own_records(volumes);
     const auto has_same_version = [](const GroupVolume& a, const GroupVolume& b) {
-        return a.record.version == b.record.version;
+        return confirmed_version(a.record) == confirmed_version(b.record);
     };
     if (is_behind_others(view, group) || !holds_all(view, view.self, ids_of(records))) {
         step.change.groups[group.history] = std::nullopt;  // The standbys keep their copies.

@@ -21,10 +21,10 @@ const VolumeRecord* holder_record(const View& view, const VolumeId& id) {
 void promote_records(const CopyStep& step, std::vector<GroupVolume>& volumes, bool is_move) {
     std::uint64_t version = 0;
     for (const GroupVolume& volume : volumes) {
-        version = std::max(version, volume.record.version);
+        version = std::max(version, confirmed_version(volume.record));
         const VolumeRecord* current = holder_record(step.view, volume.id);
         if (current != nullptr)
-            version = std::max(version, std::min(current->version, kVersionMax));
+            version = std::max(version, std::min(confirmed_version(*current), kVersionMax));
     }
     const auto time = static_cast<std::uint64_t>(std::max<std::int64_t>(step.wall.ms, 0));
     const bool continues = is_move && !SHOAL_MUTANT(LateTransferWins);

@@ -22,8 +22,8 @@ bool is_orphaned(const View& view, const CopyRecord& copy) {
                const auto holder = view.holder(volume.id);
                if (!holder) return false;
                // A directory that was found may be the same machine's, under a new identity.
-               const auto version = view.volumes.at(volume.id).at(*holder).version;
-               return version == kVersionFound || version >= volume.record.version;
+               const auto version = confirmed_version(view.volumes.at(volume.id).at(*holder));
+               return version == kVersionFound || version >= confirmed_version(volume.record);
            });
 }
 

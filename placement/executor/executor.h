@@ -76,11 +76,11 @@ public:
     // Another node may count as the holder of the volume now.
     void volume_moved(Instant now, const VolumeId& id, Effects& out);
     void own_volume_seen(const VolumeSeen& seen, Effects& out) const;
-    void remove_volume(const VolumeId& id, Effects& out);
+    void remove_volume(const DeleteVolume& order, Effects& out);
     void set_volume_expiry(const VolumeId& id, WallTime expires, Effects& out);
     void volume_examined(const VolumeExamined& seen, Effects& out);
     // This node's database has gone back in time, and its volumes may have done so too.
-    void mark_volumes_rewound(Effects& out);
+    void mark_rewound(const std::vector<VolumeId>& volumes, Effects& out);
     // The folder `path` of this host is the volume from now on.
     void hold_volume(const VolumeId& id, const std::string& path, Effects& out);
     void set_facts(Instant now, const NodeFacts& facts, Effects& out);
@@ -206,8 +206,6 @@ private:
     void start_successor(Instant now, const ContainerId& over, Effects& out);
     bool waits_for_another(Instant now, const ContainerId& id, Effects& out);
     void move_displaced_ports(Effects& out);
-    void store_volume(const VolumeId& id, const VolumeRecord& record, Effects& out);
-    void delete_volume(const DeleteVolume& order, Effects& out);
     void take_volumes(const Promise& promise, Batch& rows);
     void use_volumes(const ContainerId& id, Effects& out);
     void drop_unused_volumes(const Promise& promise, Batch& rows, Effects& out);
@@ -244,7 +242,6 @@ private:
     Random random_;
     Ledger ledger_;
     VolumeBook volumes_;
-    std::set<VolumeId> remembered_volumes_;  // those that the ledger had at the start
     NodeFacts facts_{};
     WallTime wall_{};
     Agenda<ContainerId, Run> runs_;

@@ -185,7 +185,7 @@ void Executor::drop_volumes_of(const std::string& job, Effects& out) {
         if (record.job == job) gone.push_back(deletion_with_job(id, record));
     }
     for (const DeleteVolume& order : gone) {
-        delete_volume(order, out);
+        remove_volume(order, out);
     }
 }
 
@@ -200,7 +200,7 @@ void Executor::drop_volumes_of(const Promise& over, Effects& out) {
         const auto owner = view_.jobs.find(record->job);
         const bool is_owner_deleted = owner != view_.jobs.end() && !owner->second.spec;
         if (record->job == over.slot.job || is_owner_deleted)
-            delete_volume(deletion_with_job(id, *record), out);
+            remove_volume(deletion_with_job(id, *record), out);
     }
 }
 

@@ -21,6 +21,12 @@ std::string directory_event(const VolumeRecord& before, const VolumeRecord& afte
                                                        : "its directory has returned";
 }
 
+void store_volume(VolumeBook& book, Token token, const VolumeId& id, const VolumeRecord& record,
+                  Effects& out) {
+    out.push_back(Persist{token, {book.put(id, record)}});
+    out.push_back(PublishVolume{id, record});
+}
+
 }  // namespace
 
 void Executor::start(const Start& start, Effects& out) {
@@ -29,7 +35,6 @@ void Executor::start(const Start& start, Effects& out) {
     ledger_.allow_port_moves(facts_.routes);
     Batch rows;
     for (const auto& [id, record] : volumes_.all()) {
-        remembered_volumes_.insert(id);
         const auto inherited = inherit_record(record, view_.self);
         if (inherited != record) rows.push_back(volumes_.put(id, inherited));
     }
@@ -63,11 +68,7 @@ void Executor::volume_moved(Instant now, const VolumeId& id, Effects& out) {
     }
 }
 
-void Executor::remove_volume(const VolumeId& id, Effects& out) {
-    delete_volume({.volume = id}, out);
-}
-
-void Executor::delete_volume(const DeleteVolume& order, Effects& out) {
+void Executor::remove_volume(const DeleteVolume& order, Effects& out) {
     const VolumeId& id = order.volume;
     if (!ledger_.with_volume(id).empty() || volumes_.find(id) == nullptr) return;
     if (view_.locked_volumes.contains(id)) return;
@@ -81,7 +82,7 @@ void Executor::set_volume_expiry(const VolumeId& id, WallTime expires, Effects& 
     if (known == nullptr || view_.locked_volumes.contains(id)) return;
     VolumeRecord record = *known;
     record.expires = expires;
-    store_volume(id, record, out);
+    store_volume(volumes_, ++last_token_, id, record, out);
 }
 
 void Executor::hold_volume(const VolumeId& id, const std::string& path, Effects& out) {
@@ -94,7 +95,7 @@ void Executor::hold_volume(const VolumeId& id, const std::string& path, Effects&
         record.version = std::max(record.version, new_volume_version(view_, id, wall_));
         record.owner = view_.self;
     }
-    store_volume(id, record, out);
+    store_volume(volumes_, ++last_token_, id, record, out);
 }
 
 // Until the runtime has listed its containers, any of them may have the volume.
@@ -119,23 +120,17 @@ void Executor::volume_examined(const VolumeExamined& seen, Effects& out) {
     if (const auto event = directory_event(*known, record); !event.empty()) {
         out.push_back(CopyResponse{.message = "volume " + to_string(seen.volume) + ": " + event});
     }
-    if (record != *known) store_volume(seen.volume, record, out);
+    if (record != *known) store_volume(volumes_, ++last_token_, seen.volume, record, out);
 }
 
-// A database that was lost altogether says nothing about the volumes, and remembers none.
-void Executor::mark_volumes_rewound(Effects& out) {
-    for (const VolumeId& id : std::exchange(remembered_volumes_, {})) {
+void Executor::mark_rewound(const std::vector<VolumeId>& volumes, Effects& out) {
+    for (const VolumeId& id : volumes) {
         const VolumeRecord* known = volumes_.find(id);
         if (known == nullptr || !known->used || view_.locked_volumes.contains(id)) continue;
         VolumeRecord record = *known;
         record.rewound = true;
-        store_volume(id, record, out);
+        store_volume(volumes_, ++last_token_, id, record, out);
     }
-}
-
-void Executor::store_volume(const VolumeId& id, const VolumeRecord& record, Effects& out) {
-    out.push_back(Persist{++last_token_, {volumes_.put(id, record)}});
-    out.push_back(PublishVolume{id, record});
 }
 
 }  // namespace shoal::placement

@@ -14,6 +14,7 @@ namespace {
 // They fall by one each second, so that the older of two provisional volumes is current.
 constexpr std::uint64_t kProvisionalMax = std::uint64_t{1} << 36U;
 constexpr std::uint64_t kProvisionalMin = kProvisionalMax / 2;
+constexpr std::int64_t kPartitionNoticedMs = 30'000;
 // Of many nodes that appear together, the store synchronizes with only a few at once.
 constexpr Duration kReturnedPeerCounts = std::chrono::seconds{30};
 
@@ -64,15 +65,10 @@ void accept_directory(VolumeRecord& record, const DirectoryState& found, WallTim
     record.condition = found.fingerprint == 0 ? VolumeCondition::Reset : VolumeCondition::Sound;
 }
 
-// A provisional volume gets its ordinary rank once a majority knows of no other.
-void confirm_version(const View& view, const VolumeId& id, VolumeRecord& record) {
-    const bool is_provisional =
-        record.version >= kProvisionalMin && record.version <= kProvisionalMax;
-    if (!is_provisional || is_lost_or_changed(record) || has_rival(view, id)) return;
-    // A new version ends the group, and would abandon its move.
-    if (copy_index(view).group_at(view.self, id) != nullptr) return;
-    if (view.reaches_majority() && !view.unsynced.latest())
-        record.version = version_at(record.since);
+// True once a majority knows of no other volume of that name.
+bool is_undisputed(const View& view, const VolumeId& id, const VolumeRecord& record, WallTime now) {
+    return now.ms - record.since.ms >= kPartitionNoticedMs && view.reaches_majority() &&
+           !view.unsynced.latest() && !has_rival(view, id);
 }
 
 }  // namespace
@@ -84,14 +80,19 @@ std::uint64_t version_at(WallTime now) {
 std::uint64_t new_volume_version(const View& view, const VolumeId& id, WallTime now) {
     std::uint64_t version = version_at(now);
     if (!has_rival(view, id)) {
-        if (view.reaches_majority() || SHOAL_MUTANT(MinorityVolumeWins)) return version;
+        if (view.members() == 1 || SHOAL_MUTANT(MinorityVolumeWins)) return version;
         return kProvisionalMax - std::min(version / 1000, kProvisionalMin);
     }
     for (const auto& [node, other] : view.volumes.at(id)) {
         if (node == view.self || other.version >= kVersionMax) continue;
-        version = std::max(version, other.version + 1);
+        version = std::max(version, confirmed_version(other) + 1);
     }
     return version;
+}
+
+std::uint64_t confirmed_version(const VolumeRecord& record) {
+    if (record.version < kProvisionalMin || record.version > kProvisionalMax) return record.version;
+    return std::max(record.version, (kProvisionalMax - record.version) * 1000);
 }
 
 VolumeRecord inherit_record(VolumeRecord record, const NodeId& self) {
@@ -125,7 +126,8 @@ VolumeRecord after_examination(const View& view, VolumeRecord record, const Volu
     } else if (seen.accepted || (is_settled && needs_no_consent(view, record, seen))) {
         accept_directory(record, seen.directory, now);
     }
-    if (is_settled) confirm_version(view, seen.volume, record);
+    if (is_settled && is_undisputed(view, seen.volume, record, now))
+        record.version = confirmed_version(record);
     return record;
 }
 
@@ -137,8 +139,8 @@ void forget_directory(VolumeRecord& record) {
 }
 
 bool has_other_data(const VolumeRecord& record, const VolumeRecord& earlier) {
-    return record.version == earlier.version && record.since != earlier.since &&
-           earlier.since != WallTime{};
+    return confirmed_version(record) == confirmed_version(earlier) &&
+           record.since != earlier.since && earlier.since != WallTime{};
 }
 
 bool delays_start(const View& view, const VolumeId& id, const VolumeRecord& record) {

@@ -13,9 +13,12 @@ namespace shoal::placement {
 // The records of a forgotten node are gone, so only the time orders a new volume after its one.
 [[nodiscard]] std::uint64_t version_at(WallTime now);
 
-// The version of a volume that this node creates or takes now. It is above all known copies. A
-// first volume that is created without a majority ranks below the rivals that it cannot see.
+// The version of a volume that this node creates or takes now. It is above all known copies. That
+// of a first volume is provisional, and ranks below the rivals that a partition may hide.
 [[nodiscard]] std::uint64_t new_volume_version(const View& view, const VolumeId& id, WallTime now);
+
+// The version that a provisional one becomes: the time of the creation. Others stay as they are.
+[[nodiscard]] std::uint64_t confirmed_version(const VolumeRecord& record);
 
 // The record as it counts after a start. One that another identity wrote ranks as found, because
 // this machine may be a clone.

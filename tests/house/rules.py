@@ -38,7 +38,8 @@ ON_A_THREAD = """
     registry/hosts_file.cpp features/backups/backup.cpp features/backups/image_export.cpp features/backups/restic.cpp
     features/backups/restore.cpp features/backups/source.cpp features/backups/worker.cpp
     copies/copy_files.cpp core/audit_files.cpp
-    volumes/directories.cpp volumes/host_paths.cpp volumes/group_access.cpp volumes/scratch.cpp""".split()
+    volumes/directories.cpp volumes/host_paths.cpp volumes/group_access.cpp volumes/scratch.cpp
+    volumes/identity.cpp volumes/trash.cpp""".split()
 # Before the loop turns, after it has, or when somebody changes which cluster a node is in.
 AT_A_START = """
     containerd/helper_files.cpp containerd/make_containerd_runtime.cpp containerd/parting.cpp daemon/agent_main.cpp

@@ -56,7 +56,7 @@ public:
     }
 
     Effects removes(const VolumeId& id) {
-        return told([&](Effects& out) { machine_->remove_volume(id, out); });
+        return told([&](Effects& out) { machine_->remove_volume({.volume = id}, out); });
     }
 
     Effects settles() {

@@ -62,7 +62,7 @@ class VolumeIdentity(VolumeTest):
 
     def test_an_empty_mount_point_is_not_backed_up_and_a_changed_directory_prunes_nothing(self):
         a, = self.cluster("a")
-        self.backup(a, "init", str(self.target))
+        self.init(a, self.target)
         self.run_job(a, "db", ["data"], {"keep_daily": 1, "keep_weekly": 0, "keep_monthly": 0}, restart="always")
         since = self.saved(a, "data", "rows")["since"]
         self.restic("data", "backup", "--stdin", "--host=shoal", "--time=2020-01-01 00:00:00",

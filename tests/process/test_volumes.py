@@ -59,6 +59,7 @@ class Volumes(ProcessTest):
         holder.kill()
         for node in others:
             self.shows(node, ["ps", "shop/db", "-o", "wide"], waiting)
+            self.shows(node, ["status"], waiting)
             until(lambda: waiting in " ".join(node.cli("explain", "shop/db").out.split()), "explain says it", node)
         self.assertEqual([self.starts(n) for n in others], [None, None])
         holder.start()

@@ -28,7 +28,7 @@ Member::Member(const Dependencies& dependencies, Birth birth, Events events)
       birth_(std::move(birth)),
       events_(std::move(events)),
       reporter_(dependencies_.clock, dependencies.log, birth_.advertised),
-      volumes_(dependencies_.loop, birth_.volume_path, birth_.disks),
+      volumes_{{dependencies_.loop, birth_.volume_path, birth_.disks}, nullptr, nullptr},
       alive_(std::make_shared<Member*>(this)) {}
 
 // The journal ends last: it still answers for what it has to write, and by then nobody may be
@@ -104,9 +104,9 @@ Result<void> Member::open(const Secret& key) {
                                 dependencies_.clock.wall(), found,
                                 volumes::stored_records(birth_.volume_path, found)});
     reporter_.set_remembering(false);
-    volumes_.empty();
-    volume_monitor_->begin();
-    trash_->refresh();
+    volumes_.keeper.empty();
+    volumes_.monitor->begin();
+    volumes_.trash->refresh();
     copies_->begin();
     space_->begin();
     images_->tidy();
@@ -153,7 +153,7 @@ void Member::make_parts(const Secret& key, std::uint64_t boot) {
                             .node_name = birth_.facts.name,
                             .node_address = birth_.advertised.ip,
                             .scratch_root = birth_.data_dir + volumes::kScratchInData};
-    world.volume_monitor = volume_monitor_.get();
+    world.volume_monitor = volumes_.monitor.get();
     world.log_volume_event = [this](const std::string& text) {
         reporter_.tell("volume", "", text);
     };
@@ -186,11 +186,11 @@ void Member::make_volume_parts() {
         .ask = [this](const NodeId& node, const http::Request& request,
                       http::Forwarded done) { peers_->ask(node, request, std::move(done)); },
         .log_event = [this](const std::string& text) { reporter_.tell("volume", "", text); }};
-    trash_ = std::make_unique<VolumeTrash>(dependencies, clock());
+    volumes_.trash = std::make_unique<VolumeTrash>(dependencies, clock());
     // The index of a backup's local copy describes the earlier directory.
-    volume_monitor_ = std::make_unique<VolumeMonitor>(
+    volumes_.monitor = std::make_unique<VolumeMonitor>(
         dependencies, [this](const job::VolumeId& id) { copies_->release(id); });
-    dependencies.examine = std::bind_front(&VolumeMonitor::examine, volume_monitor_.get());
+    dependencies.examine = std::bind_front(&VolumeMonitor::examine, volumes_.monitor.get());
     copies_ = std::make_unique<copies::Copies>(std::move(dependencies));
 }
 
@@ -297,7 +297,7 @@ void Member::carry(const agent::FactChanged& effect) {
         containers_->services_changed(effect.key);
     }
     copies_->fact_changed(effect.key);
-    volume_monitor_->fact_changed(effect.key);
+    volumes_.monitor->fact_changed(effect.key);
     events_.changed(effect.key);
     reporter_.report(cluster(), effect);
 }
@@ -321,9 +321,9 @@ void Member::carry(const agent::DeleteVolume& effect) {
         if (gone) return reporter_.tell("volume", name, "volume " + name + " is removed");
         reporter_.warn("volume " + name, "volume " + name + ": " + gone.error().detail);
     };
-    if (!effect.recoverable) return volumes_.remove(effect.volume, report);
-    trash_->add(effect.volume, [this, report](const Result<void>& gone) {
-        volumes_.empty();
+    if (!effect.recoverable) return volumes_.keeper.remove(effect.volume, report);
+    volumes_.trash->add(effect.volume, [this, report](const Result<void>& gone) {
+        volumes_.keeper.empty();
         report(gone);
     });
 }

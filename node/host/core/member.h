@@ -126,11 +126,11 @@ public:
 
     [[nodiscard]] MemberImages& images() const { return *images_; }
 
-    [[nodiscard]] volumes::Keeper& volumes() { return volumes_; }
+    [[nodiscard]] volumes::Keeper& volumes() { return volumes_.keeper; }
 
-    [[nodiscard]] VolumeMonitor& volume_monitor() const { return *volume_monitor_; }
+    [[nodiscard]] VolumeMonitor& volume_monitor() const { return *volumes_.monitor; }
 
-    [[nodiscard]] VolumeTrash& trash() const { return *trash_; }
+    [[nodiscard]] VolumeTrash& trash() const { return *volumes_.trash; }
 
     [[nodiscard]] copies::Copies& copies() const { return *copies_; }
 
@@ -140,6 +140,12 @@ public:
     [[nodiscard]] Runtime* runtime() const;
 
 private:
+    struct VolumeParts {
+        volumes::Keeper keeper;
+        std::unique_ptr<VolumeMonitor> monitor;
+        std::unique_ptr<VolumeTrash> trash;
+    };
+
     struct PendingWrites {
         std::uint64_t last_request = 0;
         std::map<std::uint64_t, Written> waiting{};
@@ -182,13 +188,11 @@ private:
     Reporter reporter_;
     std::unique_ptr<store::RocksJournal> journal_;
     std::unique_ptr<Peers> peers_;
-    volumes::Keeper volumes_;
+    VolumeParts volumes_;
     std::unique_ptr<SpaceWatch> space_;
     std::unique_ptr<MemberImages> images_;
     std::unique_ptr<Containers> containers_;
     std::unique_ptr<copies::Copies> copies_;
-    std::unique_ptr<VolumeMonitor> volume_monitor_;
-    std::unique_ptr<VolumeTrash> trash_;
     std::unique_ptr<Machine> machine_;
     PendingWrites writes_;
     // Callbacks from other threads hold this weakly: gone with the member.

@@ -2,6 +2,7 @@
 
 #include "node/host/core/node_names.h"
 #include "placement/model/copy_index.h"
+#include "placement/rules/copy_groups.h"
 #include "placement/rules/copy_rules.h"
 #include "placement/rules/implied.h"
 #include "placement/rules/pins.h"
@@ -97,6 +98,22 @@ void add_stale_copies(const ClusterView& cluster, const job::VolumeId& id,
     }
 }
 
+// A standby that cannot take over has a warning of its own, with the same command.
+void add_absent_holder(const ClusterView& cluster, const job::VolumeId& id,
+                       std::vector<std::string>& out) {
+    const auto& view = cluster.view();
+    if (view.is_present(*view.holder(id))) return;
+    const auto has_warning = [](const auto& copy) { return !copy->takeover_obstacle.empty(); };
+    if (std::ranges::any_of(placement::usable_copies(view, id), has_warning)) return;
+    for (const auto& [spec, index] : placement::replicas_mounting(view, {id})) {
+        // The reason is about the replica's first volume, and stands for all of them.
+        if (spec->global || job::volumes_of(spec->container.mounts, index).front() != id) continue;
+        const auto reason = volume_away(cluster, spec->name, index);
+        if (!reason.empty())
+            return out.push_back(fmt::format("volume {}: {}", to_string(id), reason));
+    }
+}
+
 void add_missing_volumes(const placement::View& view, const job::Spec& spec,
                          std::vector<std::string>& out) {
     if (std::ranges::none_of(spec.container.mounts, &job::Mount::external)) return;
@@ -173,6 +190,7 @@ std::vector<std::string> volume_warnings(const ClusterView& cluster) {
     std::vector<std::string> out;
     for (const auto& [id, copies] : view.volumes) {
         if (copies.size() > 1 && view.users.contains(id.name)) add_stale_copies(cluster, id, out);
+        add_absent_holder(cluster, id, out);
     }
     for (const auto& [name, known] : view.jobs) {
         if (known.spec) add_missing_volumes(view, *known.spec, out);
