@@ -1,6 +1,7 @@
 #include "cli/deploy/project_upgrade.h"
 
 #include "node/compose/render.h"
+#include "node/job/image_volumes.h"
 
 #include <algorithm>
 #include <string>
@@ -43,6 +44,15 @@ Json with_released_cpus(Json job, const std::vector<Json>& existing) {
         std::any_of(existing.begin(), existing.end(), has_limit_alone)) {
         job["cpu_reservation"] = 0.0;
     }
+    return job;
+}
+
+Json with_stored_image_volumes(Json job, const std::vector<Json>& existing) {
+    const auto lacks_label = [&](const Json& there) {
+        return member(there, "name") == member(job, "name") &&
+               !member(there, "labels").contains(job::kImageVolumesLabel);
+    };
+    if (std::ranges::any_of(existing, lacks_label)) job["labels"].erase(job::kImageVolumesLabel);
     return job;
 }
 

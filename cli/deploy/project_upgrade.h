@@ -17,4 +17,7 @@ namespace shoal::cli {
 // Releases stored a CPU reservation that equals the limit as the limit alone, which means the same.
 [[nodiscard]] Json with_released_cpus(Json job, const std::vector<Json>& existing);
 
+// A job of a manifest that was stored without job::kImageVolumesLabel stays without it.
+[[nodiscard]] Json with_stored_image_volumes(Json job, const std::vector<Json>& existing);
+
 }  // namespace shoal::cli

@@ -87,6 +87,7 @@ Outcome<UpPlan> plan_up(Context& context, const ComposeFile& file, const Compose
     if (!digests) return failed(digests.error());
     for (auto& job : wanted) {
         keep_host_docker_socket(context, job, *existing);
+        job = with_stored_image_volumes(std::move(job), *existing);
         job = with_released_cpus(std::move(job), *existing);
         job = with_released_modes(std::move(job), project, *existing, *digests);
     }

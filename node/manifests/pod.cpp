@@ -1,6 +1,7 @@
 #include "node/manifests/pod.h"
 
 #include "node/base/ascii.h"
+#include "node/job/image_volumes.h"
 #include "node/job/pod.h"
 #include "node/job/words.h"
 #include "node/manifests/container.h"
@@ -179,6 +180,7 @@ void set_labels(Workload& workload) {
         }
     }
     labels = workload.labels;
+    labels[job::kImageVolumesLabel] = job::kScratchImageVolumes;
     if (workload.pod["enableServiceLinks"].flag(true)) labels["shoal.service-variables"] = "true";
 }
 

@@ -1,12 +1,26 @@
 """Scratch volumes, subpaths and fs_group in real containers."""
+import json
 import os
 import pathlib
 
+import make_image
 from harness import main, until
 from one_node import OneNode
 
 IMAGE = "test/busybox:1"
 STAT = "busybox stat -c '%a %g'"
+POD = """
+apiVersion: v1
+kind: Pod
+metadata: {name: cache}
+spec:
+  terminationGracePeriodSeconds: 0
+  containers:
+    - name: cache
+      image: test/cache:1
+      command: [sleep, "%d"]
+      securityContext: {readOnlyRootFilesystem: true}
+"""
 
 
 class Scratch(OneNode):
@@ -28,6 +42,36 @@ class Scratch(OneNode):
     def web_prints(self, script, lines):
         until(lambda: self.agent.cli("exec", "web", "sh", "-c", script).out.splitlines() == lines,
               f"{script} prints {lines}", self.agent)
+
+    def test_a_volume_of_the_image_is_scratch_space_only_in_a_new_job_of_a_manifest(self):
+        def shoal(*words, text=""):
+            ran = self.agent.cli(*words, stdin=text.encode(), timeout=120)
+            self.assertEqual(ran.code, 0, ran)
+            return ran.out
+
+        def up(project, seconds):
+            return shoal("up", "-y", "-p", project, "-f", "-", text=POD % seconds)
+
+        layers = [make_image.layer(make_image.programs), make_image.layer(make_image.files)]
+        archive = os.path.join(self.root, "cache.tar")
+        make_image.oci(archive, [("test/cache:1", make_image.config(layers, "fish", Volumes={"/run": {}}))], layers)
+        shoal("image", "load", archive)
+        for seconds in (1000, 2000):
+            up("new", seconds)
+            shoal("exec", "new/cache", "mkdir", "/run/fish/rows")
+            self.assertIn("is up to date", up("new", seconds))
+        self.assertEqual(shoal("volume", "ls", "-q"), "")
+
+        job, = json.loads(shoal("config", "-o", "json", "-p", "old", "-f", "-", text=POD % 1000))["jobs"].values()
+        labels = {name: value for name, value in job["labels"].items() if name != "shoal.image-volumes"}
+        shoal("job", "apply", "-", text=json.dumps({**job, "labels": labels}))
+        until(lambda: self.agent.cli("exec", "old/cache", "mkdir", "/run/fish/rows").code == 0, "it runs", self.agent)
+        up("old", 1000)
+        self.assertEqual(self.job(self.agent, "old%2Fcache")["labels"], labels)
+        up("old", 2000)
+        shoal("job", "apply", "-", text=json.dumps(job))
+        up("old", 1000)
+        self.assertEqual(shoal("exec", "old/cache", "ls", "/run/fish"), "rows\n")
 
     def test_a_scratch_volume_lasts_as_long_as_its_replica(self):
         self.start_web()

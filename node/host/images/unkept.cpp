@@ -1,5 +1,6 @@
 #include "node/host/images/unkept.h"
 
+#include "node/job/image_volumes.h"
 #include "node/job/words.h"
 
 #include <algorithm>
@@ -42,6 +43,19 @@ std::vector<std::string> folders_to_keep(const std::optional<ImageRecord>& image
         if (mount.implied) had.push_back(mount.target);
     }
     return unkept(std::move(had), container);
+}
+
+void choose_implied_kinds(job::Template& container, const job::Spec* before) {
+    const auto label = container.labels.find(job::kImageVolumesLabel);
+    const bool wants_scratch =
+        label != container.labels.end() && label->second == job::kScratchImageVolumes;
+    for (auto& mount : container.mounts) {
+        if (!mount.implied) continue;
+        mount.kind = job::MountKind::Volume;
+        const bool is_stored =
+            before != nullptr && std::ranges::count(before->container.mounts, mount) != 0;
+        if (wants_scratch && !is_stored) mount.kind = job::MountKind::Scratch;
+    }
 }
 
 }  // namespace shoal::host::images

@@ -99,7 +99,8 @@ struct MountResolver {
     }
 
     [[nodiscard]] job::Mount of_scratch(job::Mount mount) const {
-        mount.source = scratch + "/" + mount.source;
+        mount.source = mount.implied ? volumes::path_of(scratch, {mount.source})
+                                     : scratch + "/" + mount.source;
         return mount;
     }
 
@@ -179,7 +180,13 @@ Awaitable<Result<void>> make_source(Site& site, const placement::ContainerId& co
         out = co_await mount_share(site, task);
     } else if (mount.kind == MountKind::Scratch) {
         const auto directory = volumes::scratch_directory(site.settings.scratch, container);
-        const auto make = [directory, mount] { return volumes::make_scratch(directory, mount); };
+        const FirstContent content{.path = mount.target, .copy = true, .user = root.user};
+        const auto make = [directory, mount, folder, content, layers = root.layers] {
+            auto made = volumes::make_scratch(directory, mount);
+            if (!made || !mount.implied) return made;
+            // A VOLUME of the image begins with the image's files, owner and mode.
+            return make_volume(directory, {mount.source}, folder, content, layers);
+        };
         Disks::Errand errand{directory, "creating a scratch volume"};
         out = co_await on_disk(site.disks, std::move(errand), make);
     } else if (mount.kind == MountKind::Volume) {

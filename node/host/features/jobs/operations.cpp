@@ -150,6 +150,8 @@ void submit_pinned(Member& member, agent::ClientJob job, bool trusted, const Sub
     placement::imply(spec, {.before = before,
                             .folders = images::folders_to_keep(image, before, spec.container),
                             .submission = job.submission});
+    if (placement::common_level(view, member.sight().now).level >= kReservationLevel)
+        images::choose_implied_kinds(spec.container, before);
     placement::share_ports(spec, before, placement::can_share_ports(view, member.sight().now));
     if (auto refused = refuse_canary(view, spec)) return done(reject(std::move(*refused)), {});
     std::vector<std::string> unkept;
