@@ -1,6 +1,7 @@
 // `shoal volume ls|inspect|rm`: what containers keep, and where it is.
 #include "cli/data/volume.h"
 
+#include "cli/data/folder_edits.h"
 #include "cli/data/volume_copies.h"
 #include "cli/data/volume_move.h"
 #include "cli/data/volume_recovery.h"
@@ -355,6 +356,7 @@ void add_volume_commands(Program& program) {
     add_volume_move_commands(program, group);
     add_volume_use_command(program, group);
     add_volume_recovery_commands(program, group);
+    add_volume_edits_command(program, group);
 }
 
 }  // namespace shoal::cli

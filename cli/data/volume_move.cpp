@@ -1,6 +1,7 @@
 #include "cli/data/volume_move.h"
 
 #include "cli/client/older_agent.h"
+#include "cli/data/folder_edits.h"
 #include "cli/data/volume_text.h"
 #include "cli/data/volume_wait.h"
 #include "cli/text/text.h"
@@ -10,6 +11,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <memory>
 #include <set>
 #include <utility>
@@ -74,8 +76,7 @@ Outcome<Json> await_volume_move(Context& context, const std::string& wanted,
     return running;
 }
 
-// `before` has the main rows of all volumes from before the move.
-std::string move_report(const std::vector<Json>& before, const Json& volume) {
+std::string move_report(const Json& volume) {
     const auto& move = member(volume, "move");
     auto names = texts_at(member(volume, "group"), "volumes");
     if (names.empty()) names.push_back(text_at(volume, "name"));
@@ -89,11 +90,17 @@ std::string move_report(const std::vector<Json>& before, const Json& volume) {
         out += fmt::format("; {} was down for {:.1f}s", text_at(replica, "slot"),
                            static_cast<double>(healthy->ms - sealed->ms) / 1000);
     }
-    out = printable(out) + "\n";
+    return printable(out) + "\n";
+}
+
+// `before` has the main rows of all volumes from before the move.
+std::string await_originals(Context& context, const std::vector<Json>& before, const Json& volume) {
+    auto names = texts_at(member(volume, "group"), "volumes");
+    names.push_back(text_at(volume, "name"));
+    std::string out;
     for (const auto& old : before) {
         if (!old.contains("path") || std::ranges::count(names, text_at(old, "name")) == 0) continue;
-        out += fmt::format("the host directory {} stays untouched on {}, and is no longer used\n",
-                           printable(text_at(old, "path")), printable(text_at(old, "node")));
+        out += await_original(context, old);
     }
     return out;
 }
@@ -129,7 +136,8 @@ Outcome<View> run_volume_move(Context& context, const VolumeMoveArguments& argum
     if (arguments.detach) return View{*begun, {name}, printable(name) + " is being moved\n", {}};
     const auto moved = await_volume_move(context, wanted, name, *begun);
     if (!moved) return failed(moved.error());
-    return View{*moved, {name}, move_report(*before, *moved), {}};
+    return View{
+        *moved, {name}, move_report(*moved) + await_originals(context, *before, *moved), {}};
 }
 
 // Whether every standby of the group has that round.
@@ -240,7 +248,7 @@ Outcome<void> move_for_drain(Context& context, const std::string& wanted,
     }
     const auto moved = await_volume_move(context, wanted, name, *begun);
     if (!moved) return failed(moved.error());
-    if (context.talkative()) context.world.out << move_report(volumes, *moved) << std::flush;
+    if (context.talkative()) context.world.out << move_report(*moved) << std::flush;
     return {};
 }
 
@@ -288,9 +296,9 @@ Outcome<void> move_volumes_away(Context& context, const std::string& wanted,
 
 Outcome<void> await_moved_volumes(Context& context, const std::string& wanted,
                                   const std::string& node_id, const std::vector<Json>& before) {
-    std::set<std::string> held;
+    std::map<std::string, Json> held;
     for (const auto& volume : before) {
-        if (text_at(volume, "node_id") == node_id) held.insert(text_at(volume, "name"));
+        if (text_at(volume, "node_id") == node_id) held[text_at(volume, "name")] = volume;
     }
     if (held.empty()) return {};
     const auto volumes = main_volume_rows(context, wanted);
@@ -301,6 +309,9 @@ Outcome<void> await_moved_volumes(Context& context, const std::string& wanted,
         if (!held.contains(name) || holder.empty() || holder == node_id) continue;
         if (auto running = await_installed(context, wanted, name, holder, {}); !running)
             return failed(running.error());
+        if (!held.at(name).contains("path")) continue;
+        const auto line = await_original(context, held.at(name));
+        if (context.talkative()) context.world.out << line << std::flush;
     }
     return {};
 }

@@ -1,6 +1,7 @@
 #include "cli/deploy/up_plan.h"
 
 #include "cli/client/access_denial.h"
+#include "cli/data/folder_edits.h"
 #include "cli/deploy/neighbours.h"
 #include "cli/deploy/project_upgrade.h"
 #include "cli/deploy/stale_folders.h"
@@ -78,7 +79,10 @@ Outcome<UpPlan> plan_up(Context& context, const ComposeFile& file, const Compose
         wanted.push_back(std::move(job));
     }
     auto folders = settle_folders(context, wanted, owner);
-    if (!folders) return failed(folders.error());
+    const auto unedited = folders.and_then([&](const auto& settled) {
+        return refuse_edited_folders(context, "bring up project '" + project.name + "'", settled);
+    });
+    if (!unedited) return failed(unedited.error());
     warn_of_stale_folders(context, owner, wanted, *folders, copied);
     const auto all_existing = *existing;
     // Services that are in the file but not selected stay as they are.

@@ -28,6 +28,7 @@ DETERMINISM = {
 # touch files at all. A new one is listed only if all its work on files goes through Disks
 # (node/host/sys/disks.h). Each with where it runs.
 ON_A_THREAD = """
+    copies/file_edits.cpp copies/originals.cpp
     containerd/images/blob_files.cpp containerd/names/name_files.cpp containerd/images/image_archive.cpp
     containerd/images/image_fetch.cpp containerd/common/log_files.cpp containerd/mounts/root_files.cpp
     containerd/mounts/root_folder.cpp containerd/mounts/root_paths.cpp core/member_images.cpp core/space_watch.cpp

@@ -144,6 +144,7 @@ class Routes(RouteTest):
         self.jobs(a)
         self.volume_copies()
         self.deleted_volumes()
+        self.originals()
         self.backups()
         self.batches(a)
         self.offers(a)
@@ -275,6 +276,20 @@ class Routes(RouteTest):
         self.ask(holder, "POST /v1/volumes/{name}/cancel-move", "rows.0", body={})
         use = {"copy": ready_copy(standby)["id"], "force": True}
         self.ask(standby, "POST /v1/volumes/{name}/use", "rows.0", body=use)
+
+    def originals(self):
+        home, away = self.cluster("home", "away")
+        path = os.path.join(self.root, "site")
+        self.assertEqual(home.cli("run", "-v", f"{path}:/site", "--restart", "always", "x").code, 0)
+        name = self.ask(home, "GET /v1/volumes")[0]["name"]
+        self.assertEqual(home.cli("volume", "mv", name, "away").code, 0)
+        os.mkdir(os.path.join(path, "new"))
+        self.ask(home, "GET /v1/originals/{name}", name)
+        patch = self.ask(home, "POST /v1/originals/{name}/export", name, body={})
+        self.ask(away, "POST /v1/volumes/{name}/patch", name, body={**patch, "force": True})
+        self.ask(home, "POST /v1/originals/{name}/dismiss", name, body={**patch, "forget": True})
+        home.kill()
+        away.kill()
 
     def deleted_volumes(self):
         node, = self.cluster("trash")

@@ -41,6 +41,10 @@ void Copies::respond(const placement::CopyResponse& response) {
     }
 }
 
+const Dependencies& Copies::dependencies() const {
+    return parts_->dependencies;
+}
+
 std::string Copies::root() const {
     return copies_path(parts_->dependencies.volume_root);
 }

@@ -35,6 +35,8 @@ public:
     // Sets the number of the request. Call it only after allow() has accepted the caller.
     void request(placement::CopyRequest request, Responded done);
 
+    [[nodiscard]] const Dependencies& dependencies() const;
+
     // The parent of all copies. An entry whose name is no copy ID is left to its creator.
     [[nodiscard]] std::string root() const;
     [[nodiscard]] std::string path_of(placement::CopyId copy) const;

@@ -2,6 +2,7 @@
 
 #include "node/base/ascii.h"
 #include "node/host/copier/copier.h"
+#include "node/host/copies/originals.h"
 #include "node/host/sys/files.h"
 #include "node/host/volumes/directories.h"
 #include "placement/model/copy_records.h"
@@ -112,6 +113,7 @@ Result<void> set_aside(const std::string& root, CopyId copy, const Volumes& ids,
         const auto to = copy_path(root, copy, id);
         ::unlink(volumes::record_path_of(root, id).c_str());
         if (!is_occupied(from)) continue;
+        record_original(root, id);
         auto moved = is_occupied(to) ? displace(root, id, spare) : rename_durably(from, to);
         if (!moved) return moved;
     }

@@ -1,6 +1,7 @@
 #include "node/host/features/volumes/feature.h"
 
 #include "node/host/features/volumes/copy_views.h"
+#include "node/host/features/volumes/edit_routes.h"
 #include "node/host/features/volumes/recovery.h"
 #include "node/host/features/volumes/volume_routes.h"
 
@@ -19,6 +20,7 @@ constexpr auto kVolumeShapes = std::to_array<Shape>({
     {"VolumeMove", "group:text round:number from:text to:text to_id:text to_standing:text active:flag error:text sealed?:text"},
     {"VolumeBackup", "id:text error:text age_s?:number tried_age_s?:number"},
     {"DeletedVolume", "name:text volume:text node:text node_id:text size:number deleted:text expires:text"},
+    {"FileEdit", "path:text change:text"},
     {"VolumeChange", "name:text group?:text round?:number to_id?:text"},
 });
 
@@ -30,6 +32,10 @@ constexpr auto kVolumeRoutes = std::to_array<Route>({
     {"POST", "/v1/volumes/{name}/use", Who::Member, "", "copy?:text force?:flag", "VolumeChange", "makes a copy on this node the current volume", use_volume_copy},
     {"POST", "/v1/volumes/{name}/accept", Who::Member, "", "", "name:text replaced:flag empty:flag", "continues a volume of this node with the directory that it has now", accept_volume},
     {"POST", "/v1/volumes/{name}/restore", Who::Member, "", "as?:text", "name:text copy:text", "makes a deleted or unused volume of this node current", restore_volume},
+    {"POST", "/v1/volumes/{name}/patch", Who::Member, "", "patch:text force?:flag", "name:text", "repeats the exported edits of a host directory in a volume of this node", import_original_edits},
+    {"GET", "/v1/originals/{name}", Who::Member, "", "", "path:text count:number edits:[FileEdit]", "lists the edits of a directory of this node since it moved into the volume", list_original_edits},
+    {"POST", "/v1/originals/{name}/export", Who::Member, "", "", "patch:text", "returns the edits of a moved host directory with their contents", export_original_edits},
+    {"POST", "/v1/originals/{name}/dismiss", Who::Member, "", "patch?:text forget?:flag", "name:text", "stops listing the edits of a moved host directory", dismiss_original_edits},
     {"GET", "/v1/deleted-volumes", Who::Member, "", "", "[DeletedVolume]", "lists the deleted volumes that can be restored", list_deleted_volumes},
     {"PUT", "/v1/volumes/{name}", Who::Member, "", "path:text", "name:text node:text path:text", "uses a directory of this node as a volume", link_volume},
     {"DELETE", "/v1/volumes/{name}", Who::Member, "", "", "name:text removed:flag", "removes a volume of this node and its data", delete_volume},

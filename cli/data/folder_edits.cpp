@@ -1,0 +1,194 @@
+#include "cli/data/folder_edits.h"
+
+#include "cli/client/older_agent.h"
+#include "cli/data/volume_text.h"
+#include "cli/data/volume_wait.h"
+#include "cli/text/text.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <memory>
+
+namespace shoal::cli {
+namespace {
+
+constexpr std::size_t kEditsInFailure = 5;
+constexpr std::chrono::milliseconds kOriginalPatience{30'000};
+constexpr std::chrono::milliseconds kOriginalPollEvery{100};
+
+struct Originals {
+    std::vector<Json> found{};  // the answers, with "node" and "node_id"
+    std::optional<Failure> failure{};
+};
+
+// Only the node of an original knows of it, so all nodes are asked. An older agent has none.
+Originals find_originals(Context& context, const std::string& wanted, const std::string& name) {
+    const auto nodes = context.client.call({.wanted = wanted, .path = "/v1/nodes"});
+    if (!nodes) return {.failure = nodes.error()};
+    const Request request{.wanted = wanted, .path = "/v1/originals/" + url_escaped(name)};
+    Originals out;
+    for (const auto& node : nodes->body) {
+        if (!is_on_present_node(node)) continue;
+        auto answer = context.client.call_at(text_at(node, "id"), request);
+        if (!answer && naming_older_agent(answer.error()) == answer.error())
+            out.failure = answer.error();
+        if (!answer || text_at(answer->body, "path").empty()) continue;
+        answer->body["node"] = text_at(node, "name");
+        answer->body["node_id"] = text_at(node, "id");
+        out.found.push_back(std::move(answer->body));
+    }
+    return out;
+}
+
+std::string original_label(const Json& original) {
+    return printable(text_at(original, "path") + " on " + text_at(original, "node"));
+}
+
+// Each line begins with a line break.
+std::string edit_lines(const Json& original, std::size_t limit) {
+    const auto& edits = items_at(original, "edits");
+    const auto shown = std::min(limit, edits.size());
+    std::string out;
+    for (std::size_t i = 0; i < shown; ++i) {
+        out += fmt::format("\n  {} {}", text_at(edits[i], "change"),
+                           printable(text_at(edits[i], "path")));
+    }
+    const auto count = count_at(original, "count");
+    return count > shown ? fmt::format("{}\n  and {} more", out, count - shown) : out;
+}
+
+struct VolumeEditsArguments {
+    std::string volume{};
+    bool apply = false;
+    bool force = false;
+    bool dismiss = false;
+    bool forget = false;
+};
+
+// Returns what has happened, as the end of a sentence about the original.
+Outcome<std::string> resolve_edits(Context& context, const std::string& wanted,
+                                   const VolumeEditsArguments& arguments, const Json& volume,
+                                   const Json& original) {
+    const auto name = text_at(volume, "name");
+    const auto ask = [&](const std::string& verb, Json body) {
+        Request request{.wanted = wanted,
+                        .method = "POST",
+                        .path = "/v1/originals/" + url_escaped(name) + verb};
+        request.body.emplace(std::move(body));
+        return context.client.call_at(text_at(original, "node_id"), request);
+    };
+    const auto dismiss = [&](Json body, const std::string& text) {
+        return ask("/dismiss", std::move(body)).map([&](const Answer&) { return text; });
+    };
+    if (arguments.forget) return dismiss({{"forget", true}}, "is no longer checked for edits");
+    if (count_at(original, "count") == 0) return "has no edits";
+    const auto lines = edit_lines(original, items_at(original, "edits").size());
+    if (arguments.dismiss)
+        return dismiss(Json::object(), "has edits that are now dismissed:" + lines);
+    if (!arguments.apply) return fmt::format("has edits that volume {} lacks:{}", name, lines);
+    const auto exported = ask("/export", Json::object());
+    if (!exported) return failed(exported.error());
+    const auto patch = text_at(exported->body, "patch");
+    const auto applied = ask_volume_holder(context, wanted, volume, "patch",
+                                           {{"patch", patch}, {"force", arguments.force}});
+    if (!applied) return failed(applied.error());
+    return dismiss(
+        {{"patch", patch}},
+        fmt::format("has edits that are now in volume {}:{}\nuse 'shoal restart' to make "
+                    "its services read them",
+                    name, lines));
+}
+
+Outcome<View> run_volume_edits(Context& context, const VolumeEditsArguments& arguments) {
+    const auto wanted = fmt::format("{} the edits for volume {}",
+                                    arguments.apply ? "apply" : "look up", arguments.volume);
+    if (arguments.force && !arguments.apply)
+        return failed({Exit::Usage, wanted, "--force requires --apply", {}});
+    const auto volume = find_one_volume(context, wanted, arguments.volume);
+    if (!volume) return failed(volume.error());
+    const auto originals = find_originals(context, wanted, text_at(*volume, "name"));
+    if (originals.found.empty()) {
+        return failed(originals.failure.value_or(
+            Failure{Exit::Failed, wanted,
+                    "no available node has recorded a host directory that became this volume",
+                    "shoal node ls"}));
+    }
+    std::string text;
+    std::vector<std::string> paths;
+    for (const auto& original : originals.found) {
+        const auto done = resolve_edits(context, wanted, arguments, *volume, original);
+        if (!done) return failed(done.error());
+        text += fmt::format("{} {}\n", original_label(original), *done);
+        const auto edited = texts_of(items_at(original, "edits"), "path");
+        paths.insert(paths.end(), edited.begin(), edited.end());
+    }
+    return View{Json(originals.found), paths, text, {}};
+}
+
+}  // namespace
+
+Outcome<void> refuse_edited_folders(Context& context, const std::string& wanted,
+                                    const std::vector<HostFolder>& folders) {
+    for (const auto& folder : folders) {
+        if (!folder.moved) continue;
+        const auto originals = find_originals(context, wanted, folder.volume + ".0");
+        if (originals.found.empty() && originals.failure) {
+            warn(context, fmt::format("cannot check {} for edits: {}", folder.path,
+                                      originals.failure->happened));
+        }
+        for (const auto& original : originals.found) {
+            if (count_at(original, "count") == 0) continue;
+            return failed(
+                {Exit::Conflict, wanted,
+                 fmt::format("{} was edited after its data moved into volume {}.0:{}",
+                             original_label(original), folder.volume,
+                             edit_lines(original, kEditsInFailure)),
+                 fmt::format("run 'shoal volume edits {} --apply' on {} to copy the edits into the "
+                             "volume, or use --dismiss instead to continue without them",
+                             folder.volume, text_at(original, "node"))});
+        }
+    }
+    return {};
+}
+
+std::string await_original(Context& context, const Json& old) {
+    const auto is_in_use = [&](const Json& row) {
+        return member(row, "name") == member(old, "name") && row.contains("path") &&
+               is_on_present_node(row) && member(row, "node_id") == member(old, "node_id");
+    };
+    Request request{.path = "/v1/volumes"};
+    request.query.emplace_back("sizes", "0");
+    const auto end = context.world.now() + kOriginalPatience;
+    do {
+        const auto rows = context.client.call(request);
+        if (!rows || std::none_of(rows->body.begin(), rows->body.end(), is_in_use)) break;
+    } while (context.world.now() < end && context.world.pause(kOriginalPollEvery));
+    return printable(fmt::format("the host directory {} stays untouched on {}, and is no longer "
+                                 "used; after editing it, run 'shoal volume edits {} --apply'",
+                                 text_at(old, "path"), text_at(old, "node"),
+                                 text_at(old, "volume"))) +
+           "\n";
+}
+
+void add_volume_edits_command(Program& program, CLI::App& group) {
+    auto arguments = std::make_shared<VolumeEditsArguments>();
+    auto edits = program.command(
+        group, "edits", "list or apply the edits of a host directory that has moved into a volume",
+        [arguments](Context& context) {
+            return show(context, [&](Context& c) { return run_volume_edits(c, *arguments); });
+        });
+    edits.add_option("VOLUME", arguments->volume, "volume name, such as shop.config").required();
+    const auto apply =
+        edits.add_flag("--apply", arguments->apply, "repeat the edits in the volume");
+    edits.add_flag("--force", arguments->force,
+                   "with --apply, overwrite files that have also changed in the volume");
+    const auto dismiss =
+        edits.add_flag("--dismiss", arguments->dismiss, "let 'up' continue without these edits")
+            .not_with(apply);
+    edits.add_flag("--forget", arguments->forget, "never check the directory for edits again")
+        .not_with(apply)
+        .not_with(dismiss);
+}
+
+}  // namespace shoal::cli

@@ -1,0 +1,61 @@
+// Finds the edits of a directory tree, and repeats them in a copy of it. Containers write to both
+// trees, so no symbolic link in them is followed. A `tree` is a canonical path, and may be a single
+// file. All functions block.
+#pragma once
+
+#include "node/base/bytes.h"
+#include "node/base/fields.h"
+#include "node/base/result.h"
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <tuple>
+#include <vector>
+
+namespace shoal::host::copies {
+
+// What a round preserves of a file. A directory has no size and no time here.
+struct FileStamp {
+    std::uint32_t mode = 0;  // with the type; 0 if the file does not exist
+    std::uint32_t uid = 0;
+    std::uint32_t gid = 0;
+    std::int64_t size = 0;
+    std::int64_t seconds = 0;
+    std::int64_t nanoseconds = 0;
+    friend bool operator==(const FileStamp&, const FileStamp&) = default;
+};
+
+auto fields(Is<FileStamp> auto& v) {
+    return std::tie(v.mode, v.uid, v.gid, v.size, v.seconds, v.nanoseconds);
+}
+
+// The keys are appended to the path of the tree: "", "/conf.d", "/conf.d/a.conf".
+using FileStamps = std::map<std::string, FileStamp>;
+
+struct FileEdit {
+    std::string file{};  // a key of FileStamps
+    FileStamp before{};
+    FileStamp after{};
+    Bytes content{};  // or the target of a link
+};
+
+auto fields(Is<FileEdit> auto& v) {
+    return std::tie(v.file, v.before, v.after, v.content);
+}
+
+using FileEdits = std::vector<FileEdit>;  // A directory precedes its files.
+
+// Lists regular files, directories and links. A missing tree has none.
+[[nodiscard]] Result<FileStamps> stamp_files(const std::string& tree);
+
+[[nodiscard]] FileEdits edits_between(const FileStamps& before, const FileStamps& after);
+
+// Fails if the result would not fit into a request.
+[[nodiscard]] Result<FileEdits> with_contents(const std::string& tree, FileEdits edits);
+
+// Unless `force` is set, it changes nothing if the tree has a third version of one of the files.
+// It can be repeated after a failure.
+[[nodiscard]] Result<void> apply_edits(const std::string& tree, const FileEdits& edits, bool force);
+
+}  // namespace shoal::host::copies

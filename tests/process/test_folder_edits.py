@@ -1,0 +1,121 @@
+"""Edits of a host directory after its data has moved into a volume."""
+import base64
+import shutil
+from pathlib import Path
+
+from copy_fixtures import volume, volume_root
+from harness import ProcessTest, main, until
+
+PROJECT = """
+services:
+  broker:
+    image: example/db
+    restart: always
+    volumes: ["./config:/config", "./data:/data", "./users:/users:rw"]
+    x-shoal: {standby: true}
+"""
+
+
+class FolderEdits(ProcessTest):
+    def setUp(self):
+        super().setUp()
+        self.a, self.b = self.cluster("a", "b")
+        self.project = Path(self.root, "mq")
+        self.write("first", "config/main.conf", "config/old/acl", "data/rows", "users")
+        self.write(PROJECT, "compose.yaml")
+        self.up()
+        until(lambda: all(any(copy["usable"] for copy in volume(node, "mq.data.0").get("standbys", []))
+                          for node in self.nodes), "the standby is ready", *self.nodes)
+
+    def write(self, text, *names):
+        for name in names:
+            (self.project / name).parent.mkdir(parents=True, exist_ok=True)
+            (self.project / name).write_text(text)
+
+    def shoal(self, *words, code=0, node=None, **more):
+        ran = (node or self.a).cli(*words, **more)
+        self.assertEqual(ran.code, code, ran)
+        return " ".join((ran.out + ran.err).split())
+
+    def up(self, *flags, **more):
+        return self.shoal("up", "-y", str(self.project / "compose.yaml"), *flags, **more)
+
+    def edits(self, name, *flags, **more):
+        return self.shoal("volume", "edits", f"mq.{name}", *flags, **more)
+
+    def moved(self, name, node=None):
+        return volume_root(node or self.b) / f"mq.{name}/0"
+
+    def test_up_fails_after_a_drain_until_the_edits_are_applied(self):
+        config = self.project / "config"
+        self.assertIn(f"the host directory {config} stays untouched on a", self.shoal("node", "drain", "a"))
+        self.write("second", "config/main.conf", "config/new/acl", "users")
+        (config / "main.conf").chmod(0o640)
+        (config / "link").symlink_to("main.conf")
+        shutil.rmtree(config / "old")
+        self.write(PROJECT.replace("example/db", "example/db:2"), "compose.yaml")
+        for said in (self.up(code=6), self.up("--dry-run", code=6), self.up(code=6, node=self.b)):
+            for text in (f"{config} on a was edited", "shoal volume edits mq.config --apply", "--dismiss"):
+                self.assertIn(text, said)
+        self.write(PROJECT, "compose.yaml")
+        self.assertIn(f"removed {config}/old/acl", self.edits("config"))
+        self.assertIn("remote callers may not read", self.edits("config", "--apply", node=self.b, code=1))
+        for name in ("config", "users"):
+            self.edits(name, "--apply")
+        moved = self.moved("config")
+        self.assertFalse((moved / "old").exists())
+        for file in (moved / "link", moved / "new/acl", self.moved("users")):
+            self.assertEqual(file.read_text(), "second")
+        self.assertEqual((moved / "main.conf").stat().st_mode & 0o777, 0o640)
+        self.assertIn("is up to date", self.up("-d"))
+
+        self.shoal("node", "uncordon", "a")
+        until(lambda: self.a.cli("volume", "mv", "mq.config", "a").code == 0, "it has moved home", *self.nodes)
+        self.write("third", "config/main.conf")
+        self.up(code=6)
+        self.edits("config", "--apply")
+        self.assertEqual((self.moved("config", self.a) / "main.conf").read_text(), "third")
+
+    def test_after_a_takeover_only_later_edits_count_and_newer_data_stays(self):
+        self.a.kill()
+        self.write("written until the container stopped", "data/rows")
+        self.shoal("volume", "use", "-y", "--force", "mq.data", "--node", "b", node=self.b)
+        self.a.start()
+        until(lambda: volume(self.a, "mq.data.0").get("kept"), "the original is set aside", *self.nodes)
+        self.up()
+        rows = self.moved("data") / "rows"
+        rows.write_text("newer")
+        self.write("edited", "data/rows", "data/note")
+        self.assertIn("its own version of rows", self.edits("data", "--apply", code=6))
+        self.edits("data", "--dismiss")
+        self.up()
+        self.assertEqual((rows.read_text(), rows.with_name("note").exists()), ("newer", False))
+        self.write("edited again", "data/rows")
+        self.edits("data", "--force", code=2)
+        self.edits("data", "--apply", "--force")
+        self.assertEqual(rows.read_text(), "edited again")
+        self.edits("data", "--forget")
+        self.write("unnoticed", "data/rows")
+        shutil.rmtree(self.project / "config")
+        self.up()
+
+    def test_edits_stay_within_the_volume_and_the_size_of_a_request(self):
+        self.shoal("volume", "mv", "mq.data", "b")
+        self.write("second", "config/old/acl")
+        patch = base64.b64decode(self.a.api("POST", "/v1/originals/mq.config.0/export", {})[1]["patch"])
+        for bad in (patch.replace(b"/old/acl", b"/../0acl"), b"no patch"):
+            body = {"patch": base64.b64encode(bad).decode(), "force": True}
+            self.assertEqual(self.b.api("POST", "/v1/volumes/mq.config.0/patch", body)[0], 400)
+        outside = (self.moved("config") / "old").rename(Path(self.root, "outside"))
+        (self.moved("config") / "old").symlink_to(outside)
+        self.assertIn("there is no directory", self.edits("config", "--apply", "--force", code=1))
+        self.assertEqual((outside / "acl").read_text(), "first")
+        self.write("x" * 701 * 1024, "data/large")
+        self.assertIn("shoal cp", self.edits("data", "--apply", code=1))
+        self.write("x" * 699 * 1024, "data/large")
+        self.edits("data", "--apply")
+        self.assertEqual((self.moved("data") / "large").stat().st_size, 699 * 1024)
+
+
+if __name__ == "__main__":
+    main()
