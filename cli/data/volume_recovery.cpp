@@ -149,8 +149,9 @@ void warn_of_deleted_data(Context& context, const std::vector<Json>& volumes) {
         auto text = fmt::format("removing {} deletes its anonymous volume {}",
                                 text_at(volume, "job"), volume_with_size(volume));
         if (is_set(volume, "recoverable")) {
-            text += fmt::format("; for up to 7 days, 'shoal volume restore {}' brings it back",
-                                text_at(volume, "name"));
+            text += fmt::format(
+                "; for up to 7 days, an administrator can run 'shoal volume restore {}'",
+                text_at(volume, "name"));
         }
         warn(context, text);
     }

@@ -94,6 +94,31 @@ void warn_of_abandoned_data(Context& context, const std::vector<Step>& steps) {
     }
 }
 
+void warn_of_rolled_back_data(Context& context, const Json& plan) {
+    std::vector<std::string> removed;
+    std::vector<std::string> remounted;
+    for (const auto& job : items_at(plan, "jobs")) {
+        if (text_at(job, "action") == "remove") removed.push_back(text_at(job, "name"));
+        if (std::ranges::count(texts_of(items_at(job, "changes"), "field"), "mounts") != 0)
+            remounted.push_back(text_at(job, "name"));
+    }
+    warn_of_deleted_data(context, anonymous_volumes_of(context, removed));
+    if (remounted.empty()) return;
+    auto volumes = main_volume_rows(context, "list the volumes").value_or(std::vector<Json>{});
+    std::erase_if(volumes, [&](const Json& volume) {
+        return std::ranges::none_of(texts_at(volume, "slots"), [&](const std::string& slot) {
+            return std::ranges::count(remounted, slot.substr(0, slot.rfind('.'))) != 0;
+        });
+    });
+    add_sizes(context, volumes);
+    for (const auto& volume : volumes) {
+        if (!may_have_data(volume)) continue;
+        warn(context, fmt::format("the mounts change, and a rollback moves no data: a volume that "
+                                  "takes the place of {} has its own data, or starts empty",
+                                  volume_with_size(volume)));
+    }
+}
+
 bool hands_over_volume(const Step& removal, const std::vector<Step>& steps) {
     if (removal.kind != Step::Kind::Remove) return false;
     for (const auto& volume : texts_of(items_at(removal.job, "mounts"), "source")) {

@@ -11,6 +11,9 @@ namespace shoal::cli {
 // Names each volume with data that the steps delete or stop mounting, with its size.
 void warn_of_abandoned_data(Context& context, const std::vector<Step>& steps);
 
+// The same for the plan of a rollback, which says only that the mounts of a job change.
+void warn_of_rolled_back_data(Context& context, const Json& plan);
+
 // True if the step removes a job that writes to a volume to which another step adds a writer, as
 // when a service is renamed. That job has to stop before the other one starts.
 [[nodiscard]] bool hands_over_volume(const Step& removal, const std::vector<Step>& steps);

@@ -1,6 +1,7 @@
 // `shoal rollback NAME [--to N]`. The agent makes the plan and carries it out.
 #include "cli/deploy/rollback.h"
 
+#include "cli/deploy/data_plan.h"
 #include "cli/deploy/history.h"
 #include "cli/frame/commands.h"
 #include "cli/frame/write.h"
@@ -129,6 +130,7 @@ Outcome<Exit> rollback_command(Context& context, const RollbackArguments& argume
     const auto text = rollback_plan_text(*subject, *plan);
     const auto changes = rollback_consequence(*plan);
     warn_of_removed_jobs(context, *plan);
+    warn_of_rolled_back_data(context, *plan);
     if (arguments.dry_run) {
         print(View{*plan,
                    texts_of(items_at(*plan, "jobs"), "name"),

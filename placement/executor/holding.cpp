@@ -38,6 +38,15 @@ bool is_mounted_by(const Promise& promise, const ContainerId& container, const V
     });
 }
 
+// If the majority places a slot again and knows of no volume, its node was forgotten. The new
+// volume has to stay current when that node returns, however soon.
+std::uint64_t first_version(const View& view, const VolumeId& id, const Promise& promise,
+                            WallTime now) {
+    const auto version = new_volume_version(view, id, now);
+    return promise.epoch > 1 && view.reaches_majority() ? std::max(version, version_at(now))
+                                                        : version;
+}
+
 // The anonymous volumes of a job with a time to live expire with it, and skip the trash.
 DeleteVolume deletion_with_job(const VolumeId& id, const VolumeRecord& record) {
     return {.volume = id, .recoverable = record.expires == WallTime{}};
@@ -108,11 +117,11 @@ bool Executor::must_not_have(const job::Spec& spec, std::uint32_t index) const {
 void Executor::take_volumes(const Promise& promise, Batch& rows) {
     for (const VolumeId& id : volumes_of(promise)) {
         const VolumeRecord* own = volumes_.find(id);
-        VolumeRecord record = own != nullptr
-                                  ? *own
-                                  : VolumeRecord{.version = new_volume_version(view_, id, wall_),
-                                                 .since = wall_,
-                                                 .expires = promise.spec.expires};
+        VolumeRecord record =
+            own != nullptr ? *own
+                           : VolumeRecord{.version = first_version(view_, id, promise, wall_),
+                                          .since = wall_,
+                                          .expires = promise.spec.expires};
         bool behind = own == nullptr;
         if (record.job.empty()) {
             record.job = owner_of(promise, id);

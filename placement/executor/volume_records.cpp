@@ -116,7 +116,12 @@ void Executor::volume_examined(const VolumeExamined& seen, Effects& out) {
         view_.locked_volumes.contains(seen.volume)) {
         return;
     }
-    const auto record = after_examination(view_, *known, seen, wall_, settled_);
+    const auto runs = [this](const Promise* promise) {
+        const Run* run = runs_.find({promise->slot, promise->epoch});
+        return !listed_ || (run != nullptr && run->running);
+    };
+    const bool is_mounted = std::ranges::any_of(ledger_.with_volume(seen.volume), runs);
+    const auto record = after_examination(view_, *known, seen, {wall_, settled_, is_mounted});
     if (const auto event = directory_event(*known, record); !event.empty()) {
         out.push_back(CopyResponse{.message = "volume " + to_string(seen.volume) + ": " + event});
     }

@@ -4,6 +4,7 @@
 #include "placement/rules/copy_rules.h"
 #include "placement/rules/implied.h"
 #include "placement/rules/slots.h"
+#include "placement/rules/volume_identity.h"
 
 #include <algorithm>
 #include <chrono>
@@ -20,6 +21,11 @@ std::string in_minutes(Duration duration) {
 // While only the agent is down, its containers keep writing.
 Duration anonymous_volume_delay(const Delays& delays, Standing standing) {
     return standing == Standing::AgentDown ? delays.agent_down_once : delays.implied_volume;
+}
+
+std::string data_wait_reason(const View& view, const job::Spec& spec, const VolumeId& id) {
+    auto reason = copy_wait_reason(view, id);
+    return reason.empty() ? departed_holder_reason(view, spec, id) : reason;
 }
 
 // Job and holder both have to say that only an image asked for the volume. A node that has lost its
@@ -81,7 +87,7 @@ Pins::Pin Pins::of(Instant now, const job::Spec& spec, std::uint32_t index) cons
     for (const Mount& mount : spec.container.mounts) {
         if (mount.kind != MountKind::Volume) continue;
         const VolumeId id{mount.source, mount.shared ? 0 : index};
-        if (auto waits = copy_wait_reason(view_, id); !waits.empty())
+        if (auto waits = data_wait_reason(view_, spec, id); !waits.empty())
             return {.waits = std::move(waits)};
         const auto holder = holder_of(now, id);
         if (!holder) {

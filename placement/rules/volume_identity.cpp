@@ -65,6 +65,17 @@ void accept_directory(VolumeRecord& record, const DirectoryState& found, WallTim
     record.condition = found.fingerprint == 0 ? VolumeCondition::Reset : VolumeCondition::Sound;
 }
 
+// A machine that has left and joined again gets the rank of its earlier identity back.
+void regain_rank(const View& view, const VolumeId& id, VolumeRecord& record) {
+    if (record.version != kVersionFound || !view.has_left(record.owner) || !has_rival(view, id))
+        return;
+    const auto& records = view.volumes.at(id);
+    const auto earlier = records.find(record.owner);
+    if (earlier == records.end() || earlier->second.since != record.since) return;
+    record.version = earlier->second.version;
+    record.owner = view.self;
+}
+
 // True once a majority knows of no other volume of that name.
 bool is_undisputed(const View& view, const VolumeId& id, const VolumeRecord& record, WallTime now) {
     return now.ms - record.since.ms >= kPartitionNoticedMs && view.reaches_majority() &&
@@ -112,7 +123,8 @@ bool may_outrank(const View& view, const VolumeId& id, const VolumeRecord& recor
 }
 
 VolumeRecord after_examination(const View& view, VolumeRecord record, const VolumeExamined& seen,
-                               WallTime now, bool is_settled) {
+                               const ExaminingNode& node) {
+    const auto& [now, is_settled, is_mounted] = node;
     // Earlier releases stored no owner, and found directories without a time or a path.
     if (record.owner.is_zero()) record.owner = view.self;
     if (record.since == WallTime{}) record.since = now;
@@ -123,7 +135,9 @@ VolumeRecord after_examination(const View& view, VolumeRecord record, const Volu
         const bool had_content = record.directory.has_content;
         record.directory = seen.directory;
         record.directory.has_content = had_content || seen.directory.has_content;
-    } else if (seen.accepted || (is_settled && needs_no_consent(view, record, seen))) {
+        regain_rank(view, seen.volume, record);
+    } else if (seen.accepted ||
+               (is_settled && !is_mounted && needs_no_consent(view, record, seen))) {
         accept_directory(record, seen.directory, now);
     }
     if (is_settled && is_undisputed(view, seen.volume, record, now))
@@ -145,6 +159,25 @@ bool has_other_data(const VolumeRecord& record, const VolumeRecord& earlier) {
 
 bool delays_start(const View& view, const VolumeId& id, const VolumeRecord& record) {
     return record.condition == VolumeCondition::Lost || view.unconfirmed_volumes.contains(id);
+}
+
+std::string departed_holder_reason(const View& view, const job::Spec& spec, const VolumeId& id) {
+    const auto holder = view.holder(id);
+    if (!holder) return {};
+    const auto& records = view.volumes.at(id);
+    const VolumeRecord& stale = records.at(*holder);
+    // A directory that was found belongs to a machine that has joined again.
+    if (stale.version == kVersionFound) return {};
+    const auto newer = std::ranges::find_if(records, [&](const auto& item) {
+        const VolumeRecord& record = item.second;
+        return record.version > stale.version && record.directory.has_content &&
+               !may_leave_behind(view, spec, item.first, id, !record.job.empty());
+    });
+    if (newer == records.end()) return {};
+    const auto node = view.name_of(newer->first);
+    return node + ", which has left with volume " + to_string(id) +
+           "; join it again, or continue with the stale copy on " + view.name_of(*holder) +
+           ": shoal node forget " + node;
 }
 
 std::string copying_obstacle(const std::vector<GroupVolume>& volumes) {

@@ -29,10 +29,14 @@ namespace shoal::placement {
 [[nodiscard]] bool may_outrank(const View& view, const VolumeId& id, const VolumeRecord& record,
                                bool is_settled);
 
-// The record after an examination. Before the node `is_settled`, it may not know of all copies.
+struct ExaminingNode {
+    WallTime now{};
+    bool is_settled = false;  // Until then, it may not know of all copies.
+    bool is_mounted = false;  // A running container may still write to a replaced directory.
+};
+
 [[nodiscard]] VolumeRecord after_examination(const View& view, VolumeRecord record,
-                                             const VolumeExamined& seen, WallTime now,
-                                             bool is_settled);
+                                             const VolumeExamined& seen, const ExaminingNode& node);
 
 // Makes the next examination adopt the directory that it finds.
 void forget_directory(VolumeRecord& record);
@@ -42,6 +46,11 @@ void forget_directory(VolumeRecord& record);
 
 // The host asks this before it starts a container, just after an examination.
 [[nodiscard]] bool delays_start(const View& view, const VolumeId& id, const VolumeRecord& record);
+
+// What the job waits for if a node has left with the volume, so that a stale copy counts as its
+// holder; otherwise empty.
+[[nodiscard]] std::string departed_holder_reason(const View& view, const job::Spec& spec,
+                                                 const VolumeId& id);
 
 // Why these volumes must not overwrite or release a copy; empty if they may.
 [[nodiscard]] std::string copying_obstacle(const std::vector<GroupVolume>& volumes);

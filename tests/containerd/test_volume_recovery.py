@@ -65,6 +65,7 @@ class VolumeRecovery(ProcessTest):
         self.shows(self.agent, ["status"], f"volume {new}: its job no longer mounts this data")
         self.shoal("volume", "restore", new, "--as", "shop_data", "-y")
         self.has_writers("db", "w", "db")
+        self.assertIn("takes the place of shop_data.0", self.shoal("rollback", "shop/db", "--dry-run").err)
 
     def test_only_down_with_volumes_deletes_at_once(self):
         for flags in ([], ["-v"]):

@@ -15,7 +15,7 @@ struct VolumeIdentity : testing::Test {
     VolumeCondition examine(const DirectoryState& found, bool is_settled = true) {
         view.see(VolumeSeen{kSelf, kData, record});
         record = after_examination(view, record, {.volume = kData, .directory = found},
-                                   WallTime{kCreated.ms + 60'000}, is_settled);
+                                   {WallTime{kCreated.ms + 60'000}, is_settled});
         return record.condition;
     }
 
@@ -79,6 +79,38 @@ TEST_F(VolumeIdentity, WithoutAMajorityTheOlderVolumeWinsUntilOneIsConfirmed) {
     view.see(kMorning, PeerChanged{kAnn, Standing::Alive});
     examine({7, true});
     EXPECT_EQ(record.version, version_at(kCreated));
+}
+
+TEST_F(VolumeIdentity, TheSuccessorOfAForgottenVolumeIsNotProvisional) {
+    LoneExecutor lone;
+    (void)lone.starts();
+    (void)lone.meets(kAnn);
+    lone.machine().set_wall(kCreated);
+    (void)lone.runs(with_volume(job(2)), 0, 2);
+    (void)lone.runs(with_volume(job(2)), 1, 1);
+    EXPECT_EQ(lone.machine().volumes().all().at(kData).version, version_at(kCreated));
+    EXPECT_LT(lone.machine().volumes().all().at({"data", 1}).version, version_at(kCreated));
+}
+
+TEST_F(Pinning, WaitsForAHolderThatHasLeftAlthoughAStaleCopyExists) {
+    (void)lone.sees_volume(kAnn, kData,
+                           VolumeRecord{.version = 9, .used = true, .directory = {7, true}});
+    (void)lone.sees_volume(kBob, kData, VolumeRecord{.version = 8, .used = true});
+    (void)lone.stands(kAnn, Standing::Left);
+    EXPECT_TRUE(asked_of(lone.learns(web())).empty());
+    EXPECT_NE(lone.machine().sentence(name).find("shoal node forget ann"), std::string::npos);
+}
+
+TEST_F(VolumeIdentity, AMachineThatJoinsAgainRegainsItsRank) {
+    record.owner = kAnn;
+    record.version = 9;
+    view.see(VolumeSeen{kAnn, kData, record});
+    record = inherit_record(record, kSelf);
+    examine({7, true});
+    EXPECT_EQ(record.version, kVersionFound);
+    view.see(kMorning, PeerChanged{kAnn, Standing::Left});
+    examine({7, true});
+    EXPECT_EQ(record.version, 9U);
 }
 
 TEST_F(VolumeIdentity, ACloneStaysBehindItsOriginalUntilThatHasLeft) {

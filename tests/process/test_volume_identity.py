@@ -60,6 +60,15 @@ class VolumeIdentity(VolumeTest):
         self.shows(a, ["events"], "it continues with another directory")
         self.has_condition(a, "sound")
 
+    def test_a_directory_that_is_replaced_under_its_replica_does_not_move(self):
+        a, _ = self.cluster("a", "b")
+        holder = self.run_job(a, "db", ["data"], restart="always")
+        self.await_stored_record(holder)
+        place = self.path(holder, "data")
+        shutil.copytree(place.rename(Path(holder.dir, "original")), place)
+        self.shoal(holder, "volume", "mv", "data", code=1)
+        self.has_condition(holder, "changed")
+
     def test_an_empty_mount_point_is_not_backed_up_and_a_changed_directory_prunes_nothing(self):
         a, = self.cluster("a")
         self.init(a, self.target)

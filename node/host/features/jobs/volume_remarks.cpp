@@ -7,6 +7,7 @@
 #include "placement/rules/implied.h"
 #include "placement/rules/pins.h"
 #include "placement/rules/slots.h"
+#include "placement/rules/volume_identity.h"
 
 #include <fmt/format.h>
 
@@ -48,7 +49,7 @@ bool is_external_in(const job::Spec& spec, const job::VolumeId& id) {
 // clause.
 std::string missing_volume(const placement::View& view, const job::Spec& spec,
                            const job::VolumeId& id) {
-    if (view.holder(id)) return {};
+    if (view.holder(id)) return placement::departed_holder_reason(view, spec, id);
     if (placement::has_copy(view, id)) return placement::copy_wait_reason(view, id);
     if (!is_external_in(spec, id)) return {};
     auto remedy = "to create it: shoal run --rm -v " + id.name + ":/data IMAGE true";
@@ -116,10 +117,13 @@ void add_absent_holder(const ClusterView& cluster, const job::VolumeId& id,
 
 void add_missing_volumes(const placement::View& view, const job::Spec& spec,
                          std::vector<std::string>& out) {
-    if (std::ranges::none_of(spec.container.mounts, &job::Mount::external)) return;
-    const auto slots = placement::wanted_slots(view, spec);
-    if (slots.empty()) return;
-    for (const auto& id : job::volumes_of(spec.container.mounts, slots.front().index)) {
+    if (spec.container.mounts.empty()) return;
+    std::set<job::VolumeId> ids;
+    for (const auto& slot : placement::wanted_slots(view, spec)) {
+        const auto of_replica = job::volumes_of(spec.container.mounts, slot.index);
+        ids.insert(of_replica.begin(), of_replica.end());
+    }
+    for (const auto& id : ids) {
         const auto missing = missing_volume(view, spec, id);
         if (!missing.empty()) out.push_back(spec.name + " waits for " + missing);
     }
@@ -133,11 +137,9 @@ std::string volume_away(const ClusterView& agent, const std::string& job, std::u
     if (spec == nullptr) return {};
     for (const auto& id : job::volumes_of(spec->container.mounts, index)) {
         const auto holder = view.holder(id);
-        if (!holder) {
-            const auto missing = missing_volume(view, *spec, id);
-            if (missing.empty()) continue;
+        if (const auto missing = missing_volume(view, *spec, id); !missing.empty())
             return "waiting for " + missing;
-        }
+        if (!holder) continue;
         const auto name = display_name(agent, *holder);
         if (!spec->global && is_past_drain_deadline(view, *holder)) {
             return fmt::format(
