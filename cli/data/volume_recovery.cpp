@@ -110,6 +110,8 @@ Outcome<View> run_volume_restore(Context& context, const VolumeRestoreArguments&
     if (!begun) return failed(naming_older_agent(begun.error()));
     const auto now = await_installed(context, wanted, *target, node, text_at(begun->body, "copy"));
     if (!now) return failed(now.error());
+    if (now->contains("backup"))
+        warn(context, "the backups have the replaced data; run: shoal backup now " + *target);
     const auto text =
         fmt::format("{} is restored as {} on {}", name, *target, text_at(*now, "node"));
     return View{*now, {*target}, printable(text) + "\n", {}};
