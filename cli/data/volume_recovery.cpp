@@ -4,6 +4,7 @@
 #include "cli/data/volume.h"
 #include "cli/data/volume_text.h"
 #include "cli/data/volume_wait.h"
+#include "cli/frame/write.h"
 #include "cli/text/human.h"
 #include "cli/text/text.h"
 
@@ -19,6 +20,26 @@ namespace {
 // The node reads the restored directory once before it answers.
 constexpr std::chrono::milliseconds kRestoreAnswerTimeout{600'000};
 
+// A container that was running when the directory was replaced still writes to the earlier one.
+Outcome<void> restart_running_jobs(Context& context, const Json& volume) {
+    std::set<std::string> jobs;
+    for (const auto& replica : items_at(volume, "replicas")) {
+        const auto state = text_at(replica, "state");
+        const auto slot = text_at(replica, "slot");
+        if (state == "starting" || state == "healthy" || state == "unhealthy")
+            jobs.insert(slot.substr(0, slot.rfind('.')));
+    }
+    for (const auto& job : jobs) {
+        Request request{.wanted = fmt::format("restart job '{}'", job),
+                        .method = "POST",
+                        .path = fmt::format("/v1/jobs/{}/restart", url_escaped(job))};
+        request.body.emplace(Json::object());
+        if (const auto sent = send(context, request); !sent) return failed(sent.error());
+        warn(context, fmt::format("job '{}' restarts with the accepted directory", job));
+    }
+    return {};
+}
+
 Outcome<View> run_volume_accept(Context& context, const std::string& argument) {
     const auto wanted = "accept the directory of volume " + argument;
     const auto volume = find_one_volume(context, wanted, argument);
@@ -30,10 +51,14 @@ Outcome<View> run_volume_accept(Context& context, const std::string& argument) {
                 printable(text_at(*volume, "condition") == "lost"
                               ? "its replicas start empty on " + node +
                                     ", and its standbys and backups are kept"
-                              : "it continues with the data that is on " + node + " now"));
+                              : "it continues with the data that is on " + node +
+                                    " now, and its jobs restart if that is another directory"));
     if (!sure) return failed(sure.error());
     const auto done = ask_volume_holder(context, wanted, *volume, "accept");
     if (!done) return failed(done.error());
+    const auto restarted =
+        is_set(*done, "replaced") ? restart_running_jobs(context, *volume) : Outcome<void>{};
+    if (!restarted) return failed(restarted.error());
     const auto shown = await_volume(context, wanted, name, [](const Json& now) -> Outcome<bool> {
         return !now.contains("condition") || text_at(now, "condition") == "sound";
     });
